@@ -1,12 +1,13 @@
 /**
- * The rules of direction: who may import whom, which SDK lives in which folder, and where time, randomness and the environment
- * may be touched. Reads the sources as text; a rule that saw no file fails, so that a renamed folder can't switch a rule off.
+ * Architecture rules: which modules may import each other, which module owns each SDK, and where the clock, randomness
+ * and the environment may be accessed. The sources are read as text. A module without files fails the test, so that
+ * renaming a folder cannot silently disable a rule.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { proseIn } from './support/prose.ts';
+import { findProse } from './support/prose.ts';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 
@@ -38,8 +39,11 @@ function readSource(path: string): SourceFile {
 
 const SOURCES = [...listSources('src'), ...listSources('commands')].map(readSource);
 
-/** `src/adapters/ssh/x.ts` → `adapters/ssh`; `src/domain/a/b.ts` → `domain`; `commands/x.ts` → `commands`; `src/cli.ts` → `cli`. */
-function roomOf(path: string): string {
+/**
+ * Returns the module of a source path: `src/adapters/ssh/x.ts` → `adapters/ssh`, `src/domain/a/b.ts` → `domain`,
+ * `commands/x.ts` → `commands`, `src/cli.ts` → `cli`.
+ */
+function getModule(path: string): string {
   const parts = path.split('/');
   if (parts[0] === 'commands') return 'commands';
   if (parts[1] === 'adapters') return `adapters/${parts[2] ?? ''}`;
@@ -47,17 +51,20 @@ function roomOf(path: string): string {
   return parts[1] ?? '';
 }
 
-function importedRooms(file: SourceFile): readonly { readonly room: string; readonly path: string }[] {
+function listModuleImports(file: SourceFile): readonly { readonly moduleName: string; readonly path: string }[] {
   return file.imports
     .filter((name) => name.startsWith('.'))
     .map((name) => {
       const path = relative(ROOT, resolve(ROOT, dirname(file.path), name));
-      return { room: roomOf(path), path };
+      return { moduleName: getModule(path), path };
     });
 }
 
-/** The table of the design, row by row. A room that is missing here is refused. */
-const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
+/**
+ * The modules that each module may import. A module that is not listed, other than an adapter or a composition root,
+ * may import nothing.
+ */
+const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   domain: ['domain'],
   lxd: ['lxd', 'domain', 'messages'],
   ports: ['ports', 'domain', 'chat'],
@@ -73,8 +80,8 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   config: ['config', 'domain', 'messages'],
 };
 
-/** The rooms of `app`: each knows only those before it. */
-const APP_ROOMS = [
+/** The submodules of `app` in dependency order. Each may import only itself and those listed before it. */
+const APP_MODULES = [
   'context',
   'parser',
   'status',
@@ -87,20 +94,21 @@ const APP_ROOMS = [
   'inbound',
 ];
 
-const ADAPTERS_MAY = ['ports', 'domain', 'lxd', 'chat', 'app', 'messages'];
-/** What the chat platforms share. */
-const KIT = 'adapters/chat-common';
-const KIT_FOR = ['adapters/slack', 'adapters/discord'];
-const COMPOSITION = ['bootstrap', 'cli'];
+const ADAPTER_IMPORTS = ['ports', 'domain', 'lxd', 'chat', 'app', 'messages'];
+/** Code shared by the Slack and Discord adapters. */
+const CHAT_COMMON = 'adapters/chat-common';
+const CHAT_ADAPTERS = ['adapters/slack', 'adapters/discord'];
+const COMPOSITION_ROOTS = ['bootstrap', 'cli'];
 
-function allowedFor(room: string): readonly string[] | 'everything' {
-  if (COMPOSITION.includes(room)) return 'everything';
-  if (room.startsWith('adapters/')) return [...ADAPTERS_MAY, room, ...(KIT_FOR.includes(room) ? [KIT] : [])];
-  return MAY_IMPORT[room] ?? [];
+function getAllowedImports(moduleName: string): readonly string[] | 'everything' {
+  if (COMPOSITION_ROOTS.includes(moduleName)) return 'everything';
+  if (moduleName.startsWith('adapters/'))
+    return [...ADAPTER_IMPORTS, moduleName, ...(CHAT_ADAPTERS.includes(moduleName) ? [CHAT_COMMON] : [])];
+  return ALLOWED_IMPORTS[moduleName] ?? [];
 }
 
-/** SDK → the folders that may import it. */
-const SDK_ROOMS: Readonly<Record<string, readonly string[]>> = {
+/** Maps each SDK to the modules that may import it. */
+const SDK_MODULES: Readonly<Record<string, readonly string[]>> = {
   '@slack/': ['adapters/slack'],
   'discord.js': ['adapters/discord'],
   'node-ssh': ['adapters/ssh'],
@@ -116,178 +124,188 @@ const SDK_ROOMS: Readonly<Record<string, readonly string[]>> = {
 const NONDETERMINISM =
   /\bDate\.now\b|\bnew Date\(\s*\)|\bperformance\.now\b|\bsetTimeout\b|\bsetInterval\b|\bsetImmediate\b|\bAbortSignal\.timeout\b|\brandomUUID\b|\brandomBytes\b|\bMath\.random\b|\bprocess\.hrtime\b/;
 
-/** Sentences are made in `src/messages` and nowhere else. Text that nobody reads as one, by file or folder, and why it is there. */
-const NO_SENTENCES: Readonly<Record<string, string>> = {
-  'src/messages/': 'they are made here',
-  'src/lxd/probe/': 'what the shell of a member runs',
-  'src/lxd/shell/': 'what the shell of a member runs',
-  'src/lxd/steps/': 'what the shell of a member runs',
-  'src/lxd/staging.ts': 'what the shell of a member runs',
-  'src/lxd/sessions.ts': 'what the shell of a member runs',
-  'src/lxd/member-commands.ts': 'names of commands',
-  'src/lxd/parse/sudo.ts': 'what sudo says',
-  'src/domain/diagnosis/contradictions.ts': 'a line of the log of LXD',
+/**
+ * User-facing text belongs in `src/messages`. These files and folders may contain strings that look like prose, for the
+ * reason given.
+ */
+const PROSE_EXCEPTIONS: Readonly<Record<string, string>> = {
+  'src/messages/': 'the message catalog',
+  'src/lxd/probe/': 'shell scripts that run on members',
+  'src/lxd/shell/': 'shell scripts that run on members',
+  'src/lxd/steps/': 'shell scripts that run on members',
+  'src/lxd/staging.ts': 'shell scripts that run on members',
+  'src/lxd/sessions.ts': 'shell scripts that run on members',
+  'src/lxd/member-commands.ts': 'command names',
+  'src/lxd/parse/sudo.ts': 'patterns for sudo output',
+  'src/domain/diagnosis/contradictions.ts': 'an LXD log line',
   'src/domain/time/parse-time.ts': 'a regular expression',
-  'src/adapters/metrics/registry.ts': 'the help of a metric, beside its name',
-  'src/adapters/ssh/connection.ts': 'what ssh2 says of a failure',
-  'src/adapters/ssh/host-keys.ts': 'what ssh2 says of a failure',
-  'src/adapters/ssh/run-command.ts': 'what ssh2 says of a failure',
-  'src/adapters/discord/permissions.ts': 'what Discord calls its permissions',
+  'src/adapters/metrics/registry.ts': 'metric help text, kept next to the metric name',
+  'src/adapters/ssh/connection.ts': 'ssh2 error messages',
+  'src/adapters/ssh/host-keys.ts': 'ssh2 error messages',
+  'src/adapters/ssh/run-command.ts': 'ssh2 error messages',
+  'src/adapters/discord/permissions.ts': 'Discord permission names',
   'src/report/html-page.ts': 'a style sheet and a script',
-  'src/report/schema.ts': 'the published JSON Schema, each description beside its field',
-  'src/simulator/': 'it imitates what LXD and snapd say',
+  'src/report/schema.ts': 'field descriptions of the published JSON Schema',
+  'src/simulator/': 'imitated LXD and snapd output',
 };
 
-describe('rules of direction', () => {
-  test('every file of src and commands was read', () => {
+describe('architecture rules', () => {
+  test('finds source files for every module', () => {
     expect(SOURCES.length).toBeGreaterThan(30);
-    for (const room of Object.keys(MAY_IMPORT)) {
-      if (room === 'report' && !SOURCES.some((file) => roomOf(file.path) === 'report')) continue;
-      expect(SOURCES.filter((file) => roomOf(file.path) === room).length, room).toBeGreaterThan(0);
+    for (const moduleName of Object.keys(ALLOWED_IMPORTS)) {
+      if (moduleName === 'report' && !SOURCES.some((file) => getModule(file.path) === 'report')) continue;
+      expect(SOURCES.filter((file) => getModule(file.path) === moduleName).length, moduleName).toBeGreaterThan(0);
     }
     expect(SOURCES.flatMap((file) => file.imports).length).toBeGreaterThan(SOURCES.length);
   });
 
-  test('every relative import leads to a file, in tests too, which nobody type-checks', () => {
+  test('resolves every relative import, including those in tests, which are not type-checked', () => {
     const files = [...SOURCES, ...listSources('test').map(readSource)];
-    // A text for another process stands in some tests: it is read from the root.
-    const leads = (from: string, name: string): boolean =>
+    // Some tests embed a script for a child process. Its imports are relative to the repository root.
+    const resolves = (from: string, name: string): boolean =>
       existsSync(resolve(ROOT, dirname(from), name)) || existsSync(resolve(ROOT, name));
-    const lost = files.flatMap(({ path, imports }) =>
-      imports.filter((name) => name.startsWith('.') && !leads(path, name)).map((name) => `${path} imports ${name}`),
+    const unresolved = files.flatMap(({ path, imports }) =>
+      imports.filter((name) => name.startsWith('.') && !resolves(path, name)).map((name) => `${path} imports ${name}`),
     );
-    expect(lost).toEqual([]);
+    expect(unresolved).toEqual([]);
   });
 
-  test('each room imports only from the rooms that it may', () => {
-    const wrong = SOURCES.flatMap((file) => {
-      const allowed = allowedFor(roomOf(file.path));
+  test('each module imports only the modules that it is allowed to', () => {
+    const violations = SOURCES.flatMap((file) => {
+      const allowed = getAllowedImports(getModule(file.path));
       if (allowed === 'everything') return [];
-      return importedRooms(file)
-        .filter(({ room }) => !allowed.includes(room))
+      return listModuleImports(file)
+        .filter(({ moduleName }) => !allowed.includes(moduleName))
         .map(({ path }) => `${file.path} imports ${path}`);
     });
-    expect(wrong).toEqual([]);
+    expect(violations).toEqual([]);
   });
 
-  test('a room of the app knows only those before it', () => {
-    const appRoomOf = (path: string): number => APP_ROOMS.indexOf(/^src\/app\/([a-z]+)\//.exec(path)?.[1] ?? '');
-    const files = SOURCES.filter((file) => roomOf(file.path) === 'app');
-    expect(files.filter(({ path }) => appRoomOf(path) === -1).map(({ path }) => path)).toEqual([]);
-    const wrong = files.flatMap((file) =>
-      importedRooms(file)
-        .filter(({ room, path }) => room === 'app' && appRoomOf(path) > appRoomOf(file.path))
+  test('each submodule of app imports only the submodules listed before it', () => {
+    const getAppModuleIndex = (path: string): number =>
+      APP_MODULES.indexOf(/^src\/app\/([a-z]+)\//.exec(path)?.[1] ?? '');
+    const files = SOURCES.filter((file) => getModule(file.path) === 'app');
+    expect(files.filter(({ path }) => getAppModuleIndex(path) === -1).map(({ path }) => path)).toEqual([]);
+    const violations = files.flatMap((file) =>
+      listModuleImports(file)
+        .filter(
+          ({ moduleName, path }) => moduleName === 'app' && getAppModuleIndex(path) > getAppModuleIndex(file.path),
+        )
         .map(({ path }) => `${file.path} imports ${path}`),
     );
-    expect(wrong).toEqual([]);
+    expect(violations).toEqual([]);
   });
 
-  test('ports see types of the message model only', () => {
-    const wrong = SOURCES.filter((file) => roomOf(file.path) === 'ports').flatMap((file) =>
-      importedRooms(file)
-        .filter(({ room, path }) => room === 'chat' && path !== 'src/chat/message.ts')
+  test('ports import only the message model from the chat module', () => {
+    const violations = SOURCES.filter((file) => getModule(file.path) === 'ports').flatMap((file) =>
+      listModuleImports(file)
+        .filter(({ moduleName, path }) => moduleName === 'chat' && path !== 'src/chat/message.ts')
         .map(({ path }) => `${file.path} imports ${path}`),
     );
-    expect(wrong).toEqual([]);
+    expect(violations).toEqual([]);
   });
 
-  test('a rehearsal shares neither diagnosis, planner nor parsers with what it tests', () => {
-    const wrong = SOURCES.filter((file) => roomOf(file.path) === 'simulator').flatMap((file) =>
-      importedRooms(file)
+  test('the simulator does not import the diagnosis, planner or parsers that it is used to test', () => {
+    const violations = SOURCES.filter((file) => getModule(file.path) === 'simulator').flatMap((file) =>
+      listModuleImports(file)
         .filter(({ path }) => /src\/(domain\/(diagnosis|planner|strategies)|lxd\/parse)\b/.test(path))
         .map(({ path }) => `${file.path} imports ${path}`),
     );
-    expect(wrong).toEqual([]);
+    expect(violations).toEqual([]);
   });
 
-  test('each SDK is imported in one folder', () => {
-    const wrong = SOURCES.flatMap((file) =>
+  test('each SDK is imported only by the modules that own it', () => {
+    const violations = SOURCES.flatMap((file) =>
       file.imports.flatMap((name) => {
-        const sdk = Object.keys(SDK_ROOMS).find((key) =>
+        const sdk = Object.keys(SDK_MODULES).find((key) =>
           key.endsWith('/') ? name.startsWith(key) : name === key || name.startsWith(`${key}/`),
         );
-        if (sdk === undefined || SDK_ROOMS[sdk]?.includes(roomOf(file.path))) return [];
+        if (sdk === undefined || SDK_MODULES[sdk]?.includes(getModule(file.path))) return [];
         return [`${file.path} imports ${name}`];
       }),
     );
-    expect(wrong).toEqual([]);
+    expect(violations).toEqual([]);
   });
 
-  test('domain knows no node module but crypto', () => {
-    const wrong = SOURCES.filter((file) => roomOf(file.path) === 'domain').flatMap((file) =>
+  test('domain imports no package or Node.js module except crypto', () => {
+    const violations = SOURCES.filter((file) => getModule(file.path) === 'domain').flatMap((file) =>
       file.imports
         .filter((name) => !name.startsWith('.') && name !== 'node:crypto')
         .map((name) => `${file.path} imports ${name}`),
     );
-    expect(wrong).toEqual([]);
+    expect(violations).toEqual([]);
   });
 
-  test('sentences are made in words alone', () => {
+  test('user-facing text is defined only in src/messages', () => {
     const files = SOURCES.filter(({ path }) => path.startsWith('src/')).map(({ path }) => {
-      const prose = proseIn(readFileSync(join(ROOT, path), 'utf8'));
+      const prose = findProse(readFileSync(join(ROOT, path), 'utf8'));
       return { path, prose };
     });
-    const isIn = (path: string, places: readonly string[]): boolean => places.some((place) => path.startsWith(place));
-    const known = Object.keys(NO_SENTENCES);
-    const wrong = files.filter(({ path }) => !isIn(path, known));
-    expect(wrong.flatMap(({ path, prose }) => prose.map((text) => `${path}: ${text}`))).toEqual([]);
-    // An exception that nothing needs any more goes.
-    const needed = files.filter(({ prose }) => prose.length > 0);
-    expect(known.filter((place) => !needed.some(({ path }) => path.startsWith(place)))).toEqual([]);
+    const isIn = (path: string, prefixes: readonly string[]): boolean =>
+      prefixes.some((prefix) => path.startsWith(prefix));
+    const exceptions = Object.keys(PROSE_EXCEPTIONS);
+    const violations = files.filter(({ path }) => !isIn(path, exceptions));
+    expect(violations.flatMap(({ path, prose }) => prose.map((text) => `${path}: ${text}`))).toEqual([]);
+    // Fail on exceptions that no file needs, so that they are removed.
+    const filesWithProse = files.filter(({ prose }) => prose.length > 0);
+    expect(exceptions.filter((prefix) => !filesWithProse.some(({ path }) => path.startsWith(prefix)))).toEqual([]);
   });
 
-  test('the admission check is the only way into running, and the only source of a lease', () => {
-    const using = (pattern: RegExp) =>
+  test('only the admission check can set a run to running or acquire a lease', () => {
+    const listFilesMatching = (pattern: RegExp) =>
       SOURCES.filter(({ text }) => pattern.test(text))
         .map(({ path }) => path)
         .toSorted();
-    expect(using(/\bto: 'running'/)).toEqual(['src/engine/journal.ts']);
-    expect(using(/\.enterRunning\(/)).toEqual(['src/engine/admission/admit.ts']);
-    expect(using(/\b(?:acquireLease|grantLease)\b/)).toEqual([
+    expect(listFilesMatching(/\bto: 'running'/)).toEqual(['src/engine/journal.ts']);
+    expect(listFilesMatching(/\.enterRunning\(/)).toEqual(['src/engine/admission/admit.ts']);
+    expect(listFilesMatching(/\b(?:acquireLease|grantLease)\b/)).toEqual([
       'src/engine/admission/admit.ts',
       'src/engine/lease/run-lease.ts',
     ]);
-    expect(using(/\bleaseClient\.acquire\(|\blease\.until = /)).toEqual(['src/engine/lease/run-lease.ts']);
-    // `recordIntent` refuses without a lease, and `step.ts` sends nothing without it.
-    expect(using(/\bsendStep\(/)).toEqual(['src/engine/execution/execute-step.ts', 'src/engine/send.ts']);
-    expect(using(/\bsendCleanup\(/)).toEqual(['src/engine/completion/clean-up.ts', 'src/engine/send.ts']);
+    expect(listFilesMatching(/\bleaseClient\.acquire\(|\blease\.until = /)).toEqual(['src/engine/lease/run-lease.ts']);
+    // `recordIntent` fails without a lease, and `execute-step.ts` sends no step without a recorded intent.
+    expect(listFilesMatching(/\bsendStep\(/)).toEqual(['src/engine/execution/execute-step.ts', 'src/engine/send.ts']);
+    expect(listFilesMatching(/\bsendCleanup\(/)).toEqual(['src/engine/completion/clean-up.ts', 'src/engine/send.ts']);
   });
 
   test('domain is synchronous', () => {
-    const wrong = SOURCES.filter(
+    const violations = SOURCES.filter(
       (file) =>
-        roomOf(file.path) === 'domain' &&
+        getModule(file.path) === 'domain' &&
         /\basync\s+function|\basync\s*\(|\bPromise\s*[<.(]|\bawait\s+[a-z]+[.(]/.test(file.text),
     );
-    expect(wrong.map((file) => file.path)).toEqual([]);
+    expect(violations.map((file) => file.path)).toEqual([]);
   });
 
-  test('the environment is read in config alone', () => {
-    const wrong = SOURCES.filter((file) => roomOf(file.path) !== 'config' && /\bprocess\.env\b/.test(file.text));
-    expect(wrong.map((file) => file.path)).toEqual([]);
-  });
-
-  test('clock, randomness and timers come from the ports', () => {
-    const free = (room: string): boolean =>
-      room.startsWith('adapters/') || room === 'simulator' || COMPOSITION.includes(room);
-    const wrong = SOURCES.filter((file) => !free(roomOf(file.path)) && NONDETERMINISM.test(file.text));
-    expect(wrong.map((file) => file.path)).toEqual([]);
-  });
-
-  test('only cli imports main', () => {
-    const wrong = SOURCES.filter(
-      (file) => roomOf(file.path) !== 'cli' && importedRooms(file).some(({ path }) => path === 'src/bootstrap.ts'),
+  test('only config reads environment variables', () => {
+    const violations = SOURCES.filter(
+      (file) => getModule(file.path) !== 'config' && /\bprocess\.env\b/.test(file.text),
     );
-    expect(wrong.map((file) => file.path)).toEqual([]);
+    expect(violations.map((file) => file.path)).toEqual([]);
   });
 
-  test('there are no cycles, types included', () => {
+  test('the clock, randomness and timers are accessed through ports', () => {
+    const isExempt = (moduleName: string): boolean =>
+      moduleName.startsWith('adapters/') || moduleName === 'simulator' || COMPOSITION_ROOTS.includes(moduleName);
+    const violations = SOURCES.filter((file) => !isExempt(getModule(file.path)) && NONDETERMINISM.test(file.text));
+    expect(violations.map((file) => file.path)).toEqual([]);
+  });
+
+  test('only cli imports bootstrap', () => {
+    const violations = SOURCES.filter(
+      (file) =>
+        getModule(file.path) !== 'cli' && listModuleImports(file).some(({ path }) => path === 'src/bootstrap.ts'),
+    );
+    expect(violations.map((file) => file.path)).toEqual([]);
+  });
+
+  test('there are no import cycles, including type-only imports', () => {
     expect(findCycle()).toBeNull();
   });
 });
 
 function findCycle(): readonly string[] | null {
-  const edges = new Map(SOURCES.map((file) => [file.path, importedRooms(file).map(({ path }) => path)]));
+  const edges = new Map(SOURCES.map((file) => [file.path, listModuleImports(file).map(({ path }) => path)]));
   const done = new Set<string>();
   const walk = (path: string, trail: readonly string[]): readonly string[] | null => {
     const at = trail.indexOf(path);

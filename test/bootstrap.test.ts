@@ -1,4 +1,4 @@
-/** The composition root over a real data directory: what it says of the directory that it opens. */
+/** Tests the warnings that the composition root logs when it opens a real data directory. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -38,11 +38,11 @@ async function warningsAtStart(): Promise<readonly string[]> {
   return log.lines.filter(({ level }) => level === 'warn' || level === 'error').map(({ message }) => message);
 }
 
-test('a data directory whose timeline is the one that was last written is opened without a word', async () => {
+test('logs no warning when the timeline matches the last recorded entry', async () => {
   expect(await warningsAtStart()).toEqual([]);
 });
 
-test('a database that was taken away is told at the start, not only when somebody asks for an audit', async () => {
+test('reports a deleted database at startup, without waiting for an audit', async () => {
   rmSync(join(folder.path, 'lockstep.db'));
   expect((await warningsAtStart()).join()).toContain('entry 1 had been recorded');
 });

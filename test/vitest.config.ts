@@ -3,11 +3,14 @@ import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { TAGS } from './support/long.ts';
-import { describeMissingPrograms } from './support/programs.ts';
+import { formatMissingPrograms } from './support/programs.ts';
 import { SummaryReporter } from './support/reporter.ts';
 
-/** Files that start rehearsal clusters. They come first, since a long one at the end would keep a single core busy. */
-const CLUSTERS = /\/test\/(?:e2e\/|simulator\/contract-looks\.|docs\/commands\.)/;
+/**
+ * Test files that start simulated clusters. They run first, because a slow file at the end would leave all but one core
+ * idle.
+ */
+const CLUSTERS = /\/test\/(?:e2e\/|simulator\/contract-probes\.|docs\/commands\.)/;
 
 class ClustersFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
@@ -16,7 +19,7 @@ class ClustersFirst extends BaseSequencer {
   }
 }
 
-/** The suite that runs anywhere, without root: everything but what waits for minutes and the scenarios on real LXD daemons. */
+/** The default suite, which runs anywhere without root. It excludes slow tests and tests on real LXD daemons. */
 export default defineConfig({
   root: fileURLToPath(new URL('..', import.meta.url)),
   test: {
@@ -28,7 +31,7 @@ export default defineConfig({
       new SummaryReporter({
         isExcluded: ({ tags }) => tags.includes('long'),
         notes: [
-          ...describeMissingPrograms(),
+          ...formatMissingPrograms(),
           'Not included: the long tests and those that need root or real LXD daemons. See docs/development.md.',
         ],
       }),
@@ -36,16 +39,17 @@ export default defineConfig({
     sequence: { sequencer: ClustersFirst },
     globalSetup: ['test/support/build.ts', 'test/support/ram-directory.ts'],
     setupFiles: ['test/support/seed.ts'],
-    // Modules are loaded once per worker and not once per file, which would cost more than the tests: no file may leave anything
-    // behind for the next.
+    // Load modules once per worker, because loading them per file would take longer than the tests. Test files must
+    // therefore not leak state.
     isolate: false,
-    // Keeps transformed modules between runs, keyed by their content.
+    // Cache transformed modules between runs, keyed by their content.
     experimental: { fsModuleCache: true },
-    // One more than there are cores: many tests wait for a child process or a socket.
+    // Use one more worker than there are cores, because many tests wait for a child process or a socket.
     maxWorkers: availableParallelism() + 1,
-    // In MB. Properties make much that is garbage at once, and with little room for it most time goes into collecting.
+    // Sizes are in MB. Property tests create many short-lived objects, and with a small young generation most time goes
+    // to garbage collection.
     execArgv: ['--max-semi-space-size=64', '--min-semi-space-size=32'],
-    // For what hangs: ten times what the slowest test takes on an idle machine.
+    // This timeout only catches hung tests. It is ten times the duration of the slowest test on an idle machine.
     testTimeout: 300_000,
     hookTimeout: 300_000,
     coverage: {

@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { SummaryReporter } from './support/reporter.ts';
 
-/** The scenarios on real LXD daemons: root, Debian; two files at a time, each with a lab of its own. */
+/** Tests on real LXD daemons. They require root and Debian. Two files run at a time, each with its own lab cluster. */
 export default defineConfig({
   root: fileURLToPath(new URL('..', import.meta.url)),
   test: {
@@ -10,7 +10,8 @@ export default defineConfig({
     globalSetup: ['test/matrix/build.ts'],
     reporters: [new SummaryReporter({ listsTests: true })],
     maxWorkers: 2,
-    // Only ends a test that hangs. The slowest takes 200 s, most of it waiting for a member to count as dead.
+    // This timeout only catches hung tests. The slowest test takes 200 s, mostly waiting for a member to be considered
+    // dead.
     testTimeout: 600_000,
     hookTimeout: 240_000,
   },

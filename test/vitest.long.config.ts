@@ -5,7 +5,10 @@ import { defineConfig } from 'vitest/config';
 import { TAGS } from './support/long.ts';
 import { SummaryReporter } from './support/reporter.ts';
 
-/** Found rather than listed, so that a test that leaves the short suite cannot be forgotten here. */
+/**
+ * Test files that use tags. They are discovered and not listed, so that a test excluded from the short suite always
+ * runs here.
+ */
 const FILES_WITH_TAGS = readdirSync(new URL('.', import.meta.url), { recursive: true, encoding: 'utf8' })
   .filter((name) => /(?<!\.lab|\.root|\.long)\.test\.ts$/.test(name))
   .filter((name) => /\btags: |@module-tag /.test(readFileSync(new URL(name, import.meta.url), 'utf8')))
@@ -16,12 +19,15 @@ const EACH_PROJECT = {
   tags: TAGS,
   setupFiles: ['test/support/seed.ts'],
   env: { SUITE: 'long' },
-  // Only ends a test that hangs: the slowest recovery takes half a minute on an idle machine.
+  // This timeout only catches hung tests. The slowest recovery takes about 30 s on an idle machine.
   testTimeout: 600_000,
   hookTimeout: 600_000,
 };
 
-/** What `npm test` leaves out and needs no root: whole recoveries on simulated clusters, and the tagged tests of other files. */
+/**
+ * The tests that `npm test` skips and that do not need root: complete recoveries on simulated clusters, and tagged
+ * tests in other files.
+ */
 export default defineConfig({
   root: EACH_PROJECT.root,
   test: {
@@ -34,7 +40,7 @@ export default defineConfig({
     reporters: [
       new SummaryReporter({ isExcluded: ({ project, tags }) => project.name === 'tagged' && tags.length === 0 }),
     ],
-    // Each file has one cluster at a time, which keeps a core busy.
+    // Each file runs one simulated cluster at a time, which uses a full core.
     maxWorkers: availableParallelism(),
   },
 });

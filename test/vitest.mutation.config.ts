@@ -2,7 +2,10 @@ import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { TAGS } from './support/long.ts';
 
-/** The one worker of `npm run mutate`, which holds the domain's tests and runs those that a mutant may be noticed by. */
+/**
+ * Configures the single worker of `npm run mutate`, which loads the domain tests and runs those that could detect a
+ * mutant.
+ */
 export default defineConfig({
   root: fileURLToPath(new URL('..', import.meta.url)),
   test: {
@@ -12,7 +15,7 @@ export default defineConfig({
     pool: 'threads',
     isolate: false,
     maxWorkers: 1,
-    // A machine with other work may be slow: an endless loop is Stryker's to end.
+    // Disable the timeout, because a busy machine may be slow. Stryker stops infinite loops.
     testTimeout: 0,
     reporters: [{}],
     onConsoleLog: () => false,

@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { SummaryReporter } from './support/reporter.ts';
 
-/** What takes root and Debian, but no LXD: the package, installed and started in a copy of this machine. */
+/** Tests that require root and Debian but not LXD. They install and start the package in a copy of this machine. */
 export default defineConfig({
   root: fileURLToPath(new URL('..', import.meta.url)),
   test: {

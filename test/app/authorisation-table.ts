@@ -1,12 +1,16 @@
 /**
- * Who may do what: every command and every button, for every kind of person, under every kind of policy. The only place where the
- * expected outcomes stand. One letter per person, in the order of `PEOPLE`:
+ * The authorization matrix: the expected outcome of every command and button, for every kind of user, under every
+ * policy. Each outcome string has one letter per user, in the order of `PEOPLE`:
  *
- *   y  done                              n  refused: not allowed
- *   p  recorded, another approval needed o  refused: one's own run
- *   h  hidden: for this person there is  c  refused: the console does not count
- *      no such cluster, run or button    w  refused: outside the change window
- *   g  refused: break-glass without words e  refused: the time of the run is over
+ * - y: allowed
+ * - p: approval recorded, another approval is required
+ * - h: hidden, the cluster, run or button does not exist for this user
+ * - n: refused, the user lacks the role
+ * - o: refused, the user requested the run
+ * - c: refused, approvals from the console are disabled
+ * - w: refused, outside the change window
+ * - g: refused, a break-glass reason is required
+ * - e: refused, the run has expired
  */
 import type { ClusterOptions } from '../support/cluster.ts';
 import { aPerson } from '../support/cluster.ts';
@@ -20,15 +24,15 @@ export const PEOPLE = {
   operator: aPerson('slack:UOPER'),
   approver: aPerson('slack:UAPPR'),
   both: aPerson('slack:UBOTH'),
-  /** Operator and approver, who asked for the run. */
+  /** The user who requested the run. Has both the operator and the approver role. */
   requester: aPerson('slack:UREQ'),
   breakGlass: aPerson('slack:UGLASS'),
   outsider: aPerson('slack:UOUT'),
-  /** Operator and approver by a name typed at a console. */
+  /** A console user with the operator and approver roles, identified only by the name typed at the console. */
   console: aPerson('console:carl'),
-  /** Approver as a member of a Slack user group. */
+  /** Has the approver role through a Slack user group. */
   slackGroup: aPerson('slack:UGROUP', ['slack:group:S1']),
-  /** Operator by a Discord role. */
+  /** Has the operator role through a Discord role. */
   discordRole: aPerson('discord:77', ['discord:role:42']),
 } as const;
 
@@ -38,25 +42,27 @@ const ROLES: Roles = {
   approvers: ['slack:UAPPR', 'slack:UBOTH', 'slack:UREQ', 'console:carl', 'slack:group:S1'],
 };
 
-/** The tests' moment is a Monday. */
-const CLOSED: ClusterConfig['changeWindow'] = { days: ['sun'], from: '01:00', to: '02:00', timezone: 'UTC' };
+/** A change window that is closed during the tests, whose clock is set to a Monday. */
+const CLOSED_WINDOW: ClusterConfig['changeWindow'] = { days: ['sun'], from: '01:00', to: '02:00', timezone: 'UTC' };
 
 export const POLICIES = {
   defaults: { roles: ROLES },
   required: { roles: ROLES, approvals: { required: 2 } },
   allowRequester: { roles: ROLES, approvals: { allowRequester: true } },
   noConsole: { roles: ROLES, approvals: { console: false, breakGlass: ['console:carl'] } },
-  /** As the configuration fills in what was left out. */
+  /** The default roles that apply when the configuration omits `roles`. */
   rolesOmitted: { roles: { viewers: ['*'], operators: [], approvers: [] } },
-  windowClosed: { roles: ROLES, changeWindow: CLOSED },
+  windowClosed: { roles: ROLES, changeWindow: CLOSED_WINDOW },
   breakGlass: { roles: ROLES, approvals: { breakGlass: ['slack:UGLASS', 'slack:UREQ'] } },
-  breakGlassAtNight: { roles: ROLES, changeWindow: CLOSED, approvals: { breakGlass: ['slack:UGLASS'] } },
-  /** The time of the pending run is over. */
+  breakGlassAtNight: { roles: ROLES, changeWindow: CLOSED_WINDOW, approvals: { breakGlass: ['slack:UGLASS'] } },
+  /** The pending run expires before the user acts on it. */
   expired: { roles: ROLES, approvals: { expiresMs: 1 } },
 } as const satisfies Readonly<Record<string, ClusterOptions>>;
 
-/** Each setting that decides about people, and the policies that turn it. A new setting has to be put here. */
-export const TURNED: Readonly<Record<keyof ApprovalPolicy | keyof Roles | 'changeWindow', readonly PolicyName[]>> = {
+/** Maps each authorization setting to the test policies that vary it. Every new setting must be added here. */
+export const POLICIES_BY_SETTING: Readonly<
+  Record<keyof ApprovalPolicy | keyof Roles | 'changeWindow', readonly PolicyName[]>
+> = {
   required: ['required'],
   allowRequester: ['allowRequester'],
   expiresMs: ['expired'],
@@ -71,9 +77,11 @@ export const TURNED: Readonly<Record<keyof ApprovalPolicy | keyof Roles | 'chang
 export type PersonName = keyof typeof PEOPLE;
 export type PolicyName = keyof typeof POLICIES;
 
-/** In which state the run is, when somebody tries; `none` without a run, `pending-break-glass` and `pending-take-over` with one that takes
- * nothing else. */
-export type Stage =
+/**
+ * The state that exists when the user makes the attempt. `none` means that there is no run. `pending-break-glass` and
+ * `pending-take-over` are pending runs that accept only a break-glass approval.
+ */
+export type InitialState =
   | 'none'
   | 'pending'
   | 'pending-break-glass'
@@ -83,35 +91,38 @@ export type Stage =
   | 'incident';
 
 interface Row {
-  readonly stage: Stage;
-  /** What the policy is asked for; null for anyone. */
+  readonly stage: InitialState;
+  /** The permission that the command requires, or null if everyone may use it. */
   readonly asks: PolicyAction | null;
-  /** What becomes of it when it is allowed. */
+  /** The expected effect if the attempt is allowed. */
   readonly effect: 'answer' | 'draft' | 'approved' | 'rejected' | 'aborted' | 'abort-asked' | 'resumed' | 'incident';
   readonly defaults: string;
   readonly policies?: Readonly<Partial<Record<PolicyName, string>>>;
 }
 
-const EVERYBODY = 'yyyyyyyyyy';
-const VIEW = { defaults: 'yyyyyhhyyy', rolesOmitted: EVERYBODY, glass: 'yyyyyyhyyy' };
-/** Without a name in the line there is nothing to hide behind: the answer says that there is nothing to see. */
-const LOOK = { defaults: 'yyyyynnyyy', rolesOmitted: EVERYBODY, glass: 'yyyyyynyyy' };
-const viewing = (from: typeof VIEW): Pick<Row, 'asks' | 'defaults' | 'policies'> => ({
+const ALL_ALLOWED = 'yyyyyyyyyy';
+const VIEW = { defaults: 'yyyyyhhyyy', rolesOmitted: ALL_ALLOWED, glass: 'yyyyyyhyyy' };
+/**
+ * Outcomes for read commands that name no cluster. There is no cluster to hide, so a user without view access is
+ * refused.
+ */
+const VIEW_UNNAMED = { defaults: 'yyyyynnyyy', rolesOmitted: ALL_ALLOWED, glass: 'yyyyyynyyy' };
+const viewOutcomes = (from: typeof VIEW): Pick<Row, 'asks' | 'defaults' | 'policies'> => ({
   asks: 'view',
   defaults: from.defaults,
   policies: { rolesOmitted: from.rolesOmitted, breakGlass: from.glass, breakGlassAtNight: from.glass },
 });
 
-const NOBODY = 'nnnnnnnnnn';
+const ALL_REFUSED = 'nnnnnnnnnn';
 const OPERATE: Pick<Row, 'asks' | 'defaults' | 'policies'> = {
   asks: 'operate',
   defaults: 'nynyynnyny',
-  policies: { rolesOmitted: NOBODY },
+  policies: { rolesOmitted: ALL_REFUSED },
 };
 const OPERATE_HIDDEN: Pick<Row, 'asks' | 'defaults' | 'policies'> = {
   asks: 'operate',
   defaults: 'nynyyhhyny',
-  policies: { rolesOmitted: NOBODY, breakGlass: 'nynyynhyny', breakGlassAtNight: 'nynyynhyny' },
+  policies: { rolesOmitted: ALL_REFUSED, breakGlass: 'nynyynhyny', breakGlassAtNight: 'nynyynhyny' },
 };
 const APPROVE: Omit<Row, 'effect'> = {
   stage: 'pending',
@@ -128,7 +139,7 @@ const APPROVE: Omit<Row, 'effect'> = {
     expired: 'hhhhhhhhhh',
   },
 };
-/** Where the run is named, its end is told. */
+/** If the command names an expired run, the reply says that the run has expired. */
 const EXPIRED = 'eeeeehheee';
 const BREAK_GLASS: Omit<Row, 'effect'> = {
   stage: 'pending',
@@ -136,22 +147,25 @@ const BREAK_GLASS: Omit<Row, 'effect'> = {
   defaults: 'nnnnnhhnnn',
   policies: {
     noConsole: 'nnnnnhhcnn',
-    rolesOmitted: NOBODY,
+    rolesOmitted: ALL_REFUSED,
     breakGlass: 'nnnnyyhnnn',
     breakGlassAtNight: 'nnnnnyhnnn',
     expired: 'hhhhhhhhhh',
   },
 };
-/** A plan that takes break-glass only: whoever is named for it, and nobody by a role. */
-const GIVEN_UP: Row = {
+/**
+ * Approving a plan that requires break-glass. Only users listed in `breakGlass` may approve it; the approver role is
+ * not enough.
+ */
+const BREAK_GLASS_ONLY: Row = {
   ...BREAK_GLASS,
   stage: 'pending-break-glass',
   effect: 'approved',
   policies: { ...BREAK_GLASS.policies, expired: EXPIRED },
 };
-const GIVEN_UP_WITHOUT_WORDS: Row = {
-  ...GIVEN_UP,
-  policies: { ...GIVEN_UP.policies, breakGlass: 'nnnngghnnn', breakGlassAtNight: 'nnnnnghnnn' },
+const BREAK_GLASS_ONLY_WITHOUT_REASON: Row = {
+  ...BREAK_GLASS_ONLY,
+  policies: { ...BREAK_GLASS_ONLY.policies, breakGlass: 'nnnngghnnn', breakGlassAtNight: 'nnnnnghnnn' },
 };
 const REJECT: Omit<Row, 'effect'> = {
   stage: 'pending',
@@ -166,69 +180,74 @@ const REJECT: Omit<Row, 'effect'> = {
   },
 };
 
-/** Who could approve it may reject it. */
-const GIVEN_UP_REJECTED: Row = {
+/** A user who may approve a break-glass plan may also reject it. */
+const BREAK_GLASS_ONLY_REJECTED: Row = {
   ...REJECT,
   stage: 'pending-break-glass',
   effect: 'rejected',
   policies: { ...REJECT.policies, breakGlass: 'nnyyyyhyyn', breakGlassAtNight: 'nnyyyyhyyn', expired: EXPIRED },
 };
 
-/** A person's word for a step that changes or protects something: an approver's who did not ask, whatever `allowRequester` says. */
-const VOUCH: Row = {
+/**
+ * Marking a step that changes or protects something as done. This requires an approver other than the requester,
+ * regardless of `allowRequester`.
+ */
+const MARK_DONE: Row = {
   stage: 'paused',
   asks: 'approve',
   effect: 'resumed',
   defaults: 'nnyyohhyyn',
   policies: {
     noConsole: 'nnyyohhcyn',
-    rolesOmitted: NOBODY,
+    rolesOmitted: ALL_REFUSED,
     breakGlass: 'nnyyonhyyn',
     breakGlassAtNight: 'nnyyonhyyn',
   },
 };
-/** Typed, who may see nothing at all is told so. */
-const VOUCH_TYPED: Row = {
-  ...VOUCH,
+/**
+ * The same override as a typed command: a user who may view no cluster gets a refusal instead of a "not found" reply.
+ */
+const MARK_DONE_TYPED: Row = {
+  ...MARK_DONE,
   defaults: 'nnyyonnyyn',
   policies: {
-    rolesOmitted: NOBODY,
+    rolesOmitted: ALL_REFUSED,
     noConsole: 'nnyyonncyn',
     breakGlass: 'nnyyonnyyn',
     breakGlassAtNight: 'nnyyonnyyn',
   },
 };
 
-/** By what is typed. The first word is the command. */
+/** Expected outcomes by command line. The first word of each key is the command name. */
 export const LINES: Readonly<Record<string, Row>> = {
-  help: { stage: 'none', asks: null, effect: 'answer', defaults: EVERYBODY },
-  status: { stage: 'none', effect: 'answer', ...viewing(LOOK) },
-  'status prod': { stage: 'none', effect: 'answer', ...viewing(VIEW) },
-  explain: { stage: 'none', effect: 'answer', ...viewing(LOOK) },
-  'explain prod': { stage: 'none', effect: 'answer', ...viewing(VIEW) },
-  'check prod --to 5.21.2': { stage: 'none', effect: 'answer', ...viewing(VIEW) },
-  doctor: { stage: 'none', effect: 'answer', ...viewing(LOOK) },
-  runs: { stage: 'pending', effect: 'answer', ...viewing(LOOK) },
-  'runs RUN': { stage: 'running', effect: 'answer', ...viewing(LOOK) },
-  'runs RUN --text': { stage: 'paused', effect: 'answer', ...viewing(LOOK) },
-  'incident list': { stage: 'incident', effect: 'answer', ...viewing(LOOK) },
-  'incident list prod': { stage: 'incident', effect: 'answer', ...viewing(LOOK) },
+  help: { stage: 'none', asks: null, effect: 'answer', defaults: ALL_ALLOWED },
+  status: { stage: 'none', effect: 'answer', ...viewOutcomes(VIEW_UNNAMED) },
+  'status prod': { stage: 'none', effect: 'answer', ...viewOutcomes(VIEW) },
+  explain: { stage: 'none', effect: 'answer', ...viewOutcomes(VIEW_UNNAMED) },
+  'explain prod': { stage: 'none', effect: 'answer', ...viewOutcomes(VIEW) },
+  'check prod --to 5.21.2': { stage: 'none', effect: 'answer', ...viewOutcomes(VIEW) },
+  doctor: { stage: 'none', effect: 'answer', ...viewOutcomes(VIEW_UNNAMED) },
+  runs: { stage: 'pending', effect: 'answer', ...viewOutcomes(VIEW_UNNAMED) },
+  'runs RUN': { stage: 'running', effect: 'answer', ...viewOutcomes(VIEW_UNNAMED) },
+  'runs RUN --text': { stage: 'paused', effect: 'answer', ...viewOutcomes(VIEW_UNNAMED) },
+  'incident list': { stage: 'incident', effect: 'answer', ...viewOutcomes(VIEW_UNNAMED) },
+  'incident list prod': { stage: 'incident', effect: 'answer', ...viewOutcomes(VIEW_UNNAMED) },
   'incident open prod "no answer"': { stage: 'none', effect: 'incident', ...OPERATE },
   'incident ack': { stage: 'incident', effect: 'incident', ...OPERATE },
   'incident mitigate': { stage: 'incident', effect: 'incident', ...OPERATE },
   'incident resolve INCIDENT': { stage: 'incident', effect: 'incident', ...OPERATE },
   'incident lead carl': { stage: 'incident', effect: 'incident', ...OPERATE },
   'incident note INCIDENT "the rack was moved"': { stage: 'incident', effect: 'incident', ...OPERATE },
-  'watch list': { stage: 'none', effect: 'answer', ...viewing(LOOK) },
+  'watch list': { stage: 'none', effect: 'answer', ...viewOutcomes(VIEW_UNNAMED) },
   'watch on': { stage: 'none', effect: 'answer', ...OPERATE },
   'watch on prod': { stage: 'none', effect: 'answer', ...OPERATE },
   'watch off prod': { stage: 'none', effect: 'answer', ...OPERATE },
   'watch mute prod 2h': { stage: 'none', effect: 'answer', ...OPERATE },
-  timeline: { stage: 'running', effect: 'answer', ...viewing(LOOK) },
-  'timeline RUN': { stage: 'running', effect: 'answer', ...viewing(LOOK) },
-  'timeline INCIDENT --format html': { stage: 'incident', effect: 'answer', ...viewing(LOOK) },
-  'timeline prod --format csv': { stage: 'running', effect: 'answer', ...viewing(LOOK) },
-  'wait RUN': { stage: 'running', effect: 'answer', ...viewing(LOOK) },
+  timeline: { stage: 'running', effect: 'answer', ...viewOutcomes(VIEW_UNNAMED) },
+  'timeline RUN': { stage: 'running', effect: 'answer', ...viewOutcomes(VIEW_UNNAMED) },
+  'timeline INCIDENT --format html': { stage: 'incident', effect: 'answer', ...viewOutcomes(VIEW_UNNAMED) },
+  'timeline prod --format csv': { stage: 'running', effect: 'answer', ...viewOutcomes(VIEW_UNNAMED) },
+  'wait RUN': { stage: 'running', effect: 'answer', ...viewOutcomes(VIEW_UNNAMED) },
   'recover prod': { stage: 'none', effect: 'draft', ...OPERATE_HIDDEN },
   'recover prod --take-over': { stage: 'none', effect: 'draft', ...OPERATE_HIDDEN },
   'recover prod --dry-run': { stage: 'none', effect: 'answer', ...OPERATE_HIDDEN },
@@ -236,13 +255,13 @@ export const LINES: Readonly<Record<string, Row>> = {
   approve: { effect: 'approved', ...APPROVE },
   'approve RUN': { effect: 'approved', ...APPROVE, policies: { ...APPROVE.policies, expired: EXPIRED } },
   'approve --break-glass "it burns"': { effect: 'approved', ...BREAK_GLASS },
-  'approve r0': GIVEN_UP_WITHOUT_WORDS,
-  'approve r0 --break-glass "it burns"': GIVEN_UP,
-  'approve r00': { ...GIVEN_UP_WITHOUT_WORDS, stage: 'pending-take-over' },
-  'approve r00 --break-glass "its host is gone"': { ...GIVEN_UP, stage: 'pending-take-over' },
+  'approve r0': BREAK_GLASS_ONLY_WITHOUT_REASON,
+  'approve r0 --break-glass "it burns"': BREAK_GLASS_ONLY,
+  'approve r00': { ...BREAK_GLASS_ONLY_WITHOUT_REASON, stage: 'pending-take-over' },
+  'approve r00 --break-glass "its host is gone"': { ...BREAK_GLASS_ONLY, stage: 'pending-take-over' },
   reject: { effect: 'rejected', ...REJECT },
-  'reject r0': GIVEN_UP_REJECTED,
-  'reject r00': { ...GIVEN_UP_REJECTED, stage: 'pending-take-over' },
+  'reject r0': BREAK_GLASS_ONLY_REJECTED,
+  'reject r00': { ...BREAK_GLASS_ONLY_REJECTED, stage: 'pending-take-over' },
   abort: {
     stage: 'pending',
     effect: 'aborted',
@@ -252,26 +271,32 @@ export const LINES: Readonly<Record<string, Row>> = {
   'abort RUN': { stage: 'running', effect: 'abort-asked', ...OPERATE },
   'abort r0': { stage: 'paused', effect: 'aborted', ...OPERATE },
   'resume retry': { stage: 'paused', effect: 'resumed', ...OPERATE },
-  'resume done': VOUCH_TYPED,
+  'resume done': MARK_DONE_TYPED,
 };
 
-/** By what a button means. */
+/** Expected outcomes by the action of a run button. */
 export const BUTTONS: Readonly<Record<ActionRecord['kind'], Row>> = {
   approve: { effect: 'approved', ...APPROVE, policies: { ...APPROVE.policies, expired: EXPIRED } },
   reject: { effect: 'rejected', ...REJECT, policies: { ...REJECT.policies, expired: EXPIRED } },
   abort: { stage: 'running', effect: 'abort-asked', ...OPERATE_HIDDEN },
   'resume-retry': { stage: 'paused', effect: 'resumed', ...OPERATE_HIDDEN },
-  'resume-done': VOUCH,
+  'resume-done': MARK_DONE,
 };
 
-/** Buttons of a plan that takes break-glass only, by what is written where they ask for words. */
-export const GIVEN_UP_BUTTONS: readonly (readonly [button: ActionRecord['kind'], words: string | null, row: Row])[] = [
-  ['approve', 'it burns', GIVEN_UP],
-  ['approve', null, GIVEN_UP_WITHOUT_WORDS],
-  ['reject', null, GIVEN_UP_REJECTED],
+/**
+ * Expected outcomes for the buttons of a plan that requires break-glass, by the reason entered at the button's prompt.
+ */
+export const BREAK_GLASS_BUTTONS: readonly (readonly [
+  button: ActionRecord['kind'],
+  reason: string | null,
+  row: Row,
+])[] = [
+  ['approve', 'it burns', BREAK_GLASS_ONLY],
+  ['approve', null, BREAK_GLASS_ONLY_WITHOUT_REASON],
+  ['reject', null, BREAK_GLASS_ONLY_REJECTED],
 ];
 
-/** By what a button on an incident's card means. */
+/** Expected outcomes by the action of a button on an incident card. */
 export const INCIDENT_ROWS: Readonly<Record<IncidentButton, Row>> = {
   acknowledge: { stage: 'incident', effect: 'incident', ...OPERATE_HIDDEN },
   mitigate: { stage: 'incident', effect: 'incident', ...OPERATE_HIDDEN },
@@ -279,7 +304,7 @@ export const INCIDENT_ROWS: Readonly<Record<IncidentButton, Row>> = {
   recover: { stage: 'incident', effect: 'draft', ...OPERATE_HIDDEN },
 };
 
-export function expectedOf(row: Row, policy: PolicyName): string {
+export function expectedOutcomes(row: Row, policy: PolicyName): string {
   return row.policies?.[policy] ?? row.defaults;
 }
 

@@ -1,4 +1,7 @@
-/** One attempt by one person under one policy, on a run in a given state: what was answered, and what became of the run. */
+/**
+ * Runs one cell of the authorization matrix: one user sends one command or button click under one policy. Reports the
+ * reply and the effect on the run.
+ */
 import { COMMANDS } from '../../commands/index.ts';
 import { deriveActionToken } from '../../src/app/context/action-token.ts';
 import { deriveIncidentToken, type IncidentButton } from '../../src/app/incident/incident-actions.ts';
@@ -15,12 +18,12 @@ import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import type { ChatPort } from '../../src/ports/chat.ts';
 import type { ActionRecord, DraftRun, Store } from '../../src/ports/store.ts';
 import { aCluster, type ClusterOptions } from '../support/cluster.ts';
-import { SILENT } from '../support/silent-log.ts';
+import { SILENT_LOG } from '../support/silent-log.ts';
 import { createMemoryStore } from '../support/memory-store.ts';
-import { NOW, THEIR_MARKER } from '../support/observation.ts';
-import { deadRow, downgradedAll } from '../support/planning.ts';
+import { NOW, FOREIGN_LOCK } from '../support/observation.ts';
+import { deadMemberAhead, downgradedAll } from '../support/planning.ts';
 import { RELEASES } from '../support/releases.ts';
-import type { Row, Stage } from './authorisation-table.ts';
+import type { Row, InitialState } from './authorisation-table.ts';
 
 const KEY = 'a key of the test';
 const OBSERVATION = downgradedAll();
@@ -29,62 +32,62 @@ export interface Attempt {
   readonly options: ClusterOptions;
   readonly requester: Person;
   readonly person: Person;
-  readonly stage: Stage;
+  readonly stage: InitialState;
   readonly body:
     | { readonly line: string }
     | { readonly button: ActionRecord['kind']; readonly words?: string | null }
     | { readonly incidentButton: IncidentButton };
 }
 
-export interface Attempted {
-  /** A letter of the table. */
+export interface AttemptResult {
+  /** The outcome, as one of the letters defined in `authorization-table.ts`. */
   readonly letter: string;
   readonly effect: Row['effect'] | 'nothing';
-  /** False for who was refused before it came to the run, since there is no cluster that they may see. */
-  readonly cameToRun: boolean;
-  /** Refused attempts to decide that went on record. */
-  readonly refusalsOnRecord: number;
+  /** False if the user may view no cluster and was therefore refused before the run was looked up. */
+  readonly reachedRun: boolean;
+  /** The number of `approval-refused` entries in the timeline. */
+  readonly recordedRefusals: number;
 }
 
 type ResumeRequest = Parameters<AppDeps['runs']['resume']>[0];
 
-interface Bench {
+interface Fixture {
   readonly store: Store;
-  readonly said: JsonOutput[];
+  readonly replies: JsonOutput[];
   readonly started: RunId[];
   readonly resumed: ResumeRequest[];
   readonly clock: { now: number };
-  handlerFor(options: ClusterOptions, through?: Store): HandleInbound;
+  handlerFor(options: ClusterOptions, handlerStore?: Store): HandleInbound;
 }
 
-export async function attempt({ options, requester, person, stage, body }: Attempt): Promise<Attempted> {
-  const bench = createBench();
-  const incident = stage === 'incident' ? await openBy(bench, requester) : null;
-  const run = stage === 'none' || stage === 'incident' ? null : await draftBy(bench, requester, options, stage);
-  const before = (await bench.store.timelineHead())?.sequence ?? 0;
-  bench.said.length = 0;
-  bench.clock.now += 1_000;
-  const sent = bodyOf(body, run, incident);
-  await bench.handlerFor(options)(inbound(person, sent));
-  const after = run === null ? await bench.store.findActiveRun(aCluster().name) : await bench.store.findRun(run.id);
-  const entries = await bench.store.listTimeline({});
+export async function attempt({ options, requester, person, stage, body }: Attempt): Promise<AttemptResult> {
+  const fixture = createFixture();
+  const incident = stage === 'incident' ? await openIncident(fixture, requester) : null;
+  const run = stage === 'none' || stage === 'incident' ? null : await createRun(fixture, requester, options, stage);
+  const before = (await fixture.store.timelineHead())?.sequence ?? 0;
+  fixture.replies.length = 0;
+  fixture.clock.now += 1_000;
+  const sent = buildBody(body, run, incident);
+  await fixture.handlerFor(options)(inbound(person, sent));
+  const after = run === null ? await fixture.store.findActiveRun(aCluster().name) : await fixture.store.findRun(run.id);
+  const entries = await fixture.store.listTimeline({});
   return {
-    letter: letterOf(bench, after),
-    effect: effectOf(
-      bench,
+    letter: toOutcomeLetter(fixture, after),
+    effect: detectEffect(
+      fixture,
       run,
       after,
       entries.filter(({ sequence }) => sequence > before),
     ),
-    cameToRun: bench.said.every((data) => data.kind !== 'refusal' || data.cluster !== null),
-    refusalsOnRecord: entries.filter(({ kind }) => kind === 'approval-refused').length,
+    reachedRun: fixture.replies.every((data) => data.kind !== 'refusal' || data.cluster !== null),
+    recordedRefusals: entries.filter(({ kind }) => kind === 'approval-refused').length,
   };
 }
 
-function createBench(observation: ClusterObservation = OBSERVATION): Bench {
+function createFixture(observation: ClusterObservation = OBSERVATION): Fixture {
   const store = createMemoryStore();
   const clock = { now: NOW };
-  const said: JsonOutput[] = [];
+  const replies: JsonOutput[] = [];
   const started: RunId[] = [];
   const resumed: ResumeRequest[] = [];
   let ids = 0;
@@ -92,29 +95,29 @@ function createBench(observation: ClusterObservation = OBSERVATION): Bench {
   const chat = (platform: Platform): ChatPort => ({
     platform,
     async post(_address, { data }) {
-      if (data !== null) said.push(data);
+      if (data !== null) replies.push(data);
       return { kind: 'delivered', externalId: count() };
     },
     async edit(_address, externalId, { data }) {
-      if (data !== null) said.push(data);
+      if (data !== null) replies.push(data);
       return { kind: 'delivered', externalId };
     },
   });
   const platforms = ['console', 'slack', 'discord'] as const;
   return {
     store,
-    said,
+    replies,
     started,
     resumed,
     clock,
-    handlerFor(options, through = store) {
+    handlerFor(options, handlerStore = store) {
       const deps: AppDeps = {
         clusters: [aCluster(options)],
         releases: RELEASES,
-        store: through,
+        store: handlerStore,
         clock: { nowMs: () => clock.now, monotonicMs: () => clock.now },
         timers: {
-          // Time passes by sleeping: nobody waits here.
+          // Sleeping returns immediately, so that the tests never wait.
           sleep: async (_ms, signal) => (signal?.aborted === true ? 'aborted' : 'elapsed'),
         },
         ids: {
@@ -123,7 +126,7 @@ function createBench(observation: ClusterObservation = OBSERVATION): Bench {
           token: count,
           messageId: count,
         },
-        log: SILENT,
+        log: SILENT_LOG,
         prober: { probe: async () => observation },
         runs: {
           begin: (run) => void started.push(run),
@@ -147,11 +150,19 @@ function createBench(observation: ClusterObservation = OBSERVATION): Bench {
   };
 }
 
-/** Drafted while the requester was an operator, whatever the policy says now. */
-async function draftBy(bench: Bench, requester: Person, options: ClusterOptions, stage: Stage): Promise<Run> {
-  const { store, clock } = bench;
-  const drafted = await store.draftRun(await draftOf(requester, options, stage));
-  if (!drafted.ok) throw new Error('not drafted');
+/**
+ * Stores a run in the given state. The run is drafted with the requester as an operator, regardless of the policy under
+ * test.
+ */
+async function createRun(
+  fixture: Fixture,
+  requester: Person,
+  options: ClusterOptions,
+  stage: InitialState,
+): Promise<Run> {
+  const { store, clock } = fixture;
+  const drafted = await store.draftRun(await getDraft(requester, options, stage));
+  if (!drafted.ok) throw new Error('the run could not be drafted');
   const run = drafted.value;
   if (stage.startsWith('pending')) return run;
   const at = clock.now;
@@ -178,14 +189,16 @@ async function draftBy(bench: Bench, requester: Person, options: ClusterOptions,
   return requireRun(store, run.id);
 }
 
-const DRAFTS: Readonly<Partial<Record<Stage, { readonly line: string; readonly observation: ClusterObservation }>>> = {
-  'pending-break-glass': { line: 'recover prod --strategy unblock-dead-row', observation: deadRow() },
+const DRAFTS: Readonly<
+  Partial<Record<InitialState, { readonly line: string; readonly observation: ClusterObservation }>>
+> = {
+  'pending-break-glass': { line: 'recover prod --strategy unblock-dead-row', observation: deadMemberAhead() },
   'pending-take-over': {
     line: 'recover prod --take-over',
     observation: {
       ...OBSERVATION,
-      members: OBSERVATION.members.map((one) =>
-        one.facts === null ? one : { ...one, facts: { ...one.facts, marker: THEIR_MARKER } },
+      members: OBSERVATION.members.map((member) =>
+        member.facts === null ? member : { ...member, facts: { ...member.facts, marker: FOREIGN_LOCK } },
       ),
     },
   },
@@ -193,24 +206,27 @@ const DRAFTS: Readonly<Partial<Record<Stage, { readonly line: string; readonly o
 
 const drafts = new Map<string, DraftRun>();
 
-/** What `recover` itself drafts; planned once, since no cell of the table is about the plan. */
-async function draftOf(requester: Person, options: ClusterOptions, stage: Stage): Promise<DraftRun> {
+/**
+ * Returns the draft that `recover` produces. Drafts are cached, because no cell of the matrix depends on the contents
+ * of the plan.
+ */
+async function getDraft(requester: Person, options: ClusterOptions, stage: InitialState): Promise<DraftRun> {
   const { line, observation } = DRAFTS[stage] ?? { line: 'recover prod', observation: OBSERVATION };
   const key = `${toPrincipal(requester)} ${options.approvals?.expiresMs ?? ''} ${line}`;
-  const known = drafts.get(key);
-  if (known !== undefined) return known;
-  const bench = createBench(observation);
+  const cached = drafts.get(key);
+  if (cached !== undefined) return cached;
+  const fixture = createFixture(observation);
   const store: Store = {
-    ...bench.store,
+    ...fixture.store,
     draftRun(draft) {
       drafts.set(key, draft);
-      return bench.store.draftRun(draft);
+      return fixture.store.draftRun(draft);
     },
   };
-  const asker = { ...options, roles: { operators: ['*'] } };
-  await bench.handlerFor(asker, store)(inbound(requester, { kind: 'line', text: line }));
+  const permissiveOptions = { ...options, roles: { operators: ['*'] } };
+  await fixture.handlerFor(permissiveOptions, store)(inbound(requester, { kind: 'line', text: line }));
   const draft = drafts.get(key);
-  if (draft === undefined) throw new Error('not drafted');
+  if (draft === undefined) throw new Error('the run could not be drafted');
   return draft;
 }
 
@@ -225,7 +241,7 @@ function inbound(person: Person, body: Inbound['body']): Inbound {
   return { deliveryId: 'try', person, address, body, detached: new AbortController().signal };
 }
 
-async function openBy({ store }: Bench, requester: Person): Promise<Incident> {
+async function openIncident({ store }: Fixture, requester: Person): Promise<Incident> {
   const id = requireIncidentId('i0000zz');
   const { platform } = requester;
   const { incident } = await store.openIncident({
@@ -244,26 +260,26 @@ async function openBy({ store }: Bench, requester: Person): Promise<Incident> {
   return incident;
 }
 
-function bodyOf(body: Attempt['body'], run: Run | null, incident: Incident | null): Inbound['body'] {
-  if ('line' in body) return lineOf(body.line.replace('INCIDENT', incident?.id ?? ''), run);
-  if ('button' in body) return pressOf(body.button, body.words ?? null, run);
-  if (incident === null) throw new Error('a button without an incident');
+function buildBody(body: Attempt['body'], run: Run | null, incident: Incident | null): Inbound['body'] {
+  if ('line' in body) return buildLine(body.line.replace('INCIDENT', incident?.id ?? ''), run);
+  if ('button' in body) return buildButtonClick(body.button, body.words ?? null, run);
+  if (incident === null) throw new Error('an incident button requires an incident');
   return { kind: 'press', token: deriveIncidentToken(KEY, incident, body.incidentButton) };
 }
 
-function lineOf(line: string, run: Run | null): Inbound['body'] {
+function buildLine(line: string, run: Run | null): Inbound['body'] {
   return { kind: 'line', text: line.replace('RUN', run?.id ?? '') };
 }
 
-function pressOf(kind: ActionRecord['kind'], words: string | null, run: Run | null): Inbound['body'] {
-  if (run === null) throw new Error('a button without a run');
+function buildButtonClick(kind: ActionRecord['kind'], reason: string | null, run: Run | null): Inbound['body'] {
+  if (run === null) throw new Error('a run button requires a run');
   const step = kind.startsWith('resume') ? run.steps[0]! : null;
-  const meaning = { kind, run: run.id, step: step?.id ?? null, member: step?.member ?? null };
-  return { kind: 'press', token: deriveActionToken(KEY, meaning), text: words };
+  const action = { kind, run: run.id, step: step?.id ?? null, member: step?.member ?? null };
+  return { kind: 'press', token: deriveActionToken(KEY, action), text: reason };
 }
 
 const LETTERS: Readonly<Record<string, string>> = {
-  /** The person may: it is the cluster that speaks against an upgrade. */
+  /** The user is authorized; the upgrade is refused only because the cluster needs a recovery first. */
   'recover-first': 'y',
   'not-allowed': 'n',
   'own-approval': 'o',
@@ -279,25 +295,25 @@ const LETTERS: Readonly<Record<string, string>> = {
   'bad-argument': 'h',
 };
 
-function letterOf({ said }: Bench, after: Run | null): string {
-  const last = said.at(-1);
+function toOutcomeLetter({ replies }: Fixture, after: Run | null): string {
+  const last = replies.at(-1);
   if (last?.kind === 'refusal') return LETTERS[last.reasons[0]?.code ?? ''] ?? `?${last.reasons[0]?.code}`;
   if (last?.kind === 'problem') return LETTERS[last.code] ?? `?${last.code}`;
   return after?.state === 'awaiting-approval' && after.approvals.length > 0 ? 'p' : 'y';
 }
 
-function effectOf(
-  { said, started, resumed }: Bench,
+function detectEffect(
+  { replies, started, resumed }: Fixture,
   before: Run | null,
   after: Run | null,
   entries: readonly TimelineEntry[],
-): Attempted['effect'] {
+): AttemptResult['effect'] {
   if (resumed.length > 0) return 'resumed';
   if (before === null && after !== null) return 'draft';
   if (started.length > 0 && after?.state === 'approved') return 'approved';
   if (after?.state !== before?.state && (after?.state === 'rejected' || after?.state === 'aborted')) return after.state;
   if (after?.abortRequestedBy !== before?.abortRequestedBy) return 'abort-asked';
   if (entries.some(({ kind }) => kind === 'note' || kind.startsWith('incident-'))) return 'incident';
-  const answered = said.some(({ kind }) => kind !== 'refusal' && kind !== 'problem');
+  const answered = replies.some(({ kind }) => kind !== 'refusal' && kind !== 'problem');
   return answered ? 'answer' : 'nothing';
 }

@@ -1,4 +1,7 @@
-/** Every cell of the table of `authorisation-table.ts`, tried through the one way in; and that the table leaves nothing out. */
+/**
+ * Runs every cell of the matrix in `authorization-table.ts` through the inbound handler, and checks that the matrix is
+ * complete.
+ */
 import { describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
 import { INCIDENT_BUTTONS } from '../../src/app/incident/incident-actions.ts';
@@ -7,17 +10,17 @@ import { attempt, type Attempt } from './authorisation-world.ts';
 import {
   BUTTONS,
   INCIDENT_ROWS,
-  GIVEN_UP_BUTTONS,
-  expectedOf,
+  BREAK_GLASS_BUTTONS,
+  expectedOutcomes,
   LINES,
   PEOPLE,
   POLICIES,
-  TURNED,
+  POLICIES_BY_SETTING,
   type PersonName,
   type PolicyName,
   type Row,
 } from './authorisation-table.ts';
-import { LONG } from '../support/long.ts';
+import { IS_LONG_SUITE } from '../support/long.ts';
 
 const people = Object.keys(PEOPLE) as PersonName[];
 const policies = Object.keys(POLICIES) as PolicyName[];
@@ -26,76 +29,84 @@ const rows: readonly (readonly [string, Row, Attempt['body']])[] = [
   ...(Object.keys(BUTTONS) as (keyof typeof BUTTONS)[]).map(
     (button) => [`[${button}]`, BUTTONS[button], { button }] as const,
   ),
-  ...GIVEN_UP_BUTTONS.map(
-    ([button, words, row]) => [`[${button}] of a member given up, words: ${words}`, row, { button, words }] as const,
+  ...BREAK_GLASS_BUTTONS.map(
+    ([button, words, row]) =>
+      [`[${button}] on a plan that excludes a dead member, reason: ${words}`, row, { button, words }] as const,
   ),
   ...INCIDENT_BUTTONS.map(
     (button) => [`[incident ${button}]`, INCIDENT_ROWS[button], { incidentButton: button }] as const,
   ),
 ];
 
-/** A refused decision is on record; what is hidden from a person was never their decision. */
-const REFUSED_ALOUD = new Set(['n', 'o', 'c', 'w', 'e', 'g']);
+/**
+ * The outcomes that are written to the timeline when an approval or rejection is refused. Attempts on a run that is
+ * hidden from the user are not recorded.
+ */
+const RECORDED_REFUSALS = new Set(['n', 'o', 'c', 'w', 'e', 'g']);
 const DECISIONS: ReadonlySet<PolicyAction | null> = new Set(['approve', 'break-glass']);
 
-/** The short suite has all rows of the defaults and the first row that each other policy changes; the long suite has the rest. */
+/**
+ * The short suite runs all rows under the default policy, and the first row that each other policy changes. The long
+ * suite runs the rest.
+ */
 function rowsUnder(policy: PolicyName): typeof rows {
-  const changed = rows.filter(([, row]) => expectedOf(row, policy) !== row.defaults);
+  const changed = rows.filter(([, row]) => expectedOutcomes(row, policy) !== row.defaults);
   const short = policy === 'defaults' ? rows : changed.slice(0, 1);
-  return rows.filter((row) => short.includes(row) !== LONG);
+  return rows.filter((row) => short.includes(row) !== IS_LONG_SUITE);
 }
 
 describe.each(policies.filter((policy) => rowsUnder(policy).length > 0))(
-  'under the policy %s',
+  'under the %s policy',
   { tags: 'sampled' },
   (policy) => {
     test.each(rowsUnder(policy))('%s', async (_name, row, body) => {
       const letters: string[] = [];
       for (const name of people) {
-        const done = await attempt({
+        const result = await attempt({
           options: POLICIES[policy],
           requester: PEOPLE.requester,
           person: PEOPLE[name],
           stage: row.stage,
           body,
         });
-        letters.push(done.letter);
-        const allowed = done.letter === 'y' || done.letter === 'p';
-        if (done.letter === 'y') expect(done.effect, name).toBe(row.effect);
-        if (!allowed) expect(done.effect, name).toBe('nothing');
-        const aloud = DECISIONS.has(row.asks) && REFUSED_ALOUD.has(done.letter) && done.cameToRun;
-        expect(done.refusalsOnRecord, name).toBe(aloud ? 1 : 0);
+        letters.push(result.letter);
+        const allowed = result.letter === 'y' || result.letter === 'p';
+        if (result.letter === 'y') expect(result.effect, name).toBe(row.effect);
+        if (!allowed) expect(result.effect, name).toBe('nothing');
+        const isRecorded = DECISIONS.has(row.asks) && RECORDED_REFUSALS.has(result.letter) && result.reachedRun;
+        expect(result.recordedRefusals, name).toBe(isRecorded ? 1 : 0);
       }
-      expect(letters.join(''), people.join(' ')).toBe(expectedOf(row, policy));
+      expect(letters.join(''), people.join(' ')).toBe(expectedOutcomes(row, policy));
     });
   },
 );
 
-describe('the table', () => {
-  test('has every command, and none that does not exist', () => {
+describe('the authorization matrix', () => {
+  test('covers every command and no unknown command', () => {
     const named = new Set(Object.keys(LINES).map((line) => line.split(' ')[0]));
     expect(named).toEqual(new Set(COMMANDS.map(({ name }) => name)));
   });
 
-  test('asks of each command what its definition declares', () => {
+  test('tests each command against the role that its definition declares', () => {
     for (const { name, role } of COMMANDS) {
-      const asked = Object.entries(LINES).filter(([line]) => line.split(' ')[0] === name);
+      const commandRows = Object.entries(LINES).filter(([line]) => line.split(' ')[0] === name);
       expect(
-        asked.map(([, { asks }]) => asks),
+        commandRows.map(([, { asks }]) => asks),
         name,
       ).toContain(role);
     }
   });
 
-  test('has a letter for every person under every policy', () => {
+  test('has an outcome for every user under every policy', () => {
     for (const [name, row] of rows) {
-      for (const policy of policies) expect(expectedOf(row, policy), `${name}, ${policy}`).toHaveLength(people.length);
+      for (const policy of policies)
+        expect(expectedOutcomes(row, policy), `${name}, ${policy}`).toHaveLength(people.length);
     }
   });
 
-  test('turns every setting that decides about people, and asks for every kind of right', () => {
-    const turned = new Set(Object.values(TURNED).flat());
-    expect(new Set([...turned, 'defaults'])).toEqual(new Set(policies));
+  test('varies every authorization setting and covers every permission', () => {
+    const varied = new Set(Object.values(POLICIES_BY_SETTING).flat());
+    expect(new Set([...varied, 'defaults'])).toEqual(new Set(policies));
     expect(new Set(rows.map(([, { asks }]) => asks))).toEqual(
       new Set<PolicyAction | null>(['view', 'operate', 'approve', 'break-glass', null]),
     );

@@ -1,14 +1,17 @@
-/** A plan that takes break-glass only, through the console: who may approve it, with what words, and what its card says. */
+/**
+ * Plans that require a break-glass approval, tested through the console: who may approve, the mandatory reason and the
+ * card.
+ */
 import { afterEach, describe, expect, test } from 'vitest';
 import type { RunId } from '../../src/domain/common/ids.ts';
 import { aCluster, type ClusterOptions } from '../support/cluster.ts';
-import { deadRow, downgradedAll } from '../support/planning.ts';
+import { deadMemberAhead, downgradedAll } from '../support/planning.ts';
 import { createWorld, only, type World, type WorldOptions } from './world.ts';
 
 let world: World;
 afterEach(() => world.close());
 
-function open(cluster: ClusterOptions = {}, options: Partial<WorldOptions> = {}): void {
+function setUp(cluster: ClusterOptions = {}, options: Partial<WorldOptions> = {}): void {
   world = createWorld({ observation: downgradedAll(), clusters: [aCluster(cluster)], ...options });
 }
 
@@ -17,70 +20,70 @@ async function draft(line = 'recover prod'): Promise<RunId> {
   return run as RunId;
 }
 
-async function kindsOnRecord(): Promise<readonly string[]> {
+async function timelineKinds(): Promise<readonly string[]> {
   return (await world.store.listTimeline({})).map((entry) => entry.kind);
 }
 
-describe('a plan that takes break-glass only', () => {
-  const WAY = 'recover prod --strategy unblock-dead-row';
+describe('a plan that requires break-glass', () => {
+  const DEAD_MEMBER_RECOVERY = 'recover prod --strategy unblock-dead-row';
 
-  function openDead(cluster: ClusterOptions = {}): void {
-    open({ approvals: { breakGlass: ['console:carol'] }, ...cluster }, { observation: deadRow() });
+  function setUpDeadMember(cluster: ClusterOptions = {}): void {
+    setUp({ approvals: { breakGlass: ['console:carol'] }, ...cluster }, { observation: deadMemberAhead() });
   }
 
-  async function refusedTo(person: string, line: string): Promise<string | undefined> {
+  async function refusalCode(person: string, line: string): Promise<string | undefined> {
     return only(await world.type(person, line), 'refusal').reasons[0]?.code;
   }
 
-  test('is not approved by an approver, nor without a reason; everybody refused is on record', async () => {
-    openDead();
-    await draft(WAY);
-    expect(await refusedTo('bob', 'approve')).toBe('not-allowed');
-    expect(await refusedTo('bob', 'approve --break-glass "I may approve"')).toBe('not-allowed');
-    expect(await refusedTo('carol', 'approve')).toBe('break-glass-required');
-    expect(await refusedTo('carol', '1')).toBe('break-glass-required');
+  test('is refused for a regular approver or without a reason, and each refusal is recorded', async () => {
+    setUpDeadMember();
+    await draft(DEAD_MEMBER_RECOVERY);
+    expect(await refusalCode('bob', 'approve')).toBe('not-allowed');
+    expect(await refusalCode('bob', 'approve --break-glass "I may approve"')).toBe('not-allowed');
+    expect(await refusalCode('carol', 'approve')).toBe('break-glass-required');
+    expect(await refusalCode('carol', '1')).toBe('break-glass-required');
     expect(world.started).toEqual([]);
-    expect((await kindsOnRecord()).filter((kind) => kind === 'approval-refused')).toHaveLength(4);
+    expect((await timelineKinds()).filter((kind) => kind === 'approval-refused')).toHaveLength(4);
   });
 
-  test('names the way on to who may', async () => {
-    openDead();
-    const run = await draft(WAY);
+  test('tells a break-glass approver which command to type', async () => {
+    setUpDeadMember();
+    const run = await draft(DEAD_MEMBER_RECOVERY);
     const refusal = only(await world.type('carol', 'approve'), 'refusal');
     expect(refusal.next).toBe(`/lxd approve ${run} --break-glass "reason"`);
   });
 
-  test('is approved by who is named for it, and the reason stands in the timeline', async () => {
-    openDead();
-    const run = await draft(WAY);
+  test('can be approved by a break-glass approver, whose reason is recorded in the timeline', async () => {
+    setUpDeadMember();
+    const run = await draft(DEAD_MEMBER_RECOVERY);
     await world.type('carol', 'approve --break-glass "m3 burnt down"');
     expect(world.started).toEqual([run]);
-    const given = (await world.store.listTimeline({ run })).find(({ kind }) => kind === 'approval-given');
-    expect(given?.text).toContain('BREAK-GLASS');
-    expect(given?.text).toContain('m3 burnt down');
+    const approval = (await world.store.listTimeline({ run })).find(({ kind }) => kind === 'approval-given');
+    expect(approval?.text).toContain('BREAK-GLASS');
+    expect(approval?.text).toContain('m3 burnt down');
     expect((await world.store.findRun(run))?.approvals[0]?.reason).toBe('m3 burnt down');
   });
 
-  test('its button asks for the words, and takes them from the rest of the line', async () => {
-    openDead();
-    const run = await draft(WAY);
+  test('reads the reason for its button from the rest of the line', async () => {
+    setUpDeadMember();
+    const run = await draft(DEAD_MEMBER_RECOVERY);
     await world.type('carol', '1 the board of m3 is burnt');
     expect(world.started).toEqual([run]);
     expect((await world.store.findRun(run))?.approvals[0]?.reason).toBe('the board of m3 is burnt');
   });
 
-  test('its card is loud, names the member that is given up, and who may approve', async () => {
+  test('has a card that is marked BREAK-GLASS and names the excluded member and the approvers', async () => {
     let printed = '';
-    open(
+    setUp(
       { approvals: { breakGlass: ['console:carol'] } },
       {
-        observation: deadRow(),
-        text: (words) => {
-          printed += words;
+        observation: deadMemberAhead(),
+        text: (output) => {
+          printed += output;
         },
       },
     );
-    await world.type('alice', WAY);
+    await world.type('alice', DEAD_MEMBER_RECOVERY);
     expect(printed).toContain('prod: BREAK-GLASS: a recovery waits for approval');
     expect(printed).toContain('This gives m3 up.');
     expect(printed).toContain('console:carol');
@@ -89,20 +92,20 @@ describe('a plan that takes break-glass only', () => {
     expect(printed).toContain('lxc cluster remove --force m3');
   });
 
-  test('is rejected by an approver, by who asked, and by who could have approved it', async () => {
+  test('can be rejected by an approver, the requester or a break-glass approver', async () => {
     for (const person of ['bob', 'alice', 'carol']) {
-      openDead();
-      await draft(WAY);
+      setUpDeadMember();
+      await draft(DEAD_MEMBER_RECOVERY);
       expect(only(await world.type(person, 'reject'), 'run').state, person).toBe('rejected');
       await world.close();
     }
-    openDead();
-    await draft(WAY);
-    expect(await refusedTo('eve', 'reject')).toBe('not-allowed');
+    setUpDeadMember();
+    await draft(DEAD_MEMBER_RECOVERY);
+    expect(await refusalCode('eve', 'reject')).toBe('not-allowed');
   });
 
-  test('words do not turn a plain approval into break-glass', async () => {
-    open({ approvals: { breakGlass: ['console:carol'] } });
+  test('is the only kind of plan whose approve button accepts a reason', async () => {
+    setUp({ approvals: { breakGlass: ['console:carol'] } });
     await draft();
     expect(only(await world.type('carol', '1 because'), 'problem').code).toBe('unknown-command');
     expect(world.started).toEqual([]);

@@ -2,29 +2,32 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { createCommandContext, type CommandContext } from '../../src/app/context/command-context.ts';
 import type { DeliveryResult } from '../../src/ports/chat.ts';
 import { aPerson } from '../support/cluster.ts';
-import { observationOf, three } from '../support/observation.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
 import { createWorld, type World } from './world.ts';
 
-const LATER: DeliveryResult = { kind: 'retry', afterMs: 1_000, reason: 'rate limited' };
-const THERE: DeliveryResult = { kind: 'delivered', externalId: 'm1' };
+const RATE_LIMITED: DeliveryResult = { kind: 'retry', afterMs: 1_000, reason: 'rate limited' };
+const DELIVERED: DeliveryResult = { kind: 'delivered', externalId: 'm1' };
 const ANSWER = { message: { summary: 'pong', tone: 'info', blocks: [], actions: [] }, data: null } as const;
 
 let world: World;
 
 beforeEach(() => {
-  world = createWorld({ observation: observationOf({ members: three({ build: '5.21.2' }) }) });
+  world = createWorld({ observation: buildObservation({ members: threeMemberSpecs({ build: '5.21.2' }) }) });
 });
 
 afterEach(() => world.close());
 
-/** A chat that answers so, one after the other, and then always as at last; time passes by sleeping alone. */
-function callOver(
+/**
+ * Creates a command context whose chat returns `answers` in order and then repeats the last one. The clock advances
+ * only during sleeps.
+ */
+function createTestContext(
   answers: readonly DeliveryResult[],
   detached = new AbortController().signal,
-): CommandContext & { asked: () => number } {
+): CommandContext & { attempts: () => number } {
   let now = 0;
-  let asked = 0;
-  const next = async (): Promise<DeliveryResult> => answers[Math.min(asked++, answers.length - 1)] ?? THERE;
+  let attempts = 0;
+  const next = async (): Promise<DeliveryResult> => answers[Math.min(attempts++, answers.length - 1)] ?? DELIVERED;
   const deps = {
     ...world.deps,
     chats: new Map([['console', { platform: 'console', post: next, edit: next }]] as const),
@@ -37,36 +40,36 @@ function callOver(
     },
   };
   const address = { platform: 'console', channel: 'here', user: null, thread: null } as const;
-  const call = createCommandContext({
+  const ctx = createCommandContext({
     deps,
     person: aPerson('console:alice'),
     address,
     detached,
     trackRun: () => undefined,
   });
-  return { ...call, asked: () => asked };
+  return { ...ctx, attempts: () => attempts };
 }
 
-describe('an answer', () => {
-  test('is posted once the platform takes it again', async () => {
-    const call = callOver([...Array<DeliveryResult>(9).fill(LATER), THERE]);
-    expect(await call.post(ANSWER)).toBe('m1');
-    expect(call.asked()).toBe(10);
+describe('posting a reply', () => {
+  test('retries until the platform accepts the message', async () => {
+    const ctx = createTestContext([...Array<DeliveryResult>(9).fill(RATE_LIMITED), DELIVERED]);
+    expect(await ctx.post(ANSWER)).toBe('m1');
+    expect(ctx.attempts()).toBe(10);
   });
 
-  test('is given up after a minute', async () => {
-    const call = callOver([LATER]);
-    expect(await call.post(ANSWER)).toBeNull();
-    expect(call.asked()).toBeGreaterThan(5);
-    expect(call.asked()).toBeLessThan(61);
+  test('gives up after a minute', async () => {
+    const ctx = createTestContext([RATE_LIMITED]);
+    expect(await ctx.post(ANSWER)).toBeNull();
+    expect(ctx.attempts()).toBeGreaterThan(5);
+    expect(ctx.attempts()).toBeLessThan(61);
   });
 
-  test('is given up at once where it can never arrive, or nobody waits any more', async () => {
-    const gone = callOver([{ kind: 'gone', reason: 'no such channel' }]);
+  test('gives up immediately if the channel is gone or the caller has detached', async () => {
+    const gone = createTestContext([{ kind: 'gone', reason: 'no such channel' }]);
     expect(await gone.post(ANSWER)).toBeNull();
-    expect(gone.asked()).toBe(1);
-    const detached = callOver([LATER], AbortSignal.abort());
+    expect(gone.attempts()).toBe(1);
+    const detached = createTestContext([RATE_LIMITED], AbortSignal.abort());
     expect(await detached.post(ANSWER)).toBeNull();
-    expect(detached.asked()).toBe(1);
+    expect(detached.attempts()).toBe(1);
   });
 });

@@ -7,13 +7,13 @@ const cluster = {
   people: [['slack:U1', 'discord:1']],
 };
 
-test('an incident calls whom the configuration names, and nobody without it', () => {
+test('an incident mentions the users in notify, and no one if notify is not set', () => {
   expect(getIncidentMentions(cluster)).toEqual(['slack:group:S1']);
   expect(getIncidentMentions({})).toEqual([]);
   expect(getIncidentMentions(undefined)).toEqual([]);
 });
 
-test('a plan calls its approvers, but not who asked for it, nor everybody, nor a name on the console', () => {
+test('a plan mentions its approvers, except for the requester, the wildcard and console users', () => {
   const approvers = ['*', 'console:bob', 'slack:U1', 'discord:1', 'slack:U2', 'discord:role:7'];
   expect(getApproverMentions(cluster, { requestedBy: 'slack:U1' }, { approvers })).toEqual([
     'slack:U2',
@@ -21,12 +21,12 @@ test('a plan calls its approvers, but not who asked for it, nor everybody, nor a
   ]);
 });
 
-test('a long list of names calls the first ten', () => {
+test('at most ten approvers are mentioned', () => {
   const approvers = Array.from({ length: 40 }, (_, n) => `slack:U${n}`);
   expect(getApproverMentions(cluster, { requestedBy: 'console:ada' }, { approvers })).toHaveLength(10);
 });
 
-test('the limit applies to each platform by itself, and the configuration warns about the rest', () => {
+test('the mention limit applies per platform, and the configuration warns about entries beyond it', () => {
   const notify = [...Array.from({ length: 11 }, (_, n) => `slack:U0000000${n}`), 'discord:role:123456789012345678'];
   expect(getIncidentMentions({ notify })).toEqual([...notify.slice(0, 10), notify[11]]);
   const { warnings } = requireConfig({ yaml: `${goodYaml()}    notify: [${notify.join(', ')}]\n` });

@@ -1,4 +1,4 @@
-/** Which revision an upgrade leads to, out of what members, store and channels say. */
+/** Choosing the target revision of an upgrade from the state of the members and the snap store's channels. */
 import { describe, expect, test } from 'vitest';
 import { chooseTarget, type UpgradeCandidates } from '../../src/app/upgrade/choose-revision.ts';
 import { requireClusterName, requireMemberName } from '../../src/domain/common/ids.ts';
@@ -11,9 +11,9 @@ import { releaseTable } from '../../src/lxd/data/index.ts';
 const PROD = requireClusterName('prod');
 const AMD = 'x86_64';
 const ARM = 'aarch64';
-const UP: UpdateCheckResult = { kind: 'up-to-date' };
+const UP_TO_DATE: UpdateCheckResult = { kind: 'up-to-date' };
 
-function offer(revision: string, version = '5.21.4-aee7e08'): UpdateCheckResult {
+function available(revision: string, version = '5.21.4-aee7e08'): UpdateCheckResult {
   return { kind: 'offered', revision, version };
 }
 
@@ -24,22 +24,22 @@ interface Spec {
   readonly tracking?: string;
 }
 
-function knownOf(members: readonly Spec[], more: Partial<UpgradeCandidates> = {}) {
+function buildInput(members: readonly Spec[], overrides: Partial<UpgradeCandidates> = {}) {
   const named = members.map((spec, index) => ({ ...spec, member: requireMemberName(`m${index + 1}`) }));
   return {
     members: named.map(({ member, revision = '32455', architecture = AMD, tracking = '5.21/stable' }) => {
       return { member, revision, architecture, tracking, version: '5.21.3-75def3c' };
     }),
     to: null,
-    offers: new Map(named.map(({ member, offer: said = UP }) => [member, said])),
+    offers: new Map(named.map(({ member, offer: update = UP_TO_DATE }) => [member, update])),
     heads: new Map(),
     kept: new Map(),
-    ...more,
+    ...overrides,
   };
 }
 
-function choose(members: readonly Spec[], more: Partial<UpgradeCandidates> = {}) {
-  const answer = chooseTarget(knownOf(members, more));
+function choose(members: readonly Spec[], overrides: Partial<UpgradeCandidates> = {}) {
+  const answer = chooseTarget(buildInput(members, overrides));
   if (!answer.ok)
     return `${answer.error.of}: ${formatUpgradeTargetError(answer.error)} ${richTextToString(formatUpgradeTargetHint(PROD, answer.error))}`;
   const { to, revisions } = answer.value;
@@ -56,56 +56,56 @@ const HEADS = new Map([
   ],
 ]);
 
-test('the newest of the channel', () => {
-  expect(choose([{ offer: offer('38767') }, { offer: offer('38767') }])).toEqual({
+test('chooses the newest revision of the tracked channel', () => {
+  expect(choose([{ offer: available('38767') }, { offer: available('38767') }])).toEqual({
     to: '38767',
     revisions: ['38767', '38767'],
   });
 });
 
-test('where LXD’s own refresh left some behind, they are brought along', () => {
-  expect(choose([{ revision: '38767' }, { offer: offer('38767') }])).toMatchObject({ to: '38767' });
+test('upgrades the remaining members if an automatic refresh reached only some of them', () => {
+  expect(choose([{ revision: '38767' }, { offer: available('38767') }])).toMatchObject({ to: '38767' });
 });
 
-test('with the store closed, the next step names the revision that finishes the upgrade', () => {
+test('suggests the revision that completes the upgrade when snap store access is blocked', () => {
   const closed = { kind: 'unknown', text: 'failed: error: cannot list updates: store is marked offline' };
   expect(choose([{ offer: closed }, { offer: closed, revision: '38767' }])).toMatch(/^store-closed: .* --to 38767$/);
   expect(choose([{ offer: closed }, { offer: closed }])).toMatch(/^store-closed: .* status prod$/);
 });
 
-test('where the store lets some have it before others, all get the newest', () => {
-  expect(choose([{ offer: offer('38767') }, {}])).toMatchObject({ revisions: ['38767', '38767'] });
+test('upgrades all members to the newest revision if the snap store offers it to only some of them', () => {
+  expect(choose([{ offer: available('38767') }, {}])).toMatchObject({ revisions: ['38767', '38767'] });
 });
 
-test('each architecture has its own revision, and the plan is asked for the version', () => {
-  const members = [{ offer: offer('38767') }, { architecture: ARM, revision: '32460', offer: offer('38770') }];
+test('chooses a revision per architecture and passes the version to the planner', () => {
+  const members = [{ offer: available('38767') }, { architecture: ARM, revision: '32460', offer: available('38770') }];
   expect(choose(members)).toEqual({ to: '5.21.4-aee7e08', revisions: ['38767', '38770'] });
   expect(choose(members, { to: '38767' })).toMatch(/several architectures.*--to 5\.21\.4/);
 });
 
-test('every member has it already', () => {
+test('reports that every member already runs the target', () => {
   expect(choose([{}, {}])).toMatch(/^there-already: Every member has the newest of its channel: LXD 5\.21\.3/);
   expect(choose([{}, {}], { to: '5.21.3' })).toMatch(/^there-already: Every member has LXD 5\.21\.3/);
 });
 
-test('by version: from any channel, or from what members keep', () => {
+test('resolves a version from any channel or from the revisions kept on the members', () => {
   expect(choose([{}], { to: '6.6', heads: HEADS })).toMatchObject({ to: '38700' });
   expect(choose([{}], { to: '5.21.2', kept: new Map([[AMD, '30131']]) })).toMatchObject({ to: '30131' });
   expect(choose([{}], { to: '5.21.9', heads: HEADS })).toMatch(/^no-version: No channel has LXD 5\.21\.9/);
 });
 
-test('by revision: the store decides whether it gives one that no channel has', () => {
+test('accepts a revision that is in no channel and leaves its validation to the snap store', () => {
   expect(choose([{}], { to: '31000' })).toMatchObject({ to: '31000' });
 });
 
-test('a store that can’t be asked is no channel without news', () => {
+test('does not mistake an unreachable snap store for an up-to-date channel', () => {
   const members = [{ offer: { kind: 'unknown', text: 'no such host' } as const }];
   expect(choose(members)).toMatch(/could not be asked on m1: no such host/);
   expect(choose(members, { heads: HEADS })).toMatch(/^there-already/);
 });
 
-describe('the channel afterwards', () => {
-  // In the order of `snap info`: latest comes first.
+describe('the tracked channel after the upgrade', () => {
+  // The channels are in the order that `snap info` prints them, with latest first.
   const LISTED = [
     ['latest/stable', '6.9-ab8fad2', '40900'],
     ['latest/candidate', '6.10.0-1a2b3c4', '41000'],
@@ -115,49 +115,53 @@ describe('the channel afterwards', () => {
     ['5.21/candidate', '5.21.8-7654321', '40100'],
     ['5.0/stable', '5.0.9-abcdef0', '39000'],
   ].map(([channel, version, revision]) => ({ channel, version, revision }));
-  const SILENT = { kind: 'unknown', text: 'no answer' };
-  const STABLE = offer('40000', '5.21.7-1234567');
+  const NO_ANSWER = { kind: 'unknown', text: 'no answer' };
+  const STABLE = available('40000', '5.21.7-1234567');
 
   function plan(to, spec = {}, { heads = LISTED, staged = null } = {}) {
-    const known = knownOf([{ offer: STABLE, ...spec }], { to, heads: new Map([[AMD, heads]]) });
-    const target = chooseTarget(known);
+    const input = buildInput([{ offer: STABLE, ...spec }], { to, heads: new Map([[AMD, heads]]) });
+    const target = chooseTarget(input);
     if (!target.ok) return target.error.of;
-    const tracking = chooseTracking(known, target.value, staged ?? target.value.version, releaseTable);
+    const tracking = chooseTracking(input, target.value, staged ?? target.value.version, releaseTable);
     return tracking.ok ? [target.value.to, tracking.value.channel, tracking.value.hold] : tracking.error.of;
   }
 
   test.each([
-    ['the head of the tracked channel changes nothing', null, ['40000', null, false]],
-    ['another series switches to its own track, not to latest', '6.9', ['40900', '6/stable', false]],
-    ['a candidate of another series is held on stable', '6.10.0', ['41000', '6/stable', true]],
-    ['a candidate of the tracked series is held', '5.21.8', ['40100', null, true]],
-    ['a channel is followed', '5.21/candidate', ['40100', '5.21/candidate', false]],
-    ['a risk alone stays in the track', 'candidate', ['40100', '5.21/candidate', false]],
-    ['a channel without its own release follows the next safer one', '6/edge', ['41000', '6/edge', false]],
-    ['latest is followed where it is asked for', 'latest', ['40900', 'latest/stable', false]],
-    ['a channel that does not exist', '7/stable', 'no-channel'],
-    ['a misspelt risk', '6/stabel', 'no-channel'],
+    ['does not change if the target is its head', null, ['40000', null, false]],
+    ['switches to the track of another series instead of latest', '6.9', ['40900', '6/stable', false]],
+    ['switches to stable and is held for a candidate of another series', '6.10.0', ['41000', '6/stable', true]],
+    ['is held for a candidate of the tracked series', '5.21.8', ['40100', null, true]],
+    ['switches to the requested channel', '5.21/candidate', ['40100', '5.21/candidate', false]],
+    ['keeps its track if only a risk level is given', 'candidate', ['40100', '5.21/candidate', false]],
+    [
+      'uses the release of the next safer risk level if it has no release of its own',
+      '6/edge',
+      ['41000', '6/edge', false],
+    ],
+    ['switches to latest if latest is requested', 'latest', ['40900', 'latest/stable', false]],
+    ['cannot be a channel that does not exist', '7/stable', 'no-channel'],
+    ['cannot have a misspelled risk level', '6/stabel', 'no-channel'],
   ])('%s', (_, to, expected) => {
     expect(plan(to)).toEqual(expected);
   });
 
-  test('a bare revision is judged by the version in the staged snap', () => {
+  test('is chosen by the version in the staged snap if only a revision is given', () => {
     expect(plan('40800', {}, { staged: '6.8-0a0a0a0' })).toEqual(['40800', '6/stable', true]);
     expect(plan('38767', {}, { staged: '5.21.4-aee7e08' })).toEqual(['38767', null, true]);
     expect(plan('50000', {}, { staged: '7.1-0a0a0a0' })).toBe('no-track');
   });
 
-  test('an unknown head means a hold', () => {
-    expect(plan('40000', { offer: SILENT }, { heads: [], staged: '5.21.7-1234567' })).toEqual(['40000', null, true]);
+  test('is held if the head of the channel is unknown', () => {
+    expect(plan('40000', { offer: NO_ANSWER }, { heads: [], staged: '5.21.7-1234567' })).toEqual(['40000', null, true]);
   });
 
-  test('a branch counts as its channel where no member says what it is offered', () => {
-    expect(plan(null, { offer: SILENT, tracking: '5.0/stable/…' })).toEqual(['39000', null, false]);
-    expect(plan(null, { offer: SILENT, tracking: '4.0/stable/…' })).toBe('store-silent');
+  test('uses the parent channel of a branch if no member reports an available update', () => {
+    expect(plan(null, { offer: NO_ANSWER, tracking: '5.0/stable/…' })).toEqual(['39000', null, false]);
+    expect(plan(null, { offer: NO_ANSWER, tracking: '4.0/stable/…' })).toBe('store-silent');
   });
 
-  test('members on latest stay there', () => {
-    expect(plan('6.10.0', { tracking: 'latest/stable', offer: offer('40900', '6.9-ab8fad2') })).toEqual([
+  test('does not change for members that track latest', () => {
+    expect(plan('6.10.0', { tracking: 'latest/stable', offer: available('40900', '6.9-ab8fad2') })).toEqual([
       '41000',
       null,
       true,

@@ -1,4 +1,7 @@
-/** What a platform is told: choices for half-typed parameters, and a person's own page; nothing that the person may not view. */
+/**
+ * The API used by the chat adapters: autocomplete suggestions and the user's home page. Neither may reveal anything
+ * that the user may not view.
+ */
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
 import { createChatApi } from '../../src/app/inbound/create-chat-api.ts';
@@ -8,21 +11,21 @@ import { downgradedAll } from '../support/planning.ts';
 import { createWorld, type World } from './world.ts';
 
 let world: World;
-let surface: ChatApi;
+let chatApi: ChatApi;
 
 beforeEach(async () => {
   const hidden = { ...aCluster({ roles: { viewers: [], operators: [], approvers: [] } }), name: 'secret' as never };
   world = createWorld({ observation: downgradedAll(), clusters: [aCluster(), hidden] });
-  surface = createChatApi(world.deps, COMMANDS, () => Promise.reject(new Error('not here')));
+  chatApi = createChatApi(world.deps, COMMANDS, () => Promise.reject(new Error('not here')));
   await world.type('alice', 'recover prod');
 });
 afterEach(() => world.close());
 
 const alice = aPerson('console:alice');
 const values = async (command: string, param: string, typed: string): Promise<readonly string[]> =>
-  (await surface.suggest({ person: alice, command, param, typed })).map(({ value }) => value);
+  (await chatApi.suggest({ person: alice, command, param, typed })).map(({ value }) => value);
 
-test('offers the clusters, runs and incidents that the person may view, best first', async () => {
+test('suggests the clusters, runs and incidents that the user may view, best match first', async () => {
   const [run] = await world.store.listRuns({});
   const [incident] = await world.store.listIncidents({});
   expect(await values('status', 'cluster', '')).toEqual(['prod']);
@@ -31,11 +34,11 @@ test('offers the clusters, runs and incidents that the person may view, best fir
   expect(await values('incident', 'incident', 'prod')).toEqual([incident?.id]);
   expect(await values('timeline', 'about', '')).toEqual(['prod', incident?.id, run?.id]);
   expect(
-    await surface.suggest({ person: aPerson('slack:UNOBODY'), command: 'runs', param: 'run', typed: '' }),
+    await chatApi.suggest({ person: aPerson('slack:UNOBODY'), command: 'runs', param: 'run', typed: '' }),
   ).toHaveLength(aCluster().roles.viewers.includes('*') ? 1 : 0);
 });
 
-test('offers enum values and commands by their beginning, then by what is in them, then by near spelling', async () => {
+test('suggests enum values and commands by prefix, then by substring, then by similar spelling', async () => {
   expect(await values('incident', 'act', 're')).toEqual(['resolve', 'reopen']);
   expect(await values('help', 'command', 'statsu')).toContain('status');
   expect(await values('help', 'command', 're')).toEqual(expect.arrayContaining(['recover', 'reject', 'resume']));
@@ -44,19 +47,20 @@ test('offers enum values and commands by their beginning, then by what is in the
   expect(await values('status', 'x', '')).toEqual([]);
 });
 
-test('a person’s page has the approvals that wait, the open incidents and how the clusters stood', async () => {
+test('the home page shows pending approvals, open incidents and the last known state of each cluster', async () => {
   const [run] = await world.store.listRuns({});
   const [incident] = await world.store.listIncidents({});
-  const page = await surface.home(alice);
+  const page = await chatApi.home(alice);
   const shown = JSON.stringify(page.blocks);
   expect(page.summary).toBe('1 cluster, 1 open incident, 1 run to approve');
-  for (const words of [run?.id, incident?.id, 'prod', 'm1, m2 and m3 crash-looping']) expect(shown).toContain(words);
+  for (const expected of [run?.id, incident?.id, 'prod', 'm1, m2 and m3 crash-looping'])
+    expect(shown).toContain(expected);
   expect(shown).not.toContain('secret');
   world.clock.now += 900_000;
-  expect((await surface.home(alice)).summary).toContain('nothing to approve');
+  expect((await chatApi.home(alice)).summary).toContain('nothing to approve');
 });
 
-test('the reject button and an empty recover ask for their words', () => {
-  expect(surface.commands.find(({ name }) => name === 'recover')?.form).toEqual(['cluster', 'strategy', 'reason']);
-  expect(surface.commands.every((shape) => !('run' in shape))).toBe(true);
+test('the command definitions include the form fields of recover and omit the handlers', () => {
+  expect(chatApi.commands.find(({ name }) => name === 'recover')?.form).toEqual(['cluster', 'strategy', 'reason']);
+  expect(chatApi.commands.every((shape) => !('run' in shape))).toBe(true);
 });

@@ -1,7 +1,7 @@
-/** What a look remembers of the one before: a finding is the same by its kind and members, whatever it is called. */
+/** Comparing findings between probes. A finding is identified by its kind and members, not by its title. */
 import { afterEach, expect, test } from 'vitest';
 import { aCluster } from '../support/cluster.ts';
-import { observationOf, three } from '../support/observation.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
 import { downgradedAll } from '../support/planning.ts';
 import { createWorld, type World } from './world.ts';
 
@@ -10,36 +10,36 @@ const KEY = 'findings:prod';
 let world: World;
 afterEach(() => world.close());
 
-async function told(): Promise<readonly string[]> {
+async function findingEntries(): Promise<readonly string[]> {
   const entries = await world.store.listTimeline({});
   return entries.filter(({ kind }) => kind.startsWith('finding-')).map(({ kind, finding }) => `${kind} ${finding}`);
 }
 
-test('a finding with another title is no news, and is told of once when it is over', async () => {
+test('a finding whose title changed is not recorded again, and is recorded as cleared when it ends', async () => {
   world = createWorld({ observation: downgradedAll(), clusters: [aCluster()] });
   await world.type('alice', 'status');
-  const first = await told();
+  const first = await findingEntries();
   expect(first).toContain('finding-appeared stale-counter');
-  const kept = JSON.parse((await world.store.getMeta(KEY))!) as { kind: string; members: string[]; title: string }[];
-  await world.store.setMeta(KEY, JSON.stringify(kept.map((one) => ({ ...one, title: 'It had another name' }))));
+  const stored = JSON.parse((await world.store.getMeta(KEY))!) as { kind: string; members: string[]; title: string }[];
+  await world.store.setMeta(KEY, JSON.stringify(stored.map((item) => ({ ...item, title: 'It had another name' }))));
   await world.type('alice', 'status');
-  expect(await told()).toEqual(first);
-  world.observation = observationOf({ members: three({}) });
+  expect(await findingEntries()).toEqual(first);
+  world.observation = buildObservation({ members: threeMemberSpecs({}) });
   await world.type('alice', 'status');
-  expect(await told()).toContain('finding-cleared stale-counter');
+  expect(await findingEntries()).toContain('finding-cleared stale-counter');
   const cleared = (await world.store.listTimeline({ kind: 'finding-cleared' })).find(
-    (one) => one.finding === 'stale-counter',
+    (item) => item.finding === 'stale-counter',
   );
   expect(cleared).toMatchObject({ text: 'No longer so: It had another name', members: ['m1', 'm2', 'm3'] });
 });
 
-test('what an older Lockstep remembered is known again', async () => {
+test('findings stored in the format of an older Lockstep version are recognized', async () => {
   world = createWorld({ observation: downgradedAll(), clusters: [aCluster()] });
   await world.type('alice', 'status');
-  const first = await told();
-  const kept = JSON.parse((await world.store.getMeta(KEY))!) as { kind: string; members: string[]; title: string }[];
-  const older = Object.fromEntries(kept.map(({ kind, members, title }) => [`${kind}@${members.join(',')}`, title]));
-  await world.store.setMeta(KEY, JSON.stringify(older));
+  const first = await findingEntries();
+  const stored = JSON.parse((await world.store.getMeta(KEY))!) as { kind: string; members: string[]; title: string }[];
+  const legacy = Object.fromEntries(stored.map(({ kind, members, title }) => [`${kind}@${members.join(',')}`, title]));
+  await world.store.setMeta(KEY, JSON.stringify(legacy));
   await world.type('alice', 'status');
-  expect(await told()).toEqual(first);
+  expect(await findingEntries()).toEqual(first);
 });

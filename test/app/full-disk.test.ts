@@ -1,15 +1,15 @@
-/** The disk of Lockstep itself is full: people can still look at their clusters, and nothing is begun. */
+/** When Lockstep's own disk is full, users can still inspect their clusters, but no run is started. */
 import { afterEach, expect, test } from 'vitest';
 import { StoreError } from '../../src/ports/store.ts';
 import { downgradedAll } from '../support/planning.ts';
-import { createWorld, dataOf, only, type World } from './world.ts';
+import { createWorld, listData, only, type World } from './world.ts';
 
 let world: World;
 afterEach(() => world.close());
 
 const FULL = { code: 'data-full', text: 'No room in /data.', next: 'Make room there.' } as const;
 
-function open(): void {
+function setUp(): void {
   const full = (): Promise<never> => Promise.reject(new StoreError(FULL));
   world = createWorld({
     observation: downgradedAll(),
@@ -23,21 +23,21 @@ function open(): void {
   });
 }
 
-test('status and its explanation are given, and then the full disk is told of', async () => {
-  open();
+test('status and its explanation are shown, followed by the disk-full error', async () => {
+  setUp();
   const lines = await world.type('viewer', 'status prod');
-  expect(dataOf(lines).map((data) => data.kind)).toEqual(['status', 'explanation', 'problem']);
+  expect(listData(lines).map((data) => data.kind)).toEqual(['status', 'explanation', 'problem']);
   expect(only(lines, 'problem')).toMatchObject(FULL);
 });
 
-test('help is given', async () => {
-  open();
-  expect(dataOf(await world.type('viewer', 'help')).map((data) => data.kind)).toEqual(['help', 'problem']);
+test('help is shown, followed by the disk-full error', async () => {
+  setUp();
+  expect(listData(await world.type('viewer', 'help')).map((data) => data.kind)).toEqual(['help', 'problem']);
 });
 
-test('a recovery is not begun', async () => {
-  open();
+test('recover creates no run', async () => {
+  setUp();
   const lines = await world.type('alice', 'recover prod');
-  expect(dataOf(lines).map((data) => data.kind)).toEqual(['problem']);
+  expect(listData(lines).map((data) => data.kind)).toEqual(['problem']);
   expect(await world.store.listRuns({})).toEqual([]);
 });

@@ -1,28 +1,28 @@
-/** Incidents, notes and the timeline through the console and through the other ways in, with a real store. */
+/** Incidents, notes and the timeline, tested through the console and the inbound handler with a real database. */
 import { afterEach, describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
 import { createInbound, type Inbound } from '../../src/app/inbound/inbound.ts';
 import { recordRestart } from '../../src/app/run/restart.ts';
 import type { IncidentId } from '../../src/domain/common/ids.ts';
 import { aCluster } from '../support/cluster.ts';
-import { observationOf, three } from '../support/observation.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
 import { downgradedAll } from '../support/planning.ts';
-import { createWorld, dataOf, only, type World } from './world.ts';
+import { createWorld, listData, only, type World } from './world.ts';
 
 let world: World;
 afterEach(() => world.close());
 
-function open(): void {
+function setUp(): void {
   world = createWorld({ observation: downgradedAll(), clusters: [aCluster()] });
 }
 
-async function openOne(line = 'incident open prod "no member answers" --severity critical'): Promise<string> {
+async function openIncident(line = 'incident open prod "no member answers" --severity critical'): Promise<string> {
   return only(await world.type('alice', line), 'incident').incident;
 }
 
 describe('an incident', () => {
-  test('opened by a person has a card for everybody, and an answer for that person alone', async () => {
-    open();
+  test('gets a public card and a private reply when a user opens it', async () => {
+    setUp();
     const lines = await world.type('alice', 'incident open prod "no member answers" --severity critical');
     const data = only(lines, 'incident');
     expect(data).toMatchObject({ state: 'open', severity: 'critical', origin: 'person', title: 'no member answers' });
@@ -37,9 +37,9 @@ describe('an incident', () => {
     expect(lines.find((line) => line.data?.kind === 'incident')?.to.user).toBe('alice');
   });
 
-  test('goes through its life by words, each change editing the one card', async () => {
-    open();
-    const id = await openOne();
+  test('changes state through commands, and each change edits the same card', async () => {
+    setUp();
+    const id = await openIncident();
     for (const [line, state] of [
       ['incident ack', 'acknowledged'],
       [`incident mitigate ${id.slice(0, 6)}`, 'mitigated'],
@@ -50,7 +50,7 @@ describe('an incident', () => {
       const lines = await world.type('alice', line);
       expect(only(lines, 'incident'), line).toMatchObject({ incident: id, state });
       expect(
-        lines.filter((each) => each.data === null).map((each) => each.kind),
+        lines.filter((output) => output.data === null).map((output) => output.kind),
         line,
       ).toEqual(['edit']);
     }
@@ -61,24 +61,24 @@ describe('an incident', () => {
     ).toEqual([id]);
   });
 
-  test('of a cluster that has one already is that one', async () => {
-    open();
-    const id = await openOne();
-    expect(await openOne('incident open something else')).toBe(id);
+  test('is reused if the cluster already has an open incident', async () => {
+    setUp();
+    const id = await openIncident();
+    expect(await openIncident('incident open something else')).toBe(id);
   });
 
-  test('is changed by its buttons, and a pressed one that is not offered any more does nothing', async () => {
-    open();
-    const id = await openOne();
+  test('can be acknowledged and can start a recovery through its buttons', async () => {
+    setUp();
+    const id = await openIncident();
     expect(only(await world.type('alice', '1'), 'incident')).toMatchObject({ incident: id, state: 'acknowledged' });
     const lines = await world.type('alice', '3');
     expect(only(lines, 'plan').run).not.toBeNull();
   });
 
-  test('that is not there, or not in that state, is said to the person alone', async () => {
-    open();
+  test('that does not exist or is in the wrong state causes a private refusal', async () => {
+    setUp();
     expect(only(await world.type('alice', 'incident ack'), 'refusal').next).toContain('incident open');
-    await openOne();
+    await openIncident();
     await world.type('alice', 'incident ack');
     const [line] = await world.type('alice', 'incident ack');
     expect(line).toMatchObject({ to: { user: 'alice' }, data: { kind: 'refusal', next: '/lxd incident list' } });
@@ -86,8 +86,8 @@ describe('an incident', () => {
 });
 
 describe('a recovery', () => {
-  test('opens the incident of its cluster; its card hangs in the thread of the incident', async () => {
-    open();
+  test("opens an incident for its cluster and posts its card in the incident's thread", async () => {
+    setUp();
     const lines = await world.type('alice', 'recover prod');
     const [card, plan] = lines;
     expect(lines.map((line) => [line.kind, line.data?.kind ?? null])).toEqual([
@@ -101,31 +101,33 @@ describe('a recovery', () => {
     expect(later.find((line) => line.message.summary.includes('Approved'))?.thread).toBe(card?.id);
   });
 
-  test('joins the open one', async () => {
-    open();
-    const id = await openOne();
+  test('joins the open incident', async () => {
+    setUp();
+    const id = await openIncident();
     await world.type('alice', 'recover prod');
     expect((await world.store.findIncident(id as IncidentId))?.runs).toHaveLength(1);
   });
 
-  test('opens none for a dry run or a refusal', async () => {
-    open();
+  test('opens no incident for a dry run or a refusal', async () => {
+    setUp();
     await world.type('alice', 'recover prod --dry-run', 'recover prod --strategy sql-live');
     expect(await world.store.listIncidents({})).toEqual([]);
   });
 });
 
 describe('the timeline of an incident', () => {
-  test('has what happened while it was open, by when it happened, with late entries and corrections marked', async () => {
-    open();
-    const id = await openOne();
+  test('lists entries in chronological order, including backdated notes and corrections', async () => {
+    setUp();
+    const id = await openIncident();
     world.clock.now += 3_600_000;
     await world.type('alice', 'incident note "the rack was moved" --ago 30m', 'status prod');
     const first = only(await world.type('eve', `timeline ${id}`), 'timeline').entries;
-    // What a log line told stands before the opening: it happened before.
+    // An entry dated by a log line comes before the opening of the incident, because the event happened earlier.
     expect(first.map(({ happenedAt }) => happenedAt)).toEqual(first.map(({ happenedAt }) => happenedAt).toSorted());
-    const own = first.map(({ kind }) => kind).filter((kind) => kind.startsWith('incident') || kind === 'note');
-    expect(own).toEqual(['incident-opened', 'note']);
+    const incidentKinds = first
+      .map(({ kind }) => kind)
+      .filter((kind) => kind.startsWith('incident') || kind === 'note');
+    expect(incidentKinds).toEqual(['incident-opened', 'note']);
     expect(new Set(first.map(({ incident }) => incident))).toEqual(new Set([id]));
     const note = first.find(({ kind }) => kind === 'note');
     await world.type('alice', `incident note "it was the other rack" --corrects ${note?.sequence ?? 0}`);
@@ -139,26 +141,29 @@ describe('the timeline of an incident', () => {
     expect(only(await world.type('alice', 'incident note x --corrects 9999'), 'problem').code).toBe('bad-argument');
   });
 
-  test('says of a member since when it does something else: the last look before, and this one', async () => {
-    open();
+  test('dates a change of member state between the previous probe and the current one', async () => {
+    setUp();
     await world.type('alice', 'status prod');
     const before = world.observation.endedAt;
-    world.observation = { ...observationOf({ members: three({ build: '5.21.2' }) }), endedAt: before + 60_000 };
+    world.observation = {
+      ...buildObservation({ members: threeMemberSpecs({ build: '5.21.2' }) }),
+      endedAt: before + 60_000,
+    };
     await world.type('alice', 'status prod');
     const entries = await world.store.listTimeline({});
-    const serving = entries.filter(({ state }) => state === 'serving');
-    expect(serving.map(({ member, since, happenedAt }) => [member, since, happenedAt])).toEqual(
+    const onlineEntries = entries.filter(({ state }) => state === 'serving');
+    expect(onlineEntries.map(({ member, since, happenedAt }) => [member, since, happenedAt])).toEqual(
       ['m1', 'm2', 'm3'].map((member) => [member, before, before + 60_000]),
     );
     const cleared = entries.find(({ kind }) => kind === 'finding-cleared');
     expect(cleared).toMatchObject({ finding: 'stale-counter', since: before, members: ['m1', 'm2', 'm3'] });
   });
 
-  test('knows that Lockstep started while it was open', async () => {
-    open();
+  test('records a restart of Lockstep only while the incident is open', async () => {
+    setUp();
     await recordRestart(world.deps);
     expect(await world.store.listTimeline({})).toEqual([]);
-    const id = await openOne();
+    const id = await openIncident();
     await recordRestart(world.deps);
     expect((await world.store.listTimeline({ incident: id as IncidentId })).map(({ kind }) => kind)).toContain(
       'lockstep-started',
@@ -166,9 +171,9 @@ describe('the timeline of an incident', () => {
   });
 });
 
-describe('a message that somebody adds', () => {
-  test('in the thread of a run or an incident belongs there, with its author and its place, and is confirmed privately', async () => {
-    open();
+describe('a chat message added to the timeline', () => {
+  test('is attached to the run or incident of its thread, with its author and permalink', async () => {
+    setUp();
     const lines = await world.type('alice', 'recover prod');
     const incident = await world.store.findOpenIncident(aCluster().name);
     for (const thread of [lines[0]?.id ?? '', lines[1]?.id ?? '']) {
@@ -194,8 +199,8 @@ describe('a message that somebody adds', () => {
   });
 });
 
-test('a message without words is refused in words, and a very long one says how much is missing', async () => {
-  open();
+test('an empty chat message is not stored, and a very long one is truncated with the number of omitted characters', async () => {
+  setUp();
   const add = async (text: string) => {
     const note = { text, author: 'alertmanager', permalink: null, writtenAt: world.clock.now };
     const person = { platform: 'console', id: 'alice', displayName: 'alice', groups: [], osUser: null } as const;
@@ -210,13 +215,13 @@ test('a message without words is refused in words, and a very long one says how 
   expect(await add('x'.repeat(9000))).toMatch(/^x{8000}… \(1000 more characters\)$/);
 });
 
-test('what concerns one person is said to that person; what concerns the cluster to everybody', async () => {
-  open();
-  const said = async (person: string, line: string) => (await world.type(person, line)).map(({ to }) => to.user);
-  expect(await said('eve', 'recover prod')).toEqual(['eve']);
-  expect(await said('alice', 'statsu')).toEqual(['alice']);
-  expect(await said('alice', 'recover prod --strategy sql-live')).toEqual([null]);
+test('personal errors are sent privately, and refusals about the cluster are posted publicly', async () => {
+  setUp();
+  const recipients = async (person: string, line: string) => (await world.type(person, line)).map(({ to }) => to.user);
+  expect(await recipients('eve', 'recover prod')).toEqual(['eve']);
+  expect(await recipients('alice', 'statsu')).toEqual(['alice']);
+  expect(await recipients('alice', 'recover prod --strategy sql-live')).toEqual([null]);
   await world.type('alice', 'recover prod');
-  expect(await said('alice', 'approve')).toEqual(['alice']);
-  expect(dataOf(await world.type('alice', 'runs r0')).map(({ kind }) => kind)).toEqual(['run']);
+  expect(await recipients('alice', 'approve')).toEqual(['alice']);
+  expect(listData(await world.type('alice', 'runs r0')).map(({ kind }) => kind)).toEqual(['run']);
 });

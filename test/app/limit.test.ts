@@ -3,29 +3,32 @@ import { COMMANDS } from '../../commands/index.ts';
 import { createInbound } from '../../src/app/inbound/inbound.ts';
 import type { ChatPort, RenderedMessage } from '../../src/ports/chat.ts';
 import { aCluster, aPerson } from '../support/cluster.ts';
-import { observationOf, three } from '../support/observation.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
 import { createWorld, type World } from './world.ts';
 
 let world: World;
 afterEach(() => world.close());
 
-/** The same Lockstep with a Slack that only remembers. */
+/** Creates the test world with a fake Slack adapter that records what is posted. */
 function setUp() {
-  world = createWorld({ observation: observationOf({ members: three({ build: '5.21.2' }) }), clusters: [aCluster()] });
-  const said: { readonly to: string | null; readonly rendered: RenderedMessage }[] = [];
+  world = createWorld({
+    observation: buildObservation({ members: threeMemberSpecs({ build: '5.21.2' }) }),
+    clusters: [aCluster()],
+  });
+  const posts: { readonly to: string | null; readonly rendered: RenderedMessage }[] = [];
   const slack: ChatPort = {
     ...world.deps.chats.get('console')!,
     platform: 'slack',
     post: async (address, rendered) => {
-      said.push({ to: address.user, rendered });
-      return { kind: 'delivered', externalId: String(said.length) };
+      posts.push({ to: address.user, rendered });
+      return { kind: 'delivered', externalId: String(posts.length) };
     },
   };
   const deps = { ...world.deps, chats: new Map([...world.deps.chats, ['slack', slack] as const]) };
   const handle = createInbound(deps, COMMANDS);
   let delivery = 0;
   const type = async (person: string, text: string): Promise<readonly string[]> => {
-    const from = said.length;
+    const from = posts.length;
     await handle({
       deliveryId: `d${(delivery += 1)}`,
       person: aPerson(person),
@@ -33,12 +36,12 @@ function setUp() {
       body: { kind: 'line', text },
       detached: new AbortController().signal,
     });
-    return said.slice(from).map(({ to, rendered }) => `${to === null ? 'all' : 'one'}: ${rendered.message.summary}`);
+    return posts.slice(from).map(({ to, rendered }) => `${to === null ? 'all' : 'one'}: ${rendered.message.summary}`);
   };
   return { type };
 }
 
-test('in a chat the eleventh command of a minute gets one polite line, later ones nothing until the minute is over', async () => {
+test('in chat, the eleventh command within a minute gets one rate limit notice, and later commands are ignored until the minute ends', async () => {
   const { type } = setUp();
   for (let n = 0; n < 10; n += 1) {
     expect(await type('slack:U1', n % 2 === 0 ? 'status prod' : 'nonsense')).toHaveLength(1);
@@ -47,13 +50,13 @@ test('in a chat the eleventh command of a minute gets one polite line, later one
   expect(await type('slack:U1', 'status prod')).toEqual([expect.stringMatching(/^one: .*10 commands a minute/)]);
   expect(await type('slack:U1', 'status prod')).toEqual([]);
   expect(await type('slack:U2', 'status prod')).toHaveLength(1);
-  for (const always of ['approve', 'reject', 'abort', 'resume', 'aprove r123456'])
-    expect(await type('slack:U1', always)).toHaveLength(1);
+  for (const exemptCommand of ['approve', 'reject', 'abort', 'resume', 'aprove r123456'])
+    expect(await type('slack:U1', exemptCommand)).toHaveLength(1);
   world.clock.now += 50_000;
   expect(await type('slack:U1', 'status prod')).toHaveLength(1);
 });
 
-test('the console has no such limit', async () => {
+test('the console is not rate limited', async () => {
   setUp();
   const lines = await world.type('alice', ...Array.from({ length: 30 }, () => 'status prod'));
   expect(lines).toHaveLength(30);

@@ -1,4 +1,4 @@
-/** What a console that stays open for a long time must not accumulate or hide. */
+/** A console session that stays open for a long time must not leak listeners, and must point to archived records. */
 import { getEventListeners } from 'node:events';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { downgradedAll } from '../support/planning.ts';
@@ -10,7 +10,7 @@ beforeEach(() => {
 });
 afterEach(() => world.close());
 
-test('commands leave no listener on the signal that they share', async () => {
+test('commands leave no listener on their shared abort signal', async () => {
   const { signal } = new AbortController();
   for (const line of ['recover prod', 'wait', 'runs', 'wait']) await world.session.line(line, signal);
   expect(getEventListeners(signal, 'abort')).toEqual([]);

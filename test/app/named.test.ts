@@ -1,6 +1,6 @@
 /**
- * "Id or name, then words", through the console with a real store: what a line names is that one or a refusal, and the words are kept as
- * they were typed.
+ * Commands that take an id or name followed by free text, tested through the console with a real database. A command
+ * either acts on the target it names or is refused, and the free text is stored as typed.
  */
 import fc from 'fast-check';
 import { afterEach, describe, expect, test } from 'vitest';
@@ -8,21 +8,21 @@ import type { ClusterConfig } from '../../src/domain/observation/cluster.ts';
 import { requireClusterName, type IncidentId, type RunId } from '../../src/domain/common/ids.ts';
 import { aCluster } from '../support/cluster.ts';
 import { downgradedAll } from '../support/planning.ts';
-import { createWorld, dataOf, only, type World } from './world.ts';
-import { tries } from '../support/long.ts';
+import { createWorld, listData, only, type World } from './world.ts';
+import { propertyRuns } from '../support/long.ts';
 
 let world: World;
 afterEach(() => world.close());
 
-function called(name: string): ClusterConfig {
+function clusterNamed(name: string): ClusterConfig {
   return { ...aCluster(), name: requireClusterName(name) };
 }
 
-function open(...names: readonly string[]): void {
-  world = createWorld({ observation: downgradedAll(), clusters: names.map(called) });
+function setUp(...names: readonly string[]): void {
+  world = createWorld({ observation: downgradedAll(), clusters: names.map(clusterNamed) });
 }
 
-async function waitingRun(cluster: string): Promise<RunId> {
+async function createPendingRun(cluster: string): Promise<RunId> {
   const { run } = only(await world.type('alice', `recover ${cluster}`), 'plan');
   return run as RunId;
 }
@@ -57,47 +57,47 @@ describe('reject', () => {
     'r000000',
     'r9',
     'r9 wrong cluster',
-  ])('of a run that is not there touches no other: %s', async (words) => {
-    open('prod');
-    const run = await waitingRun('prod');
-    const problem = only(await world.type('bob', `reject ${words}`), 'problem');
+  ])('leaves the pending run alone if the named run does not exist: %s', async (input) => {
+    setUp('prod');
+    const run = await createPendingRun('prod');
+    const problem = only(await world.type('bob', `reject ${input}`), 'problem');
     expect(problem.code).toBe('unknown-run');
     expect(problem.text).toMatch(/^There is no run r(?:000000|9)\./);
     expect((await world.store.findRun(run))?.state).toBe('awaiting-approval');
   });
 
   test.each(['rack is off', 'release is wrong', 'Not tonight', 'it is "too late"', '"prod is busy"', 'prod is busy'])(
-    'takes words for the reason, as typed: %s',
-    async (why) => {
-      open('prod');
-      const run = await waitingRun('prod');
-      await world.type('bob', `reject ${why}`);
+    'uses the free text as the reason, exactly as typed: %s',
+    async (reason) => {
+      setUp('prod');
+      const run = await createPendingRun('prod');
+      await world.type('bob', `reject ${reason}`);
       expect((await world.store.findRun(run))?.state).toBe('rejected');
       const entries = await world.store.listTimeline({ run });
-      expect(entries.find(({ kind }) => kind === 'rejected')?.text).toContain(why.replace(/^"(.*)"$/, '$1'));
+      expect(entries.find(({ kind }) => kind === 'rejected')?.text).toContain(reason.replace(/^"(.*)"$/, '$1'));
     },
   );
 
-  test('of a cluster or an incident that it names touches no run of another', async () => {
-    open('prod', 'lab');
-    const run = await waitingRun('prod');
+  test('leaves the pending run alone if another cluster or incident is named', async () => {
+    setUp('prod', 'lab');
+    const run = await createPendingRun('prod');
     const incident = await openIncident('lab');
-    for (const words of ['lab is busy', 'Lab: busy', `${incident} is busy`, 'i000000 is busy']) {
-      const refusal = only(await world.type('bob', `reject ${words}`), 'refusal');
-      expect(refusal, words).toMatchObject({ reasons: [{ code: 'ambiguous-run' }], next: `reject ${run}` });
+    for (const input of ['lab is busy', 'Lab: busy', `${incident} is busy`, 'i000000 is busy']) {
+      const refusal = only(await world.type('bob', `reject ${input}`), 'refusal');
+      expect(refusal, input).toMatchObject({ reasons: [{ code: 'ambiguous-run' }], next: `reject ${run}` });
     }
     expect((await world.store.findRun(run))?.state).toBe('awaiting-approval');
   });
 
-  test('asks when an id has a letter too many', async () => {
-    open('prod');
-    const run = await waitingRun('prod');
+  test('suggests the correct id if the typed id has an extra character', async () => {
+    setUp('prod');
+    const run = await createPendingRun('prod');
     const problem = only(await world.type('bob', `reject ${run}x wrong cluster`), 'problem');
     expect(problem).toMatchObject({ code: 'unknown-run', next: `reject ${run}` });
   });
 });
 
-describe('an incident that a line names', () => {
+describe('an incident named in a command', () => {
   test.each([
     'i000000: fixed',
     'i000000, fixed',
@@ -105,12 +105,12 @@ describe('an incident that a line names', () => {
     '#i000000',
     'incident i000000 fixed',
     'I000000 fixed',
-  ])('is that one or a refusal: %s', async (words) => {
-    open('prod');
+  ])('is not replaced by another incident if it does not exist: %s', async (input) => {
+    setUp('prod');
     const incident = await openIncident('prod');
-    for (const act of ['ack', 'mitigate', 'resolve', 'note', 'lead']) {
-      const problem = only(await world.type('alice', `incident ${act} ${words}`), 'problem');
-      expect(problem, act).toMatchObject({
+    for (const action of ['ack', 'mitigate', 'resolve', 'note', 'lead']) {
+      const problem = only(await world.type('alice', `incident ${action} ${input}`), 'problem');
+      expect(problem, action).toMatchObject({
         code: 'unknown-incident',
         text: expect.stringMatching(/^There is no incident i000000\./) as string,
       });
@@ -119,11 +119,11 @@ describe('an incident that a line names', () => {
     expect(await lastNote()).toBeUndefined();
   });
 
-  test('is found by its cluster and by its run, and never replaced by another', async () => {
-    open('prod', 'lab');
+  test('can be selected by its cluster or its run, with no fallback to another incident', async () => {
+    setUp('prod', 'lab');
     const prod = await openIncident('prod');
     const lab = await openIncident('lab');
-    const run = await waitingRun('lab');
+    const run = await createPendingRun('lab');
     expect(only(await world.type('alice', 'incident ack Prod'), 'incident').incident).toBe(prod);
     expect(only(await world.type('alice', `incident mitigate ${run} worked`), 'incident').incident).toBe(lab);
     expect(only(await world.type('alice', 'incident resolve prod: a loose cable'), 'incident').incident).toBe(prod);
@@ -137,17 +137,17 @@ describe('an incident that a line names', () => {
 
 describe('incident open', () => {
   test.each(['Lab no member answers', 'LAB: no member answers', '#lab no member answers', 'lab:no member answers'])(
-    'opens on the cluster that is named: %s',
-    async (words) => {
-      open('prod', 'lab');
-      const data = only(await world.type('alice', `incident open ${words}`), 'incident');
+    'opens the incident on the named cluster: %s',
+    async (input) => {
+      setUp('prod', 'lab');
+      const data = only(await world.type('alice', `incident open ${input}`), 'incident');
       expect(data).toMatchObject({ cluster: 'lab', title: 'no member answers' });
     },
   );
 });
 
-test('a list is of a cluster, never of all for a word that names none', async () => {
-  open('prod', 'lab');
+test('incident list filters by the named cluster and refuses an unknown cluster', async () => {
+  setUp('prod', 'lab');
   await openIncident('prod');
   expect(only(await world.type('alice', 'incident list Lab.'), 'incidents').incidents).toEqual([]);
   expect(only(await world.type('alice', 'incident list prdo'), 'problem').text).toContain('"prdo"');
@@ -177,22 +177,22 @@ describe('a note', () => {
     'soft\u00adhyphen',
     '- a dash first',
     '\ud83c\udff4\u{e0067}\u{e0062}\u{e0073}\u{e0063}\u{e0074}\u{e007f} flag',
-  ])('is kept exactly as typed: %j', async (text) => {
-    open('prod');
+  ])('is stored exactly as typed: %j', async (text) => {
+    setUp('prod');
     const incident = await openIncident('prod');
     await world.type('alice', `incident note ${text}`);
     expect(await lastNote()).toEqual({ text, incident });
   });
 
-  test('loses only its options', async () => {
-    open('prod');
+  test('has only its options removed', async () => {
+    setUp('prod');
     await openIncident('prod');
     await world.type('alice', 'incident note the rack --ago 20m  was moved');
     expect((await lastNote())?.text).toBe('the rack was moved');
   });
 
-  test('may speak of another cluster', async () => {
-    open('prod', 'lab');
+  test('can mention another cluster', async () => {
+    setUp('prod', 'lab');
     const incident = await openIncident('prod');
     await world.type('alice', 'incident note lab is slow, too');
     expect(await lastNote()).toEqual({ text: 'lab is slow, too', incident });
@@ -200,8 +200,8 @@ describe('a note', () => {
   });
 });
 
-test('words that come with taking an incident are kept', async () => {
-  open('prod');
+test('free text after incident ack is recorded', async () => {
+  setUp('prod');
   const incident = await openIncident('prod');
   await world.type('alice', 'incident ack on my way');
   const entries = await world.store.listTimeline({ incident });
@@ -210,8 +210,8 @@ test('words that come with taking an incident are kept', async () => {
   );
 });
 
-test('who leads is the person who is named', async () => {
-  open('prod');
+test('incident lead assigns the named person, even if the name starts like an id', async () => {
+  setUp('prod');
   await openIncident('prod');
   for (const name of ['Ines', 'Ivan', 'Rita', 'I. Igor']) {
     expect(only(await world.type('alice', `incident lead prod ${name}`), 'incident').lead).toBe(name);
@@ -219,20 +219,20 @@ test('who leads is the person who is named', async () => {
   }
 });
 
-describe('any id and any words', () => {
+describe('with generated ids and text', () => {
   const digit = fc.constantFrom(...Array.from('0123456789'));
   const rest = fc.string({
     unit: fc.constantFrom(...Array.from('0123456789abcdefghijklmnopqrstuvwxyz')),
     minLength: 5,
     maxLength: 5,
   });
-  const id = fc.tuple(digit, rest).map(([one, others]) => `${one}${others}`);
+  const id = fc.tuple(digit, rest).map(([first, others]) => `${first}${others}`);
   const before = fc.constantFrom('', '#', '(', '`', '*', '"', '\u201c', '[', '<', '\u200b', '@');
   const after = fc.constantFrom('', ':', ',', '.', ';', ')', '`', '*', '!', '\u2026', '\u200b', ']');
 
-  test('a line that names one never touches another', { tags: 'sampled' }, async () => {
-    open('prod');
-    const run = await waitingRun('prod');
+  test('a command never changes a run or incident other than the one it names', { tags: 'sampled' }, async () => {
+    setUp('prod');
+    const run = await createPendingRun('prod');
     const incident = (await world.store.findRun(run))?.incident;
     await fc.assert(
       fc.asyncProperty(
@@ -240,38 +240,38 @@ describe('any id and any words', () => {
         before,
         after,
         fc.constantFrom('', ' wrong cluster', ' "fixed"'),
-        async (some, open_, close, words) => {
-          fc.pre(`r${some}` !== run && `i${some}` !== incident);
-          await world.type('bob', `reject ${open_}r${some}${close}${words}`);
-          await world.type('alice', `incident resolve ${open_}i${some}${close}${words}`);
+        async (suffix, prefix, trailer, input) => {
+          fc.pre(`r${suffix}` !== run && `i${suffix}` !== incident);
+          await world.type('bob', `reject ${prefix}r${suffix}${trailer}${input}`);
+          await world.type('alice', `incident resolve ${prefix}i${suffix}${trailer}${input}`);
           expect((await world.store.findRun(run))?.state).toBe('awaiting-approval');
           expect((await world.store.findIncident(incident as IncidentId))?.state).not.toBe('resolved');
         },
       ),
-      { numRuns: tries(150) },
+      { numRuns: propertyRuns(150) },
     );
   });
 
-  test('what is typed as a note is in the record, character for character', { tags: 'sampled' }, async () => {
-    open('prod');
+  test('a note is stored character for character', { tags: 'sampled' }, async () => {
+    setUp('prod');
     const incident = await openIncident('prod');
-    // The console refuses a line whose bytes were no text, and U+FFFD is what they are read as.
-    const words = fc
+    // Exclude U+FFFD: invalid UTF-8 decodes to this character, so the console refuses lines that contain it.
+    const input = fc
       .string({ unit: 'grapheme', minLength: 1, maxLength: 60 })
       .filter((text) => !text.includes('\ufffd'));
     await fc.assert(
-      fc.asyncProperty(words, async (text) => {
+      fc.asyncProperty(input, async (text) => {
         await world.type('alice', `incident note -- so: ${text}.`);
         expect(await lastNote()).toEqual({ text: `so: ${text}.`, incident });
       }),
-      { numRuns: tries(150) },
+      { numRuns: propertyRuns(150) },
     );
   });
 });
 
-test('a run is chosen by the beginning of its id where no words can follow', async () => {
-  open('prod');
-  const run = await waitingRun('prod');
-  expect(dataOf(await world.type('alice', `abort ${run.slice(0, 1)}`))).not.toEqual([]);
+test('a run can be selected by an id prefix in a command that takes no free text', async () => {
+  setUp('prod');
+  const run = await createPendingRun('prod');
+  expect(listData(await world.type('alice', `abort ${run.slice(0, 1)}`))).not.toEqual([]);
   expect((await world.store.findRun(run))?.state).toBe('aborted');
 });

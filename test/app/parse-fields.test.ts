@@ -1,4 +1,7 @@
-/** What a platform hands over field by field: each value is that value or a refusal, and a text is kept as it was typed. */
+/**
+ * Parsing commands that a chat platform delivers as separate fields. Each value is either accepted for its own
+ * parameter or refused, and free text is preserved as typed.
+ */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
@@ -10,7 +13,7 @@ function read(command: string, fields: Fields) {
   return parseFields(command, fields, COMMANDS, ['prod', 'lab']);
 }
 
-function valueFor({ type }: Param): fc.Arbitrary<string | number | boolean> {
+function arbitraryValue({ type }: Param): fc.Arbitrary<string | number | boolean> {
   switch (type.kind) {
     case 'flag':
       return fc.boolean();
@@ -39,25 +42,25 @@ function valueFor({ type }: Param): fc.Arbitrary<string | number | boolean> {
 
 const anyFields: fc.Arbitrary<readonly [Command, Fields]> = fc.constantFrom(...COMMANDS).chain((command) => {
   const fields = Object.entries(command.params).map(
-    ([name, param]) => [name, param.required ? valueFor(param) : fc.option(valueFor(param))] as const,
+    ([name, param]) => [name, param.required ? arbitraryValue(param) : fc.option(arbitraryValue(param))] as const,
   );
   return fc
     .record(Object.fromEntries(fields))
     .map((all) => [command, Object.fromEntries(Object.entries(all).filter(([, value]) => value !== null)) as Fields]);
 });
 
-describe('fields', () => {
-  test('become those very values, character for character', () => {
+describe('command fields', () => {
+  test('are parsed to the same values, character for character', () => {
     fc.assert(
       fc.property(anyFields, ([command, fields]) => {
         const asWritten = Object.entries(fields).map(([name, value]) => [name, value === 60_000 ? '1 min' : value]);
-        const nothing = Object.entries(command.params).map(([name, { type }]) => [
+        const defaults = Object.entries(command.params).map(([name, { type }]) => [
           name,
           type.kind === 'flag' ? false : null,
         ]);
         expect(read(command.name, Object.fromEntries(asWritten) as Fields)).toMatchObject({
           ok: true,
-          value: { values: { ...(Object.fromEntries(nothing) as Fields), ...fields } },
+          value: { values: { ...(Object.fromEntries(defaults) as Fields), ...fields } },
         });
       }),
       { numRuns: 500 },
@@ -68,7 +71,7 @@ describe('fields', () => {
     [{ run: 'r4k2x9a.' }, 'r4k2x9a'],
     [{ run: ' "r4k2x9a " ' }, 'r4k2x9a'],
     [{ run: '#R4K2X9A' }, 'r4k2x9a'],
-  ])('an id counts without the marks around it: %j', (fields, run) => {
+  ])('ignore punctuation around an id: %j', (fields, run) => {
     expect(read('reject', fields)).toMatchObject({ ok: true, value: { values: { run, why: null } } });
   });
 
@@ -80,7 +83,7 @@ describe('fields', () => {
     ['status', { cluster: 'prod; reboot' }, 'unknown-cluster'],
     ['recover', { reason: 'late' }, 'missing-argument'],
     ['gone', {}, 'unknown-command'],
-  ])('a value that is none is refused, never taken for the text beside it: %s %j', (command, fields, code) => {
+  ])('refuse an invalid value instead of reading it as free text: %s %j', (command, fields, code) => {
     expect(read(command, fields)).toMatchObject({ ok: false, error: { code } });
   });
 });

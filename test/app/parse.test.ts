@@ -1,4 +1,4 @@
-/** The parser: what is understood, what is refused, and that every refusal has a next step. */
+/** The command parser: which lines it accepts, which it refuses, and that every error has a next step. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
@@ -17,16 +17,16 @@ function read(line: string): { readonly name: string; readonly values: ParsedLin
 
 function refuse(line: string): Problem {
   const parsed = parseLine(line, COMMANDS, CLUSTERS);
-  if (parsed.ok) throw new Error(`understood as ${parsed.value.command.name}`);
+  if (parsed.ok) throw new Error(`unexpectedly parsed as ${parsed.value.command.name}`);
   return parsed.error;
 }
 
-test('the only cluster needs no name', () => {
+test('the cluster name is optional if only one cluster is configured', () => {
   const parsed = parseLine('recover --dry-run', COMMANDS, ['prod']);
   expect(parsed).toMatchObject({ ok: true, value: { values: { cluster: 'prod', 'dry-run': true } } });
 });
 
-describe('a line that is understood', () => {
+describe('a valid line', () => {
   test.each([
     ['status'],
     ['/lxd status'],
@@ -51,7 +51,7 @@ describe('a line that is understood', () => {
     ['@lockstep — status'],
     [': status'],
     ['／lxd ｓｔａｔｕｓ'],
-  ])('%s is status of every cluster', (line) => {
+  ])('parses %s as the status of all clusters', (line) => {
     expect(read(line)).toEqual({ name: 'status', values: { cluster: null, since: null } });
   });
 
@@ -60,7 +60,7 @@ describe('a line that is understood', () => {
     ['recover --dry-run --strategy=patch-in-place prod'],
     ['--dry-run recover prod --strategy PATCH-IN-PLACE'],
     ['recover prod \u2014strategy patch-in-place \u2013\u2013dry-run'.replace('\u2013\u2013', '\u2014')],
-  ])('options stand anywhere: %s', (line) => {
+  ])('accepts options in any position: %s', (line) => {
     expect(read(line).values).toMatchObject({ cluster: 'prod', strategy: 'patch-in-place', 'dry-run': true });
   });
 
@@ -72,30 +72,33 @@ describe('a line that is understood', () => {
     ['recover prod --reason="it\'s late"', "it's late"],
     ['recover prod --reason "$(reboot); rm -rf / | `id` > /x"', '$(reboot); rm -rf / | `id` > /x'],
     ['recover prod --reason "--dry-run"', '--dry-run'],
-  ])('quotation marks of every kind: %s', (line, reason) => {
+  ])('accepts every kind of quotation mark: %s', (line, reason) => {
     expect(read(line).values).toMatchObject({ reason, 'dry-run': false });
   });
 
   test.each(['PROD', 'prod.', '#prod', '(prod)', '"Prod"', 'prod?', '`prod`', 'ｐｒｏｄ'])(
-    '%s is the cluster prod',
+    'reads %s as the cluster prod',
     (word) => {
       expect(read(`status ${word}`).values).toMatchObject({ cluster: 'prod' });
     },
   );
 
   test.each(['timeline i4k2x9a', 'timeline incident i4k2x9a', 'timeline Run i4k2x9a'])(
-    '%s is about that one',
+    'reads the subject id from %s',
     (line) => {
       expect(read(line).values).toMatchObject({ about: 'i4k2x9a' });
     },
   );
 
-  test.each(['help Status', 'help STATUS.', 'help /status', 'help "status"'])('%s is help for it', (line) => {
-    expect(read(line)).toEqual({ name: 'help', values: { command: 'status' } });
-  });
+  test.each(['help Status', 'help STATUS.', 'help /status', 'help "status"'])(
+    'parses %s as help for status',
+    (line) => {
+      expect(read(line)).toEqual({ name: 'help', values: { command: 'status' } });
+    },
+  );
 
   test.each(['patch‑in‑place', 'patch–in–place', 'Patch_in_place', '"patch in place"'])(
-    '%s is that strategy',
+    'reads %s as the strategy patch-in-place',
     (word) => {
       expect(read(`recover prod --strategy ${word}`).values).toMatchObject({ strategy: 'patch-in-place' });
     },
@@ -109,43 +112,43 @@ describe('a line that is understood', () => {
     ['7 days', 604_800_000],
     ['7 d', 604_800_000],
     ['last week', 604_800_000],
-  ])('--since %s', (span, since) => {
-    expect(read(`status prod --since ${span}`).values).toEqual({ cluster: 'prod', since });
-    expect(read(`status --since ${span} prod`).values).toEqual({ cluster: 'prod', since });
+  ])('accepts --since %s', (duration, since) => {
+    expect(read(`status prod --since ${duration}`).values).toEqual({ cluster: 'prod', since });
+    expect(read(`status --since ${duration} prod`).values).toEqual({ cluster: 'prod', since });
   });
 
-  test('a trailing & is --no-wait', () => {
+  test('treats a trailing & as --no-wait', () => {
     expect(read('approve r4k2x9a &').values).toMatchObject({ run: 'r4k2x9a', 'no-wait': true });
     expect(read('approve &').values).toMatchObject({ run: null, 'no-wait': true });
     expect(read('approve --no-wait &').values).toMatchObject({ run: null, 'no-wait': true });
   });
 
-  test('a reason without quotation marks goes to the end of the line', () => {
+  test('reads an unquoted reason to the end of the line', () => {
     expect(read("reject r4k it's too late").values).toEqual({ run: 'r4k', why: "it's too late" });
     expect(read('reject not tonight').values).toEqual({ run: null, why: 'not tonight' });
   });
 
-  test('-- ends the options', () => {
+  test('treats -- as the end of the options', () => {
     expect(read('reject -- --really').values).toEqual({ run: null, why: '--really' });
   });
 
-  test('spans of time are read as ms', () => {
+  test('converts durations to milliseconds', () => {
     expect(read('status prod --since 7d').values).toMatchObject({ since: 7 * 86_400_000 });
     expect(read('status --since=90S').values).toMatchObject({ since: 90_000 });
   });
 
-  test('help is what one gets for nothing, for --help and for -h', () => {
+  test('shows help for a missing command, --help and -h', () => {
     expect(read('/lxd')).toEqual({ name: 'help', values: { command: null } });
     expect(read('recover --help')).toEqual({ name: 'help', values: { command: 'recover' } });
     expect(read('status prod -h')).toEqual({ name: 'help', values: { command: 'status' } });
   });
 
-  test('a non-breaking space is a space', () => {
+  test('treats a non-breaking space as a space', () => {
     expect(read('status\u00a0prod').values).toMatchObject({ cluster: 'prod' });
   });
 });
 
-describe('a line that is refused', () => {
+describe('an invalid line', () => {
   test.each([
     ['', 'empty'],
     ['   ', 'empty'],
@@ -176,16 +179,16 @@ describe('a line that is refused', () => {
     ['status \u001b[31mprod', 'control-characters'],
     ['status --constructor x', 'unknown-option'],
     ['status --__proto__ x', 'unknown-option'],
-  ])('%j is %s', (line, code) => {
+  ])('refuses %j with %s', (line, code) => {
     expect(refuse(line).code).toBe(code);
   });
 
-  test('ten thousand characters are too many', () => {
+  test('refuses a line of 10,000 characters and accepts one at the length limit', () => {
     expect(refuse(`reject ${'x'.repeat(10_000)}`).code).toBe('line-too-long');
     expect(read(`reject ${'x'.repeat(MAX_LINE - 7)}`).name).toBe('reject');
   });
 
-  test('it says what was probably meant', () => {
+  test('suggests the closest match for a typo', () => {
     expect(refuse('statsu')).toMatchObject({
       next: unprefixedCommand('status'),
       text: expect.stringContaining('Did you mean status?'),
@@ -195,7 +198,7 @@ describe('a line that is refused', () => {
     expect(refuse('recover prod --strategy ptach-in-place').text).toContain('Did you mean patch-in-place?');
   });
 
-  test('what it offers names a cluster that is there', () => {
+  test('uses a configured cluster in the suggested command', () => {
     const missing = (line: string) => {
       const parsed = parseLine(line, COMMANDS, ['lab-2', 'lab-3']);
       return parsed.ok ? null : richTextToString(parsed.error.next);
@@ -204,22 +207,22 @@ describe('a line that is refused', () => {
     expect(missing('check lab-3')).toBe('check lab-3 --to 5.21.2');
   });
 
-  test('what can be chosen is listed when nothing was', () => {
+  test('lists the choices for a missing argument', () => {
     expect(refuse('watch').text).toBe('watch needs one of on, off, list, mute.');
   });
 
-  test('an example of a choice is what one would type', () => {
+  test('shows an example that can be typed as is for an invalid choice', () => {
     expect(refuse('recover prod --strategy sideways').next).toMatch(/^For example --strategy [a-z-]+\.$/);
     expect(refuse('resume sideways').next).toBe('For example retry.');
   });
 
-  test('a shell’s signs are named as meaningless', () => {
+  test('explains that shell operators are not supported', () => {
     expect(refuse('status prod; reboot').text).toContain('not a shell');
     expect(refuse('status prod && reboot').text).toContain('not a shell');
   });
 });
 
-describe('any line at all', () => {
+describe('an arbitrary line', () => {
   const words = fc.constantFrom(
     'status',
     'recover',
@@ -245,7 +248,7 @@ describe('any line at all', () => {
     fc.array(words).map((all) => all.join('')),
   );
 
-  test('is understood or is refused with a code, a sentence and a next step, and never throws', () => {
+  test('is either parsed or refused with a code, a message and a next step, and never throws', () => {
     fc.assert(
       fc.property(lines, (line) => {
         const parsed = parseLine(line, COMMANDS, CLUSTERS);
@@ -261,7 +264,7 @@ describe('any line at all', () => {
   });
 });
 
-describe('a question decides nothing', () => {
+describe('a command phrased as a question', () => {
   test.each([
     ['approve?', 'approve'],
     ['approve r4k2x9a?', 'approve r4k2x9a'],
@@ -274,7 +277,7 @@ describe('a question decides nothing', () => {
     ['reject prod?', 'reject prod'],
     ['resume? retry', 'resume retry'],
     ['incident resolve i4k2x9a?', 'incident resolve i4k2x9a'],
-  ])('%s names the command to type', (line, command) => {
+  ])('refuses %s and suggests the command without the question mark', (line, command) => {
     const problem = refuse(line);
     expect([problem.code, richTextToString(problem.next)]).toEqual(['bad-argument', command]);
   });
@@ -285,7 +288,7 @@ describe('a question decides nothing', () => {
     'reject r4k2x9a why not tonight?',
     'incident note down?',
     'approve --break-glass "why?"',
-  ])('%s is no such question', (line) => {
+  ])('accepts %s because the question mark does not apply to a decision', (line) => {
     expect(read(line).name).toBe(/^[a-z]+/.exec(line)[0]);
   });
 });

@@ -1,4 +1,7 @@
-/** Where cards stand: in the cluster's own channels, wherever something was asked for; and what is said where one asked. */
+/**
+ * Card routing: cards go to the cluster's configured channels regardless of where the command was typed, and the
+ * requester gets a private reply.
+ */
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
 import { createInbound } from '../../src/app/inbound/inbound.ts';
@@ -7,35 +10,38 @@ import { aCluster, aPerson } from '../support/cluster.ts';
 import { downgradedAll } from '../support/planning.ts';
 import { createWorld, type World } from './world.ts';
 
-const HOME = { slack: 'C0HOME', discord: '111' };
-const REFUSED = 'The bot is not in the channel. Invite it there: /invite @lockstep';
+const CLUSTER_CHANNELS = { slack: 'C0HOME', discord: '111' };
+const DELIVERY_ERROR = 'The bot is not in the channel. Invite it there: /invite @lockstep';
 
 let world: World;
-let told: { readonly address: Address; readonly rendered: RenderedMessage }[];
+let posts: { readonly address: Address; readonly rendered: RenderedMessage }[];
 
 beforeEach(() => {
   const roles = { operators: ['slack:ADA'], approvers: ['slack:BEN'] };
-  const clusters = [{ ...aCluster({ roles }), channels: HOME }];
+  const clusters = [{ ...aCluster({ roles }), channels: CLUSTER_CHANNELS }];
   world = createWorld({ clusters, observation: downgradedAll() });
-  told = [];
+  posts = [];
 });
 afterEach(() => world.close());
 
-/** What Ada or Ben types somewhere in Slack, while the outbox delivers or is refused. */
-async function type(id: string, text: string, where: Partial<Address> = {}, refuses = false): Promise<void> {
+/**
+ * Sends a Slack command as the user `id`. While the command waits, pending cards are delivered, or fail if
+ * `deliveryFails` is set.
+ */
+async function type(id: string, text: string, where: Partial<Address> = {}, deliveryFails = false): Promise<void> {
   const { store } = world;
   const chat = (platform: 'slack' | 'discord'): ChatPort => ({
     platform,
     async post(address, rendered) {
-      told.push({ address, rendered });
-      return { kind: 'delivered', externalId: `x${told.length}` };
+      posts.push({ address, rendered });
+      return { kind: 'delivered', externalId: `x${posts.length}` };
     },
     edit: async (_address, externalId) => ({ kind: 'delivered', externalId }),
     linkTo: async ({ channel }, ts) => `https://chat.example/${channel}/${ts}`,
   });
   const deliver = async (): Promise<void> => {
     for (const { id: card, revision } of await store.dueCards(Number.MAX_SAFE_INTEGER)) {
-      if (refuses) await store.recordDeliveryFailure({ card, notBefore: 0, gone: false, reason: REFUSED });
+      if (deliveryFails) await store.recordDeliveryFailure({ card, notBefore: 0, gone: false, reason: DELIVERY_ERROR });
       else await store.recordDelivery({ card, revision, externalId: `1.${revision}` });
     }
   };
@@ -61,7 +67,8 @@ async function type(id: string, text: string, where: Partial<Address> = {}, refu
   });
 }
 
-const privately = () => told.filter(({ address }) => address.user !== null).map(({ rendered }) => rendered.message);
+const privateReplies = () =>
+  posts.filter(({ address }) => address.user !== null).map(({ rendered }) => rendered.message);
 
 async function runCards(): Promise<readonly string[]> {
   const [run] = await world.store.listRuns({});
@@ -69,46 +76,53 @@ async function runCards(): Promise<readonly string[]> {
   return cards.map(({ address: { platform, channel, thread } }) => `${platform} ${channel} ${thread}`);
 }
 
-test('a recovery asked for elsewhere has its cards in the cluster’s channels, and one private line with the link', async () => {
+test("a recovery requested in another channel posts its cards in the cluster's channels and sends the requester a private link", async () => {
   await type('ADA', 'recover prod');
-  expect(await runCards()).toEqual([`slack ${HOME.slack} null`, `discord ${HOME.discord} null`]);
-  expect(privately().map(({ summary }) => summary)).toEqual([expect.stringMatching(/^r\w+ waits for approval\.$/)]);
-  expect(JSON.stringify(privately())).toContain(`https://chat.example/${HOME.slack}/1.`);
+  expect(await runCards()).toEqual([
+    `slack ${CLUSTER_CHANNELS.slack} null`,
+    `discord ${CLUSTER_CHANNELS.discord} null`,
+  ]);
+  expect(privateReplies().map(({ summary }) => summary)).toEqual([
+    expect.stringMatching(/^r\w+ waits for approval\.$/),
+  ]);
+  expect(JSON.stringify(privateReplies())).toContain(`https://chat.example/${CLUSTER_CHANNELS.slack}/1.`);
 });
 
-test('asked for in the cluster’s channel, the card is answer enough', async () => {
-  await type('ADA', 'recover prod', { channel: HOME.slack });
+test("a recovery requested in the cluster's channel sends no private reply", async () => {
+  await type('ADA', 'recover prod', { channel: CLUSTER_CHANNELS.slack });
   expect(await runCards()).toHaveLength(2);
-  expect(privately()).toEqual([]);
+  expect(privateReplies()).toEqual([]);
 });
 
-test('a card that its channel refuses is told of to whoever asked, with what to do', async () => {
-  await type('ADA', 'recover prod', { channel: HOME.slack }, true);
-  expect(JSON.stringify(privately())).toContain(REFUSED);
+test('the requester is told how to fix it if the card cannot be posted in the channel', async () => {
+  await type('ADA', 'recover prod', { channel: CLUSTER_CHANNELS.slack }, true);
+  expect(JSON.stringify(privateReplies())).toContain(DELIVERY_ERROR);
 });
 
-test('a typed approval is answered to the approver, with the link', async () => {
-  await type('ADA', 'recover prod', { channel: HOME.slack });
+test('a typed approval is confirmed privately with a link to the card', async () => {
+  await type('ADA', 'recover prod', { channel: CLUSTER_CHANNELS.slack });
   await type('BEN', 'approve --no-wait');
-  expect(privately().map(({ summary }) => summary)).toEqual([expect.stringMatching(/^Approved r\w+; it starts\.$/)]);
-  expect(JSON.stringify(privately())).toContain('https://chat.example/');
+  expect(privateReplies().map(({ summary }) => summary)).toEqual([
+    expect.stringMatching(/^Approved r\w+; it starts\.$/),
+  ]);
+  expect(JSON.stringify(privateReplies())).toContain('https://chat.example/');
 });
 
-test('an incident opened elsewhere has its cards in the cluster’s channels too', async () => {
+test("an incident opened in another channel posts its cards in the cluster's channels", async () => {
   await type('ADA', 'incident open prod out of step');
   const [incident] = await world.store.listIncidents({});
   const cards = await world.store.listCards({ kind: 'incident', incident: incident!.id });
-  expect(cards.map(({ address }) => address.channel)).toEqual([HOME.slack, HOME.discord]);
-  expect(JSON.stringify(privately())).toContain('See its card');
+  expect(cards.map(({ address }) => address.channel)).toEqual([CLUSTER_CHANNELS.slack, CLUSTER_CHANNELS.discord]);
+  expect(JSON.stringify(privateReplies())).toContain('See its card');
 });
 
-test('a refused decision also stands in the thread of the run: only who looks at that moment sees a private answer', async () => {
-  await type('ADA', 'recover prod', { channel: HOME.slack });
+test("a refused approval is also posted once in the run's thread, because a private reply is easy to miss", async () => {
+  await type('ADA', 'recover prod', { channel: CLUSTER_CHANNELS.slack });
   await type('ADA', 'approve');
   await type('ADA', 'approve  ');
   const entries = (await world.store.listTimeline({})).filter(({ kind }) => kind === 'approval-refused');
-  const shown = await Promise.all(
+  const cardsPerEntry = await Promise.all(
     entries.map(({ sequence }) => world.store.listCards({ kind: 'timeline-entry', sequence })),
   );
-  expect(shown.map((cards) => cards.length)).toEqual([2, 0]);
+  expect(cardsPerEntry.map((cards) => cards.length)).toEqual([2, 0]);
 });

@@ -1,7 +1,10 @@
-/** An inconclusive probe is repeated by the command itself: when, how often, and what the user sees meanwhile. */
+/**
+ * Commands retry an inconclusive probe automatically. Tests when they retry, how often, and what the user sees in the
+ * meantime.
+ */
 import { afterEach, describe, expect, test } from 'vitest';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
-import { observationOf, three } from '../support/observation.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
 import { downgradedAll } from '../support/planning.ts';
 import { createWorld, only, type World } from './world.ts';
 
@@ -9,7 +12,7 @@ let world: World;
 let probes: number;
 afterEach(() => world.close());
 
-/** One observation for each probe; the last one stays. */
+/** Makes each probe return the next of `observations`. The last observation repeats. */
 function observe(...observations: readonly ClusterObservation[]): void {
   probes = 0;
   world = createWorld({ observation: observations[0] });
@@ -19,7 +22,7 @@ function observe(...observations: readonly ClusterObservation[]): void {
   };
 }
 
-/** As `downgradedAll`, but the newest start of m2 failed with this log pattern. */
+/** Like `downgradedAll`, but the most recent start of LXD on m2 failed with the given log pattern. */
 function failedWith(pattern: string): ClusterObservation {
   const log = downgradedAll().members[1].facts.log.map((line) =>
     line.pattern === 'behind_fatal' ? { ...line, pattern } : line,
@@ -36,11 +39,11 @@ describe('recover', () => {
       'the free disk space is missing': downgradedAll({ m2: { facts: { disk: null } } }),
       'the state of the unit is missing': downgradedAll({ m2: { facts: { unit: null } } }),
       'a connection was lost': downgradedAll({ m2: { reach: { kind: 'lost', text: 'closed' } } }),
-      'an answer was cut off': downgradedAll({ m2: { reach: { kind: 'garbled', text: 'no end' } } }),
+      'the output of a member was truncated': downgradedAll({ m2: { reach: { kind: 'garbled', text: 'no end' } } }),
       'a crash has not been logged yet': downgradedAll({ m2: { facts: { log: [] } } }),
       'a start found no database leader': failedWith('no_leader'),
     }),
-  )('plans at the first request although at the first probe %s', async (_name, inconclusive) => {
+  )('retries and creates a plan if, at the first probe, %s', async (_name, inconclusive) => {
     observe(inconclusive, downgradedAll());
     expect(only(await world.type('alice', 'recover prod'), 'plan').strategy).toBe('patch-in-place');
     expect(probes).toBe(2);
@@ -50,7 +53,7 @@ describe('recover', () => {
   });
 
   test.each([
-    ['in-step', observationOf({ members: three({ build: '5.21.2' }) })],
+    ['in-step', buildObservation({ members: threeMemberSpecs({ build: '5.21.2' }) })],
     ['member-unreachable', downgradedAll({ m2: { reach: { kind: 'unreachable', text: 'no route' } } }, { rows: null })],
     ['auth-failed', downgradedAll({ m2: { reach: { kind: 'auth-failed', text: 'denied' } } }, { rows: null })],
     ['crash-loop-other-cause', failedWith('bind_failed')],
@@ -61,7 +64,7 @@ describe('recover', () => {
     expect(probes).toBe(1);
   });
 
-  test('refuses after six inconclusive probes, and records one refusal', async () => {
+  test('refuses after six inconclusive probes and records one refusal', async () => {
     observe(NO_TABLE);
     const { reasons } = only(await world.type('alice', 'recover prod'), 'refusal');
     expect(reasons.map(({ code }) => code)).toContain('probe-incomplete');
@@ -79,7 +82,7 @@ describe('recover', () => {
     expect(probes).toBe(2);
   });
 
-  test('shows the attempt on its progress card, which then becomes the answer', async () => {
+  test('shows the attempt number on its progress card, which is then replaced by the result', async () => {
     observe(NO_TABLE);
     world.beforeProbe = async () => {
       world.wakeAll();
@@ -95,23 +98,23 @@ describe('recover', () => {
 });
 
 describe('status', () => {
-  const kindsOf = async () =>
+  const findingKinds = async () =>
     only(await world.type('viewer', 'status prod'), 'status').findings.map(({ kind }) => kind);
 
-  test('answers with the complete probe that follows an incomplete one', async () => {
+  test('retries an incomplete probe and reports the complete one', async () => {
     observe(NO_TABLE, downgradedAll());
-    expect(await kindsOf()).toEqual(['stale-counter']);
+    expect(await findingKinds()).toEqual(['stale-counter']);
   });
 
-  test('names the gap after three incomplete probes', async () => {
+  test('reports an incomplete probe after three attempts', async () => {
     observe(NO_TABLE);
-    expect(await kindsOf()).toContain('probe-incomplete');
+    expect(await findingKinds()).toContain('probe-incomplete');
     expect(probes).toBe(3);
   });
 
   test('does not wait for an unreachable member twice', async () => {
     observe(downgradedAll({ m2: { reach: { kind: 'unreachable', text: 'no route' } } }, { rows: null }));
-    expect(await kindsOf()).toContain('member-unreachable');
+    expect(await findingKinds()).toContain('member-unreachable');
     expect(probes).toBe(1);
   });
 });

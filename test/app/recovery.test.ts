@@ -1,16 +1,19 @@
-/** `recover`, `approve`, `reject`, `abort`, `wait`, `runs` through the console, with a real store and a runner that only notes. */
+/**
+ * Tests `recover`, `approve`, `reject`, `abort`, `wait` and `runs` through the console, with a real database and a fake
+ * runner that only records its calls.
+ */
 import { afterEach, describe, expect, test } from 'vitest';
 import type { RunId } from '../../src/domain/common/ids.ts';
 import { aCluster, type ClusterOptions } from '../support/cluster.ts';
-import { observationOf, three } from '../support/observation.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
 import { downgradedAll } from '../support/planning.ts';
-import { createWorld, dataOf, only, type World, type WorldOptions } from './world.ts';
-import { because, whyOf } from '../support/why.ts';
+import { createWorld, listData, only, type World, type WorldOptions } from './world.ts';
+import { textExplanation, formatExplanation } from '../support/why.ts';
 
 let world: World;
 afterEach(() => world.close());
 
-function open(cluster: ClusterOptions = {}, options: Partial<WorldOptions> = {}): void {
+function setUp(cluster: ClusterOptions = {}, options: Partial<WorldOptions> = {}): void {
   world = createWorld({ observation: downgradedAll(), clusters: [aCluster(cluster)], ...options });
 }
 
@@ -19,13 +22,13 @@ async function draft(line = 'recover prod'): Promise<RunId> {
   return run as RunId;
 }
 
-async function kindsOnRecord(): Promise<readonly string[]> {
+async function timelineKinds(): Promise<readonly string[]> {
   return (await world.store.listTimeline({})).map((entry) => entry.kind);
 }
 
 describe('recover', () => {
-  test('drafts a run and posts the approval card with the exact text of every step', async () => {
-    open();
+  test('drafts a run and posts the approval card with the exact script of every step', async () => {
+    setUp();
     const lines = await world.type('alice', 'recover prod --reason "after the refresh"');
     const plan = only(lines, 'plan');
     const run = await world.store.findRun(plan.run as RunId);
@@ -37,57 +40,57 @@ describe('recover', () => {
     expect(plan).toMatchObject({ strategy: 'patch-in-place', recommended: true, digest: run?.digest });
     expect(plan.steps.map(({ id, member, text }) => ({ id, member, text }))).toEqual(run?.compiled);
     expect(lines.at(-1)?.message.actions.map((action) => action.label)).toEqual(['Approve', 'Reject', 'Details']);
-    expect(await kindsOnRecord()).toEqual(expect.arrayContaining(['plan-drafted', 'approval-asked']));
+    expect(await timelineKinds()).toEqual(expect.arrayContaining(['plan-drafted', 'approval-asked']));
   });
 
-  test('is refused to a viewer, and nothing is asked of the members', async () => {
-    open();
-    world.beforeProbe = () => Promise.reject(new Error('was asked'));
+  test('refuses a viewer without probing the members', async () => {
+    setUp();
+    world.beforeProbe = () => Promise.reject(new Error('unexpected probe'));
     const refusal = only(await world.type('eve', 'recover prod'), 'refusal');
     expect(refusal.reasons[0]?.code).toBe('not-allowed');
     expect(await world.store.listRuns({})).toEqual([]);
   });
 
-  test('--dry-run shows the plan without a run', async () => {
-    open();
+  test('shows the plan without creating a run if --dry-run is given', async () => {
+    setUp();
     const plan = only(await world.type('alice', 'recover prod --dry-run'), 'plan');
     expect(plan).toMatchObject({ run: null, expiresAt: null });
     expect(await world.store.listRuns({})).toEqual([]);
   });
 
-  test('the way from a dry run to the run keeps its target: without it the plan would be another one', async () => {
-    const members = three({ build: '5.21.3', kept: ['5.21.2'] });
-    open({}, { observation: observationOf({ members }) });
+  test('keeps --to in the command that a dry run suggests, so that the real run gets the same plan', async () => {
+    const members = threeMemberSpecs({ build: '5.21.3', kept: ['5.21.2'] });
+    setUp({}, { observation: buildObservation({ members }) });
     const line = 'recover prod --strategy planned-downgrade --to 5.21.2';
     const shown = (await world.type('alice', `${line} --dry-run`)).find(({ data }) => data?.kind === 'plan');
     expect(JSON.stringify(shown?.message.blocks.at(-1))).toContain(`/lxd ${line}"`);
   });
 
-  test('of a cluster in step is a refusal, and on record', async () => {
-    open({}, { observation: observationOf({ members: three({ build: '5.21.2' }) }) });
+  test('refuses a healthy cluster and records the refusal', async () => {
+    setUp({}, { observation: buildObservation({ members: threeMemberSpecs({ build: '5.21.2' }) }) });
     const refusal = only(await world.type('alice', 'recover prod'), 'refusal');
     expect(refusal.reasons[0]?.code).toBe('in-step');
-    expect(await kindsOnRecord()).toContain('plan-refused');
+    expect(await timelineKinds()).toContain('plan-refused');
   });
 
-  test('a second one names the holder and the ways out', async () => {
-    open();
+  test('refuses a second recovery and names the active run and the next steps', async () => {
+    setUp();
     const run = await draft();
     const refusal = only(await world.type('alice', 'recover prod'), 'refusal');
     expect(refusal.reasons).toEqual([{ code: 'run-active', text: expect.stringContaining(run) as string }]);
     expect(refusal.next).toContain(`approve ${run}`);
   });
 
-  test('a strategy that is not safe now is refused, and the next step names the one that is', async () => {
-    open();
+  test('refuses a strategy that is currently unsafe and suggests a safe one', async () => {
+    setUp();
     const refusal = only(await world.type('alice', 'recover prod --strategy sql-live'), 'refusal');
     expect(refusal.reasons[0]?.code).toBe('strategy-not-available');
     expect(refusal.next).toContain('patch-in-place');
   });
 });
 
-test('a run that is stale offers the new plan with one press, asked for as the first one was', async () => {
-  open();
+test('a stale run has a button that drafts a new plan with the original options', async () => {
+  setUp();
   const run = await draft('recover prod --strategy stop-patch-start --reason "after the refresh"');
   await world.store.decide({
     run,
@@ -96,7 +99,7 @@ test('a run that is stale offers the new plan with one press, asked for as the f
     entries: [],
     tokenHash: null,
   });
-  const explanation = because('LXD on m2 was 5.21.2 and is 5.21.3. Nothing was changed.');
+  const explanation = textExplanation('LXD on m2 was 5.21.2 and is 5.21.3. Nothing was changed.');
   const change = { run, from: ['approved'], to: 'stale', at: world.clock.now, explanation, entries: [] } as const;
   await world.store.changeState(change);
   const card = (await world.type('alice', 'status prod')).find(({ data }) => data?.kind === 'run');
@@ -107,8 +110,8 @@ test('a run that is stale offers the new plan with one press, asked for as the f
   expect(await world.store.findRun(plan.run as RunId)).toMatchObject({ reason: 'after the refresh' });
 });
 
-test('the card of an incident says that its recovery succeeded, not what a look before that had seen', async () => {
-  open();
+test('the incident card reports a successful recovery instead of the result of an earlier probe', async () => {
+  setUp();
   await world.type('alice', 'status prod');
   const run = await draft();
   const record = {
@@ -128,14 +131,14 @@ test('the card of an incident says that its recovery succeeded, not what a look 
     at: world.clock.now + 60_000,
     mitigates: 'every member serves',
   });
-  const said = (await world.type('alice', 'runs')).map(({ message }) => message.summary);
-  expect(said).toContainEqual(expect.stringMatching(/^prod: in step again, after /));
-  expect(said.join()).not.toContain('LXD is down');
+  const summaries = (await world.type('alice', 'runs')).map(({ message }) => message.summary);
+  expect(summaries).toContainEqual(expect.stringMatching(/^prod: in step again, after /));
+  expect(summaries.join()).not.toContain('LXD is down');
 });
 
 describe('a rollback', () => {
-  test('undoes only a run that ended after it had changed something', async () => {
-    open();
+  test('is refused for a run that changed nothing', async () => {
+    setUp();
     const run = await draft();
     await world.type('bob', `reject ${run}`);
     const refusal = only(await world.type('alice', `recover prod --strategy rollback --of ${run}`), 'refusal');
@@ -145,8 +148,8 @@ describe('a rollback', () => {
     expect(refusal.next).toContain(`runs ${run}`);
   });
 
-  test('is named together with its run, or not at all', async () => {
-    open();
+  test('requires both --strategy rollback and --of with an existing run', async () => {
+    setUp();
     const run = await draft();
     await world.type('bob', `reject ${run}`);
     for (const line of ['recover prod --strategy rollback', `recover prod --of ${run}`]) {
@@ -160,22 +163,22 @@ describe('a rollback', () => {
 });
 
 describe('approve', () => {
-  test('by the person who asked is refused, recorded, and leaves the button good for another', async () => {
-    open({ roles: { approvers: ['console:alice', 'console:bob'] } });
+  test('refuses the requester, records the attempt and leaves the button usable for another approver', async () => {
+    setUp({ roles: { approvers: ['console:alice', 'console:bob'] } });
     const run = await draft();
     expect(only(await world.type('alice', '1'), 'refusal').reasons[0]?.code).toBe('own-approval');
-    expect(await kindsOnRecord()).toContain('approval-refused');
+    expect(await timelineKinds()).toContain('approval-refused');
     await world.type('bob', '1');
     expect(world.started).toEqual([run]);
   });
 
-  test('under another name of the same person is refused too, and two names of one person are one approval', async () => {
+  test('refuses a linked account of the requester, and counts linked accounts as one approver', async () => {
     const people = [
       ['console:alice', 'console:alices-phone'],
       ['console:bob', 'console:bobs-phone'],
     ];
     const approvers = ['alices-phone', 'bob', 'bobs-phone', 'carol'].map((name) => `console:${name}`);
-    open({ people, roles: { approvers }, approvals: { required: 2 } });
+    setUp({ people, roles: { approvers }, approvals: { required: 2 } });
     const run = await draft();
     expect(only(await world.type('alices-phone', '1'), 'refusal').reasons[0]?.code).toBe('own-approval');
     await world.type('bob', '1');
@@ -185,12 +188,12 @@ describe('approve', () => {
     expect(world.started).toEqual([run]);
   });
 
-  test('by a second person starts the run; the card turns into the run card, the thread says who', async () => {
-    open();
+  test('starts the run, turns the approval card into the run card and announces the approval in the thread', async () => {
+    setUp();
     const run = await draft();
     const lines = await world.type('bob', 'approve');
     expect(world.started).toEqual([run]);
-    expect(dataOf(lines)).toEqual([expect.objectContaining({ kind: 'run', run, state: 'approved' })]);
+    expect(listData(lines)).toEqual([expect.objectContaining({ kind: 'run', run, state: 'approved' })]);
     expect(lines.some((line) => line.thread !== null && line.message.summary.includes(`Approved ${run}`))).toBe(true);
     expect(await world.store.findRun(run)).toMatchObject({
       approvals: [{ by: 'console:bob', describedAs: 'console:bob (OS user root)', decision: 'approve' }],
@@ -198,8 +201,8 @@ describe('approve', () => {
     expect(world.session.runs).toEqual(new Set([run]));
   });
 
-  test('takes as many different people as the policy says', async () => {
-    open({ roles: { approvers: ['console:bob', 'console:carol'] }, approvals: { required: 2 } });
+  test('requires as many distinct approvers as the policy specifies', async () => {
+    setUp({ roles: { approvers: ['console:bob', 'console:carol'] }, approvals: { required: 2 } });
     const run = await draft();
     await world.type('bob', 'approve');
     expect(world.started).toEqual([]);
@@ -208,16 +211,16 @@ describe('approve', () => {
     expect(world.started).toEqual([run]);
   });
 
-  test('is refused where the console does not count', async () => {
-    open({ approvals: { console: false } });
+  test('is refused on the console if console approvals are disabled', async () => {
+    setUp({ approvals: { console: false } });
     await draft();
     const refusal = only(await world.type('bob', 'approve'), 'refusal');
     expect(refusal.reasons[0]?.code).toBe('console-approval-disallowed');
   });
 
-  test('is refused outside the change window, and break-glass says it loudly', async () => {
+  test('is refused outside the change window unless break-glass is used, which is flagged in the timeline', async () => {
     const changeWindow = { days: ['sun' as const], from: '01:00', to: '02:00', timezone: 'UTC' };
-    open({ changeWindow, approvals: { breakGlass: ['console:carol'] } });
+    setUp({ changeWindow, approvals: { breakGlass: ['console:carol'] } });
     const run = await draft();
     expect(only(await world.type('bob', 'approve'), 'refusal').reasons[0]?.code).toBe('outside-change-window');
     expect(only(await world.type('bob', 'approve --break-glass "now"'), 'refusal').reasons[0]?.code).toBe(
@@ -229,8 +232,8 @@ describe('approve', () => {
     expect(record.find((entry) => entry.kind === 'approval-given')?.text).toContain('BREAK-GLASS');
   });
 
-  test('is refused once the time is over, and the run is expired', async () => {
-    open();
+  test('is refused after the approval timeout, and marks the run as expired', async () => {
+    setUp();
     const run = await draft();
     world.clock.now += 900_000;
     const refusal = only(await world.type('bob', `approve ${run}`), 'refusal');
@@ -238,21 +241,21 @@ describe('approve', () => {
     expect((await world.store.findRun(run))?.state).toBe('expired');
   });
 
-  test('a number that nobody asked for is refused', async () => {
-    open();
+  test('refuses --confirm-stop if the plan does not require it', async () => {
+    setUp();
     await draft();
     expect(only(await world.type('bob', 'approve --confirm-stop 3'), 'refusal').reasons[0]?.code).toBe('confirm-stop');
     expect(world.started).toEqual([]);
   });
 
-  test('without a run to approve says so', async () => {
-    open();
+  test('reports that there is no run to approve', async () => {
+    setUp();
     expect(only(await world.type('bob', 'approve'), 'refusal').reasons[0]?.code).toBe('no-pending-run');
     expect(only(await world.type('bob', 'approve rzzzzzz'), 'problem').code).toBe('unknown-run');
   });
 
-  test('survives a renderer that starts anew: the same button, after the card was rendered again', async () => {
-    open();
+  test('accepts the same button after the card has been rendered again', async () => {
+    setUp();
     const run = await draft();
     for (const card of await world.store.listCards({ kind: 'run', run })) await world.store.touchCard(card.id);
     const lines = await world.type('bob', 'runs', '1');
@@ -261,10 +264,10 @@ describe('approve', () => {
   });
 });
 
-describe('which run', () => {
+describe('selecting a run', () => {
   const clusters = [aCluster(), { ...aCluster(), name: 'lab' as never }];
 
-  test('several that fit are listed, and a prefix chooses', async () => {
+  test('lists the candidates if several runs match, and accepts an id in uppercase', async () => {
     world = createWorld({ observation: downgradedAll(), clusters });
     const first = await draft('recover prod');
     const second = await draft('recover lab');
@@ -279,34 +282,34 @@ describe('which run', () => {
   });
 });
 
-describe('reject, abort, wait, runs', () => {
-  test('a rejection carries its reason', async () => {
-    open();
+describe('reject, abort, wait and runs', () => {
+  test('reject records its reason', async () => {
+    setUp();
     const run = await draft();
     const lines = await world.type('bob', "reject it's too risky tonight");
     expect(only(lines, 'run')).toMatchObject({ run, state: 'rejected' });
-    expect(whyOf(await world.store.findRun(run))).toBe("it's too risky tonight");
+    expect(formatExplanation(await world.store.findRun(run))).toBe("it's too risky tonight");
     expect(only(await world.type('bob', `approve ${run}`), 'refusal').reasons[0]?.code).toBe('already-decided');
   });
 
-  test('the button of a decided run is used up', async () => {
-    open();
+  test('the card of a rejected run has no approval buttons', async () => {
+    setUp();
     await draft();
-    const [line] = (await world.type('bob', 'reject')).filter((each) => each.data?.kind === 'run');
+    const [line] = (await world.type('bob', 'reject')).filter((output) => output.data?.kind === 'run');
     expect(line?.message.actions.map(({ label }) => label)).toEqual(['Look again', 'Details']);
   });
 
-  test('an abort of a run that waits ends it at once', async () => {
-    open();
+  test('abort ends a pending run immediately', async () => {
+    setUp();
     const run = await draft();
     const lines = await world.type('alice', 'abort');
-    expect(dataOf(lines).at(-1)).toMatchObject({ kind: 'run', run, state: 'aborted' });
+    expect(listData(lines).at(-1)).toMatchObject({ kind: 'run', run, state: 'aborted' });
     expect(only(await world.type('alice', `abort ${run}`), 'refusal').reasons[0]?.code).toBe('already-decided');
     expect(only(await world.type('alice', 'wait'), 'run')).toMatchObject({ run, state: 'aborted' });
   });
 
-  test('an abort of a paused run takes its markers off the members; of one that never began, there are none', async () => {
-    open();
+  test('abort releases the locks of a paused run, but not of a run that never started', async () => {
+    setUp();
     const run = await draft();
     await world.type('bob', 'approve');
     const at = world.clock.now;
@@ -323,36 +326,39 @@ describe('reject, abort, wait, runs', () => {
     expect(world.released).toEqual([run]);
   });
 
-  test.each(['status', 'explain'])('%s leads to a paused run, not to a new recovery', async (command) => {
-    open();
-    const shown = async () =>
-      JSON.stringify((await world.type('alice', `${command} prod`)).map(({ message }) => message));
-    expect(await shown()).toMatch(/recover prod|Plan/);
-    const run = await draft();
-    await world.type('bob', 'approve');
-    for (const [from, to] of [
-      ['approved', 'running'],
-      ['running', 'paused'],
-    ] as const) {
-      await world.store.changeState({ run, from: [from], to, at: world.clock.now, explanation: null, entries: [] });
-    }
-    const paused = await shown();
-    expect(paused).toContain(`resume ${run} retry`);
-    expect(paused).not.toMatch(/recover prod|Plan/);
-  });
+  test.each(['status', 'explain'])(
+    '%s suggests resuming a paused run instead of starting a new recovery',
+    async (command) => {
+      setUp();
+      const shown = async () =>
+        JSON.stringify((await world.type('alice', `${command} prod`)).map(({ message }) => message));
+      expect(await shown()).toMatch(/recover prod|Plan/);
+      const run = await draft();
+      await world.type('bob', 'approve');
+      for (const [from, to] of [
+        ['approved', 'running'],
+        ['running', 'paused'],
+      ] as const) {
+        await world.store.changeState({ run, from: [from], to, at: world.clock.now, explanation: null, entries: [] });
+      }
+      const paused = await shown();
+      expect(paused).toContain(`resume ${run} retry`);
+      expect(paused).not.toMatch(/recover prod|Plan/);
+    },
+  );
 
-  test('runs lists, and shows one with its outputs', async () => {
-    open();
+  test('runs lists all runs, and shows a single run with its step output', async () => {
+    setUp();
     const run = await draft();
     expect(only(await world.type('eve', 'runs'), 'runs').runs).toEqual([
       expect.objectContaining({ run, cluster: 'prod', state: 'awaiting-approval' }),
     ]);
-    const one = only(await world.type('eve', `runs ${run.slice(0, 6)}`), 'run');
-    expect(one.outputs).toHaveLength(one.steps.length);
+    const details = only(await world.type('eve', `runs ${run.slice(0, 6)}`), 'run');
+    expect(details.outputs).toHaveLength(details.steps.length);
   });
 
-  test('the timeline tells the story in order', async () => {
-    open();
+  test('the timeline lists the events of a run in order', async () => {
+    setUp();
     const run = await draft();
     await world.type('bob', 'reject no');
     const { entries } = only(await world.type('eve', `timeline ${run}`), 'timeline');

@@ -1,4 +1,7 @@
-/** Two promises, whatever is typed or pressed: nobody brings a run to `succeeded` alone, and nothing that changes a cluster is out of sight. */
+/**
+ * Two safety properties that hold for any sequence of commands and clicks: no user can bring a run to `succeeded`
+ * alone, and every change to a cluster is visible in its channels.
+ */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
@@ -11,14 +14,14 @@ import type { Address, ChatPort } from '../../src/ports/chat.ts';
 import { createSystem, type Disk } from '../engine/model/system.ts';
 import { aCluster, aPerson } from '../support/cluster.ts';
 import { createMemoryStore } from '../support/memory-store.ts';
-import { THEIR_MARKER } from '../support/observation.ts';
-import { deadRow, downgradedAll } from '../support/planning.ts';
-import { loopAll } from '../support/situations.ts';
+import { FOREIGN_LOCK } from '../support/observation.ts';
+import { deadMemberAhead, downgradedAll } from '../support/planning.ts';
+import { arrangeAllCrashLooping } from '../support/situations.ts';
 import { createWorld } from './world.ts';
-import { tries } from '../support/long.ts';
+import { propertyRuns } from '../support/long.ts';
 
-/** Alice has every role, and a second account that is linked with hers. */
-const ALONE = aCluster({
+/** Alice has every role, and a second account (ally) that is linked to her own. */
+const CLUSTER = aCluster({
   roles: {
     operators: ['console:alice', 'console:ally'],
     approvers: ['console:alice', 'console:ally', 'console:bob'],
@@ -35,89 +38,94 @@ const LINES = [
 ] as const;
 
 test(
-  'no person alone brings a run to succeeded, by whatever accounts, words and buttons',
+  'no single user can bring a run to succeeded with any combination of accounts, commands and buttons',
   { tags: 'sampled' },
   async () => {
-    const act = fc.tuple(fc.constantFrom('alice', 'ally'), fc.oneof(fc.constantFrom(...LINES), fc.nat(5)));
-    let ended = 0;
+    const action = fc.tuple(fc.constantFrom('alice', 'ally'), fc.oneof(fc.constantFrom(...LINES), fc.nat(5)));
+    let succeeded = 0;
     await fc.assert(
-      fc.asyncProperty(fc.boolean(), fc.array(act, { minLength: 2, maxLength: 7 }), async (isHelped, acts) => {
-        const disk: Disk = { store: createMemoryStore(), reopen: async () => disk, remove: async () => undefined };
-        const system = await createSystem({ disk, cluster: ALONE, prepare: loopAll });
-        try {
-          await system.type('alice', 'recover prod');
-          if (isHelped) {
-            // Somebody else approved, and then nobody could tell what became of a step.
-            system.members.faultsOf.set('write-patch', ['lost']);
-            system.members.blindLooks = 4;
-            await system.type('bob', 'approve --no-wait');
-            await system.settle();
+      fc.asyncProperty(
+        fc.boolean(),
+        fc.array(action, { minLength: 2, maxLength: 7 }),
+        async (isApprovedByBob, actions) => {
+          const disk: Disk = { store: createMemoryStore(), reopen: async () => disk, remove: async () => undefined };
+          const system = await createSystem({ disk, cluster: CLUSTER, prepare: arrangeAllCrashLooping });
+          try {
+            await system.type('alice', 'recover prod');
+            if (isApprovedByBob) {
+              // Another user approves the run, and then the outcome of a step becomes unknown.
+              system.members.faultsOf.set('write-patch', ['lost']);
+              system.members.blindLooks = 4;
+              await system.type('bob', 'approve --no-wait');
+              await system.settle();
+            }
+            for (const [user, input] of actions) {
+              const newest = (await system.newest())!;
+              if (typeof input === 'string') await system.type(user, input);
+              else await system.press(user, system.buttons(newest)[input]?.token ?? 'none', 'now');
+              await system.settle();
+            }
+            for (const run of await disk.store.listRuns({})) {
+              const others = run.approvals.filter(({ by }) => getCanonicalPrincipal(CLUSTER, by) !== 'console:alice');
+              if (others.length === 0) expect(run.startedAt).toBeNull();
+              if (run.state !== 'succeeded') continue;
+              succeeded += 1;
+              expect(listManualOverrides(STEP_TYPES, run)).toEqual([]);
+            }
+            expect(await disk.store.listRuns({ states: ['accepted'] })).toEqual([]);
+          } finally {
+            await system.close();
           }
-          for (const [who, what] of acts) {
-            const newest = (await system.newest())!;
-            if (typeof what === 'string') await system.type(who, what);
-            else await system.press(who, system.buttons(newest)[what]?.token ?? 'none', 'now');
-            await system.settle();
-          }
-          for (const run of await disk.store.listRuns({})) {
-            const others = run.approvals.filter(({ by }) => getCanonicalPrincipal(ALONE, by) !== 'console:alice');
-            if (others.length === 0) expect(run.startedAt).toBeNull();
-            if (run.state !== 'succeeded') continue;
-            ended += 1;
-            expect(listManualOverrides(STEP_TYPES, run)).toEqual([]);
-          }
-          expect(await disk.store.listRuns({ states: ['accepted'] })).toEqual([]);
-        } finally {
-          await system.close();
-        }
-      }),
-      { numRuns: tries(40), seed: 13 },
+        },
+      ),
+      { numRuns: propertyRuns(40), seed: 13 },
     );
-    // Where another one had approved, sending again was enough: the promise is not kept by nothing ever ending.
-    expect(ended).toBeGreaterThan(0);
+    // Some runs must succeed (a retry is enough once another user has approved). Otherwise the property would hold
+    // trivially.
+    expect(succeeded).toBeGreaterThan(0);
   },
   120_000,
 );
 
-const HOME = { slack: 'C0HOME', discord: '111' };
+const CLUSTER_CHANNELS = { slack: 'C0HOME', discord: '111' };
 
-function heldElsewhere(): ClusterObservation {
+function lockedByOtherInstallation(): ClusterObservation {
   const observation = downgradedAll();
-  const members = observation.members.map((one) =>
-    one.facts === null ? one : { ...one, facts: { ...one.facts, marker: THEIR_MARKER } },
+  const members = observation.members.map((member) =>
+    member.facts === null ? member : { ...member, facts: { ...member.facts, marker: FOREIGN_LOCK } },
   );
   return { ...observation, members };
 }
 
-const WAYS: readonly (readonly [string, () => ClusterObservation])[] = [
+const RECOVERIES: readonly (readonly [string, () => ClusterObservation])[] = [
   ['recover prod', downgradedAll],
   ['recover prod --strategy stop-patch-start', downgradedAll],
-  ['recover prod --strategy unblock-dead-row', deadRow],
-  ['recover prod --take-over', heldElsewhere],
+  ['recover prod --strategy unblock-dead-row', deadMemberAhead],
+  ['recover prod --take-over', lockedByOtherInstallation],
 ];
 
 test(
-  'nothing that changes a cluster leaves its channel without a card, wherever it was asked for and approved',
+  "every run that starts has a public card in the cluster's channels, wherever it was requested and approved",
   { tags: 'sampled' },
   async () => {
     const platform = fc.constantFrom('slack', 'discord', 'console');
-    const where = fc.record({
+    const anyAddress = fc.record({
       platform,
-      channel: fc.constantFrom('C0ELSE', 'D0PRIVATE', HOME.slack, HOME.discord),
+      channel: fc.constantFrom('C0ELSE', 'D0PRIVATE', CLUSTER_CHANNELS.slack, CLUSTER_CHANNELS.discord),
       user: fc.constant(null),
       thread: fc.constantFrom(null, '1.5'),
     });
     let started = 0;
     await fc.assert(
       fc.asyncProperty(
-        fc.constantFrom(...WAYS),
-        where,
-        where,
+        fc.constantFrom(...RECOVERIES),
+        anyAddress,
+        anyAddress,
         fc.boolean(),
-        async ([line, seen], asked, decided, glass) => {
+        async ([line, observe], requestedAt, approvedAt, breakGlass) => {
           const roles = { operators: ['*'], approvers: ['*'] };
-          const clusters = [{ ...aCluster({ roles, approvals: { breakGlass: ['*'] } }), channels: HOME }];
-          const world = createWorld({ clusters, observation: seen() });
+          const clusters = [{ ...aCluster({ roles, approvals: { breakGlass: ['*'] } }), channels: CLUSTER_CHANNELS }];
+          const world = createWorld({ clusters, observation: observe() });
           try {
             const chat = (name: 'slack' | 'discord'): ChatPort => ({
               platform: name,
@@ -131,7 +139,7 @@ test(
             ] as const);
             const timers = { sleep: async () => 'elapsed' as const };
             const handle = createInbound({ ...world.deps, chats, timers }, COMMANDS);
-            const say = (address: Address, id: string, text: string) =>
+            const send = (address: Address, id: string, text: string) =>
               handle({
                 deliveryId: `${id} ${text}`,
                 person: aPerson(`${address.platform}:${id}`),
@@ -139,22 +147,26 @@ test(
                 body: { kind: 'line', text },
                 detached: new AbortController().signal,
               });
-            await say(asked, 'ADA', line);
-            await say(decided, 'BEN', `approve --no-wait${glass ? ' --break-glass "it burns"' : ''}`);
+            await send(requestedAt, 'ADA', line);
+            await send(approvedAt, 'BEN', `approve --no-wait${breakGlass ? ' --break-glass "it burns"' : ''}`);
             for (const run of world.started) {
               started += 1;
               const cards = await world.store.listCards({ kind: 'run', run });
-              const open = cards.filter(({ address }) => address.user === null).map(({ address }) => address.channel);
-              expect(open).toEqual(expect.arrayContaining([HOME.slack, HOME.discord]));
+              const publicChannels = cards
+                .filter(({ address }) => address.user === null)
+                .map(({ address }) => address.channel);
+              expect(publicChannels).toEqual(
+                expect.arrayContaining([CLUSTER_CHANNELS.slack, CLUSTER_CHANNELS.discord]),
+              );
             }
           } finally {
             await world.close();
           }
         },
       ),
-      { numRuns: tries(60), seed: 13 },
+      { numRuns: propertyRuns(60), seed: 13 },
     );
-    expect(started).toBeGreaterThan(tries(20));
+    expect(started).toBeGreaterThan(propertyRuns(20));
   },
   120_000,
 );

@@ -1,4 +1,7 @@
-/** Approvals whose givers are no approvers any more: at the next decision, on the card, and by what the platform says now. */
+/**
+ * Approvals from users who have since lost the approver role. Validity is checked at the next decision, on the card and
+ * against the chat platform's current group membership.
+ */
 import { afterEach, expect, test } from 'vitest';
 import { checkApprovals, buildApproverMeta } from '../../src/app/run/approvers.ts';
 import type { Run } from '../../src/domain/run/run.ts';
@@ -9,35 +12,35 @@ import { createWorld, type World } from './world.ts';
 let world: World;
 afterEach(() => world.close());
 
-function clusterOf(approvers: readonly string[], changes: ClusterOptions): ReturnType<typeof aCluster> {
+function buildCluster(approvers: readonly string[], changes: ClusterOptions): ReturnType<typeof aCluster> {
   const roles = { viewers: ['*'], operators: ['console:alice'], approvers };
   return aCluster({ roles, approvals: { required: 2 }, ...changes });
 }
 
 async function draft(...approvers: readonly string[]): Promise<void> {
-  world = createWorld({ observation: downgradedAll(), clusters: [clusterOf(approvers, {})] });
+  world = createWorld({ observation: downgradedAll(), clusters: [buildCluster(approvers, {})] });
   await world.type('alice', 'recover prod');
 }
 
-/** As after a restart with another configuration. */
+/** Replaces the cluster configuration, as a restart with an edited file would. */
 function configure(approvers: readonly string[], changes: ClusterOptions = {}): void {
-  Object.assign(world.deps, { clusters: [clusterOf(approvers, changes)] });
+  Object.assign(world.deps, { clusters: [buildCluster(approvers, changes)] });
 }
 
-async function whyLapsed(deps, approved, scope = 'start') {
+async function findShortfall(deps, approved, scope = 'start') {
   return (await checkApprovals({ ...deps, clock: world.deps.clock }, approved, scope)).shortfall;
 }
 
-async function run(): Promise<Run> {
+async function latestRun(): Promise<Run> {
   return (await world.store.listRuns({ limit: 1 }))[0]!;
 }
 
-test('an approver who lost the role counts for nothing: one more is asked for, and the card says so', async () => {
+test('an approval stops counting if its approver loses the role, and the card asks for another', async () => {
   await draft('console:bob', 'console:carol', 'console:dora');
   await world.type('bob', 'approve');
   configure(['console:carol', 'console:dora']);
   const lines = await world.type('carol', 'approve');
-  expect((await run()).state).toBe('awaiting-approval');
+  expect((await latestRun()).state).toBe('awaiting-approval');
   const card = JSON.stringify(lines.map(({ message }) => message));
   expect(card).toContain(
     'console:bob (OS user root) is no approver of cluster prod any more, so that approval does not',
@@ -45,40 +48,40 @@ test('an approver who lost the role counts for nothing: one more is asked for, a
   expect(card).toContain('Approved by console:carol');
   expect(world.started).toEqual([]);
   await world.type('dora', 'approve');
-  expect(world.started).toEqual([(await run()).id]);
+  expect(world.started).toEqual([(await latestRun()).id]);
 });
 
-test('two accounts of one person that are linked between their approvals count once', async () => {
+test('two accounts count as one approver if they are linked between their approvals', async () => {
   await draft('console:bob', 'console:bobby', 'console:carol');
   await world.type('bob', 'approve');
   configure(['console:bob', 'console:bobby', 'console:carol'], { people: [['console:bobby', 'console:bob']] });
   await world.type('bobby', 'approve');
-  expect(await run()).toMatchObject({ state: 'awaiting-approval', approvals: [{ by: 'console:bob' }] });
+  expect(await latestRun()).toMatchObject({ state: 'awaiting-approval', approvals: [{ by: 'console:bob' }] });
   await world.type('carol', 'approve');
-  expect((await run()).state).toBe('approved');
+  expect((await latestRun()).state).toBe('approved');
 });
 
-test('at the start the platform is asked what groups the giver is in now', async () => {
+test("the approver's current groups are fetched from the chat platform when the run starts", async () => {
   await draft('console:bob', 'console:carol');
   await world.type('bob', 'approve');
   await world.type('carol', 'approve');
-  const approved = await run();
+  const approved = await latestRun();
   const { store, clusters } = world.deps;
-  expect(await whyLapsed({ store, clusters }, approved)).toBeNull();
+  expect(await findShortfall({ store, clusters }, approved)).toBeNull();
   const group = [aCluster({ roles: { approvers: ['discord:role:42', 'console:carol'] }, approvals: { required: 2 } })];
-  const asWith = (groups: readonly string[] | null) =>
-    whyLapsed(
+  const shortfallWithGroups = (groups: readonly string[] | null) =>
+    findShortfall(
       { store, clusters: group, chats: new Map([['console', { groupsOf: async () => groups } as never]]) },
       approved,
     );
-  expect(await asWith(['discord:role:42'])).toBeNull();
-  expect(await asWith([])).toMatchObject({
+  expect(await shortfallWithGroups(['discord:role:42'])).toBeNull();
+  expect(await shortfallWithGroups([])).toMatchObject({
     lapsed: [{ by: 'console:bob (OS user root)', why: 'no-approver', cluster: 'prod' }],
   });
-  expect(await asWith(null)).toMatchObject({ counting: 1, required: 2 });
+  expect(await shortfallWithGroups(null)).toMatchObject({ counting: 1, required: 2 });
 });
 
-test('a refused second approval does not change whose approval is on record', async () => {
+test('a refused approval from a linked account does not replace the recorded approver', async () => {
   const people = [['console:bob', 'console:bob2']];
   await draft();
   configure(['console:bob', 'console:bob2', 'console:erin'], { people });
@@ -86,23 +89,23 @@ test('a refused second approval does not change whose approval is on record', as
   await world.type('bob2', 'approve');
   configure(['console:bob2', 'console:erin'], { people });
   await world.type('erin', 'approve');
-  expect((await run()).state).toBe('awaiting-approval');
+  expect((await latestRun()).state).toBe('awaiting-approval');
 });
 
-test('an old approval by group membership starts no run while the chat platform cannot confirm it', async () => {
+test('an old approval based on group membership cannot start a run while the chat platform cannot confirm the membership', async () => {
   await draft();
-  const { id } = await run();
+  const { id } = await latestRun();
   const record = { by: 'discord:7', describedAs: 'Ben', at: world.clock.now, decision: 'approve', reason: null };
-  const meta = buildApproverMeta(await run(), record.by, aPerson('discord:7', ['discord:role:42']));
+  const meta = buildApproverMeta(await latestRun(), record.by, aPerson('discord:7', ['discord:role:42']));
   await world.store.decide({ run: id, record, required: 1, entries: [], tokenHash: null, meta });
   const deps = {
     store: world.store,
     clusters: [aCluster({ roles: { approvers: ['discord:role:42'] } })],
     chats: new Map([['discord', { groupsOf: async () => null }]]),
   };
-  expect(await whyLapsed(deps, await run())).toBeNull();
+  expect(await findShortfall(deps, await latestRun())).toBeNull();
   world.clock.now += 86_400_000;
-  expect(await whyLapsed(deps, await run())).toMatchObject({ lapsed: [{ why: 'unconfirmed' }] });
-  // A chat outage neither cancels a scheduled run early nor strands one that is under way.
-  expect(await whyLapsed(deps, await run(), 'all')).toBeNull();
+  expect(await findShortfall(deps, await latestRun())).toMatchObject({ lapsed: [{ why: 'unconfirmed' }] });
+  // A chat outage must not cancel a scheduled run early or block a run that is in progress.
+  expect(await findShortfall(deps, await latestRun(), 'all')).toBeNull();
 });

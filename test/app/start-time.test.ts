@@ -1,17 +1,17 @@
-/** `recover … --at`: approved now, run then. */
+/** Scheduled runs: `recover … --at` is approved now and starts later. */
 import { afterEach, expect, test } from 'vitest';
 import type { RunId } from '../../src/domain/common/ids.ts';
 import { aCluster, type ClusterOptions } from '../support/cluster.ts';
 import { downgradedAll } from '../support/planning.ts';
 import { createWorld, only, type World } from './world.ts';
 
-const NIGHT = { days: ['tue'], from: '01:00', to: '04:00', timezone: 'UTC' } as const;
+const NIGHT_WINDOW = { days: ['tue'], from: '01:00', to: '04:00', timezone: 'UTC' } as const;
 
 let world: World;
 afterEach(() => world.close());
 
-/** It is Monday, 2026-11-23, 04:40 UTC. */
-function open(cluster: ClusterOptions = {}): void {
+/** The clock starts on Monday, 2026-11-23, at 04:40 UTC. */
+function setUp(cluster: ClusterOptions = {}): void {
   world = createWorld({ observation: downgradedAll(), clusters: [aCluster(cluster)] });
 }
 
@@ -21,17 +21,17 @@ test.each([
   ['--at 18:00', '2026-11-23T18:00:00.000Z'],
   ['--at 90 min', '2026-11-23T06:10:00.000Z'],
   ['--at "2026-11-24 03:00+01:00"', '2026-11-24T02:00:00.000Z'],
-])('%s is read as people write it', async (typed, startsAt) => {
-  open();
+])('parses the start time in %s', async (typed, startsAt) => {
+  setUp();
   expect(only(await world.type('alice', `recover prod ${typed}`), 'plan')).toMatchObject({ startsAt });
 });
 
-test('its card says when, before and after the approval, and the way to call it off', async () => {
-  open({ changeWindow: NIGHT });
-  const asked = await world.type('alice', 'recover prod --at window');
-  const { run, startsAt } = only(asked, 'plan');
+test('the card shows the start time before and after approval, and how to cancel the run', async () => {
+  setUp({ changeWindow: NIGHT_WINDOW });
+  const requested = await world.type('alice', 'recover prod --at window');
+  const { run, startsAt } = only(requested, 'plan');
   expect(startsAt).toBe('2026-11-24T01:00:00.000Z');
-  expect(JSON.stringify(asked)).toContain('Tue 2026-11-24 01:00Z');
+  expect(JSON.stringify(requested)).toContain('Tue 2026-11-24 01:00Z');
   const approved = (await world.type('bob', 'approve')).findLast(({ data }) => data?.kind === 'run');
   expect(approved?.message.summary).toBe('prod: recovery approved, starts Tue 2026-11-24 01:00Z');
   expect(approved?.message.actions.map(({ label }) => label)).toEqual(['Call it off']);
@@ -42,8 +42,8 @@ test('its card says when, before and after the approval, and the way to call it 
   expect(await world.store.findRun(run as RunId)).toMatchObject({ state: 'aborted', startedAt: null });
 });
 
-test('outside of the change window it is refused when it is asked for', async () => {
-  open({ changeWindow: NIGHT });
+test('a start time outside the change window is refused when the run is requested', async () => {
+  setUp({ changeWindow: NIGHT_WINDOW });
   const refusal = only(await world.type('alice', 'recover prod --at "tue 05:00"'), 'refusal');
   expect(refusal.reasons).toEqual([
     {
@@ -60,21 +60,21 @@ test.each([
   ['--at "2026-11-20 02:00"', 'Fri 2026-11-20 02:00Z is over.'],
   ['--at "40 days"', 'more than 30 days ahead'],
   ['--at soon', 'is neither a span of time nor a moment'],
-])('%s: a moment that is none says what would be one', async (typed, why) => {
-  open();
+])('%s is refused with an example of a valid start time', async (typed, expectedError) => {
+  setUp();
   const problem = only(await world.type('alice', `recover prod ${typed}`), 'problem');
-  expect(problem.text).toContain(why);
+  expect(problem.text).toContain(expectedError);
   expect(problem.next).toContain('--at "tue 02:00"');
 });
 
-test('nobody approves for a moment that is over', async () => {
-  open();
+test('the approval request expires no later than the start time', async () => {
+  setUp();
   const { expiresAt } = only(await world.type('alice', 'recover prod --at 5m'), 'plan');
   expect(expiresAt).toBe('2026-11-23T04:45:00.000Z');
 });
 
-test('the way from a dry run keeps its moment', async () => {
-  open();
+test('the command that a dry run suggests keeps the start time', async () => {
+  setUp();
   const lines = await world.type('alice', 'recover prod --at "tue 02:00" --dry-run');
   expect(JSON.stringify(lines)).toContain(String.raw`--at \"Tue 2026-11-24 02:00Z\"`);
   const again = only(await world.type('alice', 'recover prod --at "Tue 2026-11-24 02:00Z"'), 'plan');
@@ -96,20 +96,20 @@ test.each([
   '5 decent 02:00',
   'tue 2026-11-25 02:00',
   'tonight 10:00',
-])('--at "%s" is refused instead of being read in part', async (typed) => {
-  open();
+])('--at "%s" is refused instead of being partly parsed', async (typed) => {
+  setUp();
   expect(only(await world.type('alice', `recover prod --at "${typed}"`), 'problem').code).toBe('bad-argument');
   expect(await world.store.listRuns({})).toEqual([]);
 });
 
-test('--at window skips a week in which the change to summer time removes the window', async () => {
-  open({ changeWindow: { days: ['sun'], from: '02:00', to: '03:00', timezone: 'Europe/Berlin' } });
+test('--at window skips a week in which the change to daylight saving time removes the window', async () => {
+  setUp({ changeWindow: { days: ['sun'], from: '02:00', to: '03:00', timezone: 'Europe/Berlin' } });
   world.clock.now = Date.parse('2027-03-27T12:00:00Z');
   expect(only(await world.type('alice', 'recover prod --at window'), 'plan').startsAt).toBe('2027-04-04T00:00:00.000Z');
 });
 
-test('a start time that passes during the probe is refused, and no expired plan is made', async () => {
-  open();
+test('a start time that passes during the probe is refused, and no run is created', async () => {
+  setUp();
   world.beforeProbe = async () => void (world.clock.now += 90_000);
   expect(only(await world.type('alice', 'recover prod --at 1m'), 'problem').code).toBe('bad-argument');
   expect(await world.store.listRuns({})).toEqual([]);

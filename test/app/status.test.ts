@@ -1,16 +1,16 @@
-/** `status` and `explain` through the console: one card, its thread, the progress line, the roles. */
+/** Tests `status` and `explain` through the console: the card, its thread, the progress message and role checks. */
 import { afterEach, describe, expect, test } from 'vitest';
 import { aCluster } from '../support/cluster.ts';
-import { observationOf, three } from '../support/observation.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
 import { downgradedAll } from '../support/planning.ts';
-import { createWorld, dataOf, only, type World } from './world.ts';
+import { createWorld, listData, only, type World } from './world.ts';
 
 let world: World;
 afterEach(() => world.close());
 
-const healthy = observationOf({ members: three({ build: '5.21.2' }) });
+const healthy = buildObservation({ members: threeMemberSpecs({ build: '5.21.2' }) });
 
-/** Dave may view the first and the last. */
+/** Three clusters, of which Dave may view prod and lab but not hidden. */
 const PROD_HIDDEN_LAB = [
   aCluster(),
   { ...aCluster({ roles: { viewers: ['console:carol'] } }), name: 'hidden' as never },
@@ -18,17 +18,17 @@ const PROD_HIDDEN_LAB = [
 ];
 
 describe('status', () => {
-  test('of a cluster in step is one card and nothing in its thread', async () => {
+  test('posts one card and no thread for a healthy cluster', async () => {
     world = createWorld({ observation: healthy });
     const lines = await world.type('viewer', 'status prod');
     expect(lines).toHaveLength(1);
     expect(only(lines, 'status').findings.map((finding) => finding.kind)).toEqual(['in-step']);
   });
 
-  test('of a cluster out of step is explained in the thread of the card', async () => {
+  test('explains a version skew in the thread of the card', async () => {
     world = createWorld({ observation: downgradedAll() });
     const lines = await world.type('viewer', 'status prod');
-    expect(dataOf(lines).map((data) => data.kind)).toEqual(['status', 'explanation']);
+    expect(listData(lines).map((data) => data.kind)).toEqual(['status', 'explanation']);
     expect(lines[1]?.thread).toBe(lines[0]?.id);
     expect(only(lines, 'status').members).toEqual(
       ['m1', 'm2', 'm3'].map((name) => ({
@@ -45,14 +45,14 @@ describe('status', () => {
     );
   });
 
-  test('without a name is one card per cluster that the person may view, in the order of the configuration', async () => {
+  test('posts one card per cluster that the user may view, in configuration order, if no cluster is named', async () => {
     world = createWorld({ observation: healthy, clusters: PROD_HIDDEN_LAB });
     const lines = await world.type('dave', 'status');
-    expect(dataOf(lines).map((data) => (data.kind === 'status' ? data.cluster : data.kind))).toEqual(['prod', 'lab']);
+    expect(listData(lines).map((data) => (data.kind === 'status' ? data.cluster : data.kind))).toEqual(['prod', 'lab']);
     expect(only(await world.type('dave', 'status hidden'), 'problem').code).toBe('unknown-cluster');
   });
 
-  test('of a member names its clusters, and none that the person may not view', async () => {
+  test('lists the clusters of a member if given a member name, except those that the user may not view', async () => {
     world = createWorld({ observation: healthy, clusters: PROD_HIDDEN_LAB });
     expect(only(await world.type('dave', 'status m2'), 'problem')).toMatchObject({
       code: 'unknown-cluster',
@@ -62,7 +62,7 @@ describe('status', () => {
     expect(only(await world.type('dave', 'status m9'), 'problem').text).not.toContain('member');
   });
 
-  test('that takes long says who answered, without data, and becomes the answer', async () => {
+  test('posts a progress message during a slow probe and replaces it with the result', async () => {
     world = createWorld({ observation: healthy });
     world.beforeProbe = async () => {
       world.wakeAll();
@@ -77,7 +77,7 @@ describe('status', () => {
     expect(lines[0]?.message.summary).toContain('asking 3 members');
   });
 
-  test('writes down what appeared and what cleared, once', async () => {
+  test('records each finding once when it appears and once when it clears', async () => {
     world = createWorld({ observation: downgradedAll() });
     await world.type('viewer', 'status prod', 'status prod');
     const appeared = await world.store.listTimeline({});
@@ -100,7 +100,7 @@ describe('status', () => {
 });
 
 describe('explain', () => {
-  test('is one post with cause, evidence and the names that the lower binary lacks', async () => {
+  test('posts one message with the cause, the evidence and the API extensions that the older LXD lacks', async () => {
     world = createWorld({ observation: downgradedAll() });
     const lines = await world.type('viewer', 'explain prod');
     expect(lines).toHaveLength(1);
@@ -110,8 +110,8 @@ describe('explain', () => {
   });
 });
 
-describe('the boundary', () => {
-  test('a throw becomes one problem, and is remembered for the exit code', async () => {
+describe('the command dispatcher', () => {
+  test('reports an exception as one internal error and remembers it for the exit code', async () => {
     world = createWorld({ observation: healthy });
     world.beforeProbe = () => Promise.reject(new Error('a bug'));
     const lines = await world.type('viewer', 'status prod');
@@ -121,11 +121,11 @@ describe('the boundary', () => {
     expect(world.errors).toHaveLength(1);
   });
 
-  test('help is generated from the definitions', async () => {
+  test('generates help from the command definitions', async () => {
     world = createWorld({ observation: healthy });
     const lines = await world.type('viewer', 'help', 'help recover');
-    const [all, one] = dataOf(lines);
+    const [all, single] = listData(lines);
     expect(all?.kind === 'help' && all.commands.map((command) => command.name)).toContain('status');
-    expect(one?.kind === 'help' && one.commands[0]?.usage).toContain('--strategy sql-live|patch-in-place');
+    expect(single?.kind === 'help' && single.commands[0]?.usage).toContain('--strategy sql-live|patch-in-place');
   });
 });

@@ -1,4 +1,4 @@
-/** Nearness of words. */
+/** Edit distance and "did you mean" suggestions. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
@@ -7,7 +7,7 @@ import { unknownCommandProblem } from '../../src/app/parser/unknown-command.ts';
 import { editDistance } from '../../src/domain/common/edit-distance.ts';
 import { unprefixedCommand } from '../../src/domain/common/rich-text.ts';
 
-describe('distance', () => {
+describe('edit distance', () => {
   test.each([
     ['', '', 0],
     ['status', 'status', 0],
@@ -15,11 +15,11 @@ describe('distance', () => {
     ['satus', 'status', 1],
     ['kitten', 'sitting', 3],
     ['abc', '', 3],
-  ])('%j to %j is %i', (a, b, far) => {
-    expect(editDistance(a, b)).toBe(far);
+  ])('from %j to %j is %i', (a, b, distance) => {
+    expect(editDistance(a, b)).toBe(distance);
   });
 
-  test('is the same both ways, and at most the longer length', () => {
+  test('is symmetric and never exceeds the length of the longer string', () => {
     fc.assert(
       fc.property(fc.string({ maxLength: 12 }), fc.string({ maxLength: 12 }), (a, b) => {
         expect(editDistance(a, b)).toBe(editDistance(b, a));
@@ -29,7 +29,7 @@ describe('distance', () => {
   });
 });
 
-describe('a word that names no command', () => {
+describe('an unknown command', () => {
   test.each([
     ['why', 'explain'],
     ['Why?', 'explain'],
@@ -37,17 +37,17 @@ describe('a word that names no command', () => {
     ['stop', 'abort'],
     ['statsu', 'status'],
     ['thanks', 'help'],
-  ])('%j leads to %s', (word, next) => {
+  ])('%j leads to the suggestion %s', (word, next) => {
     expect(unknownCommandProblem(word, COMMANDS)).toMatchObject({
       code: 'unknown-command',
       next: unprefixedCommand(next),
     });
   });
 
-  test('is meant by one command alone, and is none', () => {
-    const words = COMMANDS.flatMap(({ suggestFor }) => suggestFor ?? []);
-    expect(new Set(words).size).toBe(words.length);
-    expect(words.filter((word) => COMMANDS.some(({ name }) => name === word))).toEqual([]);
+  test('is a synonym for at most one command, and no synonym is a command name', () => {
+    const synonyms = COMMANDS.flatMap(({ suggestFor }) => suggestFor ?? []);
+    expect(new Set(synonyms).size).toBe(synonyms.length);
+    expect(synonyms.filter((word) => COMMANDS.some(({ name }) => name === word))).toEqual([]);
   });
 });
 
@@ -62,7 +62,7 @@ describe('suggest', () => {
     ['xyzzy', null],
     ['re', null],
     ['', null],
-  ])('%j means %j', (word, name) => {
+  ])('for %j returns %j', (word, name) => {
     expect(suggest(word, names)).toBe(name);
   });
 });

@@ -1,31 +1,36 @@
-/** Taking a cluster over from an installation of Lockstep whose host is gone: the refusal that names the way, the card, who may approve. */
+/**
+ * Taking over a cluster from another Lockstep installation whose host is gone: the refusal that suggests it, the
+ * approval card and who may approve.
+ */
 import { afterEach, expect, test } from 'vitest';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import { buildPatchHeader } from '../../src/domain/common/ids.ts';
 import { aCluster } from '../support/cluster.ts';
-import { THEIR_MARKER } from '../support/observation.ts';
+import { FOREIGN_LOCK } from '../support/observation.ts';
 import { downgradedAll } from '../support/planning.ts';
 import { createWorld, only, type World } from './world.ts';
 
 let world: World;
 afterEach(() => world.close());
 
-/** Their run had written its file on m1 when its host burnt down. */
-function held(): ClusterObservation {
+/**
+ * A cluster that is locked by another installation, whose run had written its patch file on m1 before its host failed.
+ */
+function lockedCluster(): ClusterObservation {
   const observation = downgradedAll();
   return {
     ...observation,
     members: observation.members.map((member, index) => {
       const { facts } = member;
-      if (facts === null || facts.leftovers === null) throw new Error('no facts');
-      const file = `${buildPatchHeader(THEIR_MARKER.run as never)}\nUPDATE nodes SET api_extensions=387;\n`;
+      if (facts === null || facts.leftovers === null) throw new Error('the member has no facts');
+      const file = `${buildPatchHeader(FOREIGN_LOCK.run as never)}\nUPDATE nodes SET api_extensions=387;\n`;
       const leftovers = index === 0 ? { ...facts.leftovers, patchGlobal: file } : facts.leftovers;
-      return { ...member, facts: { ...facts, marker: THEIR_MARKER, leftovers } };
+      return { ...member, facts: { ...facts, marker: FOREIGN_LOCK, leftovers } };
     }),
   };
 }
 
-function open(observation = held()): void {
+function setUp(observation = lockedCluster()): void {
   const clusters = [aCluster({ approvals: { breakGlass: ['console:carol'] } })];
   world = createWorld({ observation, clusters });
   const trace = { since: Date.UTC(2026, 10, 23, 9), planned: 'stop-patch-start', healingS: 300, found: ['backup'] };
@@ -35,16 +40,16 @@ function open(observation = held()): void {
   Object.assign(world.deps, { lockHolders });
 }
 
-test('the refusal of a held cluster names the file, and the way to take over', async () => {
-  open();
+test('the refusal for a locked cluster names the lock file and the command to take over', async () => {
+  setUp();
   const refusal = only(await world.type('alice', 'recover prod'), 'refusal');
   expect(refusal.reasons[0]).toMatchObject({ code: 'held-elsewhere' });
   expect(refusal.next).toContain('/var/snap/lxd/common/lockstep/marker');
   expect(refusal.next).toContain('/lxd recover prod --take-over');
 });
 
-test('the plan says who holds the cluster, since and until when, what that run planned and what is found of it', async () => {
-  open();
+test('the plan shows who holds the lock and for how long, what that run planned and what it left behind', async () => {
+  setUp();
   const lines = await world.type('alice', 'recover prod --take-over');
   const { run } = only(lines, 'plan');
   const card = JSON.stringify(lines.map(({ message }) => message));
@@ -57,8 +62,8 @@ test('the plan says who holds the cluster, since and until when, what that run p
   expect((await world.store.findRun(run as never))?.plan.takesOver).toMatchObject([{ run: 'r999zzz' }]);
 });
 
-test('it takes a break-glass approval with a reason, whatever the strategy', async () => {
-  open();
+test('a takeover requires a break-glass approval with a reason, regardless of the strategy', async () => {
+  setUp();
   const { run, strategy } = only(await world.type('alice', 'recover prod --take-over'), 'plan');
   expect(strategy).not.toBe('unblock-dead-row');
   expect(only(await world.type('bob', 'approve'), 'refusal').reasons[0]?.code).toBe('not-allowed');
@@ -68,8 +73,8 @@ test('it takes a break-glass approval with a reason, whatever the strategy', asy
   expect(world.started).toEqual([run]);
 });
 
-test('where nobody else holds the cluster it is a recovery like any other', async () => {
-  open(downgradedAll());
+test('--take-over plans a normal recovery if the cluster is not locked', async () => {
+  setUp(downgradedAll());
   const { run } = only(await world.type('alice', 'recover prod --take-over'), 'plan');
   expect((await world.store.findRun(run as never))?.plan.takesOver).toBeUndefined();
   await world.type('bob', 'approve');

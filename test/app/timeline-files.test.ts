@@ -1,4 +1,4 @@
-/** `timeline` with a picture, and with `--format`: what the chat gets, and what the console writes. */
+/** Tests the chart that `timeline` attaches and the files that `timeline --format` exports. */
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
@@ -12,42 +12,42 @@ import { createWorld, only, type Line, type World } from './world.ts';
 let world: World;
 afterEach(() => world.close());
 
-async function open(picture: ImageRenderer = createImageRenderer()): Promise<void> {
-  world = createWorld({ observation: downgradedAll(), clusters: [aCluster()], picture });
+async function setUp(renderer: ImageRenderer = createImageRenderer()): Promise<void> {
+  world = createWorld({ observation: downgradedAll(), clusters: [aCluster()], picture: renderer });
   await world.type('alice', 'status prod', 'incident open prod "no member answers"', 'incident note prod "=1+1 | <b>"');
 }
 
-function wordsOf(lines: readonly Line[]): string {
+function messagesAsJson(lines: readonly Line[]): string {
   return JSON.stringify(lines.map(({ message }) => message));
 }
 
-describe('a timeline in the thread', () => {
-  test.each(['prod', 'i'])('of %s comes with a picture, which the console writes down', async (about) => {
-    await open();
+describe('the timeline reply', () => {
+  test.each(['prod', 'i'])('for %s includes a chart, which the console saves as a file', async (about) => {
+    await setUp();
     const lines = await world.type('alice', `timeline ${about}`);
     expect(only(lines, 'timeline').entries.length).toBeGreaterThanOrEqual(2);
     const [name = ''] = readdirSync(world.exports);
     expect(name).toMatch(/^timeline-.*\.png$/);
     expect(readFileSync(join(world.exports, name)).subarray(1, 4).toString()).toBe('PNG');
     expect(statSync(join(world.exports, name)).mode & 0o777).toBe(0o600);
-    expect(wordsOf(lines)).toContain(`Written to ${join(world.exports, name)}`);
-    expect(wordsOf(lines)).toContain('"kind":"image"');
+    expect(messagesAsJson(lines)).toContain(`Written to ${join(world.exports, name)}`);
+    expect(messagesAsJson(lines)).toContain('"kind":"image"');
   });
 
-  test('of everything has none: clusters have nothing to do with one another', async () => {
-    await open();
-    expect(wordsOf(await world.type('alice', 'timeline'))).not.toContain('"kind":"image"');
+  test('for all clusters has no chart, because the clusters are unrelated', async () => {
+    await setUp();
+    expect(messagesAsJson(await world.type('alice', 'timeline'))).not.toContain('"kind":"image"');
   });
 
-  test('is there without its picture when none can be drawn', async () => {
-    await open({ png: () => Promise.resolve(err('no library for this machine')) });
+  test('is sent without a chart if the chart cannot be rendered', async () => {
+    await setUp({ png: () => Promise.resolve(err('no library for this machine')) });
     const lines = await world.type('alice', 'timeline prod');
     expect(only(lines, 'timeline').entries.length).toBeGreaterThan(2);
-    expect(wordsOf(lines)).not.toContain('"kind":"image"');
+    expect(messagesAsJson(lines)).not.toContain('"kind":"image"');
   });
 });
 
-describe('a timeline as a file', () => {
+describe('a timeline export', () => {
   test.each([
     ['md', '# Report of cluster prod'],
     ['json', '"format": "lockstep-timeline"'],
@@ -55,33 +55,33 @@ describe('a timeline as a file', () => {
     ['html', '<!doctype html>'],
     ['svg', '<svg xmlns'],
     ['png', 'PNG'],
-  ])('%s is written, and the answer says how much is in it', async (format, beginning) => {
-    await open();
+  ])('writes a %s file and reports the number of entries', async (format, header) => {
+    await setUp();
     const lines = await world.type('alice', `timeline prod --format ${format}`);
     const count = only(lines, 'timeline').entries.length;
     const [name = ''] = readdirSync(world.exports);
     expect(name.endsWith(`.${format}`)).toBe(true);
-    expect(readFileSync(join(world.exports, name), 'latin1').slice(0, 100)).toContain(beginning);
-    expect(wordsOf(lines)).toContain(`${count} entries`);
+    expect(readFileSync(join(world.exports, name), 'latin1').slice(0, 100)).toContain(header);
+    expect(messagesAsJson(lines)).toContain(`${count} entries`);
   });
 
-  test('of a word that is no format says which there are', async () => {
-    await open();
+  test('lists the supported formats if the format is unknown', async () => {
+    await setUp();
     expect(only(await world.type('alice', 'timeline prod --format pdf'), 'problem').text).toContain('md, json, csv');
   });
 
-  test('that can not be drawn is a problem with another way', async () => {
-    await open({ png: () => Promise.resolve(err('no library for this machine')) });
+  test('suggests SVG if the PNG cannot be rendered', async () => {
+    await setUp({ png: () => Promise.resolve(err('no library for this machine')) });
     const problem = only(await world.type('alice', 'timeline prod --format png'), 'problem');
     expect(problem).toMatchObject({ next: 'timeline prod --format svg' });
     expect(problem.text).toContain('no library for this machine');
   });
 
-  test('that can not be written is said, and the answer is there', async () => {
-    await open();
+  test('reports a write error and still replies with the timeline', async () => {
+    await setUp();
     writeFileSync(world.exports, 'a file where the folder should be');
     const lines = await world.type('alice', 'timeline prod --format md');
     expect(only(lines, 'timeline').entries.length).toBeGreaterThan(2);
-    expect(wordsOf(lines)).toMatch(/Could not write .*\((?:EEXIST|ENOTDIR)\)/);
+    expect(messagesAsJson(lines)).toMatch(/Could not write .*\((?:EEXIST|ENOTDIR)\)/);
   });
 });

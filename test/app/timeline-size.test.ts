@@ -1,14 +1,17 @@
-/** A long record: a card reads what it shows, a file for a chat says what it leaves out, the console writes all of it. */
+/**
+ * Large timelines: a card loads only the entries it shows, an export to chat is truncated and says so, and the console
+ * exports every entry.
+ */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { requireClusterName } from '../../src/domain/common/ids.ts';
 import type { TimelineQuery } from '../../src/ports/store.ts';
 import { anEntry } from '../contract/store-fixtures.ts';
-import { createAsker } from '../support/chat-asker.ts';
+import { createChatUser } from '../support/chat-asker.ts';
 import { downgradedAll } from '../support/planning.ts';
 import { createWorld, only, type World } from './world.ts';
 
 const ENTRIES = 2_500;
-const asked: TimelineQuery[] = [];
+const queries: TimelineQuery[] = [];
 let world: World;
 let rows = 0;
 
@@ -19,7 +22,7 @@ beforeAll(async () => {
       ...store,
       async listTimeline(query) {
         const found = await store.listTimeline(query);
-        asked.push(query);
+        queries.push(query);
         rows += found.length;
         return found;
       },
@@ -28,24 +31,30 @@ beforeAll(async () => {
   const entries = Array.from({ length: ENTRIES }, (_, at) => anEntry(`entry of number ${at + 1}`));
   await world.store.appendTimeline(entries, world.clock.now);
   await world.store.appendTimeline([anEntry('of nobody', { cluster: null })], world.clock.now);
-  const secret = requireClusterName('removed');
-  await world.store.appendTimeline([anEntry('of a cluster that is gone', { cluster: secret })], world.clock.now);
+  const removedCluster = requireClusterName('removed');
+  await world.store.appendTimeline(
+    [anEntry('of a cluster that is gone', { cluster: removedCluster })],
+    world.clock.now,
+  );
 });
 afterAll(() => world.close());
 
-test.each(['timeline prod', 'timeline'])('"%s" reads what its card shows, and counts the rest', async (line) => {
-  asked.length = 0;
-  rows = 0;
-  const lines = await world.type('alice', line);
-  expect(only(lines, 'timeline').entries).toHaveLength(100);
-  const all = line === 'timeline' ? ENTRIES + 1 : ENTRIES;
-  expect(JSON.stringify(lines)).toContain(`${all - 100} earlier left out`);
-  expect(JSON.stringify(lines)).not.toContain('of a cluster that is gone');
-  expect(rows).toBeLessThanOrEqual(201);
-});
+test.each(['timeline prod', 'timeline'])(
+  '"%s" loads only the entries that its card shows, and counts the rest',
+  async (line) => {
+    queries.length = 0;
+    rows = 0;
+    const lines = await world.type('alice', line);
+    expect(only(lines, 'timeline').entries).toHaveLength(100);
+    const all = line === 'timeline' ? ENTRIES + 1 : ENTRIES;
+    expect(JSON.stringify(lines)).toContain(`${all - 100} earlier left out`);
+    expect(JSON.stringify(lines)).not.toContain('of a cluster that is gone');
+    expect(rows).toBeLessThanOrEqual(201);
+  },
+);
 
-test('a file for a chat has the newest, says of how many, and where all of them are', async () => {
-  const [answer] = await createAsker(world.deps)('timeline prod --format csv');
+test('an export to chat contains the newest entries and says how to get all of them', async () => {
+  const [answer] = await createChatUser(world.deps)('timeline prod --format csv');
   const [file] = answer?.files ?? [];
   const lines = new TextDecoder().decode(file?.bytes).trimEnd().split('\r\n');
   expect(lines).toHaveLength(1 + 2_000);
@@ -53,7 +62,7 @@ test('a file for a chat has the newest, says of how many, and where all of them 
   expect(JSON.stringify(answer?.message)).toContain(`the newest 2000 of ${ENTRIES}. The console`);
 });
 
-test('the console writes all of it', async () => {
+test('the console exports every entry', async () => {
   const lines = await world.type('alice', 'timeline prod --format csv');
   expect(JSON.stringify(lines)).toContain(`${ENTRIES} entries`);
   expect(JSON.stringify(lines)).not.toContain('the newest');

@@ -1,4 +1,7 @@
-/** `upgrade`: which revision is meant, laid ready on every member with one card, then a plan; and what was staged goes again. */
+/**
+ * The `upgrade` command: choosing the revision, staging it on every member with one progress card, planning, and
+ * removing the staged files.
+ */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { retainStagedFiles, cleanUpStagedFiles, whileStaging } from '../../src/app/staging/cleanup.ts';
 import type { RunId } from '../../src/domain/common/ids.ts';
@@ -6,32 +9,32 @@ import type { UpdateCheckResult } from '../../src/domain/observation/offer.ts';
 import type { ChannelHead, StagingStatus } from '../../src/domain/observation/staging.ts';
 import { BUILDS } from '../support/builds.ts';
 import { aCluster } from '../support/cluster.ts';
-import { observationOf, three } from '../support/observation.ts';
-import { offered, SNAP_HASH, withStaged } from '../support/staging.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
+import { anAvailableUpdate, SNAP_HASH, withStaged } from '../support/staging.ts';
 import { createWorld, only, type Line, type World } from './world.ts';
 
 let world: World;
-/** `m1:32455`, in order. */
+/** The staged snaps in order, as `member:revision` (for example `m1:32455`). */
 let staged: string[];
 let removed: number;
-let offers: Record<string, UpdateCheckResult>;
+let updates: Record<string, UpdateCheckResult>;
 let heads: ChannelHead[];
-/** What becomes of it on a member. */
+/** Returns the staging result for a member. */
 let stage: (member: string) => StagingStatus;
-let isGone: boolean;
+let unstageSucceeds: boolean;
 let downloading: (aborted: AbortSignal) => Promise<unknown>;
 
 beforeEach(() => {
-  [staged, removed, heads, isGone] = [[], 0, [], true];
+  [staged, removed, heads, unstageSucceeds] = [[], 0, [], true];
   downloading = async () => undefined;
-  offers = { m1: offered('5.21.3'), m2: offered('5.21.3'), m3: offered('5.21.3') };
+  updates = { m1: anAvailableUpdate('5.21.3'), m2: anAvailableUpdate('5.21.3'), m3: anAvailableUpdate('5.21.3') };
   stage = () => ({ kind: 'ready', version: BUILDS['5.21.3'].version, sha256: SNAP_HASH });
   world = createWorld({
-    observation: observationOf({ members: three({ build: '5.21.2' }) }),
+    observation: buildObservation({ members: threeMemberSpecs({ build: '5.21.2' }) }),
     clusters: [aCluster()],
     staging: {
       offers: {
-        read: async (_cluster, { name }) => offers[name] ?? { kind: 'unknown', text: 'the store did not answer' },
+        read: async (_cluster, { name }) => updates[name] ?? { kind: 'unknown', text: 'the store did not answer' },
         channels: async () => heads,
       },
       stager: {
@@ -47,7 +50,7 @@ beforeEach(() => {
         sessions: async () => [],
         unstage: async ({ members }) => {
           removed += 1;
-          return isGone ? [] : members.map(({ name }) => name);
+          return unstageSucceeds ? [] : members.map(({ name }) => name);
         },
       },
     },
@@ -55,14 +58,14 @@ beforeEach(() => {
 });
 afterEach(() => world.close());
 
-function said(lines: readonly Line[]): readonly string[] {
+function summaries(lines: readonly Line[]): readonly string[] {
   return lines.map(({ message }) => message.summary);
 }
 
-test('the newest of the channel is laid ready on every member, and the plan waits for approval', async () => {
+test('stages the newest revision of the channel on every member and requests approval', async () => {
   const lines = await world.type('alice', 'upgrade prod --reason "monthly update"');
   expect(staged).toEqual(['m1:32455', 'm2:32455', 'm3:32455']);
-  expect(said(lines)[0]).toBe('prod: getting LXD 5.21.3 ready, 0 of 3 staged');
+  expect(summaries(lines)[0]).toBe('prod: getting LXD 5.21.3 ready, 0 of 3 staged');
   const plan = only(lines, 'plan');
   expect(plan.strategy).toBe('upgrade');
   expect(await world.store.findRun(plan.run as RunId)).toMatchObject({ reason: 'monthly update', incident: null });
@@ -72,37 +75,39 @@ test('the newest of the channel is laid ready on every member, and the plan wait
 test.each([
   { moment: 'before', inconclusive: 1 },
   { moment: 'after', inconclusive: 2 },
-])('an inconclusive probe $moment staging is repeated, and the snap is staged once', async ({ inconclusive }) => {
+])('retries an inconclusive probe $moment staging, and stages the snap only once', async ({ inconclusive }) => {
   let probes = 0;
-  let whole = world.observation;
+  let completeObservation = world.observation;
   world.beforeProbe = async () => {
     probes += 1;
-    if (probes === inconclusive + 1) world.observation = whole;
+    if (probes === inconclusive + 1) world.observation = completeObservation;
     if (probes !== inconclusive) return;
-    whole = world.observation;
-    world.observation = observationOf({ members: three({ build: '5.21.2' }, { m2: { facts: { disk: null } } }) });
+    completeObservation = world.observation;
+    world.observation = buildObservation({
+      members: threeMemberSpecs({ build: '5.21.2' }, { m2: { facts: { disk: null } } }),
+    });
   };
   expect(only(await world.type('alice', 'upgrade prod'), 'plan').strategy).toBe('upgrade');
   expect({ probes, staged: staged.length }).toEqual({ probes: 3, staged: 3 });
 });
 
-test('all of that is one card, which is edited', async () => {
+test('shows staging progress by editing a single card', async () => {
   const lines = await world.type('alice', 'upgrade prod');
   const ids = lines.filter(({ message }) => /staged|lies ready/.test(message.summary)).map(({ id }) => id);
   expect(new Set(ids).size).toBe(1);
   expect(ids.length).toBeGreaterThan(1);
 });
 
-describe('what was staged goes', () => {
-  test.each(['reject', 'abort'])('after %s', async (act) => {
+describe('staged files are removed', () => {
+  test.each(['reject', 'abort'])('after %s', async (command) => {
     await world.type('alice', 'upgrade prod');
-    await world.type(act === 'reject' ? 'bob' : 'alice', act);
+    await world.type(command === 'reject' ? 'bob' : 'alice', command);
     await cleanUpStagedFiles(world.deps);
     await cleanUpStagedFiles(world.deps);
     expect(removed).toBe(1);
   });
 
-  test('after a Lockstep that died before there was a plan', async () => {
+  test('if the command fails before a plan exists', async () => {
     world.beforeProbe = async () => {
       if (staged.length > 0) throw new Error('killed');
     };
@@ -112,22 +117,22 @@ describe('what was staged goes', () => {
     expect(end?.id).toBe(lines[0]?.id);
   });
 
-  test('also from a member that did not answer at first, some minutes later', async () => {
+  test('a few minutes later from a member that was unreachable at first', async () => {
     await world.type('alice', 'upgrade prod');
-    isGone = false;
+    unstageSucceeds = false;
     await world.type('bob', 'reject');
     await cleanUpStagedFiles(world.deps);
     await cleanUpStagedFiles(world.deps);
     expect(removed).toBe(1);
     world.clock.now += 11 * 60_000;
-    isGone = true;
+    unstageSucceeds = true;
     await cleanUpStagedFiles(world.deps);
     await cleanUpStagedFiles(world.deps);
     expect(removed).toBe(2);
   });
 });
 
-test('a member that can’t take it is named with what to do; the others keep theirs for half an hour', async () => {
+test('reports a member that has no room for the snap, and keeps the files on the other members for 30 minutes', async () => {
   stage = (member) =>
     member === 'm2'
       ? {
@@ -147,33 +152,33 @@ test('a member that can’t take it is named with what to do; the others keep th
   expect(removed).toBe(1);
 });
 
-test('members that were given different files for one revision are not upgraded', async () => {
+test('refuses the upgrade if members downloaded different files for the same revision', async () => {
   stage = (member) => ({ kind: 'ready', version: '5.21.3', sha256: member === 'm3' ? 'b'.repeat(64) : SNAP_HASH });
   const refusal = only(await world.type('alice', 'upgrade prod'), 'refusal');
   expect(refusal.reasons[0]?.text).toContain('m3 was given another file');
 });
 
-test('asked for twice, the second is refused with a code', async () => {
-  const told = [];
+test('refuses a concurrent second upgrade with run-active', async () => {
+  const refusalCodes = [];
   world.beforeProbe = async () => {
     world.beforeProbe = () => Promise.resolve();
-    told.push(only(await world.type('alice', 'upgrade prod'), 'refusal').reasons[0].code);
+    refusalCodes.push(only(await world.type('alice', 'upgrade prod'), 'refusal').reasons[0].code);
   };
   await world.type('alice', 'upgrade prod');
-  expect(told).toEqual(['run-active']);
+  expect(refusalCodes).toEqual(['run-active']);
   expect(staged.length).toBe(3);
 });
 
-test('nothing is staged for a cluster that could not be upgraded anyway, nor by somebody who may not', async () => {
-  world.observation = observationOf({
-    members: three({ build: '5.21.2' }, { m2: { reach: { kind: 'unreachable', text: 'EHOSTUNREACH' } } }),
+test('stages nothing if the cluster cannot be upgraded or the user is not authorized', async () => {
+  world.observation = buildObservation({
+    members: threeMemberSpecs({ build: '5.21.2' }, { m2: { reach: { kind: 'unreachable', text: 'EHOSTUNREACH' } } }),
   });
   expect(only(await world.type('alice', 'upgrade prod'), 'refusal').reasons[0]?.code).toBe('member-unreachable');
   expect(only(await world.type('eve', 'upgrade prod'), 'refusal').reasons[0]?.code).toBe('not-allowed');
   expect(staged).toEqual([]);
 });
 
-test('staging waits for a clean-up that is under way, and is not cleaned up itself', async () => {
+test('staging waits for a cleanup in progress, and no cleanup runs during staging', async () => {
   const order = [];
   const unstage = async () => {
     await new Promise((resolve) => setImmediate(resolve));
@@ -190,12 +195,12 @@ test('staging waits for a clean-up that is under way, and is not cleaned up itse
     }),
   ]);
   expect(order).toEqual(['unstaged', 'staged']);
-  // The staged files are still on record, so they are removed when no plan needs them.
+  // The staged files are still recorded in the database, so the next cleanup removes them if no plan needs them.
   await cleanUpStagedFiles(deps);
   expect(order).toEqual(['unstaged', 'staged', 'unstaged']);
 });
 
-test('a dry run names target and channel, and neither downloads nor stores anything', async () => {
+test('a dry run shows the target and channel without downloading or storing anything', async () => {
   heads = [{ channel: '6/stable', version: '6.6-4c5d6e7', revision: '38700' }];
   const lines = await world.type('alice', 'upgrade prod --to 6.6 --dry-run');
   expect(only(lines, 'upgrade-preview')).toMatchObject({
@@ -207,32 +212,32 @@ test('a dry run names target and channel, and neither downloads nor stores anyth
   expect([staged, removed, await world.store.listRuns({})]).toEqual([[], 0, []]);
 });
 
-test('a target that is not the head of the channel is held, and the card says so', async () => {
-  offers = { m1: offered('5.21.4'), m2: offered('5.21.4'), m3: offered('5.21.4') };
+test('holds refreshes if the target is not the head of the channel, and says so on the card', async () => {
+  updates = { m1: anAvailableUpdate('5.21.4'), m2: anAvailableUpdate('5.21.4'), m3: anAvailableUpdate('5.21.4') };
   const lines = await world.type('alice', 'upgrade prod --to 32455');
   expect((await world.store.findRun(only(lines, 'plan').run)).plan.upgrade).toMatchObject({ hold: true });
   expect(JSON.stringify(lines)).toMatch(/5\.21\/stable(, in cohort)?, held/);
 });
 
-describe('staging can be aborted', () => {
-  test.each(['abort', 'abort --staging prod'])('by %s: no plan follows, and the files go', async (line) => {
+describe('aborting staging', () => {
+  test.each(['abort', 'abort --staging prod'])('with %s creates no plan and removes the files', async (line) => {
     let wasAborted = false;
     downloading = async (aborted) => {
       await world.type('alice', line);
       wasAborted = aborted.aborted;
     };
     const lines = await world.type('alice', 'upgrade prod');
-    expect(said(lines).some((summary) => summary.includes('staging aborted by'))).toBe(true);
+    expect(summaries(lines).some((summary) => summary.includes('staging aborted by'))).toBe(true);
     expect([wasAborted, removed, await world.store.listRuns({})]).toEqual([true, 1, []]);
   });
 
-  test('not by a viewer', async () => {
+  test('is not allowed for a viewer', async () => {
     downloading = () => world.type('vera', 'abort --staging prod');
     await world.type('alice', 'upgrade prod');
     expect(await world.store.listRuns({})).toHaveLength(1);
   });
 
-  test('not when nothing is staged', async () => {
+  test('is refused if no staging is in progress', async () => {
     expect(only(await world.type('alice', 'abort --staging prod'), 'refusal').reasons[0].code).toBe('no-pending-run');
   });
 });

@@ -15,33 +15,34 @@ beforeEach(async () => {
 });
 afterEach(() => world.close());
 
-async function passes(minutes: number) {
+async function advanceMinutes(minutes: number) {
   world.clock.now += minutes * MINUTE;
   await processPendingApprovals(world.deps);
   return (await world.store.listTimeline({})).filter(({ actor }) => actor === 'lockstep').map(({ text }) => text);
 }
 
-test('approvers are reminded once, when half of the time is over, and told when all of it is', async () => {
-  const said = async (minutes: number) => (await passes(minutes)).filter((text) => /still waits|expired/.test(text));
-  expect(await said(7)).toEqual([]);
-  const reminded = await said(1);
+test('approvers get one reminder halfway through the approval timeout, and a notice when it expires', async () => {
+  const noticesAfter = async (minutes: number) =>
+    (await advanceMinutes(minutes)).filter((text) => /still waits|expired/.test(text));
+  expect(await noticesAfter(7)).toEqual([]);
+  const reminded = await noticesAfter(1);
   expect(reminded).toEqual([expect.stringMatching(/^r\w+ still waits for approval, for 7 min( 0 s)? more\.$/)]);
-  expect(await said(1)).toEqual(reminded);
-  expect(await said(6)).toEqual([...reminded, expect.stringContaining('expired: nobody approved it in time')]);
-  expect((await said(20)).length).toBe(2);
+  expect(await noticesAfter(1)).toEqual(reminded);
+  expect(await noticesAfter(6)).toEqual([...reminded, expect.stringContaining('expired: nobody approved it in time')]);
+  expect((await noticesAfter(20)).length).toBe(2);
 });
 
-test('the reminder calls those who may approve, and nobody once that is decided', async () => {
-  await passes(8);
+test('the reminder mentions the approvers, but no one after the run has been decided', async () => {
+  await advanceMinutes(8);
   const { sequence } = (await world.store.listTimeline({})).findLast(({ kind }) => kind === 'approval-asked')!;
-  const present = createCardRenderer(world.deps);
+  const presenter = createCardRenderer(world.deps);
   const subject = { kind: 'timeline-entry', sequence } as const;
-  expect((await present.render(subject))?.calls).toEqual(['slack:U2']);
+  expect((await presenter.render(subject))?.calls).toEqual(['slack:U2']);
   await world.type('bob', 'reject');
-  expect((await present.render(subject))?.calls).toEqual([]);
+  expect((await presenter.render(subject))?.calls).toEqual([]);
 });
 
-test('a plan that expires during a command gets the same notice in its thread', async () => {
+test('a plan that expires during a command also gets the expiry notice in its thread', async () => {
   world.clock.now += 16 * MINUTE;
   await world.type('alice', 'runs');
   const { sequence } = (await world.store.listTimeline({ kind: 'expired' }))[0];

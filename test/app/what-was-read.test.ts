@@ -1,4 +1,4 @@
-/** A second person approves the plan that stood before their eyes, never another one that took its place. */
+/** An approver must approve the plan they have read, never a different plan that replaced it. */
 import { afterEach, expect, test } from 'vitest';
 import type { RunId } from '../../src/domain/common/ids.ts';
 import { aCluster } from '../support/cluster.ts';
@@ -8,8 +8,8 @@ import { createWorld, only, type World } from './world.ts';
 let world: World;
 afterEach(() => world.close());
 
-/** Alice takes one plan back and asks for another that stops every LXD. */
-async function replaced(): Promise<{ readonly first: RunId; readonly second: RunId }> {
+/** Alice aborts one plan and requests another that stops LXD on every member. */
+async function replacePlan(): Promise<{ readonly first: RunId; readonly second: RunId }> {
   world = createWorld({ observation: downgradedAll(), clusters: [aCluster()] });
   const first = only(await world.type('alice', 'recover prod'), 'plan').run as RunId;
   await world.type('alice', 'abort');
@@ -17,8 +17,8 @@ async function replaced(): Promise<{ readonly first: RunId; readonly second: Run
   return { first, second };
 }
 
-test.each(['approve', 'reject'])('a bare "%s" shows both plans and asks for the id', async (command) => {
-  const { first, second } = await replaced();
+test.each(['approve', 'reject'])('"%s" without an id shows both plans and asks for the id', async (command) => {
+  const { first, second } = await replacePlan();
   const lines = await world.type('bob', command);
   const refusal = only(lines, 'refusal');
   for (const { text } of refusal.reasons) expect(JSON.stringify(lines.map(({ message }) => message))).toContain(text);
@@ -28,12 +28,12 @@ test.each(['approve', 'reject'])('a bare "%s" shows both plans and asks for the 
   expect((await world.store.findRun(second))?.state).toBe('awaiting-approval');
 });
 
-test('with its id it is approved, and a quarter of an hour later a bare "approve" means the only one again', async () => {
-  const { second } = await replaced();
+test('a replacement plan can be approved by id, and no id is needed 15 minutes after the previous plan ended', async () => {
+  const { second } = await replacePlan();
   await world.type('bob', `approve ${second}`);
   expect(world.started).toEqual([second]);
   await world.close();
-  await replaced();
+  await replacePlan();
   await world.type('alice', 'abort');
   world.clock.now += 15 * 60_000;
   const later = only(await world.type('alice', 'recover prod'), 'plan').run;

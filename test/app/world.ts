@@ -1,6 +1,7 @@
 /**
- * Lockstep's app layer in one process, behind the console: a real store in a directory of its own, a clock that tests move, and a
- * cluster that is whatever observation the test says. Every printed line is held against the contract.
+ * A test fixture that runs Lockstep's app layer in-process behind the console. It uses a real database in a temporary
+ * directory, a manual clock and a fake prober that returns the observation set by the test. Every printed JSON line is
+ * validated against the output schema.
  */
 import { join } from 'node:path';
 import { COMMANDS } from '../../commands/index.ts';
@@ -43,19 +44,19 @@ export interface World {
   readonly store: SqliteStore;
   readonly deps: AppDeps;
   readonly clock: { now: number };
-  /** Where files of messages are written. */
+  /** The directory to which message attachments are written. */
   readonly exports: string;
   observation: ClusterObservation;
-  /** Called by the prober; tests hang or fail here. */
+  /** Runs before every probe. Tests replace it to delay the probe or make it fail. */
   beforeProbe: () => Promise<void>;
   readonly started: RunId[];
-  /** Runs whose markers were asked to be taken away. */
+  /** The runs for which the runner was asked to release the locks. */
   readonly released: RunId[];
-  /** Types lines as that person; gives what was printed. */
+  /** Types the lines as the given user and returns the printed output. */
   type(person: string, ...lines: readonly string[]): Promise<readonly Line[]>;
   readonly session: ConsoleSession;
   readonly errors: unknown[];
-  /** Moves every sleeper on. */
+  /** Resolves all pending sleeps. */
   wakeAll(): void;
   close(): Promise<void>;
 }
@@ -65,10 +66,10 @@ export interface WorldOptions {
   readonly observation: ClusterObservation;
   readonly checks?: readonly DoctorCheck[];
   readonly store?: (store: SqliteStore) => Store;
-  /** Text instead of JSON lines goes here. */
+  /** If set, the console prints text to this function instead of JSON lines. */
   readonly text?: (printed: string) => void;
   readonly picture?: ImageRenderer;
-  /** What the store has, and who lays it ready; nobody unless said. */
+  /** Fakes for querying the snap store and for staging snaps. Both are absent by default. */
   readonly staging?: Pick<AppDeps, 'offers' | 'stager'>;
 }
 
@@ -93,16 +94,16 @@ export function createWorld(options: WorldOptions): World {
     layout: () => ({ width: 100, style: PLAIN }),
   });
   const ids = countingIds();
-  const used = options.store?.(store) ?? store;
+  const appStore = options.store?.(store) ?? store;
   const deps: AppDeps = {
     clusters: options.clusters ?? [aCluster()],
     releases: RELEASES,
-    store: used,
+    store: appStore,
     clock: { nowMs: () => clock.now, monotonicMs: () => clock.now },
     timers: {
       sleep: (ms, signal) =>
         new Promise((resolve) => {
-          // No test waits for the pause between two probes.
+          // Skip the pause between probe retries, so that no test has to wait for it.
           if (ms === RETRY_PAUSE_MS) resolve('elapsed');
           sleepers.add(() => resolve('elapsed'));
           signal?.addEventListener('abort', () => resolve('aborted'));
@@ -113,9 +114,9 @@ export function createWorld(options: WorldOptions): World {
     prober: {
       async probe(cluster, { onMember } = {}) {
         await world.beforeProbe();
-        const seen = { ...world.observation, cluster: cluster.name };
-        for (const member of seen.members) onMember?.(member);
-        return seen;
+        const observation = { ...world.observation, cluster: cluster.name };
+        for (const member of observation.members) onMember?.(member);
+        return observation;
       },
     },
     runs: fakeRuns(() => world),
@@ -129,12 +130,12 @@ export function createWorld(options: WorldOptions): World {
     docs: buildCommandDocs(COMMANDS),
     helpNotes: [],
   };
-  const present = createCardRenderer(deps);
+  const presenter = createCardRenderer(deps);
   const session = createSession({
     backend: {
       handle: createInbound(deps, COMMANDS),
       runsIdle: () => Promise.resolve(),
-      outboxIdle: () => deliverCards(store, present, chat, clock.now),
+      outboxIdle: () => deliverCards(store, presenter, chat, clock.now),
     },
     chat,
     ids,
@@ -213,17 +214,17 @@ function silentLog(errors: unknown[]): Log {
   return log;
 }
 
-/** The data of those lines that carry any, in order. */
-export function dataOf(lines: readonly Line[]): readonly JsonOutput[] {
+/** Returns the `data` of every line that has any, in order. */
+export function listData(lines: readonly Line[]): readonly JsonOutput[] {
   return lines.flatMap((line) => (line.data === null ? [] : [line.data]));
 }
 
-/** The only data of that kind. */
+/** Returns the `data` of the given kind. Throws unless exactly one line has data of that kind. */
 export function only<K extends JsonOutput['kind']>(lines: readonly Line[], kind: K): Extract<JsonOutput, { kind: K }> {
-  const found = dataOf(lines).filter((data): data is Extract<JsonOutput, { kind: K }> => data.kind === kind);
+  const found = listData(lines).filter((data): data is Extract<JsonOutput, { kind: K }> => data.kind === kind);
   if (found.length !== 1 || found[0] === undefined) {
     throw new Error(
-      `${found.length} × ${kind} in ${JSON.stringify(lines.map((line) => line.data?.kind ?? line.message.summary))}`,
+      `expected one ${kind}, found ${found.length} in ${JSON.stringify(lines.map((line) => line.data?.kind ?? line.message.summary))}`,
     );
   }
   return found[0];

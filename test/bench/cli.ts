@@ -1,27 +1,27 @@
 /**
- * `npm run bench [-- NAME… [--rounds N]]`: figures that are measured, never believed. Without a name, what it takes to reach members. Exits 1
- * when a figure is over its limit, 2 when something that it needs is missing.
+ * `npm run bench [-- NAME… [--rounds N]]` runs benchmarks. The default is `probe` and `memory`, which measure the cost
+ * of connecting to members. Exits 1 if a result exceeds its limit, and 2 if a prerequisite is missing.
  */
 import { existsSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { findSshd } from '../support/ssh/sshd.ts';
 
-interface Need {
+interface Prerequisite {
   readonly what: string;
   readonly there: () => boolean;
   readonly from: string;
 }
 
 interface Bench {
-  readonly needs: readonly Need[];
-  /** False when a limit was not met. */
+  readonly needs: readonly Prerequisite[];
+  /** Resolves to false if a limit was exceeded. */
   readonly run: (rounds: number | null) => Promise<boolean>;
 }
 
-const SSHD: Need = { what: 'sshd', there: () => findSshd() !== null, from: 'openssh-server' };
-const CLUSH: Need = { what: 'clush', there: () => existsSync('/usr/bin/clush'), from: 'clustershell' };
-const ROOT: Need = { what: 'root', there: () => process.getuid?.() === 0, from: '' };
-const LXD: Need = { what: 'lxd', there: () => existsSync('/usr/bin/lxd'), from: 'lxd' };
+const SSHD: Prerequisite = { what: 'sshd', there: () => findSshd() !== null, from: 'openssh-server' };
+const CLUSH: Prerequisite = { what: 'clush', there: () => existsSync('/usr/bin/clush'), from: 'clustershell' };
+const ROOT: Prerequisite = { what: 'root', there: () => process.getuid?.() === 0, from: '' };
+const LXD: Prerequisite = { what: 'lxd', there: () => existsSync('/usr/bin/lxd'), from: 'lxd' };
 
 const BENCHES: Readonly<Record<string, Bench>> = {
   probe: {
@@ -51,24 +51,25 @@ async function main(args: string[]): Promise<number> {
   const { positionals, values } = parseArgs({ args, options: { rounds: { type: 'string' } }, allowPositionals: true });
   const rounds = values.rounds === undefined ? null : Number(values.rounds);
   if (rounds !== null && !(Number.isInteger(rounds) && rounds > 0))
-    return complain('--rounds is a whole number from 1');
+    return printUsageError('--rounds must be a positive integer');
   const names = positionals.length === 0 ? DEFAULT : positionals;
   const unknown = names.filter((name) => !Object.hasOwn(BENCHES, name));
   if (unknown.length > 0)
-    return complain(`no benchmark ${unknown.join(', ')}; there are ${Object.keys(BENCHES).join(', ')}`);
+    return printUsageError(`unknown benchmark ${unknown.join(', ')}; available: ${Object.keys(BENCHES).join(', ')}`);
   const chosen = names.flatMap((name) => BENCHES[name] ?? []);
   const missing = new Set(chosen.flatMap(({ needs }) => needs.filter(({ there }) => !there())));
-  if (missing.has(ROOT)) return complain('recovery and upgrade need root on Debian, as the lab does');
+  if (missing.has(ROOT))
+    return printUsageError('the recovery and upgrade benchmarks use the lab, which requires root on Debian');
   if (missing.size > 0) {
     const what = [...missing].map((need) => need.what).join(' and ');
-    return complain(`needs ${what}: apt-get install ${[...missing].map(({ from }) => from).join(' ')}`);
+    return printUsageError(`requires ${what}: apt-get install ${[...missing].map(({ from }) => from).join(' ')}`);
   }
   let met = true;
   for (const bench of chosen) met = (await bench.run(rounds)) && met;
   return met ? 0 : 1;
 }
 
-function complain(text: string): number {
+function printUsageError(text: string): number {
   process.stderr.write(`bench: ${text}\n`);
   return 2;
 }

@@ -1,6 +1,7 @@
 /**
- * N real `sshd` on loopback, with the files that OpenSSH's own client needs to reach them by name. The members' home is an empty
- * folder: a heavy shell profile of whoever runs this would dominate every figure.
+ * Starts N real `sshd` servers on loopback and writes the files that the OpenSSH client needs to reach them by name.
+ * HOME is set to a scratch directory, because a slow shell profile of the current user would dominate every
+ * measurement.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,13 +12,13 @@ export interface Farm {
   readonly world: SshWorld;
   readonly hosts: readonly { readonly name: string; readonly server: Sshd }[];
   readonly names: readonly string[];
-  /** ssh_config without kept connections, and with them. */
+  /** Paths of two ssh_config files: one without and one with persistent connections. */
   readonly coldConfig: string;
   readonly keptConfig: string;
   close(): Promise<void>;
 }
 
-/** `environment`: `NAME=value`, set by every server for what it runs. */
+/** `environment` holds `NAME=value` pairs that every server sets for the commands it runs. */
 export async function startFarm(count: number, environment: readonly string[] = []): Promise<Farm> {
   const world = createSshWorld();
   const hosts: { readonly name: string; readonly server: Sshd }[] = [];

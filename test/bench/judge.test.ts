@@ -1,7 +1,10 @@
-/** The benchmark's own arithmetic: what is taken off Lockstep's share must be what the rules ask for and no more. */
+/**
+ * Tests the benchmarks' own calculations. Only the waiting time that verification requires may be subtracted from
+ * Lockstep's overhead.
+ */
 import { expect, test } from 'vitest';
-import { judgeAnswers, helpFor } from './chat/answers.ts';
-import { judge } from './recovery/judge.ts';
+import { checkReplies, helpFor } from './chat/answers.ts';
+import { computeRecoveryTimes } from './recovery/judge.ts';
 import { quantile } from './stats.ts';
 
 const NAMES = ['m1', 'm2'];
@@ -10,15 +13,19 @@ function beats(at: number, m1: number, m2: number): { at: number; heartbeats: Re
   return { at, heartbeats: { m1, m2 } };
 }
 
-test('two advances since the approval, the last of them since all were ready', () => {
+test('verification is satisfied by two heartbeats since the approval, the last after all members were ready', () => {
   const watched = {
     readyAt: { m1: 101_000, m2: 102_000 },
     sightings: [beats(101_500, 50_000, 50_000), beats(103_000, 102_900, 102_950), beats(113_000, 112_900, 112_950)],
   };
-  expect(judge(watched, NAMES, 100_000)).toEqual({ readyAt: 102_000, onlineAt: 103_000, ruleAt: 113_000 });
+  expect(computeRecoveryTimes(watched, NAMES, 100_000)).toEqual({
+    readyAt: 102_000,
+    onlineAt: 103_000,
+    ruleAt: 113_000,
+  });
 });
 
-test('the second advance of the slower one counts, and a heartbeat of before the last was ready is no later one', () => {
+test("waits for the slower member's second heartbeat, and for one after the last member was ready", () => {
   const watched = {
     readyAt: { m1: 101_000, m2: 104_000 },
     sightings: [
@@ -28,25 +35,29 @@ test('the second advance of the slower one counts, and a heartbeat of before the
       beats(118_000, 117_900, 117_950),
     ],
   };
-  expect(judge(watched, NAMES, 100_000)).toEqual({ readyAt: 104_000, onlineAt: 104_000, ruleAt: 118_000 });
+  expect(computeRecoveryTimes(watched, NAMES, 100_000)).toEqual({
+    readyAt: 104_000,
+    onlineAt: 104_000,
+    ruleAt: 118_000,
+  });
 });
 
-test('a cluster that was never seen in step has no figure', () => {
+test('throws if the cluster was never observed to be healthy', () => {
   const watched = { readyAt: { m1: 101_000 }, sightings: [beats(101_500, 101_200, 90_000)] };
-  expect(() => judge(watched, NAMES, 100_000)).toThrow('never seen to be in step');
+  expect(() => computeRecoveryTimes(watched, NAMES, 100_000)).toThrow('never observed to be healthy');
 });
 
-test('of a hundred values the p99 is the second greatest, of fifty the greatest', () => {
+test('the p99 is the second largest of 100 values and the largest of 50', () => {
   const values = Array.from({ length: 100 }, (_, n) => 100 - n);
   expect([quantile(values, 0.5), quantile(values, 0.99)]).toEqual([50, 99]);
   expect(quantile(values.slice(0, 50), 0.99)).toBe(100);
 });
 
-test('a command without its answer and an answer without its command are both told', () => {
+test('reports both a missing reply and an unexpected reply', () => {
   const typed = [helpFor('status'), helpFor('runs')];
-  expect(judgeAnswers('here', typed, ['⚪ runs: Lists.', '⚪ status: Asks.'])).toEqual([]);
-  expect(judgeAnswers('here', typed, ['⚪ runs: Lists.', '⚪ runs: Lists.'])).toEqual([
-    'here: no answer to "help status"',
-    'here: one answer too many, "⚪ runs: Lists."',
+  expect(checkReplies('here', typed, ['⚪ runs: Lists.', '⚪ status: Asks.'])).toEqual([]);
+  expect(checkReplies('here', typed, ['⚪ runs: Lists.', '⚪ runs: Lists.'])).toEqual([
+    'here: no reply to "help status"',
+    'here: unexpected reply "⚪ runs: Lists."',
   ]);
 });

@@ -1,4 +1,4 @@
-/** Memory of the built console as the kernel counts it: idle, and with 128 members connected. Resident bytes of that one process. */
+/** Measures the resident memory of the built console process, both idle and with 128 members connected. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -33,7 +33,7 @@ function startConsole(farm: Farm, config: string, name: string): ChildProcess {
   });
 }
 
-/** Resolves with the first JSON line that carries data of that kind. */
+/** Resolves when the console prints the first JSON line with data of this kind. */
 function waitForData(child: ChildProcess, kind: string): Promise<void> {
   let text = '';
   return new Promise((resolve, reject) => {
@@ -41,7 +41,7 @@ function waitForData(child: ChildProcess, kind: string): Promise<void> {
       text += chunk.toString();
       if (text.includes(`"data":{"kind":"${kind}"`)) resolve();
     });
-    child.once('exit', (code) => reject(new Error(`the console ended with ${code}`)));
+    child.once('exit', (code) => reject(new Error(`the console exited with code ${code}`)));
   });
 }
 
@@ -64,7 +64,7 @@ export async function benchMemory(): Promise<boolean> {
     const idle = await measure(farm, 3, 'help', 'help');
     const connected = await measure(farm, 128, 'status bench', 'status');
     const met = idle <= IDLE_LIMIT_MB;
-    process.stdout.write(`\nMemory of the built console, resident\n`);
+    process.stdout.write(`\nResident memory of the built console\n`);
     process.stdout.write(
       `  idle                    ${idle.toFixed(0)} MB (at most ${IDLE_LIMIT_MB})${met ? '' : '   OVER'}\n`,
     );

@@ -1,13 +1,16 @@
-/** The peers: ClusterShell's `clush`, and OpenSSH's own client over connections that are open already. Argument arrays only. */
+/**
+ * Baselines for the probe benchmark: ClusterShell's `clush`, and the OpenSSH client over open connections. Both are
+ * started without a shell.
+ */
 import { spawn } from 'node:child_process';
 import type { Farm } from './farm.ts';
 
-interface Ran {
+interface ProcessResult {
   readonly code: number | null;
   readonly stdout: Buffer;
 }
 
-async function runProcess(command: string, args: readonly string[]): Promise<Ran> {
+async function runProcess(command: string, args: readonly string[]): Promise<ProcessResult> {
   const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'] });
   const chunks: Buffer[] = [];
   const errors: Buffer[] = [];
@@ -17,12 +20,12 @@ async function runProcess(command: string, args: readonly string[]): Promise<Ran
     child.once('error', reject);
     child.once('close', (code) => {
       if (code === 0) resolve({ code, stdout: Buffer.concat(chunks) });
-      else reject(new Error(`${command} ended with ${code}: ${Buffer.concat(errors).toString().slice(0, 500)}`));
+      else reject(new Error(`${command} exited with code ${code}: ${Buffer.concat(errors).toString().slice(0, 500)}`));
     });
   });
 }
 
-/** One `clush` over the whole farm. */
+/** Runs one `clush` command on all hosts. */
 export async function clush(farm: Farm, config: string, remote: string): Promise<void> {
   await runProcess('clush', [
     '-S',
@@ -37,13 +40,13 @@ export async function clush(farm: Farm, config: string, remote: string): Promise
   ]);
 }
 
-/** The floor: one `ssh` per host over its open control connection, all side by side. */
-export async function openConnections(farm: Farm, remote: string): Promise<void> {
+/** The lower bound: runs one `ssh` per host in parallel, each over an open control connection. */
+export async function runOverOpenConnections(farm: Farm, remote: string): Promise<void> {
   await Promise.all(farm.names.map((name) => runProcess('ssh', ['-n', '-F', farm.keptConfig, name, remote])));
 }
 
-/** Ends the control connections that the farm's configuration keeps. */
-export async function endKept(farm: Farm): Promise<void> {
+/** Closes the persistent control connections to all hosts. */
+export async function closeControlConnections(farm: Farm): Promise<void> {
   await Promise.all(
     farm.names.map((name) => runProcess('ssh', ['-F', farm.keptConfig, '-O', 'exit', name]).catch(() => null)),
   );

@@ -1,9 +1,11 @@
 /**
- * The probe over real `sshd` against its peers, all in one run and turn by turn, so that a machine whose speed drifts drifts for
- * all: ClusterShell running the very same text, cold and over kept connections, and the floor, OpenSSH's own client over
- * connections that are open already. The limits hold for hosts without LXD, where the text costs next to nothing and what is
- * measured is the reaching. With a member's whole tree behind every host the members' own work, all of it on this one machine,
- * is most of every figure: those ratios are printed and not judged.
+ * Compares the probe over real `sshd` with two baselines that run the same script: ClusterShell (cold and with
+ * persistent connections), and the OpenSSH client over open connections as the lower bound. The candidates alternate
+ * within one run, so changes in machine speed affect all of them.
+ *
+ * The limits apply to hosts without LXD, where the script costs almost nothing and the connection overhead is measured.
+ * With a full member file tree behind each host, the members' own work on this machine dominates, so those ratios are
+ * informational.
  */
 import { createClock } from '../../src/adapters/system/clock.ts';
 import { createIds } from '../../src/adapters/system/ids.ts';
@@ -17,16 +19,16 @@ import type { Transport } from '../../src/ports/transport.ts';
 import { type Prober, createProber } from '../../src/probe/probe.ts';
 import { buildLxdBinary } from '../../src/simulator/binary.ts';
 import { aCluster } from '../support/cluster.ts';
-import { type MemberRoot, servingMember } from '../support/member-root.ts';
+import { type FakeMemberRoot, createOnlineMember } from '../support/member-root.ts';
 import { createMemoryLog } from '../support/ssh/system.ts';
 import { type Farm, startFarm } from './farm.ts';
-import { clush, endKept, openConnections } from './peers.ts';
-import { type Series, describeRatio, describeSeries } from './stats.ts';
+import { clush, closeControlConnections, runOverOpenConnections } from './peers.ts';
+import { type Series, formatRatio, formatSeries } from './stats.ts';
 
-interface Side {
+interface ProbeClient {
   readonly transport: Transport;
   readonly prober: Prober;
-  /** The text that was sent last, so that the peers run the very same. */
+  /** The last script that was sent, so that the baselines can run the same one. */
   sent(): string;
 }
 
@@ -46,7 +48,7 @@ function farmCluster(farm: Farm): ClusterConfig {
   };
 }
 
-function createSide(): Side {
+function createProbeClient(): ProbeClient {
   const clock = createClock();
   const log = createMemoryLog();
   const ssh = createSshTransport({ clock, timers: createTimers(), log });
@@ -62,12 +64,12 @@ function createSide(): Side {
   return { transport, prober: createProber(parts), sent: () => sent };
 }
 
-async function probeAll(side: Side, cluster: ClusterConfig): Promise<void> {
-  const seen = await side.prober.probe(cluster);
-  const missing = seen.members.filter((member) => member.reach.kind !== 'answered');
+async function probeAll(client: ProbeClient, cluster: ClusterConfig): Promise<void> {
+  const snapshot = await client.prober.probe(cluster);
+  const missing = snapshot.members.filter((member) => member.reach.kind !== 'answered');
   if (missing.length > 0)
     throw new Error(
-      `no answer from ${missing.map((member) => `${member.member}: ${JSON.stringify(member.reach)}`).join(', ')}`,
+      `no response from ${missing.map((member) => `${member.member}: ${JSON.stringify(member.reach)}`).join(', ')}`,
     );
 }
 
@@ -77,7 +79,7 @@ async function timed(into: number[], work: () => Promise<void>): Promise<void> {
   into.push(performance.now() - from);
 }
 
-interface Figures {
+interface Timings {
   readonly cold: number[];
   readonly warm: number[];
   readonly clushCold: number[];
@@ -85,31 +87,31 @@ interface Figures {
   readonly floor: number[];
 }
 
-async function measure(farm: Farm, rounds: number): Promise<Figures> {
+async function measure(farm: Farm, rounds: number): Promise<Timings> {
   const cluster = farmCluster(farm);
-  const figures: Figures = { cold: [], warm: [], clushCold: [], clushKept: [], floor: [] };
-  const kept = createSide();
-  const remote = (side: Side): string => shellJoin(['sh', '-c', side.sent()]);
+  const timings: Timings = { cold: [], warm: [], clushCold: [], clushKept: [], floor: [] };
+  const warmClient = createProbeClient();
+  const remote = (client: ProbeClient): string => shellJoin(['sh', '-c', client.sent()]);
   try {
-    await probeAll(kept, cluster);
+    await probeAll(warmClient, cluster);
     await clush(farm, farm.keptConfig, 'true');
     for (let round = 0; round < rounds; round += 1) {
-      const fresh = createSide();
-      await timed(figures.cold, () => probeAll(fresh, cluster));
+      const fresh = createProbeClient();
+      await timed(timings.cold, () => probeAll(fresh, cluster));
       await fresh.transport.close();
-      await timed(figures.clushCold, () => clush(farm, farm.coldConfig, remote(fresh)));
-      await timed(figures.warm, () => probeAll(kept, cluster));
-      await timed(figures.clushKept, () => clush(farm, farm.keptConfig, remote(kept)));
-      await timed(figures.floor, () => openConnections(farm, remote(kept)));
+      await timed(timings.clushCold, () => clush(farm, farm.coldConfig, remote(fresh)));
+      await timed(timings.warm, () => probeAll(warmClient, cluster));
+      await timed(timings.clushKept, () => clush(farm, farm.keptConfig, remote(warmClient)));
+      await timed(timings.floor, () => runOverOpenConnections(farm, remote(warmClient)));
     }
   } finally {
-    await kept.transport.close();
-    await endKept(farm);
+    await warmClient.transport.close();
+    await closeControlConnections(farm);
   }
-  return figures;
+  return timings;
 }
 
-async function measureFarm(members: number, rounds: number, environment: readonly string[]): Promise<Figures> {
+async function measureFarm(members: number, rounds: number, environment: readonly string[]): Promise<Timings> {
   const farm = await startFarm(members, environment);
   try {
     return await measure(farm, rounds);
@@ -118,40 +120,44 @@ async function measureFarm(members: number, rounds: number, environment: readonl
   }
 }
 
-function report(title: string, figures: Figures, judged: boolean): boolean {
-  const cold: Series = { name: 'Lockstep, cold', ms: figures.cold };
-  const warm: Series = { name: 'Lockstep, warm', ms: figures.warm };
-  const clushCold: Series = { name: 'clush, cold', ms: figures.clushCold };
-  const clushKept: Series = { name: 'clush, kept connections', ms: figures.clushKept };
-  const floor: Series = { name: 'floor: ssh over open connections', ms: figures.floor };
+function report(title: string, timings: Timings, hasLimits: boolean): boolean {
+  const cold: Series = { name: 'Lockstep, cold', ms: timings.cold };
+  const warm: Series = { name: 'Lockstep, warm', ms: timings.warm };
+  const clushCold: Series = { name: 'clush, cold', ms: timings.clushCold };
+  const clushKept: Series = { name: 'clush, persistent connections', ms: timings.clushKept };
+  const floor: Series = { name: 'lower bound: ssh over open connections', ms: timings.floor };
   const ratios = [
-    describeRatio('cold / clush', cold, clushCold, judged ? 0.5 : null),
-    describeRatio('warm / clush with kept connections', warm, clushKept, judged ? 0.3 : null),
-    describeRatio('warm / floor', warm, floor, judged ? 1.25 : null),
+    formatRatio('cold / clush', cold, clushCold, hasLimits ? 0.5 : null),
+    formatRatio('warm / clush with persistent connections', warm, clushKept, hasLimits ? 0.3 : null),
+    formatRatio('warm / lower bound', warm, floor, hasLimits ? 1.25 : null),
   ];
   const lines = [
     title,
-    ...[cold, clushCold, warm, clushKept, floor].map(describeSeries),
+    ...[cold, clushCold, warm, clushKept, floor].map(formatSeries),
     ...ratios.map(({ text }) => text),
   ];
   process.stdout.write(`\n${lines.join('\n  ')}\n`);
   return ratios.every(({ met }) => met);
 }
 
-function buildMember(): MemberRoot {
+function buildMember(): FakeMemberRoot {
   const build = (version: string): Uint8Array =>
     buildLxdBinary({ names: releaseTable.extensionNames(version), globalSchema: 73, localSchema: 43, version });
-  return servingMember({ current: build('5.21.2'), kept: build('5.21.3') });
+  return createOnlineMember({ current: build('5.21.2'), kept: build('5.21.3') });
 }
 
-/** Resolves with whether every judged ratio is within its limit. */
+/** Resolves to true if every ratio that has a limit is within it. */
 export async function benchProbe(members: number, rounds: number): Promise<boolean> {
-  const bareFigures = await measureFarm(members, rounds, []);
-  const met = report(`Probe of ${members} real sshd on loopback, ${rounds} rounds`, bareFigures, true);
+  const bareTimings = await measureFarm(members, rounds, []);
+  const met = report(`Probe of ${members} real sshd on loopback, ${rounds} rounds`, bareTimings, true);
   const root = buildMember();
   const tree = [`LOCKSTEP_ROOT=${root.path}`, `PATH=${root.at('bin')}:/usr/bin:/bin`];
-  const fullFigures = await measureFarm(members, rounds, tree);
+  const fullTimings = await measureFarm(members, rounds, tree);
   root.dispose();
-  report('The same with the tree of a serving member behind every host, all on this machine', fullFigures, false);
+  report(
+    'The same probe with the files of an online member behind every host, all on this machine',
+    fullTimings,
+    false,
+  );
   return met;
 }

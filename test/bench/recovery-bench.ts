@@ -1,29 +1,33 @@
 /**
- * What a recovery costs on real daemons. Lockstep's own share of `patch-in-place`: from the approval to the patch on a member, and
- * from the last member ONLINE to the card that says so, less what the rules make it wait for. And how long `stop-patch-start` keeps
- * members stopped, against a shell script that does the same by hand, round by round in the same lab. LXD's own healing is printed
- * and not judged. Needs root, as the lab does.
+ * Measures recoveries on real LXD daemons. Requires root, because it uses the lab.
+ *
+ * For `patch-in-place` it measures Lockstep's overhead: the time from approval until the patch is on a member, plus the
+ * time from the last member being ONLINE until the final card, minus the wait that verification requires. For
+ * `stop-patch-start` it compares how long members are stopped with an equivalent shell script, alternating in the same
+ * lab. LXD's own recovery time is informational.
  */
 import { performance } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { buildPrograms } from '../matrix/build.ts';
 import { removeDirectories } from '../lab/support/cluster.ts';
 import { type Lab, startLab } from '../lab/lab.ts';
-import { judge } from './recovery/judge.ts';
-import { recover, type Recovered } from './recovery/lockstep.ts';
-import { fileTimes, stopToStart, unitCalls } from './recovery/member-times.ts';
+import { computeRecoveryTimes } from './recovery/judge.ts';
+import { recover, type RecoveryResult } from './recovery/lockstep.ts';
+import { readFileTimes, stopToStart, readUnitCalls } from './recovery/member-times.ts';
 import { createOperator, type Operator } from './recovery/shell.ts';
-import { describeRatio, describeSeries, median, type Series } from './stats.ts';
-import { startWatch } from './recovery/watch.ts';
+import { formatRatio, formatSeries, median, type Series } from './stats.ts';
+import { startSampler } from './recovery/watch.ts';
 
-/** One turn of the crash loop, which is mostly an election. */
+/** Duration of one crash-loop cycle, most of which is a leader election. */
 const CYCLE_MS = 6_000;
-const SHARE_MS = 3_000;
-const RATIO = 1.25;
-/** From the approval until all members are ready, against the script from its start. */
-const READY_RATIO = 1;
+const MAX_OVERHEAD_MS = 3_000;
+const MAX_STOPPED_RATIO = 1.25;
+/**
+ * Limit for Lockstep's time from approval until all members are ready, relative to the script's time from its start.
+ */
+const MAX_READY_RATIO = 1;
 
-/** Resolves with whether all limits were met. */
+/** Resolves to true if all limits were met. */
 export async function benchRecovery(rounds: number): Promise<boolean> {
   buildPrograms();
   const lab = await startLab();
@@ -43,118 +47,128 @@ export async function benchRecovery(rounds: number): Promise<boolean> {
 const OURS_READY = 'patch-in-place: approval to all ready';
 const SCRIPT_READY = 'by script: start to all ready';
 
-type Figures = Map<string, number[]>;
+type Timings = Map<string, number[]>;
 
-async function measure(lab: Lab, operator: Operator, rounds: number): Promise<Figures> {
-  const figures: Figures = new Map();
+async function measure(lab: Lab, operator: Operator, rounds: number): Promise<Timings> {
+  const timings: Timings = new Map();
   for (let round = 1; round <= rounds; round += 1) {
-    note(`round ${round} of ${rounds}: patch-in-place`);
-    add(figures, await inPlace(lab, (CYCLE_MS * (round - 1)) / rounds));
-    // Whoever comes second finds the machine's caches warm: they take turns.
+    logProgress(`round ${round} of ${rounds}: patch-in-place`);
+    add(timings, await measurePatchInPlace(lab, (CYCLE_MS * (round - 1)) / rounds));
+    // Alternate the order, because the second candidate benefits from warm caches.
     const both = [
-      async () => add(figures, await byLockstep(lab)),
-      async () => add(figures, await byHand(lab, operator)),
+      async () => add(timings, await measureStopPatchStart(lab)),
+      async () => add(timings, await measureRunbook(lab, operator)),
     ];
-    note(`round ${round} of ${rounds}: stop-patch-start, by Lockstep and by a script`);
-    for (const one of round % 2 === 1 ? both : both.toReversed()) await one();
+    logProgress(`round ${round} of ${rounds}: stop-patch-start, by Lockstep and by a script`);
+    for (const measureNext of round % 2 === 1 ? both : both.toReversed()) await measureNext();
   }
-  return figures;
+  return timings;
 }
 
 type Times = readonly (readonly [name: string, ms: number])[];
 
-function add(figures: Figures, times: Times): void {
+function add(timings: Timings, times: Times): void {
   for (const [name, ms] of times) {
-    figures.set(name, [...(figures.get(name) ?? []), ms]);
-    note(`  ${name} ${ms.toFixed(0)} ms`);
+    timings.set(name, [...(timings.get(name) ?? []), ms]);
+    logProgress(`  ${name} ${ms.toFixed(0)} ms`);
   }
 }
 
-/** A scenario is ready right after a round of crashes. People approve at any moment, so the rounds are spread over one turn of the loop. */
-async function inPlace(lab: Lab, delayMs: number): Promise<Times> {
+/**
+ * The scenario becomes ready right after a round of crashes, but users approve at any time. `delayMs` spreads the
+ * rounds over one crash-loop cycle.
+ */
+async function measurePatchInPlace(lab: Lab, delayMs: number): Promise<Times> {
   await lab.scenario('downgraded-all');
   await sleep(delayMs);
   const done = await recover(lab, 'patch-in-place');
-  const { markedAt, patchedAt, tarMs } = await fileTimes(lab, done.run);
+  const { markedAt, patchedAt, tarMs } = await readFileTimes(lab, done.run);
   const names = lab.members.map(({ name }) => name);
-  const { readyAt, onlineAt, ruleAt } = judge(done.watched, names, done.approvedAt);
-  const backUp = stageOf(done, 'back-up');
+  const { readyAt, onlineAt, ruleAt } = computeRecoveryTimes(done.watched, names, done.approvedAt);
+  const backUp = requireStage(done, 'back-up');
   const before = patchedAt - done.approvedAt - tarMs;
   const end = done.shownAt - Math.max(onlineAt, ruleAt);
   return [
-    ['marker', markedAt - done.approvedAt],
+    ['acquire lock', markedAt - done.approvedAt],
     ['probe', done.startedAt - markedAt],
-    ['back-up but tar', backUp.to - done.startedAt - tarMs],
+    ['backup, excluding tar', backUp.to - done.startedAt - tarMs],
     ['write', patchedAt - backUp.to],
-    ['approval to patch but tar', before],
-    ['rules met to final card', end],
-    ['own share', before + end],
+    ['approval to patch, excluding tar', before],
+    ['verifiable to final card', end],
+    ['overhead', before + end],
     [OURS_READY, readyAt - done.approvedAt],
     ['tar', tarMs],
-    ['healing', readyAt - patchedAt],
+    ['patch to all ready', readyAt - patchedAt],
     ['wait: heartbeats', Math.max(0, ruleAt - onlineAt)],
     ['approval to final card', done.shownAt - done.approvedAt],
   ];
 }
 
-async function byLockstep(lab: Lab): Promise<Times> {
+async function measureStopPatchStart(lab: Lab): Promise<Times> {
   await lab.scenario('downgraded-all');
   const begun = Date.now();
   const done = await recover(lab, 'stop-patch-start --instances keep');
   const stages = done.stages
     .filter(({ title }) => /stop|back-up|write|start$/.test(title))
     .map(({ title, from, to }) => [`Lockstep: ${title.replace(/^\d+-/, '')}`, to - from] as const);
-  return [['Lockstep: first stop to last start', stopToStart(unitCalls(lab, begun))], ...stages];
+  return [['Lockstep: first stop to last start', stopToStart(readUnitCalls(lab, begun))], ...stages];
 }
 
-async function byHand(lab: Lab, operator: Operator): Promise<Times> {
+async function measureRunbook(lab: Lab, operator: Operator): Promise<Times> {
   await lab.scenario('downgraded-all');
   const begun = Date.now();
   const { begunAt, stages } = await operator.runbook();
-  const watch = startWatch(lab);
-  await lab.waitUntil('all are ready', async () => watch.isAllReady(), 120);
+  const watch = startSampler(lab);
+  await lab.waitUntil('all members are ready', async () => watch.isAllReady(), 120);
   const { readyAt } = await watch.stop();
   return [
     [SCRIPT_READY, Math.max(...Object.values(readyAt)) - begunAt],
-    ['script: first stop to last start', stopToStart(unitCalls(lab, begun))],
+    ['script: first stop to last start', stopToStart(readUnitCalls(lab, begun))],
     ...stages.map(([stage, ms]) => [`script: ${stage}`, ms] as const),
   ];
 }
 
-function stageOf(done: Recovered, kind: string): Recovered['stages'][number] {
+function requireStage(done: RecoveryResult, kind: string): RecoveryResult['stages'][number] {
   const found = done.stages.find(({ title }) => title.endsWith(kind));
-  if (found === undefined) throw new Error(`${done.run} had no ${kind}`);
+  if (found === undefined) throw new Error(`${done.run} has no stage ${kind}`);
   return found;
 }
 
-function report(rounds: number, figures: Figures): boolean {
-  const series = (name: string): Series => ({ name, ms: figures.get(name) ?? [] });
-  const line = (name: string): string => describeSeries(series(name));
-  const share = median(series('own share').ms);
-  const met = share <= SHARE_MS;
+function report(rounds: number, timings: Timings): boolean {
+  const series = (name: string): Series => ({ name, ms: timings.get(name) ?? [] });
+  const line = (name: string): string => formatSeries(series(name));
+  const overhead = median(series('overhead').ms);
+  const met = overhead <= MAX_OVERHEAD_MS;
   const ours = series('Lockstep: first stop to last start');
   const script = series('script: first stop to last start');
-  const ratio = describeRatio('Lockstep / script', ours, script, RATIO);
-  const ready = describeRatio(
+  const ratio = formatRatio('Lockstep / script', ours, script, MAX_STOPPED_RATIO);
+  const ready = formatRatio(
     'Lockstep / script, until all are ready',
     series(OURS_READY),
     series(SCRIPT_READY),
-    READY_RATIO,
+    MAX_READY_RATIO,
   );
-  const split = ['marker', 'probe', 'back-up but tar', 'write', 'approval to patch but tar', 'rules met to final card'];
-  const beside = ['tar', 'healing', 'wait: heartbeats', 'approval to final card'];
-  const stages = [...figures.keys()].filter((name) => /^(Lockstep|script): /.test(name) && !name.includes('first'));
+  const split = [
+    'acquire lock',
+    'probe',
+    'backup, excluding tar',
+    'write',
+    'approval to patch, excluding tar',
+    'verifiable to final card',
+  ];
+  const informational = ['tar', 'patch to all ready', 'wait: heartbeats', 'approval to final card'];
+  const stages = [...timings.keys()].filter((name) => /^(Lockstep|script): /.test(name) && !name.includes('first'));
   const lines = [
-    `patch-in-place on 3 members, ${rounds} rounds: Lockstep's own share`,
+    `patch-in-place on 3 members, ${rounds} rounds: Lockstep's overhead`,
     ...split.map(line),
-    `${line('own share')}   (at most ${SHARE_MS} ms)${met ? '' : '   OVER'}`,
-    'beside it, not judged: the archive, LXD itself, and what the rules wait for',
-    ...beside.map(line),
+    `${line('overhead')}   (at most ${MAX_OVERHEAD_MS} ms)${met ? '' : '   OVER'}`,
+    'informational (no limit): backup archive, LXD startup and verification wait',
+    ...informational.map(line),
     'the whole recovery',
     ...[OURS_READY, SCRIPT_READY].map(line),
     ready.text,
     'stop-patch-start, members stopped',
-    ...[ours, script].map(describeSeries),
+    ...[ours, script].map(formatSeries),
     ratio.text,
     ...stages.map(line),
   ];
@@ -162,6 +176,6 @@ function report(rounds: number, figures: Figures): boolean {
   return met && ready.met && ratio.met;
 }
 
-function note(text: string): void {
+function logProgress(text: string): void {
   process.stderr.write(`${(performance.now() / 1000).toFixed(0).padStart(4)} s  ${text}\n`);
 }

@@ -1,6 +1,6 @@
 /**
- * What it takes to render a timeline of 10,000 entries, per format: at most a second each. And how long a record of 100,000 keeps
- * everybody else waiting while somebody asks for it in a chat: at most 200 ms at a time.
+ * Measures the time to render a timeline of 10,000 entries in each format (limit: 1 s). Also measures how long a chat
+ * request for a timeline of 100,000 entries blocks the event loop (limit: 200 ms at a time).
  */
 import { createImageRenderer } from '../../src/adapters/image/resvg.ts';
 import { REPORT_FORMATS, renderReport, type ReportFormat } from '../../src/report/formats.ts';
@@ -8,10 +8,10 @@ import { createReportSubject, type ReportSubject } from '../../src/domain/timeli
 import { renderSvgReport } from '../../src/report/svg/picture.ts';
 import { createWorld } from '../app/world.ts';
 import { anEntry } from '../contract/store-fixtures.ts';
-import { createAsker } from '../support/chat-asker.ts';
+import { createChatUser } from '../support/chat-asker.ts';
 import { sampleSubject } from '../support/incident-sample.ts';
 import { downgradedAll } from '../support/planning.ts';
-import { describeSeries, median } from './stats.ts';
+import { formatSeries, median } from './stats.ts';
 
 const ENTRIES = 10_000;
 const ROUNDS = 5;
@@ -23,7 +23,7 @@ export async function benchReport(): Promise<boolean> {
   const input = { ...sample, entries, states: [] };
   const picture = createImageRenderer();
   await picture.png(renderSvgReport(sampleSubject(), 'light'));
-  print(`${entries.length} entries, ${ROUNDS} rounds after one that is not counted; at most ${LIMIT_MS} ms each`);
+  print(`${entries.length} entries, ${ROUNDS} rounds after one warm-up round; at most ${LIMIT_MS} ms each`);
   let met = true;
   for (const format of REPORT_FORMATS) {
     const ms: number[] = [];
@@ -35,37 +35,39 @@ export async function benchReport(): Promise<boolean> {
     }
     const fits = median(ms) <= LIMIT_MS;
     met = met && fits;
-    print(`${describeSeries({ name: `${format}, ${Math.round(size / 1024)} KiB`, ms })}${fits ? '' : '   OVER'}`);
+    print(`${formatSeries({ name: `${format}, ${Math.round(size / 1024)} KiB`, ms })}${fits ? '' : '   OVER'}`);
   }
-  return (await benchWaiting()) && met;
+  return (await benchStalls()) && met;
 }
 
-const LONG = 100_000;
+const LARGE_ENTRY_COUNT = 100_000;
 const BATCH = 5_000;
-const WAIT_LIMIT_MS = 200;
+const STALL_LIMIT_MS = 200;
 
-/** The longest time in which the process did nothing else. */
-async function benchWaiting(): Promise<boolean> {
+/** Measures the longest event loop stall during a timeline request. */
+async function benchStalls(): Promise<boolean> {
   const world = createWorld({ observation: downgradedAll(), picture: createImageRenderer() });
   try {
-    for (let done = 0; done < LONG; done += BATCH) {
+    for (let done = 0; done < LARGE_ENTRY_COUNT; done += BATCH) {
       const entries = Array.from({ length: BATCH }, (_, at) =>
         anEntry(`Step 4-patch on m1: the table says what the binaries say, ${done + at}.`, { happenedAt: done + at }),
       );
       await world.store.appendTimeline(entries, done);
     }
-    const ask = createAsker(world.deps);
+    const ask = createChatUser(world.deps);
     await ask('timeline prod --format png');
-    print(`a record of ${LONG} entries; nobody waits longer than ${WAIT_LIMIT_MS} ms at a time`);
+    print(
+      `timeline of ${LARGE_ENTRY_COUNT} entries; the event loop may stall for at most ${STALL_LIMIT_MS} ms at a time`,
+    );
     let met = true;
     for (const format of [null, ...REPORT_FORMATS]) {
       const ms: number[] = [];
       for (let round = 0; round < ROUNDS; round += 1) {
-        ms.push(await longestWait(() => ask(`timeline prod${format === null ? '' : ` --format ${format}`}`)));
+        ms.push(await measureLongestStall(() => ask(`timeline prod${format === null ? '' : ` --format ${format}`}`)));
       }
-      const fits = median(ms) <= WAIT_LIMIT_MS;
+      const fits = median(ms) <= STALL_LIMIT_MS;
       met = met && fits;
-      print(`${describeSeries({ name: format ?? 'the card', ms })}${fits ? '' : '   OVER'}`);
+      print(`${formatSeries({ name: format ?? 'the card', ms })}${fits ? '' : '   OVER'}`);
     }
     return met;
   } finally {
@@ -73,18 +75,18 @@ async function benchWaiting(): Promise<boolean> {
   }
 }
 
-async function longestWait(work: () => Promise<unknown>): Promise<number> {
+async function measureLongestStall(work: () => Promise<unknown>): Promise<number> {
   let longest = 0;
   let last = performance.now();
-  const look = (): void => {
+  const tick = (): void => {
     const now = performance.now();
     longest = Math.max(longest, now - last);
     last = now;
   };
-  const looking = setInterval(look, 1);
+  const ticker = setInterval(tick, 1);
   await work();
-  look();
-  clearInterval(looking);
+  tick();
+  clearInterval(ticker);
   return longest;
 }
 

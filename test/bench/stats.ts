@@ -1,4 +1,4 @@
-/** Figures of a benchmark: medians and ratios, never a single time. */
+/** Statistics for benchmarks, which report medians and ratios instead of single measurements. */
 export function median(values: readonly number[]): number {
   if (values.length === 0) throw new Error('no values');
   const sorted = [...values].sort((a, b) => a - b);
@@ -7,7 +7,10 @@ export function median(values: readonly number[]): number {
   return sorted.length % 2 === 1 ? upper : (upper + (sorted[middle - 1] ?? 0)) / 2;
 }
 
-/** The smallest value that at least this share of all is not above: `quantile(values, 0.99)` is the p99. */
+/**
+ * Returns the smallest value that is at least as large as this share of all values. `quantile(values, 0.99)` is the
+ * p99.
+ */
 export function quantile(values: readonly number[], share: number): number {
   const sorted = [...values].sort((a, b) => a - b);
   const found = sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)];
@@ -20,13 +23,16 @@ export interface Series {
   readonly ms: readonly number[];
 }
 
-export function describeSeries(series: Series): string {
+export function formatSeries(series: Series): string {
   const ms = (value: number): string => `${value.toFixed(0)} ms`.padStart(8);
   return `${series.name.padEnd(44)} median ${ms(median(series.ms))}   min ${ms(Math.min(...series.ms))}   max ${ms(Math.max(...series.ms))}`;
 }
 
-/** `A / B = 0.41 (at most 0.50)`, with a mark when it is over; without a limit just the ratio. Of medians of the same run. */
-export function describeRatio(
+/**
+ * Formats the ratio of two medians from the same run, such as `A / B ratio 0.41 (at most 0.50)`, and appends OVER if it
+ * exceeds the limit. With a null limit, only the ratio is shown.
+ */
+export function formatRatio(
   name: string,
   a: Series,
   b: Series,
@@ -34,6 +40,6 @@ export function describeRatio(
 ): { readonly text: string; readonly met: boolean } {
   const ratio = median(a.ms) / median(b.ms);
   const met = limit === null || ratio <= limit;
-  const judged = limit === null ? '' : ` (at most ${limit.toFixed(2)})${met ? '' : '   OVER'}`;
-  return { text: `${name.padEnd(44)} ratio ${ratio.toFixed(2)}${judged}`, met };
+  const limitText = limit === null ? '' : ` (at most ${limit.toFixed(2)})${met ? '' : '   OVER'}`;
+  return { text: `${name.padEnd(44)} ratio ${ratio.toFixed(2)}${limitText}`, met };
 }

@@ -1,6 +1,7 @@
 /**
- * The durable store at size: 100,000 timeline entries and 1,000 runs. Opening, what `runs` and one run's page read, and one durable
- * append beside the same insert with better-sqlite3 alone, at the same durability, in turns on the same disk.
+ * Benchmarks the SQLite store with 100,000 timeline entries and 1,000 runs. Measures opening it, the queries behind
+ * `runs` and `runs <id>`, and a durable append. The append alternates with a plain better-sqlite3 insert at the same
+ * durability on the same disk.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,7 +12,7 @@ import { openStore, type SqliteStore } from '../../src/adapters/sqlite/open-stor
 import { requireRunId, type RunId } from '../../src/domain/common/ids.ts';
 import type { NewTimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import { aDraft, anEntry, aRun, T0 } from '../contract/store-fixtures.ts';
-import { describeRatio, describeSeries, median, type Series } from './stats.ts';
+import { formatRatio, formatSeries, median, type Series } from './stats.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const RUNS = 1_000;
@@ -24,9 +25,9 @@ const OPEN_LIMIT_MS = 1_000;
 const LOCKED_MS = 3_000;
 const STALL_LIMIT_MS = 200;
 const PAGE_LIMIT_MS = 100;
-/** A durable append may take this many times as long as the plain insert: 1 / 0.7. */
+/** A durable append must reach at least 70% of the speed of a plain insert. */
 const APPEND_LIMIT = 1 / 0.7;
-/** What `runs` shows at most. */
+/** The maximum number of runs that `runs` lists. */
 const LISTED = 20;
 
 export async function benchStore(): Promise<boolean> {
@@ -59,7 +60,9 @@ async function fill(dataDir: string): Promise<void> {
     await store.draftRun(aDraft(run));
   }
   for (let done = 0; done < ENTRIES - RUNS; done += BATCH) {
-    const entries = Array.from({ length: Math.min(BATCH, ENTRIES - RUNS - done) }, (_, n) => entryOf(runs, done + n));
+    const entries = Array.from({ length: Math.min(BATCH, ENTRIES - RUNS - done) }, (_, n) =>
+      buildEntry(runs, done + n),
+    );
     await store.appendTimeline(entries, T0 + done);
   }
   await store.close();
@@ -69,7 +72,7 @@ function runId(n: number): RunId {
   return requireRunId(`r${n.toString(36).padStart(6, '0')}`);
 }
 
-function entryOf(runs: readonly RunId[], n: number): NewTimelineEntry {
+function buildEntry(runs: readonly RunId[], n: number): NewTimelineEntry {
   const text = `Step 4-patch on m${(n % 3) + 1}: the table says what the binaries say.`;
   return anEntry(text, { happenedAt: T0 + n, kind: 'step-done', run: runs[n % runs.length] ?? null });
 }
@@ -102,11 +105,11 @@ interface Bench {
 }
 
 async function report({ store, opened, directory }: Bench): Promise<boolean> {
-  const say = (line: string): void => void process.stdout.write(`${line}\n`);
+  const print = (line: string): void => void process.stdout.write(`${line}\n`);
   const head = await store.timelineHead();
-  say(`Store: ${head?.sequence ?? 0} timeline entries, ${RUNS} runs`);
-  const list = await timed('what `runs` reads', () => store.listRuns({ limit: LISTED }));
-  const page = await timed('what `runs <id>` reads', async () => {
+  print(`Store: ${head?.sequence ?? 0} timeline entries, ${RUNS} runs`);
+  const list = await timed('queries of `runs`', () => store.listRuns({ limit: LISTED }));
+  const page = await timed('queries of `runs <id>`', async () => {
     await store.findRun(runId(500));
     await store.listTimeline({ run: runId(500) });
   });
@@ -116,35 +119,35 @@ async function report({ store, opened, directory }: Bench): Promise<boolean> {
     { series: page, limit: PAGE_LIMIT_MS },
   ].map(({ series, limit }) => {
     const met = median(series.ms) <= limit;
-    say(`${describeSeries(series)}   (at most ${limit} ms)${met ? '' : '   OVER'}`);
+    print(`${formatSeries(series)}   (at most ${limit} ms)${met ? '' : '   OVER'}`);
     return met;
   });
   const { ours, raw } = await timeAppends(store, directory);
-  say(describeSeries(ours));
-  say(describeSeries(raw));
-  const ratio = describeRatio('append / plain insert (0.70 of its speed)', ours, raw, APPEND_LIMIT);
-  say(`${ratio.text}   = ${(median(raw.ms) / median(ours.ms)).toFixed(2)} of its speed`);
+  print(formatSeries(ours));
+  print(formatSeries(raw));
+  const ratio = formatRatio('append / plain insert (0.70 of its speed)', ours, raw, APPEND_LIMIT);
+  print(`${ratio.text}   = ${(median(raw.ms) / median(ours.ms)).toFixed(2)} of its speed`);
   const stallMs = await timeStall(store, directory);
-  say(
+  print(
     `longest stall of the event loop while a commit waits ${LOCKED_MS} ms for the lock: ${stallMs.toFixed(0)} ms   (at most ${STALL_LIMIT_MS} ms)`,
   );
   return within.every(Boolean) && ratio.met && stallMs <= STALL_LIMIT_MS;
 }
 
-/** Another connection holds the write lock, as a backup does. */
+/** Measures the longest event loop stall while another connection holds the write lock, as a backup does. */
 async function timeStall(store: SqliteStore, directory: string): Promise<number> {
   const other = openDatabase(join(directory, 'data', 'lockstep.db'));
   const delay = monitorEventLoopDelay({ resolution: 1 });
   other.exec('BEGIN IMMEDIATE');
   delay.enable();
-  // It measures between its own turns, so it needs one before.
+  // The monitor measures the delay between its own ticks, so it needs one tick before the write.
   await sleep(10);
   await Promise.all([store.setMeta('bench', 'waited'), sleep(LOCKED_MS).then(() => other.close())]);
   delay.disable();
   return delay.max / 1e6;
 }
 
-/** In turns, so that both meet the same machine. */
+/** Alternates between the store and the plain insert, so that both run under the same machine load. */
 async function timeAppends(
   store: SqliteStore,
   directory: string,
@@ -155,10 +158,10 @@ async function timeAppends(
   const raw: number[] = [];
   for (let round = 0; round < ROUNDS; round += 1) {
     let start = performance.now();
-    for (let n = 0; n < APPENDS; n += 1) await store.appendTimeline([entryOf(runs, n)], T0);
+    for (let n = 0; n < APPENDS; n += 1) await store.appendTimeline([buildEntry(runs, n)], T0);
     ours.push(performance.now() - start);
     start = performance.now();
-    for (let n = 0; n < APPENDS; n += 1) plain.insert(entryOf(runs, n));
+    for (let n = 0; n < APPENDS; n += 1) plain.insert(buildEntry(runs, n));
     raw.push(performance.now() - start);
   }
   plain.close();
@@ -168,7 +171,10 @@ async function timeAppends(
   };
 }
 
-/** The same columns, index, size and durability, without a chain, a head and a port. */
+/**
+ * Opens a baseline table with the same columns, index, size and durability, but without the hash chain, its head or the
+ * store interface.
+ */
 function openPlain(path: string): { insert(entry: NewTimelineEntry): void; close(): void } {
   const db = openDatabase(path);
   db.pragma('journal_mode = WAL');
@@ -188,7 +194,7 @@ function openPlain(path: string): { insert(entry: NewTimelineEntry): void; close
   };
   db.transaction(() => {
     const runs = Array.from({ length: RUNS }, (_, n) => runId(n));
-    for (let n = 0; n < ENTRIES; n += 1) insert(entryOf(runs, n));
+    for (let n = 0; n < ENTRIES; n += 1) insert(buildEntry(runs, n));
   })();
   return { insert, close: () => void db.close() };
 }

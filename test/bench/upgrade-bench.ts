@@ -1,49 +1,50 @@
 /**
- * What an upgrade costs whoever uses the cluster: how long no member answers, and how long not all of them do. Three ways in one lab: by
- * `upgrade`, by `snap refresh` on all members at once, and by `snap refresh` on one after the other. Needs root, as the lab does.
+ * Measures the API downtime of an upgrade: how long no member responds, and how long at least one does not. Compares
+ * three methods in one lab: `upgrade`, `snap refresh` on all members at once, and `snap refresh` on one member at a
+ * time. Requires root, because it uses the lab.
  */
 import { performance } from 'node:perf_hooks';
 import { fetchPair, type Lab, startLab } from '../lab/lab.ts';
 import type { Revision } from '../lab/machines.ts';
-import { allServing, changesDone, waiting } from '../lab/state.ts';
+import { allDaemonsReady, changesDone, isDaemonWaiting } from '../lab/state.ts';
 import { ensureBuilt } from '../support/build.ts';
 import { newDirectory, removeDirectories } from '../lab/support/cluster.ts';
-import { describeEnd, lastOf, runConsole } from '../lab/support/console.ts';
-import { describeRatio, describeSeries, median, type Series } from './stats.ts';
-import { type Silence, watchSilence } from './upgrade/silence.ts';
+import { formatConsoleResult, requireLastData, runConsole } from '../lab/support/console.ts';
+import { formatRatio, formatSeries, median, type Series } from './stats.ts';
+import { type ApiDowntime, monitorDowntime } from './upgrade/silence.ts';
 
-const TO: Revision = '503';
-/** snapd's own share between stop and start, as one real member alone needs it. */
+const TARGET_REVISION: Revision = '503';
+/** Seconds that snapd needs between stopping and starting LXD, as measured on a single real member. */
 const COPY_S = 4;
-const RATIO = 1;
+const MAX_RATIO = 1;
 
-type Way = (lab: Lab, names: readonly string[]) => Promise<void>;
+type UpgradeMethod = (lab: Lab, names: readonly string[]) => Promise<void>;
 
-const WAYS: Readonly<Record<string, Way>> = {
-  upgrade: byLockstep,
-  'all at once': (lab, names) => lab.refresh(names, TO),
+const METHODS: Readonly<Record<string, UpgradeMethod>> = {
+  upgrade: upgradeWithLockstep,
+  'all at once': (lab, names) => lab.refresh(names, TARGET_REVISION),
   'one by one': async (lab, names) => {
     for (const name of names) {
-      await lab.refresh(name, TO);
-      const isThere = async () => (await waiting(lab, name)) || (await allServing(lab, names));
-      await lab.waitUntil(`${name} has it`, isThere, 120);
+      await lab.refresh(name, TARGET_REVISION);
+      const isUpgraded = async () => (await isDaemonWaiting(lab, name)) || (await allDaemonsReady(lab, names));
+      await lab.waitUntil(`${name} is upgraded`, isUpgraded, 120);
     }
   },
 };
 
-/** Resolves with whether the downtime was at most that of the better way by hand. */
+/** Resolves to true if the downtime did not exceed that of the better manual method. */
 export async function benchUpgrade(rounds: number): Promise<boolean> {
   ensureBuilt();
   await fetchPair();
   const lab = await startLab();
-  const figures = new Map<string, Silence[]>();
+  const results = new Map<string, ApiDowntime[]>();
   try {
     for (let round = 1; round <= rounds; round += 1) {
-      for (const [name, way] of Object.entries(WAYS)) {
-        const silence = await measure(lab, way);
-        figures.set(name, [...(figures.get(name) ?? []), silence]);
-        note(
-          `round ${round} of ${rounds}, ${name}: nobody served for ${silence.nobodyMs} ms, not all for ${silence.notAllMs} ms`,
+      for (const [name, method] of Object.entries(METHODS)) {
+        const downtime = await measure(lab, method);
+        results.set(name, [...(results.get(name) ?? []), downtime]);
+        logProgress(
+          `round ${round} of ${rounds}, ${name}: full downtime ${downtime.nobodyMs} ms, partial downtime ${downtime.notAllMs} ms`,
         );
       }
     }
@@ -51,49 +52,49 @@ export async function benchUpgrade(rounds: number): Promise<boolean> {
     await lab.down();
     removeDirectories();
   }
-  return report(rounds, figures);
+  return report(rounds, results);
 }
 
-async function measure(lab: Lab, way: Way): Promise<Silence> {
+async function measure(lab: Lab, method: UpgradeMethod): Promise<ApiDowntime> {
   const names = lab.members.map(({ name }) => name);
   await lab.reset();
-  await Promise.all(names.map((name) => lab.offer(name, TO)));
+  await Promise.all(names.map((name) => lab.offer(name, TARGET_REVISION)));
   await Promise.all(names.map((name) => lab.must(name, `echo ${COPY_S} > /lab/state/copy-seconds`)));
-  const watch = watchSilence(lab.members);
-  await way(lab, names);
-  await lab.waitUntil('every change has ended', () => changesDone(lab, names), 180);
-  await lab.waitUntil('all serve', () => allServing(lab, names), 180);
+  const watch = monitorDowntime(lab.members);
+  await method(lab, names);
+  await lab.waitUntil('all snapd changes have finished', () => changesDone(lab, names), 180);
+  await lab.waitUntil('all members are online', () => allDaemonsReady(lab, names), 180);
   return watch.stop();
 }
 
-async function byLockstep(lab: Lab): Promise<void> {
+async function upgradeWithLockstep(lab: Lab): Promise<void> {
   const commands = ['upgrade lab', '/as bob', 'approve'];
   const end = await runConsole({ config: lab.configPath, data: newDirectory(), as: 'alice', commands });
-  if (lastOf(end, 'run').state !== 'succeeded') throw new Error(describeEnd(end).slice(-3000));
+  if (requireLastData(end, 'run').state !== 'succeeded') throw new Error(formatConsoleResult(end).slice(-3000));
 }
 
-function report(rounds: number, figures: ReadonlyMap<string, readonly Silence[]>): boolean {
-  const series = (name: string, of: keyof Silence): Series => ({
-    name: `${name}: ${of === 'nobodyMs' ? 'nobody serves' : 'not all serve'}`,
-    ms: (figures.get(name) ?? []).map((one) => one[of]),
+function report(rounds: number, results: ReadonlyMap<string, readonly ApiDowntime[]>): boolean {
+  const series = (name: string, of: keyof ApiDowntime): Series => ({
+    name: `${name}: ${of === 'nobodyMs' ? 'full downtime' : 'partial downtime'}`,
+    ms: (results.get(name) ?? []).map((one) => one[of]),
   });
-  const names = Object.keys(WAYS);
-  const nobody = names.map((name) => series(name, 'nobodyMs'));
-  const [ours, ...byHand] = nobody;
-  const [best] = byHand.toSorted((a, b) => median(a.ms) - median(b.ms));
-  if (ours === undefined || best === undefined) throw new Error('two ways are compared');
-  const ratio = describeRatio('upgrade / the better way by hand, downtime', ours, best, RATIO);
+  const names = Object.keys(METHODS);
+  const fullDowntime = names.map((name) => series(name, 'nobodyMs'));
+  const [ours, ...manual] = fullDowntime;
+  const [best] = manual.toSorted((a, b) => median(a.ms) - median(b.ms));
+  if (ours === undefined || best === undefined) throw new Error('at least two methods are required');
+  const ratio = formatRatio('downtime: upgrade / best manual method', ours, best, MAX_RATIO);
   const lines = [
-    `another LXD on 3 members, ${rounds} rounds; snapd needs ${COPY_S} s between stop and start`,
-    ...nobody.map(describeSeries),
+    `LXD upgrade on 3 members, ${rounds} rounds; snapd needs ${COPY_S} s between stop and start`,
+    ...fullDowntime.map(formatSeries),
     ratio.text,
-    'not judged',
-    ...names.map((name) => describeSeries(series(name, 'notAllMs'))),
+    'informational (no limit)',
+    ...names.map((name) => formatSeries(series(name, 'notAllMs'))),
   ];
   process.stdout.write(`\n${lines.join('\n  ')}\n`);
   return ratio.met;
 }
 
-function note(text: string): void {
+function logProgress(text: string): void {
   process.stderr.write(`${(performance.now() / 1000).toFixed(0).padStart(4)} s  ${text}\n`);
 }

@@ -1,18 +1,19 @@
 /**
- * Simulated members for the watch's bench, in a process of their own so that only Lockstep's work is counted: SSH servers that answer
- * every probe with a recorded answer, its clock set to the bench's own. Started with `fork`; says its ports when it is ready.
+ * Simulated members for the monitoring benchmark. They run in a separate process so that only Lockstep's CPU time is
+ * measured. Each is an SSH server that answers every probe with recorded output, stamped with the benchmark's clock.
+ * Start this file with `fork`; it sends its ports when it is ready.
  */
 import { readFileSync } from 'node:fs';
 import { startSshServer, type ScriptedExec } from '../support/ssh/ssh-server.ts';
 import { generateTestKey, type TestKey } from '../support/ssh/keys.ts';
 
-export interface FarmOrder {
+export interface FarmRequest {
   readonly members: number;
   readonly clientKey: TestKey;
-  /** Simulated time: `start + (now - start) * factor`. */
+  /** Simulated time is `start + (now - start) * factor`. */
   readonly start: number;
   readonly factor: number;
-  /** What a look takes on a member, in simulated ms. */
+  /** How long a probe takes on a member, in simulated ms. */
   readonly answersAfterMs: number;
 }
 
@@ -23,11 +24,11 @@ export interface FarmReady {
 
 const FRAME = readFileSync(new URL('../fixtures/probe/serving.frame', import.meta.url), 'latin1');
 
-process.once('message', (order: FarmOrder) => {
-  void serve(order);
+process.once('message', (request: FarmRequest) => {
+  void serve(request);
 });
 
-async function serve({ members, clientKey, start, factor, answersAfterMs }: FarmOrder): Promise<void> {
+async function serve({ members, clientKey, start, factor, answersAfterMs }: FarmRequest): Promise<void> {
   const hostKeys = [generateTestKey()];
   const authorizedKeys = [{ ...clientKey, publicBlob: Buffer.from(clientKey.publicBlob) }];
   const now = (): number => start + (Date.now() - start) * factor;
@@ -43,10 +44,10 @@ async function serve({ members, clientKey, start, factor, answersAfterMs }: Farm
   process.send?.(ready);
 }
 
-/** The text on standard input names the nonce that its answer must carry. */
+/** Answers a probe. The response must echo the nonce from the script on standard input. */
 function answer(exec: ScriptedExec, now: () => number, afterMs: number): void {
   let text = '';
-  const look = (): boolean => {
+  const tryRespond = (): boolean => {
     const nonce = /^N='([A-Za-z0-9_-]+)'$/m.exec(text)?.[1];
     if (nonce === undefined) return false;
     setTimeout(() => {
@@ -56,8 +57,8 @@ function answer(exec: ScriptedExec, now: () => number, afterMs: number): void {
     }, afterMs);
     return true;
   };
-  exec.channel.on('data', function take(chunk: Buffer) {
+  exec.channel.on('data', function onData(chunk: Buffer) {
     text += chunk.toString('latin1');
-    if (look()) exec.channel.off('data', take);
+    if (tryRespond()) exec.channel.off('data', onData);
   });
 }

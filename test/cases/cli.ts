@@ -1,11 +1,14 @@
-/** `npm run --silent case -- FILE…`: one JSON line a file, `{case, expected, findings, planned}`. */
+/**
+ * Entry point of `npm run --silent case -- FILE…`. Prints one JSON line per file: `{case, expected, findings,
+ * planned}`.
+ */
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { replay } from './replay.ts';
 
 const files = process.argv.slice(2);
 if (files.length === 0) {
-  process.stderr.write('Name the files: npm run --silent case -- FILE…\n');
+  process.stderr.write('Usage: npm run --silent case -- FILE…\n');
   process.exitCode = 2;
 }
 for (const file of files) {

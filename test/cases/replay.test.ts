@@ -1,17 +1,19 @@
-/** What `npm run case` prints stays as it is: reports from outside are read with it. */
+/** Pins the output format of `npm run case`, which is used to analyze externally reported incidents. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { observationOf, three } from '../support/observation.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
 import { replay } from './replay.ts';
 
-const bytes = (value) => Buffer.from(JSON.stringify(value));
+const toJsonBytes = (value) => Buffer.from(JSON.stringify(value));
 
-test('an observation comes with its logs, which are read again', () => {
-  const observation = observationOf({ members: three({}, { m2: { daemon: 'crash-looping', facts: { log: [] } } }) });
+test('replays an observation and parses its log text again', () => {
+  const observation = buildObservation({
+    members: threeMemberSpecs({}, { m2: { daemon: 'crash-looping', facts: { log: [] } } }),
+  });
   const logText = {
     m2: { journal: ["2026-11-23T04:39:57.300000+0000 m2 lxd.daemon[208]: Error: Required tool 'zpool' is missing"] },
   };
-  const line = replay('tools', bytes({ expected: 'names the tool', observation, logText }));
+  const line = replay('tools', toJsonBytes({ expected: 'names the tool', observation, logText }));
   expect(Object.keys(line)).toEqual(['case', 'expected', 'findings', 'planned']);
   expect(line).toMatchObject({
     case: 'tools',
@@ -22,15 +24,15 @@ test('an observation comes with its logs, which are read again', () => {
   expect(line.findings[0].title).toBe("m2 fails at every start: “Required tool 'zpool' is missing”");
 });
 
-test('the answer of one member is read as a look reads it', () => {
+test('parses a captured member response as a live probe would', () => {
   const frame = readFileSync(new URL('../fixtures/probe/crash-loop.frame', import.meta.url));
   const line = replay('crash-loop', frame);
   expect(line.findings.map(({ kind }) => kind)).toContain('member-unreachable');
   expect(line.planned.refusal.length).toBeGreaterThan(0);
 });
 
-test('typed lines come out as the parser has them', () => {
-  expect(replay('typed', bytes({ typed: ['status prod', 'nonsense'] }))).toEqual({
+test("returns the parser's result for each typed command", () => {
+  expect(replay('typed', toJsonBytes({ typed: ['status prod', 'nonsense'] }))).toEqual({
     case: 'typed',
     expected: null,
     findings: [],

@@ -1,7 +1,7 @@
 /**
- * A situation that somebody reported, run through the product's own reader, diagnosis and planner. Owns the forms that such a file may
- * have: an observation as a probe left it (with `logText`, what the members' logs say, read again), the captured answer of one member,
- * or lines that somebody typed.
+ * Replays a reported incident through the production parser, diagnosis and planner. A case file holds one of three
+ * things: a cluster observation (with raw member logs in the optional `logText`), the captured probe response of one
+ * member, or a list of typed commands.
  */
 import { COMMANDS } from '../../commands/index.ts';
 import { parseLine } from '../../src/app/parser/parse.ts';
@@ -24,14 +24,14 @@ import { richTextToString } from '../../src/domain/common/rich-text.ts';
 const RUN = requireRunId('rcase01');
 const EXPECTED = /^# EXPECTED: (.*)$/m;
 
-/** `{case, expected, findings, planned}`: what one line of `npm run case` says. */
+/** Replays one case file and returns `{case, expected, findings, planned}`, which `npm run case` prints as one line. */
 export function replay(name, bytes) {
   const text = bytes.toString('utf8');
   if (!text.startsWith('{')) return replayFrame(name, bytes);
   const file = JSON.parse(text);
-  const about = { case: name, expected: file.expected ?? null };
-  if (file.typed !== undefined) return { ...about, findings: [], planned: file.typed.map(replayLine) };
-  return { ...about, ...replayObservation(withLogs(file.observation, file.logText ?? {})) };
+  const header = { case: name, expected: file.expected ?? null };
+  if (file.typed !== undefined) return { ...header, findings: [], planned: file.typed.map(replayLine) };
+  return { ...header, ...replayObservation(reparseLogs(file.observation, file.logText ?? {})) };
 }
 
 function replayLine(line) {
@@ -40,15 +40,15 @@ function replayLine(line) {
   return { typed: line, command: parsed.value.command.name, values: parsed.value.values };
 }
 
-/** Log lines are read again by today's reader, whatever an earlier one made of them. */
-function withLogs(observation, logText) {
+/** Parses all log lines again with the current patterns, replacing the classification stored in the case file. */
+function reparseLogs(observation, logText) {
   const members = observation.members.map((member) => {
     if (member.facts === null) return member;
     const read = (source) => {
-      const said = logText[member.member]?.[source] ?? [];
-      const kept = member.facts.log.filter((fact) => fact.source === source).map(({ text }) => text);
+      const rawLines = logText[member.member]?.[source] ?? [];
+      const storedLines = member.facts.log.filter((fact) => fact.source === source).map(({ text }) => text);
       return parseLog(
-        [...new Set([...kept.filter((line) => !said.includes(line)), ...said])].join('\n'),
+        [...new Set([...storedLines.filter((line) => !rawLines.includes(line)), ...rawLines])].join('\n'),
         source,
         logPatterns,
       );
@@ -60,7 +60,7 @@ function withLogs(observation, logText) {
 
 function replayObservation(observation) {
   const diagnosis = diagnose(observation, releaseTable);
-  const answer = planRecovery(
+  const result = planRecovery(
     {
       observation,
       diagnosis,
@@ -73,7 +73,7 @@ function replayObservation(observation) {
     },
     STEP_TYPES,
   );
-  const planned = formatPlannerResult(answer);
+  const planned = formatPlannerResult(result);
   return {
     findings: diagnosis.findings.map((finding) => ({
       kind: finding.kind,
@@ -95,13 +95,16 @@ function replayObservation(observation) {
   };
 }
 
-/** The lines before the frame are skipped by the reader like a greeting; one of them says what is right. */
+/**
+ * Replays a captured probe response. The frame parser skips lines before the frame, as it skips a login banner, so an
+ * `# EXPECTED:` line there can state the expected result.
+ */
 function replayFrame(name, bytes) {
   const head = bytes.subarray(0, 2000).toString('utf8');
   const [, nonce = '', nanos = '0'] = /^lockstep-probe \d+ (\S+) (\d+)/m.exec(head) ?? [];
-  const about = { case: name, expected: EXPECTED.exec(head)?.[1] ?? null };
+  const header = { case: name, expected: EXPECTED.exec(head)?.[1] ?? null };
   const frame = parseFrame(bytes, nonce);
-  if (!frame.ok) return { ...about, findings: [], planned: { problem: frame.error } };
+  if (!frame.ok) return { ...header, findings: [], planned: { problem: frame.error } };
   const at = Math.round(Number(nanos) / 1e6);
   const context = {
     sentAt: at,
@@ -111,14 +114,14 @@ function replayFrame(name, bytes) {
     patterns: logPatterns,
   };
   const { facts } = parseMember(frame.value, context);
-  // The others of its cluster are known by name; what they would answer is not in the file.
+  // The file names the other cluster members but does not contain their responses, so they are treated as unreachable.
   const names = facts.raft?.map((node) => node.name) ?? ['m1'];
-  const own = facts.raft?.find((node) => node.address === facts.clusterAddress)?.name ?? names[0];
+  const ownName = facts.raft?.find((node) => node.address === facts.clusterAddress)?.name ?? names[0];
   const configured = names.map((one, index) => ({ name: one, host: `192.0.2.${index + 1}`, port: 22 }));
   const members = configured.map(({ name: member, host, port }) =>
-    member === own
+    member === ownName
       ? { member, host, port, reach: { kind: 'answered' }, at, facts }
       : { member, host, port, reach: { kind: 'unreachable', text: 'its answer is not in this file' }, at, facts: null },
   );
-  return { ...about, ...replayObservation({ cluster: 'prod', configured, startedAt: at, endedAt: at, members }) };
+  return { ...header, ...replayObservation({ cluster: 'prod', configured, startedAt: at, endedAt: at, members }) };
 }

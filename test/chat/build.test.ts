@@ -1,4 +1,4 @@
-/** On a card the commands that Lockstep advises stand out, and nothing else does. */
+/** Cards format the commands that Lockstep suggests as code, and no other text. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { richTextParts } from '../../src/chat/build.ts';
@@ -15,9 +15,9 @@ import { formatRefusalNextStep } from '../../src/messages/acts.ts';
 import { formatRunEventsForCard } from '../../src/messages/runs/run.ts';
 
 const commandsIn = (parts) => parts.filter(({ kind }) => kind === 'mono').map(({ text }) => text);
-const entry = (more) => entryMessage({ run: null, happenedAt: 0, evidence: null, ...more }).blocks[0].parts;
+const entry = (overrides) => entryMessage({ run: null, happenedAt: 0, evidence: null, ...overrides }).blocks[0].parts;
 
-test('a card shows both kinds of command alike; the JSON line has each as it always had', () => {
+test('a card adds the /lxd prefix to every command, and the JSON output keeps unprefixed commands as they are', () => {
   const problem = {
     code: 'empty',
     text: 'No.',
@@ -28,7 +28,7 @@ test('a card shows both kinds of command alike; the JSON line has each as it alw
 });
 
 test.each(['see-measurement', 'keep-running', 'see-why', 'see-member', 'nothing'])(
-  'of the way %s one copies the command alone',
+  'the remediation %s formats only its command as code',
   (of) => {
     expect(commandsIn(richTextParts(formatRefusalNextStep({ of }, lxdCommand('explain prod'))))).toEqual([
       '/lxd explain prod',
@@ -36,15 +36,15 @@ test.each(['see-measurement', 'keep-running', 'see-why', 'see-member', 'nothing'
   },
 );
 
-test('whatever a member or a person wrote stays text', () => {
-  const bits = fc.constantFrom('/lxd ', 'approve r1', 'status prod', ': ', '“', '”', '. ', 'Next: ');
+test('text from a member or a user is never formatted as a command', () => {
+  const fragments = fc.constantFrom('/lxd ', 'approve r1', 'status prod', ': ', '“', '”', '. ', 'Next: ');
   fc.assert(
-    fc.property(fc.string({ unit: bits }), (text) => {
-      const told = formatRunEventsForCard([
+    fc.property(fc.string({ unit: fragments }), (text) => {
+      const message = formatRunEventsForCard([
         { code: 'not-marked', member: 'm1', why: text },
         { code: 'draft-again', cluster: 'prod' },
       ]);
-      expect(commandsIn(richTextParts(told))).toEqual(['/lxd recover prod']);
+      expect(commandsIn(richTextParts(message))).toEqual(['/lxd recover prod']);
       expect(commandsIn(entry({ kind: 'note', text }))).toEqual([]);
       const says = [{ code: 'trouble', advises: 'explain prod' }];
       expect(commandsIn(entry({ kind: 'watch-said', text: `${text}: explain prod`, says }))).toEqual([
@@ -54,14 +54,14 @@ test('whatever a member or a person wrote stays text', () => {
   );
 });
 
-test('where words are cut, a command is whole or gone', () => {
+test('truncation never splits a command', () => {
   const words = richText`Look. Then ${lxdCommand('recover prod --dry-run')}.`;
   expect(richTextToString(truncateRichText(words, 5))).toBe('Look.');
   expect(richTextToString(truncateRichText(words, 28))).toBe('Look. Then /lxd recover prod --dry-run');
 });
 
-test('a card tells once of a step that went the same way on several members, and by its title', () => {
-  const open = (member, text) => ({
+test('a card reports identical step failures on several members once, using the step title', () => {
+  const failedStep = (member, text) => ({
     code: 'step-open',
     id: '1-back-up',
     title: 'Back up',
@@ -69,12 +69,12 @@ test('a card tells once of a step that went the same way on several members, and
     member,
     note: { code: 'text', text },
   });
-  expect(formatRunEventsForCard([open('m1', 'no room'), open('m2', 'no tar'), open('m3', 'no room')])).toBe(
-    '"Back up" failed on m1 and m3: no room. "Back up" failed on m2: no tar.',
-  );
+  expect(
+    formatRunEventsForCard([failedStep('m1', 'no room'), failedStep('m2', 'no tar'), failedStep('m3', 'no room')]),
+  ).toBe('"Back up" failed on m1 and m3: no room. "Back up" failed on m2: no tar.');
 });
 
-test('an entry that ends with a way has its commands in a line of their own', () => {
+test('a timeline entry that ends with next steps shows their commands on a separate line', () => {
   const says = [{ code: 'nothing-changed' }, { code: 'decide', run: 'r1', canBeDone: false }];
   const { blocks } = entryMessage({ kind: 'run-paused', happenedAt: 0, evidence: null, text: '', says });
   expect(commandsIn(blocks.at(-1).parts)).toEqual(['/lxd resume r1 retry', '/lxd abort r1']);

@@ -1,11 +1,11 @@
-/** Somebody went back to an earlier Lockstep: the runs of the later one can still be read. */
+/** After a downgrade of Lockstep, runs created by the newer version must still be readable. */
 import { expect, test } from 'vitest';
 import { planDetailMessage, planMessage } from '../../src/chat/views/plan.ts';
 import { runDetailMessage } from '../../src/chat/views/run.ts';
 import { createStage } from '../gallery/stage.ts';
 import { downgradedAll } from '../support/planning.ts';
 
-test('a strategy that is not known here is shown by its name', async () => {
+test('an unknown strategy is shown by its name', async () => {
   const stage = createStage({ platform: 'slack', observation: downgradedAll() });
   await stage.say('ada', 'recover prod');
   const known = await stage.newestRun();

@@ -1,4 +1,4 @@
-/** People on cards: as mentions where the platform knows them, in words where it does not. */
+/** Users on cards are rendered as mentions on their own platform, and as plain text on other platforms. */
 import { expect, test } from 'vitest';
 import { renderMessage } from '../../src/adapters/slack/render.ts';
 import { renderPayload } from '../../src/adapters/discord/render.ts';
@@ -6,44 +6,50 @@ import { refusalMessage } from '../../src/chat/views/answers.ts';
 import { message, people, text } from '../../src/chat/build.ts';
 import { requireClusterName } from '../../src/domain/common/ids.ts';
 
-const NAMED = ['slack:U0123ABC', 'slack:group:S0456', 'discord:10000000001', 'discord:role:20000000002', 'console:bob'];
+const PRINCIPALS = [
+  'slack:U0123ABC',
+  'slack:group:S0456',
+  'discord:10000000001',
+  'discord:role:20000000002',
+  'console:bob',
+];
 
-function onSlack(named: readonly string[], most?: number): string {
-  return JSON.stringify(renderMessage(message('x', 'info', [text('From ', ...people(named, most), '.')])).blocks);
+function renderForSlack(principals: readonly string[], max?: number): string {
+  return JSON.stringify(renderMessage(message('x', 'info', [text('From ', ...people(principals, max), '.')])).blocks);
 }
 
-function onDiscord(named: readonly string[]): string {
-  const shown = message('x', 'info', [text('From ', ...people(named), '.')]);
+function renderForDiscord(principals: readonly string[]): string {
+  const shown = message('x', 'info', [text('From ', ...people(principals), '.')]);
   return JSON.stringify(renderPayload({ message: shown, data: null }).embeds);
 }
 
-test('Slack’s own people and groups are mentions there, others are words', () => {
-  expect(onSlack(NAMED)).toMatch(
+test('Slack renders Slack users and groups as mentions, and others as plain text', () => {
+  expect(renderForSlack(PRINCIPALS)).toMatch(
     /From <@U0123ABC>, <!subteam\^S0456>, discord:10000000001, discord.role.20000000002 and console:bob\./,
   );
 });
 
-test('Discord’s own people and roles are mentions there, others are words', () => {
-  expect(onDiscord(NAMED)).toContain('<@10000000001>');
-  expect(onDiscord(NAMED)).toContain('<@&20000000002>');
-  expect(onDiscord(NAMED)).toContain('U0123ABC');
-  expect(onDiscord(NAMED)).not.toContain('(discord');
+test('Discord renders Discord users and roles as mentions, and others as plain text', () => {
+  expect(renderForDiscord(PRINCIPALS)).toContain('<@10000000001>');
+  expect(renderForDiscord(PRINCIPALS)).toContain('<@&20000000002>');
+  expect(renderForDiscord(PRINCIPALS)).toContain('U0123ABC');
+  expect(renderForDiscord(PRINCIPALS)).not.toContain('(discord');
 });
 
 test.each([
   [['*'], 'From everybody.'],
   [['console:a', 'console:b'], 'From console:a and console:b.'],
-])('%o is: %s', (named, words) => {
-  expect(onSlack(named)).toContain(words);
+])('renders %o as: %s', (principals, expected) => {
+  expect(renderForSlack(principals)).toContain(expected);
 });
 
-test('of many the first are named', () => {
-  expect(onSlack(['console:a', 'console:b', 'console:c', 'console:d'], 2)).toContain(
+test('a long list shows the first names and counts the rest', () => {
+  expect(renderForSlack(['console:a', 'console:b', 'console:c', 'console:d'], 2)).toContain(
     'console:a, console:b and 2 more.',
   );
 });
 
-test('a refusal names who may in its body, not in the line that a phone shows', () => {
+test('a refusal mentions the authorized users in its body, but not in the notification text', () => {
   const refused = refusalMessage('Not approving', {
     cluster: requireClusterName('prod'),
     reasons: [

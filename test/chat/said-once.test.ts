@@ -1,4 +1,4 @@
-/** What a card says stands in it once: not in its first line and below again, not as an explanation and a reason. */
+/** A card states each fact once: the body does not repeat the summary, and an explanation does not repeat a reason. */
 import { expect, test } from 'vitest';
 import { renderPayload } from '../../src/adapters/discord/render.ts';
 import { problemMessage, refusalMessage } from '../../src/chat/views/answers.ts';
@@ -7,18 +7,18 @@ import { runMessage } from '../../src/chat/views/run.ts';
 import type { Message } from '../../src/chat/message.ts';
 import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import { anApproval, anEntry, aRun, T0 } from '../contract/store-fixtures.ts';
-import { because } from '../support/why.ts';
+import { textExplanation } from '../support/why.ts';
 import { unprefixedCommand } from '../../src/domain/common/rich-text.ts';
 
-function timesIn(message: Message, words: string): number {
-  return JSON.stringify(message.blocks).split(words).length - 1;
+function countOccurrences(message: Message, needle: string): number {
+  return JSON.stringify(message.blocks).split(needle).length - 1;
 }
 
-function entryOf(text: string, kind: TimelineEntry['kind'] = 'run-ended'): TimelineEntry {
+function buildEntry(text: string, kind: TimelineEntry['kind'] = 'run-ended'): TimelineEntry {
   return { ...anEntry(text, { kind }), sequence: 1, recordedAt: T0, hash: 'a', previousHash: 'b' };
 }
 
-test('a first text that is the summary stands in Discord’s first line alone', () => {
+test('Discord shows a first paragraph that equals the summary only in the first line', () => {
   const { content, embeds } = renderPayload({
     message: problemMessage({
       code: 'unknown-command',
@@ -32,7 +32,7 @@ test('a first text that is the summary stands in Discord’s first line alone', 
   expect(JSON.stringify(embeds)).toContain('/lxd help');
 });
 
-test('a summary that is cut stands below, whole', () => {
+test('a truncated summary is repeated in full in the body', () => {
   const text = `It begins ${'so '.repeat(300)}and ends.`;
   const { content, embeds } = renderPayload({
     message: problemMessage({ code: 'internal', text, next: unprefixedCommand('help') }),
@@ -42,32 +42,32 @@ test('a summary that is cut stands below, whole', () => {
   expect(JSON.stringify(embeds)).toContain('and ends');
 });
 
-test('the reason of a rejection stands with who rejected', () => {
+test('the reason for a rejection is shown once', () => {
   const approvals = [anApproval('console:bob', { decision: 'reject', reason: 'not before the backup' })];
   const run = aRun({ state: 'rejected', explanation: [{ code: 'reason', text: 'not before the backup' }], approvals });
-  expect(timesIn(runMessage({ run, now: T0, actions: [] }), 'not before the backup')).toBe(1);
-  const other = { ...run, explanation: because('something else') };
-  expect(timesIn(runMessage({ run: other, now: T0, actions: [] }), 'something else')).toBe(1);
+  expect(countOccurrences(runMessage({ run, now: T0, actions: [] }), 'not before the backup')).toBe(1);
+  const other = { ...run, explanation: textExplanation('something else') };
+  expect(countOccurrences(runMessage({ run: other, now: T0, actions: [] }), 'something else')).toBe(1);
 });
 
-test('a long milestone of an older Lockstep is told by its first sentences, with what to type apart', () => {
-  const why = `Writing failed on m1: exit code 7. ${'Nobody knows more about it. '.repeat(6)}`;
-  const said = entryMessage(entryOf(`r1 is paused. ${why}Next: /lxd resume r1 retry`, 'run-paused'));
-  expect(said.summary).toBe(
+test('a long entry from an older Lockstep version is summarized by its first sentences, with the next command shown separately', () => {
+  const details = `Writing failed on m1: exit code 7. ${'Nobody knows more about it. '.repeat(6)}`;
+  const rendered = entryMessage(buildEntry(`r1 is paused. ${details}Next: /lxd resume r1 retry`, 'run-paused'));
+  expect(rendered.summary).toBe(
     'r1 is paused. Writing failed on m1: exit code 7. Nobody knows more about it. Nobody knows more about it. Nobody knows more about it.',
   );
-  expect(said.tone).toBe('danger');
-  expect(timesIn(said, 'exit code 7')).toBe(1);
-  expect(said.blocks.at(-1)).toMatchObject({
+  expect(rendered.tone).toBe('danger');
+  expect(countOccurrences(rendered, 'exit code 7')).toBe(1);
+  expect(rendered.blocks.at(-1)).toMatchObject({
     parts: [{ text: 'Next: ' }, { kind: 'plain', text: '/lxd resume r1 retry' }],
   });
 });
 
-test('a short milestone is its own summary', () => {
-  expect(entryMessage(entryOf('r1 succeeded.'))).toMatchObject({ summary: 'r1 succeeded.', tone: 'neutral' });
+test('a short entry is used as its own summary', () => {
+  expect(entryMessage(buildEntry('r1 succeeded.'))).toMatchObject({ summary: 'r1 succeeded.', tone: 'neutral' });
 });
 
-test('so do the heading and the first reason of a refusal', () => {
+test('the heading and the first reason of a refusal appear once', () => {
   const refusal = {
     cluster: 'prod',
     reasons: [{ code: 'disk-low', text: 'm2 has no room' }],

@@ -1,10 +1,10 @@
-/** No test drops out of CI unnoticed, and the manual names every part. */
+/** Checks that CI runs every lab test file and that the docs list every CI part. */
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { pageNamed, ROOT } from '../docs/pages.ts';
-import { codesIn, rowsUnder } from '../docs/tables.ts';
+import { requirePage, ROOT } from '../docs/pages.ts';
+import { listFirstColumnCodes, findTableRows } from '../docs/tables.ts';
 
 const FULL = join(ROOT, '.ci/full');
 const script = readFileSync(FULL, 'utf8');
@@ -15,12 +15,12 @@ test('every lab file is the smoke suite or in exactly one part of .ci/full', () 
   expect([...named, 'smoke'].map((name) => `${name}.lab.test.ts`).toSorted()).toEqual(files.toSorted());
 });
 
-test('the manual has a row for every part', () => {
+test('the docs list every CI part', () => {
   const parts = /^PARTS=\((.*)\)$/m.exec(script)?.[1].split(' ');
-  expect(codesIn(rowsUnder(pageNamed('development.md'), 'part'))).toEqual(parts);
+  expect(listFirstColumnCodes(findTableRows(requirePage('development.md'), 'part'))).toEqual(parts);
 });
 
-test('an unknown part is refused before anything is installed', () => {
+test('rejects an unknown part before installing anything', () => {
   const { status, stdout, stderr } = spawnSync('bash', [FULL, 'long', 'lab'], { encoding: 'utf8' });
   expect({ status, stdout }).toEqual({ status: 2, stdout: '' });
   expect(stderr).toContain('There is no part "lab".');

@@ -1,4 +1,4 @@
-/** How `.ci/lib.sh` judges a stage, and that a failure can be read from the last 60 lines. */
+/** Tests how `.ci/lib.sh` decides whether a stage passed, and that the last 60 lines of output explain a failure. */
 import { spawnSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
 import { ROOT } from '../support/build.ts';
@@ -11,7 +11,7 @@ function runStages(stages: string, output = '') {
   return { status, lines: stdout.trimEnd().split('\n') };
 }
 
-describe.skipIf(process.platform !== 'linux')('a stage', () => {
+describe.skipIf(process.platform !== 'linux')('a CI stage', () => {
   test.each([
     ['stage a 60 on_host true; test_stage b 60 on_host "echo tests: 3 passed, 0 failed"', 0, '4 passed, 0 failed'],
     ['stage a 60 on_host false || exit; stage b 60 on_host true', 1, '0 passed, 1 failed'],
@@ -20,12 +20,12 @@ describe.skipIf(process.platform !== 'linux')('a stage', () => {
     ['test_stage a 60 on_host "echo tests: 3 passed, 0 failed; exit 1"', 1, '3 passed, 1 failed'],
     ['test_stage a 60 on_host "echo no counts"', 1, '0 passed, 1 failed'],
     ['stage a 1 on_host "exec sleep 60"', 1, '0 passed, 1 failed'],
-  ])('%s ends with %i and "%s"', (stages, status, last) => {
-    const ended = runStages(stages);
-    expect([ended.status, ended.lines.at(-1)]).toEqual([status, last]);
+  ])('%s exits with %i and prints "%s"', (stages, status, last) => {
+    const result = runStages(stages);
+    expect([result.status, result.lines.at(-1)]).toEqual([status, last]);
   });
 
-  test('that failed ends with the test name, the assertion and the timeline, however long each is', () => {
+  test('ends its output with the test name, the assertion and the timeline after a failure, however long they are', () => {
     const many = (word: string) => Array.from({ length: 200 }, (_, index) => `${word} ${index}`);
     const message = [...many('context'), 'expected paused to be succeeded'].join('\n');
     const failures = many('test').map((name) => ({ name, message, where: 'at a.ts:1', timeline: many('entry') }));

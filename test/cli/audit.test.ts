@@ -1,6 +1,6 @@
 /**
- * `lockstep audit verify` as somebody types it, on a timeline that somebody else had in hand: what it prints, and its exit code. Every
- * column of every entry, every byte of the file.
+ * Tests the output and exit code of `lockstep audit verify` on a tampered timeline. The changes cover every column of
+ * an entry and arbitrary bytes of the database file.
  */
 import { copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,10 +14,10 @@ import { requireIncidentId } from '../../src/domain/common/ids.ts';
 import type { NewTimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import { anEntry, M1, M2, PROD, RUN_A, T0 } from '../contract/store-fixtures.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temporary-directory.ts';
-import { tries } from '../support/long.ts';
+import { propertyRuns } from '../support/long.ts';
 
 const INCIDENT = requireIncidentId('iaaaaaa');
-/** Between them they have something in every column. */
+/** Together with the incident opened in the setup, these entries fill every column of the timeline table. */
 const ENTRIES: readonly NewTimelineEntry[] = [
   anEntry('m1 waits', { kind: 'member-state', state: 'waiting', member: M1, since: T0 - 9 }),
   anEntry('the table holds 402', { kind: 'finding-appeared', finding: 'stale-counter', members: [M1, M2] }),
@@ -62,24 +62,24 @@ afterEach(() => {
   folder.remove();
 });
 
-interface Verdict {
+interface CommandResult {
   readonly code: number;
-  readonly said: string;
+  readonly output: string;
 }
 
-async function verify(...options: readonly string[]): Promise<Verdict> {
-  const said: string[] = [];
-  const hear = (text: string | Uint8Array): boolean => said.push(String(text)) > 0;
-  vi.spyOn(process.stdout, 'write').mockImplementation(hear);
-  vi.spyOn(process.stderr, 'write').mockImplementation(hear);
+async function verify(...options: readonly string[]): Promise<CommandResult> {
+  const output: string[] = [];
+  const capture = (text: string | Uint8Array): boolean => output.push(String(text)) > 0;
+  vi.spyOn(process.stdout, 'write').mockImplementation(capture);
+  vi.spyOn(process.stderr, 'write').mockImplementation(capture);
   try {
-    return { code: await auditCommand(['verify', '--data', folder.path, ...options]), said: said.join('') };
+    return { code: await auditCommand(['verify', '--data', folder.path, ...options]), output: output.join('') };
   } finally {
     vi.restoreAllMocks();
   }
 }
 
-/** What somebody with the file and the right tool could do, the triggers notwithstanding. */
+/** Modifies the database directly, after dropping the triggers that keep the timeline append-only. */
 function tamper(work: (db: Database) => void): void {
   const db = openDatabase(file('lockstep.db'));
   db.exec('DROP TRIGGER timeline_no_update; DROP TRIGGER timeline_no_delete; PRAGMA ignore_check_constraints = ON');
@@ -119,17 +119,17 @@ function columnsOf(db: Database): readonly string[] {
 }
 
 describe('lockstep audit verify', () => {
-  test('says that the chain is whole, how long it is and how it ends, and ends with 0', async () => {
-    const { code, said } = await verify();
-    expect(said).toMatch(/^The chain is whole: 5 entries, the last is [0-9a-f]{64}\.\n$/);
+  test('reports an intact chain with its length and last hash, and exits with 0', async () => {
+    const { code, output } = await verify();
+    expect(output).toMatch(/^The chain is whole: 5 entries, the last is [0-9a-f]{64}\.\n$/);
     expect(code).toBe(0);
-    const [head = ''] = /[0-9a-f]{64}/.exec(said) ?? [];
-    expect(await verify('--expect', head)).toEqual({ code: 0, said });
+    const [head = ''] = /[0-9a-f]{64}/.exec(output) ?? [];
+    expect(await verify('--expect', head)).toEqual({ code: 0, output });
     const other = await verify('--expect', 'f'.repeat(64));
-    expect(other).toEqual({ code: 1, said: expect.stringContaining('does not hold the expected hash') });
+    expect(other).toEqual({ code: 1, output: expect.stringContaining('does not hold the expected hash') });
   });
 
-  test('these tests know every column', () => {
+  test('is tested with a value in every column of the timeline table', () => {
     tamper((db) => {
       expect(columnsOf(db).toSorted()).toEqual(['sequence', ...COLUMNS].toSorted());
       for (const column of COLUMNS) {
@@ -140,10 +140,10 @@ describe('lockstep audit verify', () => {
   });
 
   test(
-    'names the entry of which any byte of any column was changed',
+    'names the entry in which any byte of any column was changed',
     { tags: 'sampled' },
     async () => {
-      const whole = readFileSync(file('lockstep.db'));
+      const original = readFileSync(file('lockstep.db'));
       const change = fc.record({
         column: fc.constantFrom(...COLUMNS),
         sequence: fc.integer({ min: 1, max: 5 }),
@@ -152,8 +152,8 @@ describe('lockstep audit verify', () => {
       });
       await fc.assert(
         fc.asyncProperty(change, async ({ column, sequence, at, to }) => {
-          writeFileSync(file('lockstep.db'), whole);
-          let isOther = false;
+          writeFileSync(file('lockstep.db'), original);
+          let isChanged = false;
           tamper((db) => {
             const sql = `SELECT typeof(${column}) AS type, CAST(${column} AS BLOB) AS bytes FROM timeline WHERE sequence = ?`;
             const cell = db.prepare<[number], { type: string; bytes: Buffer | null }>(sql).get(sequence);
@@ -164,46 +164,46 @@ describe('lockstep audit verify', () => {
             if (cell?.bytes == null || bytes.length === 0) {
               const isNumber = /_at$|^since$|^corrects$/.test(column);
               set('?', isNumber ? to : String(to));
-              isOther = true;
+              isChanged = true;
               return;
             }
             const index = at % bytes.length;
-            isOther = bytes[index] !== to;
+            isChanged = bytes[index] !== to;
             bytes[index] = to;
             if (cell.type === 'text') set('CAST(? AS TEXT)', bytes);
             else {
               const number = /^-?\d{1,15}$/.test(bytes.toString()) ? Number(bytes.toString()) : to;
-              isOther = number !== Number(Buffer.from(cell.bytes).toString());
+              isChanged = number !== Number(Buffer.from(cell.bytes).toString());
               set('?', number);
             }
           });
-          const { code, said } = await verify();
-          expect(code).toBe(isOther ? 1 : 0);
-          if (isOther) expect(said).toContain(`The chain is broken at entry ${sequence}`);
+          const { code, output } = await verify();
+          expect(code).toBe(isChanged ? 1 : 0);
+          if (isChanged) expect(output).toContain(`The chain is broken at entry ${sequence}`);
         }),
-        { numRuns: tries(120) },
+        { numRuns: propertyRuns(120) },
       );
     },
     60_000,
   );
 
-  test.each([1, 2, 3, 4])('names entry %i when it was removed', async (sequence) => {
+  test.each([1, 2, 3, 4])('names entry %i if it was deleted', async (sequence) => {
     tamper((db) => db.exec(`DELETE FROM timeline WHERE sequence = ${sequence}`));
     expect(await verify()).toEqual({
       code: 1,
-      said: `The chain is broken: entry ${sequence} is missing, or stands elsewhere.\n`,
+      output: `The chain is broken: entry ${sequence} is missing, or stands elsewhere.\n`,
     });
   });
 
-  test('names the first entry that stands in another’s place', async () => {
+  test('names the first of two swapped entries', async () => {
     tamper((db) =>
       db.exec(`UPDATE timeline SET sequence = -1 WHERE sequence = 2; UPDATE timeline SET sequence = 2 WHERE sequence = 4;
         UPDATE timeline SET sequence = 4 WHERE sequence = -1`),
     );
-    expect(await verify()).toEqual({ code: 1, said: expect.stringContaining('broken at entry 2') });
+    expect(await verify()).toEqual({ code: 1, output: expect.stringContaining('broken at entry 2') });
   });
 
-  test('names the first entry that was put in', async () => {
+  test('names the first inserted entry', async () => {
     tamper((db) => {
       const names = columnsOf(db).filter((name) => name !== 'sequence');
       db.exec(
@@ -213,19 +213,19 @@ describe('lockstep audit verify', () => {
         `INSERT INTO timeline (sequence, ${names.join()}) SELECT 3, ${names.join()} FROM timeline WHERE sequence = 2`,
       );
     });
-    expect(await verify()).toEqual({ code: 1, said: expect.stringContaining('broken at entry 3') });
+    expect(await verify()).toEqual({ code: 1, output: expect.stringContaining('broken at entry 3') });
   });
 
-  test('notices a cut tail by the head beside the database, and says how much is gone', async () => {
+  test('detects deleted entries at the end by using the head file, and reports how many are missing', async () => {
     tamper((db) => db.exec('DELETE FROM timeline WHERE sequence > 3'));
-    const { code, said } = await verify();
+    const { code, output } = await verify();
     expect(code).toBe(1);
-    expect(said).toContain('The chain is whole: 3 entries');
-    expect(said).toContain('entry 5 had been recorded, the database ends at entry 3 (a cut tail, or an older copy)');
-    expect(said).toContain('Next: Compare with the newest export');
+    expect(output).toContain('The chain is whole: 3 entries');
+    expect(output).toContain('entry 5 had been recorded, the database ends at entry 3 (a cut tail, or an older copy)');
+    expect(output).toContain('Next: Compare with the newest export');
   });
 
-  test('notices an older copy of the database, before and after Lockstep was started on it', async () => {
+  test('detects an older copy of the database, both before and after Lockstep has opened it', async () => {
     copyFileSync(file('lockstep.db'), file('older'));
     const open = () => openStore({ dataDir: folder.path, command: 'test', clock: { nowMs: () => T0 } });
     const later = open();
@@ -234,39 +234,39 @@ describe('lockstep audit verify', () => {
     await later.value.close();
     copyFileSync(file('older'), file('lockstep.db'));
     const before = await verify();
-    expect(before).toEqual({ code: 1, said: expect.stringContaining('the database ends at entry 5') });
+    expect(before).toEqual({ code: 1, output: expect.stringContaining('the database ends at entry 5') });
     const again = open();
     if (!again.ok) throw new Error(again.error.text);
     await again.value.close();
-    expect(await verify()).toEqual({ code: 1, said: expect.stringContaining('the database ends at entry 5') });
+    expect(await verify()).toEqual({ code: 1, output: expect.stringContaining('the database ends at entry 5') });
   });
 
-  test('says both where the chain is broken and that its end is another one', async () => {
+  test('reports both a broken chain and a mismatched head', async () => {
     tamper((db) =>
       db.exec("DELETE FROM timeline WHERE sequence = 5; UPDATE timeline SET text = 'x' WHERE sequence = 2"),
     );
-    const { code, said } = await verify();
+    const { code, output } = await verify();
     expect(code).toBe(1);
-    expect(said).toContain('broken at entry 2');
-    expect(said).toContain('the database ends at entry 4');
+    expect(output).toContain('broken at entry 2');
+    expect(output).toContain('the database ends at entry 4');
   });
 
-  test('can’t notice that all of it was made anew, the head with it, but against a hash that was kept elsewhere', async () => {
-    const kept = /[0-9a-f]{64}/.exec((await verify()).said)?.[0] ?? '';
+  test('detects a replaced database and head file only with --expect', async () => {
+    const savedHash = /[0-9a-f]{64}/.exec((await verify()).output)?.[0] ?? '';
     for (const name of ['lockstep.db', 'timeline-head.json']) rmSync(file(name));
     const opened = openStore({ dataDir: folder.path, command: 'test', clock: { nowMs: () => T0 } });
     if (!opened.ok) throw new Error(opened.error.text);
     await opened.value.appendTimeline([anEntry('all was well')], T0);
     await opened.value.close();
     expect((await verify()).code).toBe(0);
-    expect((await verify('--expect', kept)).code).toBe(1);
+    expect((await verify('--expect', savedHash)).code).toBe(1);
   });
 
   test(
-    'any byte of the file: it is noticed, or every list reads as before',
+    'detects a change to any byte of the file, unless every timeline query still returns the same result',
     { tags: 'sampled' },
     async () => {
-      const whole = readFileSync(file('lockstep.db'));
+      const original = readFileSync(file('lockstep.db'));
       const lists = (): unknown => {
         const audit = openAudit(folder.path);
         if (!audit.ok) return audit.error.code;
@@ -280,22 +280,22 @@ describe('lockstep audit verify', () => {
       };
       const before = lists();
       await fc.assert(
-        fc.asyncProperty(fc.nat({ max: whole.length - 1 }), fc.integer({ min: 1, max: 255 }), async (at, by) => {
-          const bytes = Buffer.from(whole);
+        fc.asyncProperty(fc.nat({ max: original.length - 1 }), fc.integer({ min: 1, max: 255 }), async (at, by) => {
+          const bytes = Buffer.from(original);
           bytes[at] = (bytes[at] ?? 0) ^ by;
           writeFileSync(file('lockstep.db'), bytes);
-          const { code, said } = await verify();
+          const { code, output } = await verify();
           if (code === 0) expect({ at, lists: lists() }).toEqual({ at, lists: before });
-          else expect({ at, code, said }).toEqual({ at, code: 1, said: expect.stringMatching(/broken|damaged/) });
+          else expect({ at, code, output }).toEqual({ at, code: 1, output: expect.stringMatching(/broken|damaged/) });
         }),
-        { numRuns: tries(120) },
+        { numRuns: propertyRuns(120) },
       );
     },
     120_000,
   );
 });
 
-test('damage outside the timeline fails the audit too', async () => {
+test('corruption outside the timeline table also fails the audit', async () => {
   const database = openDatabase(file('lockstep.db'));
   const page = database.prepare("SELECT rootpage FROM sqlite_schema WHERE name = 'step'").pluck().get();
   database.close();

@@ -1,4 +1,4 @@
-/** What the guided tour shows of each answer. */
+/** Which parts of each reply the guided demo shows. */
 import { expect, test } from 'vitest';
 import { code, heading, message, text } from '../../src/chat/build.ts';
 import { trimForDemo } from '../../src/cli/demo-cards.ts';
@@ -17,32 +17,32 @@ function run(state: 'running' | 'succeeded'): JsonOutput {
   return { kind: 'run', run: 'r1', cluster: 'prod', strategy: 'sql-live', state, steps: [] };
 }
 
-test('an answer is shown without evidence and buttons', () => {
+test('a reply is shown without evidence and buttons', () => {
   expect(trimForDemo(card(explanation), ANSWER)?.message).toEqual(
     message('m', 'info', [heading('m'), text('why')], []),
   );
 });
 
-test('an explanation is its first three sentences', () => {
-  const blocks = ['what', 'why', 'what to do', 'details'].map((words) => text(words));
+test('an explanation is shortened to its first three paragraphs', () => {
+  const blocks = ['what', 'why', 'what to do', 'details'].map((paragraph) => text(paragraph));
   const shown = trimForDemo({ message: message('m', 'info', blocks), data: explanation }, ANSWER);
   expect(shown?.message.blocks).toEqual(blocks.slice(0, 3));
 });
 
-test('what another card says is left out', () => {
+test('messages that repeat another card are omitted', () => {
   expect(trimForDemo(card(null), ANSWER)).toBeNull();
   expect(trimForDemo(card(explanation), { ...ANSWER, thread: 'status' })).toBeNull();
   expect(trimForDemo({ ...card(null), interim: true }, { ...ANSWER, thread: 'incident' })).toBeNull();
 });
 
-test('a run that goes on is a card on a screen and a line elsewhere, and its end is a card', () => {
+test('a run in progress is a card on a terminal and a single line otherwise, and a finished run is always a card', () => {
   const edit = { ...ANSWER, thread: 'incident', isEdit: true };
   expect(trimForDemo(card(run('running')), { ...edit, isScreen: true })?.data).toEqual(run('running'));
   expect(trimForDemo(card(run('running')), edit)?.data).toBeNull();
   expect(trimForDemo(card(run('succeeded')), edit)?.data).toEqual(run('succeeded'));
 });
 
-test('progress of a look is shown where the next line replaces it', () => {
+test('probe progress is shown only on a terminal, where the next line replaces it', () => {
   const progress = { message: message('asking…', 'neutral', []), data: null };
   expect(trimForDemo(progress, ANSWER)).toBeNull();
   expect(trimForDemo(progress, { ...ANSWER, isScreen: true })).toEqual(progress);

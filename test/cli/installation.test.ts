@@ -1,4 +1,4 @@
-/** Files and commands are named as they exist where Lockstep was installed. */
+/** Messages must refer to files and commands in a form that works for the way Lockstep was installed. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -16,14 +16,14 @@ beforeEach(() => {
 });
 afterEach(() => project.remove());
 
-test('the installation is found from any folder in it, past packages of others', () => {
+test('the installation is found from any of its subdirectories, skipping other packages', () => {
   mkdirSync(join(folder, 'dist', 'src'), { recursive: true });
   writeFileSync(join(folder, 'dist', 'package.json'), '{"name": "other", "version": "9.9.9"}');
   expect(findInstallation(join(folder, 'dist', 'src'))).toEqual({ folder, version: '1.2.3' });
   expect(findInstallation(project.path)).toBeNull();
 });
 
-test('an example file is named by its full path, and as it is where it lies', () => {
+test('an example file is shown with its full path, unless the working directory is the installation', () => {
   const text = 'Copy deploy/clusters.example.yaml there, as in deploy/clusters.example.yaml. Copy .env.example to it.';
   const full = join(folder, 'deploy/clusters.example.yaml');
   expect(expandBundledPaths(text, '/', folder)).toBe(
@@ -32,16 +32,16 @@ test('an example file is named by its full path, and as it is where it lies', ()
   expect(expandBundledPaths(text, folder, folder)).toBe(text);
 });
 
-test('paths of the person and files that are not shipped stay as they are', () => {
+test('user paths and files that are not shipped are left unchanged', () => {
   const text = 'See /srv/deploy/clusters.example.yaml, my.env.example and deploy/mine.yaml.';
   expect(expandBundledPaths(text, '/', folder)).toBe(text);
 });
 
 test.each([
-  ['for everybody', '/', 'lockstep console --config clusters.yaml'],
+  ['globally', '/', 'lockstep console --config clusters.yaml'],
   ['in a project', 'project', 'npx lockstep console --config clusters.yaml'],
   ['in a checkout', 'folder', 'npm run --silent console -- --config clusters.yaml'],
-])('a command is named as it works: installed %s', (_where, place, line) => {
-  const cwd = place === 'project' ? project.path : place === 'folder' ? folder : place;
+])('a suggested command works if Lockstep is installed %s', (_where, location, line) => {
+  const cwd = location === 'project' ? project.path : location === 'folder' ? folder : location;
   expect(formatCliCommand('console --config clusters.yaml', cwd, folder)).toBe(line);
 });

@@ -1,4 +1,7 @@
-/** `keep`: what the service removes and archives by itself, and `lockstep archive` and `audit verify` as somebody types them afterwards. */
+/**
+ * Retention (the `keep` setting): what the service deletes and archives automatically, and how `lockstep archive` and
+ * `lockstep audit verify` read the result.
+ */
 import { mkdirSync, readdirSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -28,8 +31,8 @@ afterEach(async () => {
   folder.remove();
 });
 
-/** A day, with what is configured. */
-const tidy = (day: number, days: { readonly runs?: number; readonly exports?: number }) =>
+/** Applies retention on the given day after `T0`, with retention periods in days. */
+const runRetention = (day: number, days: { readonly runs?: number; readonly exports?: number }) =>
   applyRetention({
     store,
     policy: {
@@ -40,49 +43,49 @@ const tidy = (day: number, days: { readonly runs?: number; readonly exports?: nu
     log: createMemoryLog(),
   });
 
-async function typed(command: (args: readonly string[]) => Promise<number>, ...args: readonly string[]) {
-  let said = '';
-  const take = (text: string | Uint8Array): boolean => {
-    said += String(text);
+async function runCommand(command: (args: readonly string[]) => Promise<number>, ...args: readonly string[]) {
+  let output = '';
+  const capture = (text: string | Uint8Array): boolean => {
+    output += String(text);
     return true;
   };
-  const spies = [process.stdout, process.stderr].map((stream) => vi.spyOn(stream, 'write').mockImplementation(take));
+  const spies = [process.stdout, process.stderr].map((stream) => vi.spyOn(stream, 'write').mockImplementation(capture));
   const code = await command(args);
   for (const spy of spies) spy.mockRestore();
-  return { code, said };
+  return { code, output };
 }
 
-const audit = (...more: readonly string[]) => typed(auditCommand, 'verify', '--data', folder.path, ...more);
+const audit = (...args: readonly string[]) => runCommand(auditCommand, 'verify', '--data', folder.path, ...args);
 
-test('an archive of each version is proven and shown', async () => {
+test('an archive in each format version can be verified and displayed', async () => {
   const path = fileURLToPath(new URL('../fixtures/archive/version-1.jsonl.gz', import.meta.url));
-  const list = await typed(archiveCommand, path);
-  expect(list).toMatchObject({ code: 0, said: expect.stringContaining('Entries 1 to 45') });
-  const id = /^ {2}(i\w+)/m.exec(list.said)?.[1] ?? '';
+  const list = await runCommand(archiveCommand, path);
+  expect(list).toMatchObject({ code: 0, output: expect.stringContaining('Entries 1 to 45') });
+  const id = /^ {2}(i\w+)/m.exec(list.output)?.[1] ?? '';
   for (const name of [id, 'rehearsal', 'everything']) {
-    const shown = await typed(archiveCommand, path, name);
-    expect(shown).toMatchObject({ code: 0, said: expect.stringMatching(/patch-in-place: succeeded after 16 s/) });
+    const shown = await runCommand(archiveCommand, path, name);
+    expect(shown).toMatchObject({ code: 0, output: expect.stringMatching(/patch-in-place: succeeded after 16 s/) });
   }
 });
 
 describe('exports', () => {
-  function exported(name: string, day: number): void {
+  function createExport(name: string, day: number): void {
     mkdirSync(file('exports'), { recursive: true });
     writeFileSync(file(`exports/${name}`), '');
     utimesSync(file(`exports/${name}`), (T0 + day * DAY) / 1000, (T0 + day * DAY) / 1000);
   }
 
-  test('go when they are old, but for those of something open, and what somebody else put there', async () => {
-    exported('timeline-other-20231114-221320.md', 0);
-    exported('timeline-other-20240214-221320.md', 95);
-    exported('timeline-r777777-20231114-221320.png', 0);
-    exported(`timeline-${RUN_A}-20231114-221320.json`, 0);
-    exported('timeline-prod.svg', 0);
-    exported('notes.md', 0);
+  test('are deleted when old, except for exports of an open run and files that Lockstep did not create', async () => {
+    createExport('timeline-other-20231114-221320.md', 0);
+    createExport('timeline-other-20240214-221320.md', 95);
+    createExport('timeline-r777777-20231114-221320.png', 0);
+    createExport(`timeline-${RUN_A}-20231114-221320.json`, 0);
+    createExport('timeline-prod.svg', 0);
+    createExport('notes.md', 0);
     await store.draftRun(aDraft());
-    await tidy(100, {});
+    await runRetention(100, {});
     expect(readdirSync(file('exports'))).toHaveLength(6);
-    await tidy(100, { exports: 90 });
+    await runRetention(100, { exports: 90 });
     expect(readdirSync(file('exports')).toSorted()).toEqual([
       'notes.md',
       'timeline-other-20240214-221320.md',
@@ -91,16 +94,16 @@ describe('exports', () => {
     ]);
   });
 
-  test('need not be there', async () => {
-    await expect(tidy(100, { exports: 90 })).resolves.toBeUndefined();
+  test('may have no directory', async () => {
+    await expect(runRetention(100, { exports: 90 })).resolves.toBeUndefined();
   });
 });
 
 describe('runs', () => {
   const INCIDENT = requireIncidentId('i4k2x9a');
 
-  /** A run and an incident in the first days, and an entry every ten days after them. */
-  async function live(): Promise<void> {
+  /** Creates a run and an incident that end after one day, followed by a timeline entry every ten days. */
+  async function seedHistory(): Promise<void> {
     const place = { platform: 'console', channel: 'here', thread: null } as const;
     const incident = {
       ...{ id: INCIDENT, cluster: PROD, title: 'm1 waits', severity: 'major', origin: 'person', place },
@@ -114,56 +117,56 @@ describe('runs', () => {
     for (let day = 10; day <= 500; day += 10) await store.appendTimeline([anEntry(`day ${day}`)], T0 + day * DAY);
   }
 
-  test('are archived about once a month, and stay at least as long as configured', async () => {
-    await live();
-    await tidy(420, { runs: 400 });
+  test('are archived about once a month, and kept for at least the configured period', async () => {
+    await seedHistory();
+    await runRetention(420, { runs: 400 });
     expect(await store.findRun(RUN_A)).not.toBeNull();
-    await tidy(431, { runs: 400 });
+    await runRetention(431, { runs: 400 });
     expect(await store.findRun(RUN_A)).toBeNull();
     expect((await store.listTimeline({}))[0]?.text).toBe('day 40');
-    await tidy(432, { runs: 400 });
+    await runRetention(432, { runs: 400 });
     expect(readdirSync(file('archive'))).toHaveLength(1);
-    await tidy(480, { runs: 400 });
+    await runRetention(480, { runs: 400 });
     expect(readdirSync(file('archive'))).toHaveLength(2);
   });
 
-  test('can be proven and read afterwards', async () => {
-    await live();
+  test('can be verified and read after they are archived', async () => {
+    await seedHistory();
     const [, second] = await store.listTimeline({});
-    const { said: before } = await audit();
-    await tidy(500, { runs: 400 });
+    const { output: before } = await audit();
+    await runRetention(500, { runs: 400 });
     expect(await audit()).toMatchObject({
       code: 0,
-      said: expect.stringMatching(/whole: 54 entries.*\n.*whole too: 1 file/),
+      output: expect.stringMatching(/whole: 54 entries.*\n.*whole too: 1 file/),
     });
     expect(before).toMatch(/whole: 53 entries/);
-    // A hash that somebody noted before it was archived still is one of this timeline.
+    // A hash noted before its entry was archived is still accepted as part of the timeline.
     expect((await audit('--expect', second!.hash)).code).toBe(0);
     expect((await audit('--expect', 'f'.repeat(64))).code).toBe(1);
 
     const [name = ''] = readdirSync(file('archive'));
     const path = file(`archive/${name}`);
-    const list = await typed(archiveCommand, path);
+    const list = await runCommand(archiveCommand, path);
     expect(list.code).toBe(0);
-    expect(list.said).toContain('i4k2x9a  2023-11-14  prod: m1 waits');
-    expect(list.said).toContain(`${RUN_A}  2023-11-14  prod: stop-patch-start, aborted`);
-    const incident = await typed(archiveCommand, path, INCIDENT);
-    expect(incident.said).toContain('cable');
-    expect(incident.said).not.toContain('day 10');
-    const run = await typed(archiveCommand, path, RUN_A, '--format', 'json');
-    expect(JSON.parse(run.said)).toMatchObject({ format: 'lockstep-timeline', about: { kind: 'run', name: RUN_A } });
-    expect((await typed(archiveCommand, path, 'prod', '--format', 'csv')).said).toContain('day 10');
-    expect(await typed(archiveCommand, path, 'i4k2x9b')).toMatchObject({
+    expect(list.output).toContain('i4k2x9a  2023-11-14  prod: m1 waits');
+    expect(list.output).toContain(`${RUN_A}  2023-11-14  prod: stop-patch-start, aborted`);
+    const incident = await runCommand(archiveCommand, path, INCIDENT);
+    expect(incident.output).toContain('cable');
+    expect(incident.output).not.toContain('day 10');
+    const run = await runCommand(archiveCommand, path, RUN_A, '--format', 'json');
+    expect(JSON.parse(run.output)).toMatchObject({ format: 'lockstep-timeline', about: { kind: 'run', name: RUN_A } });
+    expect((await runCommand(archiveCommand, path, 'prod', '--format', 'csv')).output).toContain('day 10');
+    expect(await runCommand(archiveCommand, path, 'i4k2x9b')).toMatchObject({
       code: 2,
-      said: expect.stringContaining(INCIDENT),
+      output: expect.stringContaining(INCIDENT),
     });
 
     renameSync(path, file('elsewhere.gz'));
-    expect(await audit()).toMatchObject({ code: 1, said: expect.stringContaining('put it back there') });
-    expect((await typed(archiveCommand, file('elsewhere.gz'))).code).toBe(0);
+    expect(await audit()).toMatchObject({ code: 1, output: expect.stringContaining('put it back there') });
+    expect((await runCommand(archiveCommand, file('elsewhere.gz'))).code).toBe(0);
     writeFileSync(path, 'x');
-    expect(await audit()).toMatchObject({ code: 1, said: expect.stringContaining("can't be read") });
-    expect((await typed(archiveCommand, path)).code).toBe(1);
+    expect(await audit()).toMatchObject({ code: 1, output: expect.stringContaining("can't be read") });
+    expect((await runCommand(archiveCommand, path)).code).toBe(1);
     rmSync(path);
   });
 });

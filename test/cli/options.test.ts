@@ -1,12 +1,12 @@
-/** Options of the command line: what is misspelt, incomplete or too much is answered with the next step. */
+/** Command-line options. A misspelled, incomplete or unexpected option is refused with the usage line. */
 import { describe, expect, test } from 'vitest';
 import { parseOptions, parseOptionsOnly } from '../../src/cli/options.ts';
 
 const TYPES = { data: 'string', json: 'boolean' } as const;
 const USAGE = 'lockstep demo [--data DIR] [--json]';
 
-describe('options', () => {
-  test('are read, and what is left out is undefined or false', () => {
+describe('command-line options', () => {
+  test('are parsed, and omitted options default to undefined or false', () => {
     expect(parseOptions(['--data', 'd', 'word'], TYPES, USAGE)).toEqual({
       ok: true,
       value: { values: { data: 'd', json: false }, rest: ['word'] },
@@ -23,7 +23,7 @@ describe('options', () => {
     [['--data', '--json'], 'bad-argument', '--data needs a value.'],
     [['--json=yes'], 'bad-argument', '--json takes no value.'],
     [['word'], 'bad-argument', 'demo takes no argument "word".'],
-  ])('%j is refused', (args, code, text) => {
+  ])('are refused for %j', (args, code, text) => {
     const parsed = parseOptionsOnly(args, TYPES, USAGE);
     expect(parsed).toMatchObject({ ok: false, error: { code, next: USAGE } });
     expect(parsed.ok ? '' : parsed.error.text).toContain(text);

@@ -2,15 +2,15 @@ import { afterEach, describe, expect, test, vi } from 'vitest';
 import { clearDiscordScope, registerCommand, registerWithDiscord } from '../../src/cli/register.ts';
 import { startDiscordServer, type DiscordServer } from '../support/discord/server.ts';
 
-const open: DiscordServer[] = [];
+const servers: DiscordServer[] = [];
 
 afterEach(async () => {
   vi.restoreAllMocks();
   vi.unstubAllEnvs();
-  for (const server of open.splice(0)) await server.close();
+  for (const server of servers.splice(0)) await server.close();
 });
 
-function listen(): { readonly out: string[]; readonly err: string[] } {
+function captureOutput(): { readonly out: string[]; readonly err: string[] } {
   const [out, err]: [string[], string[]] = [[], []];
   vi.spyOn(process.stdout, 'write').mockImplementation((text) => out.push(String(text)) > 0);
   vi.spyOn(process.stderr, 'write').mockImplementation((text) => err.push(String(text)) > 0);
@@ -19,14 +19,14 @@ function listen(): { readonly out: string[]; readonly err: string[] } {
 
 async function startServer(): Promise<DiscordServer> {
   const server = await startDiscordServer();
-  open.push(server);
+  servers.push(server);
   return server;
 }
 
 describe('lockstep register', () => {
-  test('says what it registered, and the second time that nothing changed', async () => {
+  test('reports the registered commands, and reports no change on the second run', async () => {
     const server = await startServer();
-    const { out } = listen();
+    const { out } = captureOutput();
     const discord = { token: server.token, guildId: server.guildId };
     expect(await registerWithDiscord(discord, { api: server.apiUrl })).toBe(0);
     expect(await registerWithDiscord(discord, { api: server.apiUrl })).toBe(0);
@@ -37,17 +37,17 @@ describe('lockstep register', () => {
     expect(server.violations).toEqual([]);
   });
 
-  test('without a server registers for all, and says that this takes a while', async () => {
+  test('registers globally if no server is configured, and points to DISCORD_GUILD_ID', async () => {
     const server = await startServer();
-    const { out } = listen();
+    const { out } = captureOutput();
     expect(await registerWithDiscord({ token: server.token, guildId: null }, { api: server.apiUrl })).toBe(0);
     expect(out[0]).toContain('for every server');
     expect(out[0]).toContain('DISCORD_GUILD_ID');
   });
 
-  test('commands that stand twice are named, and are taken away on demand where they do not belong', async () => {
+  test('reports duplicate registrations and removes them with --clear', async () => {
     const server = await startServer();
-    const { out } = listen();
+    const { out } = captureOutput();
     const [api, { token, guildId }] = [{ api: server.apiUrl }, server];
     await registerWithDiscord({ token, guildId: null }, api);
     expect(await registerWithDiscord({ token, guildId }, api)).toBe(0);
@@ -65,34 +65,34 @@ describe('lockstep register', () => {
   });
 
   test.each([
-    ['the place where they belong', (guildId: string) => guildId, 'is where the commands belong'],
-    ['what is no server', () => 'prod', '--clear takes the word global or a server'],
-  ])('does not clear %s', async (_, where, said) => {
+    ['the configured server', (guildId: string) => guildId, 'is where the commands belong'],
+    ['a value that is not a server id', () => 'prod', '--clear takes the word global or a server'],
+  ])('refuses to clear %s', async (_, scope, expectedError) => {
     const server = await startServer();
-    const { err } = listen();
+    const { err } = captureOutput();
     const { token, guildId } = server;
-    expect(await clearDiscordScope({ token, guildId }, where(guildId), { api: server.apiUrl })).toBe(2);
-    expect(err.join('')).toContain(said);
+    expect(await clearDiscordScope({ token, guildId }, scope(guildId), { api: server.apiUrl })).toBe(2);
+    expect(err.join('')).toContain(expectedError);
   });
 
-  test('a refused token is exit code 1, with what to do', async () => {
+  test('exits with 1 and explains the fix if Discord rejects the token', async () => {
     const server = await startServer();
-    const { out, err } = listen();
+    const { out, err } = captureOutput();
     expect(await registerWithDiscord({ token: 'no.such.token', guildId: null }, { api: server.apiUrl })).toBe(1);
     expect(out).toEqual([]);
     expect(err.join('')).toMatch(/reset it under "Bot"[\s\S]*Next: /);
   });
 
-  test('without a token there is nothing to register with', async () => {
+  test('exits with 2 if no token is configured', async () => {
     vi.stubEnv('DISCORD_BOT_TOKEN', '');
     vi.stubEnv('DISCORD_GUILD_ID', '');
-    const { err } = listen();
+    const { err } = captureOutput();
     expect(await registerCommand([])).toBe(2);
     expect(err.join('')).toContain('DISCORD_BOT_TOKEN');
   });
 
-  test('takes no arguments', async () => {
-    const { err } = listen();
+  test('accepts no positional arguments', async () => {
+    const { err } = captureOutput();
     expect(await registerCommand(['now'])).toBe(2);
     expect(err.join('')).toContain('takes no argument "now"');
   });

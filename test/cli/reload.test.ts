@@ -1,14 +1,14 @@
-/** A configuration that is read anew: a good one counts at once, a bad one changes nothing. */
+/** Reloading the configuration: a valid file takes effect immediately, and an invalid file changes nothing. */
 import { beforeEach, describe, expect, test } from 'vitest';
 import { reload } from '../../src/cli/reload.ts';
 import { createMemoryStore } from '../support/memory-store.ts';
 import { aDraft, aRun } from '../contract/store-fixtures.ts';
 import { goodYaml, load, requireConfig } from '../config/support.ts';
 import { createReloadQueue } from '../../src/cli/reloading.ts';
-import { SILENT } from '../support/silent-log.ts';
+import { SILENT_LOG } from '../support/silent-log.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 
-const named = (...names) =>
+const yamlWithClusters = (...names) =>
   names.map((name, at) => (at === 0 ? goodYaml() : goodYaml({ 1: '' })).replace('  prod:', `  ${name}:`)).join('');
 
 let clusters;
@@ -16,26 +16,28 @@ let config;
 let store;
 
 beforeEach(() => {
-  config = requireConfig({ yaml: named('prod', 'test') });
+  config = requireConfig({ yaml: yamlWithClusters('prod', 'test') });
   clusters = [...config.clusters];
   store = createMemoryStore();
 });
 
-const take = (loaded) => reload({ read: () => load(loaded), config, clusters, store });
+const reloadWith = (input) => reload({ read: () => load(input), config, clusters, store });
 
-test('roles, members and policies count in the list that everybody holds', async () => {
-  const held = clusters;
-  const yaml = named('prod', 'stage').replace('console:alice', 'console:carol').replace('10.0.0.2', '10.0.0.9');
-  const taken = await take({ yaml });
-  expect(taken).toMatchObject({ ok: true, lines: ['Reloaded. Clusters: prod, stage.'] });
-  expect(held.map(({ name }) => name)).toEqual(['prod', 'stage']);
-  expect(held[0]).toMatchObject({ roles: { operators: ['console:carol'] }, members: [{}, { host: '10.0.0.9' }] });
+test('a reload updates clusters, roles and members in the shared cluster list', async () => {
+  const sharedList = clusters;
+  const yaml = yamlWithClusters('prod', 'stage')
+    .replace('console:alice', 'console:carol')
+    .replace('10.0.0.2', '10.0.0.9');
+  const result = await reloadWith({ yaml });
+  expect(result).toMatchObject({ ok: true, lines: ['Reloaded. Clusters: prod, stage.'] });
+  expect(sharedList.map(({ name }) => name)).toEqual(['prod', 'stage']);
+  expect(sharedList[0]).toMatchObject({ roles: { operators: ['console:carol'] }, members: [{}, { host: '10.0.0.9' }] });
 });
 
-test('a bad one is refused with every problem, and nothing of it counts', async () => {
+test('an invalid configuration is refused with all its errors, and none of it is applied', async () => {
   const before = [...clusters];
   const yaml = goodYaml({ 4: '      - {name: m1, hots: 10.0.0.1}', 16: '    watch: {every: soon}' });
-  const refused = await take({ yaml });
+  const refused = await reloadWith({ yaml });
   expect(refused.ok).toBe(false);
   expect(refused.lines.filter((line) => line.includes('clusters.yaml:4'))).not.toEqual([]);
   expect(refused.lines.filter((line) => line.includes('clusters.yaml:16'))).not.toEqual([]);
@@ -43,13 +45,13 @@ test('a bad one is refused with every problem, and nothing of it counts', async 
   expect(clusters).toEqual(before);
 });
 
-describe('a cluster that is gone', () => {
-  const without = { yaml: named('prod') };
+describe('removing a cluster', () => {
+  const withoutTestCluster = { yaml: yamlWithClusters('prod') };
   const draft = (state) => store.draftRun(aDraft(aRun({ cluster: 'test', state })));
 
-  test('is refused while its run is at work, since nobody could stop that any more', async () => {
+  test('is refused while it has a run in progress, because the run could no longer be aborted', async () => {
     await draft('running');
-    const refused = await take(without);
+    const refused = await reloadWith(withoutTestCluster);
     expect(refused).toMatchObject({ ok: false });
     expect(refused.lines[0]).toContain('clusters.test: This cluster is gone, and its run');
     expect(clusters).toHaveLength(2);
@@ -58,41 +60,41 @@ describe('a cluster that is gone', () => {
   test('is refused while it has a scheduled run', async () => {
     const run = aRun({ cluster: 'test', state: 'approved' });
     await store.draftRun(aDraft({ ...run, plan: { ...run.plan, startsAt: run.createdAt + 86_400_000 } }));
-    expect(await take(without)).toMatchObject({ ok: false });
+    expect(await reloadWith(withoutTestCluster)).toMatchObject({ ok: false });
   });
 
-  test('is taken out while a plan only waits', async () => {
+  test('is allowed if its run is only waiting for approval', async () => {
     await draft('awaiting-approval');
-    expect(await take(without)).toMatchObject({ ok: true });
+    expect(await reloadWith(withoutTestCluster)).toMatchObject({ ok: true });
     expect(clusters).toHaveLength(1);
   });
 });
 
-test('what is opened once at the start is named', async () => {
+test('a reload lists the changed settings that require a restart', async () => {
   const env = { DISCORD_BOT_TOKEN: `${'a'.repeat(26)}.bbbbbb.${'c'.repeat(38)}`, LOCKSTEP_LOG_LEVEL: 'debug' };
-  const taken = await take({ yaml: named('prod', 'test'), env });
-  expect(taken.lines.at(-1)).toBe(
+  const result = await reloadWith({ yaml: yamlWithClusters('prod', 'test'), env });
+  expect(result.lines.at(-1)).toBe(
     'Counts from the next start of Lockstep: the settings of Discord, LOCKSTEP_LOG_LEVEL.',
   );
 });
 
-test('the answer names a scheduled run that the new configuration cancels', async () => {
-  const said = [];
+test('a reload reports a scheduled run that the new configuration cancels', async () => {
+  const output = [];
   const directory = makeTemporaryDirectory();
   const explanation = [{ code: 'approvals-lapsed', lapsed: [], counting: 0, required: 1 }];
-  const cancelled = { ...aRun({ state: 'stale' }), explanation };
+  const canceled = { ...aRun({ state: 'stale' }), explanation };
   const reloading = createReloadQueue({
     config,
     clusters,
     dataDir: directory.path,
-    read: () => load({ yaml: named('prod', 'test') }),
-    log: SILENT,
-    print: (line) => said.push(line),
+    read: () => load({ yaml: yamlWithClusters('prod', 'test') }),
+    log: SILENT_LOG,
+    print: (line) => output.push(line),
     onReload: () => undefined,
   });
-  reloading.begin({ lockstep: { store, reviewScheduled: async () => [cancelled] }, reconfigured: () => undefined });
+  reloading.begin({ lockstep: { store, reviewScheduled: async () => [canceled] }, reconfigured: () => undefined });
   reloading.request();
   await reloading.idle();
   directory.remove();
-  expect(said.at(-1)).toMatch(new RegExp(`${cancelled.id} .*cancelled.*0 of 1 approvals`));
+  expect(output.at(-1)).toMatch(new RegExp(`${canceled.id} .*cancelled.*0 of 1 approvals`));
 });

@@ -3,10 +3,13 @@ import { text } from 'node:stream/consumers';
 import { describe, expect, test } from 'vitest';
 import { isConnectionFailure } from '../../src/cli/stray-failures.ts';
 
-/** A process guarded as the service is; `work` runs in it, and it prints "went on" 300 ms later if it still lives. */
-async function guarded(
+/**
+ * Runs the code `work` in a child process that has the service's handlers for uncaught errors. The process prints "went
+ * on" after 300 ms if it is still alive.
+ */
+async function runWithHandlers(
   work: string,
-  isTaken = '() => false',
+  isHandled = '() => false',
 ): Promise<{ code: number | null; stdout: string; stderr: string }> {
   const program = `
     import { createServer } from 'node:net';
@@ -15,7 +18,7 @@ async function guarded(
     import { installUncaughtErrorHandlers } from './dist/src/cli/stray-failures.js';
     const log = createLog({ level: 'info' });
     log.registerSecret('xoxb-secret-of-a-workspace');
-    installUncaughtErrorHandlers(log, ${isTaken});
+    installUncaughtErrorHandlers(log, ${isHandled});
     ${work}
     setTimeout(() => { console.log('went on'); process.exit(0); }, 300);
   `;
@@ -27,9 +30,9 @@ async function guarded(
   return { code: await code, stdout, stderr };
 }
 
-describe('a process guarded as the service is', { tags: 'long' }, () => {
-  test('outlives a WebSocket that fails to connect after its owner stopped listening', async () => {
-    const ended = await guarded(`
+describe("a process with the service's handlers for uncaught errors", { tags: 'long' }, () => {
+  test('survives a WebSocket connection error that has no listener', async () => {
+    const result = await runWithHandlers(`
       const server = createServer((socket) => socket.resetAndDestroy()).listen(0, '127.0.0.1', () => {
         const connection = new WebSocket('ws://127.0.0.1:' + server.address().port);
         connection.onerror = () => undefined;
@@ -37,40 +40,40 @@ describe('a process guarded as the service is', { tags: 'long' }, () => {
       });
     `);
 
-    expect(ended).toMatchObject({ code: 0, stdout: 'went on\n' });
-    expect(ended.stderr).toContain('a connection failed and nobody listened');
-    expect(ended.stderr).toContain('ECONNRESET');
+    expect(result).toMatchObject({ code: 0, stdout: 'went on\n' });
+    expect(result.stderr).toContain('a connection failed and nobody listened');
+    expect(result.stderr).toContain('ECONNRESET');
   });
 
-  test('outlives a promise that nobody waited for', async () => {
-    const ended = await guarded(`void Promise.reject(new TypeError('forgotten'));`);
+  test('survives an unhandled promise rejection', async () => {
+    const result = await runWithHandlers(`void Promise.reject(new TypeError('forgotten'));`);
 
-    expect(ended).toMatchObject({ code: 0, stdout: 'went on\n' });
-    expect(ended.stderr).toContain('TypeError: forgotten');
+    expect(result).toMatchObject({ code: 0, stdout: 'went on\n' });
+    expect(result.stderr).toContain('TypeError: forgotten');
   });
 
-  test('outlives the error of a chat’s library, which that chat takes', async () => {
-    const ended = await guarded(
+  test('survives an error from a chat library if the chat adapter handles it', async () => {
+    const result = await runWithHandlers(
       `setTimeout(() => { throw new TypeError('a packet without data'); }, 10);`,
       `(error) => error.message.includes('packet')`,
     );
 
-    expect(ended).toMatchObject({ code: 0, stdout: 'went on\n' });
-    expect(ended.stderr).toContain('that chat alone is connected anew');
+    expect(result).toMatchObject({ code: 0, stdout: 'went on\n' });
+    expect(result.stderr).toContain('that chat alone is connected anew');
   });
 
-  test('ends with 1 for any other error, which stands in the log without secrets', async () => {
-    const ended = await guarded(`
+  test('exits with 1 on any other error, and logs the error with secrets redacted', async () => {
+    const result = await runWithHandlers(`
       setTimeout(() => { throw new TypeError('broken by xoxb-secret-of-a-workspace'); }, 10);
     `);
 
-    expect(ended).toMatchObject({ code: 1, stdout: '' });
-    expect(ended.stderr).toContain('TypeError: broken by ');
-    expect(ended.stderr).not.toContain('xoxb-secret-of-a-workspace');
+    expect(result).toMatchObject({ code: 1, stdout: '' });
+    expect(result.stderr).toContain('TypeError: broken by ');
+    expect(result.stderr).not.toContain('xoxb-secret-of-a-workspace');
   });
 });
 
-describe('a connection failure is', () => {
+describe('connection failure detection', () => {
   test.each([
     Object.assign(new Error('connect ECONNREFUSED 127.0.0.1:443'), { code: 'ECONNREFUSED', syscall: 'connect' }),
     Object.assign(new AggregateError([], 'all addresses'), { code: 'ETIMEDOUT' }),
@@ -78,7 +81,7 @@ describe('a connection failure is', () => {
     Object.assign(new RangeError('Invalid WebSocket frame'), { code: 'WS_ERR_INVALID_OPCODE' }),
     new Error('Unexpected server response: 502'),
     new Error('WebSocket was closed before the connection was established'),
-  ])('$message', (error) => expect(isConnectionFailure(error)).toBe(true));
+  ])('matches $message', (error) => expect(isConnectionFailure(error)).toBe(true));
 
   test.each([
     Object.assign(new Error('disk I/O error'), { code: 'SQLITE_IOERR' }),
@@ -86,5 +89,5 @@ describe('a connection failure is', () => {
     new TypeError('Cannot read properties of undefined'),
     'ECONNRESET',
     null,
-  ])('not %s', (error) => expect(isConnectionFailure(error)).toBe(false));
+  ])('does not match %s', (error) => expect(isConnectionFailure(error)).toBe(false));
 });

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { formatActiveRuns } from '../../src/messages/cli/service.ts';
 
-test('whoever is about to restart the service reads what is under way', () => {
+test('the systemd status line counts the active runs by state', () => {
   const runs = (...states) => states.map((state) => ({ state }));
   expect(formatActiveRuns([])).toBe('Nothing is under way.');
   expect(formatActiveRuns(runs('running'))).toBe('1 run at work.');

@@ -1,4 +1,4 @@
-/** `lockstep trust` as it is typed for the first time: before there is a known_hosts. */
+/** The first use of `lockstep trust`, before a known_hosts file exists. */
 import { generateKeyPairSync } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
@@ -13,7 +13,7 @@ afterEach(() => {
   scratch.remove();
 });
 
-/** A port where nobody listens any more. */
+/** Returns a loopback port on which nothing is listening. */
 async function closedPort(): Promise<number> {
   const server = createServer();
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
@@ -22,14 +22,14 @@ async function closedPort(): Promise<number> {
   return port;
 }
 
-test('it does not warn that it has to be run', async () => {
+test('lockstep trust does not print the warning that tells the user to run lockstep trust', async () => {
   const { privateKey } = generateKeyPairSync('ed25519');
   writeFileSync(join(scratch.path, 'key'), privateKey.export({ type: 'pkcs8', format: 'pem' }), { mode: 0o600 });
   const config = join(scratch.path, 'clusters.yaml');
   const members = `members: [{name: m1, host: 127.0.0.1, port: ${await closedPort()}}]`;
   writeFileSync(config, `clusters: {prod: {${members}, ssh: {user: ops, key: key, knownHosts: known_hosts}}}\n`);
-  const told = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  const stderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   vi.spyOn(process.stdout, 'write').mockReturnValue(true);
   expect(await trustCommand(['prod', '--config', config])).toBe(1);
-  expect(told.mock.calls.join('')).not.toContain('lockstep trust');
+  expect(stderr.mock.calls.join('')).not.toContain('lockstep trust');
 });

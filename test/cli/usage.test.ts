@@ -1,4 +1,4 @@
-/** The help of the command line, as it stands in a window. */
+/** The layout of the command-line help in a terminal. */
 import { describe, expect, test } from 'vitest';
 import { displayWidth } from '../../src/chat/columns.ts';
 import { formatCliCommandHelp, formatCliOverview, usageText } from '../../src/cli/usage.ts';
@@ -8,8 +8,8 @@ const NAMES = [...usageText().matchAll(/^ {2}([a-z]+)/gm)]
   .map(([, name]) => name ?? '')
   .filter((name) => name !== 'help');
 
-describe('the help', () => {
-  test('fits into a window of 80 by 24 and names everything there is', () => {
+describe('the help text', () => {
+  test('fits an 80x24 terminal and lists every command and scenario', () => {
     const lines = formatCliOverview(80).trimEnd().split('\n');
     expect(lines.length).toBeLessThan(24);
     expect(Math.max(...lines.map(displayWidth))).toBeLessThanOrEqual(80);
@@ -17,7 +17,7 @@ describe('the help', () => {
       expect(formatCliOverview(80)).toContain(name);
   });
 
-  test.each(NAMES)('of %s begins with its usage, and no line is too wide', (name) => {
+  test.each(NAMES)('for %s starts with the usage line and fits the terminal width', (name) => {
     for (const width of [44, 80]) {
       const text = formatCliCommandHelp(name, width) ?? '';
       expect(text).toMatch(new RegExp(`^lockstep ${name}\\b`));
@@ -25,7 +25,7 @@ describe('the help', () => {
     }
   });
 
-  test('of a command that there is not is none', () => {
+  test('is null for an unknown command', () => {
     expect(formatCliCommandHelp('nosuch', 80)).toBeNull();
   });
 });

@@ -1,12 +1,15 @@
-/** clusters.yaml and .env as people, Windows, web pages and templates write them: read as meant, or refused with the cause. */
+/**
+ * Tests clusters.yaml and .env with the quirks that Windows editors, copy and paste, and templates introduce. Each file
+ * is either read as intended or refused with the cause.
+ */
 import { describe, expect, test } from 'vitest';
-import { errorsOf, goodYaml, load, requireConfig } from './support.ts';
+import { loadErrors, goodYaml, load, requireConfig } from './support.ts';
 
 const BOT = 'xoxb-1234567890-abcdefghij';
 const APP = 'xapp-1-A0123456789-abcdef';
 
-function utf16(text: string, order: 'le' | 'be' = 'le', mark = true): Uint8Array {
-  const bytes = Buffer.from(`${mark ? '\ufeff' : ''}${text}`, 'utf16le');
+function utf16(text: string, order: 'le' | 'be' = 'le', withBom = true): Uint8Array {
+  const bytes = Buffer.from(`${withBom ? '\ufeff' : ''}${text}`, 'utf16le');
   return order === 'le' ? bytes : bytes.swap16();
 }
 
@@ -15,27 +18,30 @@ const OFFICE = goodYaml({ 16: '    description: Büro' });
 describe('clusters.yaml', () => {
   test.each<[string, string | Uint8Array]>([
     ['UTF-16, as Notepad saves "Unicode"', utf16(OFFICE)],
-    ['UTF-16, big end first', utf16(OFFICE, 'be')],
-    ['UTF-16 without its mark', utf16(OFFICE, 'le', false)],
+    ['big-endian UTF-16', utf16(OFFICE, 'be')],
+    ['UTF-16 without a byte-order mark', utf16(OFFICE, 'le', false)],
     ['a byte-order mark', `\ufeff${OFFICE}`],
-    ['line ends of Windows', OFFICE.replaceAll('\n', '\r\n')],
-    ['line ends of an old Mac', OFFICE.replaceAll('\n', '\r')],
+    ['Windows line endings', OFFICE.replaceAll('\n', '\r\n')],
+    ['classic Mac line endings', OFFICE.replaceAll('\n', '\r')],
     ['no-break spaces', OFFICE.replaceAll('  ', '\u00a0 ')],
-    ['a no-break space behind a key', OFFICE.replace('user: ', 'user:\u00a0')],
-    ['zero-width spaces of a web page', OFFICE.replace('10.0.0.1', '10.0.0.1\u200b').replace('ssh:', '\u200bssh:')],
-    ['a mark in the middle, as of two files in one', OFFICE.replace('    ssh:', '\ufeff    ssh:')],
+    ['a no-break space after a key', OFFICE.replace('user: ', 'user:\u00a0')],
+    [
+      'zero-width spaces pasted from a web page',
+      OFFICE.replace('10.0.0.1', '10.0.0.1\u200b').replace('ssh:', '\u200bssh:'),
+    ],
+    ['a byte-order mark in the middle, as in concatenated files', OFFICE.replace('    ssh:', '\ufeff    ssh:')],
     ['typographic quotation marks', OFFICE.replace('user: ubuntu', 'user: “ubuntu”')],
-  ])('with %s reads the same', (_what, yaml) => {
+  ])('is parsed the same with %s', (_name, yaml) => {
     const [cluster] = requireConfig({ yaml }).clusters;
     expect(cluster).toEqual(requireConfig({ yaml: OFFICE }).clusters[0]);
     expect(cluster).toMatchObject({ description: 'Büro', ssh: { user: 'ubuntu' } });
   });
 
-  test('in another encoding is refused at the line where it matters, and not for a comment', () => {
-    expect(errorsOf({ yaml: Buffer.from(OFFICE, 'latin1') })).toEqual([
+  test('is refused at the line that is not UTF-8, unless that line is a comment', () => {
+    expect(loadErrors({ yaml: Buffer.from(OFFICE, 'latin1') })).toEqual([
       '16 : Column 19 is not UTF-8: this file was saved in another encoding.',
     ]);
-    expect(errorsOf({ yaml: Buffer.from(goodYaml({ 16: '    # Büro' }), 'latin1') })).toEqual([]);
+    expect(loadErrors({ yaml: Buffer.from(goodYaml({ 16: '    # Büro' }), 'latin1') })).toEqual([]);
   });
 
   test.each([
@@ -53,15 +59,17 @@ describe('clusters.yaml', () => {
       { 4: '      - {name: m1, host: 10.0.0.１}' },
       '4 clusters.prod.members[0].host: "10.0.0.１" (１ U+FF11 in column 8) is not a host.',
     ],
-  ])('a character that only looks right is named: %j', (lines, error) => {
-    expect(errorsOf({ yaml: goodYaml(lines as Record<number, string>) })).toContain(error);
+  ])('reports a look-alike Unicode character: %j', (lines, error) => {
+    expect(loadErrors({ yaml: goodYaml(lines as Record<number, string>) })).toContain(error);
   });
 
-  test('a fence that was copied along is named, and nothing that follows from it', () => {
-    expect(errorsOf({ yaml: `${goodYaml()}\`\`\`\n` })).toEqual(['17 : The ``` of a chat or a wiki was copied along.']);
+  test('reports a pasted code fence without follow-on errors', () => {
+    expect(loadErrors({ yaml: `${goodYaml()}\`\`\`\n` })).toEqual([
+      '17 : The ``` of a chat or a wiki was copied along.',
+    ]);
   });
 
-  test('the ordinary forms of templates are read', () => {
+  test('accepts the forms that templates commonly produce', () => {
     const yaml = `clusters:
   prod_eu:
     description: >
@@ -87,17 +95,17 @@ describe('clusters.yaml', () => {
     ['012', '"012" is written with leading zeros.'],
     ['10.0.0.0x10', '"10.0.0.0x10" is no IPv4 address.'],
     ['0x0a000001', '"0x0a000001" is no IPv4 address.'],
-  ])('an address that the system reads as another one is refused: %s', (host, text) => {
+  ])('refuses an address that the system would resolve to a different one: %s', (host, text) => {
     const yaml = goodYaml({ 4: `      - {name: m1, host: ${host}}` });
-    expect(errorsOf({ yaml })).toEqual([`4 clusters.prod.members[0].host: ${text}`]);
+    expect(loadErrors({ yaml })).toEqual([`4 clusters.prod.members[0].host: ${text}`]);
   });
 
-  test('an address with a full stop behind it is that address', () => {
+  test('ignores a trailing period in an address', () => {
     const yaml = goodYaml({ 4: '      - {name: m1, host: 10.0.0.1.}' });
     expect(requireConfig({ yaml }).clusters[0]?.members[0]?.host).toBe('10.0.0.1');
   });
 
-  test('an address with numbers missing is a warning', () => {
+  test('warns about an IPv4 address with fewer than four numbers', () => {
     const yaml = goodYaml({ 4: '      - {name: m1, host: 10.0.1}' });
     expect(requireConfig({ yaml }).warnings.map(({ line, next }) => [line, next])).toEqual([
       [4, 'Write all four numbers.'],
@@ -105,26 +113,26 @@ describe('clusters.yaml', () => {
   });
 
   test.each(['lxd_node_1', 'm1.', '_m', 'Größe', 'm1@rack', 'a+b'])(
-    'a member may be called %s, as LXD lets it',
+    'accepts the member name %s, as LXD does',
     (name) => {
       const yaml = goodYaml({ 4: `      - {name: "${name}", host: 10.0.0.1}` });
       expect(requireConfig({ yaml }).clusters[0]?.members[0]?.name).toBe(name);
     },
   );
 
-  test('a blank too many in an id says which', () => {
+  test('points out an extra space in a user id', () => {
     const result = load({ yaml: goodYaml({ 12: '      operators: [slack: U01ALICE]' }) });
     expect(result.ok ? [] : result.error.map(({ next }) => next)).toEqual([
       'Take away the blank behind the colon: slack:U01ALICE.',
     ]);
   });
 
-  test.each(['>', '|', '>-'])('lines of a description are joined: %s', (sign) => {
-    const yaml = goodYaml({ 16: `    description: ${sign}\n      Rack A,\n      cellar` });
+  test.each(['>', '|', '>-'])('joins the lines of a description in the block style %s', (indicator) => {
+    const yaml = goodYaml({ 16: `    description: ${indicator}\n      Rack A,\n      cellar` });
     expect(requireConfig({ yaml }).clusters[0]?.description).toBe('Rack A, cellar');
   });
 
-  test('that ends in .yml is found and named', () => {
+  test('suggests a rename if the file is named clusters.yml', () => {
     const files = { '/etc/lockstep/clusters.yml': { text: goodYaml() } };
     const result = load({ files, options: { clusters: 'required' } });
     expect(result.ok ? '' : result.error[0]?.next).toBe(
@@ -139,47 +147,53 @@ describe('.env', () => {
   test.each<[string, string | Uint8Array]>([
     ['UTF-16', utf16(dotEnv)],
     ['a byte-order mark', `\ufeff${dotEnv}`],
-    ['line ends of an old Mac and a comment first', dotEnv.replaceAll('\n', '\r')],
+    ['classic Mac line endings and a leading comment', dotEnv.replaceAll('\n', '\r')],
     ['typographic quotation marks', dotEnv.replace(BOT, `“${BOT}”`)],
-    ['quotation marks in quotation marks', dotEnv.replace(BOT, `'"${BOT}"'`)],
+    ['nested quotation marks', dotEnv.replace(BOT, `'"${BOT}"'`)],
     ['zero-width spaces', dotEnv.replace(BOT, `${BOT}\u200b`)],
     ['a comment in another encoding', Buffer.from(dotEnv.replace('our', 'für'), 'latin1')],
-    ['tabs around the sign', dotEnv.replaceAll('=', '\t=\t')],
-  ])('with %s reads the same', (_what, text) => {
+    ['tabs around the equals sign', dotEnv.replaceAll('=', '\t=\t')],
+  ])('is parsed the same with %s', (_name, text) => {
     expect(requireConfig({ dotEnv: text }).slack).toEqual({
       botToken: BOT,
       receive: { kind: 'socket', appToken: APP },
     });
   });
 
-  test('quotation marks that `docker --env-file` keeps are none of the token', () => {
+  test('strips the quotes that `docker --env-file` leaves around a token', () => {
     expect(requireConfig({ env: { SLACK_BOT_TOKEN: `"${BOT}"`, SLACK_APP_TOKEN: APP } }).slack?.botToken).toBe(BOT);
   });
 
-  test('names the character that no token has, and nothing else of it', () => {
-    expect(errorsOf({ dotEnv: `SLACK_BOT_TOKEN=xoxb–1234567890-abcdefghij\nSLACK_APP_TOKEN=${APP}\n` })).toEqual([
+  test('reports an invalid character in a token without revealing the token', () => {
+    expect(loadErrors({ dotEnv: `SLACK_BOT_TOKEN=xoxb–1234567890-abcdefghij\nSLACK_APP_TOKEN=${APP}\n` })).toEqual([
       '1 SLACK_BOT_TOKEN: This is not a token that begins with xoxb-: it holds – U+2013 in column 5.',
     ]);
-    expect(errorsOf({ dotEnv: `SLACK_BOT_TOKEN=${BOT},\nSLACK_APP_TOKEN=${APP}\\n\n` })).toEqual([
+    expect(loadErrors({ dotEnv: `SLACK_BOT_TOKEN=${BOT},\nSLACK_APP_TOKEN=${APP}\\n\n` })).toEqual([
       '1 SLACK_BOT_TOKEN: This is not a token that begins with xoxb-: it holds , U+002C in column 27.',
       '2 SLACK_APP_TOKEN: This is not a token that begins with xapp-: it holds \\ U+005C in column 26.',
     ]);
-    expect(errorsOf({ dotEnv: 'SLACK_PORT＝3000\n' })).toEqual([
+    expect(loadErrors({ dotEnv: 'SLACK_PORT＝3000\n' })).toEqual([
       '1 : This line is neither NAME=value nor a comment: it holds ＝ U+FF1D in column 11.',
     ]);
   });
 
-  test('says of each quotation that it is open, also of two', () => {
-    expect(errorsOf({ dotEnv: `SLACK_BOT_TOKEN="${BOT}\nSLACK_APP_TOKEN="${APP}\n` })).toEqual([
+  test('reports each unclosed quote, even if there are two', () => {
+    expect(loadErrors({ dotEnv: `SLACK_BOT_TOKEN="${BOT}\nSLACK_APP_TOKEN="${APP}\n` })).toEqual([
       '1 SLACK_BOT_TOKEN: This quote is never closed.',
       '2 SLACK_APP_TOKEN: This quote is never closed.',
     ]);
   });
 
-  test('fills in $HOME, and makes no folder that is called like a variable', () => {
-    const at = (text: string) => requireConfig({ dotEnv: `LOCKSTEP_DATA=${text}\n` }).dataDir;
-    const ways = ['$HOME/lockstep', '${HOME}/lockstep', '“~/lockstep”', '"$HOME/lockstep"', '"$HOME"/lockstep # ours'];
-    expect(ways.map(at)).toEqual(ways.map(() => '/home/op/lockstep'));
+  test('expands $HOME instead of using it as a directory name', () => {
+    const dataDirFor = (text: string) => requireConfig({ dotEnv: `LOCKSTEP_DATA=${text}\n` }).dataDir;
+    const spellings = [
+      '$HOME/lockstep',
+      '${HOME}/lockstep',
+      '“~/lockstep”',
+      '"$HOME/lockstep"',
+      '"$HOME"/lockstep # ours',
+    ];
+    expect(spellings.map(dataDirFor)).toEqual(spellings.map(() => '/home/op/lockstep'));
   });
 
   test.each([
@@ -189,24 +203,24 @@ describe('.env', () => {
     '`pwd`/lockstep',
     '%HOME%/lockstep',
     '{{ home }}/x',
-  ])('refuses a folder that only a shell or a template could name: %s', (path) => {
-    expect(errorsOf({ dotEnv: `LOCKSTEP_DATA=${path}\n` })).toEqual([
+  ])('refuses a path with a shell or template variable: %s', (path) => {
+    expect(loadErrors({ dotEnv: `LOCKSTEP_DATA=${path}\n` })).toEqual([
       `1 LOCKSTEP_DATA: The path "${path}" holds a variable, which nobody fills in here.`,
     ]);
   });
 
   test('refuses a typographic quotation mark in the middle of a path', () => {
-    expect(errorsOf({ dotEnv: 'LOCKSTEP_DATA=/srv/“lockstep”\n' })).toEqual([
+    expect(loadErrors({ dotEnv: 'LOCKSTEP_DATA=/srv/“lockstep”\n' })).toEqual([
       '1 LOCKSTEP_DATA: The path "/srv/“lockstep”" (“ U+201C in column 6) holds a typographic quotation mark.',
     ]);
   });
 
-  test('a folder for data that depends on where one stands is a warning', () => {
+  test('warns about a relative data directory', () => {
     const { dataDir, warnings } = requireConfig({ dotEnv: 'LOCKSTEP_DATA=data\n' });
     expect([dataDir, warnings.map(({ next }) => next)]).toEqual(['/etc/lockstep/data', ['Write /etc/lockstep/data.']]);
   });
 
-  test('that Windows saved as .env.txt is named', () => {
+  test('suggests a rename if Windows saved the file as .env.txt', () => {
     const files = { '/etc/lockstep/.env.txt': { text: dotEnv } };
     expect(requireConfig({ files }).warnings[0]?.next).toBe('There is /etc/lockstep/.env.txt: rename it to .env.');
   });

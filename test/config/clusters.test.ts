@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
-import { errorsOf, goodYaml, load, PRIVATE_KEY, requireConfig } from './support.ts';
+import { loadErrors, goodYaml, load, PRIVATE_KEY, requireConfig } from './support.ts';
 
-/** Errors after replacing lines of the good file. */
-function broken(lines: Readonly<Record<number, string>>): readonly string[] {
-  return errorsOf({ yaml: goodYaml(lines) });
+/** Returns the errors that result from replacing the given lines of the valid file. */
+function errorsWithLines(lines: Readonly<Record<number, string>>): readonly string[] {
+  return loadErrors({ yaml: goodYaml(lines) });
 }
 
 describe('clusters.yaml', () => {
-  test('the good file loads, with the defaults of what is left out', () => {
+  test('loads a valid file and applies defaults for omitted keys', () => {
     const [cluster] = requireConfig({ yaml: goodYaml({ 10: '', 14: '', 15: '', 16: '' }) }).clusters;
     expect(cluster).toMatchObject({
       description: null,
@@ -21,27 +21,27 @@ describe('clusters.yaml', () => {
     expect(cluster?.ssh).toMatchObject({ sudo: false, jump: null, timeoutMs: 10_000, agent: false });
   });
 
-  test('guests are taken where that is said', () => {
+  test('allows guests only if guests is set', () => {
     expect(requireConfig({ yaml: goodYaml({ 16: '    guests: true' }) }).clusters[0]?.guests).toBe(true);
     expect(requireConfig({ yaml: goodYaml() }).clusters[0]?.guests).toBeUndefined();
   });
 
-  test('who is called is somebody whom a chat can call', () => {
+  test('accepts in notify only users and groups that a chat can mention', () => {
     const yaml = goodYaml({ 16: '    notify: [slack:group:S01ONCALL, "discord:role:42"]' });
     expect(requireConfig({ yaml }).clusters[0]?.notify).toEqual(['slack:group:S01ONCALL', 'discord:role:42']);
-    expect(broken({ 16: '    notify: ["*", console:bob]' })).toEqual([
+    expect(errorsWithLines({ 16: '    notify: ["*", console:bob]' })).toEqual([
       `16 clusters.prod.notify[0]: "*" can't be called in a chat.`,
       `16 clusters.prod.notify[1]: "console:bob" can't be called in a chat.`,
     ]);
   });
 
-  test('without roles everybody may view and nobody may change', () => {
+  test('lets everyone view and no one make changes if roles is omitted', () => {
     const [cluster] = requireConfig({ yaml: goodYaml({ 11: '', 12: '', 13: '' }) }).clusters;
     expect(cluster?.roles).toEqual({ viewers: ['*'], operators: [], approvers: [] });
   });
 
-  test('five mistakes in five places are all reported, each at its line', () => {
-    const errors = broken({
+  test('reports five separate mistakes, each at its line', () => {
+    const errors = errorsWithLines({
       4: '      - {name: m1, host: 10.0.0.1, prot: 22}',
       7: '      user: [ubuntu]',
       10: '      timeout: 10',
@@ -57,7 +57,7 @@ describe('clusters.yaml', () => {
     ]);
   });
 
-  test('an unknown key names the one that was meant', () => {
+  test('suggests the closest key for an unknown key', () => {
     const result = load({ yaml: goodYaml({ 9: '      knownhost: ~/.ssh/known_hosts' }) });
     expect(result.ok ? [] : result.error.map(({ line, next }) => [line, next])).toEqual([
       [6, 'Add knownHosts: here, as in deploy/clusters.example.yaml.'],
@@ -66,18 +66,18 @@ describe('clusters.yaml', () => {
   });
 
   test.each<[string, Record<number, string>, string]>([
-    ['a section that is missing', { 3: '', 4: '', 5: '' }, '2 clusters.prod: The key members is missing.'],
+    ['a missing section', { 3: '', 4: '', 5: '' }, '2 clusters.prod: The key members is missing.'],
     ['an empty value', { 7: '      user:' }, '6 clusters.prod.ssh: The key user is missing.'],
-    ['a map that is a text', { 16: '    watch: 60s' }, '16 clusters.prod.watch: This is "60s", not a map.'],
+    ['a string instead of a map', { 16: '    watch: 60s' }, '16 clusters.prod.watch: This is "60s", not a map.'],
     [
-      'a list that is a text',
+      'a string instead of a list',
       { 12: '      operators: console:alice' },
       '12 clusters.prod.roles.operators: This is "console:alice", not a list.',
     ],
     ['an empty item', { 5: '      -' }, '3 clusters.prod.members[1]: This item of the list is empty.'],
-    ['a key that stands twice', { 8: '      user: root' }, '8 clusters.prod.ssh.user: This stands on line 7 already.'],
+    ['a duplicate key', { 8: '      user: root' }, '8 clusters.prod.ssh.user: This stands on line 7 already.'],
     [
-      'a unit that is missing',
+      'a duration without a unit',
       { 16: '    watch: {every: 60}' },
       '16 clusters.prod.watch.every: "60" has no unit: 60s, 60m, 60h or 60d.',
     ],
@@ -87,7 +87,7 @@ describe('clusters.yaml', () => {
       '16 clusters.prod.watch.every: 1s is not between 10s and 1d.',
     ],
     [
-      'a flag that is a word',
+      'an invalid boolean',
       { 10: '      sudo: perhaps' },
       '10 clusters.prod.ssh.sudo: This is "perhaps", neither true nor false.',
     ],
@@ -107,33 +107,33 @@ describe('clusters.yaml', () => {
       '4 clusters.prod.members[0].host: "root@a" is not a host.',
     ],
     [
-      'a host that is an option',
+      'a host that looks like an SSH option',
       { 4: '      - {name: m1, host: -oProxyCommand=x}' },
       '4 clusters.prod.members[0].host: "-oProxyCommand=x" is not a host.',
     ],
     [
-      'a member name that LXD keeps for itself',
+      'a member name that LXD reserves',
       { 4: '      - {name: none, host: a}' },
       '4 clusters.prod.members[0].name: "none" is not the name of a member.',
     ],
     [
-      'a member twice',
+      'a duplicate member',
       { 5: '      - {name: m1, host: 10.0.0.2}' },
       '5 clusters.prod.members[1]: The name m1 stands on line 4 already.',
     ],
     [
-      'an address twice',
+      'a duplicate address',
       { 5: '      - {name: m2, host: 10.0.0.1}' },
       '5 clusters.prod.members[1]: The host 10.0.0.1, port 22 stands on line 4 already.',
     ],
-    ['no login', { 8: '' }, '6 clusters.prod.ssh: Neither key nor agent is given.'],
+    ['missing SSH credentials', { 8: '' }, '6 clusters.prod.ssh: Neither key nor agent is given.'],
     [
-      'an agent that is not there',
+      'an unreachable SSH agent',
       { 8: '      agent: true' },
       '8 clusters.prod.ssh.agent: No ssh-agent can be reached: SSH_AUTH_SOCK is not set.',
     ],
     [
-      'a home of somebody else',
+      'a path in the home directory of another user',
       { 8: '      key: ~bob/key' },
       '8 clusters.prod.ssh.key: The path "~bob/key" names the home of another user.',
     ],
@@ -164,22 +164,22 @@ describe('clusters.yaml', () => {
       '16 clusters.prod.changeWindow.timezone: "Mars/Base" is not a time zone.',
     ],
     [
-      'no backup that stays',
+      'a backup count of zero',
       { 16: '    backups: {keep: 0}' },
       '16 clusters.prod.backups.keep: This is 0, not a whole number from 1 to 1000.',
     ],
     [
-      'backups that go at once',
+      'a backup retention period that is too short',
       { 16: '    backups: {keep: 5, olderThan: 10s}' },
       '16 clusters.prod.backups.olderThan: 10s is not between 1d and 3650d.',
     ],
     [
-      'a misspelt backup policy',
+      'a misspelled backup setting',
       { 16: '    backups: {olderThen: 30d}' },
       '16 clusters.prod.backups.olderThen: Unknown key "olderThen".',
     ],
     [
-      'a channel by its name',
+      'a channel name instead of an id',
       { 16: '    channels: {slack: "#ops"}' },
       '16 clusters.prod.channels.slack: "#ops" is not the id of a Slack channel.',
     ],
@@ -190,17 +190,17 @@ describe('clusters.yaml', () => {
       { 7: '      user: "a\\u001bb"' },
       '7 clusters.prod.ssh.user: This text is empty or holds control characters.',
     ],
-  ])('%s is reported at its line', (_what, lines, expected) => {
-    expect(broken(lines)).toContain(expected);
+  ])('reports %s at its line', (_name, lines, expected) => {
+    expect(errorsWithLines(lines)).toContain(expected);
   });
 
-  test('a cluster that stands twice is reported with both lines', () => {
-    expect(errorsOf({ yaml: `${goodYaml()}  prod: {}\n` })).toEqual([
+  test('reports a duplicate cluster with both line numbers', () => {
+    expect(loadErrors({ yaml: `${goodYaml()}  prod: {}\n` })).toEqual([
       '17 clusters.prod: This stands on line 2 already.',
     ]);
   });
 
-  test('hosts may be a number, a name, an IPv4 or an IPv6 address', () => {
+  test('accepts a number, a name, an IPv4 address or an IPv6 address as a host', () => {
     const hosts = ['10', '10.5', 'node-1.example.net', '10.0.0.1', '"::1"', '"[fd00::2]"', 'fe80::1%eth0'];
     const expected = ['10', '10.5', 'node-1.example.net', '10.0.0.1', '::1', 'fd00::2', 'fe80::1%eth0'];
     const items = hosts.map((host, index) => `      - {name: n${index}, host: ${host}}`).join('\n');
@@ -208,43 +208,43 @@ describe('clusters.yaml', () => {
     expect(cluster?.members.map((member) => member.host)).toEqual(expected);
   });
 
-  test('an id that looks like a number keeps every digit', () => {
+  test('keeps every digit of a numeric id', () => {
     const yaml = goodYaml({ 16: '    channels: {discord: 112233445566778899}' });
     expect(requireConfig({ yaml }).clusters[0]?.channels.discord).toBe('112233445566778899');
   });
 
-  test('relative paths belong to the folder of the file', () => {
+  test('resolves relative paths against the directory of the file', () => {
     const files = { '/etc/lockstep/keys/k': { text: PRIVATE_KEY }, '/etc/known': { text: '' } };
     const yaml = goodYaml({ 8: '      key: keys/k', 9: '      knownHosts: ../known' });
     const ssh = requireConfig({ yaml, files }).clusters[0]?.ssh;
     expect(ssh).toMatchObject({ keyPath: '/etc/lockstep/keys/k', knownHostsPath: '/etc/known' });
   });
 
-  test('an agent that can be reached stands in for a key', () => {
+  test('accepts a reachable SSH agent instead of a key', () => {
     const config = requireConfig({ yaml: goodYaml({ 8: '      agent: true' }), env: { SSH_AUTH_SOCK: '/run/agent' } });
     expect(config.clusters[0]?.ssh).toMatchObject({ agent: true, keyPath: null });
     expect(config.agentSocket).toBe('/run/agent');
   });
 
-  test('everybody as an operator is a warning, not an error', () => {
+  test('warns if everyone is an operator', () => {
     const config = requireConfig({ yaml: goodYaml({ 12: '      operators: ["*"]' }) });
     expect(config.warnings.map(({ line, where }) => [line, where])).toEqual([[12, 'clusters.prod.roles.operators']]);
   });
 
-  test('people link the identities that are one human', () => {
+  test('links the accounts of one person under people', () => {
     const yaml = `people:\n  alice: [slack:U01ALICE, discord:77, console:alice]\n${goodYaml()}`;
     expect(requireConfig({ yaml }).clusters[0]?.people).toEqual([['slack:U01ALICE', 'discord:77', 'console:alice']]);
   });
 
-  test('an identity with blanks around its colon is the same as without, as in a role', () => {
+  test('ignores spaces around the colon of an account under people, as it does in roles', () => {
     const yaml = `people:\n  alice: ["slack: U01ALICE", console :alice]\n${goodYaml()}`;
     expect(requireConfig({ yaml }).clusters[0]?.people).toEqual([['slack:U01ALICE', 'console:alice']]);
-    expect(errorsOf({ yaml: `people: {all: ["discord: role: 42"]}\n${goodYaml()}` })).toEqual([
+    expect(loadErrors({ yaml: `people: {all: ["discord: role: 42"]}\n${goodYaml()}` })).toEqual([
       '1 people.all[0]: "discord: role: 42" is not one person.',
     ]);
   });
 
-  test('a wrong value hides no other problem', () => {
+  test('keeps reporting other errors after an invalid value', () => {
     const yaml = goodYaml({
       5: '      - {name: m1, host: 10.0.0.2}',
       10: '      timeout: soon',
@@ -261,21 +261,21 @@ describe('clusters.yaml', () => {
     ]);
   });
 
-  test.each(['__proto__', 'constructor'])('%s is a key like any other', (key) => {
-    expect(errorsOf({ yaml: goodYaml({ 16: `    ${key}: {guests: true}` }) })).toEqual([
+  test.each(['__proto__', 'constructor'])('treats %s like any other unknown key', (key) => {
+    expect(loadErrors({ yaml: goodYaml({ 16: `    ${key}: {guests: true}` }) })).toEqual([
       `16 clusters.prod.${key}: Unknown key "${key}".`,
     ]);
   });
 
-  test('a group is not one human, and one identity is not two', () => {
+  test('refuses a group under people, and an account that is linked to two people', () => {
     const yaml = `people:\n  alice: [slack:U01ALICE, discord:role:42]\n  bob: [slack:U01ALICE]\n${goodYaml()}`;
-    expect(errorsOf({ yaml })).toEqual([
+    expect(loadErrors({ yaml })).toEqual([
       '2 people.alice[1]: "discord:role:42" is not one person.',
       '3 people.bob: slack:U01ALICE belongs to "alice" already.',
     ]);
   });
 
-  test('records are kept unless it says for how long', () => {
+  test('keeps records forever unless a retention period is set', () => {
     expect(requireConfig({ yaml: goodYaml() }).keep).toEqual({ runsMs: null, exportsMs: null });
     const keep = (value: string) => ({ yaml: `keep: ${value}\n${goodYaml()}` });
     expect(requireConfig(keep('{runs: 400d, exports: 90d}')).keep).toEqual({
@@ -283,13 +283,13 @@ describe('clusters.yaml', () => {
       exportsMs: 90 * 86_400_000,
     });
     expect(requireConfig(keep('{exports: 2w}')).keep).toMatchObject({ runsMs: null, exportsMs: 1_209_600_000 });
-    expect(errorsOf(keep('{runs: 7d, exports: 90}'))).toEqual([
+    expect(loadErrors(keep('{runs: 7d, exports: 90}'))).toEqual([
       expect.stringMatching(/^1 keep\.runs: .*7d/),
       expect.stringMatching(/^1 keep\.exports: .*90/),
     ]);
   });
 
-  test('two approvals are fine where a group is named', () => {
+  test('accepts two required approvals if the approvers include a group', () => {
     const yaml = goodYaml({ 13: '      approvers: [slack:group:S01ONCALL]', 15: '      required: 2' });
     expect(requireConfig({ yaml }).clusters[0]?.approvals.required).toBe(2);
   });

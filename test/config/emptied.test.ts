@@ -1,6 +1,6 @@
-/** A key whose lines were commented out must not become the opposite of what it said. */
+/** Commenting out the value of a key must not silently turn a restriction into a permissive default. */
 import { expect, test } from 'vitest';
-import { errorsOf, load } from './support.ts';
+import { loadErrors, load } from './support.ts';
 
 const COMMENTED_OUT = `clusters:
   prod:
@@ -18,7 +18,7 @@ const COMMENTED_OUT = `clusters:
       # to: "05:00"
 `;
 
-test('what restricts or addresses somebody is an error where nothing is left behind it, with what to write', () => {
+test('an empty key that restricts access or names a channel is an error that says what to write', () => {
   const result = load({ yaml: COMMENTED_OUT });
   expect(result.ok ? [] : result.error.map(({ line, text, next }) => `${line} ${text} ${next}`)).toEqual([
     "7 slack is empty: what stands behind # is a comment. Write the channel's id, which begins with C, or remove the key.",
@@ -45,17 +45,17 @@ test.each([
   ],
   ['people:', 'people: people is empty.'],
   ['people: {alice: }', 'people.alice: alice is empty.'],
-])('%s', (line, error) => {
+])('refuses the empty key in %s', (line, error) => {
   const lines = [...GOOD, SSH, line];
-  expect(errorsOf({ yaml: lines.join('\n') })).toEqual([`5 ${error}`]);
+  expect(loadErrors({ yaml: lines.join('\n') })).toEqual([`5 ${error}`]);
 });
 
-test('what means the same as nothing may be empty', () => {
+test('a key may be empty if that means the same as omitting it', () => {
   const lines = [
     '    description:',
     '    roles: {operators: , approvers: }',
     '    approvals: {expires: }',
     '    backups:',
   ];
-  expect(errorsOf({ yaml: [...GOOD, SSH, ...lines].join('\n') })).toEqual([]);
+  expect(loadErrors({ yaml: [...GOOD, SSH, ...lines].join('\n') })).toEqual([]);
 });

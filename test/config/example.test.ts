@@ -6,7 +6,7 @@ import { requireConfig } from './support.ts';
 
 const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
 
-test('the example of clusters.yaml is a valid configuration with every section', () => {
+test('the example clusters.yaml is valid and uses every section', () => {
   const config = requireConfig({ yaml: read('deploy/clusters.example.yaml') });
   expect(config.clusters).toEqual([
     {
@@ -42,7 +42,7 @@ test('the example of clusters.yaml is a valid configuration with every section',
   ]);
 });
 
-test('the example of .env names every variable, and none that is unknown', () => {
+test('.env.example lists every variable and no unknown ones', () => {
   const text = read('.env.example');
   expect([...parseEnvFile('.env', text).lines.keys()].toSorted()).toEqual([...VARIABLES].toSorted());
   const config = requireConfig({ dotEnv: text });

@@ -4,19 +4,22 @@ import { parseEnvFile } from '../../src/config/env-file.ts';
 import { formatConfigProblems } from '../../src/config/problem.ts';
 import { goodYaml, load } from './support.ts';
 
-/** Either it loads, or there is an error to show; the text for the terminal is one line each and harmless. */
-function holds(loaded: Parameters<typeof load>[0]): void {
-  const result = load(loaded);
+/**
+ * Asserts that the input either loads or produces an error, and that each problem is printed as one line without
+ * control characters.
+ */
+function expectLoadsOrFailsCleanly(input: Parameters<typeof load>[0]): void {
+  const result = load(input);
   if (result.ok) return;
   expect(result.error.some((problem) => problem.severity === 'error')).toBe(true);
   const text = formatConfigProblems(result.error);
   expect(text.split('\n')).toHaveLength(result.error.length + 1);
-  // oxlint-disable-next-line no-control-regex -- control characters are what is looked for
+  // oxlint-disable-next-line no-control-regex -- the test looks for control characters
   expect(text.replaceAll('\n', '')).not.toMatch(/[\u0000-\u001f\u007f-\u009f]/);
 }
 
-/** Words that reach deep into the readers. */
-const WORDS = [
+/** YAML tokens and configuration keys, so that generated input gets past the first syntax checks. */
+const TOKENS = [
   'clusters',
   'prod',
   'members',
@@ -46,29 +49,37 @@ const WORDS = [
   '? ',
 ];
 
-describe('any text', () => {
-  test('is an answer as clusters.yaml', () => {
-    fc.assert(fc.property(fc.string({ unit: 'binary', maxLength: 200 }), (yaml) => holds({ yaml })));
+describe('arbitrary text', () => {
+  test('loads or fails cleanly as clusters.yaml', () => {
+    fc.assert(
+      fc.property(fc.string({ unit: 'binary', maxLength: 200 }), (yaml) => expectLoadsOrFailsCleanly({ yaml })),
+    );
   });
 
-  test('made of the words of the format is an answer', () => {
-    const text = fc.array(fc.constantFrom(...WORDS), { maxLength: 60 }).map((words) => words.join(''));
+  test('loads or fails cleanly if it consists of YAML tokens', () => {
+    const text = fc.array(fc.constantFrom(...TOKENS), { maxLength: 60 }).map((tokens) => tokens.join(''));
     fc.assert(
-      fc.property(text, (yaml) => holds({ yaml })),
+      fc.property(text, (yaml) => expectLoadsOrFailsCleanly({ yaml })),
       { numRuns: 500 },
     );
   });
 
-  test('in place of one line of a good file is an answer', () => {
+  test('loads or fails cleanly in place of one line of a valid file', () => {
     const line = fc.integer({ min: 1, max: 16 });
-    fc.assert(fc.property(line, fc.string({ maxLength: 40 }), (at, text) => holds({ yaml: goodYaml({ [at]: text }) })));
+    fc.assert(
+      fc.property(line, fc.string({ maxLength: 40 }), (at, text) =>
+        expectLoadsOrFailsCleanly({ yaml: goodYaml({ [at]: text }) }),
+      ),
+    );
   });
 
-  test('is an answer as .env', () => {
-    fc.assert(fc.property(fc.string({ unit: 'binary', maxLength: 200 }), (dotEnv) => holds({ dotEnv })));
+  test('loads or fails cleanly as .env', () => {
+    fc.assert(
+      fc.property(fc.string({ unit: 'binary', maxLength: 200 }), (dotEnv) => expectLoadsOrFailsCleanly({ dotEnv })),
+    );
   });
 
-  test('that is written as a quoted value of .env comes back', () => {
+  test('is read back unchanged from a quoted .env value', () => {
     const value = fc.string({ minLength: 1 }).filter((text) => !/['\r\n]/.test(text));
     fc.assert(
       fc.property(value, (text) => {

@@ -5,26 +5,26 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { nodeFiles } from '../../src/config/files.ts';
 import { findKeyProblem } from '../../src/config/key-file.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temporary-directory.ts';
-import { errorsOf, goodYaml, load, PRIVATE_KEY } from './support.ts';
+import { loadErrors, goodYaml, load, PRIVATE_KEY } from './support.ts';
 
-describe('key files, on a real file system with real keys', () => {
+describe('SSH key files on a real file system', () => {
   let folder: TemporaryDirectory;
   beforeEach(() => {
     folder = makeTemporaryDirectory();
   });
   afterEach(() => folder.remove());
 
-  const problemOf = (name: string) => findKeyProblem(nodeFiles, join(folder.path, name))?.text;
-  const generate = (name: string, passphrase: string, ...more: readonly string[]): void => {
-    execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', passphrase, '-f', join(folder.path, name), ...more]);
+  const keyError = (name: string) => findKeyProblem(nodeFiles, join(folder.path, name))?.text;
+  const generate = (name: string, passphrase: string, ...extraArgs: readonly string[]): void => {
+    execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', passphrase, '-f', join(folder.path, name), ...extraArgs]);
   };
 
-  test('a key without a passphrase is fine', () => {
+  test('a key without a passphrase is accepted', () => {
     generate('good', '');
-    expect(problemOf('good')).toBeUndefined();
+    expect(keyError('good')).toBeUndefined();
   });
 
-  test('a key with a passphrase is refused, in both formats', () => {
+  test('a key with a passphrase is refused in both OpenSSH and PEM format', () => {
     generate('openssh', 'secret');
     execFileSync('ssh-keygen', [
       '-q',
@@ -39,63 +39,63 @@ describe('key files, on a real file system with real keys', () => {
       '-f',
       join(folder.path, 'pem'),
     ]);
-    expect(problemOf('openssh')).toContain('has a passphrase');
-    expect(problemOf('pem')).toContain('has a passphrase');
+    expect(keyError('openssh')).toContain('has a passphrase');
+    expect(keyError('pem')).toContain('has a passphrase');
   });
 
-  test('the public half is refused', () => {
+  test('a public key is refused', () => {
     generate('half', '');
     chmodSync(join(folder.path, 'half.pub'), 0o600);
-    expect(problemOf('half.pub')).toContain('is a public key');
+    expect(keyError('half.pub')).toContain('is a public key');
   });
 
-  test('a key that others may read is refused with its mode', () => {
+  test('a key that other users can read is refused, and the error shows its mode', () => {
     generate('open', '');
     chmodSync(join(folder.path, 'open'), 0o640);
-    expect(problemOf('open')).toContain('(mode 0640)');
+    expect(keyError('open')).toContain('(mode 0640)');
   });
 
-  test('a missing file, a folder and another file are refused', () => {
+  test('a missing file, a directory and a file that is not a key are refused', () => {
     mkdirSync(join(folder.path, 'folder'));
     writeFileSync(join(folder.path, 'text'), 'hello\n', { mode: 0o600 });
-    expect(problemOf('none')).toContain('There is no key file');
-    expect(problemOf('folder')).toContain('not a regular file');
-    expect(problemOf('text')).toContain('holds no private key');
+    expect(keyError('none')).toContain('There is no key file');
+    expect(keyError('folder')).toContain('not a regular file');
+    expect(keyError('text')).toContain('holds no private key');
   });
 });
 
-describe('files that clusters.yaml names', () => {
-  test('a key that is missing, open to others or unreadable is an error at its line', () => {
+describe('files referenced by clusters.yaml', () => {
+  test('a key that is missing, readable by others or unreadable is an error at its line', () => {
     const yaml = goodYaml();
-    const at = (file: { text: string; mode?: number; readable?: boolean; own?: boolean }) =>
-      errorsOf({ yaml, files: { '/home/op/.ssh/lockstep': file } });
-    expect(errorsOf({ yaml: goodYaml({ 8: '      key: /none' }) })).toEqual([
+    const errorsFor = (file: { text: string; mode?: number; readable?: boolean; own?: boolean }) =>
+      loadErrors({ yaml, files: { '/home/op/.ssh/lockstep': file } });
+    expect(loadErrors({ yaml: goodYaml({ 8: '      key: /none' }) })).toEqual([
       '8 clusters.prod.ssh.key: There is no key file /none.',
     ]);
-    expect(at({ text: PRIVATE_KEY, mode: 0o644 })[0]).toContain(
+    expect(errorsFor({ text: PRIVATE_KEY, mode: 0o644 })[0]).toContain(
       '8 clusters.prod.ssh.key: The key file /home/op/.ssh/lockstep may be read by others',
     );
-    expect(at({ text: PRIVATE_KEY, mode: 0o640 })).toHaveLength(1);
-    expect(at({ text: PRIVATE_KEY, readable: false })[0]).toContain('may not be read by this user');
+    expect(errorsFor({ text: PRIVATE_KEY, mode: 0o640 })).toHaveLength(1);
+    expect(errorsFor({ text: PRIVATE_KEY, readable: false })[0]).toContain('may not be read by this user');
   });
 
-  test('a key of another user may be open to the group by which we read it, as SSH itself has it', () => {
+  test('a key owned by another user may be group-readable, as in OpenSSH', () => {
     const yaml = goodYaml();
-    const at = (mode: number) =>
-      errorsOf({ yaml, files: { '/home/op/.ssh/lockstep': { text: PRIVATE_KEY, mode, own: false } } });
-    expect(at(0o440)).toEqual([]);
-    expect(at(0o444)[0]).toContain('may be read by others');
+    const errorsFor = (mode: number) =>
+      loadErrors({ yaml, files: { '/home/op/.ssh/lockstep': { text: PRIVATE_KEY, mode, own: false } } });
+    expect(errorsFor(0o440)).toEqual([]);
+    expect(errorsFor(0o444)[0]).toContain('may be read by others');
   });
 
-  test('a known_hosts that is not there yet is a warning that names lockstep trust', () => {
+  test('a missing known_hosts file causes a warning that suggests lockstep trust', () => {
     const result = load({ yaml: goodYaml({ 9: '      knownHosts: /none' }) });
     expect(result.ok ? result.value.warnings : []).toMatchObject([
       { line: 9, next: 'Run lockstep trust with the name of the cluster.' },
     ]);
   });
 
-  test('a known_hosts that may not be read is an error', () => {
+  test('an unreadable known_hosts file is an error', () => {
     const files = { '/home/op/.ssh/known_hosts': { text: '', readable: false } };
-    expect(errorsOf({ yaml: goodYaml(), files })[0]).toContain('9 clusters.prod.ssh.knownHosts: ');
+    expect(loadErrors({ yaml: goodYaml(), files })[0]).toContain('9 clusters.prod.ssh.knownHosts: ');
   });
 });

@@ -3,17 +3,17 @@ import { readSystemdSettings } from '../../src/config/supervisor.ts';
 
 const BASE = { PATH: '/bin', NOTIFY_SOCKET: '/run/systemd/notify', DISCORD_BOT_TOKEN: 'secret' };
 
-test('without a socket nobody supervises', () => {
+test('systemd is not detected without NOTIFY_SOCKET', () => {
   expect(readSystemdSettings(7, { PATH: '/bin', WATCHDOG_USEC: '1000000' })).toBeNull();
 });
 
-test('the program that speaks to systemd gets no secret', () => {
+test('the environment passed to the systemd notifier contains no secrets', () => {
   const { environment, watchdogMs } = readSystemdSettings(7, BASE);
   expect(environment).toEqual({ PATH: '/bin', NOTIFY_SOCKET: '/run/systemd/notify' });
   expect(watchdogMs).toBeNull();
 });
 
-test('a watchdog counts when it is meant for this process', () => {
+test('the watchdog is enabled unless WATCHDOG_PID names another process', () => {
   expect(readSystemdSettings(7, { ...BASE, WATCHDOG_USEC: '180000000' })?.watchdogMs).toBe(180_000);
   expect(readSystemdSettings(7, { ...BASE, WATCHDOG_USEC: '180000000', WATCHDOG_PID: '7' })?.watchdogMs).toBe(180_000);
   expect(readSystemdSettings(7, { ...BASE, WATCHDOG_USEC: '180000000', WATCHDOG_PID: '8' })?.watchdogMs).toBeNull();

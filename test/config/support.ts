@@ -1,4 +1,4 @@
-/** Loading a configuration whose files are texts in memory; nothing of this machine is read. */
+/** Helpers that load a configuration from in-memory files, without reading the real file system. */
 import type { ConfigFiles } from '../../src/config/files.ts';
 import { type Config, loadConfig, type LoadOptions } from '../../src/config/load.ts';
 import type { ConfigProblem } from '../../src/config/problem.ts';
@@ -6,13 +6,13 @@ import type { Result } from '../../src/domain/common/result.ts';
 import { decodeTextFile } from '../../src/domain/common/text-file.ts';
 
 interface FakeFile {
-  /** Bytes where the encoding matters. */
+  /** The file contents. Pass bytes to test a specific encoding. */
   readonly text: string | Uint8Array;
   readonly mode?: number;
   readonly readable?: boolean;
-  /** Of the user who runs Lockstep. */
+  /** Whether the file belongs to the user who runs Lockstep. */
   readonly own?: boolean;
-  /** On a file system that is mounted read-only. */
+  /** Whether the file is on a read-only file system. */
   readonly fixed?: boolean;
 }
 
@@ -20,13 +20,18 @@ type Writers = ReturnType<ConfigFiles['writers']>;
 
 export const PRIVATE_KEY = '-----BEGIN RSA PRIVATE KEY-----\nMIIE\n-----END RSA PRIVATE KEY-----\n';
 
-/** What a good configuration finds: a key that is ours alone, and a known_hosts file. */
-const MACHINE: Readonly<Record<string, FakeFile>> = {
+/**
+ * The files that a valid configuration refers to: a private key that only its owner can read, and a known_hosts file.
+ */
+const DEFAULT_FILES: Readonly<Record<string, FakeFile>> = {
   '/home/op/.ssh/lockstep': { text: PRIVATE_KEY },
   '/home/op/.ssh/known_hosts': { text: '', mode: 0o644 },
 };
 
-function filesOf(files: Readonly<Record<string, FakeFile>>, writers: Readonly<Record<string, Writers>>): ConfigFiles {
+function createFakeFiles(
+  files: Readonly<Record<string, FakeFile>>,
+  writers: Readonly<Record<string, Writers>>,
+): ConfigFiles {
   return {
     read: (path) => {
       const file = files[path];
@@ -45,12 +50,12 @@ function filesOf(files: Readonly<Record<string, FakeFile>>, writers: Readonly<Re
   };
 }
 
-export interface Loaded {
+export interface LoadInput {
   readonly yaml?: string | Uint8Array;
   readonly dotEnv?: string | Uint8Array;
   readonly env?: Readonly<Record<string, string>>;
   readonly files?: Readonly<Record<string, FakeFile>>;
-  /** Who may write which path, where others than its owner may. */
+  /** For each path that is writable by more than its owner, who else can write to it. */
   readonly writers?: Readonly<Record<string, Writers>>;
   readonly options?: Partial<LoadOptions>;
 }
@@ -62,35 +67,38 @@ export function load({
   files,
   writers = {},
   options,
-}: Loaded): Result<Config, readonly ConfigProblem[]> {
-  const texts: Record<string, FakeFile> = { ...MACHINE, ...files };
-  if (yaml !== undefined) texts['/etc/lockstep/clusters.yaml'] = { text: yaml };
-  if (dotEnv !== undefined) texts['/etc/lockstep/.env'] = { text: dotEnv };
+}: LoadInput): Result<Config, readonly ConfigProblem[]> {
+  const allFiles: Record<string, FakeFile> = { ...DEFAULT_FILES, ...files };
+  if (yaml !== undefined) allFiles['/etc/lockstep/clusters.yaml'] = { text: yaml };
+  if (dotEnv !== undefined) allFiles['/etc/lockstep/.env'] = { text: dotEnv };
   return loadConfig({
     env: { HOME: '/home/op', ...env },
     cwd: '/etc/lockstep',
     clusters: yaml === undefined ? 'none' : 'required',
-    files: filesOf(texts, writers),
+    files: createFakeFiles(allFiles, writers),
     ...options,
   });
 }
 
-export function requireConfig(loaded: Loaded): Config {
-  const result = load(loaded);
+export function requireConfig(input: LoadInput): Config {
+  const result = load(input);
   if (!result.ok) throw new Error(JSON.stringify(result.error, null, 2));
   return result.value;
 }
 
-/** The errors as `line where: text`, or nothing when it loads. */
-export function errorsOf(loaded: Loaded): readonly string[] {
-  const result = load(loaded);
+/** Loads the configuration and returns its errors as `line where: text`. Returns an empty list if it is valid. */
+export function loadErrors(input: LoadInput): readonly string[] {
+  const result = load(input);
   if (result.ok) return [];
   return result.error
     .filter((problem) => problem.severity === 'error')
     .map((problem) => `${problem.line ?? '-'} ${problem.where}: ${problem.text}`);
 }
 
-/** A good file; `lines` replaces lines by number (1-based), an empty text takes the line out but keeps the numbers. */
+/**
+ * Returns a valid clusters.yaml. `lines` replaces lines by their 1-based number; an empty string blanks a line without
+ * changing the numbering.
+ */
 export function goodYaml(lines: Readonly<Record<number, string>> = {}): string {
   const good = [
     'clusters:', // 1

@@ -1,4 +1,4 @@
-/** What the environment says of the terminal. */
+/** Detecting terminal capabilities from the environment. */
 import { expect, test } from 'vitest';
 import { readTerminal } from '../../src/config/terminal.ts';
 
@@ -12,6 +12,6 @@ test.each([
   ['a pipe', false, { TERM }, { hasColours: false, hasCursor: false }],
   ['a pipe with FORCE_COLOR', false, { TERM, FORCE_COLOR: '1' }, { hasColours: true, hasCursor: false }],
   ['FORCE_COLOR=0', true, { TERM, FORCE_COLOR: '0' }, { hasColours: false, hasCursor: true }],
-])('%s', (_name, isTTY, environment, terminal) => {
+])('detects color and cursor support for %s', (_name, isTTY, environment, terminal) => {
   expect(readTerminal({ isTTY }, environment)).toEqual(terminal);
 });

@@ -1,14 +1,17 @@
-/** What the cluster contract expects of each scenario: findings with their members, then the plan or the refusal. */
+/**
+ * The expected results of the cluster contract for each scenario: the findings with their members, and the plan or the
+ * refusal.
+ */
 import type { FindingKind } from '../../src/domain/finding/finding-kinds.ts';
 import type { UpdateCheckResult } from '../../src/domain/observation/offer.ts';
 import type { RefusalCode } from '../../src/domain/plan/refusal.ts';
 import type { Strategy } from '../../src/domain/strategies/index.ts';
 
-type Seen = readonly (readonly [FindingKind, ...string[]])[];
+type ExpectedFindings = readonly (readonly [FindingKind, ...string[]])[];
 
 export interface Expected {
-  readonly findings: Seen;
-  /** Strategy and the members of each stage, or the codes of the refusal. */
+  readonly findings: ExpectedFindings;
+  /** Either the strategy and the members of each stage, or the refusal codes. */
   readonly plan: { readonly strategy: Strategy; readonly stages: readonly string[] } | readonly RefusalCode[];
 }
 
@@ -138,8 +141,8 @@ export const EXPECTED: Readonly<Record<string, Expected>> = {
   'refresh-in-progress': { findings: [['refresh-in-progress', 'm2']], plan: ['refresh-in-progress', 'in-step'] },
 };
 
-/** What snapd says on each member that the store has for it. */
-export const OFFERS: Readonly<Record<string, UpdateCheckResult>> = {
+/** The update that snapd is expected to report on every member, by scenario. */
+export const EXPECTED_UPDATES: Readonly<Record<string, UpdateCheckResult>> = {
   healthy: { kind: 'up-to-date' },
   'newer-in-channel': { kind: 'offered', version: '5.0.2-838e1b2', revision: '502' },
 };
@@ -148,11 +151,14 @@ export interface Repair {
   readonly scenario: string;
   readonly line: string;
   readonly strategy: Strategy;
-  /** Who approves, and how; bob's plain approval unless said. */
+  /** The approver and the command that they send. Defaults to a plain `approve` from bob. */
   readonly approval?: readonly [person: string, line: string];
-  /** Findings afterwards, when it is not `in-step`. */
+  /** The findings expected after the recovery. Defaults to `in-step` (healthy). */
   readonly after?: readonly FindingKind[];
-  /** Members whose LXD waits and, before the fix, ends at no signal but the last one. Instances go on. */
+  /**
+   * Members whose LXD is waiting for the others and, in versions before the upstream fix, only exits on SIGKILL. Their
+   * instances keep running.
+   */
   readonly killed?: readonly string[];
 }
 
@@ -165,7 +171,7 @@ export const REPAIRS: readonly Repair[] = [
   { scenario: 'stale-while-serving', line: '', strategy: 'sql-live' },
   { scenario: 'downgraded-one', line: '', strategy: 'align-revision' },
   { scenario: 'upgrade-waiting', line: '', strategy: 'align-revision' },
-  // The one that is ahead goes back, and a change of snapd hangs on it.
+  // The member with the newer LXD is downgraded while a snapd change is stuck on it.
   {
     scenario: 'upgrade-waiting',
     line: '--strategy align-revision --to 5.21.2',

@@ -1,6 +1,6 @@
 /**
- * Contract of a cluster that Lockstep is tried on: the same scenario gives the same findings, the same plan and the same end,
- * whether its members are simulated or real. Owns what is expected per scenario; a caller brings a cluster into the scenario.
+ * The contract for test clusters: a scenario must produce the same findings, plan and outcome whether the members are
+ * simulated or real. The contract defines the expected results, and the caller puts a cluster into the scenario.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -23,13 +23,16 @@ import { createLockstep } from '../../src/bootstrap.ts';
 import type { ChatPort } from '../../src/ports/chat.ts';
 import { createProber } from '../../src/probe/probe.ts';
 import type { Prober } from '../../src/probe/probe.ts';
-import { SILENT } from '../support/silent-log.ts';
-import { EXPECTED, OFFERS, REPAIRS } from './cluster-expected.ts';
+import { SILENT_LOG } from '../support/silent-log.ts';
+import { EXPECTED, EXPECTED_UPDATES, REPAIRS } from './cluster-expected.ts';
 import type { Expected, Repair } from './cluster-expected.ts';
-import { offersOf } from './offers.ts';
+import { fetchMemberUpdates } from './offers.ts';
 
 interface ContractCluster {
-  /** A clusters.yaml with one cluster of m1, m2 and m3; console:alice may operate, console:bob may approve. */
+  /**
+   * The path of a clusters.yaml that defines one cluster with the members m1, m2 and m3, console:alice as an operator
+   * and console:bob as an approver.
+   */
   readonly config: string;
   dispose(): Promise<void>;
 }
@@ -38,39 +41,43 @@ export type MakeCluster = (scenario: string) => Promise<ContractCluster>;
 
 const MAX_PROBES = 4;
 
-/** Reads only. `scenarios`: those to look at; all when left out. */
-export function testLooks(name: string, make: MakeCluster, scenarios: readonly string[] = Object.keys(EXPECTED)): void {
-  describe(`${name}: the cluster contract`, () => {
-    const parts = { clock: createClock(), timers: createTimers(), log: SILENT };
-    const transport = createSshTransport(parts);
+/** Registers the read-only contract tests, which probe and plan. `scenarios` defaults to all scenarios. */
+export function testDiagnosisContract(
+  name: string,
+  makeCluster: MakeCluster,
+  scenarios: readonly string[] = Object.keys(EXPECTED),
+): void {
+  describe(`${name}: cluster contract for diagnosis`, () => {
+    const deps = { clock: createClock(), timers: createTimers(), log: SILENT_LOG };
+    const transport = createSshTransport(deps);
     const ids = createIds();
-    const prober = createProber({ ...parts, transport, ids, releases: releaseTable, patterns: logPatterns });
+    const prober = createProber({ ...deps, transport, ids, releases: releaseTable, patterns: logPatterns });
     afterAll(() => transport.close());
 
-    test.each(scenarios)('%s is seen and planned for what it is', async (scenario) => {
+    test.each(scenarios)('produces the expected findings and plan for %s', async (scenario) => {
       const expected = EXPECTED[scenario];
-      if (expected === undefined) throw new Error(`nothing is expected of ${scenario}`);
-      await using(make, scenario, async ({ config }) => {
+      if (expected === undefined) throw new Error(`no expected result is defined for ${scenario}`);
+      await withCluster(makeCluster, scenario, async ({ config }) => {
         expect(await probeAndPlan(prober, requireCluster(config))).toEqual(expected);
       });
     });
 
-    test.each(Object.entries(OFFERS).filter(([scenario]) => scenarios.includes(scenario)))(
-      '%s: each member says what its channel offers',
-      async (scenario, offer) => {
-        await using(make, scenario, async ({ config }) => {
+    test.each(Object.entries(EXPECTED_UPDATES).filter(([scenario]) => scenarios.includes(scenario)))(
+      '%s: reports the available update on every member',
+      async (scenario, update) => {
+        await withCluster(makeCluster, scenario, async ({ config }) => {
           const cluster = requireCluster(config);
-          expect(await offersOf(cluster)).toEqual(cluster.members.map(() => offer));
+          expect(await fetchMemberUpdates(cluster)).toEqual(cluster.members.map(() => update));
         });
       },
     );
   });
 }
 
-export function testRepairs(name: string, make: MakeCluster, repairs = REPAIRS): void {
-  describe(`${name}: the cluster contract`, () => {
-    test.each(repairs)('$scenario is brought back in step by $strategy', async (repair) => {
-      await using(make, repair.scenario, async ({ config }) => {
+export function testRecoveryContract(name: string, makeCluster: MakeCluster, repairs = REPAIRS): void {
+  describe(`${name}: cluster contract for recovery`, () => {
+    test.each(repairs)('recovers $scenario with $strategy', async (repair) => {
+      await withCluster(makeCluster, repair.scenario, async ({ config }) => {
         const { strategy, end, after } = await repairCluster(config, repair);
         expect({ strategy, end, after }).toEqual({
           strategy: repair.strategy,
@@ -82,14 +89,14 @@ export function testRepairs(name: string, make: MakeCluster, repairs = REPAIRS):
   });
 }
 
-async function using(
-  make: MakeCluster,
+async function withCluster(
+  makeCluster: MakeCluster,
   scenario: string,
-  act: (cluster: ContractCluster) => Promise<void>,
+  body: (cluster: ContractCluster) => Promise<void>,
 ): Promise<void> {
-  const cluster = await make(scenario);
+  const cluster = await makeCluster(scenario);
   try {
-    await act(cluster);
+    await body(cluster);
   } finally {
     await cluster.dispose();
   }
@@ -103,7 +110,10 @@ export function requireCluster(config: string): ClusterConfig {
   return cluster;
 }
 
-/** Probes again only where the commands do: what is expected plays no part in it. */
+/**
+ * Probes the cluster and plans a recovery. Like the real commands, it repeats the probe only if the result is
+ * inconclusive, regardless of what the test expects.
+ */
 async function probeAndPlan(prober: Prober, cluster: ClusterConfig): Promise<Expected> {
   for (let attempt = 1; ; attempt += 1) {
     const observation = await prober.probe(cluster);
@@ -121,52 +131,55 @@ async function probeAndPlan(prober: Prober, cluster: ClusterConfig): Promise<Exp
       },
       STEP_TYPES,
     );
-    const seen: Expected = {
+    const actual: Expected = {
       findings: diagnosis.findings.map(({ kind, members }) => [kind, ...members]),
       plan:
         planned.kind === 'refusal'
           ? planned.reasons.map(({ code }) => code)
-          : { strategy: planned.plan.strategy, stages: planned.plan.stages.map(({ steps }) => stageText(steps)) },
+          : { strategy: planned.plan.strategy, stages: planned.plan.stages.map(({ steps }) => formatStage(steps)) },
     };
     const result = { observation, diagnosis };
     const isInconclusive =
       isProbeIncomplete(result) ||
       (planned.kind === 'refusal' && isRefusalInconclusive(listRefusalCodes(planned), result));
-    if (attempt === MAX_PROBES || !isInconclusive) return seen;
+    if (attempt === MAX_PROBES || !isInconclusive) return actual;
   }
 }
 
-function stageText(steps: readonly { readonly id: string; readonly member: string }[]): string {
+function formatStage(steps: readonly { readonly id: string; readonly member: string }[]): string {
   return [steps[0]?.id ?? '', ...steps.map(({ member }) => member)].join(' ');
 }
 
-interface Repaired {
+interface RepairResult {
   readonly strategy: string | null;
   readonly end: string | null;
-  /** Kinds of the findings afterwards. */
+  /** The kinds of the findings after the recovery. */
   readonly after: readonly string[];
 }
 
-/** As people do it: alice asks, bob approves, alice looks again. */
-export async function repairCluster(config: string, repair: Repair): Promise<Repaired> {
+/**
+ * Runs a recovery through the chat commands: alice requests it, the approver (bob by default) approves it, and alice
+ * checks the status.
+ */
+export async function repairCluster(config: string, repair: Repair): Promise<RepairResult> {
   const cluster = requireCluster(config);
   const dataDir = mkdtempSync(join(tmpdir(), 'lockstep-contract-'));
-  const said: JsonOutput[] = [];
+  const messages: JsonOutput[] = [];
   const lockstep = await createLockstep({
     clusters: [cluster],
     dataDir,
     agentSocket: null,
-    log: SILENT,
+    log: SILENT_LOG,
     codeVersion: 'contract',
     command: 'contract',
-    chats: [recordingChat(said)],
+    chats: [createRecordingChat(messages)],
     minEditMs: 0,
     helpNotes: [],
     localChecks: async () => [],
   });
   if (!lockstep.ok) throw new Error(lockstep.error.text);
   const running = lockstep.value;
-  const say = async (name: string, text: string): Promise<void> => {
+  const sendCommand = async (name: string, text: string): Promise<void> => {
     await running.handle({
       deliveryId: running.deps.ids.messageId(),
       person: { platform: 'console', id: name, displayName: name, groups: [], osUser: 'tester' },
@@ -178,36 +191,36 @@ export async function repairCluster(config: string, repair: Repair): Promise<Rep
     await running.outboxIdle();
   };
   try {
-    await say('alice', `recover ${cluster.name} ${repair.line} --reason contract`);
-    await say(...(repair.approval ?? (['bob', 'approve'] as const)));
-    const run = lastOf(said, 'run');
-    await say('alice', `status ${cluster.name}`);
-    const after = lastOf(said, 'status')?.findings.map(({ kind }) => kind) ?? [];
-    return { strategy: lastOf(said, 'plan')?.strategy ?? null, end: run?.state ?? null, after };
+    await sendCommand('alice', `recover ${cluster.name} ${repair.line} --reason contract`);
+    await sendCommand(...(repair.approval ?? (['bob', 'approve'] as const)));
+    const run = findLastOfKind(messages, 'run');
+    await sendCommand('alice', `status ${cluster.name}`);
+    const after = findLastOfKind(messages, 'status')?.findings.map(({ kind }) => kind) ?? [];
+    return { strategy: findLastOfKind(messages, 'plan')?.strategy ?? null, end: run?.state ?? null, after };
   } finally {
     await running.stop();
     rmSync(dataDir, { recursive: true, force: true });
   }
 }
 
-function lastOf<Kind extends JsonOutput['kind']>(
-  said: readonly JsonOutput[],
+function findLastOfKind<Kind extends JsonOutput['kind']>(
+  messages: readonly JsonOutput[],
   kind: Kind,
 ): Extract<JsonOutput, { kind: Kind }> | undefined {
-  return said.findLast((data): data is Extract<JsonOutput, { kind: Kind }> => data.kind === kind);
+  return messages.findLast((data): data is Extract<JsonOutput, { kind: Kind }> => data.kind === kind);
 }
 
-function recordingChat(said: JsonOutput[]): ChatPort {
+function createRecordingChat(messages: JsonOutput[]): ChatPort {
   let count = 0;
   return {
     platform: 'console',
     async post(_address, { data }) {
       count += 1;
-      if (data !== null) said.push(data);
+      if (data !== null) messages.push(data);
       return { kind: 'delivered', externalId: `c${count}` };
     },
     async edit(_address, externalId, { data }) {
-      if (data !== null) said.push(data);
+      if (data !== null) messages.push(data);
       return { kind: 'delivered', externalId };
     },
   };

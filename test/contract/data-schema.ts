@@ -1,6 +1,7 @@
 /**
- * The `data` of outgoing messages as schemas: exact keys, closed unions, null for what isn't known. Written from the contract, not
- * from the types, so that a slip in either shows. Held against everything that tests see printed.
+ * Strict schemas for the `data` of outgoing messages: exact keys, closed unions, and null for unknown values. They are
+ * written from the JSON contract instead of derived from the types, so that a mistake in either one is caught. Tests
+ * validate the JSON output that they capture against these schemas.
  */
 import { z } from 'zod';
 import { FINDING_KINDS } from '../../src/domain/finding/finding-kinds.ts';
@@ -12,19 +13,19 @@ import { RUN_STATES, STEP_STATES } from '../../src/domain/run/run.ts';
 import { MEMBER_STATES, TIMELINE_KINDS } from '../../src/domain/timeline/timeline.ts';
 
 const text = z.string().min(1);
-const at = z.string().regex(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/);
+const timestamp = z.string().regex(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/);
 const count = z.int().min(0);
 const runId = z.string().regex(/^r[0-9a-z]{6}$/);
 const severity = z.enum(['info', 'warning', 'critical']);
 const strategy = z.enum(STRATEGIES);
 const names = z.array(text);
-const head = { kind: z.enum(FINDING_KINDS), severity, members: names, title: text };
+const findingFields = { kind: z.enum(FINDING_KINDS), severity, members: names, title: text };
 
 const status = z.strictObject({
   kind: z.literal('status'),
   cluster: text,
-  findings: z.array(z.strictObject(head)).min(1),
-  rows: z.strictObject({ source: z.enum(['live', 'disk']), member: text, at }).nullable(),
+  findings: z.array(z.strictObject(findingFields)).min(1),
+  rows: z.strictObject({ source: z.enum(['live', 'disk']), member: text, at: timestamp }).nullable(),
   members: z.array(
     z.strictObject({
       name: text,
@@ -49,13 +50,13 @@ const explanation = z.strictObject({
   findings: z
     .array(
       z.strictObject({
-        ...head,
+        ...findingFields,
         cause: text,
         evidence: z.array(
           z.strictObject({
             member: text,
             source: z.enum(['log', 'row', 'binary', 'api', 'snap', 'ssh']),
-            at: at.nullable(),
+            at: timestamp.nullable(),
             text,
           }),
         ),
@@ -93,8 +94,8 @@ const plan = z.strictObject({
   cluster: text,
   strategy,
   digest: z.string().regex(/^[0-9a-f]{64}$/),
-  expiresAt: at.nullable(),
-  startsAt: at.nullable(),
+  expiresAt: timestamp.nullable(),
+  startsAt: timestamp.nullable(),
   recommended: z.boolean(),
   alternatives: z.array(z.strictObject({ strategy, possible: z.boolean(), why: text })),
   steps: z
@@ -125,7 +126,7 @@ const runFields = { run: runId, cluster: text, strategy, state: z.enum(RUN_STATE
 const run = z.strictObject({
   kind: z.literal('run'),
   ...runFields,
-  startsAt: at.nullable(),
+  startsAt: timestamp.nullable(),
   steps: z.array(z.strictObject({ id: text, member: text, state: z.enum(STEP_STATES) })).min(1),
   backups: z
     .array(
@@ -143,7 +144,10 @@ const run = z.strictObject({
   outputs: z.array(z.strictObject({ id: text, member: text, text: z.string().nullable() })).optional(),
 });
 
-const runs = z.strictObject({ kind: z.literal('runs'), runs: z.array(z.strictObject({ ...runFields, at })) });
+const runs = z.strictObject({
+  kind: z.literal('runs'),
+  runs: z.array(z.strictObject({ ...runFields, at: timestamp })),
+});
 
 const doctor = z.strictObject({
   kind: z.literal('doctor'),
@@ -168,13 +172,13 @@ const incidentFields = {
   state: z.enum(INCIDENT_STATES),
   lead: text.nullable(),
   origin: z.enum(INCIDENT_ORIGINS),
-  openedAt: at,
+  openedAt: timestamp,
   openedBy: text,
-  acknowledgedAt: at.nullable(),
+  acknowledgedAt: timestamp.nullable(),
   acknowledgedBy: text.nullable(),
-  mitigatedAt: at.nullable(),
+  mitigatedAt: timestamp.nullable(),
   mitigatedBy: text.nullable(),
-  resolvedAt: at.nullable(),
+  resolvedAt: timestamp.nullable(),
   resolvedBy: text.nullable(),
   reopens: count,
   summary: text.nullable(),
@@ -191,9 +195,9 @@ const timeline = z.strictObject({
   entries: z.array(
     z.strictObject({
       sequence: z.int().min(1),
-      happenedAt: at,
-      since: at.nullable(),
-      recordedAt: at,
+      happenedAt: timestamp,
+      since: timestamp.nullable(),
+      recordedAt: timestamp,
       kind: z.enum(TIMELINE_KINDS),
       cluster: text.nullable(),
       run: runId.nullable(),
@@ -222,8 +226,8 @@ const watch = z.strictObject({
       on: z.boolean(),
       everySeconds: z.number().positive().nullable(),
       setBy: text.nullable(),
-      mutedUntil: at.nullable(),
-      lastLookAt: at.nullable(),
+      mutedUntil: timestamp.nullable(),
+      lastLookAt: timestamp.nullable(),
       inTrouble: z.boolean(),
       flaps: count,
       incident: incidentId.nullable(),
@@ -249,9 +253,9 @@ export const DATA_SCHEMA = z.discriminatedUnion('kind', [
   watch,
 ]);
 
-/** One line of the console with `--json`. */
+/** One line of console output in `--json` mode. */
 export const LINE_SCHEMA = z.strictObject({
-  at,
+  at: timestamp,
   kind: z.enum(['post', 'edit']),
   id: text,
   thread: text.nullable(),

@@ -1,4 +1,7 @@
-/** What each member of a cluster says that the store has for it, asked as the watch asks: over SSH, with the real text. */
+/**
+ * Asks each cluster member which LXD update the snap store has for it, the same way that monitoring does: over SSH,
+ * with the real script.
+ */
 import { createSshTransport } from '../../src/adapters/ssh/transport.ts';
 import { createClock } from '../../src/adapters/system/clock.ts';
 import { createIds } from '../../src/adapters/system/ids.ts';
@@ -6,12 +9,12 @@ import { createTimers } from '../../src/adapters/system/timers.ts';
 import type { ClusterConfig } from '../../src/domain/observation/cluster.ts';
 import type { UpdateCheckResult } from '../../src/domain/observation/offer.ts';
 import { createUpdateReader } from '../../src/probe/offers.ts';
-import { SILENT } from '../support/silent-log.ts';
+import { SILENT_LOG } from '../support/silent-log.ts';
 
-/** In configuration order. */
-export function offersOf(cluster: ClusterConfig): Promise<readonly UpdateCheckResult[]> {
-  const parts = { clock: createClock(), timers: createTimers(), log: SILENT };
-  const reader = createUpdateReader({ connect: () => createSshTransport(parts), ids: createIds() });
+/** Returns one result per member, in configuration order. */
+export function fetchMemberUpdates(cluster: ClusterConfig): Promise<readonly UpdateCheckResult[]> {
+  const deps = { clock: createClock(), timers: createTimers(), log: SILENT_LOG };
+  const checker = createUpdateReader({ connect: () => createSshTransport(deps), ids: createIds() });
   const { signal } = new AbortController();
-  return Promise.all(cluster.members.map((member) => reader.read(cluster, member, signal)));
+  return Promise.all(cluster.members.map((member) => checker.read(cluster, member, signal)));
 }

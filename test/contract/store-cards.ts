@@ -1,4 +1,4 @@
-/** The store's contract: cards, which are the outbox. */
+/** Store contract tests for cards, which form the outbox. */
 import { expect, test } from 'vitest';
 import type { Store } from '../../src/ports/store.ts';
 import { aCard, ADDRESS, aDraft, anEntry, aRun, RUN_A, T0 } from './store-fixtures.ts';
@@ -6,7 +6,7 @@ import { aCard, ADDRESS, aDraft, anEntry, aRun, RUN_A, T0 } from './store-fixtur
 export function cardContract(get: () => Store): void {
   const draftOnly = () => get().draftRun(aDraft(aRun(), { cards: [] }));
 
-  test('a new card is due at once, and comes back as it was given', async () => {
+  test('stores a new card unchanged and makes it due immediately', async () => {
     await draftOnly();
     const added = await get().addCard({ ...aCard('c1'), address: { ...ADDRESS, user: 'u', thread: 't' } });
     expect(added).toEqual({
@@ -26,7 +26,7 @@ export function cardContract(get: () => Store): void {
     expect(await get().findCard('c2')).toBeNull();
   });
 
-  test('adding the same card again changes nothing', async () => {
+  test('ignores a card that is added a second time', async () => {
     await draftOnly();
     await get().addCard(aCard('c1'));
     await get().touchCard('c1');
@@ -34,7 +34,7 @@ export function cardContract(get: () => Store): void {
     expect(await get().pendingCards()).toBe(1);
   });
 
-  test('a delivery settles the revision that was delivered, not a newer one', async () => {
+  test('marks only the delivered revision as delivered, so that a newer revision stays pending', async () => {
     await draftOnly();
     await get().addCard(aCard('c1'));
     await get().touchCard('c1');
@@ -46,7 +46,7 @@ export function cardContract(get: () => Store): void {
     expect(await get().pendingCards()).toBe(0);
   });
 
-  test('an answer that comes late does not take a newer delivery back', async () => {
+  test('does not lower the delivered revision when an older delivery is recorded late', async () => {
     await draftOnly();
     await get().addCard(aCard('c1'));
     await get().touchCard('c1');
@@ -55,7 +55,7 @@ export function cardContract(get: () => Store): void {
     expect((await get().findCard('c1'))?.deliveredRevision).toBe(2);
   });
 
-  test('a failed delivery waits until its time, and a delivery clears the count', async () => {
+  test('delays a failed delivery until its retry time and resets the attempt count on success', async () => {
     await draftOnly();
     await get().addCard(aCard('c1'));
     await get().recordDeliveryFailure({ card: 'c1', notBefore: T0 + 500, gone: false, reason: '429' });
@@ -68,7 +68,7 @@ export function cardContract(get: () => Store): void {
     expect(await get().findCard('c1')).toMatchObject({ attempts: 0, notBefore: 0, lastFailure: null });
   });
 
-  test('a card whose place is gone is never due again', async () => {
+  test('never makes a card due again once its destination is gone', async () => {
     await draftOnly();
     await get().addCard(aCard('c1'));
     await get().recordDeliveryFailure({ card: 'c1', notBefore: 0, gone: true, reason: 'channel_not_found' });
@@ -77,7 +77,7 @@ export function cardContract(get: () => Store): void {
     expect(await get().pendingCards()).toBe(0);
   });
 
-  test('due cards come oldest first, a parent before its children', async () => {
+  test('lists due cards oldest first, with a parent before its children', async () => {
     await draftOnly();
     const [entry] = await get().appendTimeline([anEntry('milestone', { run: RUN_A })], T0);
     await get().addCard(aCard('root'));
@@ -89,7 +89,7 @@ export function cardContract(get: () => Store): void {
     expect((await get().listCards({ kind: 'run', run: RUN_A })).map((card) => card.id)).toEqual(['root']);
   });
 
-  test('an unknown card is a bug, not a silence', async () => {
+  test('throws for an unknown card', async () => {
     await expect(get().touchCard('none')).rejects.toThrow('none');
     await expect(get().recordDelivery({ card: 'none', revision: 1, externalId: 'x' })).rejects.toThrow('none');
     const failure = { card: 'none', notBefore: 0, gone: false, reason: 'x' };

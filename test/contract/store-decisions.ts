@@ -1,4 +1,4 @@
-/** The store's contract: approvals, rejections, expiry, and the buttons that carry them. */
+/** Store contract tests for approvals, rejections, expiry and the button tokens that they consume. */
 import { expect, test } from 'vitest';
 import type { DecisionResult, Store } from '../../src/ports/store.ts';
 import { aDraft, anApproval, anEntry, aRun, OTHER, RUN_A, RUN_B, T0 } from './store-fixtures.ts';
@@ -27,7 +27,7 @@ export function decisionContract(get: () => Store): void {
   const texts = async (): Promise<readonly string[]> =>
     (await get().listTimeline({ run: RUN_A })).map((entry) => entry.text).slice(1);
 
-  test('one approval of one decides, is recorded, and uses the button up', async () => {
+  test('approves a run with its single required approval, records it and consumes the button token', async () => {
     await get().draftRun(aDraft());
     const decided = await click('console:bob');
     expect(decided.kind).toBe('decided');
@@ -37,15 +37,15 @@ export function decisionContract(get: () => Store): void {
     expect((await get().findCard(`card-of-${RUN_A}`))?.revision).toBe(2);
   });
 
-  test('two clicks at the same moment decide once', async () => {
+  test('accepts only one of two simultaneous clicks', async () => {
     await get().draftRun(aDraft());
-    const answers = await Promise.all([click('console:bob'), click('slack:U1')]);
-    expect(answers.map((answer) => answer.kind).sort()).toEqual(['decided', 'not-pending']);
+    const results = await Promise.all([click('console:bob'), click('slack:U1')]);
+    expect(results.map((result) => result.kind).sort()).toEqual(['decided', 'not-pending']);
     expect((await get().findRun(RUN_A))?.approvals).toHaveLength(1);
     expect(await texts()).toHaveLength(1);
   });
 
-  test('two approvals must be of different people, and the button lives until the second', async () => {
+  test('requires two approvals to come from different users and keeps the token valid until the second', async () => {
     await get().draftRun(aDraft());
     expect((await click('console:bob', { required: 2 })).kind).toBe('recorded');
     expect((await get().findAction(TOKEN))?.consumedAt).toBeNull();
@@ -58,7 +58,7 @@ export function decisionContract(get: () => Store): void {
     expect(await texts()).toEqual(['approve console:bob', 'approve slack:U1']);
   });
 
-  test('a recorded approval raises the revision of the card', async () => {
+  test('increments the card revision when an approval is recorded, but not for a duplicate', async () => {
     await get().draftRun(aDraft());
     await click('console:bob', { required: 2 });
     expect((await get().findCard(`card-of-${RUN_A}`))?.revision).toBe(2);
@@ -66,7 +66,7 @@ export function decisionContract(get: () => Store): void {
     expect((await get().findCard(`card-of-${RUN_A}`))?.revision).toBe(2);
   });
 
-  test('one rejection decides, with its reason, even by who approved before', async () => {
+  test('rejects a run on a single rejection and stores the reason, even if that user approved earlier', async () => {
     await get().draftRun(aDraft());
     await click('console:bob', { required: 2 });
     const decided = await click('console:bob', { required: 2, decision: 'reject', reason: 'not now' });
@@ -78,7 +78,7 @@ export function decisionContract(get: () => Store): void {
     expect(await get().findActiveRun(aRun().cluster)).toBeNull();
   });
 
-  test('a click at the moment of expiry is too late, and ends the run', async () => {
+  test('expires the run on a click at exactly the expiry time', async () => {
     await get().draftRun(aDraft());
     const late = await click('console:bob', { at: aRun().expiresAt });
     expect(late).toMatchObject({
@@ -90,12 +90,12 @@ export function decisionContract(get: () => Store): void {
     expect(await texts()).toEqual([expect.stringContaining('expired')]);
   });
 
-  test('a click just before the expiry counts', async () => {
+  test('accepts a click just before the expiry time', async () => {
     await get().draftRun(aDraft());
     expect((await click('console:bob', { at: aRun().expiresAt - 1 })).kind).toBe('decided');
   });
 
-  test('every pending run whose time is over expires, once', async () => {
+  test('expires each overdue pending run exactly once', async () => {
     await get().draftRun(aDraft());
     await get().draftRun(aDraft(aRun({ id: RUN_B, cluster: OTHER, expiresAt: T0 + 2_000_000 })));
     expect(await get().expireRuns(aRun().expiresAt - 1)).toEqual([]);
@@ -108,13 +108,13 @@ export function decisionContract(get: () => Store): void {
     expect((await get().findCard(`card-of-${RUN_B}`))?.revision).toBe(1);
   });
 
-  test('an approved run does not expire', async () => {
+  test('does not expire an approved run', async () => {
     await get().draftRun(aDraft());
     await click('console:bob');
     expect(await get().expireRuns(aRun().expiresAt + 1)).toEqual([]);
   });
 
-  test('a token of another run is not used up', async () => {
+  test('does not consume a token that belongs to another run', async () => {
     await get().draftRun(aDraft());
     await get().draftRun(aDraft(aRun({ id: RUN_B, cluster: OTHER })));
     const record = anApproval('console:bob');

@@ -1,4 +1,7 @@
-/** Small valid values for tests of anything that keeps runs: a plan with one stage on two members, its run, entries and cards. */
+/**
+ * Minimal valid fixtures for tests that store runs: a plan with one stage on two members, and its run, timeline entries
+ * and cards.
+ */
 import { requireClusterName, requireMemberName, requireRunId, type RunId } from '../../src/domain/common/ids.ts';
 import { createRun } from '../../src/domain/run/new-run.ts';
 import type { Plan } from '../../src/domain/plan/plan.ts';
@@ -27,7 +30,7 @@ const STEPS: readonly PlanStep[] = [M1, M2].map((member) => ({
   timeoutMs: 10_000,
 }));
 
-function planFor(run: RunId): Plan {
+function buildPlan(run: RunId): Plan {
   return {
     run,
     cluster: PROD,
@@ -49,7 +52,7 @@ export function aRun(changes: Partial<Run> = {}): Run {
   const id = changes.id ?? RUN_A;
   const drafted = createRun({
     id,
-    plan: planFor(id),
+    plan: buildPlan(id),
     compiled: STEPS.map((step) => ({ id: step.id, member: step.member, text: `echo 'é' "$1"` })),
     requestedBy: 'console:alice',
     requesterDescribedAs: 'console:alice (OS user alice)',

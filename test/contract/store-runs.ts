@@ -1,4 +1,4 @@
-/** The store's contract: drafting, listing, state changes, steps, abort. */
+/** Store contract tests for runs: drafting, listing, state changes, steps and abort requests. */
 import { expect, test } from 'vitest';
 import { requireRunId } from '../../src/domain/common/ids.ts';
 import type { Run } from '../../src/domain/run/run.ts';
@@ -18,9 +18,9 @@ import {
   STEP,
   T0,
 } from './store-fixtures.ts';
-import { because } from '../support/why.ts';
+import { textExplanation } from '../support/why.ts';
 
-function toState(changes: Partial<StateChange>): StateChange {
+function aStateChange(changes: Partial<StateChange>): StateChange {
   return { run: RUN_A, from: ['approved'], to: 'running', at: T0 + 5000, explanation: null, entries: [], ...changes };
 }
 
@@ -32,12 +32,12 @@ async function approve(store: Store, run: Run = aRun()): Promise<void> {
 
 async function start(store: Store): Promise<void> {
   await approve(store);
-  await store.changeState(toState({}));
+  await store.changeState(aStateChange({}));
 }
 
 const INTENT = { run: RUN_A, step: STEP, member: M1, at: T0 + 6000, entries: [] };
 
-function outcome(changes: Partial<StepChange>): StepChange {
+function aStepOutcome(changes: Partial<StepChange>): StepChange {
   return {
     ...INTENT,
     state: 'done',
@@ -50,7 +50,7 @@ function outcome(changes: Partial<StepChange>): StepChange {
 }
 
 export function runContract(get: () => Store): void {
-  test('a drafted run comes back as it was given', async () => {
+  test('stores a drafted run unchanged', async () => {
     const run = aRun({ reason: 'because \u{1f680} "x"', approvals: [] });
     expect(await get().draftRun(aDraft(run))).toEqual({ ok: true, value: run });
     expect(await get().findRun(RUN_A)).toEqual(run);
@@ -59,14 +59,14 @@ export function runContract(get: () => Store): void {
     expect(await get().findRun(RUN_B)).toBeNull();
   });
 
-  test('a draft brings its entries, actions and cards along', async () => {
+  test('stores the timeline entries, button actions and cards of a draft', async () => {
     await get().draftRun(aDraft());
     expect((await get().listTimeline({ run: RUN_A })).map((entry) => entry.kind)).toEqual(['plan-drafted']);
     expect(await get().findAction(`token-of-${RUN_A}`)).toEqual({ ...anAction(`token-of-${RUN_A}`), consumedAt: null });
     expect((await get().dueCards(T0)).map((card) => card.id)).toEqual([`card-of-${RUN_A}`]);
   });
 
-  test('a second run on a cluster is refused with the holder, and leaves nothing behind', async () => {
+  test('refuses a second run on a cluster, returns the active run and stores nothing', async () => {
     await get().draftRun(aDraft());
     const refused = await get().draftRun(aDraft(aRun({ id: RUN_B })));
     expect(refused).toEqual({ ok: false, error: aRun() });
@@ -76,20 +76,20 @@ export function runContract(get: () => Store): void {
     expect(await get().listTimeline({ run: RUN_B })).toEqual([]);
   });
 
-  test('of two drafts at the same moment one wins', async () => {
+  test('accepts only one of two simultaneous drafts', async () => {
     const drafts = [aDraft(), aDraft(aRun({ id: RUN_B }))];
-    const answers = await Promise.all(drafts.map((draft) => get().draftRun(draft)));
-    expect(answers.filter((answer) => answer.ok)).toHaveLength(1);
+    const results = await Promise.all(drafts.map((draft) => get().draftRun(draft)));
+    expect(results.filter((result) => result.ok)).toHaveLength(1);
   });
 
-  test('another cluster has its own run, and an ended run makes room', async () => {
+  test('allows a run on another cluster, and a new run once the previous one has ended', async () => {
     await get().draftRun(aDraft());
     expect((await get().draftRun(aDraft(aRun({ id: RUN_B, cluster: OTHER })))).ok).toBe(true);
-    await get().changeState(toState({ from: ['awaiting-approval'], to: 'rejected' }));
+    await get().changeState(aStateChange({ from: ['awaiting-approval'], to: 'rejected' }));
     expect((await get().draftRun(aDraft(aRun({ id: requireRunId('rcccccc') })))).ok).toBe(true);
   });
 
-  test('a draft that fails half-way leaves nothing behind', async () => {
+  test('rolls back a draft that fails partway through', async () => {
     const broken = aDraft(aRun(), { actions: [anAction('same'), anAction('same')] });
     await expect(get().draftRun(broken)).rejects.toThrow();
     expect(await get().findRun(RUN_A)).toBeNull();
@@ -97,10 +97,10 @@ export function runContract(get: () => Store): void {
     expect(await get().pendingCards()).toBe(0);
   });
 
-  test('runs are listed newest first, by cluster, by state, up to a limit', async () => {
+  test('lists runs newest first and filters them by cluster, state and limit', async () => {
     await get().draftRun(aDraft(aRun({ id: RUN_A, createdAt: T0 })));
     await get().draftRun(aDraft(aRun({ id: RUN_B, cluster: OTHER, createdAt: T0 + 1 })));
-    await get().changeState(toState({ from: ['awaiting-approval'], to: 'rejected' }));
+    await get().changeState(aStateChange({ from: ['awaiting-approval'], to: 'rejected' }));
     const ids = async (query: Parameters<Store['listRuns']>[0]) => (await get().listRuns(query)).map((run) => run.id);
     expect(await ids({})).toEqual([RUN_B, RUN_A]);
     expect(await ids({ limit: 1 })).toEqual([RUN_B]);
@@ -111,61 +111,61 @@ export function runContract(get: () => Store): void {
     expect(await ids({ cluster: PROD, states: ['awaiting-approval'] })).toEqual([]);
   });
 
-  test('a state change outside of `from` is refused and changes nothing', async () => {
+  test('refuses a state change if the run is not in one of the expected states, and changes nothing', async () => {
     await get().draftRun(aDraft());
     const head = await get().timelineHead();
-    const refused = await get().changeState(toState({ entries: [anEntry('no')] }));
+    const refused = await get().changeState(aStateChange({ entries: [anEntry('no')] }));
     expect(refused).toEqual({ ok: false, error: aRun() });
     expect(await get().findRun(RUN_A)).toEqual(aRun());
     expect(await get().timelineHead()).toEqual(head);
   });
 
-  test('a transition that the run machine does not know throws and changes nothing', async () => {
+  test('throws on a transition that the state machine does not allow, and changes nothing', async () => {
     await get().draftRun(aDraft());
-    const wrong = toState({ from: ['awaiting-approval'], to: 'succeeded', entries: [anEntry('no')] });
+    const wrong = aStateChange({ from: ['awaiting-approval'], to: 'succeeded', entries: [anEntry('no')] });
     await expect(get().changeState(wrong)).rejects.toThrow('awaiting-approval');
     expect((await get().findRun(RUN_A))?.state).toBe('awaiting-approval');
     expect(await get().listTimeline({})).toHaveLength(1);
   });
 
-  test('starting, pausing, resuming and ending set their times, explanation and resumes', async () => {
+  test('updates the timestamps, explanation and resume count as a run starts, pauses, resumes and ends', async () => {
     await start(get());
     expect(await get().findRun(RUN_A)).toMatchObject({ state: 'running', startedAt: T0 + 5000, endedAt: null });
-    const pause = toState({
+    const pause = aStateChange({
       from: ['running'],
       to: 'paused',
       at: T0 + 6000,
-      explanation: because('Look.'),
+      explanation: textExplanation('Look.'),
       actions: [anAction('t')],
     });
     expect(await get().changeState(pause)).toMatchObject({
       ok: true,
-      value: { explanation: because('Look.'), endedAt: null },
+      value: { explanation: textExplanation('Look.'), endedAt: null },
     });
     expect((await get().findAction('t'))?.run).toBe(RUN_A);
-    const resumed = await get().changeState(toState({ from: ['paused'], at: T0 + 7000, countResume: true }));
+    const resumed = await get().changeState(aStateChange({ from: ['paused'], at: T0 + 7000, countResume: true }));
     expect(resumed).toMatchObject({ ok: true, value: { startedAt: T0 + 5000, explanation: null, resumes: 1 } });
-    await get().changeState(toState({ from: ['running'], to: 'succeeded', at: T0 + 8000 }));
+    await get().changeState(aStateChange({ from: ['running'], to: 'succeeded', at: T0 + 8000 }));
     expect(await get().findRun(RUN_A)).toMatchObject({ state: 'succeeded', endedAt: T0 + 8000 });
-    await get().changeState(toState({ from: ['succeeded'], to: 'rolled-back', at: T0 + 9000 }));
+    await get().changeState(aStateChange({ from: ['succeeded'], to: 'rolled-back', at: T0 + 9000 }));
     expect(await get().findRun(RUN_A)).toMatchObject({ state: 'rolled-back', endedAt: T0 + 8000 });
   });
 
-  test('every change of a run raises the revision of its cards alone', async () => {
+  test("increments the revision of only the run's own cards on every change", async () => {
     await start(get());
     await get().draftRun(aDraft(aRun({ id: RUN_B, cluster: OTHER })));
     await get().addCard(aCard('second'));
     const before = await get().listCards({ kind: 'run', run: RUN_A });
     await get().recordIntent(INTENT);
-    await get().recordOutcome(outcome({}));
+    await get().recordOutcome(aStepOutcome({}));
     await get().requestAbort({ run: RUN_A, by: 'console:bob', at: T0, entries: [] });
-    await get().changeState(toState({ from: ['running'], to: 'aborted' }));
+    await get().changeState(aStateChange({ from: ['running'], to: 'aborted' }));
     const after = await get().listCards({ kind: 'run', run: RUN_A });
     expect(after.map((card) => card.revision)).toEqual(before.map((card) => card.revision + 4));
     expect((await get().findCard(`card-of-${RUN_B}`))?.revision).toBe(1);
   });
 
-  test('an intent marks one step of one member as started and counts the attempt', async () => {
+  test('marks one step on one member as started and counts the attempt when an intent is recorded', async () => {
     await start(get());
     const run = await get().recordIntent({ ...INTENT, entries: [anEntry('starts', { run: RUN_A })] });
     if (!run.ok) throw new Error('refused');
@@ -180,11 +180,11 @@ export function runContract(get: () => Store): void {
     expect((await get().listTimeline({ run: RUN_A })).map((entry) => entry.text)).toContain('starts');
   });
 
-  test('an outcome keeps what came back; a new intent clears it', async () => {
+  test('stores the outcome of a step and clears it on a new intent', async () => {
     await start(get());
     await get().recordIntent(INTENT);
     const run = await get().recordOutcome(
-      outcome({ state: 'unknown', exitCode: null, note: { code: 'connection-lost' }, output: null }),
+      aStepOutcome({ state: 'unknown', exitCode: null, note: { code: 'connection-lost' }, output: null }),
     );
     expect(run.steps[0]).toMatchObject({
       state: 'unknown',
@@ -201,7 +201,7 @@ export function runContract(get: () => Store): void {
       endedAt: null,
       note: null,
     });
-    const done = await get().recordOutcome(outcome({ at: T0 + 9000 }));
+    const done = await get().recordOutcome(aStepOutcome({ at: T0 + 9000 }));
     expect(done.steps[0]).toMatchObject({
       state: 'done',
       endedAt: T0 + 9000,
@@ -212,52 +212,52 @@ export function runContract(get: () => Store): void {
     expect(await get().findRun(RUN_A)).toEqual(done);
   });
 
-  test('on whose word a step is done stays with it until it is sent again', async () => {
+  test('remembers who manually marked a step as done until the step is sent again', async () => {
     await start(get());
     await get().recordIntent(INTENT);
-    await get().recordOutcome(outcome({ takenBy: 'bob' }));
+    await get().recordOutcome(aStepOutcome({ takenBy: 'bob' }));
     expect((await get().findRun(RUN_A))?.steps[0]).toMatchObject({ state: 'done', takenBy: 'bob' });
     await get().recordIntent({ ...INTENT, at: T0 + 8000 });
-    await get().recordOutcome(outcome({ at: T0 + 9000 }));
+    await get().recordOutcome(aStepOutcome({ at: T0 + 9000 }));
     expect((await get().findRun(RUN_A))?.steps[0]).not.toHaveProperty('takenBy');
   });
 
-  test('a run that was accepted has ended, makes room for the next, and can be undone', async () => {
+  test('treats an accepted run as ended and allows it to be rolled back', async () => {
     await start(get());
-    await get().changeState(toState({ from: ['running'], to: 'accepted', at: T0 + 8000 }));
+    await get().changeState(aStateChange({ from: ['running'], to: 'accepted', at: T0 + 8000 }));
     expect(await get().findRun(RUN_A)).toMatchObject({ state: 'accepted', endedAt: T0 + 8000 });
     expect(await get().findActiveRun(PROD)).toBeNull();
-    expect((await get().changeState(toState({ from: ['accepted'], to: 'rolled-back' }))).ok).toBe(true);
+    expect((await get().changeState(aStateChange({ from: ['accepted'], to: 'rolled-back' }))).ok).toBe(true);
   });
 
-  test('no intent is recorded for a run that is not running, nor for a step that is not in it', async () => {
+  test('throws on an intent for a run that is not running or for an unknown step, and on an outcome without an intent', async () => {
     await approve(get());
     await expect(get().recordIntent(INTENT)).rejects.toThrow('approved');
-    await get().changeState(toState({}));
+    await get().changeState(aStateChange({}));
     await expect(get().recordIntent({ ...INTENT, step: '9-none' })).rejects.toThrow('9-none');
-    await expect(get().recordOutcome(outcome({}))).rejects.toThrow('pending');
+    await expect(get().recordOutcome(aStepOutcome({}))).rejects.toThrow('pending');
     await expect(get().recordIntent({ ...INTENT, run: RUN_B })).rejects.toThrow(RUN_B);
   });
 
-  test('no intent is recorded once an abort was asked for, whatever the engine knew', async () => {
+  test('refuses an intent after an abort was requested, even if the engine has not seen the request', async () => {
     await start(get());
-    const asked = await get().requestAbort({ run: RUN_A, by: 'console:bob', at: T0 + 5500, entries: [] });
+    const aborting = await get().requestAbort({ run: RUN_A, by: 'console:bob', at: T0 + 5500, entries: [] });
     const refused = await get().recordIntent({ ...INTENT, entries: [anEntry('starts', { run: RUN_A })] });
-    expect(refused).toEqual({ ok: false, error: asked });
-    expect(await get().findRun(RUN_A)).toEqual(asked);
+    expect(refused).toEqual({ ok: false, error: aborting });
+    expect(await get().findRun(RUN_A)).toEqual(aborting);
     expect((await get().listTimeline({ run: RUN_A })).map((entry) => entry.text)).not.toContain('starts');
   });
 
-  test('the first who asks for an abort is kept, and an ended run takes none', async () => {
+  test('keeps the first user who requested an abort and ignores requests for a run that has ended', async () => {
     await start(get());
-    const ask = (by: string) =>
+    const abortAs = (by: string) =>
       get().requestAbort({ run: RUN_A, by, at: T0 + 6000, entries: [anEntry(`abort ${by}`)] });
-    expect((await ask('console:bob')).abortRequestedBy).toBe('console:bob');
-    expect((await ask('console:eve')).abortRequestedBy).toBe('console:bob');
+    expect((await abortAs('console:bob')).abortRequestedBy).toBe('console:bob');
+    expect((await abortAs('console:eve')).abortRequestedBy).toBe('console:bob');
     const texts = (await get().listTimeline({})).map((entry) => entry.text);
     expect(texts.filter((text) => text.startsWith('abort'))).toEqual(['abort console:bob']);
     await get().draftRun(aDraft(aRun({ id: RUN_B, cluster: OTHER })));
-    await get().changeState(toState({ run: RUN_B, from: ['awaiting-approval'], to: 'rejected' }));
+    await get().changeState(aStateChange({ run: RUN_B, from: ['awaiting-approval'], to: 'rejected' }));
     const late = await get().requestAbort({ run: RUN_B, by: 'console:bob', at: T0, entries: [anEntry('late')] });
     expect(late).toMatchObject({ state: 'rejected', abortRequestedBy: null });
   });

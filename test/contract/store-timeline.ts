@@ -1,4 +1,4 @@
-/** The store's contract: the chained timeline, delivery ids, small facts. */
+/** Store contract tests for the hash-chained timeline, delivery IDs and key-value metadata. */
 import { expect, test } from 'vitest';
 import { GENESIS_HASH, verifyChain } from '../../src/domain/timeline/timeline-chain.ts';
 import type { Store } from '../../src/ports/store.ts';
@@ -7,7 +7,7 @@ import { aDraft, anEntry, M1, OTHER, PROD, RUN_A, T0 } from './store-fixtures.ts
 const DAY_MS = 86_400_000;
 
 export function timelineContract(get: () => Store): void {
-  test('entries are numbered from 1 without gaps and chained by hash', async () => {
+  test('numbers entries from 1 without gaps and chains them by hash', async () => {
     expect(await get().timelineHead()).toBeNull();
     const first = await get().appendTimeline([anEntry('one'), anEntry('two')], T0 + 5);
     const second = await get().appendTimeline([anEntry('three', { evidence: 'x\u0000y\n', member: M1 })], T0 + 6);
@@ -21,24 +21,24 @@ export function timelineContract(get: () => Store): void {
     expect(await get().findTimelineEntry(4)).toBeNull();
   });
 
-  test('entries of every kind of change are in the same chain', async () => {
+  test('adds the entries of a drafted run to the same chain as appended entries', async () => {
     await get().appendTimeline([anEntry('before')], T0);
     await get().draftRun(aDraft());
     await get().appendTimeline([anEntry('after')], T0);
     expect(verifyChain(await get().listTimeline({}))).toMatchObject({ kind: 'intact', entries: 3 });
   });
 
-  test('text that is not well-formed is kept so that the chain still holds', async () => {
+  test('keeps the chain valid when text contains lone surrogates', async () => {
     await get().appendTimeline([anEntry('half \ud800 a pair', { evidence: '\udc00' }), anEntry('next')], T0);
     expect(verifyChain(await get().listTimeline({}))).toMatchObject({ kind: 'intact', entries: 2 });
   });
 
-  test('appending nothing appends nothing', async () => {
+  test('does nothing when an empty list is appended', async () => {
     expect(await get().appendTimeline([], T0)).toEqual([]);
     expect(await get().timelineHead()).toBeNull();
   });
 
-  test('entries are listed by cluster and by run, oldest first, the newest within a limit', async () => {
+  test('lists entries oldest first, filters them by cluster and run, and keeps the newest when limited', async () => {
     await get().appendTimeline([anEntry('a'), anEntry('b', { cluster: OTHER }), anEntry('c', { run: RUN_A })], T0);
     await get().appendTimeline([anEntry('d', { cluster: null })], T0);
     const texts = async (query: Parameters<Store['listTimeline']>[0]) =>
@@ -55,26 +55,26 @@ export function timelineContract(get: () => Store): void {
     expect(await Promise.all(counts.map((query) => get().countTimeline(query)))).toEqual([4, 2, 1, 1, 1]);
   });
 
-  test('a delivery id is claimed once within a day', async () => {
+  test('allows a delivery ID to be claimed only once within a day', async () => {
     expect(await get().claimDelivery('e1', T0)).toBe(true);
     expect(await get().claimDelivery('e1', T0 + 1)).toBe(false);
     expect(await get().claimDelivery('e2', T0 + DAY_MS - 1)).toBe(true);
     expect(await get().claimDelivery('e1', T0 + DAY_MS - 1)).toBe(false);
   });
 
-  test('of many claims of one id at the same moment one is true', async () => {
-    const answers = await Promise.all(Array.from({ length: 20 }, () => get().claimDelivery('e1', T0)));
-    expect(answers.filter(Boolean)).toHaveLength(1);
+  test('grants only one of many simultaneous claims for a delivery ID', async () => {
+    const results = await Promise.all(Array.from({ length: 20 }, () => get().claimDelivery('e1', T0)));
+    expect(results.filter(Boolean)).toHaveLength(1);
   });
 
-  test('small facts are kept by key', async () => {
+  test('stores metadata by key', async () => {
     expect(await get().getMeta('installation')).toBeNull();
     await get().setMeta('installation', 'one');
     await get().setMeta('installation', 'two');
     expect(await get().getMeta('installation')).toBe('two');
   });
 
-  test('a store may be closed twice', async () => {
+  test('can be closed twice', async () => {
     await get().close();
     await get().close();
   });

@@ -1,6 +1,6 @@
 /**
- * The contract of the store port, as a suite that every implementation runs. Each test gets a store of its own, empty; the
- * maker's `dispose` closes it and removes what it left.
+ * The contract test suite that every implementation of the `Store` port must pass. Each test gets its own empty store,
+ * and the fixture's `dispose` closes that store and removes its files.
  */
 import { afterEach, beforeEach, describe } from 'vitest';
 import type { Store } from '../../src/ports/store.ts';
@@ -10,25 +10,25 @@ import { incidentContract } from './store-incidents.ts';
 import { runContract } from './store-runs.ts';
 import { timelineContract } from './store-timeline.ts';
 
-export interface MadeStore {
+export interface StoreFixture {
   readonly store: Store;
   dispose(): Promise<void>;
 }
 
-export function storeContract(name: string, makeStore: () => Promise<MadeStore>): void {
-  describe(`${name} keeps the store's contract`, () => {
-    let made: MadeStore;
+export function storeContract(name: string, makeStore: () => Promise<StoreFixture>): void {
+  describe(`${name} satisfies the store contract`, () => {
+    let fixture: StoreFixture;
     beforeEach(async () => {
-      made = await makeStore();
+      fixture = await makeStore();
     });
     afterEach(async () => {
-      await made.dispose();
+      await fixture.dispose();
     });
-    const get = (): Store => made.store;
+    const get = (): Store => fixture.store;
     describe('runs', () => runContract(get));
     describe('decisions', () => decisionContract(get));
     describe('cards', () => cardContract(get));
     describe('incidents', () => incidentContract(get));
-    describe('timeline and small facts', () => timelineContract(get));
+    describe('timeline and metadata', () => timelineContract(get));
   });
 }

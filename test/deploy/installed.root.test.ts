@@ -1,57 +1,58 @@
 /**
- * From nothing to a running service, by the lines of the manual as they stand there: the Debian package in a copy of this machine, with
- * the real systemd, and a rehearsal cluster that is called prod. There is no chat to reach: the service says so and stays.
+ * Follows the commands in `docs/setup.md` verbatim, from a fresh system to a running service. The Debian package is
+ * installed in a copy of this machine with the real systemd, and a simulated cluster is named prod. No chat platform is
+ * reachable, so the service logs that and keeps running.
  */
 import { spawnSync } from 'node:child_process';
 import { copyFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { pageNamed, ROOT } from '../docs/pages.ts';
-import { startOwnSystem, type OwnSystem } from '../support/own-system.ts';
+import { requirePage, ROOT } from '../docs/pages.ts';
+import { startIsolatedSystem, type IsolatedSystem } from '../support/own-system.ts';
 
-const [packaged, tried, copied, token, started] = pageNamed('setup.md')
+const [installCommands, checkCommands, copyCommands, tokenCommands, startCommands] = requirePage('setup.md')
   .blocks.filter(({ marks }) => marks.includes('for=installed'))
   .map(({ text }) => text);
 const packages = () => readdirSync(ROOT).filter((name) => name.endsWith('.deb'));
-let system: OwnSystem;
+let system: IsolatedSystem;
 
 beforeAll(async () => {
   for (const name of packages()) rmSync(join(ROOT, name));
-  system = await startOwnSystem();
+  system = await startIsolatedSystem();
 });
 afterAll(async () => {
   await system.close();
   for (const name of packages()) rmSync(join(ROOT, name));
 });
 
-function typed(text: string, input?: string): string {
-  const { code, said } = system.type(text, input);
+function runShell(text: string, input?: string): string {
+  const { code, said } = system.exec(text, input);
   expect(code, `${text}\n${said}`).toBe(0);
   return said;
 }
 
-const read = (path: string): string => readFileSync(system.place(path), 'utf8');
-const write = (path: string, text: string): void => writeFileSync(system.place(path), text);
+const read = (path: string): string => readFileSync(system.hostPath(path), 'utf8');
+const write = (path: string, text: string): void => writeFileSync(system.hostPath(path), text);
 
-test('the package is made and installed', () => {
-  const [install, make, apt] = packaged.split('\n');
+test('builds and installs the package', () => {
+  const [install, make, apt] = installCommands.split('\n');
   expect(install).toBe('npm ci');
-  const made = spawnSync('bash', ['-c', make], { cwd: ROOT, encoding: 'utf8' });
-  expect(made.status, made.stderr).toBe(0);
+  const build = spawnSync('bash', ['-c', make], { cwd: ROOT, encoding: 'utf8' });
+  expect(build.status, build.stderr).toBe(0);
   const [name] = packages();
-  copyFileSync(join(ROOT, name), system.place(`/root/${name}`));
-  typed(apt);
-  expect(typed('lockstep --version')).toMatch(/^\d+\.\d+\.\d+\n$/);
-  // Nobody has said yet which clusters there are.
-  expect(system.type('systemctl is-active lockstep').said).toBe('inactive\n');
+  copyFileSync(join(ROOT, name), system.hostPath(`/root/${name}`));
+  runShell(apt);
+  expect(runShell('lockstep --version')).toMatch(/^\d+\.\d+\.\d+\n$/);
+  // The service stays inactive because no cluster is configured yet.
+  expect(system.exec('systemctl is-active lockstep').said).toBe('inactive\n');
 });
 
-test('a cluster is tried from the command line', async () => {
-  system.begin('lockstep rehearsal --scenario healthy --dir /srv/members');
-  await expect.poll(() => system.type('test -e /srv/members/rehearsal.json').code, { timeout: 60_000 }).toBe(0);
+test('checks a cluster from the command line', async () => {
+  system.execInBackground('lockstep rehearsal --scenario healthy --dir /srv/members');
+  await expect.poll(() => system.exec('test -e /srv/members/rehearsal.json').code, { timeout: 60_000 }).toBe(0);
   const yaml = read('/srv/members/clusters.yaml');
   const key = /key: "(.*)"/.exec(yaml)?.[1] ?? '';
-  typed(`install -d -m 0700 .ssh && install -m 0600 '${key}' .ssh/lockstep`);
+  runShell(`install -d -m 0700 .ssh && install -m 0600 '${key}' .ssh/lockstep`);
   write(
     '/root/clusters.yaml',
     yaml
@@ -59,11 +60,11 @@ test('a cluster is tried from the command line', async () => {
       .replace(/key: ".*"/, 'key: ~/.ssh/lockstep')
       .replace(/knownHosts: ".*"/, 'knownHosts: ~/.ssh/known_hosts'),
   );
-  expect(typed(tried, 'yes\n')).toContain('✓');
+  expect(runShell(checkCommands, 'yes\n')).toContain('✓');
 });
 
-test('the service starts, looks at the cluster and tells its metrics', async () => {
-  typed(copied);
+test('the service starts, probes the cluster and exposes metrics', async () => {
+  runShell(copyCommands);
   const yaml = read('/etc/lockstep/clusters.yaml');
   write(
     '/etc/lockstep/clusters.yaml',
@@ -71,27 +72,30 @@ test('the service starts, looks at the cluster and tells its metrics', async () 
   );
   const secret = `${'a'.repeat(26)}.bbbbbb.${'c'.repeat(38)}`;
   write('/usr/local/bin/nano', `#!/bin/sh\necho ${secret} > "$1"\n`);
-  typed(`chmod +x /usr/local/bin/nano; ${token}`);
+  runShell(`chmod +x /usr/local/bin/nano; ${tokenCommands}`);
   write('/etc/lockstep/env', 'LOCKSTEP_METRICS_PORT=9464\n');
-  const { code, said: status } = system.type(started);
-  expect(code, `${status}${system.type('journalctl -u lockstep').said}`).toBe(0);
+  const { code, said: status } = system.exec(startCommands);
+  expect(code, `${status}${system.exec('journalctl -u lockstep').said}`).toBe(0);
   expect(status).toContain('Active: active (running)');
   expect(status).toContain('Status: "Nothing is under way."');
-  const metrics = () => system.type('curl -sS http://127.0.0.1:9464/metrics').said;
+  const metrics = () => system.exec('curl -sS http://127.0.0.1:9464/metrics').said;
   await expect.poll(metrics, { timeout: 120_000 }).toContain('lockstep_cluster_in_step{cluster="prod"} 1');
-  expect(typed('journalctl -u lockstep')).toContain('Discord is not connected');
-  expect(typed('systemctl reload lockstep && journalctl -u lockstep')).toContain('Reloaded. Clusters: prod.');
+  expect(runShell('journalctl -u lockstep')).toContain('Discord is not connected');
+  expect(runShell('systemctl reload lockstep && journalctl -u lockstep')).toContain('Reloaded. Clusters: prod.');
 });
 
-test('an update starts a running service anew', () => {
-  const process = () => typed('systemctl show --property MainPID --value lockstep');
+test('updating the package restarts a running service', () => {
+  const process = () => runShell('systemctl show --property MainPID --value lockstep');
   const before = process();
-  typed('apt-get install -y --reinstall ./lockstep_*.deb');
+  runShell('apt-get install -y --reinstall ./lockstep_*.deb');
   expect(process()).not.toBe(before);
-  expect(typed('systemctl is-active lockstep')).toBe('active\n');
+  expect(runShell('systemctl is-active lockstep')).toBe('active\n');
 });
 
-/** The folder belongs to root and everybody may write into it, with links to files that only the pod's group reads. */
+/**
+ * Imitates a Kubernetes Secret volume: a root-owned, world-writable folder with symlinks to files that the pod reads
+ * through its group.
+ */
 const SECRET = `mkdir -p /pod/data /pod/config
 mount -t tmpfs -o mode=2775,gid=10001 none /pod/data
 mount -t tmpfs -o mode=3777,gid=10001 none /pod/config
@@ -104,16 +108,16 @@ for file in clusters.yaml known_hosts key; do
 done
 mount -o remount,ro,bind /pod/config`;
 
-test('what Kubernetes mounts into a pod will do, for a user without any rights', () => {
-  typed(SECRET);
+test('an unprivileged user can run Lockstep with the volumes that Kubernetes mounts into a pod', () => {
+  runShell(SECRET);
   const environment = 'HOME=/ LOCKSTEP_CONFIG=/pod/config/clusters.yaml LOCKSTEP_DATA=/pod/data';
   const user = 'setpriv --reuid 10001 --regid 10001 --clear-groups --no-new-privs';
-  expect(typed(`cd /; ${user} env ${environment} lockstep doctor`)).toContain('✓  database');
+  expect(runShell(`cd /; ${user} env ${environment} lockstep doctor`)).toContain('✓  database');
 });
 
-test('the package is removed: what people wrote and what Lockstep kept stays', () => {
-  typed('apt-get purge -y lockstep');
-  expect(system.type('systemctl is-active lockstep').said).toBe('inactive\n');
-  expect(typed('ls /usr/lib/lockstep /usr/bin/lockstep 2>&1 || true')).not.toMatch(/^\//m);
-  typed('test -e /etc/lockstep/clusters.yaml && test -e /var/lib/lockstep/lockstep.db');
+test('purging the package keeps the configuration and the database', () => {
+  runShell('apt-get purge -y lockstep');
+  expect(system.exec('systemctl is-active lockstep').said).toBe('inactive\n');
+  expect(runShell('ls /usr/lib/lockstep /usr/bin/lockstep 2>&1 || true')).not.toMatch(/^\//m);
+  runShell('test -e /etc/lockstep/clusters.yaml && test -e /var/lib/lockstep/lockstep.db');
 });

@@ -1,4 +1,4 @@
-/** Commands in the README and the manual are commands that there are, with options that they take. `typed.long.test.ts` runs them. */
+/** Checks that the commands and options in the README and the docs exist. `examples.long.test.ts` runs them. */
 import { describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
 import { parseLine } from '../../src/app/parser/parse.ts';
@@ -7,13 +7,14 @@ import { PAGES } from './pages.ts';
 
 const blocks = PAGES.flatMap((page) => page.blocks);
 
-/** What stands for something that only the reader knows. */
+/** Sample values for the placeholders used in the docs. */
 const EXAMPLES = { RUN: 'r4k2x9a', ID: 'i4k2x9a', N: '2', NAME: 'healthy', HASH: 'f'.repeat(64) };
-const filledIn = (text) => text.replaceAll(/\b(?:RUN|ID|N|NAME|HASH)\b/g, (word) => EXAMPLES[word]);
+const fillPlaceholders = (text) =>
+  text.replaceAll(/\b(?:RUN|ID|N|NAME|HASH)\b/g, (placeholder) => EXAMPLES[placeholder]);
 
-describe('lines for the chat', () => {
-  const typed = PAGES.flatMap(({ name, codes }) =>
-    codes.filter(({ text }) => isForChat(text)).map(({ line, text }) => ({ where: `${name}:${line}`, text })),
+describe('chat commands', () => {
+  const inline = PAGES.flatMap(({ name, codes }) =>
+    codes.filter(({ text }) => isChatCommand(text)).map(({ line, text }) => ({ where: `${name}:${line}`, text })),
   );
   const inBlocks = blocks
     .filter(({ language }) => language === 'lxd')
@@ -21,22 +22,22 @@ describe('lines for the chat', () => {
       text.split('\n').map((each, at) => ({ where: `${page}:${line + at}`, text: each })),
     );
 
-  test.each([...typed, ...inBlocks].filter(({ text }) => !text.startsWith('/as ')))('$where: $text', ({ text }) => {
-    const parsed = parseLine(filledIn(text).replace(/ …$/, ''), COMMANDS, ['prod', 'rehearsal']);
-    // With nothing behind it, a command that has a form opens that.
+  test.each([...inline, ...inBlocks].filter(({ text }) => !text.startsWith('/as ')))('$where: $text', ({ text }) => {
+    const parsed = parseLine(fillPlaceholders(text).replace(/ …$/, ''), COMMANDS, ['prod', 'rehearsal']);
+    // A command that has a form opens the form when it is given no arguments.
     const hasForm = COMMANDS.some(({ name, form }) => form !== undefined && text === `/lxd ${name}`);
     expect(parsed).toMatchObject(hasForm ? { error: { code: 'missing-argument' } } : { ok: true });
   });
 });
 
-/** With its prefix, or a command's name with something behind it. */
-function isForChat(text) {
+/** Returns true if the text starts with a chat prefix, or is a command name followed by arguments. */
+function isChatCommand(text) {
   if (/^(?:\/lxd|@lockstep) /.test(text)) return true;
   const [first, ...more] = text.split(' ');
   return more.length > 0 && COMMANDS.some(({ name }) => name === first);
 }
 
-describe('lines for the shell', () => {
+describe('shell commands', () => {
   const usage = usageText();
   const codes = PAGES.flatMap(({ name, codes: all }) =>
     all.map(({ line, text }) => ({ where: `${name}:${line}`, text })),
@@ -48,7 +49,7 @@ describe('lines for the shell', () => {
     );
 
   test.each([...codes, ...lines].filter(({ text }) => /(?:^|\| )(?:npx )?lockstep /.test(text)))(
-    '$where: $text is in the help, with its options',
+    '$where: $text is listed in the help with its options',
     ({ text }) => {
       const [, command, rest = ''] = /lockstep (\S+)(.*)/.exec(text);
       if (command === '…') return;

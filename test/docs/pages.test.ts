@@ -1,4 +1,7 @@
-/** The README and the manual: links lead somewhere, generated parts are current, and what the code knows has its row. */
+/**
+ * Checks the README and the docs: links resolve, generated sections are up to date, and the reference tables match the
+ * code.
+ */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -7,14 +10,14 @@ import { FINDING_KINDS } from '../../src/domain/finding/finding-kinds.ts';
 import { REFUSAL_CODES } from '../../src/domain/plan/refusal.ts';
 import { STRATEGIES } from '../../src/domain/strategies/index.ts';
 import { GENERATED_PARTS, partNames, withGeneratedParts } from '../support/readme.ts';
-import { pageNamed, PAGES, ROOT } from './pages.ts';
-import { codesIn, rowsUnder } from './tables.ts';
+import { requirePage, PAGES, ROOT } from './pages.ts';
+import { listFirstColumnCodes, findTableRows } from './tables.ts';
 
-const README = pageNamed('README.md');
+const README = requirePage('README.md');
 const { scripts } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
 
 describe('every page', () => {
-  test('is linked from the README, which says what it is for', () => {
+  test('is linked from the README', () => {
     const linked = README.links.map(({ text }) => text);
     expect(PAGES.length).toBeGreaterThan(10);
     expect(PAGES.filter(({ name }) => name !== 'README.md' && !linked.includes(name)).map(({ name }) => name)).toEqual(
@@ -22,17 +25,15 @@ describe('every page', () => {
     );
   });
 
-  test('links only to files and headings that are there', () => {
+  test('links only to files and headings that exist', () => {
     const broken = PAGES.flatMap((page) =>
-      page.links
-        .filter(({ text }) => !leadsSomewhere(page, text))
-        .map(({ line, text }) => `${page.name}:${line} ${text}`),
+      page.links.filter(({ text }) => !isValidLink(page, text)).map(({ line, text }) => `${page.name}:${line} ${text}`),
     );
     expect(PAGES.flatMap(({ links }) => links).length).toBeGreaterThan(30);
     expect(broken).toEqual([]);
   });
 
-  test('has its generated parts as the code says now (npm run readme renews them)', () => {
+  test('has up-to-date generated sections (run npm run readme to update them)', () => {
     expect(PAGES.flatMap(({ text }) => partNames(text)).toSorted()).toEqual(Object.keys(GENERATED_PARTS).toSorted());
     for (const { name, text } of PAGES) expect(withGeneratedParts(text) === text, name).toBe(true);
   });
@@ -48,7 +49,7 @@ describe('every page', () => {
     expect(named.filter(({ path }) => !existsSync(join(ROOT, path)))).toEqual([]);
   });
 
-  test('names only scripts that exist', () => {
+  test('names only npm scripts that exist', () => {
     const named = PAGES.flatMap(({ text }) =>
       [...text.matchAll(/npm run (?:--silent )?([a-z:]+)/g)].map(([, name]) => name),
     );
@@ -57,8 +58,8 @@ describe('every page', () => {
   });
 });
 
-/** `https://…` is not asked. */
-function leadsSomewhere(page, link) {
+/** Returns true if the link's file and anchor exist. External URLs are not checked. */
+function isValidLink(page, link) {
   if (/^https?:/.test(link)) return true;
   const [path, anchor] = link.split('#');
   const file = path === '' ? page.path : resolve(dirname(page.path), path);
@@ -68,29 +69,29 @@ function leadsSomewhere(page, link) {
 }
 
 describe('the README', () => {
-  test('gives the two commands for a fresh machine, each on a line of its own', () => {
+  test('shows the demo and test commands for a fresh machine, each on its own line', () => {
     expect(README.text).toContain('\nnpm ci && npm run demo\n');
     expect(README.text).toContain('\nnpm ci && npm test\n');
   });
 
-  test('is two screens, and its picture is small', () => {
+  test('fits on two screens and has one small image', () => {
     expect(README.text.split('\n').length).toBeLessThan(75);
-    const pictures = README.links.map(({ text }) => text).filter((text) => /\.(?:png|svg|webp)$/.test(text));
-    expect(pictures).toHaveLength(1);
-    expect(statSync(join(ROOT, pictures[0])).size).toBeLessThan(100_000);
+    const images = README.links.map(({ text }) => text).filter((text) => /\.(?:png|svg|webp)$/.test(text));
+    expect(images).toHaveLength(1);
+    expect(statSync(join(ROOT, images[0])).size).toBeLessThan(100_000);
   });
 });
 
-describe('the page about recovery', () => {
-  const page = pageNamed('recovery.md');
+describe('recovery.md', () => {
+  const page = requirePage('recovery.md');
 
-  test('has a row for every kind of finding and every strategy, and none that is gone', () => {
-    expect(codesIn(rowsUnder(page, 'kind')).toSorted()).toEqual([...FINDING_KINDS].toSorted());
-    expect(codesIn(rowsUnder(page, 'strategy')).toSorted()).toEqual([...STRATEGIES].toSorted());
+  test('lists exactly the finding kinds and strategies that exist', () => {
+    expect(listFirstColumnCodes(findTableRows(page, 'kind')).toSorted()).toEqual([...FINDING_KINDS].toSorted());
+    expect(listFirstColumnCodes(findTableRows(page, 'strategy')).toSorted()).toEqual([...STRATEGIES].toSorted());
   });
 
-  test('explains every refusal: by the finding of that name, or in a row of its own', () => {
-    const own = codesIn(rowsUnder(page, 'code'));
+  test('explains every refusal code, either under the finding of the same name or in its own row', () => {
+    const own = listFirstColumnCodes(findTableRows(page, 'code'));
     const kinds: readonly string[] = FINDING_KINDS;
     expect(own.filter((code) => kinds.includes(code))).toEqual([]);
     expect([...own, ...REFUSAL_CODES.filter((code) => kinds.includes(code))].toSorted()).toEqual(
@@ -99,13 +100,13 @@ describe('the page about recovery', () => {
   });
 });
 
-test('the page about Discord invites the bot with exactly the permissions that it needs', () => {
-  const { text } = pageNamed('discord.md');
+test('discord.md invites the bot with exactly the permissions that it needs', () => {
+  const { text } = requirePage('discord.md');
   expect(/https:\/\/discord\.com\/oauth2\/authorize\?[^`\s]+/.exec(text)?.[0]).toBe(buildInviteUrl('APPLICATION_ID'));
   for (const { name } of REQUIRED_PERMISSIONS) expect(text.replaceAll(/\s+/g, ' ')).toContain(name);
 });
 
-test('no page speaks of this machine', () => {
+test('no page mentions a /work path or an issue number', () => {
   const found = PAGES.filter(({ text }) => /\/work\/|#\d{4,}/.test(text)).map(({ path }) => relative(ROOT, path));
   expect(found).toEqual([]);
 });

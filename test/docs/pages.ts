@@ -1,4 +1,6 @@
-/** The README and the pages under docs/, taken apart: headings, links, fenced blocks and inline code with their lines. */
+/**
+ * Parses the README and the pages under docs/ into headings, links, fenced blocks and inline code, with line numbers.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -9,48 +11,48 @@ interface Block {
   readonly page: string;
   readonly line: number;
   readonly language: string;
-  /** What stands behind the language, for the tests alone: readers don't see it. */
+  /** Annotations after the language in the opening fence. Tests use them, and they are not rendered. */
   readonly marks: readonly string[];
   readonly text: string;
 }
 
-interface Found {
+interface PageText {
   readonly page: string;
   readonly line: number;
   readonly text: string;
 }
 
 export interface Page {
-  /** `README.md`, `docs/setup.md`. */
+  /** Path relative to the repository root, such as `README.md` or `docs/setup.md`. */
   readonly name: string;
   readonly path: string;
   readonly text: string;
   readonly anchors: ReadonlySet<string>;
   readonly blocks: readonly Block[];
-  readonly links: readonly Found[];
-  /** Inline code. */
-  readonly codes: readonly Found[];
+  readonly links: readonly PageText[];
+  /** Inline code spans. */
+  readonly codes: readonly PageText[];
 }
 
-function names(): readonly string[] {
+function listPageNames(): readonly string[] {
   const pages = readdirSync(join(ROOT, 'docs')).filter((name) => name.endsWith('.md'));
   return ['README.md', ...pages.toSorted().map((name) => `docs/${name}`)];
 }
 
-export const PAGES: readonly Page[] = names().map((name) => {
+export const PAGES: readonly Page[] = listPageNames().map((name) => {
   const path = join(ROOT, name);
   return readPage(name, path, readFileSync(path, 'utf8'));
 });
 
-export function pageNamed(name: string): Page {
+export function requirePage(name: string): Page {
   const page = PAGES.find((each) => basename(each.name) === name);
-  if (page === undefined) throw new Error(`there is no page ${name}`);
+  if (page === undefined) throw new Error(`page not found: ${name}`);
   return page;
 }
 
 function readPage(name: string, path: string, text: string): Page {
   const blocks: Block[] = [];
-  const prose: Found[] = [];
+  const prose: PageText[] = [];
   let open: { readonly line: number; readonly info: string; readonly lines: string[] } | null = null;
   for (const [index, line] of text.split('\n').entries()) {
     const fence = /^\s*```(.*)$/.exec(line);
@@ -63,26 +65,29 @@ function readPage(name: string, path: string, text: string): Page {
       open = null;
     }
   }
-  if (open !== null) throw new Error(`${name}:${open.line}: this block is never closed`);
+  if (open !== null) throw new Error(`${name}:${open.line}: unclosed code block`);
   return {
     name,
     path,
     text,
     blocks,
-    anchors: anchorsOf(prose),
-    links: matchesOf(prose, /(?<!`)\]\(([^)\s]+)\)/g),
-    codes: matchesOf(prose, /(?<!`)`([^`]+)`(?!`)/g),
+    anchors: buildAnchors(prose),
+    links: findMatches(prose, /(?<!`)\]\(([^)\s]+)\)/g),
+    codes: findMatches(prose, /(?<!`)`([^`]+)`(?!`)/g),
   };
 }
 
-function matchesOf(prose: readonly Found[], pattern: RegExp): readonly Found[] {
+function findMatches(prose: readonly PageText[], pattern: RegExp): readonly PageText[] {
   return prose.flatMap((line) => [...line.text.matchAll(pattern)].map((match) => ({ ...line, text: match[1] ?? '' })));
 }
 
-/** As GitHub makes them: lower case, punctuation gone, spaces as hyphens, a number behind a second one of the same name. */
-function anchorsOf(prose: readonly Found[]): ReadonlySet<string> {
+/**
+ * Builds heading anchors as GitHub does: lowercase, no punctuation, hyphens for spaces, and a numeric suffix for
+ * duplicates.
+ */
+function buildAnchors(prose: readonly PageText[]): ReadonlySet<string> {
   const anchors = new Set<string>();
-  const seen = new Map<string, number>();
+  const slugCounts = new Map<string, number>();
   for (const { text } of prose) {
     const heading = /^#{1,6}\s+(.*)$/.exec(text)?.[1];
     if (heading === undefined) continue;
@@ -91,8 +96,8 @@ function anchorsOf(prose: readonly Found[]): ReadonlySet<string> {
       .toLowerCase()
       .replaceAll(/[^\p{L}\p{N}\s_-]/gu, '')
       .replaceAll(' ', '-');
-    const count = seen.get(slug) ?? 0;
-    seen.set(slug, count + 1);
+    const count = slugCounts.get(slug) ?? 0;
+    slugCounts.set(slug, count + 1);
     anchors.add(count === 0 ? slug : `${slug}-${count}`);
   }
   return anchors;

@@ -1,16 +1,19 @@
-/** The tables of a page. */
+/** Reads the Markdown tables of a documentation page. */
 import type { Page } from './pages.ts';
 
-/** Cells of every row of the tables whose first column has that name; with `heading` only of the one under it. */
-export function rowsUnder({ text }: Page, first: string, heading?: string): readonly (readonly string[])[] {
+/**
+ * Returns the rows of all tables whose first column is titled `first`. If `heading` is given, only that section is
+ * searched.
+ */
+export function findTableRows({ text }: Page, first: string, heading?: string): readonly (readonly string[])[] {
   const lines = text.split('\n');
   const from = heading === undefined ? 0 : lines.findIndex((line) => /^#+ /.test(line) && line.endsWith(` ${heading}`));
-  if (from === -1) throw new Error(`there is no heading ${heading ?? ''}`);
+  if (from === -1) throw new Error(`heading not found: ${heading ?? ''}`);
   const rows: (readonly string[])[] = [];
   let isInside = false;
   for (const line of lines.slice(from + 1)) {
     if (heading !== undefined && /^#/.test(line)) break;
-    const cells = line.startsWith('|') ? cellsOf(line) : null;
+    const cells = line.startsWith('|') ? splitCells(line) : null;
     if (cells === null) isInside = false;
     else if (isInside && !/^-+$/.test(cells[0] ?? '')) rows.push(cells);
     else if (cells[0] === first) isInside = true;
@@ -18,14 +21,14 @@ export function rowsUnder({ text }: Page, first: string, heading?: string): read
   return rows;
 }
 
-function cellsOf(line: string): readonly string[] {
+function splitCells(line: string): readonly string[] {
   return line
     .slice(1, -1)
     .split(/(?<!\\)\|/)
     .map((cell) => cell.trim());
 }
 
-/** The codes in the first cell of each row. */
-export function codesIn(rows: readonly (readonly string[])[]): readonly string[] {
+/** Returns the inline code spans in the first cell of each row. */
+export function listFirstColumnCodes(rows: readonly (readonly string[])[]): readonly string[] {
   return rows.flatMap(([first = '']) => [...first.matchAll(/`([^`]+)`/g)].map(([, code = '']) => code));
 }

@@ -1,13 +1,14 @@
 /**
- * Commands in the README and the manual are typed as they stand there, by somebody who has just arrived: a home of its own, the files that
- * the pages name, and one rehearsal cluster that is called prod. What needs more (`needs=…` behind the block's language) is left out.
+ * Runs the commands in the README and the docs verbatim, as a new user would: with a fresh home directory, the files
+ * that the docs mention, and one simulated cluster named prod. Blocks annotated with `needs=…` after the language are
+ * skipped.
  */
 import { spawn } from 'node:child_process';
 import { chmodSync, cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ensureSimulator, stopSimulator } from '../../src/simulator/ensure.ts';
-import { launch, linesOf } from '../e2e/cli.ts';
+import { launch, parseOutputLines } from '../e2e/cli.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 import { PAGES, ROOT } from './pages.ts';
 
@@ -17,27 +18,29 @@ const blocks = PAGES.flatMap((page) => page.blocks).filter(
 );
 const named = (each) => [`${each.page}:${each.line}`, each] as const;
 
-/** There was no run to abort, or no incident to resolve. */
-/** After a plan that an earlier page took back minutes ago, a bare `approve` asks which one is meant. */
-function isTidyingUp({ reasons }) {
+/**
+ * Returns true for refusals caused by the cleanup between blocks. Either there was no run to abort or incident to
+ * resolve, or `approve` without a run ID is ambiguous because a plan from an earlier page was canceled minutes ago.
+ */
+function isCleanupRefusal({ reasons }) {
   return reasons.every(({ code }) => code === 'no-pending-run' || code === 'ambiguous-run');
 }
 
-describe.skipIf(process.platform !== 'linux')('typed as they stand', () => {
+describe.skipIf(process.platform !== 'linux')('documented commands', () => {
   const scratch = makeTemporaryDirectory();
   const home = join(scratch.path, 'home');
   const config = join(scratch.path, 'clusters.yaml');
 
   beforeAll(async () => {
     const command = [process.execPath, CLI];
-    const rehearsal = await ensureSimulator({
+    const simulator = await ensureSimulator({
       dir: join(scratch.path, 'rehearsal'),
       scenario: 'downgraded-all',
       command,
     });
-    const text = readFileSync(rehearsal.config, 'utf8');
+    const text = readFileSync(simulator.config, 'utf8');
     const knownHosts = /knownHosts: "(.*)"/.exec(text)[1];
-    // Nobody has trusted these hosts yet.
+    // Point to a new known_hosts file, so that no member is trusted yet.
     writeFileSync(
       config,
       text.replace(/^ {2}rehearsal:/m, '  prod:').replace(knownHosts, join(home, '.ssh/known_hosts')),
@@ -67,10 +70,10 @@ describe.skipIf(process.platform !== 'linux')('typed as they stand', () => {
     return new Promise((resolve) => child.once('close', (code) => resolve({ code, output })));
   }
 
-  test('in the console: every block, one after the other', async () => {
-    const typed = blocks.filter((block) => block.language === 'lxd');
-    // Whoever reads the next page finds nothing half done.
-    const lines = typed.flatMap(({ text }) => [
+  test('every chat block runs in the console, in order', async () => {
+    const chatBlocks = blocks.filter((block) => block.language === 'lxd');
+    // Clean up after each block, so that the next block does not find an open run or incident.
+    const lines = chatBlocks.flatMap(({ text }) => [
       ...text.replaceAll('rehearsal', 'prod').split('\n'),
       '/as alice',
       'abort',
@@ -78,17 +81,22 @@ describe.skipIf(process.platform !== 'linux')('typed as they stand', () => {
     ]);
     const data = join(home, '.local/state/lockstep');
     const console = ['console', '--json', '--as', 'alice', '--config', config, '--data', data];
-    const ended = await launch(console, `${lines.join('\n')}\n`).ended;
-    expect(ended.code, ended.stderr).toBe(0);
-    const answers = linesOf(ended).flatMap(({ data: one }) => (one === null ? [] : [one]));
-    expect(answers.length).toBeGreaterThan(typed.length * 2);
-    expect(answers.filter((one) => one.kind === 'problem' || (one.kind === 'refusal' && !isTidyingUp(one)))).toEqual(
-      [],
-    );
+    const result = await launch(console, `${lines.join('\n')}\n`).ended;
+    expect(result.code, result.stderr).toBe(0);
+    const answers = parseOutputLines(result).flatMap(({ data: payload }) => (payload === null ? [] : [payload]));
+    expect(answers.length).toBeGreaterThan(chatBlocks.length * 2);
+    expect(
+      answers.filter(
+        (payload) => payload.kind === 'problem' || (payload.kind === 'refusal' && !isCleanupRefusal(payload)),
+      ),
+    ).toEqual([]);
   });
 
-  test.each(blocks.filter((block) => block.language === 'sh').map(named))('in the shell: %s', async (_, { text }) => {
-    const { code, output } = await shell(text, 'yes\n');
-    expect(code, output).toBe(0);
-  });
+  test.each(blocks.filter((block) => block.language === 'sh').map(named))(
+    'the shell block at %s succeeds',
+    async (_, { text }) => {
+      const { code, output } = await shell(text, 'yes\n');
+      expect(code, output).toBe(0);
+    },
+  );
 });

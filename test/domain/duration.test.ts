@@ -23,6 +23,6 @@ test.each([
   [DAY, '1 d'],
   [DAY + 59 * MINUTE, '1 d'],
   [3 * DAY + 5 * HOUR, '3 d 5 h'],
-])('%d ms is said as %s', (ms, words) => {
-  expect(formatDuration(ms)).toBe(words);
+])('formats %d ms as %s', (ms, expected) => {
+  expect(formatDuration(ms)).toBe(expected);
 });

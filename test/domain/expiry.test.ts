@@ -3,7 +3,7 @@ import { buildExpiryEntry } from '../../src/domain/run/expiry.ts';
 import { requireClusterName, requireIncidentId, requireRunId } from '../../src/domain/common/ids.ts';
 import { addEntryText } from '../../src/messages/entries.ts';
 
-test('an approval that nobody gave is recorded at the moment it expired, with its run and incident', () => {
+test('records an expired approval request at its expiry time, with its run and incident', () => {
   const [cluster, run, incident] = [requireClusterName('prod'), requireRunId('r000001'), requireIncidentId('i000001')];
   expect(addEntryText(buildExpiryEntry({ id: run, cluster, incident, expiresAt: 77 }))).toEqual({
     happenedAt: 77,

@@ -1,4 +1,6 @@
-/** Which change may follow which state of an incident, what it leaves in it, and the sentence that each writes down. */
+/**
+ * Tests incident state changes: the states that allow each change, the fields it sets and the timeline entry it writes.
+ */
 import { describe, expect, test } from 'vitest';
 import { requireClusterName, requireIncidentId } from '../../src/domain/common/ids.ts';
 import {
@@ -36,13 +38,13 @@ function incident(parts: Partial<Incident> = {}): Incident {
   };
 }
 
-function changed(from: Partial<Incident>, change: IncidentChange): IncidentTransition {
-  const answer = transitionIncident(incident(from), change, NOON);
-  if (!answer.ok) throw new Error(`refused from ${answer.error.from}`);
-  return answer.value;
+function requireChange(from: Partial<Incident>, change: IncidentChange): IncidentTransition {
+  const result = transitionIncident(incident(from), change, NOON);
+  if (!result.ok) throw new Error(`change is not allowed in state ${result.error.from}`);
+  return result.value;
 }
 
-describe('a change of an incident', () => {
+describe('an incident change', () => {
   test.each<readonly [IncidentChange, string]>([
     [{ kind: 'acknowledge' }, 'open'],
     [{ kind: 'mitigate', why: null }, 'open, acknowledged'],
@@ -50,13 +52,13 @@ describe('a change of an incident', () => {
     [{ kind: 'reopen', why: null }, 'mitigated, resolved'],
     [{ kind: 'lead', who: 'carol' }, 'open, acknowledged, mitigated'],
     [{ kind: 'worsen', severity: 'critical', why: 'nobody serves' }, 'open, acknowledged'],
-  ])('%o may be made of one that is %s', (change, states) => {
-    const answers = INCIDENT_STATES.map(
+  ])('%o is allowed only in these states: %s', (change, states) => {
+    const results = INCIDENT_STATES.map(
       (state) => [state, transitionIncident(incident({ state }), change, NOON)] as const,
     );
-    expect(answers.flatMap(([state, { ok }]) => (ok ? [state] : [])).join(', ')).toBe(states);
-    for (const [state, answer] of answers) {
-      if (!answer.ok) expect(answer.error).toEqual({ from: state, change: change.kind });
+    expect(results.flatMap(([state, { ok }]) => (ok ? [state] : [])).join(', ')).toBe(states);
+    for (const [state, result] of results) {
+      if (!result.ok) expect(result.error).toEqual({ from: state, change: change.kind });
     }
   });
 
@@ -73,8 +75,8 @@ describe('a change of an incident', () => {
       'incident-reopened: Opened iaaaaaa again: it is back',
     ],
     [{ kind: 'lead', who: 'carol' }, {}, 'incident-lead: carol leads iaaaaaa.'],
-  ])('%o writes one sentence', (change, from, expected) => {
-    const { entry } = changed(from, change);
+  ])('%o writes one timeline entry', (change, from, expected) => {
+    const { entry } = requireChange(from, change);
     expect(`${entry.kind}: ${addEntryText(entry).text}`).toBe(expected);
     expect(entry).toMatchObject({ happenedAt: NOON.at, actor: 'bob', cluster: 'prod', incident: 'iaaaaaa', run: null });
   });
@@ -91,13 +93,13 @@ describe('a change of an incident', () => {
       { state: 'open', acknowledged: null, mitigated: null, resolved: null, reopens: 2, lead: 'carol' },
     ],
     [{ kind: 'lead', who: 'carol' }, { state: 'mitigated' }, { state: 'mitigated', lead: 'carol' }],
-  ])('%o leaves in the incident what it should', (change, from, expected) => {
-    expect(changed(from, change).incident).toMatchObject(expected);
+  ])('%o updates the incident fields', (change, from, expected) => {
+    expect(requireChange(from, change).incident).toMatchObject(expected);
   });
 });
 
 describe('an incident', () => {
-  test('begins open, led by nobody, with nothing done', () => {
+  test('starts open, with no lead and no runs', () => {
     expect(incident()).toEqual({
       id: 'iaaaaaa',
       cluster: 'prod',
@@ -117,21 +119,21 @@ describe('an incident', () => {
     });
   });
 
-  test('is over when it is resolved, and not before', () => {
+  test('is over only when it is resolved', () => {
     expect(INCIDENT_STATES.filter((state) => isIncidentResolved({ state }))).toEqual(['resolved']);
   });
 
-  test('is opened again within half an hour of its end', () => {
-    const over = incident({ state: 'resolved', resolved: NOON });
+  test('can be reopened for 30 minutes after it was resolved', () => {
+    const resolvedIncident = incident({ state: 'resolved', resolved: NOON });
     const minutes = [0, 29, 30, 31].map((after) =>
-      isWithinReopenGrace(over, NOON.at + after * 60_000, REOPEN_GRACE_MS),
+      isWithinReopenGrace(resolvedIncident, NOON.at + after * 60_000, REOPEN_GRACE_MS),
     );
     expect(minutes).toEqual([true, true, true, false]);
   });
 });
 
-describe('the entries of its life', () => {
-  test('name it, its cluster, the moment and who did it', () => {
+describe('the timeline entries of an incident', () => {
+  test('contain the incident, cluster, timestamp and actor', () => {
     const says = { code: 'incident-lead', incident: incident().id, who: 'carol' } as const;
     expect(buildIncidentEntry(incident(), NOON, says)).toEqual({
       happenedAt: NOON.at,
@@ -146,7 +148,7 @@ describe('the entries of its life', () => {
     });
   });
 
-  test('the first says how bad it is and what, and takes in what led to it', () => {
+  test('start with an entry that has the severity, the title and the lead-up entries', () => {
     const entry = addEntryText(buildOpenedEntry(incident(), [4, 7]));
     expect(entry).toMatchObject({
       kind: 'incident-opened',
@@ -157,7 +159,7 @@ describe('the entries of its life', () => {
     });
   });
 
-  test('nothing that led to it is no list at all', () => {
+  test('omit the includes field if there are no lead-up entries', () => {
     expect(Object.keys(buildOpenedEntry(incident(), []))).not.toContain('includes');
     const plain = buildOpenedEntry(incident(), []);
     expect(withLeadUp(plain, [])).toBe(plain);

@@ -26,39 +26,39 @@ const CHANGE: fc.Arbitrary<IncidentChange> = fc.oneof(
   fc.record({ kind: fc.constant('lead' as const), who: fc.string() }),
 );
 
-/** What must hold of an incident in any state that it can come to. */
-function isSound({ state, acknowledged, mitigated, resolved }: Incident): boolean {
+/** Checks the invariant that the timestamps of an incident agree with its state. */
+function isConsistent({ state, acknowledged, mitigated, resolved }: Incident): boolean {
   if (state === 'open') return acknowledged === null && mitigated === null && resolved === null;
   if (state === 'acknowledged') return acknowledged !== null && mitigated === null && resolved === null;
   if (state === 'mitigated') return mitigated !== null && resolved === null;
   return resolved !== null;
 }
 
-test('whatever people do, in whatever order, an incident stays sound, and each change that counts leaves one entry', () => {
+test('keeps an incident consistent under any sequence of changes, and writes one entry per accepted change', () => {
   fc.assert(
     fc.property(fc.array(CHANGE, { maxLength: 20 }), (changes) => {
       let incident: Incident = NEW;
       for (const [index, change] of changes.entries()) {
-        const moment = { at: index + 1, by: 'bob' };
-        const changed = transitionIncident(incident, change, moment);
+        const attribution = { at: index + 1, by: 'bob' };
+        const changed = transitionIncident(incident, change, attribution);
         expect(changed.ok).toBe(INCIDENT_TRANSITIONS[change.kind].includes(incident.state));
         if (!changed.ok) continue;
         expect(changed.value.entry).toMatchObject({ incident: NEW.id, happenedAt: index + 1, actor: 'bob' });
         expect(changed.value.incident).toMatchObject({ id: NEW.id, opened: NEW.opened, title: NEW.title });
         expect(changed.value.incident.reopens - incident.reopens).toBe(change.kind === 'reopen' ? 1 : 0);
         incident = changed.value.incident;
-        expect(isSound(incident)).toBe(true);
+        expect(isConsistent(incident)).toBe(true);
       }
     }),
   );
 });
 
-test('who acknowledges leads, unless somebody does', () => {
-  const led = transitionIncident(NEW, { kind: 'lead', who: 'carol' }, { at: 1, by: 'bob' });
-  if (!led.ok) throw new Error('refused');
+test('makes the person who acknowledges the lead, unless the incident already has one', () => {
+  const withLead = transitionIncident(NEW, { kind: 'lead', who: 'carol' }, { at: 1, by: 'bob' });
+  if (!withLead.ok) throw new Error('the lead change was refused');
   for (const [incident, lead] of [
     [NEW, 'bob'],
-    [led.value.incident, 'carol'],
+    [withLead.value.incident, 'carol'],
   ] as const) {
     expect(transitionIncident(incident, { kind: 'acknowledge' }, { at: 2, by: 'bob' })).toMatchObject({
       value: { incident: { lead } },
@@ -66,11 +66,11 @@ test('who acknowledges leads, unless somebody does', () => {
   }
 });
 
-test('the grace time counts from the end, to its last moment', () => {
-  const over = { ...NEW, resolved: { at: 100, by: 'bob' } };
+test('measures the grace period from the resolution and includes its last millisecond', () => {
+  const resolvedIncident = { ...NEW, resolved: { at: 100, by: 'bob' } };
   expect([
-    isWithinReopenGrace(over, 110, 10),
-    isWithinReopenGrace(over, 111, 10),
+    isWithinReopenGrace(resolvedIncident, 110, 10),
+    isWithinReopenGrace(resolvedIncident, 111, 10),
     isWithinReopenGrace(NEW, 0, 10),
   ]).toEqual([true, false, false]);
 });

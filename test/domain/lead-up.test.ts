@@ -1,4 +1,4 @@
-/** What stood on record before an incident was opened and belongs to it. */
+/** Tests which timeline entries from before an incident was opened are attached to it. */
 import { describe, expect, test } from 'vitest';
 import { requireIncidentId, requireMemberName } from '../../src/domain/common/ids.ts';
 import { findLeadUp, MAX_LEAD_UP_MS, type IncidentCause } from '../../src/domain/incident/lead-up.ts';
@@ -11,28 +11,28 @@ const OWN = requireIncidentId('iaaaaaa');
 const OTHER = requireIncidentId('ibbbbbb');
 const [M1, M2] = ['m1', 'm2'].map(requireMemberName);
 
-type Part = Partial<TimelineEntry>;
+type PartialEntry = Partial<TimelineEntry>;
 
-const appeared = (finding: NonNullable<TimelineEntry['finding']>, members = [M1!]): Part => ({
+const appeared = (finding: NonNullable<TimelineEntry['finding']>, members = [M1!]): PartialEntry => ({
   kind: 'finding-appeared',
   finding,
   members,
 });
-const cleared = (finding: NonNullable<TimelineEntry['finding']>, members = [M1!]): Part => ({
+const cleared = (finding: NonNullable<TimelineEntry['finding']>, members = [M1!]): PartialEntry => ({
   ...appeared(finding, members),
   kind: 'finding-cleared',
 });
-const does = (member: typeof M1, state: NonNullable<TimelineEntry['state']>): Part => ({
+const memberState = (member: typeof M1, state: NonNullable<TimelineEntry['state']>): PartialEntry => ({
   kind: 'member-state',
   member: member!,
   state,
 });
 
-/** Each list is what one look wrote, a minute after the one before. */
-function told(...looks: readonly (readonly Part[])[]): readonly TimelineEntry[] {
-  return looks
-    .flatMap((look, index) =>
-      look.map((part) => ({ happenedAt: NOW + index * MINUTE, ...part, recordedAt: NOW + index * MINUTE })),
+/** Builds a timeline. Each argument holds the entries of one probe, and probes are one minute apart. */
+function buildTimeline(...probes: readonly (readonly PartialEntry[])[]): readonly TimelineEntry[] {
+  return probes
+    .flatMap((probe, index) =>
+      probe.map((part) => ({ happenedAt: NOW + index * MINUTE, ...part, recordedAt: NOW + index * MINUTE })),
     )
     .map((part, index) => anEntry({ ...part, sequence: index + 1 }));
 }
@@ -45,42 +45,42 @@ function led(
   return findLeadUp(entries, { incident: OWN, at, because });
 }
 
-describe('what led to an incident', () => {
-  test('is everything since the cluster was last as it should be', () => {
-    const entries = told(
-      [appeared('in-step'), does(M1, 'serving')],
-      [appeared('stale-counter'), does(M1, 'waiting')],
+describe('the lead-up to an incident', () => {
+  test('includes every entry since the cluster was last healthy', () => {
+    const entries = buildTimeline(
+      [appeared('in-step'), memberState(M1, 'serving')],
+      [appeared('stale-counter'), memberState(M1, 'waiting')],
       [{ kind: 'note' }],
-      [does(M2, 'waiting')],
+      [memberState(M2, 'waiting')],
     );
     expect(led(entries)).toEqual([3, 4, 5, 6]);
   });
 
-  test('begins anew after a time in which nothing was wrong', () => {
-    const entries = told(
+  test('starts again after a healthy period', () => {
+    const entries = buildTimeline(
       [appeared('stale-counter')],
       [cleared('stale-counter'), appeared('in-step')],
-      [appeared('member-unreachable'), does(M1, 'unreachable')],
+      [appeared('member-unreachable'), memberState(M1, 'unreachable')],
     );
     expect(led(entries)).toEqual([4, 5]);
   });
 
-  test('goes on where one look saw a finding in the place of another', () => {
-    const entries = told(
+  test('continues when one finding replaces another in the same probe', () => {
+    const entries = buildTimeline(
       [appeared('stale-counter', [M1!])],
       [cleared('stale-counter', [M1!]), appeared('stale-counter', [M1!, M2!])],
     );
     expect(led(entries)).toEqual([1, 2, 3]);
   });
 
-  test('is nothing where nothing is wrong, or only a remark stands', () => {
-    expect(led(told([appeared('in-step')], [{ kind: 'note' }]))).toEqual([]);
-    expect(led(told([appeared('auto-refresh-not-held')], [{ kind: 'note' }]))).toEqual([]);
+  test('is empty if nothing is wrong or there is only an advisory', () => {
+    expect(led(buildTimeline([appeared('in-step')], [{ kind: 'note' }]))).toEqual([]);
+    expect(led(buildTimeline([appeared('auto-refresh-not-held')], [{ kind: 'note' }]))).toEqual([]);
     expect(led([])).toEqual([]);
   });
 
-  test('is what the watch had in mind, from its first sighting', () => {
-    const entries = told(
+  test('starts when monitoring first observed the finding that opened the incident', () => {
+    const entries = buildTimeline(
       [appeared('unknown-version')],
       [appeared('disk-low')],
       [{ kind: 'note' }],
@@ -90,8 +90,8 @@ describe('what led to an incident', () => {
     expect(led(entries, { findings: ['disk-low'], since: null })).toEqual([2, 3, 4]);
   });
 
-  test('leaves out what belongs to another incident, but for what still holds', () => {
-    const entries = told([appeared('stale-counter')], [{ kind: 'note' }]).map((entry) => ({
+  test('excludes entries of another incident, except for findings that are still active', () => {
+    const entries = buildTimeline([appeared('stale-counter')], [{ kind: 'note' }]).map((entry) => ({
       ...entry,
       incident: OTHER,
     }));
@@ -100,52 +100,76 @@ describe('what led to an incident', () => {
   });
 
   test.each(['waiting', 'crash-looping', 'stopped', 'patched', 'unreachable'] as const)(
-    'is a member that is %s, until it serves again',
+    'includes a member that is %s until it is online again',
     (state) => {
-      expect(led(told([does(M1, state)], [{ kind: 'note' }]))).toEqual([1, 2]);
-      expect(led(told([does(M1, state)], [does(M1, 'serving')], [{ kind: 'note' }]))).toEqual([]);
+      expect(led(buildTimeline([memberState(M1, state)], [{ kind: 'note' }]))).toEqual([1, 2]);
+      expect(led(buildTimeline([memberState(M1, state)], [memberState(M1, 'serving')], [{ kind: 'note' }]))).toEqual(
+        [],
+      );
     },
   );
 
-  test.each(['serving', 'unknown'] as const)('is not a member that is %s', (state) => {
-    expect(led(told([does(M1, state)], [{ kind: 'note' }]))).toEqual([]);
+  test.each(['serving', 'unknown'] as const)('does not include a member that is %s', (state) => {
+    expect(led(buildTimeline([memberState(M1, state)], [{ kind: 'note' }]))).toEqual([]);
   });
 
-  test('goes on while another member is down, or the same finding holds for another', () => {
-    expect(led(told([does(M1, 'waiting')], [does(M2, 'waiting')], [does(M1, 'serving')]))).toEqual([1, 2, 3]);
+  test('continues while another member is down or a finding is still active', () => {
+    expect(
+      led(buildTimeline([memberState(M1, 'waiting')], [memberState(M2, 'waiting')], [memberState(M1, 'serving')])),
+    ).toEqual([1, 2, 3]);
     expect(
       led(
-        told([appeared('stale-counter', [M1!])], [appeared('stale-counter', [M2!])], [cleared('stale-counter', [M1!])]),
+        buildTimeline(
+          [appeared('stale-counter', [M1!])],
+          [appeared('stale-counter', [M2!])],
+          [cleared('stale-counter', [M1!])],
+        ),
       ),
     ).toEqual([1, 2, 3]);
     expect(
-      led(told([appeared('stale-counter'), appeared('latent-skew')], [cleared('stale-counter')], [{ kind: 'note' }])),
+      led(
+        buildTimeline(
+          [appeared('stale-counter'), appeared('latent-skew')],
+          [cleared('stale-counter')],
+          [{ kind: 'note' }],
+        ),
+      ),
     ).toEqual([1, 2, 3, 4]);
   });
 
-  test('reads a state only where the entry is about one, and a finding only where it came or went', () => {
-    expect(led(told([{ ...does(M1, 'waiting'), kind: 'note' }], [{ kind: 'note' }]))).toEqual([]);
-    expect(led(told([{ kind: 'member-state', member: null, state: 'waiting' }], [{ kind: 'note' }]))).toEqual([]);
-    expect(led(told([{ ...appeared('stale-counter'), kind: 'note' }], [{ kind: 'note' }]))).toEqual([]);
-    expect(led(told([appeared('stale-counter')], [{ ...cleared('stale-counter'), kind: 'note' }]))).toEqual([1, 2]);
-    expect(led(told([does(M1, 'waiting')], [{ ...does(M1, 'serving'), kind: 'note' }]))).toEqual([1, 2]);
+  test('reads states only from member-state entries, and findings only from appeared and cleared entries', () => {
+    expect(led(buildTimeline([{ ...memberState(M1, 'waiting'), kind: 'note' }], [{ kind: 'note' }]))).toEqual([]);
+    expect(led(buildTimeline([{ kind: 'member-state', member: null, state: 'waiting' }], [{ kind: 'note' }]))).toEqual(
+      [],
+    );
+    expect(led(buildTimeline([{ ...appeared('stale-counter'), kind: 'note' }], [{ kind: 'note' }]))).toEqual([]);
+    expect(led(buildTimeline([appeared('stale-counter')], [{ ...cleared('stale-counter'), kind: 'note' }]))).toEqual([
+      1, 2,
+    ]);
+    expect(led(buildTimeline([memberState(M1, 'waiting')], [{ ...memberState(M1, 'serving'), kind: 'note' }]))).toEqual(
+      [1, 2],
+    );
   });
 
-  test('is at most the newest two hundred', () => {
-    const looks = Array.from({ length: 205 }, (): readonly Part[] => [{ kind: 'note' }]);
-    const numbers = led(told([appeared('stale-counter')], ...looks));
+  test('is limited to the 200 newest entries', () => {
+    const probes = Array.from({ length: 205 }, (): readonly PartialEntry[] => [{ kind: 'note' }]);
+    const numbers = led(buildTimeline([appeared('stale-counter')], ...probes));
     expect(numbers).toHaveLength(200);
     expect([numbers[0], numbers.at(-1)]).toEqual([7, 206]);
   });
 
-  test('reaches back a day, and to the cause however old it is', () => {
-    const entries = told([appeared('latent-skew')], [{ kind: 'note' }]);
+  test('goes back one day, but includes the cause regardless of its age', () => {
+    const entries = buildTimeline([appeared('latent-skew')], [{ kind: 'note' }]);
     const late = NOW + MAX_LEAD_UP_MS;
     expect(led(entries, null, late)).toEqual([1, 2]);
     expect(led(entries, null, late + 1)).toEqual([2]);
     expect(led(entries, { findings: ['latent-skew'], since: null }, late + 2 * MINUTE)).toEqual([1]);
     expect(
-      led(told([does(M1, 'stopped')], [appeared('latent-skew')]), { findings: ['latent-skew'], since: null }, late + 1),
+      led(
+        buildTimeline([memberState(M1, 'stopped')], [appeared('latent-skew')]),
+        { findings: ['latent-skew'], since: null },
+        late + 1,
+      ),
     ).toEqual([2]);
   });
 });

@@ -2,17 +2,17 @@ import { expect, test } from 'vitest';
 import { computePlanDigest } from '../../src/domain/plan/digest.ts';
 import { createRun } from '../../src/domain/run/new-run.ts';
 import { requireMemberName } from '../../src/domain/common/ids.ts';
-import { downgradedAll, plan, requirePlan, RUN } from '../support/planning.ts';
+import { downgradedAll, planAndFormat, requirePlan, RUN } from '../support/planning.ts';
 
-test('a new run waits for its approval, with every step pending, and is bound to its plan and texts by the digest', () => {
-  const made = requirePlan(plan(downgradedAll()));
+test('creates a run that awaits approval, with all steps pending and a digest of its plan and scripts', () => {
+  const recoveryPlan = requirePlan(planAndFormat(downgradedAll()));
   const compiled = [
     { id: '1-back-up', member: requireMemberName('m1'), text: 'true' },
     { id: '1-back-up', member: requireMemberName('m2'), text: 'true' },
   ];
   const draft = {
     id: RUN,
-    plan: made,
+    plan: recoveryPlan,
     compiled,
     requestedBy: 'console:alice',
     requesterDescribedAs: 'Alice',
@@ -31,10 +31,10 @@ test('a new run waits for its approval, with every step pending, and is bound to
   };
   expect(createRun({ ...draft, expiresMs: 500 })).toEqual({
     ...draft,
-    cluster: made.cluster,
-    strategy: made.strategy,
+    cluster: recoveryPlan.cluster,
+    strategy: recoveryPlan.strategy,
     state: 'awaiting-approval',
-    digest: computePlanDigest(made, compiled),
+    digest: computePlanDigest(recoveryPlan, compiled),
     expiresAt: 1_500,
     startedAt: null,
     endedAt: null,

@@ -1,22 +1,22 @@
-/** Which of a person's words weigh, and how they are told. */
+/** Tests which manual overrides require an approver and how they are reported. */
 import { expect, test } from 'vitest';
 import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
 import { listManualOverrides, requiresApprover } from '../../src/domain/run/manual-override.ts';
 import { createRun } from '../../src/domain/run/new-run.ts';
 import type { Run, StepState } from '../../src/domain/run/run.ts';
-import { downgradedAll, plan, requirePlan, RUN } from '../support/planning.ts';
+import { downgradedAll, planAndFormat, requirePlan, RUN } from '../support/planning.ts';
 import { formatRunEvents } from '../../src/messages/runs/run.ts';
 
-const PLAN = requirePlan(plan(downgradedAll(), { strategy: 'stop-patch-start', run: RUN }));
+const PLAN = requirePlan(planAndFormat(downgradedAll(), { strategy: 'stop-patch-start', run: RUN }));
 
-/** Everything is done but for the steps whose id ends so. */
-function paused(open: string, state: StepState = 'unknown', takenBy?: string): Run {
+/** Builds a paused run in which every step is done except those whose ID ends with `stepSuffix`. */
+function pausedRun(stepSuffix: string, state: StepState = 'unknown', takenBy?: string): Run {
   const compiled = PLAN.stages.flatMap(({ steps }) => steps.map(({ id, member }) => ({ id, member, text: 'true' })));
-  const asked = { requestedBy: 'console:alice', requesterDescribedAs: 'alice', reason: null, createdAt: 0 };
-  const run = createRun({ id: RUN, plan: PLAN, compiled, ...asked, expiresMs: 1, codeVersion: '1' });
-  const word = takenBy === undefined ? {} : { takenBy };
+  const request = { requestedBy: 'console:alice', requesterDescribedAs: 'alice', reason: null, createdAt: 0 };
+  const run = createRun({ id: RUN, plan: PLAN, compiled, ...request, expiresMs: 1, codeVersion: '1' });
+  const override = takenBy === undefined ? {} : { takenBy };
   const steps = run.steps.map((step) =>
-    step.id.endsWith(open) ? { ...step, state, ...word } : { ...step, state: 'done' as const },
+    step.id.endsWith(stepSuffix) ? { ...step, state, ...override } : { ...step, state: 'done' as const },
   );
   return { ...run, state: 'paused', steps };
 }
@@ -29,17 +29,17 @@ test.each([
   ['-write-patch', true],
   ['-start', true],
   ['-await-ready', false],
-  ['nothing, so it is about the verification', true],
-])('a word for %s weighs: %s; sending again never does', (open, expected) => {
-  expect(requiresApprover(STEP_TYPES, paused(open), DONE)).toBe(expected);
-  expect(requiresApprover(STEP_TYPES, paused(open), { ...DONE, verdict: 'retry' })).toBe(false);
+  ['the verification (no step is open)', true],
+])('marking %s as done requires an approver: %s; a retry never does', (stepSuffix, expected) => {
+  expect(requiresApprover(STEP_TYPES, pausedRun(stepSuffix), DONE)).toBe(expected);
+  expect(requiresApprover(STEP_TYPES, pausedRun(stepSuffix), { ...DONE, verdict: 'retry' })).toBe(false);
 });
 
-test('what stands on a word is named, but for what the verification asks for again', () => {
-  expect(listManualOverrides(STEP_TYPES, paused('-await-ready', 'done', 'bob'))).toEqual([]);
-  expect(listManualOverrides(STEP_TYPES, paused('-write-patch', 'done'))).toEqual([]);
-  const [vouched, ...others] = listManualOverrides(STEP_TYPES, paused('-write-patch', 'done', 'bob'));
-  expect(formatRunEvents([vouched!])).toMatch(
+test('lists steps that were marked as done, except those that verification checks again', () => {
+  expect(listManualOverrides(STEP_TYPES, pausedRun('-await-ready', 'done', 'bob'))).toEqual([]);
+  expect(listManualOverrides(STEP_TYPES, pausedRun('-write-patch', 'done'))).toEqual([]);
+  const [markedDone, ...others] = listManualOverrides(STEP_TYPES, pausedRun('-write-patch', 'done', 'bob'));
+  expect(formatRunEvents([markedDone!])).toMatch(
     /^Done on the word of bob, not seen by Lockstep: \d-write-patch on m1, .+ on m3\.$/,
   );
   expect(others).toEqual([]);

@@ -7,20 +7,23 @@ import type { ClusterObservation, MemberFacts, NodeRow } from '../../src/domain/
 import { requireMemberName } from '../../src/domain/common/ids.ts';
 import { logLine, NOW, UNREACHABLE } from '../support/observation.ts';
 import type { MemberSpec } from '../support/observation-spec.ts';
-import { downgradedAll, plan, requirePlan } from '../support/planning.ts';
+import { downgradedAll, planAndFormat, requirePlan } from '../support/planning.ts';
 import { RELEASES } from '../support/releases.ts';
 import { aSnap, NO_LEFTOVERS } from '../support/member-facts.ts';
 
-/** What a person is told that changed since all members crash-looped. */
-function changed(now: ClusterObservation): readonly string[] {
-  const factsOf = (seen: ClusterObservation) => collectPlanFacts(seen, diagnose(seen, RELEASES));
-  return listChangedFacts(factsOf(downgradedAll()), factsOf(now)).map((fact) =>
+/**
+ * Returns the messages that describe how `now` differs from a cluster in which all members crash-loop after a
+ * downgrade.
+ */
+function formatChanges(now: ClusterObservation): readonly string[] {
+  const getFacts = (observation: ClusterObservation) => collectPlanFacts(observation, diagnose(observation, RELEASES));
+  return listChangedFacts(getFacts(downgradedAll()), getFacts(now)).map((fact) =>
     formatPlanChange({ of: 'other-fact', ...fact }),
   );
 }
 
 function onM2(facts: Partial<MemberFacts>): readonly string[] {
-  return changed(downgradedAll({ m2: { facts } }));
+  return formatChanges(downgradedAll({ m2: { facts } }));
 }
 
 const unit = {
@@ -34,30 +37,36 @@ const unit = {
 };
 const snap = aSnap({ version: '5.21.2-2f4ba6b', revision: '30131', tracking: '5.21/stable' });
 
-describe('nothing has changed when', () => {
-  const other = (each: Omit<MemberSpec, 'name'>) => changed(downgradedAll({ m2: each }));
+describe('no change is reported when', () => {
+  const withM2 = (overrides: Omit<MemberSpec, 'name'>) => formatChanges(downgradedAll({ m2: overrides }));
   test.each<[string, () => readonly string[]]>([
-    ['the crash loop turns', () => onM2({ unit, process: { pid: 4242, exe: null, extensions: null } })],
-    ['a member looks as if it waited', () => other({ daemon: 'waiting' })],
+    [
+      'the daemon restarts in its crash loop',
+      () => onM2({ unit, process: { pid: 4242, exe: null, extensions: null } }),
+    ],
+    ['a crash-looping member briefly appears to be waiting', () => withM2({ daemon: 'waiting' })],
     ['log lines are newer', () => onM2({ log: [logLine('behind_fatal', 'fatal', 'behind, again', 500)] })],
     ['the clock drifts', () => onM2({ clockOffsetMs: 900 })],
-    ['something could not be read this time', () => onM2({ raft: null, settings: null, snap: null, leftovers: null })],
-    ['a member does not answer: planning anew has a word for that', () => other({ reach: UNREACHABLE })],
-    ['instances come and go', () => onM2({ instances: { running: [{ pid: 5, name: 'c5' }] } })],
+    ['some facts could not be read this time', () => onM2({ raft: null, settings: null, snap: null, leftovers: null })],
+    ['a member is unreachable, which replanning reports instead', () => withM2({ reach: UNREACHABLE })],
+    ['instances start or stop', () => onM2({ instances: { running: [{ pid: 5, name: 'c5' }] } })],
     ['free space changes', () => onM2({ disk: { databaseBytes: 21_000_000, freeBytes: 4_000_000_000 } })],
-    ['heartbeats pass', () => changed(downgradedAll({}, { row: { m2: { heartbeatMs: NOW - 1 } } }))],
-    ['the table was read elsewhere', () => changed(downgradedAll({ m1: { facts: { nodes: null } } }))],
-  ])('%s', (_name, told) => {
-    expect(told()).toEqual([]);
+    ['heartbeats advance', () => formatChanges(downgradedAll({}, { row: { m2: { heartbeatMs: NOW - 1 } } }))],
+    [
+      'the nodes table was read from another member',
+      () => formatChanges(downgradedAll({ m1: { facts: { nodes: null } } })),
+    ],
+  ])('%s', (_name, getMessages) => {
+    expect(getMessages()).toEqual([]);
   });
 });
 
-describe('a person is told when', () => {
-  const row = (values: Partial<NodeRow>) => changed(downgradedAll({}, { row: { m2: values } }));
+describe('a change is reported when', () => {
+  const row = (values: Partial<NodeRow>) => formatChanges(downgradedAll({}, { row: { m2: values } }));
   test.each<[string, () => readonly string[], string | RegExp]>([
     [
       'another build is installed',
-      () => changed(downgradedAll({ m2: { build: '5.21.3' } })),
+      () => formatChanges(downgradedAll({ m2: { build: '5.21.3' } })),
       /^LXD on m2 was 5\.21\.2\S* \(revision 30131\) and is 5\.21\.3\S* \(revision \d+\)\.$/,
     ],
     [
@@ -66,7 +75,7 @@ describe('a person is told when', () => {
       /\(revision 30131\) and is .*\(revision 30132\)\.$/,
     ],
     [
-      'a hold was released',
+      'a refresh hold was released',
       () => onM2({ snap: { ...snap, held: false } }),
       'The refreshing of LXD on m2 was held and is not held.',
     ],
@@ -77,28 +86,28 @@ describe('a person is told when', () => {
     ],
     ['the stop script changed', () => onM2({ stopKnowsCrashed: false }), /^The stop script of LXD on m2 was able/],
     [
-      'a row has another count',
+      'a recorded API extension count changed',
       () => row({ apiExtensions: 433 }),
       /^The row of m2 in the database was 402 API extensions.* and is 433 API extensions/,
     ],
-    ['a row has another id', () => row({ id: 12 }), /^The row of m2 .* number 2, .* number 12, /],
-    ['a row was evacuated', () => row({ state: 'evacuated' }), /^The row of m2 .* created, .* evacuated, /],
+    ['a row has a different ID', () => row({ id: 12 }), /^The row of m2 .* number 2, .* number 12, /],
+    ['a member was evacuated', () => row({ state: 'evacuated' }), /^The row of m2 .* created, .* evacuated, /],
     [
-      'the database has another schema',
-      () => changed(downgradedAll({}, { databaseSchema: 74 })),
+      'the database schema changed',
+      () => formatChanges(downgradedAll({}, { databaseSchema: 74 })),
       "The database's schema was 73 and is 74.",
     ],
-  ])('%s', (_name, told, sentence) => {
-    expect(told()[0]).toMatch(sentence);
+  ])('%s', (_name, getMessages, expected) => {
+    expect(getMessages()[0]).toMatch(expected);
   });
 });
 
-test('the digest covers the plan and every character of the texts', () => {
-  const made = requirePlan(plan(downgradedAll()));
+test('the digest covers the plan and every character of the scripts', () => {
+  const recoveryPlan = requirePlan(planAndFormat(downgradedAll()));
   const compiled = [{ id: '1-back-up', member: requireMemberName('m1'), text: 'true' }];
-  const whole = computePlanDigest(made, compiled);
-  expect(whole).toMatch(/^[0-9a-f]{64}$/);
-  expect(computePlanDigest(made, compiled)).toBe(whole);
-  expect(computePlanDigest(made, [{ ...compiled[0]!, text: 'true ' }])).not.toBe(whole);
-  expect(computePlanDigest({ ...made, rollback: 'none' }, compiled)).not.toBe(whole);
+  const original = computePlanDigest(recoveryPlan, compiled);
+  expect(original).toMatch(/^[0-9a-f]{64}$/);
+  expect(computePlanDigest(recoveryPlan, compiled)).toBe(original);
+  expect(computePlanDigest(recoveryPlan, [{ ...compiled[0]!, text: 'true ' }])).not.toBe(original);
+  expect(computePlanDigest({ ...recoveryPlan, rollback: 'none' }, compiled)).not.toBe(original);
 });

@@ -1,4 +1,4 @@
-/** What a person is told who may not: every sentence. */
+/** Returns the denial message for an action, followed by the principals who may perform it, or `allowed`. */
 import { expect, test } from 'vitest';
 import {
   authorize,
@@ -9,11 +9,11 @@ import {
 import { toAccessRefusalReason, formatAccessDenied } from '../../src/messages/access.ts';
 import { aCluster, aPerson, type ClusterOptions } from '../support/cluster.ts';
 
-function told(principal: string, action: PolicyAction, options: ClusterOptions = {}): string {
-  const question = { person: aPerson(principal), action, cluster: aCluster(options), requestedBy: 'console:bob' };
-  const verdict = authorize(question);
-  if (verdict.allowed) return 'allowed';
-  const { text, named } = toAccessRefusalReason(verdict.reason);
+function formatAuthorization(principal: string, action: PolicyAction, options: ClusterOptions = {}): string {
+  const request = { person: aPerson(principal), action, cluster: aCluster(options), requestedBy: 'console:bob' };
+  const result = authorize(request);
+  if (result.allowed) return 'allowed';
+  const { text, named } = toAccessRefusalReason(result.reason);
   return named === undefined ? text : `${text} [${named.join(' ')}]`;
 }
 
@@ -52,11 +52,11 @@ test.each<[string, PolicyAction, ClusterOptions, string]>([
   ],
   ['slack:U1', 'break-glass', {}, 'You are not named for break-glass approvals of cluster prod.'],
   ['slack:U1', 'break-glass', { approvals: { breakGlass: ['slack:U1'] } }, 'allowed'],
-])('%s, who wants to %s with %o, is told: %s', (principal, action, options, text) => {
-  expect(told(principal, action, options)).toBe(text);
+])('when %s attempts %s with %o, the result is: %s', (principal, action, options, text) => {
+  expect(formatAuthorization(principal, action, options)).toBe(text);
 });
 
-test('an approval of what takes break-glass without a reason is told what it takes', () => {
+test('explains that a break-glass approval requires a reason', () => {
   expect(checkBreakGlassReason({ strategy: 'unblock-dead-row' }, null)).toEqual({
     code: 'break-glass-required',
     says: { of: 'takes-glass', what: 'unblock-dead-row' },
@@ -68,7 +68,7 @@ test('an approval of what takes break-glass without a reason is told what it tak
   expect(checkBreakGlassReason({ strategy: 'sql-live' }, null)).toBeNull();
 });
 
-test('outside the change window it is said when the cluster may be changed', () => {
+test('names the change window when it refuses a change outside it', () => {
   const changeWindow = { days: ['tue', 'sat'], from: '09:00', to: '12:30', timezone: 'Europe/Vienna' } as const;
   const refusal = checkChangeWindow(aCluster({ changeWindow }), Date.UTC(2026, 10, 23, 4));
   expect(refusal?.code).toBe('outside-change-window');

@@ -11,26 +11,28 @@ import { isEnded, RUN_STATES, STEP_STATES, type RunState } from '../../src/domai
 
 const anyRunState = fc.constantFrom(...RUN_STATES);
 
-/** Follows the wishes that are legal, ignores the others: every history that the store can hold. */
-function historyOf(wishes: readonly RunState[]): readonly RunState[] {
+/**
+ * Applies the legal transitions in `targets` and skips the rest. This generates every state history that can be stored.
+ */
+function buildHistory(targets: readonly RunState[]): readonly RunState[] {
   const history: RunState[] = ['drafted'];
-  for (const wish of wishes) {
-    const moved = transitionRun(history.at(-1) ?? 'drafted', wish);
-    if (moved.ok) history.push(moved.value);
+  for (const target of targets) {
+    const result = transitionRun(history.at(-1) ?? 'drafted', target);
+    if (result.ok) history.push(result.value);
   }
   return history;
 }
 
-describe('the run machine', () => {
-  test('knows every state', () => {
+describe('the run state machine', () => {
+  test('has transitions for every state', () => {
     expect(Object.keys(RUN_TRANSITIONS).sort()).toEqual([...RUN_STATES].sort());
     expect(Object.keys(STEP_TRANSITIONS).sort()).toEqual([...STEP_STATES].sort());
   });
 
-  test('never runs what was not approved', () => {
+  test('never starts a run that was not approved', () => {
     fc.assert(
-      fc.property(fc.array(anyRunState, { maxLength: 60 }), (wishes) => {
-        const history = historyOf(wishes);
+      fc.property(fc.array(anyRunState, { maxLength: 60 }), (targets) => {
+        const history = buildHistory(targets);
         const running = history.indexOf('running');
         if (running !== -1) expect(history.slice(0, running)).toContain('approved');
         expect(history.filter((state) => state === 'approved').length).toBeLessThanOrEqual(1);
@@ -38,25 +40,25 @@ describe('the run machine', () => {
     );
   });
 
-  test('never leaves an ended state, except to be rolled back', () => {
+  test('never leaves a final state, except for a rollback', () => {
     fc.assert(
-      fc.property(fc.array(anyRunState, { maxLength: 60 }), (wishes) => {
-        const history = historyOf(wishes);
+      fc.property(fc.array(anyRunState, { maxLength: 60 }), (targets) => {
+        const history = buildHistory(targets);
         const ended = history.findIndex(isEnded);
         if (ended !== -1) for (const state of history.slice(ended + 1)) expect(state).toBe('rolled-back');
       }),
     );
   });
 
-  test('reaches an end from every state', () => {
+  test('can reach a final state from every state', () => {
     for (const start of RUN_STATES) {
-      const seen = new Set<RunState>([start]);
-      for (const state of seen) for (const next of RUN_TRANSITIONS[state]) seen.add(next);
-      expect([...seen].some(isEnded), start).toBe(true);
+      const reachable = new Set<RunState>([start]);
+      for (const state of reachable) for (const next of RUN_TRANSITIONS[state]) reachable.add(next);
+      expect([...reachable].some(isEnded), start).toBe(true);
     }
   });
 
-  test('allows exactly what its table says', () => {
+  test('allows exactly the transitions in its table', () => {
     fc.assert(
       fc.property(anyRunState, anyRunState, (from, to) => {
         expect(transitionRun(from, to).ok).toBe(RUN_TRANSITIONS[from].includes(to));
@@ -80,11 +82,11 @@ describe('the run machine', () => {
     ['expired', []],
     ['superseded', []],
     ['stale', []],
-  ] as const)('after %s come %j', (from, next) => {
+  ] as const)('allows a run to go from %s to %j', (from, next) => {
     expect(RUN_STATES.filter((to) => transitionRun(from, to).ok)).toEqual(next);
   });
 
-  test('says what was not allowed', () => {
+  test('returns the rejected transition as an error', () => {
     expect(transitionRun('failed', 'running')).toEqual({ ok: false, error: { from: 'failed', to: 'running' } });
     expect(transitionStep('done', 'failed')).toEqual({ ok: false, error: { from: 'done', to: 'failed' } });
     expect(transitionRun('approved', 'running')).toEqual({ ok: true, value: 'running' });
@@ -97,15 +99,15 @@ describe('the run machine', () => {
     ['unknown', ['started', 'done', 'failed', 'unknown']],
     ['failed', ['started', 'done']],
     ['done', ['started']],
-  ] as const)('after a step is %s come %j', (from, next) => {
+  ] as const)('allows a step to go from %s to %j', (from, next) => {
     expect(STEP_STATES.filter((to) => transitionStep(from, to).ok)).toEqual(next);
   });
 
-  test('a step is never done, failed or unknown before it was started', () => {
+  test('allows a pending step only to start', () => {
     for (const to of STEP_STATES) expect(transitionStep('pending', to).ok).toBe(to === 'started');
   });
 
-  test('no step goes back to pending', () => {
+  test('never returns a step to pending', () => {
     for (const from of STEP_STATES) expect(transitionStep(from, 'pending').ok).toBe(false);
   });
 });

@@ -1,4 +1,4 @@
-/** Which steps a person has to give a verdict on, and whether a verdict has something to be about. */
+/** Tests which steps of a run need an operator decision, and which decisions apply to a run. */
 import { describe, expect, test } from 'vitest';
 import { requireMemberName } from '../../src/domain/common/ids.ts';
 import {
@@ -12,12 +12,12 @@ import {
 
 type Step = readonly [id: string, member: string, state: StepState];
 
-function stepsOf(...steps: readonly Step[]): { readonly steps: readonly StepRecord[] } {
+function withSteps(...steps: readonly Step[]): { readonly steps: readonly StepRecord[] } {
   const blank = { attempts: 1, startedAt: null, endedAt: null, exitCode: null, note: null, output: null };
   return { steps: steps.map(([id, member, state]) => ({ ...blank, id, member: requireMemberName(member), state })) };
 }
 
-test('a run has ended in nine of its states', () => {
+test('treats nine run states as final', () => {
   expect(RUN_STATES.filter(isEnded)).toEqual([
     'succeeded',
     'accepted',
@@ -38,8 +38,8 @@ test('a run has ended in nine of its states', () => {
   ]);
 });
 
-test('open is what failed, what is unknown and what was begun, in the order of the run', () => {
-  const run = stepsOf(
+test('lists failed, unknown and started steps as open, in run order', () => {
+  const run = withSteps(
     ['1-back-up', 'm1', 'done'],
     ['1-back-up', 'm2', 'started'],
     ['2-start', 'm1', 'unknown'],
@@ -53,42 +53,42 @@ test('open is what failed, what is unknown and what was begun, in the order of t
   ]);
 });
 
-describe('a verdict', () => {
+describe('an operator decision', () => {
   const oneOpen = () =>
-    stepsOf(['1-back-up', 'm1', 'done'], ['1-back-up', 'm2', 'failed'], ['2-start', 'm1', 'pending']);
-  const noneOpen = () => stepsOf(['1-back-up', 'm1', 'done'], ['2-start', 'm1', 'pending']);
-  const allDone = () => stepsOf(['1-back-up', 'm1', 'done'], ['2-start', 'm1', 'done']);
+    withSteps(['1-back-up', 'm1', 'done'], ['1-back-up', 'm2', 'failed'], ['2-start', 'm1', 'pending']);
+  const noneOpen = () => withSteps(['1-back-up', 'm1', 'done'], ['2-start', 'm1', 'pending']);
+  const allDone = () => withSteps(['1-back-up', 'm1', 'done'], ['2-start', 'm1', 'done']);
   const m1 = 'm1';
   const m2 = 'm2';
 
   test.each([
-    ['of a named step takes that step where it is open', oneOpen, '1-back-up', null, true],
-    ['of a named step takes it on the member that is named', oneOpen, '1-back-up', m2, true],
-    ['of a named step does not take it from another member', oneOpen, '1-back-up', m1, false],
-    ['of a named step does not take one that never began', oneOpen, '2-start', null, false],
-    ['of a named step does not take one that is done', noneOpen, '1-back-up', null, false],
-    ['of a named step does not take one that the run does not have', oneOpen, '9-none', null, false],
-  ] as const)('%s', (_, run, step, name, taken) => {
+    ['applies to the named step if it is open', oneOpen, '1-back-up', null, true],
+    ['applies to the named step on the named member', oneOpen, '1-back-up', m2, true],
+    ['does not apply if the named step is open only on another member', oneOpen, '1-back-up', m1, false],
+    ['does not apply to a step that never started', oneOpen, '2-start', null, false],
+    ['does not apply to a step that is done', noneOpen, '1-back-up', null, false],
+    ['does not apply to a step that is not in the run', oneOpen, '9-none', null, false],
+  ] as const)('%s', (_, run, step, name, expected) => {
     const member = name === null ? null : requireMemberName(name);
     for (const verdict of ['retry', 'done'] as const)
-      expect(acceptsDecision(run(), { verdict, step, member })).toBe(taken);
+      expect(acceptsDecision(run(), { verdict, step, member })).toBe(expected);
   });
 
-  test('of no step in particular: a retry is always about something', () => {
+  test('to retry always applies if it names no step', () => {
     for (const run of [oneOpen(), noneOpen(), allDone()]) {
       expect(acceptsDecision(run, { verdict: 'retry', step: null, member: null })).toBe(true);
     }
   });
 
-  test('of no step in particular: done takes open steps, or an end at which every step is done', () => {
+  test('to mark as done, without a step, applies if a step is open or all steps are done', () => {
     const done = { verdict: 'done', step: null, member: null } as const;
     expect(acceptsDecision(oneOpen(), done)).toBe(true);
     expect(acceptsDecision(allDone(), done)).toBe(true);
     expect(acceptsDecision(noneOpen(), done)).toBe(false);
   });
 
-  test('of no step in particular: done takes an end where only tidying up is left, which the end does itself', () => {
-    const run = stepsOf(['1-install-staged', 'm1', 'done'], ['2-tidy-upgrade', 'm1', 'pending']);
+  test('to mark as done, without a step, applies if only the cleanup after verification is left', () => {
+    const run = withSteps(['1-install-staged', 'm1', 'done'], ['2-tidy-upgrade', 'm1', 'pending']);
     const call = { kind: 'tidy-upgrade', revision: '39480', waitS: 1 } as const;
     const step = {
       id: '2-tidy-upgrade',

@@ -1,66 +1,68 @@
-/** What steps saw of members, from real plans. */
+/** Tests the member states that are derived from completed steps, using real plans. */
 import { describe, expect, test } from 'vitest';
 import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
 import { listStateObservations } from '../../src/domain/run/state-observation.ts';
 import type { Plan } from '../../src/domain/plan/plan.ts';
 import type { StepRecord } from '../../src/domain/run/run.ts';
-import { downgradedAll, plan, requirePlan } from '../support/planning.ts';
+import { downgradedAll, planAndFormat, requirePlan } from '../support/planning.ts';
 
-const BEGAN = 1_000_000;
+const STARTED_AT = 1_000_000;
 
-/** Every step done, each a second long, one stage after the other. */
-function done(made: Plan, change: (record: StepRecord) => StepRecord = (record) => record) {
-  const steps = made.stages.flatMap(({ steps: side }, index) =>
-    side.map(({ id, member }) =>
+/** Builds a run in which all steps are done. Stages start one second apart, and each step takes 900 ms. */
+function completedRun(recoveryPlan: Plan, change: (record: StepRecord) => StepRecord = (record) => record) {
+  const steps = recoveryPlan.stages.flatMap(({ steps: stageSteps }, index) =>
+    stageSteps.map(({ id, member }) =>
       change({
         id,
         member,
         state: 'done',
         attempts: 1,
-        startedAt: BEGAN + index * 1000,
-        endedAt: BEGAN + index * 1000 + 900,
+        startedAt: STARTED_AT + index * 1000,
+        endedAt: STARTED_AT + index * 1000 + 900,
         exitCode: 0,
         note: null,
         output: null,
       }),
     ),
   );
-  return { plan: made, steps, startedAt: BEGAN, createdAt: BEGAN - 5000 };
+  return { plan: recoveryPlan, steps, startedAt: STARTED_AT, createdAt: STARTED_AT - 5000 };
 }
 
-const told = (run: ReturnType<typeof done>) =>
+const formatStates = (run: ReturnType<typeof completedRun>) =>
   listStateObservations(STEP_TYPES, run).map(
-    ({ member, state, at, since }) => `${member} ${state} ${at - BEGAN} since ${since - BEGAN}`,
+    ({ member, state, at, since }) => `${member} ${state} ${at - STARTED_AT} since ${since - STARTED_AT}`,
   );
 
-describe('what the steps of a run saw', () => {
-  const patching = requirePlan(plan(downgradedAll()));
+describe('the member states derived from a run', () => {
+  const patching = requirePlan(planAndFormat(downgradedAll()));
 
-  test('is every member ready, not before its own patch or the run began', () => {
-    expect(told(done(patching))).toEqual([
+  test('show each member as online, no earlier than the start of its patch step', () => {
+    expect(formatStates(completedRun(patching))).toEqual([
       'm1 serving 3900 since 1000',
       'm2 serving 3900 since 1000',
       'm3 serving 3900 since 1000',
     ]);
   });
 
-  test('is a member stopped, and serving again after its start', () => {
-    const stopping = requirePlan(plan(downgradedAll(), { strategy: 'stop-patch-start' }));
+  test('show a member as stopped, then as online after its start step', () => {
+    const stopping = requirePlan(planAndFormat(downgradedAll(), { strategy: 'stop-patch-start' }));
     const start = stopping.stages.findIndex(({ steps }) => steps[0]?.call.kind === 'start') * 1000;
     const stop = stopping.stages.findIndex(({ steps }) => steps[0]?.call.kind === 'stop-not-ready') * 1000;
     const ready = stopping.stages.findIndex(({ steps }) => steps[0]?.call.kind === 'await-ready') * 1000;
-    expect(told(done(stopping)).filter((line) => line.startsWith('m2'))).toEqual([
+    expect(formatStates(completedRun(stopping)).filter((line) => line.startsWith('m2'))).toEqual([
       `m2 stopped ${stop + 900} since ${stop}`,
       `m2 serving ${ready + 900} since ${start}`,
     ]);
   });
 
-  test('is nothing where a step failed, or is done on a person’s word', () => {
-    expect(told(done(patching, (record) => ({ ...record, state: 'failed' })))).toEqual([]);
-    expect(told(done(patching, (record) => ({ ...record, takenBy: 'alice' })))).toEqual([]);
+  test('exclude steps that failed or were manually marked as done', () => {
+    expect(formatStates(completedRun(patching, (record) => ({ ...record, state: 'failed' })))).toEqual([]);
+    expect(formatStates(completedRun(patching, (record) => ({ ...record, takenBy: 'alice' })))).toEqual([]);
   });
 
-  test('leaves open since when, where a step was sent twice', () => {
-    expect(told(done(patching, (record) => ({ ...record, attempts: 2 })))[0]).toBe('m1 serving 3900 since 0');
+  test('use the start of the run as the earliest time if a step was sent twice', () => {
+    expect(formatStates(completedRun(patching, (record) => ({ ...record, attempts: 2 })))[0]).toBe(
+      'm1 serving 3900 since 0',
+    );
   });
 });

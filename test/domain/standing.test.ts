@@ -1,4 +1,4 @@
-/** What approvals are worth after the configuration, or the groups of their givers, have changed. */
+/** Tests whether approvals stay valid after the configuration or the approvers' groups have changed. */
 import { describe, expect, test } from 'vitest';
 import type { ApprovalRecord } from '../../src/domain/run/run.ts';
 import { toApprovalStatus, evaluateApprovals, type GivenApproval } from '../../src/domain/policy/approval-validity.ts';
@@ -8,60 +8,74 @@ import { aCluster, aPerson } from '../support/cluster.ts';
 const RUN = { plan: { strategy: 'patch-in-place' }, requestedBy: 'slack:UASK' } as never;
 const APPROVERS = ['slack:UBEN', 'discord:7', 'slack:group:S1', 'console:carl'];
 
-function given(by: string, groups: readonly string[] = [], changes: Partial<ApprovalRecord> = {}): GivenApproval {
+function approvalBy(by: string, groups: readonly string[] = [], changes: Partial<ApprovalRecord> = {}): GivenApproval {
   const record = { by, describedAs: by, at: 0, decision: 'approve', reason: null, ...changes } as const;
   return { record, person: aPerson(by, groups) };
 }
 
 type Options = Parameters<typeof aCluster>[0];
 
-function told(options: Options, ...approvals: readonly GivenApproval[]): string | null {
+function formatShortfall(options: Options, ...approvals: readonly GivenApproval[]): string | null {
   const cluster = aCluster({ roles: { approvers: APPROVERS }, ...options });
-  const lapsed = toApprovalStatus(cluster, evaluateApprovals(cluster, RUN, approvals)).shortfall;
-  return lapsed && formatValidApprovalCount(lapsed);
+  const shortfall = toApprovalStatus(cluster, evaluateApprovals(cluster, RUN, approvals)).shortfall;
+  return shortfall && formatValidApprovalCount(shortfall);
 }
 
-test('count as long as their givers could give them now', () => {
-  expect(told({}, given('slack:UBEN'))).toBeNull();
-  expect(told({}, given('slack:UANN', ['slack:group:S1']))).toBeNull();
-  expect(told({}, { ...given('slack:UOLD'), person: null })).toBeNull();
+test('keeps an approval valid while the approver is still allowed to give it', () => {
+  expect(formatShortfall({}, approvalBy('slack:UBEN'))).toBeNull();
+  expect(formatShortfall({}, approvalBy('slack:UANN', ['slack:group:S1']))).toBeNull();
+  expect(formatShortfall({}, { ...approvalBy('slack:UOLD'), person: null })).toBeNull();
 });
 
 describe.each<readonly [string, Options, readonly GivenApproval[], string]>([
-  ['who lost the role', { roles: { approvers: [] } }, [given('slack:UBEN')], 'slack:UBEN is no approver of cluster'],
-  ['who left the group', {}, [given('slack:UANN')], 'slack:UANN is no approver of cluster'],
-  ['a console that does not count now', { approvals: { console: false } }, [given('console:carl')], 'on the console'],
   [
-    'who broke the glass and is not named for it now',
+    'a person who lost the approver role',
+    { roles: { approvers: [] } },
+    [approvalBy('slack:UBEN')],
+    'slack:UBEN is no approver of cluster',
+  ],
+  ['a person who left the approver group', {}, [approvalBy('slack:UANN')], 'slack:UANN is no approver of cluster'],
+  [
+    'the console, after console approvals were disabled',
+    { approvals: { console: false } },
+    [approvalBy('console:carl')],
+    'on the console',
+  ],
+  [
+    'a person who used break-glass and is no longer listed for it',
     { approvals: { breakGlass: [] } },
-    [given('slack:UBEN', [], { reason: 'it burns' })],
+    [approvalBy('slack:UBEN', [], { reason: 'it burns' })],
     'is not named for break-glass approvals',
   ],
   [
-    'two accounts that were linked later',
+    'a second account that was later linked to the first',
     { approvals: { required: 2 }, people: [['discord:7', 'slack:UBEN']] },
-    [given('slack:UBEN'), given('discord:7')],
+    [approvalBy('slack:UBEN'), approvalBy('discord:7')],
     'discord:7 approved already, as another account',
   ],
   [
-    'an account that was linked with the requester later',
+    'an account that was later linked to the requester',
     { people: [['slack:UASK', 'discord:7']] },
-    [given('discord:7')],
+    [approvalBy('discord:7')],
     'discord:7 is who asked for this run',
   ],
-])('%s', (_what, options, approvals, words) => {
-  test('does not count, and the sentence says why', () => {
-    const text = told(options, ...approvals);
-    expect(text).toContain(words);
+])('an approval from %s', (_what, options, approvals, expected) => {
+  test('is invalid, and the message gives the reason', () => {
+    const text = formatShortfall(options, ...approvals);
+    expect(text).toContain(expected);
     expect(text).toMatch(/so that approval does not count\. Only \d of \d approvals count now\.$/);
   });
 });
 
-test('more approvals than were asked for then may be needed now', () => {
-  expect(told({ approvals: { required: 2 } }, given('slack:UBEN'))).toBe('Only 1 of 2 approvals count now.');
+test('applies a number of required approvals that was raised after the request', () => {
+  expect(formatShortfall({ approvals: { required: 2 } }, approvalBy('slack:UBEN'))).toBe(
+    'Only 1 of 2 approvals count now.',
+  );
 });
 
-test('an approval that no longer counts does not block the same person’s approval from another account', () => {
+test("an invalid approval does not block the same person's approval from another account", () => {
   const options = { approvals: { required: 2 }, people: [['slack:UOLD', 'discord:7']] };
-  expect(told(options, given('slack:UOLD'), given('slack:UBEN'), given('discord:7'))).toBeNull();
+  expect(
+    formatShortfall(options, approvalBy('slack:UOLD'), approvalBy('slack:UBEN'), approvalBy('discord:7')),
+  ).toBeNull();
 });

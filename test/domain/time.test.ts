@@ -1,4 +1,4 @@
-/** Spans and moments of time as the product writes them and as people do. */
+/** Tests the parsing of durations and timestamps, both as Lockstep prints them and as people type them. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parseDuration } from '../../src/domain/time/duration.ts';
@@ -10,7 +10,7 @@ const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;
 const DAY = 24 * HOUR;
 
-describe('a span of time', () => {
+describe('duration parsing', () => {
   test.each([
     ['90s', 90_000],
     ['10S', 10_000],
@@ -45,7 +45,7 @@ describe('a span of time', () => {
     ['7d,', 7 * DAY],
     ['P7D', 7 * DAY],
     ['２ｈ', 2 * HOUR],
-  ])('%s', (text, ms) => {
+  ])('accepts %s', (text, ms) => {
     expect(parseDuration(text)).toEqual({ ok: true, value: ms });
   });
 
@@ -60,17 +60,17 @@ describe('a span of time', () => {
     ['02:10', 'could be a time of day: write a span as 2h10m'],
     ['2h 2h', 'is no span of time'],
     ['2h; reboot', 'is no span of time'],
-  ])('%j is refused with the reason', (text, why) => {
-    const read = parseDuration(text);
-    expect(read.ok ? null : formatTimeError(read.error)).toBe(why);
+  ])('rejects %j with a reason', (text, reason) => {
+    const parsed = parseDuration(text);
+    expect(parsed.ok ? null : formatTimeError(parsed.error)).toBe(reason);
   });
 
-  test('is read again as it is written', () => {
+  test('round-trips a formatted duration', () => {
     fc.assert(
       fc.property(fc.integer({ min: 0, max: 400 * DAY }), (ms) => {
-        const written = formatDuration(ms);
-        const read = parseDuration(written);
-        expect(read.ok && formatDuration(read.value)).toBe(written);
+        const formatted = formatDuration(ms);
+        const parsed = parseDuration(formatted);
+        expect(parsed.ok && formatDuration(parsed.value)).toBe(formatted);
       }),
     );
   });
@@ -79,7 +79,7 @@ describe('a span of time', () => {
 /** A Thursday. */
 const NOW = Date.parse('2026-12-17T20:16:03Z');
 
-describe('a moment to come', () => {
+describe('future timestamp parsing', () => {
   test.each([
     ['2h', '2026-12-17T22:16:03Z'],
     ['18:00', '2026-12-18T18:00:00Z'],
@@ -116,9 +116,9 @@ describe('a moment to come', () => {
     ['2 Jan 04:00', '2027-01-02T04:00:00Z'],
     ['Fri Dec 18 04:00:00 UTC 2026', '2026-12-18T04:00:00Z'],
     ['Fri, 18 Dec 2026 04:00:00 GMT', '2026-12-18T04:00:00Z'],
-  ])('%s', (text, at) => {
-    const read = parseTimeOrDuration(text, NOW, 'next');
-    expect(read.ok ? new Date(read.value).toISOString().replace('.000', '') : read.error).toBe(at);
+  ])('accepts %s', (text, at) => {
+    const parsed = parseTimeOrDuration(text, NOW, 'next');
+    expect(parsed.ok ? new Date(parsed.value).toISOString().replace('.000', '') : parsed.error).toBe(at);
   });
 
   test.each([
@@ -133,9 +133,9 @@ describe('a moment to come', () => {
     ['18.00', 'could be a time of day: write it as in 18:00'],
     ['later', 'is neither a span of time nor a moment'],
     ['90', 'has no unit: 90s, 90m, 90h or 90d'],
-  ])('%j is refused with the reason', (text, why) => {
-    const read = parseTimeOrDuration(text, NOW, 'next');
-    expect(read.ok ? null : formatTimeError(read.error)).toBe(why);
+  ])('rejects %j with a reason', (text, reason) => {
+    const parsed = parseTimeOrDuration(text, NOW, 'next');
+    expect(parsed.ok ? null : formatTimeError(parsed.error)).toBe(reason);
   });
 });
 
@@ -147,7 +147,7 @@ test.each([
   ['Monday', '2026-12-14T00:00:00Z'],
   ['2026-12-10', '2026-12-10T00:00:00Z'],
   ['24 Dec', '2025-12-24T00:00:00Z'],
-])('a moment that is over: %s', (text, at) => {
-  const read = parseTimeOrDuration(text, NOW, 'last');
-  expect(read.ok ? new Date(read.value).toISOString().replace('.000', '') : read.error).toBe(at);
+])('parses %s as a past timestamp', (text, at) => {
+  const parsed = parseTimeOrDuration(text, NOW, 'last');
+  expect(parsed.ok ? new Date(parsed.value).toISOString().replace('.000', '') : parsed.error).toBe(at);
 });

@@ -10,7 +10,7 @@ import {
 } from '../../src/domain/timeline/timeline-chain.ts';
 import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
 
-function chainOf(texts: readonly string[]): TimelineEntry[] {
+function buildChain(texts: readonly string[]): TimelineEntry[] {
   let previousHash = GENESIS_HASH;
   return texts.map((text, index) => {
     const entry: UnhashedEntry = {
@@ -33,9 +33,9 @@ function chainOf(texts: readonly string[]): TimelineEntry[] {
   });
 }
 
-describe('the timeline chain', () => {
-  test('is intact as written, and so is an empty one', () => {
-    const chain = chainOf(['a', 'b', 'c']);
+describe('the timeline hash chain', () => {
+  test('is intact when it is unmodified or empty', () => {
+    const chain = buildChain(['a', 'b', 'c']);
     expect(verifyChain(chain)).toEqual({ kind: 'intact', entries: 3, head: chain[2]!.hash });
     expect(verifyChain([])).toEqual({ kind: 'intact', entries: 0, head: GENESIS_HASH });
   });
@@ -47,14 +47,14 @@ describe('the timeline chain', () => {
     ['recordedAt', 7],
     ['evidence', 'planted'],
     ['kind', 'approval-given'],
-  ])('shows a changed %s', (field, value) => {
-    const chain = chainOf(['a', 'b', 'c']);
+  ])('detects a changed %s', (field, value) => {
+    const chain = buildChain(['a', 'b', 'c']);
     const changed = chain.map((entry, index) => (index === 1 ? { ...entry, [field]: value } : entry));
     expect(verifyChain(changed)).toEqual({ kind: 'broken', sequence: 2, reason: 'hash' });
   });
 
-  test('shows an entry that was left out, and one whose hash was made anew', () => {
-    const chain = chainOf(['a', 'b', 'c']);
+  test('detects a removed entry and an entry whose hash was recomputed', () => {
+    const chain = buildChain(['a', 'b', 'c']);
     expect(verifyChain([chain[0]!, chain[2]!])).toEqual({ kind: 'broken', sequence: 2, reason: 'gap' });
     const forged = { ...chain[1]!, text: 'forged' };
     const rehashed = { ...forged, hash: computeEntryHash(forged.previousHash, forged) };
@@ -65,7 +65,7 @@ describe('the timeline chain', () => {
     });
   });
 
-  test('hashes the canonical form, with or without what only some entries have', () => {
+  test('hashes the canonical JSON of an entry, with or without optional fields', () => {
     const extras = fc.record(
       {
         since: fc.nat(),
@@ -78,10 +78,10 @@ describe('the timeline chain', () => {
       },
       { requiredKeys: [] },
     );
-    const [plain] = chainOf(['a']);
+    const [plain] = buildChain(['a']);
     fc.assert(
-      fc.property(extras, fc.string({ unit: 'binary' }), (some, text) => {
-        const { hash: _, previousHash: __, ...entry } = { ...plain!, ...some, text } as TimelineEntry;
+      fc.property(extras, fc.string({ unit: 'binary' }), (optionalFields, text) => {
+        const { hash: _, previousHash: __, ...entry } = { ...plain!, ...optionalFields, text } as TimelineEntry;
         const wellFormed = {
           ...entry,
           ...(entry.author === undefined ? {} : { author: entry.author.toWellFormed() }),
@@ -92,28 +92,28 @@ describe('the timeline chain', () => {
     );
   });
 
-  test('shows a cut tail only against a head that was kept elsewhere', () => {
-    const chain = chainOf(['a', 'b', 'c']);
-    const cut = chain.slice(0, 2);
-    expect(verifyChain(cut).kind).toBe('intact');
-    expect(verifyChain(cut, chain[2]!.hash)).toEqual({ kind: 'broken', sequence: 0, reason: 'head' });
+  test('detects a truncated tail only against a head hash that was stored elsewhere', () => {
+    const chain = buildChain(['a', 'b', 'c']);
+    const truncated = chain.slice(0, 2);
+    expect(verifyChain(truncated).kind).toBe('intact');
+    expect(verifyChain(truncated, chain[2]!.hash)).toEqual({ kind: 'broken', sequence: 0, reason: 'head' });
     expect(verifyChain(chain, chain[1]!.hash).kind).toBe('intact');
   });
 });
 
-describe('the canonical form', () => {
-  test('is the same for the same value, whatever the order of its keys', () => {
+describe('canonical JSON', () => {
+  test('does not depend on the order of keys', () => {
     expect(canonicalJson({ b: [1, { d: null, c: 'x' }], a: true })).toBe('{"a":true,"b":[1,{"c":"x","d":null}]}');
     expect(canonicalJson({ a: 1, b: undefined })).toBe(canonicalJson({ a: 1 }));
   });
 
-  test('is JSON, so that other programs can check the hash', () => {
+  test('is valid JSON, so that other programs can check the hash', () => {
     const value = { text: 'é "quoted" \u2028 line', list: [[], {}], n: -0.5 };
     expect(JSON.parse(canonicalJson(value))).toEqual(value);
     expect(sha256('abc')).toBe('ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad');
   });
 
-  test('refuses what has no form', () => {
+  test('rejects values that JSON cannot represent', () => {
     expect(() => canonicalJson({ n: Number.NaN })).toThrow();
     expect(() => canonicalJson({ f: () => 1 })).toThrow();
   });

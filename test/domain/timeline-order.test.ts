@@ -4,14 +4,14 @@ import { LATE_THRESHOLD_MS, getRecordingDelayMs, orderTimeline } from '../../src
 import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import { anEntry, T0 } from '../contract/store-fixtures.ts';
 
-/** Late, simultaneous and correcting entries, as they were recorded. */
+/** Generates entries in recording order, including late entries, simultaneous entries and corrections. */
 const RECORDED = fc
   .array(fc.record({ ago: fc.integer({ min: 0, max: 5 }), corrects: fc.option(fc.nat({ max: 12 })) }), {
     maxLength: 12,
   })
-  .map((all) => all.map(({ ago, corrects }, index) => entryOf(index + 1, ago * LATE_THRESHOLD_MS, corrects)));
+  .map((all) => all.map(({ ago, corrects }, index) => buildEntry(index + 1, ago * LATE_THRESHOLD_MS, corrects)));
 
-function entryOf(sequence: number, ago: number, corrects: number | null): TimelineEntry {
+function buildEntry(sequence: number, ago: number, corrects: number | null): TimelineEntry {
   const recordedAt = T0 + sequence * 10;
   return {
     ...anEntry(`entry ${sequence}`, { happenedAt: recordedAt - ago }),
@@ -23,7 +23,7 @@ function entryOf(sequence: number, ago: number, corrects: number | null): Timeli
   };
 }
 
-test('any interleaving, with entries twice, gives one order, with each entry once', () => {
+test('produces the same order without duplicates for any shuffle of duplicated entries', () => {
   fc.assert(
     fc.property(
       RECORDED.chain((recorded) =>
@@ -46,9 +46,9 @@ test('any interleaving, with entries twice, gives one order, with each entry onc
   );
 });
 
-test('it goes by when things happened, then by when they were recorded; more entries never turn two others around', () => {
+test('sorts by event time and then by sequence number, and removing an entry does not reorder the others', () => {
   fc.assert(
-    fc.property(RECORDED, fc.nat(), (recorded, left) => {
+    fc.property(RECORDED, fc.nat(), (recorded, omitted) => {
       const ordered = orderTimeline(recorded).map(({ entry }) => entry);
       for (const [index, entry] of ordered.entries()) {
         const next = ordered[index + 1];
@@ -56,21 +56,26 @@ test('it goes by when things happened, then by when they were recorded; more ent
         expect(entry.happenedAt).toBeLessThanOrEqual(next.happenedAt);
         if (entry.happenedAt === next.happenedAt) expect(entry.sequence).toBeLessThan(next.sequence);
       }
-      const without = recorded.filter((_, index) => index !== left % Math.max(1, recorded.length));
-      const kept = new Set(without.map(({ sequence }) => sequence));
+      const without = recorded.filter((_, index) => index !== omitted % Math.max(1, recorded.length));
+      const remaining = new Set(without.map(({ sequence }) => sequence));
       expect(orderTimeline(without).map(({ entry }) => entry)).toEqual(
-        ordered.filter(({ sequence }) => kept.has(sequence)),
+        ordered.filter(({ sequence }) => remaining.has(sequence)),
       );
     }),
   );
 });
 
-test('a correction is named at what it corrects, which stays; nothing corrects what came after it', () => {
-  const ordered = orderTimeline([entryOf(1, 0, 3), entryOf(2, 0, null), entryOf(3, 0, 2), entryOf(4, 0, 2)]);
+test('links a correction to the original entry, and ignores a correction of a later entry', () => {
+  const ordered = orderTimeline([
+    buildEntry(1, 0, 3),
+    buildEntry(2, 0, null),
+    buildEntry(3, 0, 2),
+    buildEntry(4, 0, 2),
+  ]);
   expect(ordered.map(({ correctedBy }) => correctedBy)).toEqual([[], [3, 4], [], []]);
 });
 
-test('a late entry says how late it was', () => {
+test('reports how late a late entry was recorded', () => {
   expect(getRecordingDelayMs({ happenedAt: T0, recordedAt: T0 + LATE_THRESHOLD_MS })).toBe(LATE_THRESHOLD_MS);
   expect(getRecordingDelayMs({ happenedAt: T0, recordedAt: T0 + LATE_THRESHOLD_MS - 1 })).toBeNull();
 });

@@ -1,4 +1,4 @@
-/** What only some entries of the timeline have, in which order entries are read, and how their numbers are said. */
+/** Tests the optional fields of timeline entries, their display order and the formatting of entry numbers. */
 import { describe, expect, test } from 'vitest';
 import { requireMemberName } from '../../src/domain/common/ids.ts';
 import { computeEntryHash, GENESIS_HASH, verifyChain } from '../../src/domain/timeline/timeline-chain.ts';
@@ -28,52 +28,52 @@ const EXTRAS: TimelineExtras = {
   link: 'https://chat.example/1',
 };
 
-describe('what only some entries have', () => {
-  test('is absent where there is none, and never undefined', () => {
+describe('optional entry fields', () => {
+  test('are omitted instead of being set to undefined', () => {
     expect(Object.keys(pickExtras(entry(1)))).toEqual([]);
     for (const [key, value] of Object.entries(EXTRAS)) {
       expect(Object.entries(pickExtras({ [key]: value })), key).toEqual([[key, value]]);
     }
   });
 
-  test('is there as it is, also a zero, an empty list and an empty text', () => {
+  test('keep zeros, empty lists and empty strings', () => {
     expect(pickExtras({ ...entry(1), ...EXTRAS })).toStrictEqual(EXTRAS);
   });
 
-  test.each(Object.entries(EXTRAS))('is covered by the chain: %s', (key, value) => {
+  test.each(Object.entries(EXTRAS))('are covered by the hash: %s', (key, value) => {
     const plain = entry(1, { members: [requireMemberName('m1')] });
     expect(computeEntryHash(GENESIS_HASH, { ...plain, [key]: value })).not.toBe(computeEntryHash(GENESIS_HASH, plain));
   });
 
-  test('that a person wrote is made of whole characters', () => {
+  test('have lone surrogates replaced in user-supplied text', () => {
     const broken = `x\ud800`;
     expect(pickExtras({ author: broken, link: broken })).toEqual({ author: 'x\ufffd', link: 'x\ufffd' });
   });
 });
 
-describe('the chain', () => {
-  test('begins with sixty-four zeros, and an empty one contains that head', () => {
+describe('the hash chain', () => {
+  test('starts from 64 zeros, which is also the head of an empty chain', () => {
     expect(GENESIS_HASH).toBe('0000000000000000000000000000000000000000000000000000000000000000');
     expect(verifyChain([], GENESIS_HASH)).toEqual({ kind: 'intact', entries: 0, head: GENESIS_HASH });
     expect(verifyChain([], 'f'.repeat(64))).toEqual({ kind: 'broken', sequence: 0, reason: 'head' });
   });
 });
 
-describe('the order of reading', () => {
-  test('of equal moments is that of their numbers', () => {
-    const read = orderTimeline([entry(3), entry(1), entry(2), entry(4, { happenedAt: 500 })]);
-    expect(read.map(({ entry: { sequence } }) => sequence)).toEqual([4, 1, 2, 3]);
+describe('the display order', () => {
+  test('falls back to the sequence number for equal timestamps', () => {
+    const ordered = orderTimeline([entry(3), entry(1), entry(2), entry(4, { happenedAt: 500 })]);
+    expect(ordered.map(({ entry: { sequence } }) => sequence)).toEqual([4, 1, 2, 3]);
   });
 
-  test('names corrections in the order in which they were written, whenever what they tell happened', () => {
+  test('lists corrections in recording order, regardless of their event time', () => {
     const corrections = [entry(2, { happenedAt: 900, corrects: 1 }), entry(3, { happenedAt: 100, corrects: 1 })];
-    const read = orderTimeline([entry(1), ...corrections]);
-    expect(read.find(({ entry: { sequence } }) => sequence === 1)?.correctedBy).toEqual([2, 3]);
+    const ordered = orderTimeline([entry(1), ...corrections]);
+    expect(ordered.find(({ entry: { sequence } }) => sequence === 1)?.correctedBy).toEqual([2, 3]);
   });
 
-  test('knows no entry that corrects itself or a later one', () => {
-    const read = orderTimeline([entry(1, { corrects: 2 }), entry(2, { corrects: 2 })]);
-    expect(read.map(({ correctedBy }) => correctedBy)).toEqual([[], []]);
+  test('ignores an entry that corrects itself or a later entry', () => {
+    const ordered = orderTimeline([entry(1, { corrects: 2 }), entry(2, { corrects: 2 })]);
+    expect(ordered.map(({ correctedBy }) => correctedBy)).toEqual([[], []]);
   });
 });
 
@@ -83,10 +83,10 @@ test.each([
   [[4, 6], 'entries 4 and 6'],
   [[4, 5, 6, 7, 9], 'entries 4…7 and 9'],
   [[1, 3, 4, 6, 9, 10], 'entries 1, 3…4, 6 and 9…10'],
-])('the numbers %j are said as "%s"', (numbers, words) => {
-  expect(formatEntryNumbers(numbers)).toBe(words);
+])('formats the entry numbers %j as "%s"', (numbers, expected) => {
+  expect(formatEntryNumbers(numbers)).toBe(expected);
 });
 
-test('a break-glass approval is marked so that nobody overlooks it', () => {
+test('labels a break-glass approval in capitals', () => {
   expect(BREAK_GLASS_PREFIX).toBe('BREAK-GLASS');
 });

@@ -1,4 +1,6 @@
-/** What is said of an end that is not met: every sentence, since a card shows them as they are. */
+/**
+ * Golden tests for failed verification checks. They cover every message, because cards show these messages verbatim.
+ */
 import { expect, test } from 'vitest';
 import { diagnose } from '../../src/domain/diagnosis/index.ts';
 import type { ClusterObservation, MemberFacts } from '../../src/domain/observation/observation.ts';
@@ -7,9 +9,9 @@ import { createVerifyHistory, updateVerifyHistory, verifyFinalState } from '../.
 import type { UnmetCondition } from '../../src/domain/verification/types.ts';
 import { formatWording, type Golden, joinGoldens, withHeading } from '../support/golden.ts';
 import { formatVerificationFailure } from '../../src/messages/runs/end.ts';
-import { NOW, observationOf, three, UNREACHABLE } from '../support/observation.ts';
+import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../support/observation.ts';
 import type { ObservationSpec } from '../support/observation-spec.ts';
-import { downgradedAll, plan, requirePlan, stoppedAll } from '../support/planning.ts';
+import { downgradedAll, planAndFormat, requirePlan, stoppedAll } from '../support/planning.ts';
 import { RELEASES } from '../support/releases.ts';
 import { NO_LEFTOVERS } from '../support/member-facts.ts';
 
@@ -22,28 +24,28 @@ function change(id: string, status: string, summary: string) {
 
 function look(onM2: Partial<MemberFacts> = {}, spec: Partial<ObservationSpec> = {}, at = NOW): ClusterObservation {
   const facts = { clusterList: ONLINE };
-  const members = three({ build: '5.21.2', facts }, { m2: { facts: { ...facts, ...onM2 } } });
+  const members = threeMemberSpecs({ build: '5.21.2', facts }, { m2: { facts: { ...facts, ...onM2 } } });
   const row = Object.fromEntries(['m1', 'm2', 'm3'].map((name) => [name, { heartbeatMs: at, ...spec.row?.[name] }]));
-  return observationOf({ members, rows: 387, ...spec, row });
+  return buildObservation({ members, rows: 387, ...spec, row });
 }
 
 function verificationGolden(second: ClusterObservation, before: ClusterObservation): Golden {
-  const made = requirePlan(plan(before));
+  const recoveryPlan = requirePlan(planAndFormat(before));
   const pids = { m1: 1000, m2: 1001, m3: 1002 };
   let history = createVerifyHistory({ heartbeats: { m1: 1, m2: 1, m3: 1 }, pids });
   let unmet: readonly UnmetCondition[] = [];
   for (const observation of [look(INSTANCES), second]) {
     const diagnosis = diagnose(observation, RELEASES);
-    history = updateVerifyHistory(history, observation, diagnosis, made.baseline.targets);
-    const judged = verifyFinalState({
+    history = updateVerifyHistory(history, observation, diagnosis, recoveryPlan.baseline.targets);
+    const result = verifyFinalState({
       stepTypes: STEP_TYPES,
-      plan: made,
+      plan: recoveryPlan,
       observation,
       diagnosis,
       history,
       settingsAreBack: true,
     });
-    unmet = judged.unmet;
+    unmet = result.unmet;
   }
   return {
     decisions: unmet.map((one) => JSON.stringify(one)),
@@ -53,12 +55,12 @@ function verificationGolden(second: ClusterObservation, before: ClusterObservati
 
 const LATER = NOW + 10_000;
 const HEALING = { settings: { offlineThresholdS: null, healingThresholdS: 300, shutdownTimeoutMin: null } };
-const ENDS: Readonly<Record<string, ClusterObservation>> = {
+const FINAL_STATES: Readonly<Record<string, ClusterObservation>> = {
   'all checks pass': look(INSTANCES, {}, LATER),
   'no new heartbeat': look(INSTANCES),
   unreachable: look(
     {},
-    { members: three({ build: '5.21.2', facts: { clusterList: ONLINE } }, { m2: { reach: UNREACHABLE } }) },
+    { members: threeMemberSpecs({ build: '5.21.2', facts: { clusterList: ONLINE } }, { m2: { reach: UNREACHABLE } }) },
     LATER,
   ),
   'not ready': look({ ...INSTANCES, ready: 'not-ready' }, {}, LATER),
@@ -99,11 +101,11 @@ const ENDS: Readonly<Record<string, ClusterObservation>> = {
   'healing is on': look({ ...INSTANCES, ...HEALING }, {}, LATER),
 };
 
-test('what is said of an end that is not met', async () => {
+test('matches the golden decisions and messages for verification', async () => {
   const before = { m2: { facts: INSTANCES } };
   const healing = { facts: { ...INSTANCES, settings: { ...HEALING.settings, healingThresholdS: 60 } } };
   const { decisions, messages } = joinGoldens(
-    Object.entries(ENDS).flatMap(([name, end]) => [
+    Object.entries(FINAL_STATES).flatMap(([name, end]) => [
       withHeading(name, verificationGolden(end, downgradedAll(before))),
       withHeading(`${name}, after the daemons were started`, verificationGolden(end, stoppedAll(before))),
       withHeading(

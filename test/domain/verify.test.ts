@@ -11,34 +11,34 @@ import {
   type StartRecord,
 } from '../../src/domain/verification/index.ts';
 import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
-import { NOW, observationOf, three, UNREACHABLE } from '../support/observation.ts';
+import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../support/observation.ts';
 import type { ObservationSpec } from '../support/observation-spec.ts';
 import {
-  deadRow,
+  deadMemberAhead,
   downgradedAll,
   downgradedOne,
-  plan,
-  putBackWhileServing,
+  planAndFormat,
+  revertedWhileOnline,
   requirePlan,
   stoppedAll,
 } from '../support/planning.ts';
 import { RELEASES } from '../support/releases.ts';
 
 const ONLINE = ['m1', 'm2', 'm3'].map((name) => ({ name, url: null, status: 'Online', message: '' }));
-const aPlan = (): Plan => requirePlan(plan(downgradedAll()));
+const aPlan = (): Plan => requirePlan(planAndFormat(downgradedAll()));
 const START: StartRecord = { heartbeats: { m1: 1, m2: 1, m3: 1 }, pids: { m1: null, m2: null, m3: null } };
 
-interface Look {
+interface ObservationOptions {
   readonly heartbeat?: number;
   readonly onM2?: Partial<MemberFacts>;
   readonly row?: Partial<NodeRow>;
   readonly spec?: Partial<ObservationSpec>;
 }
 
-function look({ heartbeat = NOW, onM2 = {}, row = {}, spec = {} }: Look = {}): ClusterObservation {
+function look({ heartbeat = NOW, onM2 = {}, row = {}, spec = {} }: ObservationOptions = {}): ClusterObservation {
   const heartbeatMs = heartbeat;
-  return observationOf({
-    members: three(
+  return buildObservation({
+    members: threeMemberSpecs(
       { build: '5.21.2', facts: { clusterList: ONLINE } },
       { m2: { build: '5.21.2', facts: { clusterList: ONLINE, ...onM2 } } },
     ),
@@ -48,39 +48,43 @@ function look({ heartbeat = NOW, onM2 = {}, row = {}, spec = {} }: Look = {}): C
   });
 }
 
-/** The codes that are unmet after these looks, of the last one. */
-function unmetAfter(looks: readonly ClusterObservation[], made: Plan = aPlan(), start = START): readonly string[] {
+/** Runs verification on each observation in turn and returns the codes of the checks that fail on the last one. */
+function unmetAfter(
+  observations: readonly ClusterObservation[],
+  recoveryPlan: Plan = aPlan(),
+  start = START,
+): readonly string[] {
   let history = createVerifyHistory(start);
-  let codes: readonly string[] = ['no look'];
-  for (const observation of looks) {
+  let codes: readonly string[] = ['no observation'];
+  for (const observation of observations) {
     const diagnosis = diagnose(observation, RELEASES);
-    history = updateVerifyHistory(history, observation, diagnosis, made.baseline.targets);
-    const judged = verifyFinalState({ stepTypes: STEP_TYPES, plan: made, observation, diagnosis, history });
-    expect(judged.met).toBe(judged.unmet.length === 0);
-    codes = judged.unmet.map(({ code }) => code);
+    history = updateVerifyHistory(history, observation, diagnosis, recoveryPlan.baseline.targets);
+    const result = verifyFinalState({ stepTypes: STEP_TYPES, plan: recoveryPlan, observation, diagnosis, history });
+    expect(result.met).toBe(result.unmet.length === 0);
+    codes = result.unmet.map(({ code }) => code);
   }
   return codes;
 }
 
 const LATER = look({ heartbeat: NOW + 10_000 });
 
-describe('the end of a run', () => {
-  test('is met by all of it: ready, counts, statuses, and a heartbeat later than all ready', () => {
+describe('verification', () => {
+  test('passes when members are ready, counts and statuses match, and a newer heartbeat follows', () => {
     expect(unmetAfter([look(), LATER])).toEqual([]);
   });
 
-  test('is not met by uniform rows and ONLINE alone', () => {
+  test('does not pass on matching rows and ONLINE statuses alone', () => {
     expect(unmetAfter([look()])).toEqual(['heartbeat', 'heartbeat', 'heartbeat']);
     expect(unmetAfter([look(), look()])).toEqual(['heartbeat', 'heartbeat', 'heartbeat']);
   });
 
-  test('needs two advances where the heartbeat of the start is not known', () => {
+  test('requires two heartbeat advances if the initial heartbeat is unknown', () => {
     const unknown = { heartbeats: {}, pids: {} };
     expect(unmetAfter([look(), LATER], aPlan(), unknown)).toContain('heartbeat');
     expect(unmetAfter([look(), LATER, look({ heartbeat: NOW + 20_000 })], aPlan(), unknown)).toEqual([]);
   });
 
-  test('counts no heartbeat of before all were ready as one after', () => {
+  test('requires a heartbeat from after all members were ready', () => {
     const notReady = look({ onM2: { ready: 'not-ready' }, heartbeat: NOW - 10_000 });
     expect(unmetAfter([notReady, look(), look()])).toContain('heartbeat');
     expect(unmetAfter([notReady, look(), LATER])).toEqual([]);
@@ -88,26 +92,26 @@ describe('the end of a run', () => {
 
   const evacuated = ONLINE.map((one) => (one.name === 'm2' ? { ...one, status: 'Evacuated' } : one));
 
-  test('takes Evacuated for a member whose row says so, and for no other', () => {
+  test('accepts Evacuated only for a member whose row is evacuated', () => {
     const facts = { clusterList: evacuated };
-    const seen = (heartbeat: number, state: NodeRow['state']) =>
-      observationOf({
-        members: three({ build: '5.21.2', facts }),
+    const observe = (heartbeat: number, state: NodeRow['state']) =>
+      buildObservation({
+        members: threeMemberSpecs({ build: '5.21.2', facts }),
         rows: 387,
         row: Object.fromEntries(
           ['m1', 'm2', 'm3'].map((name) => [name, { heartbeatMs: heartbeat, ...(name === 'm2' ? { state } : {}) }]),
         ),
       });
-    expect(unmetAfter([seen(NOW, 'evacuated'), seen(NOW + 10_000, 'evacuated')])).toEqual([]);
-    expect(unmetAfter([seen(NOW, 'created'), seen(NOW + 10_000, 'created')])).toEqual(['status']);
+    expect(unmetAfter([observe(NOW, 'evacuated'), observe(NOW + 10_000, 'evacuated')])).toEqual([]);
+    expect(unmetAfter([observe(NOW, 'created'), observe(NOW + 10_000, 'created')])).toEqual(['status']);
   });
 
-  test.each<[string, Look]>([
+  test.each<[string, ObservationOptions]>([
     [
       'unreachable',
       {
         spec: {
-          members: three(
+          members: threeMemberSpecs(
             { build: '5.21.2', facts: { clusterList: ONLINE } },
             { m2: { reach: { kind: 'lost', text: 'x' } } },
           ),
@@ -127,18 +131,18 @@ describe('the end of a run', () => {
     ],
     ['left-over', { onM2: { leftovers: null } }],
     ['snap-change', { onM2: { changes: [{ id: '5', status: 'Doing', summary: 'Refresh "lxd" snap', spawn: null }] } }],
-  ])('is not met: %s', (code, second) => {
+  ])('fails with %s', (code, second) => {
     expect(unmetAfter([look(), look({ heartbeat: NOW + 10_000, ...second })])).toContain(code);
   });
 
-  test('is not met by another binary than the planned one', () => {
-    const members = three({ build: '5.21.3', facts: { clusterList: ONLINE } });
-    const seen = (heartbeatMs: number) =>
-      observationOf({ members, rows: 402, row: { m1: { heartbeatMs }, m2: { heartbeatMs }, m3: { heartbeatMs } } });
-    expect(unmetAfter([seen(NOW), seen(NOW + 10_000)])).toContain('count-differs');
+  test('fails if the binary is not the planned one', () => {
+    const members = threeMemberSpecs({ build: '5.21.3', facts: { clusterList: ONLINE } });
+    const observe = (heartbeatMs: number) =>
+      buildObservation({ members, rows: 402, row: { m1: { heartbeatMs }, m2: { heartbeatMs }, m3: { heartbeatMs } } });
+    expect(unmetAfter([observe(NOW), observe(NOW + 10_000)])).toContain('count-differs');
   });
 
-  test('is not met when a daemon restarts after it was ready', () => {
+  test('fails if a daemon restarts after it was ready', () => {
     const unit = {
       activeState: 'active',
       subState: 'running',
@@ -151,36 +155,36 @@ describe('the end of a run', () => {
     expect(unmetAfter([look(), look({ heartbeat: NOW + 10_000, onM2: { unit } })])).toEqual(['restarted']);
   });
 
-  test('is not met when an earlier instance has ended, while new ones are no matter', () => {
+  test('fails if a previous instance stopped, and ignores new instances', () => {
     const instances = (...pids: readonly number[]) => ({ running: pids.map((pid) => ({ pid, name: `c${pid}` })) });
-    const made = requirePlan(plan(downgradedAll({ m2: { facts: { instances: instances(7, 8) } } })));
-    const seen = (...pids: readonly number[]) => [
+    const recoveryPlan = requirePlan(planAndFormat(downgradedAll({ m2: { facts: { instances: instances(7, 8) } } })));
+    const observe = (...pids: readonly number[]) => [
       look(),
       look({ heartbeat: NOW + 10_000, onM2: { instances: instances(...pids) } }),
     ];
-    expect(unmetAfter(seen(7, 8, 9), made)).toEqual([]);
-    expect(unmetAfter(seen(7, 9), made)).toEqual(['instances-ended']);
+    expect(unmetAfter(observe(7, 8, 9), recoveryPlan)).toEqual([]);
+    expect(unmetAfter(observe(7, 9), recoveryPlan)).toEqual(['instances-ended']);
   });
 
-  test('allows the changes that holding and stopping leave in snapd', () => {
+  test('allows the snapd change that a refresh hold creates', () => {
     const changes = [{ id: '6', status: 'Done', summary: 'Hold general refreshes for "lxd"', spawn: null }];
     expect(unmetAfter([look(), look({ heartbeat: NOW + 10_000, onM2: { changes } })])).toEqual([]);
   });
 
-  test('asks for another process only where the plan starts one', () => {
+  test('requires a new process only if the plan starts the daemon', () => {
     const pids = { ...START, pids: { m1: 1000, m2: 1001, m3: 1002 } };
-    const starting = requirePlan(plan(stoppedAll()));
+    const starting = requirePlan(planAndFormat(stoppedAll()));
     expect(unmetAfter([look(), LATER], aPlan(), pids)).toEqual([]);
     expect(unmetAfter([look(), LATER], starting, pids)).toEqual(['old-process', 'old-process', 'old-process']);
   });
 
-  test('takes ended instances and LXCFS for granted only where snap stop was approved', () => {
+  test('allows instances and LXCFS to stop only if snap stop was approved', () => {
     const running = { facts: { instances: { running: [{ pid: 7, name: 'c7' }] } } };
     const options = { strategy: 'stop-patch-start', instances: 'stop', confirmStop: 1 } as const;
-    const stops = requirePlan(plan(putBackWhileServing({ m1: running }), options));
-    const looping = requirePlan(plan(downgradedAll({ m1: running })));
-    const ended = observationOf({
-      members: three(
+    const stops = requirePlan(planAndFormat(revertedWhileOnline({ m1: running }), options));
+    const looping = requirePlan(planAndFormat(downgradedAll({ m1: running })));
+    const ended = buildObservation({
+      members: threeMemberSpecs(
         { build: '5.21.2', facts: { clusterList: ONLINE } },
         { m1: { build: '5.21.2', facts: { clusterList: ONLINE, lxcfsPid: null } } },
       ),
@@ -192,7 +196,7 @@ describe('the end of a run', () => {
   });
 });
 
-test('the start record keeps the heartbeats and the processes of before', () => {
+test('the start record contains the heartbeats and PIDs from before the run', () => {
   const observation = look();
   expect(buildStartRecord(observation, diagnose(observation, RELEASES))).toEqual({
     heartbeats: { m1: NOW, m2: NOW, m3: NOW },
@@ -200,45 +204,45 @@ test('the start record keeps the heartbeats and the processes of before', () => 
   });
 });
 
-test('the limit follows the cluster’s own threshold', () => {
+test("the verification timeout follows the cluster's offline threshold", () => {
   expect(computeVerifyTimeoutMs(look())).toBe(40_000);
   const settings = { offlineThresholdS: 60, healingThresholdS: null, shutdownTimeoutMin: null };
   expect(computeVerifyTimeoutMs(look({ onM2: { settings } }))).toBe(100_000);
 });
 
-describe('the end of a run that corrects rows while the members run different LXD', () => {
-  const members = three({ build: '5.21.3', facts: { clusterList: ONLINE } }, { m3: { build: '5.21.2' } });
-  const made = (): Plan => requirePlan(plan(observationOf({ members, rows: 387 })));
+describe('verification of sql-live on a cluster with mixed versions', () => {
+  const members = threeMemberSpecs({ build: '5.21.3', facts: { clusterList: ONLINE } }, { m3: { build: '5.21.2' } });
+  const recoveryPlan = (): Plan => requirePlan(planAndFormat(buildObservation({ members, rows: 387 })));
   function later(heartbeatMs: number, status: string, m1 = 402): ClusterObservation {
     const clusterList = ONLINE.map((one) => ({ ...one, status }));
-    return observationOf({
+    return buildObservation({
       members: members.map((member) => ({ ...member, facts: { ...member.facts, clusterList } })),
       rows: { m1, m2: 402, m3: 387 },
       row: { m1: { heartbeatMs }, m2: { heartbeatMs }, m3: { heartbeatMs: 1 } },
     });
   }
 
-  test('is met by the members whose rows it corrected, whatever the other one does', () => {
-    expect(unmetAfter([later(NOW, 'Online'), later(NOW + 10_000, 'Online')], made())).toEqual([]);
+  test('checks only the members whose rows were corrected', () => {
+    expect(unmetAfter([later(NOW, 'Online'), later(NOW + 10_000, 'Online')], recoveryPlan())).toEqual([]);
   });
 
-  test('may show every member as blocked, as LXD does while rows differ', () => {
-    expect(unmetAfter([later(NOW, 'Blocked'), later(NOW + 10_000, 'Blocked')], made())).toEqual([]);
+  test('accepts Blocked for every member, which LXD reports while rows differ', () => {
+    expect(unmetAfter([later(NOW, 'Blocked'), later(NOW + 10_000, 'Blocked')], recoveryPlan())).toEqual([]);
   });
 
-  test('is not met while a row is as wrong as before', () => {
-    expect(unmetAfter([later(NOW, 'Online', 387), later(NOW + 10_000, 'Online', 387)], made())).toEqual([
+  test('fails while a row is still wrong', () => {
+    expect(unmetAfter([later(NOW, 'Online', 387), later(NOW + 10_000, 'Online', 387)], recoveryPlan())).toEqual([
       'row-differs',
     ]);
   });
 });
 
-describe('the end of a run that refreshes', () => {
-  const made = (): Plan => requirePlan(plan(downgradedOne()));
+describe('verification of a run that refreshes a member', () => {
+  const recoveryPlan = (): Plan => requirePlan(planAndFormat(downgradedOne()));
   function ended(heartbeatMs: number, ids: readonly string[]): ClusterObservation {
     const changes = ids.map((id) => ({ id, status: 'Done', summary: 'Refresh "lxd" snap', spawn: null }));
-    return observationOf({
-      members: three(
+    return buildObservation({
+      members: threeMemberSpecs(
         { build: '5.21.3', facts: { clusterList: ONLINE } },
         { m3: { build: '5.21.3', facts: { clusterList: ONLINE, changes } } },
       ),
@@ -246,55 +250,67 @@ describe('the end of a run that refreshes', () => {
     });
   }
 
-  test('takes one refresh on a refreshed member for its own, and a second for foreign', () => {
-    expect(unmetAfter([ended(NOW, ['41']), ended(NOW + 10_000, ['41'])], made())).toEqual([]);
-    expect(unmetAfter([ended(NOW, ['41', '42'])], made())).toContain('snap-change');
+  test('attributes one refresh to the run and reports a second as foreign', () => {
+    expect(unmetAfter([ended(NOW, ['41']), ended(NOW + 10_000, ['41'])], recoveryPlan())).toEqual([]);
+    expect(unmetAfter([ended(NOW, ['41', '42'])], recoveryPlan())).toContain('snap-change');
   });
 
-  test('is not met by the process of before', () => {
+  test('fails if the previous process still runs', () => {
     const before = ended(NOW, ['41']).members[2]?.facts?.process?.pid ?? 0;
-    expect(unmetAfter([ended(NOW, ['41'])], made(), { ...START, pids: { m3: before } })).toContain('old-process');
+    expect(unmetAfter([ended(NOW, ['41'])], recoveryPlan(), { ...START, pids: { m3: before } })).toContain(
+      'old-process',
+    );
   });
 });
 
-describe('the end of a run that only removes a file', () => {
-  const made = (): Plan => ({ ...aPlan(), strategy: 'rollback', baseline: { ...aPlan().baseline, targets: [] } });
+describe('verification of a run that only removes a patch file', () => {
+  const recoveryPlan = (): Plan => ({
+    ...aPlan(),
+    strategy: 'rollback',
+    baseline: { ...aPlan().baseline, targets: [] },
+  });
   const file = { patchGlobal: '-- lockstep rfirst1', patchLocal: false, recoveryTarball: false, lxdDebug: false };
 
-  test('is met when it is gone everywhere, whatever LXD does', () => {
-    expect(unmetAfter([downgradedAll()], made())).toEqual([]);
+  test('passes once the file is gone from all members, regardless of the state of LXD', () => {
+    expect(unmetAfter([downgradedAll()], recoveryPlan())).toEqual([]);
   });
 
-  test('is not met while it lies anywhere', () => {
-    expect(unmetAfter([downgradedAll({ m2: { facts: { leftovers: file } } })], made())).toEqual(['left-over']);
+  test('fails while the file exists on any member', () => {
+    expect(unmetAfter([downgradedAll({ m2: { facts: { leftovers: file } } })], recoveryPlan())).toEqual(['left-over']);
   });
 });
 
-describe('without the member that was given up', () => {
-  const made = (): Plan => requirePlan(plan(deadRow(), { strategy: 'unblock-dead-row' }));
+describe('verification with an excluded dead member', () => {
+  const recoveryPlan = (): Plan => requirePlan(planAndFormat(deadMemberAhead(), { strategy: 'unblock-dead-row' }));
 
-  /** m1 and m2 serve; m3 stays away, and is OFFLINE for them. */
-  function living(heartbeat: number, deadCount = 387, m2: Partial<MemberFacts> = {}): ClusterObservation {
+  /** Builds a cluster in which m1 and m2 are online, and m3 is unreachable and listed as offline. */
+  function withSurvivors(heartbeat: number, deadCount = 387, m2: Partial<MemberFacts> = {}): ClusterObservation {
     const clusterList = ONLINE.map((one) => (one.name === 'm3' ? { ...one, status: 'Offline' } : one));
-    const members = three(
+    const members = threeMemberSpecs(
       { build: '5.21.2', facts: { clusterList } },
       { m2: { build: '5.21.2', facts: { clusterList, ...m2 } }, m3: { build: '5.21.2', reach: UNREACHABLE } },
     );
     const heartbeatMs = heartbeat;
-    return observationOf({ members, rows: { m3: deadCount }, row: { m1: { heartbeatMs }, m2: { heartbeatMs } } });
+    return buildObservation({ members, rows: { m3: deadCount }, row: { m1: { heartbeatMs }, m2: { heartbeatMs } } });
   }
 
-  test('the end is met by the others, all of it', () => {
-    expect(unmetAfter([living(NOW), living(NOW + 10_000)], made())).toEqual([]);
-    expect(unmetAfter([living(NOW)], made())).toEqual(['heartbeat', 'heartbeat']);
+  test('runs all checks on the remaining members', () => {
+    expect(unmetAfter([withSurvivors(NOW), withSurvivors(NOW + 10_000)], recoveryPlan())).toEqual([]);
+    expect(unmetAfter([withSurvivors(NOW)], recoveryPlan())).toEqual(['heartbeat', 'heartbeat']);
   });
 
-  test('the row of the dead one has to hold what was written', () => {
-    expect(unmetAfter([living(NOW, 402), living(NOW + 10_000, 402)], made())).toEqual(['dead-row']);
+  test("requires the written count in the dead member's row", () => {
+    expect(unmetAfter([withSurvivors(NOW, 402), withSurvivors(NOW + 10_000, 402)], recoveryPlan())).toEqual([
+      'dead-row',
+    ]);
   });
 
-  test('nobody else is let off', () => {
-    const left = { leftovers: { patchGlobal: 'x', patchLocal: false, recoveryTarball: false, lxdDebug: false } };
-    expect(unmetAfter([living(NOW), living(NOW + 10_000, 387, left)], made())).toEqual(['left-over']);
+  test('does not exempt any other member', () => {
+    const leftoverPatch = {
+      leftovers: { patchGlobal: 'x', patchLocal: false, recoveryTarball: false, lxdDebug: false },
+    };
+    expect(unmetAfter([withSurvivors(NOW), withSurvivors(NOW + 10_000, 387, leftoverPatch)], recoveryPlan())).toEqual([
+      'left-over',
+    ]);
   });
 });

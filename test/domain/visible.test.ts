@@ -1,38 +1,38 @@
-/** What a remote text may look like on a screen: nothing that moves the cursor, nothing that can't be seen. */
+/** Tests the escaping of remote text for display, so that it can neither move the cursor nor hide characters. */
 import { describe, expect, test } from 'vitest';
 import { toVisibleLine, toVisibleLines } from '../../src/domain/common/visible.ts';
 
-/** Written as numbers, so that the file itself hides nothing. */
+/** Builds a string from code points, so that this file does not have to contain invisible characters. */
 function chars(...codePoints: readonly number[]): string {
   return String.fromCodePoint(...codePoints);
 }
 
-describe('one visible line', () => {
-  test('is the text itself where all of it is plain', () => {
+describe('single-line escaping', () => {
+  test('leaves printable text unchanged', () => {
     const plain = chars(...Array.from({ length: 0x7f - 0x20 }, (_, index) => 0x20 + index));
     expect(toVisibleLine(plain)).toBe(plain);
     expect(toVisibleLine('')).toBe('');
     expect(toVisibleLine('schöner Tag, ok ✓')).toBe('schöner Tag, ok ✓');
   });
 
-  test('says where a line ended, and has a space for a tab', () => {
+  test('marks line breaks and replaces tabs with spaces', () => {
     expect(toVisibleLine('a\nb\r\nc\td\te')).toBe('a ⏎ b ⏎ c d e');
   });
 
-  test('shows control characters as their pictures', () => {
+  test('shows control characters as Unicode control pictures', () => {
     expect(toVisibleLine(`a${chars(0)}b${chars(0x1b)}[31m${chars(0x7f)}\r!`)).toBe('a␀b␛[31m␡␍!');
     expect(toVisibleLine(`${chars(0x1f)}${chars(0x1f)}`)).toBe('␟␟');
   });
 
   test.each([0x80, 0x9f, 0xad, 0x61c, 0x180e, 0x200b, 0x200f, 0x2028, 0x202e, 0x2060, 0x206f, 0xfeff, 0xfffb, 0xe0041])(
-    'shows %d as its number',
+    'shows code point %d in U+ notation',
     (codePoint) => {
       const number = codePoint.toString(16).toUpperCase().padStart(4, '0');
       expect(toVisibleLine(`x${chars(codePoint, codePoint)}y`)).toBe(`x<U+${number}><U+${number}>y`);
     },
   );
 
-  test('leaves joiners and marks where a script or an emoji is spelled with them', () => {
+  test('keeps the joiners and marks that a writing system or emoji needs', () => {
     const flag = '\u{1f3f4}\u{e0067}\u{e0062}\u{e0073}\u{e0063}\u{e0074}\u{e007f}';
     for (const text of [
       'moved the cable 🤷‍♂️ 👨‍💻',
@@ -47,17 +47,17 @@ describe('one visible line', () => {
     expect(toVisibleLine('pr\u200dod')).toBe('pr<U+200D>od');
   });
 
-  test('has a replacement for half a character', () => {
+  test('replaces a lone surrogate', () => {
     expect(toVisibleLine('a\ud800b')).toBe(`a${chars(0xfffd)}b`);
   });
 });
 
-describe('visible lines', () => {
-  test('are cut where lines end, of either kind, and nowhere else', () => {
+describe('multi-line escaping', () => {
+  test('splits only on LF and CRLF', () => {
     expect(toVisibleLines('a\nb\r\nc\rd\n')).toEqual(['a', 'b', 'c␍d', '']);
   });
 
-  test('have their tabs as spaces up to the next column of eight', () => {
+  test('expands tabs to eight-column tab stops', () => {
     expect(toVisibleLines('\tx\na\tx\n1234567\tx\n12345678\tx')).toEqual([
       '        x',
       'a       x',
@@ -66,7 +66,7 @@ describe('visible lines', () => {
     ]);
   });
 
-  test('hide nothing either', () => {
+  test('escapes control and invisible characters', () => {
     expect(toVisibleLines(`a${chars(0x1b)}b${chars(0x202e)}`)).toEqual(['a␛b<U+202E>']);
   });
 });

@@ -1,6 +1,6 @@
 /**
- * Words that stand in the store, in JSON output and in the scripts of others. One may come; one that goes or changes its spelling leaves
- * rows behind that nobody can read.
+ * These codes appear in Lockstep's database, in JSON output and in users' scripts. Adding a code is safe. Removing or
+ * renaming one would make stored rows unreadable.
  */
 import { expect, test } from 'vitest';
 import { FINDING_KINDS } from '../../src/domain/finding/finding-kinds.ts';
@@ -73,7 +73,7 @@ test.each<[string, readonly string[], string]>([
   ['INCIDENT_STATES', INCIDENT_STATES, 'open acknowledged mitigated resolved'],
   ['INCIDENT_SEVERITIES', INCIDENT_SEVERITIES, 'critical major minor'],
   ['INCIDENT_ORIGINS', INCIDENT_ORIGINS, 'person recover watch'],
-])('%s loses no word', (_name, known, words) => {
-  expect(known).toEqual(expect.arrayContaining(words.split(/\s+/)));
-  expect(new Set(known).size).toBe(known.length);
+])('%s keeps every released code and has no duplicates', (_name, current, released) => {
+  expect(current).toEqual(expect.arrayContaining(released.split(/\s+/)));
+  expect(new Set(current).size).toBe(current.length);
 });

@@ -1,24 +1,26 @@
-/** A recovery at a terminal beside the service, while the chat in which it was asked for is gone. */
+/**
+ * Tests a recovery from a terminal that is attached to the service, while the chat in which it was requested is down.
+ */
 import { afterEach, describe, expect, test } from 'vitest';
 import { readVersion } from '../../src/cli/version.ts';
 import { runSimulator } from '../../src/simulator/run.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
-import { closeAll, clustersFor, openService, openSlack, SLACK, type Cleanup } from './support/chat-world.ts';
+import { closeAll, loadChatClusters, openService, openSlack, SLACK, type Cleanup } from './support/chat-world.ts';
 import { openWindow } from './support/window.ts';
 
 const cleanup: Cleanup = [];
 afterEach(() => closeAll(cleanup));
 
-describe.skipIf(process.platform !== 'linux')('a terminal beside the service', () => {
-  test('approves what was asked for in the chat, and its card lives there', async () => {
+describe.skipIf(process.platform !== 'linux')('a terminal attached to the service', () => {
+  test('approves a run that was requested in chat and shows its live card', async () => {
     const folder = makeTemporaryDirectory();
-    const rehearsal = await runSimulator({ scenario: 'downgraded-all', dir: folder.path, idleMs: 0 });
+    const simulator = await runSimulator({ scenario: 'downgraded-all', dir: folder.path, idleMs: 0 });
     cleanup.push(async () => {
-      await rehearsal.close();
+      await simulator.close();
       folder.remove();
     });
     const slack = await openSlack([], 'record');
-    const clusters = clustersFor(rehearsal.config, { slack: true, discord: false });
+    const clusters = loadChatClusters(simulator.config, { slack: true, discord: false });
     const { dataDir, recorder, service } = await openService(cleanup, { clusters, slack, codeVersion: readVersion() });
     slack.command(SLACK.ada, SLACK.channel, 'recover rehearsal');
     await recorder.untilHandled(1);

@@ -1,26 +1,30 @@
-/** The built command line as a child process: what a person or another program gets. */
+/** Runs the built CLI as a child process and captures its output and exit code. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import type { JsonOutput } from '../../src/domain/json-output.ts';
 import { LINE_SCHEMA } from '../contract/data-schema.ts';
 import type { Line } from '../app/world.ts';
 import { ROOT, CLI } from '../support/build.ts';
 
-export interface Ended {
+export interface ProcessResult {
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
 }
 
-export interface Running {
+export interface RunningProcess {
   readonly child: ChildProcess;
-  readonly ended: Promise<Ended>;
-  /** Resolves once standard output matches. */
+  readonly ended: Promise<ProcessResult>;
+  /** Resolves once standard output matches the pattern. */
   printed(pattern: RegExp): Promise<void>;
 }
 
-/** `program`: what Node runs instead of the built command line. */
-export function launch(args: readonly string[], input: string | null, program: readonly string[] = [CLI]): Running {
-  const child = spawn(process.execPath, [...program, ...args], { stdio: 'pipe', cwd: ROOT, env: environment() });
+/** Starts the CLI. `program` replaces the built CLI as the script that Node.js runs. */
+export function launch(
+  args: readonly string[],
+  input: string | null,
+  program: readonly string[] = [CLI],
+): RunningProcess {
+  const child = spawn(process.execPath, [...program, ...args], { stdio: 'pipe', cwd: ROOT, env: buildEnvironment() });
   let stdout = '';
   let stderr = '';
   const watchers = new Set<() => void>();
@@ -29,13 +33,13 @@ export function launch(args: readonly string[], input: string | null, program: r
     for (const watch of watchers) watch();
   });
   child.stderr.setEncoding('utf8').on('data', (chunk: string) => (stderr += chunk));
-  const ended = new Promise<Ended>((resolve) => {
+  const exited = new Promise<ProcessResult>((resolve) => {
     child.on('close', (code) => resolve({ code, stdout, stderr }));
   });
   if (input !== null) child.stdin.end(input);
   return {
     child,
-    ended,
+    ended: exited,
     printed: (pattern) =>
       new Promise((resolve, reject) => {
         const watch = (): void => {
@@ -43,29 +47,31 @@ export function launch(args: readonly string[], input: string | null, program: r
         };
         watchers.add(watch);
         watch();
-        void ended.then(() => reject(new Error(`ended without ${String(pattern)}:\n${stdout}\n${stderr}`)));
+        void exited.then(() =>
+          reject(new Error(`process exited without printing ${String(pattern)}:\n${stdout}\n${stderr}`)),
+        );
       }),
   };
 }
 
-export function run(args: readonly string[], ...lines: readonly string[]): Promise<Ended> {
+export function run(args: readonly string[], ...lines: readonly string[]): Promise<ProcessResult> {
   return launch(args, lines.map((line) => `${line}\n`).join('')).ended;
 }
 
-/** Without what a developer's own environment would add. */
-function environment(): NodeJS.ProcessEnv {
+/** Returns a minimal environment, so that the developer's own variables cannot affect a test. */
+function buildEnvironment(): NodeJS.ProcessEnv {
   const { PATH, HOME, LANG } = process.env;
   return { PATH, HOME, LANG };
 }
 
-/** Every line of standard output is a message of the contract, or the test fails. */
-export function linesOf(ended: Ended): readonly Line[] {
-  return ended.stdout
+/** Parses standard output as JSON lines. Throws if a line does not match the published schema. */
+export function parseOutputLines(result: ProcessResult): readonly Line[] {
+  return result.stdout
     .split('\n')
     .filter((line) => line !== '')
     .map((line) => LINE_SCHEMA.parse(JSON.parse(line)) as Line);
 }
 
-export function kindsOf(lines: readonly Line[]): readonly JsonOutput['kind'][] {
+export function listDataKinds(lines: readonly Line[]): readonly JsonOutput['kind'][] {
   return lines.flatMap((line) => (line.data === null ? [] : [line.data.kind]));
 }

@@ -1,55 +1,52 @@
-/** The built console against a rehearsal cluster, to the end: a kill in between, aborts, the guided tour. */
+/** Tests complete runs of the built console against a simulated cluster: a kill in mid-run, aborts, and the demo. */
 import { describe, expect } from 'vitest';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stopSimulator } from '../../src/simulator/ensure.ts';
-import { only, dataOf } from '../app/world.ts';
-import { launch, linesOf, run } from './cli.ts';
-import { scene } from './support/scene.ts';
+import { only, listData } from '../app/world.ts';
+import { launch, parseOutputLines, run } from './cli.ts';
+import { consoleTest } from './support/scene.ts';
 
-describe.skipIf(process.platform !== 'linux')('the console with a rehearsal cluster', () => {
-  scene(
-    'killed in the middle of a run, the next process looks, finishes and exits with empty input',
-    async ({ as }) => {
-      await run(as('alice'), 'recover rehearsal');
-      const killed = launch(as('bob'), 'approve\n');
-      await killed.printed(/"state":"started"/);
-      killed.child.kill('SIGKILL');
-      await killed.ended;
-      const after = await run(as('bob'));
-      const last = dataOf(linesOf(after)).findLast((data) => data.kind === 'run');
-      expect(last).toMatchObject({ kind: 'run', state: 'succeeded' });
-      expect(after.code).toBe(0);
-      const runs = await run(as('eve'), 'runs');
-      expect(only(linesOf(runs), 'runs').runs[0]?.state).toBe('succeeded');
-    },
-  );
-
-  scene('an approval that does not wait can be followed by an abort', async ({ as }) => {
-    const ended = await run(as('alice'), 'recover rehearsal', '/as bob', 'approve &', '/as alice', 'abort', 'runs');
-    expect(ended.code, ended.stderr).toBe(0);
-    expect(only(linesOf(ended), 'runs').runs[0]?.state).toBe('aborted');
+describe.skipIf(process.platform !== 'linux')('the console with a simulated cluster', () => {
+  consoleTest('after a kill in mid-run, a new process with empty input finishes the run and exits', async ({ as }) => {
+    await run(as('alice'), 'recover rehearsal');
+    const killed = launch(as('bob'), 'approve\n');
+    await killed.printed(/"state":"started"/);
+    killed.child.kill('SIGKILL');
+    await killed.ended;
+    const after = await run(as('bob'));
+    const last = listData(parseOutputLines(after)).findLast((data) => data.kind === 'run');
+    expect(last).toMatchObject({ kind: 'run', state: 'succeeded' });
+    expect(after.code).toBe(0);
+    const runs = await run(as('eve'), 'runs');
+    expect(only(parseOutputLines(runs), 'runs').runs[0]?.state).toBe('succeeded');
   });
 
-  scene('an abort while a step is under way stops after it, and what is done stays done', async ({ as }) => {
+  consoleTest('can abort a run that was approved in the background', async ({ as }) => {
+    const result = await run(as('alice'), 'recover rehearsal', '/as bob', 'approve &', '/as alice', 'abort', 'runs');
+    expect(result.code, result.stderr).toBe(0);
+    expect(only(parseOutputLines(result), 'runs').runs[0]?.state).toBe('aborted');
+  });
+
+  consoleTest('an abort stops the run after the current step and keeps the completed steps', async ({ as }) => {
     const console = launch(as('alice'), null);
     console.child.stdin?.write('recover rehearsal\n/as bob\napprove &\n');
     await console.printed(/"state":"started"/);
     console.child.stdin?.end('/as alice\nabort\n');
-    const ended = await console.ended;
-    const last = dataOf(linesOf(ended)).findLast((data) => data.kind === 'run');
+    const result = await console.ended;
+    const last = listData(parseOutputLines(result)).findLast((data) => data.kind === 'run');
     expect(last).toMatchObject({ state: 'aborted' });
     const states = last?.kind === 'run' ? last.steps.map((step) => step.state) : [];
     expect(states).toContain('done');
     expect(states).toContain('pending');
-    expect(ended.code).toBe(0);
+    expect(result.code).toBe(0);
   });
 
-  scene('the guided tour ends with a cluster in step, and exports', async ({ home }) => {
-    const ended = await run(['demo', '--data', home.path]);
-    expect(ended.code, ended.stdout.slice(-2000) + ended.stderr).toBe(0);
-    expect(ended.stdout).toContain('The cluster is in step again');
-    const [path = ''] = /\S+timeline-rehearsal\.png/.exec(ended.stdout) ?? [];
+  consoleTest('the demo ends with a healthy cluster and exports the timeline', async ({ home }) => {
+    const result = await run(['demo', '--data', home.path]);
+    expect(result.code, result.stdout.slice(-2000) + result.stderr).toBe(0);
+    expect(result.stdout).toContain('The cluster is in step again');
+    const [path = ''] = /\S+timeline-rehearsal\.png/.exec(result.stdout) ?? [];
     const report: unknown = JSON.parse(readFileSync(path.replace(/png$/, 'json'), 'utf8'));
     expect(report).toMatchObject({
       about: { kind: 'cluster', name: 'rehearsal' },
@@ -57,17 +54,17 @@ describe.skipIf(process.platform !== 'linux')('the console with a rehearsal clus
     });
     expect(readFileSync(path).subarray(1, 4).toString()).toBe('PNG');
     expect(readFileSync(path.replace(/png$/, 'md'), 'utf8')).toContain('# Report of cluster rehearsal');
-    // One screen a step.
-    const steps = ended.stdout.split(/\n(?=── \d of \d)/).map((step) => step.trim().split('\n').length);
+    // Each demo step must fit on one screen.
+    const steps = result.stdout.split(/\n(?=── \d of \d)/).map((step) => step.trim().split('\n').length);
     expect(steps.length).toBeGreaterThan(6);
     expect(Math.max(...steps)).toBeLessThanOrEqual(24);
   });
 
-  scene('whoever ends the guided tour does not leave its cluster behind', async ({ home }) => {
-    const tour = launch(['demo', '--data', home.path], null);
-    await tour.printed(/alice> status/);
-    tour.child.kill('SIGINT');
-    expect((await tour.ended).code).toBe(130);
+  consoleTest('interrupting the demo stops its simulator', async ({ home }) => {
+    const demo = launch(['demo', '--data', home.path], null);
+    await demo.printed(/alice> status/);
+    demo.child.kill('SIGINT');
+    expect((await demo.ended).code).toBe(130);
     const [stamp = ''] = readdirSync(join(home.path, 'demo'));
     expect(await stopSimulator(join(home.path, 'demo', stamp, 'rehearsal'))).toBe(false);
   });

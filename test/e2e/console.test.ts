@@ -1,11 +1,14 @@
-/** The built console, as people and programs use it: pipes, JSON lines, exit codes. What takes a cluster apart is in console.long.test.ts. */
+/**
+ * Tests the built console through pipes, JSON lines and exit codes. Kills, aborts and the demo are in
+ * console.long.test.ts.
+ */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { join } from 'node:path';
 import { runSimulator, type Simulator } from '../../src/simulator/run.ts';
-import { only, dataOf } from '../app/world.ts';
+import { only, listData } from '../app/world.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
-import { kindsOf, launch, linesOf, run } from './cli.ts';
-import { scene } from './support/scene.ts';
+import { listDataKinds, launch, parseOutputLines, run } from './cli.ts';
+import { consoleTest } from './support/scene.ts';
 import { readFileSync } from 'node:fs';
 import { openStore } from '../../src/adapters/sqlite/open-store.ts';
 import { aDraft, T0 } from '../contract/store-fixtures.ts';
@@ -14,33 +17,36 @@ const linux = process.platform === 'linux';
 
 const ORDER = ['approved', 'running', 'succeeded'];
 
-describe.skipIf(!linux)('the console with a rehearsal cluster of its own', { tags: 'long' }, () => {
-  scene(
-    'one person asks, another approves in a process of their own, and the cluster is in step',
+describe.skipIf(!linux)('the console with its own simulated cluster', { tags: 'long' }, () => {
+  consoleTest(
+    'recovers the cluster when one user requests a run and another approves it in a separate process',
     async ({ home, as }) => {
       const first = await run(as('alice'), 'status', 'recover rehearsal --reason "after the downgrade"', 'approve');
       expect(first.code, first.stderr).toBe(0);
       expect(first.stderr).toContain('NOT production');
-      const asked = linesOf(first);
-      expect(kindsOf(asked)).toEqual(['status', 'explanation', 'plan', 'refusal']);
-      expect(only(asked, 'status').findings[0]).toMatchObject({ kind: 'stale-counter', members: ['m1', 'm2', 'm3'] });
-      expect(only(asked, 'refusal').reasons[0]?.code).toBe('own-approval');
-      const card = asked.find((line) => line.data?.kind === 'plan');
+      const requestLines = parseOutputLines(first);
+      expect(listDataKinds(requestLines)).toEqual(['status', 'explanation', 'plan', 'refusal']);
+      expect(only(requestLines, 'status').findings[0]).toMatchObject({
+        kind: 'stale-counter',
+        members: ['m1', 'm2', 'm3'],
+      });
+      expect(only(requestLines, 'refusal').reasons[0]?.code).toBe('own-approval');
+      const card = requestLines.find((line) => line.data?.kind === 'plan');
 
       const second = await run(as('bob'), 'approve', 'status', 'timeline rehearsal');
       expect(second.code, second.stderr).toBe(0);
-      const done = linesOf(second);
-      const runs = done.filter((line) => line.data?.kind === 'run');
+      const approvalLines = parseOutputLines(second);
+      const runs = approvalLines.filter((line) => line.data?.kind === 'run');
       expect(runs.every((line) => line.kind === 'edit' && line.id === card?.id)).toBe(true);
       expect(runs.at(-1)?.data).toMatchObject({ state: 'succeeded' });
-      const incident = done.findLast((line) => line.id === card?.thread);
+      const incident = approvalLines.findLast((line) => line.id === card?.thread);
       expect(incident?.message.summary).toMatch(/^rehearsal: in step again, after /);
-      const states = dataOf(runs).map((data) => (data.kind === 'run' ? data.state : null));
+      const states = listData(runs).map((data) => (data.kind === 'run' ? data.state : null));
       expect(states).toEqual([...states].sort((a, b) => ORDER.indexOf(a ?? '') - ORDER.indexOf(b ?? '')));
-      for (const member of only(done, 'status').members) {
+      for (const member of only(approvalLines, 'status').members) {
         expect(member).toMatchObject({ extensions: 387, row: { schema: 73, apiExtensions: 387 }, daemon: 'serving' });
       }
-      expect(only(done, 'timeline').entries.map((entry) => entry.kind)).toEqual(
+      expect(only(approvalLines, 'timeline').entries.map((entry) => entry.kind)).toEqual(
         expect.arrayContaining([
           'plan-drafted',
           'approval-refused',
@@ -52,9 +58,9 @@ describe.skipIf(!linux)('the console with a rehearsal cluster of its own', { tag
           'incident-mitigated',
         ]),
       );
-      // The incident's card is a root; the run's card hangs in its thread.
+      // The incident card is a top-level message, and the run card is in its thread.
       expect(card?.thread).toBe(
-        asked.find((line) => line.thread === null && line.message.summary.endsWith('waits for approval'))?.id,
+        requestLines.find((line) => line.thread === null && line.message.summary.endsWith('waits for approval'))?.id,
       );
       const audit = await run(['audit', 'verify', '--data', home.path]);
       expect(audit).toMatchObject({ code: 0, stdout: expect.stringContaining('The chain is whole') });
@@ -62,8 +68,8 @@ describe.skipIf(!linux)('the console with a rehearsal cluster of its own', { tag
   );
 });
 
-/** These only read, so one cluster is enough: healthy, but for the host key of one member. */
-describe.skipIf(!linux)('the console with a cluster that is there', { tags: 'long' }, () => {
+/** These tests change nothing, so they share one cluster. It is healthy except for one member's changed host key. */
+describe.skipIf(!linux)('the console with an existing cluster', { tags: 'long' }, () => {
   const folder = makeTemporaryDirectory();
   let cluster: Simulator;
 
@@ -76,17 +82,17 @@ describe.skipIf(!linux)('the console with a cluster that is there', { tags: 'lon
     folder.remove();
   });
 
-  scene('asked to end, it does not wait for the other end of the pipe', async ({ as }) => {
+  consoleTest('exits on SIGTERM while standard input is still open', async ({ as }) => {
     const console = launch(as('alice', '--config', cluster.config), null);
     console.child.stdin?.write('help\n');
     await console.printed(/"kind":"help"/);
     console.child.kill('SIGTERM');
-    const ended = await console.ended;
-    expect(ended.code).toBe(130);
-    expect(ended.stderr).toContain('asked to end');
+    const result = await console.ended;
+    expect(result.code).toBe(130);
+    expect(result.stderr).toContain('asked to end');
   });
 
-  scene('a second process on the same directory is told who holds it', async ({ as }) => {
+  consoleTest('tells a second process which process has locked the data directory', async ({ as }) => {
     const holder = launch(as('alice', '--config', cluster.config), null);
     holder.child.stdin?.write('help\n');
     await holder.printed(/"kind":"help"/);
@@ -98,7 +104,7 @@ describe.skipIf(!linux)('the console with a cluster that is there', { tags: 'lon
     expect((await holder.ended).code).toBe(0);
   });
 
-  scene('hostile lines are answered one by one and end nothing', async ({ as }) => {
+  consoleTest('answers each malicious input line with an error and keeps running', async ({ as }) => {
     const hostile = [
       'status rehearsal; touch /tmp/x',
       '$(reboot)',
@@ -112,44 +118,47 @@ describe.skipIf(!linux)('the console with a cluster that is there', { tags: 'lon
       'recover rehearsal --reason "never closed',
       'recover rehearsal --strategy rm',
     ];
-    const ended = await run(as('alice', '--config', cluster.config), ...hostile, '', '   ', 'help');
-    expect(ended.code, ended.stderr).toBe(0);
-    expect(kindsOf(linesOf(ended))).toEqual([...hostile.map(() => 'problem'), 'help']);
+    const result = await run(as('alice', '--config', cluster.config), ...hostile, '', '   ', 'help');
+    expect(result.code, result.stderr).toBe(0);
+    expect(listDataKinds(parseOutputLines(result))).toEqual([...hostile.map(() => 'problem'), 'help']);
   });
 
-  scene('a member that shows another host key is named, and doctor says what to do', async ({ as }) => {
-    const ended = await run(as('alice', '--config', cluster.config), 'status', 'doctor', 'recover rehearsal');
-    expect(ended.code, ended.stderr).toBe(0);
-    const lines = linesOf(ended);
-    const finding = only(lines, 'status').findings.find(({ kind }) => kind === 'host-key-changed');
-    const name = finding?.members[0] ?? '';
-    expect(only(lines, 'status').members.find((member) => member.name === name)).toMatchObject({
-      reachable: false,
-      version: null,
-      daemon: 'unknown',
-    });
-    expect(only(lines, 'doctor').checks).toContainEqual(
-      expect.objectContaining({ id: 'host-key', target: `rehearsal/${name}`, state: 'fail' }),
-    );
-    expect(only(lines, 'refusal').reasons.length).toBeGreaterThan(0);
-  });
+  consoleTest(
+    'reports a member whose host key changed in status and doctor, and refuses to recover',
+    async ({ as }) => {
+      const result = await run(as('alice', '--config', cluster.config), 'status', 'doctor', 'recover rehearsal');
+      expect(result.code, result.stderr).toBe(0);
+      const lines = parseOutputLines(result);
+      const finding = only(lines, 'status').findings.find(({ kind }) => kind === 'host-key-changed');
+      const name = finding?.members[0] ?? '';
+      expect(only(lines, 'status').members.find((member) => member.name === name)).toMatchObject({
+        reachable: false,
+        version: null,
+        daemon: 'unknown',
+      });
+      expect(only(lines, 'doctor').checks).toContainEqual(
+        expect.objectContaining({ id: 'host-key', target: `rehearsal/${name}`, state: 'fail' }),
+      );
+      expect(only(lines, 'refusal').reasons.length).toBeGreaterThan(0);
+    },
+  );
 });
 
-describe('the command line', () => {
+describe('the CLI', () => {
   const home = makeTemporaryDirectory();
   afterAll(() => home.remove());
 
-  async function endsWith(args: readonly string[], words: string): Promise<void> {
-    const ended = await run(args);
-    expect(ended.code).toBe(2);
-    expect(ended.stdout).toBe('');
-    expect(ended.stderr).toContain(words);
+  async function expectUsageError(args: readonly string[], message: string): Promise<void> {
+    const result = await run(args);
+    expect(result.code).toBe(2);
+    expect(result.stdout).toBe('');
+    expect(result.stderr).toContain(message);
   }
 
   test.each([
     [['frobnicate'], 'no command'],
     [['console', '--jsno'], 'Did you mean --json?'],
-  ])('%j ends with 2, one sentence and a next step', endsWith);
+  ])('%j exits with 2 and explains the error', expectUsageError);
 
   test.each([
     [['console', '--config', 'absent.yaml'], 'There is no such file'],
@@ -165,9 +174,9 @@ describe('the command line', () => {
     [['help', 'nosuch'], 'no command "nosuch"'],
     [['audit', 'verify', '--data', join(home.path, 'absent')], 'no database'],
     [['rehearsal'], 'a scenario and a directory'],
-  ])('%j ends with 2, one sentence and a next step', { tags: 'long' }, endsWith);
+  ])('%j exits with 2 and explains the error', { tags: 'long' }, expectUsageError);
 
-  test('help names every command and every rehearsal scenario', async () => {
+  test('help lists the commands and the simulator scenarios', async () => {
     const { code, stdout } = await run(['help']);
     expect(code).toBe(0);
     for (const word of ['console', 'demo', 'doctor', 'trust', 'audit verify', 'downgraded-all', 'host-key-changed']) {
@@ -175,20 +184,20 @@ describe('the command line', () => {
     }
   });
 
-  test('--version is the one of package.json', async () => {
+  test('--version prints a version number', async () => {
     expect((await run(['--version'])).stdout).toMatch(/^\d+\.\d+\.\d+\n$/);
   });
 });
 
-test('a rehearsal does not open the database of a real cluster', async () => {
+test('the simulator refuses to open the database of a real cluster', async () => {
   const directory = makeTemporaryDirectory();
   const store = openStore({ dataDir: directory.path, command: 'test', clock: { nowMs: () => T0 } }).value;
   await store.draftRun(aDraft());
   await store.close();
   const before = readFileSync(join(directory.path, 'lockstep.db'));
   for (const more of [[], ['--scenario', 'upgrade-due']]) {
-    const ended = await run(['console', '--data', directory.path, ...more], 'status');
-    expect([ended.code, ended.stderr]).toEqual([2, expect.stringContaining('--config clusters.yaml --data')]);
+    const result = await run(['console', '--data', directory.path, ...more], 'status');
+    expect([result.code, result.stderr]).toEqual([2, expect.stringContaining('--config clusters.yaml --data')]);
   }
   expect(readFileSync(join(directory.path, 'lockstep.db')).equals(before)).toBe(true);
   directory.remove();

@@ -1,4 +1,7 @@
-/** What a cluster manager does with a service whose host died: its volume comes up on another one, as it was, and the service with it. */
+/**
+ * Simulates a failover by an orchestrator: the service's host dies, and its unchanged volume is mounted on another
+ * host, where the service starts again.
+ */
 import { readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -6,78 +9,78 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { openStore } from '../../src/adapters/sqlite/open-store.ts';
 import { runSimulator } from '../../src/simulator/run.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
-import { kindsOf, launch, linesOf, run } from './cli.ts';
+import { listDataKinds, launch, parseOutputLines, run } from './cli.ts';
 import { closeAll, openSlack, SLACK, type Cleanup } from './support/chat-world.ts';
 
 const SERVICE = fileURLToPath(new URL('support/service-process.ts', import.meta.url));
 const cleanup: Cleanup = [];
 afterEach(() => closeAll(cleanup));
 
-/** To the process that loads it, its host has that name. */
-function onHost(name: string): string {
+/** Returns a module URL for `--import` that overrides the host name of the process. */
+function overrideHostname(name: string): string {
   const code = `import os from 'node:os'; import { syncBuiltinESMExports } from 'node:module';
     os.hostname = () => '${name}'; syncBuiltinESMExports();`;
   return `data:text/javascript,${encodeURIComponent(code)}`;
 }
 
-describe.skipIf(process.platform !== 'linux')('the volume of a service that was killed in the middle of a run', () => {
-  test('comes up on another host, and the run goes on there to its end', async () => {
+describe.skipIf(process.platform !== 'linux')('a service that was killed in mid-run', () => {
+  test('finishes the run after its volume moves to another host', async () => {
     const folder = makeTemporaryDirectory();
     cleanup.push(async () => folder.remove());
-    const texts: string[] = [];
-    const rehearsal = await runSimulator({
+    const scripts: string[] = [];
+    const simulator = await runSimulator({
       scenario: 'downgraded-all',
       dir: join(folder.path, 'rehearsal'),
       idleMs: 0,
-      onText: (_member, text) => texts.push(text),
+      onText: (_member, text) => scripts.push(text),
     });
-    cleanup.push(() => rehearsal.close());
+    cleanup.push(() => simulator.close());
     const slack = await openSlack(cleanup, 'record');
     const start = (host: string, data: string) => {
-      const args = [rehearsal.config, data, slack.apiUrl, slack.botToken, slack.appToken];
-      const service = launch(args, null, ['--import', 'tsx', '--import', onHost(host), SERVICE]);
+      const args = [simulator.config, data, slack.apiUrl, slack.botToken, slack.appToken];
+      const service = launch(args, null, ['--import', 'tsx', '--import', overrideHostname(host), SERVICE]);
       cleanup.push(async () => void service.child.kill('SIGKILL'));
       return service;
     };
-    const shown = (text: string) =>
+    const findMessages = (text: string) =>
       slack.messages(SLACK.channel).filter((one) => JSON.stringify(one.blocks).includes(text));
 
-    const [here, there] = [join(folder.path, 'here'), join(folder.path, 'there')];
-    const first = start('node-a', here);
+    const [oldDataDir, newDataDir] = [join(folder.path, 'here'), join(folder.path, 'there')];
+    const first = start('node-a', oldDataDir);
     await first.printed(/Slack: connected/);
     slack.command(SLACK.ada, SLACK.channel, 'recover rehearsal --strategy stop-patch-start');
-    await slack.until(() => shown('"text":"Approve"').length > 0);
-    const cards = shown('"text":"Approve"').map(({ ts }) => ts);
+    await slack.until(() => findMessages('"text":"Approve"').length > 0);
+    const cards = findMessages('"text":"Approve"').map(({ ts }) => ts);
     await slack.click(SLACK.ben, { channel: SLACK.channel, ts: cards.at(-1) ?? '' }, 'Approve').delivery?.ack;
-    // Every LXD is stopped now.
-    await expect.poll(() => texts.some((text) => text.includes('database.tgz')), { timeout: 200_000 }).toBe(true);
+    // LXD is stopped on every member once the database backup begins.
+    await expect.poll(() => scripts.some((text) => text.includes('database.tgz')), { timeout: 200_000 }).toBe(true);
     first.child.kill('SIGKILL');
     await first.ended;
 
-    renameSync(here, there);
-    const holder = join(there, 'holder.json');
-    const left = JSON.parse(readFileSync(holder, 'utf8'));
-    expect(left).toMatchObject({ host: 'node-a', pid: first.child.pid });
-    // There that number belongs to somebody else.
-    writeFileSync(holder, JSON.stringify({ ...left, pid: process.pid }));
-    const consoles = join(there, 'lockstep-console/socket');
+    renameSync(oldDataDir, newDataDir);
+    const holder = join(newDataDir, 'holder.json');
+    const staleHolder = JSON.parse(readFileSync(holder, 'utf8'));
+    expect(staleHolder).toMatchObject({ host: 'node-a', pid: first.child.pid });
+    // On the new host, the recorded PID belongs to an unrelated process.
+    writeFileSync(holder, JSON.stringify({ ...staleHolder, pid: process.pid }));
+    const consoles = join(newDataDir, 'lockstep-console/socket');
     expect(statSync(consoles).isSocket()).toBe(true);
-    const second = start('node-b', there);
-    await slack.until(() => shown('in step again').length > 0);
+    const second = start('node-b', newDataDir);
+    await slack.until(() => findMessages('in step again').length > 0);
     expect(JSON.parse(readFileSync(holder, 'utf8'))).toMatchObject({ host: 'node-b', pid: second.child.pid });
-    const asked = await run(['console', '--json', '--data', there, '--as', 'ada'], 'runs');
-    expect(kindsOf(linesOf(asked)), asked.stderr).toContain('runs');
+    const listing = await run(['console', '--json', '--data', newDataDir, '--as', 'ada'], 'runs');
+    expect(listDataKinds(parseOutputLines(listing)), listing.stderr).toContain('runs');
     second.child.kill('SIGTERM');
     expect((await second.ended).code).toBe(0);
 
-    const store = openStore({ dataDir: there, command: 'test', clock: { nowMs: () => Date.now() } });
+    const store = openStore({ dataDir: newDataDir, command: 'test', clock: { nowMs: () => Date.now() } });
     if (!store.ok) throw new Error(store.error.text);
     const runs = await store.value.listRuns({});
     expect(runs.map(({ state }) => state)).toEqual(['succeeded']);
     await store.value.close();
-    // The cards of before say how it ended.
-    expect(shown('"text":"Approve"')).toEqual([]);
-    expect(shown('in step again').map(({ ts }) => ts)).toEqual(expect.arrayContaining(cards));
+    // The cards posted before the failover show the outcome.
+    expect(findMessages('"text":"Approve"')).toEqual([]);
+    expect(findMessages('in step again').map(({ ts }) => ts)).toEqual(expect.arrayContaining(cards));
     expect(slack.violations).toEqual([]);
   });
 });

@@ -1,12 +1,12 @@
 import { testParity } from './support/parity-tests.ts';
 
-testParity('one upgrade on four ways', {
+testParity('an upgrade on all four front ends', {
   scenario: 'upgrade-due',
   ownClusters: true,
-  async play(side) {
-    await side.type('ada', { command: 'upgrade', options: { cluster: 'rehearsal' } });
-    await side.press('ben', 'Approve');
-    await side.type('ada', { command: 'status', options: { cluster: 'rehearsal' } });
+  async play(driver) {
+    await driver.type('ada', { command: 'upgrade', options: { cluster: 'rehearsal' } });
+    await driver.click('ben', 'Approve');
+    await driver.type('ada', { command: 'status', options: { cluster: 'rehearsal' } });
   },
-  tells: { kinds: ['plan', 'run', 'status'], words: 'every member has LXD' },
+  expected: { kinds: ['plan', 'run', 'status'], text: 'every member has LXD' },
 });

@@ -1,16 +1,16 @@
 import { testParity } from './support/parity-tests.ts';
 
-testParity('one incident on four ways', {
+testParity('an incident on all four front ends', {
   scenario: 'downgraded-all',
   ownClusters: true,
-  async play(side) {
-    const rehearsal = { cluster: 'rehearsal' };
-    await side.type('ada', { command: 'status', options: rehearsal });
-    await side.type('ada', { command: 'explain', options: rehearsal });
-    await side.type('ada', { command: 'recover', options: rehearsal });
-    await side.press('ada', 'Approve');
-    await side.press('ben', 'Approve');
-    await side.type('ada', { command: 'timeline', options: {} });
+  async play(driver) {
+    const clusterOption = { cluster: 'rehearsal' };
+    await driver.type('ada', { command: 'status', options: clusterOption });
+    await driver.type('ada', { command: 'explain', options: clusterOption });
+    await driver.type('ada', { command: 'recover', options: clusterOption });
+    await driver.click('ada', 'Approve');
+    await driver.click('ben', 'Approve');
+    await driver.type('ada', { command: 'timeline', options: {} });
   },
-  tells: { kinds: ['status', 'explanation', 'plan', 'refusal', 'run', 'timeline'], words: 'succeeded' },
+  expected: { kinds: ['status', 'explanation', 'plan', 'refusal', 'run', 'timeline'], text: 'succeeded' },
 });

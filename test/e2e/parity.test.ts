@@ -1,14 +1,17 @@
 /** @module-tag long */
 import { testParity } from './support/parity-tests.ts';
 
-/** Up to the decision: nothing changes the cluster, so that one is enough. The whole incident is in parity.long.test.ts. */
-testParity('a request on four ways', {
+/**
+ * Stops before the approval, so the cluster is unchanged and can be shared. parity.long.test.ts covers a complete
+ * incident.
+ */
+testParity('a recovery request on all four front ends', {
   scenario: 'stopped-all',
   ownClusters: false,
-  async play(side) {
-    await side.type('ada', { command: 'recover', options: { cluster: 'rehearsal' } });
-    await side.press('ada', 'Approve');
-    await side.type('ada', { command: 'timeline', options: {} });
+  async play(driver) {
+    await driver.type('ada', { command: 'recover', options: { cluster: 'rehearsal' } });
+    await driver.click('ada', 'Approve');
+    await driver.type('ada', { command: 'timeline', options: {} });
   },
-  tells: { kinds: ['plan', 'refusal', 'timeline'], words: 'own-approval' },
+  expected: { kinds: ['plan', 'refusal', 'timeline'], text: 'own-approval' },
 });

@@ -1,5 +1,5 @@
 /**
- * `lockstep reload` beside a process that holds the data directory as the service does.
+ * Tests `lockstep reload` against a process that locks the data directory as the service does.
  *
  * @module-tag long
  */
@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { beforeEach, expect, onTestFinished, test } from 'vitest';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 import { launch, run } from './cli.ts';
-import { bundled } from '../support/bundled.ts';
+import { bundleScript } from '../support/bundled.ts';
 
 const SERVICE = fileURLToPath(new URL('../support/reloading-process.ts', import.meta.url));
 const yaml = (name: string, key = 'key'): string => `clusters:
@@ -19,53 +19,53 @@ const yaml = (name: string, key = 'key'): string => `clusters:
 `;
 
 let home = '';
-const place = (name: string): string => join(home, name);
-const reload = () => run(['reload', '--data', place('data')]);
+const pathTo = (name: string): string => join(home, name);
+const reload = () => run(['reload', '--data', pathTo('data')]);
 
 beforeEach(() => {
   const folder = makeTemporaryDirectory();
   onTestFinished(() => folder.remove());
   home = folder.path;
-  mkdirSync(place('data'));
-  writeFileSync(place('known_hosts'), '');
+  mkdirSync(pathTo('data'));
+  writeFileSync(pathTo('known_hosts'), '');
   const key = '-----BEGIN RSA PRIVATE KEY-----\nMIIE\n-----END RSA PRIVATE KEY-----\n';
-  writeFileSync(place('key'), key, { mode: 0o600 });
-  writeFileSync(place('clusters.yaml'), yaml('prod'));
+  writeFileSync(pathTo('key'), key, { mode: 0o600 });
+  writeFileSync(pathTo('clusters.yaml'), yaml('prod'));
 });
 
 async function startService(...more: readonly string[]) {
-  const program = [bundled(SERVICE)];
-  const service = launch([place('data'), place('clusters.yaml'), ...more], null, program);
+  const program = [bundleScript(SERVICE)];
+  const service = launch([pathTo('data'), pathTo('clusters.yaml'), ...more], null, program);
   onTestFinished(() => void service.child.kill('SIGKILL'));
   await service.printed(/^ready$/m);
   return service;
 }
 
-test('it says what the service took, and what it refused, with the exit code of a mistake', async () => {
+test('reports an accepted configuration, and exits with 2 for a rejected one', async () => {
   const service = await startService();
-  writeFileSync(place('clusters.yaml'), yaml('stage'));
+  writeFileSync(pathTo('clusters.yaml'), yaml('stage'));
   expect(await reload()).toMatchObject({ code: 0, stdout: 'Reloaded. Clusters: stage.\n' });
   await service.printed(/^reconfigured$/m);
-  writeFileSync(place('clusters.yaml'), yaml('stage', 'kye'));
+  writeFileSync(pathTo('clusters.yaml'), yaml('stage', 'kye'));
   const refused = await reload();
   expect(refused).toMatchObject({ code: 2, stdout: '' });
   expect(refused.stderr).toMatch(/clusters\.yaml:4: error: .*kye/);
   expect(refused.stderr).toContain('the configuration from before still counts');
-  writeFileSync(place('clusters.yaml'), yaml('prod'));
+  writeFileSync(pathTo('clusters.yaml'), yaml('prod'));
   expect(await reload()).toMatchObject({ code: 0, stdout: 'Reloaded. Clusters: prod.\n' });
   service.child.kill('SIGTERM');
   expect((await service.ended).stdout).toMatch(/ended\n$/);
 });
 
-test('a process that would end at the signal is not sent one', async () => {
+test('does not signal a process that cannot reload, because the signal would terminate it', async () => {
   const service = await startService('old');
   const { code, stderr } = await reload();
   expect({ code, stderr }).toMatchObject({ code: 2, stderr: expect.stringContaining("which can't reload") as string });
   expect(service.child.exitCode).toBeNull();
 });
 
-test('where no service runs it says so, and makes nothing', async () => {
+test('reports that no service is running and creates no lock database', async () => {
   const { code, stderr } = await reload();
   expect({ code, stderr }).toMatchObject({ code: 2, stderr: expect.stringContaining('No service uses') as string });
-  expect(existsSync(place('data/lock.db'))).toBe(false);
+  expect(existsSync(pathTo('data/lock.db'))).toBe(false);
 });

@@ -1,5 +1,6 @@
 /**
- * The service while something else has its data directory. Nothing is connected to: that comes after the directory.
+ * Tests `lockstep start` while another process has locked the data directory. The service makes no connections, because
+ * it opens the directory first.
  *
  * @module-tag long
  */
@@ -10,7 +11,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { openStore } from '../../src/adapters/sqlite/open-store.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
-import { launch, type Running } from './cli.ts';
+import { launch, type RunningProcess } from './cli.ts';
 
 const CLI = fileURLToPath(new URL('../../dist/src/cli.js', import.meta.url));
 const CLUSTERS = `clusters:
@@ -37,7 +38,7 @@ afterAll(async () => {
   home.remove();
 });
 
-function start(...more: readonly string[]): Running {
+function start(...more: readonly string[]): RunningProcess {
   const args = ['start', '--config', join(home.path, 'clusters.yaml'), '--data', home.path, ...more];
   const running = launch(args, '', [`--env-file=${join(home.path, 'env')}`, CLI]);
   onTestFinished(() => {
@@ -46,17 +47,17 @@ function start(...more: readonly string[]): Running {
   return running;
 }
 
-test('it ends with 2 and says who has the directory', async () => {
-  const ended = await start().ended;
-  expect(ended.code, ended.stderr).toBe(2);
-  expect(ended.stderr).toContain('in use by process');
+test('exits with 2 and names the process that has locked the data directory', async () => {
+  const result = await start().ended;
+  expect(result.code, result.stderr).toBe(2);
+  expect(result.stderr).toContain('in use by process');
 });
 
-test('with --wait it says so and waits, until it is told to end', async () => {
+test('with --wait, reports the lock and waits until it receives SIGTERM', async () => {
   const { child, ended } = start('--wait');
   if (child.stderr === null) throw new Error('the child has no standard error');
-  const [said] = (await once(child.stderr, 'data')) as [string];
-  expect(said).toMatch(/^lockstep: waiting: .* in use by process \d+/);
+  const [output] = (await once(child.stderr, 'data')) as [string];
+  expect(output).toMatch(/^lockstep: waiting: .* in use by process \d+/);
   child.kill('SIGTERM');
   expect((await ended).code).toBe(0);
 });

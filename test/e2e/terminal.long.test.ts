@@ -1,17 +1,20 @@
-/** A recovery at the built console in a real terminal: what stands on the screen while it runs, somebody types and the window changes. */
+/**
+ * Tests the screen contents of the built console in a real terminal during a recovery, while the user types and resizes
+ * the window.
+ */
 import { describe, expect } from 'vitest';
-import { scene } from './support/scene.ts';
+import { consoleTest } from './support/scene.ts';
 import { openWindow } from './support/window.ts';
 
-/** The button of a run that goes on. */
-const UNDER_WAY = /after this step/;
-const HEALED = /in step again|succeeded/;
+/** Matches the abort button, which is shown only while a run is in progress. */
+const IN_PROGRESS = /after this step/;
+const RECOVERED = /in step again|succeeded/;
 
-describe.skipIf(process.platform !== 'linux')('a recovery on a screen', () => {
-  scene.for([
+describe.skipIf(process.platform !== 'linux')('a recovery in a terminal', () => {
+  consoleTest.for([
     [80, 24],
     [44, 24],
-  ] as const)('of %i columns is one card that changes', async ([columns, rows], { home }) => {
+  ] as const)('updates a single card in place at %i columns', async ([columns, rows], { home }) => {
     const window = openWindow(['console', '--data', home.path, '--as', 'alice'], { columns, rows });
     const { terminal } = window;
     await window.shows(/alice>$/);
@@ -24,25 +27,25 @@ describe.skipIf(process.platform !== 'linux')('a recovery on a screen', () => {
     window.type('n\r');
     await window.shows(/Nothing was done\.\nbob>$/);
     window.type('approve\r');
-    await window.shows(UNDER_WAY);
+    await window.shows(IN_PROGRESS);
     window.type('run');
     await window.shows(/bob> run$/);
     window.resize(columns + 20, rows - 4);
-    // The card and the line below it may come in two writes.
-    await window.shows(HEALED);
+    // The card and the prompt below it may arrive in separate writes.
+    await window.shows(RECOVERED);
     await window.shows(/bob> run$/);
-    // What was on the screen before it is whole, and the card of its course is gone.
+    // Earlier output is intact, and the progress card has been replaced.
     expect(terminal.everything).toMatch(/bob> approve\n/);
-    expect(terminal.everything).not.toMatch(UNDER_WAY);
+    expect(terminal.everything).not.toMatch(IN_PROGRESS);
     window.type('s\r');
     await window.shows(/bob>$/);
-    // The answer may be longer than the window.
+    // Search the scrollback too, because the reply may be taller than the window.
     expect(terminal.everything).toMatch(/bob> runs\n/);
     window.type('exit\r');
     expect(await window.ended).toBe(0);
   });
 
-  scene('can be left while it runs, with the next command', async ({ home }) => {
+  consoleTest('accepts further commands and can be aborted while it runs', async ({ home }) => {
     const window = openWindow(['console', '--data', home.path, '--as', 'alice'], { columns: 80, rows: 40 });
     await window.shows(/alice>$/);
     window.type('recover rehearsal\r');
@@ -50,12 +53,12 @@ describe.skipIf(process.platform !== 'linux')('a recovery on a screen', () => {
     window.type('/as bob\r');
     await window.shows(/bob>$/);
     window.type('approve\r');
-    await window.shows(UNDER_WAY);
+    await window.shows(IN_PROGRESS);
     window.type('/as alice\r');
     await window.shows(/alice>$/);
     window.type('abort\r');
     await window.shows(/(aborted|stopped by a person)[^]*alice>$/);
-    expect(window.terminal.everything).not.toMatch(UNDER_WAY);
+    expect(window.terminal.everything).not.toMatch(IN_PROGRESS);
     window.type('exit\r');
     expect(await window.ended).toBe(0);
   });

@@ -1,10 +1,10 @@
-/** The built console in a real terminal that can do next to nothing. */
+/** Tests the built console in a real terminal with `TERM=dumb`. */
 import { describe, expect } from 'vitest';
-import { scene } from './support/scene.ts';
+import { consoleTest } from './support/scene.ts';
 import { openWindow } from './support/window.ts';
 
-describe.skipIf(process.platform !== 'linux')('a terminal that can’t move its cursor', { tags: 'long' }, () => {
-  scene('gets no control sequences, and a prompt below each answer', async ({ home }) => {
+describe.skipIf(process.platform !== 'linux')('a terminal without cursor movement', { tags: 'long' }, () => {
+  consoleTest('receives no control sequences, and a prompt after each reply', async ({ home }) => {
     const environment = { TERM: 'dumb' };
     const window = openWindow(['console', '--data', home.path, '--as', 'alice'], {
       columns: 80,

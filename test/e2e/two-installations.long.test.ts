@@ -1,11 +1,14 @@
-/** Two Locksteps with data directories of their own and one rehearsal cluster: one repairs, the other is told who and until when. */
+/**
+ * Tests two Lockstep installations with separate data directories on one simulated cluster. While one runs a recovery,
+ * the other reports who holds the lock and when it expires.
+ */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stopSimulator } from '../../src/simulator/ensure.ts';
 import { only } from '../app/world.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temporary-directory.ts';
-import { launch, linesOf, run, type Ended } from './cli.ts';
+import { launch, parseOutputLines, run, type ProcessResult } from './cli.ts';
 
 const MEMBERS = ['m1', 'm2', 'm3'];
 
@@ -20,123 +23,133 @@ afterEach(async () => {
   home.remove();
 });
 
-function here(person: string): readonly string[] {
+function firstInstallation(person: string): readonly string[] {
   return ['console', '--json', '--data', home.path, '--as', person];
 }
 
-/** The same cluster, through another data directory. */
-function there(person: string, command = 'console'): readonly string[] {
+/**
+ * Returns the CLI arguments for the second installation, which has its own data directory and uses the same cluster.
+ */
+function secondInstallation(person: string, command = 'console'): readonly string[] {
   const config = join(home.path, 'rehearsal', 'clusters.yaml');
   const who = command === 'console' ? ['--json', '--as', person] : [];
   return [command, ...who, '--config', config, '--data', join(home.path, 'other')];
 }
 
-function markerOn(member: string): string {
+function getLockPath(member: string): string {
   return join(home.path, 'rehearsal', 'members', member, 'var/snap/lxd/common/lockstep/marker');
 }
 
-function place(member: string, untilS: number): void {
-  mkdirSync(join(markerOn(member), '..'), { recursive: true, mode: 0o700 });
-  writeFileSync(markerOn(member), `lockstep-marker 1 elsewhere-1 r999999 ${untilS} 1000 slack:U01CAROL\n`, {
+function writeForeignLock(member: string, untilS: number): void {
+  mkdirSync(join(getLockPath(member), '..'), { recursive: true, mode: 0o700 });
+  writeFileSync(getLockPath(member), `lockstep-marker 1 elsewhere-1 r999999 ${untilS} 1000 slack:U01CAROL\n`, {
     mode: 0o600,
   });
 }
 
 const nowS = (): number => Math.floor(Date.now() / 1000);
 
-function refusalOf(ended: Ended): { readonly code: string; readonly text: string } {
-  const refusal = only(linesOf(ended), 'refusal');
+function getRefusalReason(result: ProcessResult): { readonly code: string; readonly text: string } {
+  const refusal = only(parseOutputLines(result), 'refusal');
   return refusal.reasons[0] ?? { code: 'none', text: '' };
 }
 
-describe.skipIf(process.platform !== 'linux')('two installations and one cluster', () => {
-  test('while one repairs, the other sees it and is refused; afterwards nothing is left', async () => {
-    const drafted = await run(here('alice'), 'recover rehearsal');
-    const id = only(linesOf(drafted), 'plan').run ?? '';
-    const first = launch(here('bob'), 'approve\n');
+describe.skipIf(process.platform !== 'linux')('two installations on one cluster', () => {
+  test('refuses the second installation while the first runs a recovery, and removes the lock files afterward', async () => {
+    const drafted = await run(firstInstallation('alice'), 'recover rehearsal');
+    const id = only(parseOutputLines(drafted), 'plan').run ?? '';
+    const first = launch(firstInstallation('bob'), 'approve\n');
     await first.printed(/"state":"started"/);
-    const second = await run(there('alice'), 'status', 'recover rehearsal', 'doctor');
+    const second = await run(secondInstallation('alice'), 'status', 'recover rehearsal', 'doctor');
     const done = await first.ended;
     expect(done.code, done.stderr).toBe(0);
-    const lines = linesOf(second);
+    const lines = parseOutputLines(second);
     expect(only(lines, 'status').findings.map(({ kind }) => kind)).toContain('held-elsewhere');
-    const { code, text } = refusalOf(second);
+    const { code, text } = getRefusalReason(second);
     expect(code).toBe('held-elsewhere');
     expect(text).toContain(`for its run ${id} (asked for by console:alice) until 2`);
     expect(only(lines, 'doctor').checks.find((check) => check.id === 'marker')).toMatchObject({ state: 'warn' });
-    for (const member of MEMBERS) expect(existsSync(markerOn(member))).toBe(false);
-    const listed = only(linesOf(await run(here('alice'), `runs ${id}`)), 'run');
+    for (const member of MEMBERS) expect(existsSync(getLockPath(member))).toBe(false);
+    const listed = only(parseOutputLines(await run(firstInstallation('alice'), `runs ${id}`)), 'run');
     expect(listed.backups?.map(({ member, restorable }) => [member, restorable])).toEqual(
       MEMBERS.map((member) => [member, false]),
     );
     expect(listed.backups?.every(({ sha256, bytes }) => /^[0-9a-f]{64}$/.test(sha256) && bytes > 0)).toBe(true);
   });
 
-  test('before its deadline a marker keeps others out, and after it they take over', async () => {
-    await run(here('alice'), 'status');
-    for (const member of MEMBERS) place(member, nowS() + 3600);
-    const refused = await run(there('alice'), 'recover rehearsal');
-    expect(refusalOf(refused)).toMatchObject({
+  test('a lock blocks other installations until it expires, and can then be taken over', async () => {
+    await run(firstInstallation('alice'), 'status');
+    for (const member of MEMBERS) writeForeignLock(member, nowS() + 3600);
+    const refused = await run(secondInstallation('alice'), 'recover rehearsal');
+    expect(getRefusalReason(refused)).toMatchObject({
       code: 'held-elsewhere',
       text: expect.stringContaining('elsewhere-1 for its run r999999 (asked for by slack:U01CAROL)'),
     });
-    expect(only(linesOf(refused), 'refusal').next).toContain('/lxd recover rehearsal --take-over');
-    for (const member of MEMBERS) place(member, nowS() - 1);
-    const taken = await run(there('alice'), 'recover rehearsal', '/as bob', 'approve', 'timeline rehearsal');
-    expect(taken.code, taken.stderr).toBe(0);
-    expect(only(linesOf(taken), 'timeline').entries.map(({ text }) => text)).toContainEqual(
+    expect(only(parseOutputLines(refused), 'refusal').next).toContain('/lxd recover rehearsal --take-over');
+    for (const member of MEMBERS) writeForeignLock(member, nowS() - 1);
+    const takeover = await run(
+      secondInstallation('alice'),
+      'recover rehearsal',
+      '/as bob',
+      'approve',
+      'timeline rehearsal',
+    );
+    expect(takeover.code, takeover.stderr).toBe(0);
+    expect(only(parseOutputLines(takeover), 'timeline').entries.map(({ text }) => text)).toContainEqual(
       expect.stringContaining('Took over from another Lockstep whose deadline had passed: m1, m2, m3'),
     );
-    for (const member of MEMBERS) expect(existsSync(markerOn(member))).toBe(false);
+    for (const member of MEMBERS) expect(existsSync(getLockPath(member))).toBe(false);
   });
 
-  test('placed on two members and refused on the third, it is taken away again', async () => {
-    await run(here('alice'), 'recover rehearsal');
-    place('m3', nowS() + 3600);
-    const theirs = readFileSync(markerOn('m3'), 'utf8');
-    const stale = await run(here('bob'), 'approve');
+  test('removes its lock files from two members when the third is locked by another installation', async () => {
+    await run(firstInstallation('alice'), 'recover rehearsal');
+    writeForeignLock('m3', nowS() + 3600);
+    const foreignLock = readFileSync(getLockPath('m3'), 'utf8');
+    const stale = await run(firstInstallation('bob'), 'approve');
     expect(stale.code).toBe(1);
     expect(stale.stdout).toContain('m3 is held by the Lockstep installation elsewhere-1 for its run r999999');
-    expect(existsSync(markerOn('m1')) || existsSync(markerOn('m2'))).toBe(false);
-    expect(readFileSync(markerOn('m3'), 'utf8')).toBe(theirs);
+    expect(existsSync(getLockPath('m1')) || existsSync(getLockPath('m2'))).toBe(false);
+    expect(readFileSync(getLockPath('m3'), 'utf8')).toBe(foreignLock);
   });
 
   test.each(['SIGKILL', 'SIGSTOP'] as const)(
-    'after %s in mid-run another takes over, and the first changes nothing when it is back',
+    'after %s in mid-run, the second installation takes over and the first changes nothing when it returns',
     async (signal) => {
-      const drafted = await run(here('alice'), 'recover rehearsal --strategy stop-patch-start');
-      const old = only(linesOf(drafted), 'plan').run ?? '';
-      const first = launch(here('bob'), 'approve\n');
+      const drafted = await run(firstInstallation('alice'), 'recover rehearsal --strategy stop-patch-start');
+      const old = only(parseOutputLines(drafted), 'plan').run ?? '';
+      const first = launch(firstInstallation('bob'), 'approve\n');
       await first.printed(/stop-not-ready","member":"m1","state":"done"/);
       first.child.kill(signal);
       if (signal === 'SIGKILL') await first.ended;
-      expect(refusalOf(await run(there('alice'), 'recover rehearsal')).code).toBe('held-elsewhere');
-      const plan = await run(there('alice'), 'recover rehearsal --take-over');
+      expect(getRefusalReason(await run(secondInstallation('alice'), 'recover rehearsal')).code).toBe('held-elsewhere');
+      const plan = await run(secondInstallation('alice'), 'recover rehearsal --take-over');
       expect(plan.stdout).toContain(`for its run ${old} (asked for by console:alice)`);
       expect(plan.stdout).toContain('That run had planned stop-patch-start');
-      const taken = await run(there('carol'), 'approve --break-glass "its host is gone"', 'status');
-      expect(taken.code, taken.stdout.slice(-2000)).toBe(0);
-      expect(only(linesOf(taken), 'status').findings.map(({ severity }) => severity)).not.toContain('critical');
+      const takeover = await run(secondInstallation('carol'), 'approve --break-glass "its host is gone"', 'status');
+      expect(takeover.code, takeover.stdout.slice(-2000)).toBe(0);
+      expect(only(parseOutputLines(takeover), 'status').findings.map(({ severity }) => severity)).not.toContain(
+        'critical',
+      );
       if (signal === 'SIGSTOP') first.child.kill('SIGCONT');
-      const back = signal === 'SIGSTOP' ? await first.ended : await run(here('bob'));
+      const back = signal === 'SIGSTOP' ? await first.ended : await run(firstInstallation('bob'));
       expect(back.code).toBe(1);
-      const listed = await run(here('alice'), `runs ${old}`);
-      expect(only(linesOf(listed), 'run').state).toBe('paused');
-      const after = only(linesOf(await run(there('alice'), 'status')), 'status');
+      const listed = await run(firstInstallation('alice'), `runs ${old}`);
+      expect(only(parseOutputLines(listed), 'run').state).toBe('paused');
+      const after = only(parseOutputLines(await run(secondInstallation('alice'), 'status')), 'status');
       expect(after.members.map(({ daemon }) => daemon)).toEqual(['serving', 'serving', 'serving']);
     },
   );
 
-  test('of a Lockstep that was killed it is its own again', async () => {
-    await run(here('alice'), 'recover rehearsal');
-    const killed = launch(here('bob'), 'approve\n');
+  test('an installation reclaims its own lock files after it was killed', async () => {
+    await run(firstInstallation('alice'), 'recover rehearsal');
+    const killed = launch(firstInstallation('bob'), 'approve\n');
     await killed.printed(/"state":"started"/);
     killed.child.kill('SIGKILL');
     await killed.ended;
-    for (const member of MEMBERS) expect(existsSync(markerOn(member))).toBe(true);
-    const next = await run(here('bob'));
+    for (const member of MEMBERS) expect(existsSync(getLockPath(member))).toBe(true);
+    const next = await run(firstInstallation('bob'));
     expect(next.code, next.stderr).toBe(0);
-    for (const member of MEMBERS) expect(existsSync(markerOn(member))).toBe(false);
+    for (const member of MEMBERS) expect(existsSync(getLockPath(member))).toBe(false);
     rmSync(join(home.path, 'other'), { recursive: true, force: true });
   });
 });

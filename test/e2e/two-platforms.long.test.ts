@@ -1,62 +1,65 @@
-/** One Lockstep on Slack and Discord at once: a request here, an approval there; two clicks at one moment; one platform that is down. */
+/**
+ * Tests one installation on Slack and Discord at once: cross-platform approval, simultaneous clicks, and an outage of
+ * one platform.
+ */
 import { afterEach, describe, expect, test } from 'vitest';
 import { runSimulator } from '../../src/simulator/run.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 import {
   closeAll,
-  clustersFor,
+  loadChatClusters,
   openDiscord,
   openService,
   openSlack,
   SLACK,
   type Cleanup,
 } from './support/chat-world.ts';
-import { finalOf } from './support/recorded.ts';
-import { openBoth, recoverAcross, runCards } from './support/two-platforms.ts';
+import { getLatestRevision } from './support/recorded.ts';
+import { openBothPlatforms, recoverAcross, runCards } from './support/two-platforms.ts';
 
 const cleanup: Cleanup = [];
 afterEach(() => closeAll(cleanup));
 
-async function rehearse(): Promise<string> {
+async function startSimulatedCluster(): Promise<string> {
   const folder = makeTemporaryDirectory();
-  const rehearsal = await runSimulator({ scenario: 'downgraded-all', dir: folder.path, idleMs: 0 });
+  const simulator = await runSimulator({ scenario: 'downgraded-all', dir: folder.path, idleMs: 0 });
   cleanup.push(async () => {
-    await rehearsal.close();
+    await simulator.close();
     folder.remove();
   });
-  return rehearsal.config;
+  return simulator.config;
 }
 
 describe.skipIf(process.platform !== 'linux')('Slack and Discord at once', () => {
-  test('asked for on Slack, approved on Discord: both have the cards and see the end', async () => {
-    const both = await openBoth(cleanup, await rehearse());
+  test('shows the cards and the outcome on both when a run is requested on Slack and approved on Discord', async () => {
+    const both = await openBothPlatforms(cleanup, await startSimulatedCluster());
     await recoverAcross(both, 'slack', 'rehearsal');
   });
 
-  test('two people who click at the same moment on both decide once', async () => {
-    const both = await openBoth(cleanup, await rehearse());
+  test('records one decision when Approve is clicked on both platforms at the same time', async () => {
+    const both = await openBothPlatforms(cleanup, await startSimulatedCluster());
     await both.on.slack.type('ada', { command: 'recover', options: { cluster: 'rehearsal' } });
     const before = both.recorder.handled();
-    await Promise.all([both.on.slack.press('ben', 'Approve'), both.on.discord.press('ben', 'Approve')]);
+    await Promise.all([both.on.slack.click('ben', 'Approve'), both.on.discord.click('ben', 'Approve')]);
     await both.recorder.untilHandled(before + 2);
     await both.service.lockstep.outboxIdle();
     const [run] = await both.service.lockstep.store.listRuns({});
-    const decided = run?.approvals ?? [];
-    expect(decided).toHaveLength(1);
+    const approvals = run?.approvals ?? [];
+    expect(approvals).toHaveLength(1);
     expect(run?.state).toBe('succeeded');
-    const told = both.recorder.messages.filter(({ address }) => address.user !== null);
-    expect(told).toHaveLength(1);
-    expect(JSON.stringify(told.map(finalOf))).toContain('already-decided');
-    const states = runCards(both).map((card) => finalOf(card).data);
+    const privateReplies = both.recorder.messages.filter(({ address }) => address.user !== null);
+    expect(privateReplies).toHaveLength(1);
+    expect(JSON.stringify(privateReplies.map(getLatestRevision))).toContain('already-decided');
+    const states = runCards(both).map((card) => getLatestRevision(card).data);
     expect(states).toHaveLength(2);
     expect(states[0]).toEqual(states[1]);
   });
 
-  test('one platform that is down is told on the other, and disturbs nothing there', async () => {
+  test('reports an outage of one platform on the other, which keeps working', async () => {
     const slack = await openSlack(cleanup);
     const discord = await openDiscord(cleanup);
     discord.revokeToken();
-    const clusters = clustersFor(await rehearse(), { slack: true, discord: true });
+    const clusters = loadChatClusters(await startSimulatedCluster(), { slack: true, discord: true });
     const { recorder, said, service } = await openService(cleanup, { clusters, slack, discord });
     expect(said.join('\n')).toMatch(
       /Slack: connected as[^]*Discord: not connected yet|Discord: not connected yet[^]*Slack: connected as/,
@@ -68,7 +71,7 @@ describe.skipIf(process.platform !== 'linux')('Slack and Discord at once', () =>
     await recorder.untilHandled(before + 1);
     await slack.until(() => slack.messages(SLACK.channel).some(({ text }) => text.includes('waits for approval')));
     expect((await service.lockstep.store.listRuns({}))[0]?.state).toBe('awaiting-approval');
-    // The cards for Discord are kept, for when it is back.
+    // The Discord cards stay in the outbox until Discord is reachable again.
     expect(await service.lockstep.store.pendingCards()).toBeGreaterThan(0);
   });
 });

@@ -1,7 +1,7 @@
-/** The admission check as people meet it: typed commands and buttons, the real runner and store, fake members. */
+/** Tests the admission check through commands and buttons, with the real runner and store and fake members. */
 import { afterEach, describe, expect, test } from 'vitest';
 import { aCluster } from '../support/cluster.ts';
-import { allAhead, loopAll } from '../support/situations.ts';
+import { arrangeAllUpgraded, arrangeAllCrashLooping } from '../support/situations.ts';
 import { inMemory } from './model/disks.ts';
 import { createSystem } from './model/system.ts';
 
@@ -20,13 +20,13 @@ async function type(person, line) {
   return system.newest();
 }
 
-async function draft({ prepare = loopAll, words = '', required = 1 } = {}) {
+async function draft({ prepare = arrangeAllCrashLooping, args = '', required = 1 } = {}) {
   const cluster = aCluster({ roles: { approvers: APPROVERS }, approvals: { required, breakGlass: ['console:frank'] } });
   system = await createSystem({ disk: inMemory(), cluster, prepare });
-  await type('alice', `recover prod ${words}`);
+  await type('alice', `recover prod ${args}`);
 }
 
-/** Paused because a step of that kind failed. */
+/** Returns a run that paused because a step of the given kind failed. */
 async function pausedAt(kind, options = {}) {
   await draft(options);
   system.members.faultsOf.set(kind, kind === 'write-patch' ? ['failed', 'failed', 'failed'] : ['failed']);
@@ -36,27 +36,31 @@ async function pausedAt(kind, options = {}) {
   return run;
 }
 
-const codesOf = (run) => run.explanation.flatMap((says) => (says.why ?? [says]).map?.(({ code }) => code) ?? []);
-const sentSteps = () => system.events.filter(({ kind }) => kind === 'exec').length;
-const labelsOf = (run) => system.buttons(run).map(({ label }) => label);
+const listReasonCodes = (run) =>
+  run.explanation.flatMap((says) => (says.why ?? [says]).map?.(({ code }) => code) ?? []);
+const countSentSteps = () => system.events.filter(({ kind }) => kind === 'exec').length;
+const listButtonLabels = (run) => system.buttons(run).map(({ label }) => label);
 const setAll = (values) => system.members.cluster.members.map((member) => Object.assign(member, values));
 
-/** Types the line, and checks that the run stays paused with no step sent or changed. */
+/**
+ * Enters the command and asserts that the run stays paused and that no step is sent or changed. Returns the reason
+ * codes.
+ */
 async function expectRefused(person, line) {
-  const [before, sent] = [await system.newest(), sentSteps()];
+  const [before, sent] = [await system.newest(), countSentSteps()];
   const run = await type(person, line);
-  expect([run.state, run.steps, sentSteps()]).toEqual(['paused', before.steps, sent]);
-  return codesOf(run);
+  expect([run.state, run.steps, countSentSteps()]).toEqual(['paused', before.steps, sent]);
+  return listReasonCodes(run);
 }
 
-describe('a paused run whose lease is unbroken', () => {
-  test('is finished outside the change window', async () => {
+describe('a paused run that still holds its lease', () => {
+  test('can be finished outside the change window', async () => {
     await pausedAt('write-patch');
     await system.reload(APPROVERS, false);
     expect((await type('alice', 'resume retry')).state).toBe('succeeded');
   });
 
-  test('needs another approval if its approver was removed, also outside the window', async () => {
+  test('needs another approval if its approver was removed, even outside the change window', async () => {
     await pausedAt('write-patch');
     await system.reload(['console:erin'], false);
     expect(await expectRefused('alice', 'resume retry')).toContain('approvals-lapsed');
@@ -67,7 +71,7 @@ describe('a paused run whose lease is unbroken', () => {
   test.each([
     ['upgraded again', { build: '5.21.3', daemon: 'serving' }],
     ['upgraded and stopped', { build: '5.21.3', daemon: 'stopped' }],
-    ['repaired by hand', { row: 387, daemon: 'serving' }],
+    ['repaired manually', { row: 387, daemon: 'serving' }],
     ['repaired and stopped', { row: 387, daemon: 'stopped' }],
   ])('writes no patch on a cluster that was %s', async (_how, values) => {
     await pausedAt('write-patch');
@@ -82,12 +86,12 @@ describe('a paused run whose lease is unbroken', () => {
   });
 
   test('does not continue a downgrade that was undone on a member', async () => {
-    await pausedAt('write-patch', { prepare: allAhead, words: '--strategy planned-downgrade --to 5.21.2' });
+    await pausedAt('write-patch', { prepare: arrangeAllUpgraded, args: '--strategy planned-downgrade --to 5.21.2' });
     Object.assign(system.members.cluster.member('m2'), { build: '5.21.3' });
     expect(await expectRefused('alice', 'resume retry')).toContain('misfit');
   });
 
-  test('is refused while no member answers, and resumed when they do', async () => {
+  test('cannot be resumed until the members are reachable again', async () => {
     await pausedAt('write-patch');
     setAll({ dead: true });
     expect(await expectRefused('alice', 'resume retry')).toEqual(expect.arrayContaining(['misfit', 'decide']));
@@ -99,54 +103,54 @@ describe('a paused run whose lease is unbroken', () => {
 describe.each([
   ['has expired', () => system.advance(HOUR)],
   ['has expired by Lockstep’s clock', () => system.setClock(HOUR)],
-  ['is gone from one member', () => system.markers.held.delete('m2')],
-  ['is from before a restore', () => (system.backUp(), system.restore())],
-])('a paused run whose lease %s', (_how, lose) => {
+  ['is missing on one member', () => system.markers.held.delete('m2')],
+  ['predates a database restore', () => (system.backUp(), system.restore())],
+])('a paused run whose lease %s', (_how, loseLease) => {
   test('continues only with a new approval, which the requester cannot give', async () => {
     await pausedAt('write-patch');
-    await lose();
-    const asked = system.markers.asked.length;
+    await loseLease();
+    const requestCount = system.markers.asked.length;
     expect(await expectRefused('alice', 'resume retry')).toContain('approve-again');
     await expectRefused('alice', 'resume retry');
     await expectRefused('alice', 'approve');
     await expectRefused('erin', 'resume done');
     await expectRefused('alice', 'resume retry');
-    expect(system.markers.asked.slice(asked).filter((line) => line.startsWith('take'))).toEqual([]);
+    expect(system.markers.asked.slice(requestCount).filter((line) => line.startsWith('take'))).toEqual([]);
     expect((await type('bob', 'approve')).state).toBe('succeeded');
   });
 });
 
 describe('a new approval', () => {
-  async function waitsForApproval(options) {
+  async function pauseUntilLeaseExpires(options) {
     await pausedAt('write-patch', options);
     await system.advance(HOUR);
     return type('alice', 'resume retry');
   }
 
   test('can be given with a button', async () => {
-    const run = await waitsForApproval();
+    const run = await pauseUntilLeaseExpires();
     expect(system.answers).toContainEqual({ kind: 'refusal', code: 'approval-required' });
-    expect(labelsOf(run)).toEqual(['Approve', 'Stop here', 'Details']);
+    expect(listButtonLabels(run)).toEqual(['Approve', 'Stop here', 'Details']);
     await system.press('bob', system.buttons(run)[0].token);
     await system.settle();
     expect((await system.newest()).state).toBe('succeeded');
   });
 
-  test('takes as many different people as the first', async () => {
-    await waitsForApproval({ required: 2 });
+  test('requires as many distinct approvers as the first approval', async () => {
+    await pauseUntilLeaseExpires({ required: 2 });
     await expectRefused('bob', 'approve');
     await expectRefused('bob', 'approve');
     expect((await type('erin', 'approve')).state).toBe('succeeded');
   });
 
-  test('takes break-glass outside the change window', async () => {
-    await waitsForApproval();
+  test('requires break-glass outside the change window', async () => {
+    await pauseUntilLeaseExpires();
     await system.reload(APPROVERS, false);
     await expectRefused('bob', 'approve');
     expect((await type('frank', 'approve --break-glass "LXD is down"')).state).toBe('succeeded');
   });
 
-  test('is not asked for if the remaining steps no longer fit', async () => {
+  test('is not requested if the remaining steps no longer apply to the cluster', async () => {
     await pausedAt('write-patch');
     system.markers.held.clear();
     setAll({ row: 387, daemon: 'serving' });
@@ -155,7 +159,7 @@ describe('a new approval', () => {
     expect(system.answers).toContainEqual({ kind: 'refusal', code: 'not-admitted' });
   });
 
-  test('resumes nothing that nobody asked for, and expires', async () => {
+  test('does not resume the run without a resume request, and expires', async () => {
     await pausedAt('write-patch');
     system.backUp();
     await system.restore();
@@ -164,8 +168,8 @@ describe('a new approval', () => {
     expect(await expectRefused('alice', 'resume retry')).toContain('approve-again');
   });
 
-  test('is used up by one admission', async () => {
-    await waitsForApproval();
+  test('is valid for only one admission', async () => {
+    await pauseUntilLeaseExpires();
     system.members.faultsOf.set('write-patch', ['failed']);
     expect((await type('bob', 'approve')).state).toBe('paused');
     system.markers.held.clear();
@@ -173,8 +177,8 @@ describe('a new approval', () => {
   });
 });
 
-test('a downgrade that was aborted after the backup cannot be carried out from the restored copy', async () => {
-  await draft({ prepare: allAhead, words: '--strategy planned-downgrade --to 5.21.2' });
+test('an aborted downgrade cannot be resumed from a database backup taken before the abort', async () => {
+  await draft({ prepare: arrangeAllUpgraded, args: '--strategy planned-downgrade --to 5.21.2' });
   await system.type('bob', 'approve');
   while ((await system.newest()).state !== 'running') await system.gates.open(0);
   system.backUp();
@@ -184,25 +188,25 @@ test('a downgrade that was aborted after the backup cannot be carried out from t
   expect(system.members.cluster.members.map(({ build }) => build)).toEqual(Array(3).fill('5.21.3'));
 });
 
-test('the recovery after a crash checks the approvals too', async () => {
+test('crash recovery also checks the approvals', async () => {
   await draft();
   await system.type('bob', 'approve');
-  while (!system.gates.standing().includes('exec write-patch')) await system.gates.open(0);
+  while (!system.gates.pending().includes('exec write-patch')) await system.gates.open(0);
   await system.reload(['console:erin'], true);
   await system.crash(system.codeVersion());
   await system.settle();
-  expect(codesOf(await system.newest())).toEqual(expect.arrayContaining(['approvals-lapsed', 'approve-again']));
+  expect(listReasonCodes(await system.newest())).toEqual(expect.arrayContaining(['approvals-lapsed', 'approve-again']));
   expect(system.members.cluster.sent).not.toContain('write-patch@m1');
 });
 
-test('a start is refused if the window closes during its probe', async () => {
+test('refuses to start a run if the change window closes during the probe', async () => {
   await draft();
   await system.type('bob', 'approve');
-  while (!system.gates.standing().includes('probe')) await system.gates.open(0);
+  while (!system.gates.pending().includes('probe')) await system.gates.open(0);
   await system.reload(APPROVERS, false);
   await system.settle();
   const run = await system.newest();
-  expect([run.state, codesOf(run)[0], sentSteps(), system.markers.held.size]).toEqual([
+  expect([run.state, listReasonCodes(run)[0], countSentSteps(), system.markers.held.size]).toEqual([
     'stale',
     'outside-window',
     0,
@@ -210,19 +214,19 @@ test('a start is refused if the window closes during its probe', async () => {
   ]);
 });
 
-test('an abort during the check of a resume ends the run and releases its lease', async () => {
+test('an abort during the admission check of a resume ends the run and releases its lease', async () => {
   await pausedAt('write-patch');
-  const sent = sentSteps();
+  const sent = countSentSteps();
   await system.type('alice', 'resume retry');
   expect((await type('alice', 'abort')).state).toBe('aborted');
-  expect([sentSteps(), system.markers.held.size]).toEqual([sent, 0]);
+  expect([countSentSteps(), system.markers.held.size]).toEqual([sent, 0]);
 });
 
-test('a clock that jumps forward does not shorten the wait for a lost step', async () => {
+test('a forward clock jump does not shorten the wait for a step whose result was lost', async () => {
   await draft();
   system.members.faultsOf.set('write-patch', ['late']);
   await system.type('bob', 'approve');
-  while (!system.gates.standing().includes('exec write-patch')) await system.gates.open(0);
+  while (!system.gates.pending().includes('exec write-patch')) await system.gates.open(0);
   await system.gates.open(0);
   system.setClock(60_000);
   await system.settle();

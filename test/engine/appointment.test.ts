@@ -1,118 +1,121 @@
-/** A run that was approved for a later moment: it begins then, after another look, or says why not. */
+/** Tests scheduled runs. A run starts at its scheduled time after a new probe, or reports why it cannot. */
 import { describe, expect, test } from 'vitest';
 import type { Plan } from '../../src/domain/plan/plan.ts';
 import { aCluster } from '../support/cluster.ts';
-import { aRig, type Rig } from '../support/engine.ts';
+import { createEngineFixture, type EngineFixture } from '../support/engine.ts';
 import { NOW } from '../support/observation.ts';
 import { RUN } from '../support/planning.ts';
-import { whyOf } from '../support/why.ts';
+import { formatExplanation } from '../support/why.ts';
 import { formatRunHeadline } from '../../src/messages/cards/run.ts';
 
 const HOUR = 3_600_000;
-const STARTS = NOW + 30 * HOUR;
-const later = (plan: Plan): Plan => ({ ...plan, startsAt: STARTS });
+const STARTS_AT = NOW + 30 * HOUR;
+const scheduleLater = (plan: Plan): Plan => ({ ...plan, startsAt: STARTS_AT });
 
-async function appointed(): Promise<Rig> {
-  return aRig({ altered: later });
+async function createScheduledFixture(): Promise<EngineFixture> {
+  return createEngineFixture({ altered: scheduleLater });
 }
 
-/** Its own time passes while it waits. */
-async function ended(rig: Rig) {
+/** Polls until the run has ended. The fake clock advances on its own while the runner sleeps. */
+async function waitForEnd(fixture: EngineFixture) {
   for (;;) {
-    const run = await rig.run();
+    const run = await fixture.run();
     if (run.endedAt !== null) return run;
     await new Promise((resolve) => setImmediate(resolve));
   }
 }
 
-async function wordsBefore(rig: Rig): Promise<readonly (readonly [number, string])[]> {
-  const entries = await rig.store.listTimeline({ run: RUN, kind: 'note' });
-  return entries.map(({ happenedAt, text }) => [STARTS - happenedAt, text] as const);
+async function listReminders(fixture: EngineFixture): Promise<readonly (readonly [number, string])[]> {
+  const entries = await fixture.store.listTimeline({ run: RUN, kind: 'note' });
+  return entries.map(({ happenedAt, text }) => [STARTS_AT - happenedAt, text] as const);
 }
 
-test('it waits for its moment, says so an hour before, and starts', async () => {
-  const rig = await appointed();
-  expect((await rig.runner.start(RUN)).state).toBe('approved');
-  const run = await ended(rig);
+test('a scheduled run posts a reminder an hour ahead and starts on time', async () => {
+  const fixture = await createScheduledFixture();
+  expect((await fixture.runner.start(RUN)).state).toBe('approved');
+  const run = await waitForEnd(fixture);
   expect(run.state).toBe('succeeded');
-  expect(run.startedAt).toBeGreaterThanOrEqual(STARTS);
-  expect(run.startedAt).toBeLessThan(STARTS + 60_000);
-  expect(await wordsBefore(rig)).toEqual([[HOUR, `${RUN} starts at 10:40Z, within the hour.`]]);
+  expect(run.startedAt).toBeGreaterThanOrEqual(STARTS_AT);
+  expect(run.startedAt).toBeLessThan(STARTS_AT + 60_000);
+  expect(await listReminders(fixture)).toEqual([[HOUR, `${RUN} starts at 10:40Z, within the hour.`]]);
 });
 
-test('it is no work of this process until then: nobody waits for it', async () => {
-  const rig = await appointed();
-  await rig.runner.start(RUN);
-  await rig.runner.idle();
-  expect((await rig.run()).state).toBe('approved');
-  await rig.runner.stop();
+test('a scheduled run does not keep the runner busy before its start time', async () => {
+  const fixture = await createScheduledFixture();
+  await fixture.runner.start(RUN);
+  await fixture.runner.idle();
+  expect((await fixture.run()).state).toBe('approved');
+  await fixture.runner.stop();
 });
 
-describe('another process', () => {
-  test('waits on, past the time in which it had to be approved', async () => {
-    const rig = await appointed();
-    rig.time.advance(5 * HOUR);
-    expect((await rig.restart().reconcile()).map(({ state }) => state)).toEqual(['approved']);
-    expect((await ended(rig)).state).toBe('succeeded');
+describe('after a restart, a scheduled run', () => {
+  test('stays scheduled even though its approval deadline has passed', async () => {
+    const fixture = await createScheduledFixture();
+    fixture.time.advance(5 * HOUR);
+    expect((await fixture.restart().reconcile()).map(({ state }) => state)).toEqual(['approved']);
+    expect((await waitForEnd(fixture)).state).toBe('succeeded');
   });
 
-  test('that was off at that time says so and does not start late', async () => {
-    const rig = await appointed();
-    rig.time.advance(31 * HOUR);
-    const [run] = await rig.restart().reconcile();
-    expect([run?.state, whyOf(run)]).toEqual([
+  test('becomes stale instead of starting late if Lockstep was down at the start time', async () => {
+    const fixture = await createScheduledFixture();
+    fixture.time.advance(31 * HOUR);
+    const [run] = await fixture.restart().reconcile();
+    expect([run?.state, formatExplanation(run)]).toEqual([
       'stale',
       expect.stringMatching(/^It was to start at \w+ .*Z, and Lockstep did not run then\. It does not start late\./),
     ]);
-    expect(rig.world.sent).toEqual([]);
+    expect(fixture.world.sent).toEqual([]);
   });
 
-  test('that was updated meanwhile says at once that it needs another approval', async () => {
-    const rig = await appointed();
-    const [run] = await rig.restart({ codeVersion: '0.2.0' }).reconcile();
-    expect([run?.state, whyOf(run)]).toEqual(['stale', expect.stringContaining('this is 0.2.0')]);
+  test('becomes stale immediately if Lockstep was updated', async () => {
+    const fixture = await createScheduledFixture();
+    const [run] = await fixture.restart({ codeVersion: '0.2.0' }).reconcile();
+    expect([run?.state, formatExplanation(run)]).toEqual(['stale', expect.stringContaining('this is 0.2.0')]);
   });
 });
 
-test('a window that was set anew since counts at the start', async () => {
-  const rig = await appointed();
+test('a change window that was modified after the approval applies at the start time', async () => {
+  const fixture = await createScheduledFixture();
   const changeWindow = { days: ['sun'], from: '01:00', to: '01:01', timezone: 'UTC' } as const;
-  const runner = rig.restart({ findCluster: () => ({ ...aCluster(), changeWindow }) });
+  const runner = fixture.restart({ findCluster: () => ({ ...aCluster(), changeWindow }) });
   await runner.start(RUN);
-  const run = await ended(rig);
-  expect([run.state, whyOf(run)]).toEqual(['stale', expect.stringMatching(/^Cluster prod may only be changed/)]);
+  const run = await waitForEnd(fixture);
+  expect([run.state, formatExplanation(run)]).toEqual([
+    'stale',
+    expect.stringMatching(/^Cluster prod may only be changed/),
+  ]);
 });
 
-test('called off before it, it never starts', async () => {
-  const rig = await appointed();
-  await rig.runner.start(RUN);
+test('a scheduled run that was aborted never starts', async () => {
+  const fixture = await createScheduledFixture();
+  await fixture.runner.start(RUN);
   const change = { run: RUN, from: ['approved'], to: 'aborted', at: NOW, explanation: null, entries: [] } as const;
-  await rig.store.changeState(change);
+  await fixture.store.changeState(change);
   await new Promise((resolve) => setTimeout(resolve, 20));
-  expect((await rig.run()).startedAt).toBeNull();
+  expect((await fixture.run()).startedAt).toBeNull();
 });
 
-describe('if its approval no longer counts', () => {
-  const lapsed = async () => ({ shortfall: { lapsed: [], counting: 0, required: 1 }, isBreakGlass: false });
+describe('a scheduled run whose approval is no longer valid', () => {
+  const invalidApprovals = async () => ({ shortfall: { lapsed: [], counting: 0, required: 1 }, isBreakGlass: false });
 
-  test('a reload ends it at once, and its card gives that reason', async () => {
-    const rig = await appointed();
-    expect(await rig.runner.reviewScheduled()).toEqual([]);
-    const [run] = await rig.restart({ checkApprovals: lapsed }).reviewScheduled();
+  test('ends immediately on reload, and its card shows the reason', async () => {
+    const fixture = await createScheduledFixture();
+    expect(await fixture.runner.reviewScheduled()).toEqual([]);
+    const [run] = await fixture.restart({ checkApprovals: invalidApprovals }).reviewScheduled();
     expect([run.state, formatRunHeadline(run)]).toEqual(['stale', 'not started, its approval no longer counts']);
   });
 
-  test('it ends an hour before its time, instead of the reminder', async () => {
-    const rig = await appointed();
-    await rig.restart({ checkApprovals: lapsed }).start(RUN);
-    expect(await ended(rig)).toMatchObject({ state: 'stale', endedAt: STARTS - HOUR });
-    expect(await wordsBefore(rig)).toEqual([]);
+  test('ends an hour before its start time instead of posting the reminder', async () => {
+    const fixture = await createScheduledFixture();
+    await fixture.restart({ checkApprovals: invalidApprovals }).start(RUN);
+    expect(await waitForEnd(fixture)).toMatchObject({ state: 'stale', endedAt: STARTS_AT - HOUR });
+    expect(await listReminders(fixture)).toEqual([]);
   });
 });
 
-test('a reload with a change window that excludes its time ends it at once', async () => {
-  const rig = await appointed();
+test('a reload ends a scheduled run immediately if the new change window excludes its start time', async () => {
+  const fixture = await createScheduledFixture();
   const changeWindow = { days: ['mon'], from: '00:00', to: '23:00', timezone: 'UTC' } as const;
-  const [run] = await rig.restart({ findCluster: () => ({ ...aCluster(), changeWindow }) }).reviewScheduled();
+  const [run] = await fixture.restart({ findCluster: () => ({ ...aCluster(), changeWindow }) }).reviewScheduled();
   expect([run.state, run.explanation[0].code]).toEqual(['stale', 'outside-window']);
 });

@@ -1,83 +1,90 @@
-/** An approval holds while its plan does: what a crash loop or a busy host blurs is looked at again, what changed is named. */
+/**
+ * Tests plan revalidation at the start of a run. Transient differences from a crash loop or a busy host cause another
+ * probe, and real changes are reported.
+ */
 import { describe, expect, test } from 'vitest';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
-import { aRig, type Rig, type RigOptions } from '../support/engine.ts';
+import { createEngineFixture, type EngineFixture, type EngineFixtureOptions } from '../support/engine.ts';
 import { RUN } from '../support/planning.ts';
-import { whyOf } from '../support/why.ts';
+import { formatExplanation } from '../support/why.ts';
 
-/** The n-th look from now on, counted from 1, sees what `as` makes of the members; the truth stays as it is. */
-function seenAs(rig: Rig, as: (look: number) => void): void {
-  const { prober, members } = rig.world;
+/**
+ * Calls `distort` before each probe with the probe's number, counted from 1. Its changes to the members are visible to
+ * that probe only.
+ */
+function distortProbes(fixture: EngineFixture, distort: (probeNumber: number) => void): void {
+  const { prober, members } = fixture.world;
   const probe = prober.probe;
-  let look = 0;
+  let probeNumber = 0;
   Object.assign(prober, {
     async probe(): Promise<ClusterObservation> {
-      const truth = members.map((member) => ({ ...member }));
-      as((look += 1));
+      const actual = members.map((member) => ({ ...member }));
+      distort((probeNumber += 1));
       try {
         return await probe();
       } finally {
-        for (const [index, member] of members.entries()) Object.assign(member, truth[index]);
+        for (const [index, member] of members.entries()) Object.assign(member, actual[index]);
       }
     },
   });
 }
 
 describe('an approved run starts', () => {
-  test('although members look now as if they waited, now as if they crash-looped', async () => {
-    const rig = await aRig();
-    seenAs(rig, (look) => {
-      if (look > 7) return;
-      for (const member of rig.world.members) if (member.name === 'm1' || look % 3 !== 0) member.daemon = 'waiting';
+  test('even if members appear to alternate between waiting and crash-looping', async () => {
+    const fixture = await createEngineFixture();
+    distortProbes(fixture, (probeNumber) => {
+      if (probeNumber > 7) return;
+      for (const member of fixture.world.members)
+        if (member.name === 'm1' || probeNumber % 3 !== 0) member.daemon = 'waiting';
     });
-    const run = await rig.runner.start(RUN);
-    expect(run.state, whyOf(run)).toBe('succeeded');
+    const run = await fixture.runner.start(RUN);
+    expect(run.state, formatExplanation(run)).toBe('succeeded');
   });
 
-  test('although a member that is slow gave no facts in the first looks', async () => {
-    const rig = await aRig();
-    seenAs(rig, (look) => {
-      if (look <= 3) rig.world.member('m2').dead = true;
+  test('even if a slow member does not respond to the first probes', async () => {
+    const fixture = await createEngineFixture();
+    distortProbes(fixture, (probeNumber) => {
+      if (probeNumber <= 3) fixture.world.member('m2').dead = true;
     });
-    expect((await rig.runner.start(RUN)).state).toBe('succeeded');
+    expect((await fixture.runner.start(RUN)).state).toBe('succeeded');
   });
 
-  test('with the members that were approved for the patch, whichever crash-loop now', async () => {
-    const rig = await aRig({ prepare: (world) => void (world.member('m1').daemon = 'waiting') });
-    rig.world.member('m1').daemon = 'crash-looping';
-    expect((await rig.runner.start(RUN)).state).toBe('succeeded');
-    expect(rig.world.sent.filter((text) => text.startsWith('write-patch'))).toEqual([
+  test('and patches the approved members, regardless of which members are crash-looping now', async () => {
+    const fixture = await createEngineFixture({ prepare: (world) => void (world.member('m1').daemon = 'waiting') });
+    fixture.world.member('m1').daemon = 'crash-looping';
+    expect((await fixture.runner.start(RUN)).state).toBe('succeeded');
+    expect(fixture.world.sent.filter((text) => text.startsWith('write-patch'))).toEqual([
       'write-patch@m2',
       'write-patch@m3',
     ]);
   });
 });
 
-describe('it is stale, and says what changed, when', () => {
-  test.each<[string, NonNullable<RigOptions['prepare']>, RegExp]>([
+describe('a run becomes stale and reports the change when', () => {
+  test.each<[string, NonNullable<EngineFixtureOptions['prepare']>, RegExp]>([
     [
-      'another LXD was installed',
+      'another LXD version was installed',
       (world) => void (world.member('m2').build = '5.21.3'),
       /^LXD on m2 was 5\.21\.2\S* \(revision 30131\) and is 5\.21\.3\S* \(revision 32455\)\. Nothing was changed\./,
     ],
     [
-      'somebody let go of the refreshes',
+      'the refresh hold was released',
       (world) => void (world.member('m3').held = false),
       /^The refreshing of LXD on m3 was held and is not held\. Nothing was changed\./,
     ],
-  ])('%s', async (_name, change, said) => {
-    const rig = await aRig();
-    change(rig.world);
-    const begun = rig.time.clock.nowMs();
-    const run = await rig.runner.start(RUN);
-    expect([run.state, whyOf(run)]).toEqual(['stale', expect.stringMatching(said)]);
-    expect(rig.time.clock.nowMs() - begun).toBeLessThan(10_000);
+  ])('%s', async (_name, change, expected) => {
+    const fixture = await createEngineFixture();
+    change(fixture.world);
+    const startMs = fixture.time.clock.nowMs();
+    const run = await fixture.runner.start(RUN);
+    expect([run.state, formatExplanation(run)]).toEqual(['stale', expect.stringMatching(expected)]);
+    expect(fixture.time.clock.nowMs() - startMs).toBeLessThan(10_000);
   });
 });
 
-test('a run whose approvals are worth nothing any more does not start, and takes no member', async () => {
-  const rig = await aRig();
-  const runner = rig.restart({
+test('a run whose approvals are no longer valid does not start and locks no member', async () => {
+  const fixture = await createEngineFixture();
+  const runner = fixture.restart({
     checkApprovals: async () => ({
       shortfall: { lapsed: [{ by: 'Bob', why: 'no-approver', cluster: 'prod' }], counting: 0, required: 1 },
       isBreakGlass: false,
@@ -85,7 +92,9 @@ test('a run whose approvals are worth nothing any more does not start, and takes
   });
   const run = await runner.start(RUN);
   expect(run.state).toBe('stale');
-  expect(whyOf(run)).toMatch(/^Bob is no approver of cluster prod any more.+ Nothing was changed\. Draft it again: /);
-  expect(rig.world.sent).toEqual([]);
-  expect(rig.markers.asked.filter((text) => text.startsWith('take'))).toEqual([]);
+  expect(formatExplanation(run)).toMatch(
+    /^Bob is no approver of cluster prod any more.+ Nothing was changed\. Draft it again: /,
+  );
+  expect(fixture.world.sent).toEqual([]);
+  expect(fixture.locks.asked.filter((text) => text.startsWith('take'))).toEqual([]);
 });

@@ -1,182 +1,183 @@
 import { describe, expect, test } from 'vitest';
 import { FAILPOINTS } from '../../src/engine/failpoints.ts';
 import { RUN } from '../support/planning.ts';
-import { aRig, aRigWithOneFile } from '../support/engine.ts';
-import { whyOf } from '../support/why.ts';
+import { createEngineFixture, createSinglePatchFixture } from '../support/engine.ts';
+import { formatExplanation } from '../support/why.ts';
 
-describe.each(['crash-looping', 'stopped'] as const)('after a crash on %s members', (daemon) => {
-  test.each(FAILPOINTS.filter((place) => place !== 'before-look'))(
-    'at %s the next process goes on and ends well',
-    async (place) => {
+describe.each(['crash-looping', 'stopped'] as const)('after a Lockstep crash with %s members', (daemon) => {
+  test.each(FAILPOINTS.filter((failpoint) => failpoint !== 'before-look'))(
+    'at %s, the next process completes the run',
+    async (failpoint) => {
       for (const nth of [1, 2, 4]) {
-        if (nth > 1 && ['after-marker', 'before-running', 'before-verify', 'before-end'].includes(place)) continue;
-        const rig = await aRig({ daemon });
-        await rig.startAndDieAt(place, nth);
-        const [run] = await rig.restart().reconcile();
-        expect(run?.state, `${place} ${nth}: ${whyOf(run)}`).toBe('succeeded');
-        expect(rig.world.member('m1').writes, place).toBe(1);
-        expect(rig.world.members.every(({ patch }) => !patch)).toBe(true);
+        if (nth > 1 && ['after-marker', 'before-running', 'before-verify', 'before-end'].includes(failpoint)) continue;
+        const fixture = await createEngineFixture({ daemon });
+        await fixture.startAndCrashAt(failpoint, nth);
+        const [run] = await fixture.restart().reconcile();
+        expect(run?.state, `${failpoint} ${nth}: ${formatExplanation(run)}`).toBe('succeeded');
+        expect(fixture.world.member('m1').writes, failpoint).toBe(1);
+        expect(fixture.world.members.every(({ patch }) => !patch)).toBe(true);
       }
     },
   );
 });
 
-test('what was sent when the process died is looked at before anything else is sent', async () => {
-  const rig = await aRig();
-  await rig.startAndDieAt('after-exec', 4);
-  const before = rig.world.sent.length;
-  await rig.restart().reconcile();
-  expect(rig.world.sent[before]).toBe('look write-patch@m1');
+test('checks the step that was in flight at the crash before sending anything else', async () => {
+  const fixture = await createEngineFixture();
+  await fixture.startAndCrashAt('after-exec', 4);
+  const before = fixture.world.sent.length;
+  await fixture.restart().reconcile();
+  expect(fixture.world.sent[before]).toBe('look write-patch@m1');
 });
 
-test('an intent that was never sent is sent after the look, once', async () => {
-  const rig = await aRig();
-  await rig.startAndDieAt('after-intent', 4);
-  expect(rig.world.sent).not.toContain('write-patch@m1');
-  await rig.restart().reconcile();
-  // The first look finds nothing, and counts only once the command can't run any longer.
-  expect(rig.world.sent.filter((text) => text.endsWith('write-patch@m1'))).toEqual([
+test('sends a step with a recorded intent once, after checking that it never ran', async () => {
+  const fixture = await createEngineFixture();
+  await fixture.startAndCrashAt('after-intent', 4);
+  expect(fixture.world.sent).not.toContain('write-patch@m1');
+  await fixture.restart().reconcile();
+  // The first check finds no effect, but that is conclusive only after the step's timeout has expired, so the step is
+  // checked twice.
+  expect(fixture.world.sent.filter((text) => text.endsWith('write-patch@m1'))).toEqual([
     'look write-patch@m1',
     'look write-patch@m1',
     'write-patch@m1',
   ]);
 });
 
-test('a run that was only approved starts, unless its approval has expired or the code has changed', async () => {
-  const fresh = await aRig();
+test('starts an approved run after a restart, unless the approval expired or Lockstep was updated', async () => {
+  const fresh = await createEngineFixture();
   expect((await fresh.restart().reconcile())[0]?.state).toBe('succeeded');
-  const late = await aRig();
+  const late = await createEngineFixture();
   late.time.advance(900_000);
   expect((await late.restart().reconcile())[0]?.state).toBe('expired');
   expect(late.world.sent).toEqual([]);
-  const updated = await aRig();
+  const updated = await createEngineFixture();
   expect((await updated.restart({ codeVersion: '0.2.0' }).reconcile())[0]?.state).toBe('stale');
   expect(updated.world.sent).toEqual([]);
 });
 
-test('a run that waited for its approval under another version of the code has to be drafted again', async () => {
-  const rig = await aRig();
-  const run = await rig.restart({ codeVersion: '0.2.0' }).start(RUN);
+test('requires a new plan if Lockstep was updated while the run awaited approval', async () => {
+  const fixture = await createEngineFixture();
+  const run = await fixture.restart({ codeVersion: '0.2.0' }).start(RUN);
   expect(run.state).toBe('stale');
-  expect(whyOf(run)).toContain('version 0.1.0');
-  expect(rig.world.sent).toEqual([]);
+  expect(formatExplanation(run)).toContain('version 0.1.0');
+  expect(fixture.world.sent).toEqual([]);
 });
 
-test('another version of the code pauses a run that is under way, and takes its patch away', async () => {
-  const rig = await aRig();
-  await rig.startAndDieAt('after-outcome', 4);
-  const [run] = await rig.restart({ codeVersion: '0.2.0' }).reconcile();
+test('pauses a run in progress and removes its patch file if Lockstep was updated', async () => {
+  const fixture = await createEngineFixture();
+  await fixture.startAndCrashAt('after-outcome', 4);
+  const [run] = await fixture.restart({ codeVersion: '0.2.0' }).reconcile();
   expect(run?.state).toBe('paused');
-  expect(whyOf(run)).toContain('version 0.1.0');
-  expect(rig.world.member('m1').patch).toBe(false);
+  expect(formatExplanation(run)).toContain('version 0.1.0');
+  expect(fixture.world.member('m1').patch).toBe(false);
 });
 
-test('a patch that was taken away when the process died on its way to the pause is not taken away again', async () => {
-  const rig = await aRigWithOneFile();
+test('does not remove a patch file again if the process crashed after removing it and before pausing', async () => {
+  const fixture = await createSinglePatchFixture();
   const failed = { kind: 'exit', code: 5 } as const;
-  rig.world.mishap('await-patch-consumed', 'm1', failed, failed, failed, failed);
-  await rig.startAndDieAt('before-end');
-  const [run] = await rig.restart().reconcile();
+  fixture.world.injectFault('await-patch-consumed', 'm1', failed, failed, failed, failed);
+  await fixture.startAndCrashAt('before-end');
+  const [run] = await fixture.restart().reconcile();
   expect(run?.state).toBe('paused');
-  expect(whyOf(run)).not.toContain('patch file');
-  const about = rig.world.sent.filter((text) => text.endsWith('remove-patch@m1'));
-  expect(about).toEqual(['look remove-patch@m1', 'remove-patch@m1', 'look remove-patch@m1']);
+  expect(formatExplanation(run)).not.toContain('patch file');
+  const removals = fixture.world.sent.filter((text) => text.endsWith('remove-patch@m1'));
+  expect(removals).toEqual(['look remove-patch@m1', 'remove-patch@m1', 'look remove-patch@m1']);
 });
 
-test('a patch that was being written when the process died is removed only once it can not appear any more', async () => {
-  const rig = await aRig();
-  rig.world.mishap('write-patch', 'm1', { kind: 'lost', effect: false });
-  await rig.startAndDieAt('after-exec', 4);
-  const member = rig.world.member('m1');
-  const appearsAt = rig.time.clock.nowMs() + 25_000;
+test('removes a patch file that was being written at the crash only after the write can no longer complete', async () => {
+  const fixture = await createEngineFixture();
+  fixture.world.injectFault('write-patch', 'm1', { kind: 'lost', effect: false });
+  await fixture.startAndCrashAt('after-exec', 4);
+  const member = fixture.world.member('m1');
+  const appearsAt = fixture.time.clock.nowMs() + 25_000;
   let isDue = true;
   const appear = (): void => {
-    if (isDue && rig.time.clock.nowMs() >= appearsAt) [isDue, member.patch] = [false, true];
+    if (isDue && fixture.time.clock.nowMs() >= appearsAt) [isDue, member.patch] = [false, true];
   };
-  const sleep: typeof rig.time.timers.sleep = async (ms, signal) => {
-    const slept = await rig.time.timers.sleep(ms, signal);
+  const sleep: typeof fixture.time.timers.sleep = async (ms, signal) => {
+    const slept = await fixture.time.timers.sleep(ms, signal);
     appear();
     return slept;
   };
-  const [run] = await rig.restart({ codeVersion: '0.2.0', timers: { sleep } }).reconcile();
-  rig.time.advance(60_000);
+  const [run] = await fixture.restart({ codeVersion: '0.2.0', timers: { sleep } }).reconcile();
+  fixture.time.advance(60_000);
   appear();
   expect(run?.state).toBe('paused');
   expect(member.patch).toBe(false);
 });
 
-test('a second writing that is under way is waited for, although the first one left its traces', async () => {
-  const rig = await aRigWithOneFile();
-  rig.world.rollBacks = 1;
+test('waits for an in-flight second patch write, even though the first write left artifacts', async () => {
+  const fixture = await createSinglePatchFixture();
+  fixture.world.rollBacks = 1;
   let writes = 0;
-  rig.world.onExec = (text) => {
+  fixture.world.onExec = (text) => {
     if (text !== 'write-patch@m1') return;
     writes += 1;
-    if (writes === 2) rig.world.mishap('write-patch', 'm1', { kind: 'lost', effect: false });
+    if (writes === 2) fixture.world.injectFault('write-patch', 'm1', { kind: 'lost', effect: false });
   };
-  await rig.startAndDieAt('after-exec', 9);
-  expect(rig.world.sent.at(-1)).toBe('write-patch@m1');
-  const sentAt = rig.time.clock.nowMs();
-  const before = rig.world.sent.length;
-  let lookedAt = 0;
-  rig.world.onExec = (text) => {
-    if (text === 'look write-patch@m1') lookedAt ||= rig.time.clock.nowMs();
+  await fixture.startAndCrashAt('after-exec', 9);
+  expect(fixture.world.sent.at(-1)).toBe('write-patch@m1');
+  const sentAt = fixture.time.clock.nowMs();
+  const before = fixture.world.sent.length;
+  let checkedAt = 0;
+  fixture.world.onExec = (text) => {
+    if (text === 'look write-patch@m1') checkedAt ||= fixture.time.clock.nowMs();
   };
-  await rig.restart().reconcile();
-  expect(rig.world.sent[before]).toBe('look write-patch@m1');
-  const { timeoutMs } = (await rig.run()).plan.stages[1]!.steps[0]!;
-  expect(lookedAt - sentAt).toBeGreaterThanOrEqual(timeoutMs);
+  await fixture.restart().reconcile();
+  expect(fixture.world.sent[before]).toBe('look write-patch@m1');
+  const { timeoutMs } = (await fixture.run()).plan.stages[1]!.steps[0]!;
+  expect(checkedAt - sentAt).toBeGreaterThanOrEqual(timeoutMs);
 });
 
-test('the fourth crash in one run waits for a person', async () => {
-  const rig = await aRig();
-  await rig.startAndDieAt('after-outcome', 1);
+test('pauses a run after its fourth crash', async () => {
+  const fixture = await createEngineFixture();
+  await fixture.startAndCrashAt('after-outcome', 1);
   for (let resumes = 0; resumes < 3; resumes += 1) {
     const change = { run: RUN, from: ['running'], to: 'running', at: 0, explanation: null, entries: [] } as const;
-    await rig.store.changeState({ ...change, countResume: true });
+    await fixture.store.changeState({ ...change, countResume: true });
   }
-  const [run] = await rig.restart().reconcile();
+  const [run] = await fixture.restart().reconcile();
   expect(run?.state).toBe('paused');
-  expect(whyOf(run)).toContain('3 times');
-  // No step waits for a verdict, and most have not begun: nobody could say that they are done.
-  expect(whyOf(run)).toContain(`Next: /lxd resume ${RUN} retry or /lxd abort ${RUN}`);
+  expect(formatExplanation(run)).toContain('3 times');
+  // `resume done` is not suggested, because no step awaits a decision and most steps have not started.
+  expect(formatExplanation(run)).toContain(`Next: /lxd resume ${RUN} retry or /lxd abort ${RUN}`);
 });
 
-test('three processes that die in one run are taken up after, the fourth waits for a person, who can go on', async () => {
-  const rig = await aRig();
-  await rig.startAndDieAt('after-intent', 1);
+test('resumes a run automatically after three crashes, pauses after the fourth, and lets an operator continue', async () => {
+  const fixture = await createEngineFixture();
+  await fixture.startAndCrashAt('after-intent', 1);
   for (let resumes = 1; resumes <= 3; resumes += 1) {
-    await rig.reconcileAndDieAt('before-look');
-    expect(await rig.run()).toMatchObject({ state: 'running', resumes });
+    await fixture.reconcileAndCrashAt('before-look');
+    expect(await fixture.run()).toMatchObject({ state: 'running', resumes });
   }
-  const next = rig.restart();
+  const next = fixture.restart();
   const [paused] = await next.reconcile();
   expect(paused).toMatchObject({ state: 'paused', resumes: 3 });
   await next.resume({ run: RUN, verdict: 'retry', step: null, member: null, by: 'console:bob' });
   const run = await next.settled(RUN);
-  expect(run?.state, whyOf(run)).toBe('succeeded');
-  expect(rig.world.member('m1').writes).toBe(1);
+  expect(run?.state, formatExplanation(run)).toBe('succeeded');
+  expect(fixture.world.member('m1').writes).toBe(1);
 });
 
-test('a drained run stays running, and the next process ends it', async () => {
-  const rig = await aRig();
-  rig.world.onExec = (sent) => {
-    if (sent === 'write-patch@m1') void rig.runner.stop();
+test('a graceful shutdown leaves the run running, and the next process finishes it', async () => {
+  const fixture = await createEngineFixture();
+  fixture.world.onExec = (sent) => {
+    if (sent === 'write-patch@m1') void fixture.runner.stop();
   };
-  const left = await rig.runner.start(RUN);
-  await rig.runner.stop();
-  expect(left.state).toBe('running');
-  expect(await rig.steps()).toContain('write-patch@m1=done');
-  rig.world.onExec = null;
-  expect((await rig.restart().reconcile())[0]?.state).toBe('succeeded');
-  expect(rig.world.member('m1').writes).toBe(1);
+  const interrupted = await fixture.runner.start(RUN);
+  await fixture.runner.stop();
+  expect(interrupted.state).toBe('running');
+  expect(await fixture.steps()).toContain('write-patch@m1=done');
+  fixture.world.onExec = null;
+  expect((await fixture.restart().reconcile())[0]?.state).toBe('succeeded');
+  expect(fixture.world.member('m1').writes).toBe(1);
 });
 
-describe('a person resumes', () => {
-  test('with done, where steps have not begun: nothing is taken as done that nobody saw', async () => {
-    const rig = await aRig();
-    await rig.startAndDieAt('after-outcome', 3);
-    const next = rig.restart({ codeVersion: '0.2.0' });
+describe('a manual resume', () => {
+  test('with done does not mark steps as done that have not started', async () => {
+    const fixture = await createEngineFixture();
+    await fixture.startAndCrashAt('after-outcome', 3);
+    const next = fixture.restart({ codeVersion: '0.2.0' });
     const [paused] = await next.reconcile();
     expect(paused?.state).toBe('paused');
     const run = await next.resume({ run: RUN, verdict: 'done', step: null, member: null, by: 'console:bob' });
@@ -185,65 +186,70 @@ describe('a person resumes', () => {
     expect((await next.settled(RUN))?.state).toBe('succeeded');
   });
 
-  test('twice in the same moment: one verdict counts', async () => {
-    const rig = await pausedAtWrite();
-    rig.world.member('m1').patch = false;
-    const both = { run: RUN, step: null, member: null, verdict: 'retry' } as const;
-    await Promise.all([rig.runner.resume({ ...both, by: 'bob' }), rig.runner.resume({ ...both, by: 'alice' })]);
-    expect((await rig.runner.settled(RUN))?.state).toBe('succeeded');
-    const entries = await rig.store.listTimeline({ run: RUN });
+  test('takes effect once when two operators request it at the same time', async () => {
+    const fixture = await pausedAtWrite();
+    fixture.world.member('m1').patch = false;
+    const request = { run: RUN, step: null, member: null, verdict: 'retry' } as const;
+    await Promise.all([
+      fixture.runner.resume({ ...request, by: 'bob' }),
+      fixture.runner.resume({ ...request, by: 'alice' }),
+    ]);
+    expect((await fixture.runner.settled(RUN))?.state).toBe('succeeded');
+    const entries = await fixture.store.listTimeline({ run: RUN });
     expect(entries.filter(({ kind }) => kind === 'run-resumed')).toHaveLength(1);
   });
 
   async function pausedAtWrite() {
-    const rig = await aRig();
-    rig.world.mishap('write-patch', 'm1', { kind: 'lost', effect: true });
-    rig.world.blindLook = 'unknown';
-    await rig.runner.start(RUN);
-    rig.world.blindLook = null;
-    return rig;
+    const fixture = await createEngineFixture();
+    fixture.world.injectFault('write-patch', 'm1', { kind: 'lost', effect: true });
+    fixture.world.blindLook = 'unknown';
+    await fixture.runner.start(RUN);
+    fixture.world.blindLook = null;
+    return fixture;
   }
-  const verdict = { run: RUN, step: null, member: null, by: 'console:bob' } as const;
+  const resumeRequest = { run: RUN, step: null, member: null, by: 'console:bob' } as const;
 
-  test('with retry: looked at again, and sent again only if it did not happen', async () => {
-    const rig = await pausedAtWrite();
-    expect((await rig.runner.resume({ ...verdict, verdict: 'retry' })).state).toBe('running');
-    expect((await rig.runner.settled(RUN))?.state).toBe('succeeded');
+  test('with retry continues the run to success', async () => {
+    const fixture = await pausedAtWrite();
+    expect((await fixture.runner.resume({ ...resumeRequest, verdict: 'retry' })).state).toBe('running');
+    expect((await fixture.runner.settled(RUN))?.state).toBe('succeeded');
   });
 
-  test('with done: taken as done, in that person’s name', async () => {
-    const rig = await pausedAtWrite();
-    // The pause took the file away; a person put the rows right by hand.
-    for (const member of rig.world.members) member.row = 387;
-    await rig.runner.resume({ ...verdict, verdict: 'done' });
-    const run = await rig.runner.settled(RUN);
-    expect(run?.state, whyOf(run)).toBe('accepted');
-    expect(whyOf(run)).toContain('Done on the word of console:bob, not seen by Lockstep: 2-write-patch on m1.');
+  test('with done marks the step as done and records the operator', async () => {
+    const fixture = await pausedAtWrite();
+    // Pausing removed the patch file. Simulate an operator who corrected the nodes table manually.
+    for (const member of fixture.world.members) member.row = 387;
+    await fixture.runner.resume({ ...resumeRequest, verdict: 'done' });
+    const run = await fixture.runner.settled(RUN);
+    expect(run?.state, formatExplanation(run)).toBe('accepted');
+    expect(formatExplanation(run)).toContain(
+      'Done on the word of console:bob, not seen by Lockstep: 2-write-patch on m1.',
+    );
     expect(run?.steps.find(({ id }) => id === '2-write-patch')?.takenBy).toBe('console:bob');
   });
 
-  test('with retry after a pause that took the unread file away: it is written again', async () => {
-    const rig = await aRigWithOneFile();
-    rig.world.mishap('await-patch-consumed', 'm1', { kind: 'exit', code: 7 });
-    expect((await rig.runner.start(RUN)).state).toBe('paused');
-    await rig.runner.resume({ ...verdict, verdict: 'retry' });
-    const run = await rig.runner.settled(RUN);
-    expect(run?.state, whyOf(run)).toBe('succeeded');
-    expect(rig.world.member('m1').writes).toBe(2);
+  test('with retry rewrites a patch file that was removed at the pause before LXD applied it', async () => {
+    const fixture = await createSinglePatchFixture();
+    fixture.world.injectFault('await-patch-consumed', 'm1', { kind: 'exit', code: 7 });
+    expect((await fixture.runner.start(RUN)).state).toBe('paused');
+    await fixture.runner.resume({ ...resumeRequest, verdict: 'retry' });
+    const run = await fixture.runner.settled(RUN);
+    expect(run?.state, formatExplanation(run)).toBe('succeeded');
+    expect(fixture.world.member('m1').writes).toBe(2);
   });
 
-  test('with done when only the verification is open: the end is accepted, with what is found on the cluster', async () => {
-    const rig = await aRig();
-    rig.world.onExec = (sent) => {
-      if (sent === 'remove-patch@m3') rig.world.member('m3').facts = { clusterList: [] };
+  test('with done accepts a run that only failed verification, and reports the current findings', async () => {
+    const fixture = await createEngineFixture();
+    fixture.world.onExec = (sent) => {
+      if (sent === 'remove-patch@m3') fixture.world.member('m3').facts = { clusterList: [] };
     };
-    expect((await rig.runner.start(RUN)).state).toBe('paused');
-    rig.world.member('m2').row = 402;
-    const run = await rig.runner.resume({ ...verdict, verdict: 'done' });
+    expect((await fixture.runner.start(RUN)).state).toBe('paused');
+    fixture.world.member('m2').row = 402;
+    const run = await fixture.runner.resume({ ...resumeRequest, verdict: 'done' });
     expect(run.state).toBe('accepted');
-    expect(whyOf(run)).toContain(
+    expect(formatExplanation(run)).toContain(
       'console:bob accepted the end as it is; what the verification missed stands in the timeline.',
     );
-    expect(whyOf(run)).toMatch(/Found on the cluster now: .+ \((critical|warning)\)/);
+    expect(formatExplanation(run)).toMatch(/Found on the cluster now: .+ \((critical|warning)\)/);
   });
 });

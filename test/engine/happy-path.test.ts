@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import { verifyChain } from '../../src/domain/timeline/timeline-chain.ts';
 import { RUN } from '../support/planning.ts';
-import { aRig } from '../support/engine.ts';
-import { whyOf } from '../support/why.ts';
+import { createEngineFixture } from '../support/engine.ts';
+import { formatExplanation } from '../support/why.ts';
 
-describe('a run on members that crash-loop', () => {
-  test('backs up, patches all, waits, cleans up, verifies, and ends with every member serving', async () => {
-    const { runner, world, store } = await aRig();
+describe('a run on crash-looping members', () => {
+  test('backs up, patches, waits, cleans up and verifies, and ends with every member online', async () => {
+    const { runner, world, store } = await createEngineFixture();
     const run = await runner.start(RUN);
-    expect(run.state, whyOf(run)).toBe('succeeded');
+    expect(run.state, formatExplanation(run)).toBe('succeeded');
     expect(world.sent).toEqual([
       'back-up@m1',
       'back-up@m2',
@@ -31,8 +31,8 @@ describe('a run on members that crash-loop', () => {
     expect(verifyChain(await store.listTimeline({})).kind).toBe('intact');
   });
 
-  test('tells each event in the timeline, and the milestones in the thread of its card', async () => {
-    const { runner, store } = await aRig();
+  test('records each event in the timeline and posts milestones to the thread of the run card', async () => {
+    const { runner, store } = await createEngineFixture();
     await runner.start(RUN);
     const entries = await store.listTimeline({ run: RUN });
     expect(new Set(entries.map(({ kind }) => kind))).toEqual(
@@ -46,24 +46,24 @@ describe('a run on members that crash-loop', () => {
     expect(posted).toEqual(['run-started: card', ...Array<string>(5).fill('step-done: card'), 'run-ended: card']);
   });
 
-  test('does not call the end good before a heartbeat has come after all were ready', async () => {
-    const { runner, time, run } = await aRig();
-    const begun = time.clock.nowMs();
+  test('does not succeed until a heartbeat has arrived after all members became ready', async () => {
+    const { runner, time, run } = await createEngineFixture();
+    const startMs = time.clock.nowMs();
     await runner.start(RUN);
-    expect((await run()).endedAt! - begun).toBeGreaterThanOrEqual(10_000);
+    expect((await run()).endedAt! - startMs).toBeGreaterThanOrEqual(10_000);
   });
 });
 
-describe('a run on members that are stopped', () => {
-  test('writes on all before it starts any, and releases only the hold that it set', async () => {
-    const { runner, world } = await aRig({
+describe('a run on stopped members', () => {
+  test('writes the patch on all members before starting any, and releases only the refresh hold that it set', async () => {
+    const { runner, world } = await createEngineFixture({
       daemon: 'stopped',
-      prepare: (made) => {
-        made.member('m2').held = false;
+      prepare: (cluster) => {
+        cluster.member('m2').held = false;
       },
     });
     const run = await runner.start(RUN);
-    expect(run.state, whyOf(run)).toBe('succeeded');
+    expect(run.state, formatExplanation(run)).toBe('succeeded');
     const lastWrite = world.sent.lastIndexOf('write-patch@m3');
     expect(lastWrite).toBeGreaterThan(0);
     expect(world.sent.findIndex((text) => text.startsWith('start@'))).toBeGreaterThan(lastWrite);
@@ -72,8 +72,8 @@ describe('a run on members that are stopped', () => {
   });
 });
 
-test('two starts of one run are one run', async () => {
-  const { runner, world, restart } = await aRig();
+test('concurrent starts of the same run execute it once', async () => {
+  const { runner, world, restart } = await createEngineFixture();
   const runs = await Promise.all([runner.start(RUN), runner.start(RUN), restart().start(RUN)]);
   expect(runs.map(({ state }) => state)).toContain('succeeded');
   expect(world.sent.filter((text) => text === 'write-patch@m1')).toHaveLength(1);

@@ -1,56 +1,59 @@
 import { expect, test } from 'vitest';
-import { aRig, type Rig } from '../support/engine.ts';
+import { createEngineFixture, type EngineFixture } from '../support/engine.ts';
 import { RUN } from '../support/planning.ts';
-import { leftBehind } from '../support/situations.ts';
-import { whyOf } from '../support/why.ts';
+import { arrangeOneDowngraded } from '../support/situations.ts';
+import { formatExplanation } from '../support/why.ts';
 
-const LIMIT_MS = 915_000;
-/** m3 alone went lower, and is brought up to the others. */
-const AT = 'refresh@m3';
+const STEP_TIMEOUT_MS = 915_000;
+/** The refresh step on m3, which is the only downgraded member and is upgraded to match the others. */
+const REFRESH_STEP = 'refresh@m3';
 
-function refreshing(): Promise<Rig> {
-  return aRig({ prepare: leftBehind, strategy: 'align-revision' });
+function createRefreshFixture(): Promise<EngineFixture> {
+  return createEngineFixture({ prepare: arrangeOneDowngraded, strategy: 'align-revision' });
 }
 
-async function dieBeforeItIsSent(rig: Rig): Promise<void> {
-  const before = (await rig.run()).steps.findIndex(({ id }) => id === '3-refresh');
-  await rig.startAndDieAt('after-intent', before + 1);
+async function crashBeforeRefresh(fixture: EngineFixture): Promise<void> {
+  const before = (await fixture.run()).steps.findIndex(({ id }) => id === '3-refresh');
+  await fixture.startAndCrashAt('after-intent', before + 1);
 }
 
-test('a refresh that was never sent is sent after one look, since a second sending joins the first', async () => {
-  const rig = await refreshing();
-  await dieBeforeItIsSent(rig);
-  const begun = rig.time.clock.nowMs();
-  const [run] = await rig.restart().reconcile();
-  expect(run?.state, whyOf(run)).toBe('succeeded');
-  expect(rig.world.sent.filter((text) => text.endsWith(AT))).toEqual([`look ${AT}`, AT]);
-  expect(rig.time.clock.nowMs() - begun).toBeLessThan(LIMIT_MS);
+test('sends an unsent refresh after a single check, because a repeated refresh joins the one in progress', async () => {
+  const fixture = await createRefreshFixture();
+  await crashBeforeRefresh(fixture);
+  const startMs = fixture.time.clock.nowMs();
+  const [run] = await fixture.restart().reconcile();
+  expect(run?.state, formatExplanation(run)).toBe('succeeded');
+  expect(fixture.world.sent.filter((text) => text.endsWith(REFRESH_STEP))).toEqual([
+    `look ${REFRESH_STEP}`,
+    REFRESH_STEP,
+  ]);
+  expect(fixture.time.clock.nowMs() - startMs).toBeLessThan(STEP_TIMEOUT_MS);
 });
 
-test('one whose answer is lost is watched until snapd has ended, and not sent again', async () => {
-  const rig = await refreshing();
-  rig.world.mishap('refresh', 'm3', { kind: 'lost', effect: true });
-  let looks = 0;
-  rig.world.onExec = (text) => {
-    if (text !== `look ${AT}`) return;
-    looks += 1;
-    rig.world.blindLook = looks < 10 ? 'unknown' : null;
+test('polls a refresh whose result was lost until snapd finishes, and does not resend it', async () => {
+  const fixture = await createRefreshFixture();
+  fixture.world.injectFault('refresh', 'm3', { kind: 'lost', effect: true });
+  let checks = 0;
+  fixture.world.onExec = (text) => {
+    if (text !== `look ${REFRESH_STEP}`) return;
+    checks += 1;
+    fixture.world.blindLook = checks < 10 ? 'unknown' : null;
   };
-  const begun = rig.time.clock.nowMs();
-  const run = await rig.runner.start(RUN);
-  expect(run.state, whyOf(run)).toBe('succeeded');
-  expect(looks).toBe(10);
-  expect(rig.world.sent.filter((text) => text === AT)).toHaveLength(1);
-  expect(rig.time.clock.nowMs() - begun).toBeLessThan(LIMIT_MS);
+  const startMs = fixture.time.clock.nowMs();
+  const run = await fixture.runner.start(RUN);
+  expect(run.state, formatExplanation(run)).toBe('succeeded');
+  expect(checks).toBe(10);
+  expect(fixture.world.sent.filter((text) => text === REFRESH_STEP)).toHaveLength(1);
+  expect(fixture.time.clock.nowMs() - startMs).toBeLessThan(STEP_TIMEOUT_MS);
 });
 
-test('one of which nobody can tell waits for a person, once its own time is over', async () => {
-  const rig = await refreshing();
-  rig.world.mishap('refresh', 'm3', { kind: 'lost', effect: false });
-  rig.world.blindLook = 'unknown';
-  const begun = rig.time.clock.nowMs();
-  const run = await rig.runner.start(RUN);
+test('pauses after the step timeout if the result of a refresh cannot be determined', async () => {
+  const fixture = await createRefreshFixture();
+  fixture.world.injectFault('refresh', 'm3', { kind: 'lost', effect: false });
+  fixture.world.blindLook = 'unknown';
+  const startMs = fixture.time.clock.nowMs();
+  const run = await fixture.runner.start(RUN);
   expect(run.state).toBe('paused');
-  expect(await rig.steps()).toContain(`${AT}=unknown`);
-  expect(rig.time.clock.nowMs() - begun).toBeGreaterThanOrEqual(LIMIT_MS);
+  expect(await fixture.steps()).toContain(`${REFRESH_STEP}=unknown`);
+  expect(fixture.time.clock.nowMs() - startMs).toBeGreaterThanOrEqual(STEP_TIMEOUT_MS);
 });

@@ -1,18 +1,32 @@
-/** Refreshes, live SQL and healing through crashes and lost connections: looked at first, and never sent twice without that. */
+/**
+ * Tests refresh, live SQL and healing steps under crashes and lost connections. A step is never resent without a
+ * postcondition check first.
+ */
 import { describe, expect, test } from 'vitest';
 import type { Strategy } from '../../src/domain/strategies/index.ts';
 import type { StepKind } from '../../src/domain/plan/step.ts';
 import type { Failpoint } from '../../src/engine/failpoints.ts';
-import { aRig, type Rig, type RigOptions } from '../support/engine.ts';
+import { createEngineFixture, type EngineFixture, type EngineFixtureOptions } from '../support/engine.ts';
 import { RUN } from '../support/planning.ts';
-import { aheadOfOne, allAhead, leftBehind, patchedLow, putBack } from '../support/situations.ts';
-import { whyOf } from '../support/why.ts';
-import { sampleOf } from '../support/long.ts';
+import {
+  arrangeTwoUpgraded,
+  arrangeAllUpgraded,
+  arrangeOneDowngraded,
+  arrangeManuallyPatched,
+  arrangeTwoReverted,
+} from '../support/situations.ts';
+import { formatExplanation } from '../support/why.ts';
+import { sampleCases } from '../support/long.ts';
 
-const LOW_ALL = Array(3).fill(['5.21.2', 387, 'serving']);
+const ALL_DOWNGRADED = Array(3).fill(['5.21.2', 387, 'serving']);
 
-function rigOf(prepare: RigOptions['prepare'], strategy: Strategy | null, to?: string, healingS = 0): Promise<Rig> {
-  return aRig({
+function createFixtureFor(
+  prepare: EngineFixtureOptions['prepare'],
+  strategy: Strategy | null,
+  to?: string,
+  healingS = 0,
+): Promise<EngineFixture> {
+  return createEngineFixture({
     prepare(world) {
       prepare?.(world);
       world.healingS = healingS;
@@ -22,14 +36,14 @@ function rigOf(prepare: RigOptions['prepare'], strategy: Strategy | null, to?: s
   });
 }
 
-const SITUATIONS = {
-  'sql-live': () => rigOf(putBack, 'sql-live', undefined, 300),
-  'align-revision --to': () => rigOf(aheadOfOne, 'align-revision', '5.21.2'),
-  'planned-downgrade': () => rigOf(allAhead, 'planned-downgrade', '5.21.2', 300),
+const SCENARIOS = {
+  'sql-live': () => createFixtureFor(arrangeTwoReverted, 'sql-live', undefined, 300),
+  'align-revision --to': () => createFixtureFor(arrangeTwoUpgraded, 'align-revision', '5.21.2'),
+  'planned-downgrade': () => createFixtureFor(arrangeAllUpgraded, 'planned-downgrade', '5.21.2', 300),
 } as const;
 
-/** Sendings of one step on one member between which nobody looked. */
-function blindlyRepeated(sent: readonly string[]): readonly string[] {
+/** Returns the steps that were resent to a member without a postcondition check in between. */
+function findUncheckedRepeats(sent: readonly string[]): readonly string[] {
   const open = new Set<string>();
   return sent.flatMap((text) => {
     if (text.startsWith('look ')) open.delete(text.slice('look '.length));
@@ -39,45 +53,48 @@ function blindlyRepeated(sent: readonly string[]): readonly string[] {
   });
 }
 
-async function placeOf(rig: Rig, kind: StepKind, member: string): Promise<number> {
-  const { steps } = await rig.run();
+async function findStepNumber(fixture: EngineFixture, kind: StepKind, member: string): Promise<number> {
+  const { steps } = await fixture.run();
   return steps.findIndex((step) => step.id.endsWith(`-${kind}`) && step.member === member) + 1;
 }
 
-const stateOf = ({ world }: Rig): unknown => world.members.map(({ build, row, daemon }) => [build, row, daemon]);
+const getMemberStates = ({ world }: EngineFixture): unknown =>
+  world.members.map(({ build, row, daemon }) => [build, row, daemon]);
 
-test('a member that was left behind is refreshed forward, and the others are not touched', async () => {
-  const rig = await rigOf(leftBehind, 'align-revision');
-  expect((await rig.runner.start(RUN)).state).toBe('succeeded');
-  expect(rig.world.sent.filter((text) => text.startsWith('refresh'))).toEqual(['refresh@m3']);
-  expect(stateOf(rig)).toEqual(Array(3).fill(['5.21.3', 402, 'serving']));
+test('upgrades only the member that is on an older version', async () => {
+  const fixture = await createFixtureFor(arrangeOneDowngraded, 'align-revision');
+  expect((await fixture.runner.start(RUN)).state).toBe('succeeded');
+  expect(fixture.world.sent.filter((text) => text.startsWith('refresh'))).toEqual(['refresh@m3']);
+  expect(getMemberStates(fixture)).toEqual(Array(3).fill(['5.21.3', 402, 'serving']));
 });
 
-test('rows that are right on different LXDs are no end: the card names the run that has to follow', async () => {
-  const rig = await rigOf(patchedLow, 'sql-live');
-  const ended = await rig.runner.start(RUN);
-  expect(ended.state, whyOf(ended)).toBe('succeeded');
-  const said = (await rig.store.listTimeline({ run: RUN })).findLast(({ kind }) => kind === 'run-ended')?.text;
-  expect(said).toContain('The cluster is not in step yet: Members run different LXDs');
-  expect(said).toMatch(/\/lxd recover prod\.$/);
+test('recommends a follow-up run if the nodes table is correct but the members run different LXD versions', async () => {
+  const fixture = await createFixtureFor(arrangeManuallyPatched, 'sql-live');
+  const ended = await fixture.runner.start(RUN);
+  expect(ended.state, formatExplanation(ended)).toBe('succeeded');
+  const outcomeText = (await fixture.store.listTimeline({ run: RUN })).findLast(
+    ({ kind }) => kind === 'run-ended',
+  )?.text;
+  expect(outcomeText).toContain('The cluster is not in step yet: Members run different LXDs');
+  expect(outcomeText).toMatch(/\/lxd recover prod\.$/);
 });
 
-test('a member that snapd would not refresh is found before any is changed; once that is cleared the same approval goes on', async () => {
-  const rig = await rigOf(allAhead, 'planned-downgrade', '5.21.2');
-  rig.world.member('m2').session = true;
-  const before = stateOf(rig);
-  const paused = await rig.runner.start(RUN);
+test('pauses before any change if snapd cannot refresh a member, and continues under the same approval once it can', async () => {
+  const fixture = await createFixtureFor(arrangeAllUpgraded, 'planned-downgrade', '5.21.2');
+  fixture.world.member('m2').session = true;
+  const before = getMemberStates(fixture);
+  const paused = await fixture.runner.start(RUN);
   expect(paused.state).toBe('paused');
-  expect(whyOf(paused)).toContain('"Ask each member whether it can be refreshed" failed on m2');
-  expect(stateOf(rig)).toEqual(before);
-  expect(rig.world.sent.filter((text) => text.startsWith('refresh'))).toEqual([]);
-  rig.world.member('m2').session = false;
-  await rig.runner.resume({ run: RUN, verdict: 'retry', step: null, member: null, by: 'alice' });
-  expect(await rig.runner.settled(RUN)).toMatchObject({ state: 'succeeded' });
-  expect(stateOf(rig)).toEqual(LOW_ALL);
+  expect(formatExplanation(paused)).toContain('"Ask each member whether it can be refreshed" failed on m2');
+  expect(getMemberStates(fixture)).toEqual(before);
+  expect(fixture.world.sent.filter((text) => text.startsWith('refresh'))).toEqual([]);
+  fixture.world.member('m2').session = false;
+  await fixture.runner.resume({ run: RUN, verdict: 'retry', step: null, member: null, by: 'alice' });
+  expect(await fixture.runner.settled(RUN)).toMatchObject({ state: 'succeeded' });
+  expect(getMemberStates(fixture)).toEqual(ALL_DOWNGRADED);
 });
 
-const STEPS: readonly (readonly [keyof typeof SITUATIONS, StepKind, string])[] = [
+const STEPS: readonly (readonly [keyof typeof SCENARIOS, StepKind, string])[] = [
   ['sql-live', 'healing-off', 'm1'],
   ['sql-live', 'run-sql', 'm1'],
   ['sql-live', 'healing-back', 'm1'],
@@ -90,77 +107,77 @@ const STEPS: readonly (readonly [keyof typeof SITUATIONS, StepKind, string])[] =
   ['planned-downgrade', 'healing-back', 'm1'],
 ];
 
-describe.each(sampleOf(STEPS))('%s, %s on %s', { tags: 'sampled' }, (situation, kind, member) => {
-  const at = `${kind}@${member}`;
+describe.each(sampleCases(STEPS))('%s, %s on %s', { tags: 'sampled' }, (scenario, kind, member) => {
+  const stepKey = `${kind}@${member}`;
 
   test.each<[string, Failpoint]>([
-    ['before it was sent', 'after-intent'],
-    ['after it was sent, with no outcome on record', 'after-exec'],
-    ['after its outcome was recorded', 'after-outcome'],
-  ])('a process that dies %s: the next one ends well', async (_name, place) => {
-    const rig = await SITUATIONS[situation]();
-    await rig.startAndDieAt(place, await placeOf(rig, kind, member));
-    const [run] = await rig.restart().reconcile();
-    expect(run?.state, whyOf(run)).toBe('succeeded');
-    expect(stateOf(rig)).toEqual(LOW_ALL);
-    expect(blindlyRepeated(rig.world.sent)).toEqual([]);
-    // What only asks is answered by the look.
-    const asked = kind === 'check-refreshed' && place === 'after-intent' ? 0 : 1;
-    expect(rig.world.sent.filter((text) => text === at)).toHaveLength(asked);
-    expect(rig.world.healingS).toBe((await rig.run()).plan.healingS ?? 0);
+    ['before the step was sent', 'after-intent'],
+    ['after the step was sent but before its outcome was recorded', 'after-exec'],
+    ['after the outcome was recorded', 'after-outcome'],
+  ])('the next process completes the run after a crash %s', async (_name, failpoint) => {
+    const fixture = await SCENARIOS[scenario]();
+    await fixture.startAndCrashAt(failpoint, await findStepNumber(fixture, kind, member));
+    const [run] = await fixture.restart().reconcile();
+    expect(run?.state, formatExplanation(run)).toBe('succeeded');
+    expect(getMemberStates(fixture)).toEqual(ALL_DOWNGRADED);
+    expect(findUncheckedRepeats(fixture.world.sent)).toEqual([]);
+    // A step that only verifies state is satisfied by its postcondition check, so it is never sent.
+    const expectedSends = kind === 'check-refreshed' && failpoint === 'after-intent' ? 0 : 1;
+    expect(fixture.world.sent.filter((text) => text === stepKey)).toHaveLength(expectedSends);
+    expect(fixture.world.healingS).toBe((await fixture.run()).plan.healingS ?? 0);
   });
 
-  test.each([true, false])('a connection that is lost, with the effect there (%s): it ends well', async (effect) => {
-    const rig = await SITUATIONS[situation]();
-    rig.world.mishap(kind, member, { kind: 'lost', effect });
-    const run = await rig.runner.start(RUN);
-    expect(run.state, whyOf(run)).toBe('succeeded');
-    expect(blindlyRepeated(rig.world.sent)).toEqual([]);
-    expect(rig.world.sent).toContain(`look ${at}`);
+  test.each([true, false])('the run succeeds after a lost connection (step took effect: %s)', async (effect) => {
+    const fixture = await SCENARIOS[scenario]();
+    fixture.world.injectFault(kind, member, { kind: 'lost', effect });
+    const run = await fixture.runner.start(RUN);
+    expect(run.state, formatExplanation(run)).toBe('succeeded');
+    expect(findUncheckedRepeats(fixture.world.sent)).toEqual([]);
+    expect(fixture.world.sent).toContain(`look ${stepKey}`);
   });
 
-  test('and nobody can tell: it waits for a person, who says that it is done', async () => {
-    const rig = await SITUATIONS[situation]();
-    rig.world.mishap(kind, member, { kind: 'timed-out', effect: true });
-    rig.world.onExec = (text) => void (rig.world.blindLook = text === `look ${at}` ? 'unknown' : null);
-    const paused = await rig.runner.start(RUN);
+  test('pauses if the result cannot be determined, until an operator marks the step as done', async () => {
+    const fixture = await SCENARIOS[scenario]();
+    fixture.world.injectFault(kind, member, { kind: 'timed-out', effect: true });
+    fixture.world.onExec = (text) => void (fixture.world.blindLook = text === `look ${stepKey}` ? 'unknown' : null);
+    const paused = await fixture.runner.start(RUN);
     expect(paused.state).toBe('paused');
-    expect(await rig.steps()).toContain(`${at}=unknown`);
-    expect(rig.world.sent.filter((text) => text === at)).toHaveLength(1);
-    rig.world.onExec = null;
-    rig.world.blindLook = null;
+    expect(await fixture.steps()).toContain(`${stepKey}=unknown`);
+    expect(fixture.world.sent.filter((text) => text === stepKey)).toHaveLength(1);
+    fixture.world.onExec = null;
+    fixture.world.blindLook = null;
     const step = paused.steps.find((one) => one.state === 'unknown')!;
-    const verdict = { run: RUN, verdict: 'done', step: step.id, member: step.member, by: 'console:bob' } as const;
-    await rig.runner.resume(verdict);
-    // A file that the pause took away is written again only when somebody asks for that.
+    const resumeRequest = { run: RUN, verdict: 'done', step: step.id, member: step.member, by: 'console:bob' } as const;
+    await fixture.runner.resume(resumeRequest);
+    // Pausing removed the patch file, and it is rewritten only on an explicit retry.
     if (kind === 'write-patch') return;
-    expect((await rig.runner.settled(RUN))?.state).toBe(kind.startsWith('await-') ? 'succeeded' : 'accepted');
-    expect(rig.world.sent.filter((text) => text === at)).toHaveLength(1);
+    expect((await fixture.runner.settled(RUN))?.state).toBe(kind.startsWith('await-') ? 'succeeded' : 'accepted');
+    expect(fixture.world.sent.filter((text) => text === stepKey)).toHaveLength(1);
   });
 });
 
-test('live SQL that was cut off between two statements is sent again once it can not run any longer', async () => {
-  const rig = await SITUATIONS['sql-live']();
-  rig.world.mishap('run-sql', 'm1', { kind: 'lost', effect: false });
-  rig.world.onExec = (text) => {
-    if (text === 'run-sql@m1' && rig.world.sent.every((one) => one !== text)) rig.world.member('m2').row = 387;
+test('resends live SQL that was interrupted between two statements once it can no longer be running', async () => {
+  const fixture = await SCENARIOS['sql-live']();
+  fixture.world.injectFault('run-sql', 'm1', { kind: 'lost', effect: false });
+  fixture.world.onExec = (text) => {
+    if (text === 'run-sql@m1' && fixture.world.sent.every((one) => one !== text)) fixture.world.member('m2').row = 387;
   };
-  const run = await rig.runner.start(RUN);
-  expect(run.state, whyOf(run)).toBe('succeeded');
-  expect(rig.world.sent.filter((text) => text === 'run-sql@m1')).toHaveLength(2);
-  expect(blindlyRepeated(rig.world.sent)).toEqual([]);
-  expect(stateOf(rig)).toEqual(LOW_ALL);
+  const run = await fixture.runner.start(RUN);
+  expect(run.state, formatExplanation(run)).toBe('succeeded');
+  expect(fixture.world.sent.filter((text) => text === 'run-sql@m1')).toHaveLength(2);
+  expect(findUncheckedRepeats(fixture.world.sent)).toEqual([]);
+  expect(getMemberStates(fixture)).toEqual(ALL_DOWNGRADED);
 });
 
-test('another version of the code pauses with healing off, says so, and puts it back when a person goes on', async () => {
-  const rig = await SITUATIONS['sql-live']();
-  await rig.startAndDieAt('after-outcome', await placeOf(rig, 'run-sql', 'm1'));
-  const next = rig.restart({ codeVersion: '0.2.0' });
+test('pauses after a Lockstep update, reports that healing is disabled, and restores it after a resume', async () => {
+  const fixture = await SCENARIOS['sql-live']();
+  await fixture.startAndCrashAt('after-outcome', await findStepNumber(fixture, 'run-sql', 'm1'));
+  const next = fixture.restart({ codeVersion: '0.2.0' });
   const [paused] = await next.reconcile();
   expect(paused).toMatchObject({ state: 'paused' });
-  expect(whyOf(paused)).toContain('lxc config set cluster.healing_threshold 300');
-  expect(rig.world.healingS).toBe(0);
+  expect(formatExplanation(paused)).toContain('lxc config set cluster.healing_threshold 300');
+  expect(fixture.world.healingS).toBe(0);
   await next.resume({ run: RUN, verdict: 'retry', step: null, member: null, by: 'console:bob' });
   expect((await next.settled(RUN))?.state).toBe('succeeded');
-  expect(rig.world.healingS).toBe(300);
+  expect(fixture.world.healingS).toBe(300);
 });

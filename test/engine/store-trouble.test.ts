@@ -1,9 +1,12 @@
-/** A database that can't be written for a while strands nothing: the run waits, says so, and goes on. */
+/**
+ * Tests that a temporarily unwritable database does not orphan a run. The run waits, notifies the channel and
+ * continues.
+ */
 import { describe, expect, test } from 'vitest';
 import { StoreError, type Store } from '../../src/ports/store.ts';
-import { aRig, type Rig } from '../support/engine.ts';
+import { createEngineFixture, type EngineFixture } from '../support/engine.ts';
 import { RUN } from '../support/planning.ts';
-import { whyOf } from '../support/why.ts';
+import { formatExplanation } from '../support/why.ts';
 
 const WRITES: ReadonlySet<string> = new Set([
   'recordIntent',
@@ -13,15 +16,17 @@ const WRITES: ReadonlySet<string> = new Set([
   'setMeta',
 ]);
 
-/** Refuses every write from the first outcome of a backup on, for so long on the rig's clock. */
-function refusing(rig: Rig, code: 'data-busy' | 'data-full', forMs: number): Store {
+/**
+ * Returns a store that rejects all writes for `forMs` of fake time, starting with the outcome of the first backup step.
+ */
+function createFailingStore(fixture: EngineFixture, code: 'data-busy' | 'data-full', forMs: number): Store {
   let since: number | null = null;
-  return new Proxy(rig.store, {
+  return new Proxy(fixture.store, {
     get(target, name) {
       const value: unknown = Reflect.get(target, name);
       if (typeof value !== 'function') return value;
       return async (...args: readonly unknown[]): Promise<unknown> => {
-        const now = rig.time.clock.nowMs();
+        const now = fixture.time.clock.nowMs();
         if (name === 'recordOutcome') since ??= now;
         if (since !== null && now - since < forMs && WRITES.has(String(name))) {
           throw new StoreError({ code, text: 'Held.', next: 'Wait.' });
@@ -32,54 +37,59 @@ function refusing(rig: Rig, code: 'data-busy' | 'data-full', forMs: number): Sto
   });
 }
 
-describe.each(['data-busy', 'data-full'] as const)('the store says %s', (code) => {
-  test.each([1_000, 8_000, 60_000])('for %d ms: every step is sent once, and the run succeeds', async (ms) => {
-    const rig = await aRig();
-    const run = await rig.restart({ store: refusing(rig, code, ms) }).start(RUN);
-    expect(run.state, whyOf(run)).toBe('succeeded');
+describe.each(['data-busy', 'data-full'] as const)('when the store fails with %s', (code) => {
+  test.each([1_000, 8_000, 60_000])('for %d ms, sends every step once and the run succeeds', async (ms) => {
+    const fixture = await createEngineFixture();
+    const run = await fixture.restart({ store: createFailingStore(fixture, code, ms) }).start(RUN);
+    expect(run.state, formatExplanation(run)).toBe('succeeded');
     expect(run.steps.every(({ attempts }) => attempts === 1)).toBe(true);
-    expect(rig.stranded).toEqual([]);
+    expect(fixture.orphanedRuns).toEqual([]);
   });
 
-  test('for a minute: the channel is told once that it waits, and once that it goes on', async () => {
-    const rig = await aRig();
-    await rig.restart({ store: refusing(rig, code, 60_000) }).start(RUN);
-    expect(rig.told).toEqual([
+  test('for a minute, notifies the channel once about the wait and once about the recovery', async () => {
+    const fixture = await createEngineFixture();
+    await fixture.restart({ store: createFailingStore(fixture, code, 60_000) }).start(RUN);
+    expect(fixture.notifications).toEqual([
       expect.stringMatching(/cannot write to its own database since .*Z\. Held\.$/),
       expect.stringMatching(/can write to its own database again, after \d+ s\.$/),
     ]);
   });
 
-  test('for good: it ends with the markers, and this process says that it is of no use to the run', async () => {
-    const rig = await aRig();
-    const begun = rig.time.clock.nowMs();
-    const runner = rig.restart({ store: refusing(rig, code, Number.POSITIVE_INFINITY) });
+  test('permanently, gives up when the lease expires and reports the run as orphaned', async () => {
+    const fixture = await createEngineFixture();
+    const startMs = fixture.time.clock.nowMs();
+    const runner = fixture.restart({ store: createFailingStore(fixture, code, Number.POSITIVE_INFINITY) });
     await expect(runner.start(RUN)).rejects.toThrow(code);
-    expect(rig.time.clock.nowMs() - begun).toBeGreaterThanOrEqual(1_800_000);
-    expect(rig.stranded).toEqual([RUN]);
+    expect(fixture.time.clock.nowMs() - startMs).toBeGreaterThanOrEqual(1_800_000);
+    expect(fixture.orphanedRuns).toEqual([RUN]);
   });
 });
 
-test('a worker that ends by a fault of Lockstep leaves a paused run, and no running one without a worker', async () => {
-  const rig = await aRig();
-  rig.failpoints.arm('after-exec', () => {
-    rig.failpoints.disarm('after-exec');
+test('pauses the run instead of orphaning it when its worker throws', async () => {
+  const fixture = await createEngineFixture();
+  fixture.failpoints.arm('after-exec', () => {
+    fixture.failpoints.disarm('after-exec');
     throw new Error('a bug');
   });
-  const run = await rig.runner.start(RUN);
-  expect([run.state, whyOf(run)]).toEqual(['paused', expect.stringContaining('Lockstep stopped working on it')]);
-  expect(rig.stranded).toEqual([]);
+  const run = await fixture.runner.start(RUN);
+  expect([run.state, formatExplanation(run)]).toEqual([
+    'paused',
+    expect.stringContaining('Lockstep stopped working on it'),
+  ]);
+  expect(fixture.orphanedRuns).toEqual([]);
 });
 
-test('the final commit of a long run is retried although its lease is released by then', async () => {
-  const rig = await aRig();
-  rig.failpoints.arm('before-verify', () => rig.time.advance(400_000));
-  let refusals = 1;
+test('retries the final commit of a long run even though its lease is already released', async () => {
+  const fixture = await createEngineFixture();
+  fixture.failpoints.arm('before-verify', () => fixture.time.advance(400_000));
+  let failuresLeft = 1;
   const changeState = async (change) => {
-    if (change.to === 'succeeded' && refusals-- > 0)
+    if (change.to === 'succeeded' && failuresLeft-- > 0)
       throw new StoreError({ code: 'data-busy', text: 'Held.', next: 'Wait.' });
-    return rig.store.changeState(change);
+    return fixture.store.changeState(change);
   };
-  const run = await rig.restart({ store: { ...rig.store, changeState }, failpoints: rig.failpoints }).start(RUN);
-  expect([run.state, refusals]).toEqual(['succeeded', -1]);
+  const run = await fixture
+    .restart({ store: { ...fixture.store, changeState }, failpoints: fixture.failpoints })
+    .start(RUN);
+  expect([run.state, failuresLeft]).toEqual(['succeeded', -1]);
 });

@@ -1,4 +1,4 @@
-/** What the members' answers to the marker's texts mean, one by one and together. */
+/** Tests how the lease client interprets the members' responses to the lock scripts, individually and combined. */
 import { expect, test } from 'vitest';
 import { requireRunId } from '../../src/domain/common/ids.ts';
 import { formatRunEvents } from '../../src/messages/runs/run.ts';
@@ -14,29 +14,32 @@ const OUTPUT = { stdout: new Uint8Array(), stderr: new Uint8Array(), truncated: 
 const LOST: ExecOutcome = { ...OUTPUT, kind: 'lost', reason: 'reset' };
 const NO_ROUTE: ExecOutcome = { kind: 'unreachable', reason: 'no route' };
 
-function said(line: string, code: number): ExecOutcome {
+function scriptResult(line: string, code: number): ExecOutcome {
   return { ...OUTPUT, kind: 'exited', code, stdout: new TextEncoder().encode(`lockstep-result ${line}\n`) };
 }
 
-const placed = said('take-marker status=done how=placed now=1000 until=2800', 0);
-const theirs = said(
+const acquired = scriptResult('take-marker status=done how=placed now=1000 until=2800', 0);
+const foreignLock = scriptResult(
   'take-marker status=foreign reason=held installation=aaaa0000aaaa0000 run=r999999 by=zoe now=1000 until=2000',
   6,
 );
-const ours = said('take-marker status=foreign reason=held installation=bbbb run=r000007 by=zoe now=1000 until=2000', 6);
+const ownLock = scriptResult(
+  'take-marker status=foreign reason=held installation=bbbb run=r000007 by=zoe now=1000 until=2000',
+  6,
+);
 
-/** Each member gives its answers in order, the last one again and again. */
-function markersOver(answers: Readonly<Record<string, readonly ExecOutcome[]>>): {
+/** Creates a lease client whose members return the given responses in order and then repeat the last one. */
+function createClientWithResponses(answers: Readonly<Record<string, readonly ExecOutcome[]>>): {
   readonly markers: LeaseClient;
   readonly asked: string[];
 } {
   const { clock, timers } = createFakeTime();
   const asked: string[] = [];
-  const left = new Map(Object.entries(answers).map(([name, list]) => [name, [...list]]));
+  const remaining = new Map(Object.entries(answers).map(([name, list]) => [name, [...list]]));
   const transport = {
     async exec({ member }: { readonly member: { readonly name: string } }): Promise<ExecOutcome> {
       asked.push(member.name);
-      const list = left.get(member.name) ?? [];
+      const list = remaining.get(member.name) ?? [];
       return (list.length > 1 ? list.shift() : list[0]) ?? NO_ROUTE;
     },
     close: async () => undefined,
@@ -46,45 +49,45 @@ function markersOver(answers: Readonly<Record<string, readonly ExecOutcome[]>>):
 
 const claim = { cluster, members, run, by: 'console:alice', needMs: 60_000, findEndedRun: async () => null };
 
-test('placed on all: held until the earliest deadline', async () => {
-  const sooner = said('take-marker status=done how=taken-over now=1000 until=1900', 0);
-  const { markers } = markersOver({ m1: [placed], m2: [sooner], m3: [placed] });
+test('holds the lease when all members are locked, and lists the locks that it took over', async () => {
+  const sooner = scriptResult('take-marker status=done how=taken-over now=1000 until=1900', 0);
+  const { markers } = createClientWithResponses({ m1: [acquired], m2: [sooner], m3: [acquired] });
   const answer = await markers.acquire(claim);
   expect(answer).toMatchObject({ kind: 'held', takenOver: ['m2'], silent: [] });
 });
 
-test('placed on one, somebody else’s on another, no answer from the third: refused, and it says who', async () => {
-  const { markers, asked } = markersOver({ m1: [placed], m2: [theirs], m3: [LOST] });
+test('refuses and names the owner if one member is locked by another installation and another does not respond', async () => {
+  const { markers, asked } = createClientWithResponses({ m1: [acquired], m2: [foreignLock], m3: [LOST] });
   const answer = await markers.acquire(claim);
   expect(answer).toMatchObject({ kind: 'refused' });
   expect(answer.kind === 'refused' && formatRunEvents(answer.reasons)).toContain(
     'aaaa0000aaaa0000 for its run r999999',
   );
-  // A lost answer is asked for again, since the text finds its own marker; not more than three times.
+  // A lost response is retried, up to three attempts. That is safe because the script recognizes its own lock file.
   expect(asked.filter((name) => name === 'm3')).toHaveLength(3);
 });
 
-test('a lost answer that comes at the second time counts', async () => {
-  const { markers } = markersOver({ m1: [LOST, placed], m2: [placed], m3: [placed] });
+test('accepts a response that arrives on the second attempt', async () => {
+  const { markers } = createClientWithResponses({ m1: [LOST, acquired], m2: [acquired], m3: [acquired] });
   expect(await markers.acquire(claim)).toMatchObject({ kind: 'held', silent: [] });
 });
 
-test('a member that can not be reached is named, and no conflict', async () => {
-  const { markers, asked } = markersOver({ m1: [placed], m2: [NO_ROUTE], m3: [placed] });
+test('reports an unreachable member without treating it as a conflict', async () => {
+  const { markers, asked } = createClientWithResponses({ m1: [acquired], m2: [NO_ROUTE], m3: [acquired] });
   expect(await markers.acquire(claim)).toMatchObject({ kind: 'held', silent: ['m2'] });
   expect(asked.filter((name) => name === 'm2')).toHaveLength(1);
 });
 
-test('a marker of this installation gives way only when its run is known to have ended', async () => {
-  const going = markersOver({ m1: [ours, placed], m2: [placed], m3: [placed] });
-  expect((await going.markers.acquire(claim)).kind).toBe('refused');
-  const over = markersOver({ m1: [ours, placed], m2: [placed], m3: [placed] });
+test('replaces a lock of this installation only if its run is known to have ended', async () => {
+  const active = createClientWithResponses({ m1: [ownLock, acquired], m2: [acquired], m3: [acquired] });
+  expect((await active.markers.acquire(claim)).kind).toBe('refused');
+  const finished = createClientWithResponses({ m1: [ownLock, acquired], m2: [acquired], m3: [acquired] });
   const isOver = async (id: string) => (id === 'r000007' ? requireRunId(id) : null);
-  expect((await over.markers.acquire({ ...claim, findEndedRun: isOver })).kind).toBe('held');
+  expect((await finished.markers.acquire({ ...claim, findEndedRun: isOver })).kind).toBe('held');
 });
 
-test('what could not be taken away is named', async () => {
-  const gone = said('drop-marker status=done', 0);
-  const { markers } = markersOver({ m1: [gone], m2: [LOST], m3: [gone] });
+test('reports the members whose lock file could not be removed', async () => {
+  const removed = scriptResult('drop-marker status=done', 0);
+  const { markers } = createClientWithResponses({ m1: [removed], m2: [LOST], m3: [removed] });
   expect(await markers.release(cluster, members, run)).toEqual(['m2']);
 });

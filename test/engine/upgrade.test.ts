@@ -1,130 +1,136 @@
-/** An upgrade as a run: killed, refused and given up, it opens the store only when that is safe, and who decides knows both ways. */
+/**
+ * Tests upgrade runs under crashes, failures and aborts. Snap store access is unblocked only when that is safe, and the
+ * operator is shown how to continue and how to roll back.
+ */
 import { describe, expect, test } from 'vitest';
 import { FAILPOINTS } from '../../src/engine/failpoints.ts';
-import { aRig, type Rig } from '../support/engine.ts';
+import { createEngineFixture, type EngineFixture } from '../support/engine.ts';
 import { RUN } from '../support/planning.ts';
-import { staged } from '../support/staged.ts';
-import { whyOf } from '../support/why.ts';
+import { stagedMemberSpec } from '../support/staged.ts';
+import { formatExplanation } from '../support/why.ts';
 import { runMessage } from '../../src/chat/views/run.ts';
 
-/** All serve with 5.21.2, and 5.21.3 lies ready. */
-function anUpgrade(): Promise<Rig> {
-  return aRig({
+/** Creates a cluster whose members are online on 5.21.2 and have 5.21.3 staged. */
+function createUpgradeFixture(): Promise<EngineFixture> {
+  return createEngineFixture({
     daemon: 'serving',
     strategy: 'upgrade',
     prepare: ({ members }) => {
       for (const member of members) {
         member.row = 387;
-        member.facts = { staged: { ...staged('5.21.3').facts!.staged!, certificateUntil: null } };
+        member.facts = { staged: { ...stagedMemberSpec('5.21.3').facts!.staged!, certificateUntil: null } };
       }
     },
   });
 }
 
-const buildsOn = ({ world }: Rig) => world.members.map(({ build }) => build);
-const closedOn = ({ world }: Rig) => world.members.filter(({ prepared }) => prepared).map(({ name }) => name);
-const installs = ({ world }: Rig) => world.sent.filter((text) => text.startsWith('install-staged'));
+const listBuilds = ({ world }: EngineFixture) => world.members.map(({ build }) => build);
+const listBlockedMembers = ({ world }: EngineFixture) =>
+  world.members.filter(({ prepared }) => prepared).map(({ name }) => name);
+const listInstalls = ({ world }: EngineFixture) => world.sent.filter((text) => text.startsWith('install-staged'));
 
-test('changes one member, then the others, and opens every store once the end is verified', async () => {
-  const rig = await anUpgrade();
-  const run = await rig.runner.start(RUN);
-  expect(run.state, whyOf(run)).toBe('succeeded');
-  expect(installs(rig)).toEqual(['install-staged@m1', 'install-staged@m2', 'install-staged@m3']);
-  expect(rig.world.sent.indexOf('install-staged@m2')).toBeGreaterThan(rig.world.sent.indexOf('check-upgraded@m1'));
-  expect(rig.world.members.map(({ daemon, row }) => [daemon, row])).toEqual(Array(3).fill(['serving', 402]));
-  expect(closedOn(rig)).toEqual([]);
+test('upgrades one member, then the others, and unblocks snap store access after verification', async () => {
+  const fixture = await createUpgradeFixture();
+  const run = await fixture.runner.start(RUN);
+  expect(run.state, formatExplanation(run)).toBe('succeeded');
+  expect(listInstalls(fixture)).toEqual(['install-staged@m1', 'install-staged@m2', 'install-staged@m3']);
+  expect(fixture.world.sent.indexOf('install-staged@m2')).toBeGreaterThan(
+    fixture.world.sent.indexOf('check-upgraded@m1'),
+  );
+  expect(fixture.world.members.map(({ daemon, row }) => [daemon, row])).toEqual(Array(3).fill(['serving', 402]));
+  expect(listBlockedMembers(fixture)).toEqual([]);
 });
 
-test.each(FAILPOINTS.filter((place) => place !== 'before-look'))(
-  'killed at %s the next process goes on, and asks no member twice',
-  async (place) => {
+test.each(FAILPOINTS.filter((failpoint) => failpoint !== 'before-look'))(
+  'after a crash at %s, the next process continues and installs on no member twice',
+  async (failpoint) => {
     for (const nth of [1, 8, 12]) {
-      if (nth > 1 && ['after-marker', 'before-running', 'before-verify', 'before-end'].includes(place)) continue;
-      const rig = await anUpgrade();
-      await rig.startAndDieAt(place, nth);
-      const [run] = await rig.restart().reconcile();
-      expect(run?.state, `${place} ${nth}: ${whyOf(run)}`).toBe('succeeded');
-      expect(new Set(installs(rig)).size).toBe(installs(rig).length);
-      expect([buildsOn(rig), closedOn(rig)]).toEqual([Array(3).fill('5.21.3'), []]);
+      if (nth > 1 && ['after-marker', 'before-running', 'before-verify', 'before-end'].includes(failpoint)) continue;
+      const fixture = await createUpgradeFixture();
+      await fixture.startAndCrashAt(failpoint, nth);
+      const [run] = await fixture.restart().reconcile();
+      expect(run?.state, `${failpoint} ${nth}: ${formatExplanation(run)}`).toBe('succeeded');
+      expect(new Set(listInstalls(fixture)).size).toBe(listInstalls(fixture).length);
+      expect([listBuilds(fixture), listBlockedMembers(fixture)]).toEqual([Array(3).fill('5.21.3'), []]);
     }
   },
 );
 
-describe('a member that refuses', () => {
-  test('before the first one changed, as with an open session: nothing was touched, and it goes on later', async () => {
-    const rig = await anUpgrade();
-    rig.world.member('m3').session = true;
-    expect((await rig.runner.start(RUN)).state).toBe('paused');
-    expect([installs(rig), closedOn(rig)]).toEqual([[], []]);
-    rig.world.member('m3').session = false;
-    await rig.runner.resume({ run: RUN, verdict: 'retry', step: null, member: null, by: 'console:bob' });
-    expect((await rig.runner.settled(RUN))?.state).toBe('succeeded');
+describe('a member that cannot be upgraded', () => {
+  test('pauses the run without changes if detected before the first install, and the run can continue later', async () => {
+    const fixture = await createUpgradeFixture();
+    fixture.world.member('m3').session = true;
+    expect((await fixture.runner.start(RUN)).state).toBe('paused');
+    expect([listInstalls(fixture), listBlockedMembers(fixture)]).toEqual([[], []]);
+    fixture.world.member('m3').session = false;
+    await fixture.runner.resume({ run: RUN, verdict: 'retry', step: null, member: null, by: 'console:bob' });
+    expect((await fixture.runner.settled(RUN))?.state).toBe('succeeded');
   });
 
-  test('after it is a pause that names both ways; given up, the stores stay closed', async () => {
-    const rig = await anUpgrade();
-    rig.world.mishap('install-staged', 'm3', { kind: 'exit', code: 5 });
-    const run = await rig.runner.start(RUN);
+  test('pauses the run with both remediations after the first install, and an abort keeps the snap store blocked', async () => {
+    const fixture = await createUpgradeFixture();
+    fixture.world.injectFault('install-staged', 'm3', { kind: 'exit', code: 5 });
+    const run = await fixture.runner.start(RUN);
     expect(run.state).toBe('paused');
-    expect(buildsOn(rig)).toEqual(['5.21.3', '5.21.3', '5.21.2']);
-    expect(whyOf(run)).toContain('The new LXD is on m1, m2 and not on m3');
-    expect(whyOf(run)).toContain('/lxd upgrade prod --to 30131');
-    const at = rig.time.clock.nowMs();
-    await rig.store.changeState({ run: RUN, from: ['paused'], to: 'aborted', at, explanation: null, entries: [] });
-    await rig.runner.release(RUN);
-    expect(rig.world.keptClosed).toEqual(['m1', 'm2', 'm3']);
+    expect(listBuilds(fixture)).toEqual(['5.21.3', '5.21.3', '5.21.2']);
+    expect(formatExplanation(run)).toContain('The new LXD is on m1, m2 and not on m3');
+    expect(formatExplanation(run)).toContain('/lxd upgrade prod --to 30131');
+    const at = fixture.time.clock.nowMs();
+    await fixture.store.changeState({ run: RUN, from: ['paused'], to: 'aborted', at, explanation: null, entries: [] });
+    await fixture.runner.release(RUN);
+    expect(fixture.world.snapStoreBlockedOn).toEqual(['m1', 'm2', 'm3']);
   });
 });
 
-test('an abort under way leaves every store open', async () => {
-  const rig = await anUpgrade();
-  rig.world.onExec = async (sent) => {
+test('an abort before the first install unblocks snap store access on every member', async () => {
+  const fixture = await createUpgradeFixture();
+  fixture.world.onExec = async (sent) => {
     if (sent !== 'prepare-upgrade@m2') return;
-    await rig.store.requestAbort({ run: RUN, by: 'console:bob', at: rig.time.clock.nowMs(), entries: [] });
+    await fixture.store.requestAbort({ run: RUN, by: 'console:bob', at: fixture.time.clock.nowMs(), entries: [] });
   };
-  expect((await rig.runner.start(RUN)).state).toBe('aborted');
-  expect([installs(rig), closedOn(rig), rig.world.keptClosed]).toEqual([[], [], []]);
+  expect((await fixture.runner.start(RUN)).state).toBe('aborted');
+  expect([listInstalls(fixture), listBlockedMembers(fixture), fixture.world.snapStoreBlockedOn]).toEqual([[], [], []]);
 });
 
 test.each([
-  { outcome: 'succeeds', mishaps: [] },
-  { outcome: 'fails', mishaps: [{ kind: 'exit', code: 5 }] },
+  { outcome: 'succeeds', faults: [] },
+  { outcome: 'fails', faults: [{ kind: 'exit', code: 5 }] },
 ])(
-  'an abort while the first installation $outcome keeps every store closed, and offers no retry',
-  async ({ mishaps }) => {
-    const rig = await anUpgrade();
-    rig.world.mishap('install-staged', 'm1', ...mishaps);
-    rig.world.onExec = async (sent) => {
+  'an abort while the first install $outcome keeps snap store access blocked and suggests no retry',
+  async ({ faults }) => {
+    const fixture = await createUpgradeFixture();
+    fixture.world.injectFault('install-staged', 'm1', ...faults);
+    fixture.world.onExec = async (sent) => {
       if (sent !== 'install-staged@m1') return;
-      await rig.store.requestAbort({ run: RUN, by: 'console:bob', at: rig.time.clock.nowMs(), entries: [] });
+      await fixture.store.requestAbort({ run: RUN, by: 'console:bob', at: fixture.time.clock.nowMs(), entries: [] });
     };
-    const run = await rig.runner.start(RUN);
-    expect([run.state, rig.world.keptClosed]).toEqual(['aborted', ['m1', 'm2', 'm3']]);
-    expect(whyOf(run)).not.toMatch(/retry|abort this run/i);
+    const run = await fixture.runner.start(RUN);
+    expect([run.state, fixture.world.snapStoreBlockedOn]).toEqual(['aborted', ['m1', 'm2', 'm3']]);
+    expect(formatExplanation(run)).not.toMatch(/retry|abort this run/i);
   },
 );
 
-test('the card of an upgrade that was aborted half way shows both commands and their deadline', async () => {
-  const rig = await anUpgrade();
-  rig.world.onExec = async (sent) => {
+test('the card of an upgrade that was aborted halfway shows both commands and their deadline', async () => {
+  const fixture = await createUpgradeFixture();
+  fixture.world.onExec = async (sent) => {
     if (sent !== 'install-staged@m1') return;
-    await rig.store.requestAbort({
+    await fixture.store.requestAbort({
       run: RUN,
       by: 'console:alice (OS user root)',
-      at: rig.time.clock.nowMs(),
+      at: fixture.time.clock.nowMs(),
       entries: [],
     });
   };
-  const card = JSON.stringify(runMessage({ run: await rig.runner.start(RUN), now: 0, actions: [] }));
+  const card = JSON.stringify(runMessage({ run: await fixture.runner.start(RUN), now: 0, actions: [] }));
   expect(card).toMatch(/Within 30 min.*upgrade prod.*upgrade prod --to 30131/);
 });
 
-test('killed before it tidies up, the next process does that without waiting for the limit of the step', async () => {
-  const rig = await anUpgrade();
-  const { steps } = (await rig.store.findRun(RUN))!;
-  await rig.startAndDieAt('after-intent', steps.findIndex(({ id }) => id.endsWith('tidy-upgrade')) + 1);
-  const killedAt = rig.time.clock.nowMs();
-  const [run] = await rig.restart().reconcile();
-  expect([run?.state, closedOn(rig)]).toEqual(['succeeded', []]);
-  expect(rig.time.clock.nowMs() - killedAt).toBeLessThan(120_000);
+test('after a crash before cleanup, the next process cleans up without waiting for the step timeout', async () => {
+  const fixture = await createUpgradeFixture();
+  const { steps } = (await fixture.store.findRun(RUN))!;
+  await fixture.startAndCrashAt('after-intent', steps.findIndex(({ id }) => id.endsWith('tidy-upgrade')) + 1);
+  const killedAt = fixture.time.clock.nowMs();
+  const [run] = await fixture.restart().reconcile();
+  expect([run?.state, listBlockedMembers(fixture)]).toEqual(['succeeded', []]);
+  expect(fixture.time.clock.nowMs() - killedAt).toBeLessThan(120_000);
 });

@@ -1,11 +1,11 @@
-/** A paused run and the person's word on it, typed or pressed: the same comes of both. */
+/** Tests operator decisions on a paused run. A typed command and a button click must have the same effect. */
 import { afterEach, describe, expect, test } from 'vitest';
 import type { Run } from '../../src/domain/run/run.ts';
 import { aCluster } from '../support/cluster.ts';
 import { createMemoryStore } from '../support/memory-store.ts';
-import { loopAll } from '../support/situations.ts';
+import { arrangeAllCrashLooping } from '../support/situations.ts';
 import { createSystem, type Disk, type System } from './model/system.ts';
-import { whyOf } from '../support/why.ts';
+import { formatExplanation } from '../support/why.ts';
 
 let system: System;
 afterEach(() => system.close());
@@ -14,10 +14,13 @@ async function newest(): Promise<Run> {
   return (await system.newest())!;
 }
 
-/** The answer to the writing of the file was lost, and nobody could tell what became of it. */
+/**
+ * Returns a run that paused because the result of `write-patch` was lost and its postcondition checks were
+ * inconclusive.
+ */
 async function pausedAtWrite(healingS = 0): Promise<Run> {
   const disk: Disk = { store: createMemoryStore(), reopen: async () => disk, remove: async () => undefined };
-  system = await createSystem({ disk, cluster: aCluster(), prepare: loopAll });
+  system = await createSystem({ disk, cluster: aCluster(), prepare: arrangeAllCrashLooping });
   system.members.cluster.healingS = healingS;
   system.members.faultsOf.set('write-patch', ['lost']);
   system.members.blindLooks = 4;
@@ -25,52 +28,52 @@ async function pausedAtWrite(healingS = 0): Promise<Run> {
   await system.type('bob', 'approve --no-wait');
   await system.settle();
   const run = await newest();
-  expect(run.state, whyOf(run)).toBe('paused');
+  expect(run.state, formatExplanation(run)).toBe('paused');
   return run;
 }
 
-const WAYS: readonly (readonly [string, string, string])[] = [
+const DECISIONS: readonly (readonly [string, string, string])[] = [
   ['retry', 'resume retry', 'Try step 2 again'],
   ['done', 'resume done', 'Step 2 is done'],
   ['abort', 'abort', 'Stop here'],
 ];
 
-describe.each(WAYS)('%s', (verdict, words, label) => {
-  test.each(['typed', 'pressed'])('%s', async (how) => {
+describe.each(DECISIONS)('the decision %s', (decision, line, label) => {
+  test.each(['typed', 'clicked'])('takes effect when %s', async (how) => {
     const paused = await pausedAtWrite();
     const buttons = system.buttons(paused);
     expect(buttons.map((button) => button.label)).toContain(label);
-    // The rows were put right by hand, where somebody says that it is done.
-    if (verdict === 'done') for (const member of system.members.cluster.members) member.row = 387;
-    // A word for what Lockstep did not see takes an approver; she asked for the run herself.
-    const who = verdict === 'done' ? 'bob' : 'alice';
-    if (how === 'typed') await system.type(who, words);
+    // An operator who marks the step as done has corrected the nodes table manually.
+    if (decision === 'done') for (const member of system.members.cluster.members) member.row = 387;
+    // Marking a step as done requires an approver other than the requester, Alice.
+    const who = decision === 'done' ? 'bob' : 'alice';
+    if (how === 'typed') await system.type(who, line);
     else await system.press(who, buttons.find((button) => button.label === label)!.token);
     await system.settle();
     const run = await newest();
     const step = run.steps.find(({ id }) => id === '2-write-patch');
     const writes = system.events.filter((event) => event.kind === 'exec' && event.step === 'write-patch@m1');
-    expect([run.state, step?.state], whyOf(run)).toEqual([
-      verdict === 'abort' ? 'aborted' : verdict === 'done' ? 'accepted' : 'succeeded',
-      verdict === 'abort' ? 'unknown' : 'done',
+    expect([run.state, step?.state], formatExplanation(run)).toEqual([
+      decision === 'abort' ? 'aborted' : decision === 'done' ? 'accepted' : 'succeeded',
+      decision === 'abort' ? 'unknown' : 'done',
     ]);
-    if (verdict === 'done')
+    if (decision === 'done')
       expect(step?.note).toEqual({ code: 'word', by: expect.stringContaining('console:bob') as string });
-    expect(writes).toHaveLength(verdict === 'retry' ? 2 : 1);
+    expect(writes).toHaveLength(decision === 'retry' ? 2 : 1);
     expect(system.markers.held.size).toBe(0);
     expect(system.errors).toEqual([]);
   });
 
-  test('by somebody who may not: nothing comes of it', async () => {
+  test('has no effect for an unauthorized user', async () => {
     const paused = await pausedAtWrite();
-    await system.type('eve', words);
+    await system.type('eve', line);
     await system.press('eve', system.buttons(paused).find((button) => button.label === label)!.token);
     await system.settle();
     expect(await newest()).toMatchObject({ state: 'paused', abortRequestedBy: null });
   });
 });
 
-test('the requester alone gets no success by her word, however often she says it', async () => {
+test('the requester cannot mark their own step as done, however often they try', async () => {
   const paused = await pausedAtWrite();
   const button = system.buttons(paused).find(({ label }) => label.endsWith('is done'))!;
   for (let times = 0; times < 5; times += 1) {
@@ -82,12 +85,12 @@ test('the requester alone gets no success by her word, however often she says it
   expect(system.answers.at(-1)).toMatchObject({ kind: 'refusal', code: 'not-allowed' });
 });
 
-test('an abort of a paused run says on its card that healing is still off, and how to put it back', async () => {
+test('the card of an aborted paused run reports that healing is still disabled and how to restore it', async () => {
   await pausedAtWrite(300);
   await system.type('alice', 'abort');
   await system.settle();
   const run = await newest();
   expect(run.state).toBe('aborted');
-  expect(whyOf(run)).toContain('console:alice');
-  expect(whyOf(run)).toContain('lxc config set cluster.healing_threshold 300');
+  expect(formatExplanation(run)).toContain('console:alice');
+  expect(formatExplanation(run)).toContain('lxc config set cluster.healing_threshold 300');
 });

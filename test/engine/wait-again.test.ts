@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { aRig } from '../support/engine.ts';
+import { createEngineFixture } from '../support/engine.ts';
 import { RUN } from '../support/planning.ts';
-import { allAhead, putBack } from '../support/situations.ts';
-import { whyOf } from '../support/why.ts';
+import { arrangeAllUpgraded, arrangeTwoReverted } from '../support/situations.ts';
+import { formatExplanation } from '../support/why.ts';
 
 const BEHIND = { kind: 'waiting', reason: 'still-behind' };
 
@@ -10,49 +10,49 @@ const timesSent = ({ world }, text) => world.sent.filter((one) => one === text).
 
 test.each([
   { strategy: 'patch-in-place' },
-  { strategy: 'planned-downgrade', to: '5.21.2', prepare: allAhead },
-  { strategy: 'sql-live', prepare: putBack },
-])('$strategy: a member that failed just before the rows were corrected is waited for again', async (options) => {
-  const rig = await aRig(options);
-  rig.world.mishap('await-ready', 'm2', BEHIND);
-  const run = await rig.runner.start(RUN);
-  expect(run.state, whyOf(run)).toBe('succeeded');
-  const again = run.steps.filter(({ attempts }) => attempts > 1);
-  expect(again.map(({ id, member }) => `${id.replace(/^\d+-/, '')}@${member}`)).toEqual(['await-ready@m2']);
-  expect((await rig.store.listTimeline({ run: RUN })).map(({ text }) => text)).toContain(
+  { strategy: 'planned-downgrade', to: '5.21.2', prepare: arrangeAllUpgraded },
+  { strategy: 'sql-live', prepare: arrangeTwoReverted },
+])('$strategy: waits again for a member that failed just before the nodes table was corrected', async (options) => {
+  const fixture = await createEngineFixture(options);
+  fixture.world.injectFault('await-ready', 'm2', BEHIND);
+  const run = await fixture.runner.start(RUN);
+  expect(run.state, formatExplanation(run)).toBe('succeeded');
+  const retried = run.steps.filter(({ attempts }) => attempts > 1);
+  expect(retried.map(({ id, member }) => `${id.replace(/^\d+-/, '')}@${member}`)).toEqual(['await-ready@m2']);
+  expect((await fixture.store.listTimeline({ run: RUN })).map(({ text }) => text)).toContain(
     'LXD on m2 may have failed before the rows were corrected. Waiting for it again.',
   );
 });
 
-test('a member that stays behind is waited for six times, and then the run pauses', async () => {
-  const rig = await aRig();
-  rig.world.mishap('await-ready', 'm2', ...Array(9).fill(BEHIND));
-  const run = await rig.runner.start(RUN);
+test('waits six times for a member that keeps reporting an outdated version, then pauses', async () => {
+  const fixture = await createEngineFixture();
+  fixture.world.injectFault('await-ready', 'm2', ...Array(9).fill(BEHIND));
+  const run = await fixture.runner.start(RUN);
   expect(run.state).toBe('paused');
-  expect(whyOf(run)).toContain('still finds higher numbers');
-  expect(timesSent(rig, 'await-ready@m2')).toBe(6);
+  expect(formatExplanation(run)).toContain('still finds higher numbers');
+  expect(timesSent(fixture, 'await-ready@m2')).toBe(6);
 });
 
-test('a wait that has had its whole time is not repeated, nor another one beside it', async () => {
-  const rig = await aRig();
-  rig.world.mishap('await-ready', 'm2', BEHIND);
-  rig.world.mishap('await-ready', 'm3', { kind: 'waiting', reason: 'not-ready' });
-  expect((await rig.runner.start(RUN)).state).toBe('paused');
-  expect([timesSent(rig, 'await-ready@m2'), timesSent(rig, 'await-ready@m3')]).toEqual([1, 1]);
+test('repeats no wait of a stage if one of its waits used its full timeout', async () => {
+  const fixture = await createEngineFixture();
+  fixture.world.injectFault('await-ready', 'm2', BEHIND);
+  fixture.world.injectFault('await-ready', 'm3', { kind: 'waiting', reason: 'not-ready' });
+  expect((await fixture.runner.start(RUN)).state).toBe('paused');
+  expect([timesSent(fixture, 'await-ready@m2'), timesSent(fixture, 'await-ready@m3')]).toEqual([1, 1]);
 });
 
-test('a look that finds no rows neither writes the patch again nor pauses: the next one decides', async () => {
-  const rig = await aRig();
-  const { world } = rig;
+test('defers to the next probe, without rewriting the patch or pausing, if a probe cannot read the nodes table', async () => {
+  const fixture = await createEngineFixture();
+  const { world } = fixture;
   world.rollBacks = 1;
-  for (const member of world.members) world.mishap('await-ready', member.name, BEHIND, BEHIND);
+  for (const member of world.members) world.injectFault('await-ready', member.name, BEHIND, BEHIND);
   world.onExec = (sent) => {
     if (sent !== 'await-ready@m1') return;
-    const facts = timesSent(rig, sent) === 0 ? { nodes: null } : {};
+    const facts = timesSent(fixture, sent) === 0 ? { nodes: null } : {};
     for (const member of world.members) member.facts = facts;
   };
-  const run = await rig.runner.start(RUN);
-  expect(run.state, whyOf(run)).toBe('succeeded');
+  const run = await fixture.runner.start(RUN);
+  expect(run.state, formatExplanation(run)).toBe('succeeded');
   expect(world.sent.filter((text) => /^(write-patch|await-ready)@m1/.test(text))).toEqual([
     'write-patch@m1',
     'await-ready@m1',
@@ -62,14 +62,14 @@ test('a look that finds no rows neither writes the patch again nor pauses: the n
   ]);
 });
 
-test('it is waited for again also by the process that takes the run up', async () => {
-  const rig = await aRig();
-  rig.world.mishap('await-ready', 'm2', BEHIND);
-  const place = (await rig.run()).steps.findLastIndex(({ id }) => id.endsWith('await-ready')) + 1;
-  await rig.startAndDieAt('after-outcome', place);
-  const runner = rig.restart();
+test('also waits again when a new process recovers the run', async () => {
+  const fixture = await createEngineFixture();
+  fixture.world.injectFault('await-ready', 'm2', BEHIND);
+  const stepNumber = (await fixture.run()).steps.findLastIndex(({ id }) => id.endsWith('await-ready')) + 1;
+  await fixture.startAndCrashAt('after-outcome', stepNumber);
+  const runner = fixture.restart();
   await runner.reconcile();
   const run = await runner.settled(RUN);
-  expect(run.state, whyOf(run)).toBe('succeeded');
-  expect(timesSent(rig, 'await-ready@m2')).toBe(2);
+  expect(run.state, formatExplanation(run)).toBe('succeeded');
+  expect(timesSent(fixture, 'await-ready@m2')).toBe(2);
 });

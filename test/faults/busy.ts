@@ -1,18 +1,19 @@
 /**
- * Recoveries in a row on real LXD daemons while other processes keep every core busy: members of a crash loop then look like this at
- * one moment and like that at the next. Owns the load, which ends with this process, and the count of what was called stale.
+ * Runs consecutive recoveries on real LXD daemons while other processes saturate every core. Under load, crash-looping
+ * members appear in a different state on each probe. Counts the plans that were declared stale. The load ends with this
+ * process.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { type Lab, startLab } from '../lab/lab.ts';
 import { newDirectory } from '../lab/support/cluster.ts';
-import { type ConsoleEnd, dataOf, describeEnd, runConsole } from '../lab/support/console.ts';
+import { type ConsoleResult, listData, formatConsoleResult, runConsole } from '../lab/support/console.ts';
 
 const BUSY_PER_CORE = 8;
-/** Ends by itself when whoever started it is gone. */
+/** A busy loop that exits when its parent process is gone. */
 const BUSY = 'while kill -0 "$1"; do i=0; while [ $i -lt 300000 ]; do i=$((i + 1)); done; done';
 
-/** Resolves with whether each of them succeeded. */
+/** Resolves to true if every recovery succeeded. */
 export async function runBusy(rounds: number): Promise<boolean> {
   const lab = await startLab();
   const states: string[] = [];
@@ -38,28 +39,28 @@ export async function runBusy(rounds: number): Promise<boolean> {
   return count('succeeded') === rounds;
 }
 
-interface Recovered {
+interface RecoveryOutcome {
   readonly state: string;
   readonly text: string;
 }
 
-async function recoverOnce(lab: Lab): Promise<Recovered> {
-  const place = { config: lab.configPath, data: newDirectory() };
-  const drafted = await runConsole({ ...place, as: 'alice', commands: ['recover lab'] });
-  if (dataOf(drafted, 'plan').length === 0) return { state: 'no plan', text: reasonsIn(drafted) };
-  const ended = await runConsole({ ...place, as: 'bob', commands: ['approve'] });
-  return { state: dataOf(ended, 'run').at(-1)?.state ?? 'nothing said', text: lastWords(ended) };
+async function recoverOnce(lab: Lab): Promise<RecoveryOutcome> {
+  const paths = { config: lab.configPath, data: newDirectory() };
+  const drafted = await runConsole({ ...paths, as: 'alice', commands: ['recover lab'] });
+  if (listData(drafted, 'plan').length === 0) return { state: 'no plan', text: formatRefusals(drafted) };
+  const ended = await runConsole({ ...paths, as: 'bob', commands: ['approve'] });
+  return { state: listData(ended, 'run').at(-1)?.state ?? 'no run reported', text: getLastSummary(ended) };
 }
 
-function reasonsIn(end: ConsoleEnd): string {
-  return dataOf(end, 'refusal')
+function formatRefusals(end: ConsoleResult): string {
+  return listData(end, 'refusal')
     .flatMap(({ reasons }) => reasons.map(({ text }) => text))
     .join(' ');
 }
 
-function lastWords(end: ConsoleEnd): string {
+function getLastSummary(end: ConsoleResult): string {
   const card = end.lines.findLast(({ data }) => data?.kind === 'run');
-  return card?.message.summary ?? describeEnd(end);
+  return card?.message.summary ?? formatConsoleResult(end);
 }
 
 function startLoad(): readonly ChildProcess[] {

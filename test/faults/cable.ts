@@ -1,21 +1,21 @@
 /**
- * A cable between Lockstep and one member's SSH port, which can be cut, pulled or pinched: TCP on loopback, byte for byte. Owns the
- * sockets of both sides; knows nothing of SSH.
+ * A loopback TCP proxy between Lockstep and one member's SSH port that can close, reset, black-hole or throttle
+ * connections. It owns the sockets on both sides and forwards bytes without interpreting them.
  */
 import { createServer, connect, type AddressInfo, type Socket } from 'node:net';
 
-export interface Cable {
-  /** Port on 127.0.0.1. */
+export interface TcpProxy {
+  /** The listening port on 127.0.0.1. */
   readonly port: number;
-  /** Ends every connection in good order. */
+  /** Closes every connection gracefully. */
   fin(): void;
   /** Resets every connection. */
   rst(): void;
-  /** Nothing comes through any more, also on new connections; nobody is told. */
+  /** Silently drops all traffic, including that of new connections. */
   hole(): void;
-  /** Every piece comes so many ms late, at most 1 KiB at a time. */
+  /** Forwards data in chunks of at most 1 KiB, each delayed by `delayMs`. */
   pinch(delayMs: number): void;
-  /** As new. What was swallowed stays lost, so those connections are reset. */
+  /** Restores normal forwarding. After a black hole, all connections are reset because their data was lost. */
   mend(): void;
   close(): Promise<void>;
 }
@@ -25,14 +25,14 @@ type State =
   | { readonly kind: 'hole' }
   | { readonly kind: 'pinched'; readonly delayMs: number };
 
-const PIECE_BYTES = 1024;
+const CHUNK_BYTES = 1024;
 
-export async function layCable(host: string, port: number): Promise<Cable> {
+export async function startTcpProxy(host: string, port: number): Promise<TcpProxy> {
   let state: State = { kind: 'through' };
-  const near = new Set<Socket>();
-  const far = new Set<Socket>();
+  const clients = new Set<Socket>();
+  const upstreams = new Set<Socket>();
 
-  const carry = (from: Socket, to: Socket): void => {
+  const forward = (from: Socket, to: Socket): void => {
     const pieces: Buffer[] = [];
     let timer: NodeJS.Timeout | null = null;
     const drain = (): void => {
@@ -47,7 +47,7 @@ export async function layCable(host: string, port: number): Promise<Cable> {
         to.write(chunk);
         return;
       }
-      for (let at = 0; at < chunk.length; at += PIECE_BYTES) pieces.push(chunk.subarray(at, at + PIECE_BYTES));
+      for (let at = 0; at < chunk.length; at += CHUNK_BYTES) pieces.push(chunk.subarray(at, at + CHUNK_BYTES));
       timer ??= setTimeout(drain, state.kind === 'pinched' ? state.delayMs : 0);
     });
     from.on('end', () => {
@@ -60,26 +60,26 @@ export async function layCable(host: string, port: number): Promise<Cable> {
     from.on('error', () => undefined);
   };
 
-  const server = createServer({ allowHalfOpen: true }, (one) => {
-    const other = connect({ host, port, allowHalfOpen: true });
-    near.add(one);
-    far.add(other);
-    one.once('close', () => near.delete(one));
-    other.once('close', () => far.delete(other));
-    carry(one, other);
-    carry(other, one);
+  const server = createServer({ allowHalfOpen: true }, (client) => {
+    const upstream = connect({ host, port, allowHalfOpen: true });
+    clients.add(client);
+    upstreams.add(upstream);
+    client.once('close', () => clients.delete(client));
+    upstream.once('close', () => upstreams.delete(upstream));
+    forward(client, upstream);
+    forward(upstream, client);
   });
   await new Promise<void>((resolve) => {
     server.listen(0, '127.0.0.1', resolve);
   });
   const address = server.address() as AddressInfo;
   const reset = (): void => {
-    for (const socket of [...near, ...far]) socket.resetAndDestroy();
+    for (const socket of [...clients, ...upstreams]) socket.resetAndDestroy();
   };
   return {
     port: address.port,
     fin: () => {
-      for (const socket of [...near, ...far]) socket.end();
+      for (const socket of [...clients, ...upstreams]) socket.end();
     },
     rst: reset,
     hole: () => {

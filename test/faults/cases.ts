@@ -1,4 +1,4 @@
-/** The faults, as data: in which recovery, at which failpoint, what happens, and what may come of it. */
+/** The fault cases as data: the recovery, the failpoint, the injected fault and the acceptable outcomes. */
 import type { HoldPoint } from '../matrix/child.ts';
 import type { World } from './world.ts';
 
@@ -6,25 +6,29 @@ export interface FaultCase {
   readonly name: string;
   readonly scenario: 'downgraded-all' | 'stale-while-serving';
   readonly strategy: 'patch-in-place' | 'stop-patch-start' | 'sql-live';
-  /** The fault strikes while the run is held here. */
+  /** The fault is injected while the run is held at this failpoint. */
   readonly at: HoldPoint;
-  /** Instead, it strikes once the step has reached its member, where it is held before its first line. */
+  /**
+   * Inject the fault later instead: once the step has reached its member, but before the first line of its script runs.
+   */
   readonly isInFlight?: true;
-  readonly strike: (world: World, run: PlanOf) => Promise<void> | void;
-  /** The process that met the fault is killed after so many seconds, where it would wait for as long as its markers live. */
+  readonly strike: (world: World, run: PlanMembers) => Promise<void> | void;
+  /** Kill Lockstep after this many seconds. Used where it would otherwise wait until its lease expires. */
   readonly killAfterS?: number;
-  /** Takes the fault away; what is not said here is mended before every case. */
-  readonly undo?: (world: World, run: PlanOf) => Promise<void> | void;
-  /** How the run may stand when the process that met the fault has ended. */
+  /** Removes the fault. Anything that this does not undo is reset before the next case. */
+  readonly undo?: (world: World, run: PlanMembers) => Promise<void> | void;
+  /** Acceptable states of the run after the Lockstep process that hit the fault has exited. */
   readonly ends: readonly ('succeeded' | 'paused' | 'running' | 'failed')[];
-  /** What the card of a run must name that paused or failed. */
+  /** A pattern that the card must match if the run paused or failed. */
   readonly says: RegExp;
-  /** After the fault is gone and a person said "retry"; what failed is drafted and approved anew. */
+  /**
+   * Acceptable states after the fault is removed and the run is retried. A failed run is planned and approved again.
+   */
   readonly then: readonly ('succeeded' | 'paused')[];
 }
 
-export interface PlanOf {
-  /** Members that get a patch or a statement. */
+export interface PlanMembers {
+  /** Members that receive a patch file or a SQL statement. */
   readonly writers: readonly string[];
   readonly members: readonly string[];
 }
@@ -32,40 +36,44 @@ export interface PlanOf {
 const BACK_UP = { failpoint: 'after-intent', step: 'back-up' } as const;
 const WRITE = { failpoint: 'after-intent', step: 'write-patch' } as const;
 const WRITTEN = { failpoint: 'after-outcome', step: 'write-patch' } as const;
-/** The daemon alone: the monitors of instances run the same binary. */
+/** Kills the daemon by PID, because instance monitors run the same binary. */
 const KILL = 'kill -KILL $(cat /var/snap/lxd/common/lxd.pid)';
 const VERIFY = { failpoint: 'before-verify' } as const;
 
 export const FAULTS: readonly FaultCase[] = [
-  network('FIN while the patch is written', (world, { writers }) => each(writers, (name) => world.cable(name).fin())),
-  network('RST while the patch is written', (world, { writers }) => each(writers, (name) => world.cable(name).rst())),
+  networkFault('FIN while the patch is written', (world, { writers }) =>
+    forEachMember(writers, (name) => world.cable(name).fin()),
+  ),
+  networkFault('RST while the patch is written', (world, { writers }) =>
+    forEachMember(writers, (name) => world.cable(name).rst()),
+  ),
   {
-    ...network('black hole while the patch is written', (world, { writers }) =>
-      each(writers, (name) => world.cable(name).hole()),
+    ...networkFault('black hole while the patch is written', (world, { writers }) =>
+      forEachMember(writers, (name) => world.cable(name).hole()),
     ),
     says: /m\d/,
   },
   {
-    ...base('a slow line (0.3 s for every KiB)'),
-    strike: (world, { members }) => each(members, (name) => world.cable(name).pinch(300)),
+    ...baseCase('a slow line (0.3 s for every KiB)'),
+    strike: (world, { members }) => forEachMember(members, (name) => world.cable(name).pinch(300)),
     at: BACK_UP,
   },
   {
-    ...base('noise on standard error of every command'),
+    ...baseCase('noise on standard error of every command'),
     at: BACK_UP,
-    strike: (world, { members }) => greet(world, members, 'head -c 20000 /dev/urandom | base64 >&2'),
-    undo: (world, { members }) => greet(world, members, null),
+    strike: (world, { members }) => setLoginHook(world, members, 'head -c 20000 /dev/urandom | base64 >&2'),
+    undo: (world, { members }) => setLoginHook(world, members, null),
     ends: ['succeeded'],
   },
   {
-    ...base('20 MB on standard output before every answer'),
+    ...baseCase('20 MB on standard output before every answer'),
     at: BACK_UP,
-    strike: (world, { members }) => greet(world, members, 'head -c 15000000 /dev/urandom | base64'),
-    undo: (world, { members }) => greet(world, members, null),
+    strike: (world, { members }) => setLoginHook(world, members, 'head -c 15000000 /dev/urandom | base64'),
+    undo: (world, { members }) => setLoginHook(world, members, null),
     ends: ['succeeded'],
   },
   {
-    ...base('the host key changes in the middle'),
+    ...baseCase('the host key changes in the middle'),
     at: WRITE,
     strike: async (world, { writers }) => {
       for (const name of writers) {
@@ -89,39 +97,40 @@ export const FAULTS: readonly FaultCase[] = [
     says: /host key/i,
   },
   {
-    ...base('sudo is withdrawn in the middle'),
+    ...baseCase('sudo is withdrawn in the middle'),
     at: WRITE,
     strike: (world, { writers }) =>
-      all(writers, (name) => world.lab.must(name, 'mv /etc/sudoers.d/ops /lab/state/ops')),
-    undo: (world, { writers }) => all(writers, (name) => world.lab.must(name, 'mv /lab/state/ops /etc/sudoers.d/ops')),
+      onAllMembers(writers, (name) => world.lab.must(name, 'mv /etc/sudoers.d/ops /lab/state/ops')),
+    undo: (world, { writers }) =>
+      onAllMembers(writers, (name) => world.lab.must(name, 'mv /lab/state/ops /etc/sudoers.d/ops')),
     ends: ['paused'],
     says: /sudo/i,
   },
   {
-    ...base('the disk is full at the backup'),
+    ...baseCase('the disk is full at the backup'),
     at: BACK_UP,
-    strike: (world, { members }) => all(members, (name) => fillUp(world, name)),
-    undo: (world, { members }) => all(members, (name) => world.lab.must(name, 'rm -f /var/snap/filler*')),
-    // Nothing was changed yet, so there is nothing to go on with.
+    strike: (world, { members }) => onAllMembers(members, (name) => fillDiskCompletely(world, name)),
+    undo: (world, { members }) => onAllMembers(members, (name) => world.lab.must(name, 'rm -f /var/snap/filler*')),
+    // Nothing has been changed yet, so the run fails instead of pausing.
     ends: ['failed'],
     says: /space|disk|room/i,
   },
   {
-    ...base('the disk is full at the patch'),
+    ...baseCase('the disk is full at the patch'),
     at: WRITE,
-    strike: (world, { writers }) => all(writers, (name) => fillUp(world, name)),
-    undo: (world, { writers }) => all(writers, (name) => world.lab.must(name, 'rm -f /var/snap/filler*')),
+    strike: (world, { writers }) => onAllMembers(writers, (name) => fillDiskCompletely(world, name)),
+    undo: (world, { writers }) => onAllMembers(writers, (name) => world.lab.must(name, 'rm -f /var/snap/filler*')),
     ends: ['paused'],
     says: /space|disk|room/i,
   },
   ...[6, 60].map((seconds) =>
-    ownTrouble(`the disk of Lockstep itself is full for ${seconds} s`, (world) => {
+    localFault(`the disk of Lockstep itself is full for ${seconds} s`, (world) => {
       world.fillData();
       setTimeout(() => world.makeRoom(), seconds * 1000);
     }),
   ),
   {
-    ...ownTrouble('the disk of Lockstep itself is full for good, until somebody ends it and makes room', (world) =>
+    ...localFault('the disk of Lockstep itself is full for good, until somebody ends it and makes room', (world) =>
       world.fillData(),
     ),
     killAfterS: 60,
@@ -129,13 +138,13 @@ export const FAULTS: readonly FaultCase[] = [
     ends: ['running'],
   },
   ...[1, 8, 60].map((seconds) =>
-    ownTrouble(`another process locks Lockstep's database for ${seconds} s`, (world) => {
+    localFault(`another process locks Lockstep's database for ${seconds} s`, (world) => {
       const release = world.lockData();
       setTimeout(release, seconds * 1000);
     }),
   ),
   {
-    ...base('a member loses its power between stop and start'),
+    ...baseCase('a member loses its power between stop and start'),
     strategy: 'stop-patch-start',
     at: WRITE,
     strike: async ({ lab }) => lab.powerCycle('m2'),
@@ -144,7 +153,7 @@ export const FAULTS: readonly FaultCase[] = [
     then: ['paused'],
   },
   {
-    ...base('a cable is pulled during the verification'),
+    ...baseCase('a cable is pulled during the verification'),
     at: VERIFY,
     strike: async ({ lab }) => lab.partition('m3'),
     undo: async ({ lab }) => lab.heal('m3'),
@@ -152,7 +161,7 @@ export const FAULTS: readonly FaultCase[] = [
     says: /m3/,
   },
   {
-    ...base('the leader changes while the patch is consumed'),
+    ...baseCase('the leader changes while the patch is consumed'),
     at: WRITTEN,
     strike: async ({ lab }, { members, writers }) => {
       for (const name of members.filter((member) => !writers.includes(member))) {
@@ -162,7 +171,7 @@ export const FAULTS: readonly FaultCase[] = [
     ends: ['succeeded', 'paused'],
   },
   {
-    ...base('the serving member is killed while the rows are written'),
+    ...baseCase('the serving member is killed while the rows are written'),
     scenario: 'stale-while-serving',
     strategy: 'sql-live',
     at: { failpoint: 'after-intent', step: 'run-sql' },
@@ -172,7 +181,7 @@ export const FAULTS: readonly FaultCase[] = [
     then: ['succeeded', 'paused'],
   },
   {
-    ...base('somebody starts LXD by hand in the middle'),
+    ...baseCase('somebody starts LXD by hand in the middle'),
     strategy: 'stop-patch-start',
     at: WRITE,
     strike: async ({ lab }) => {
@@ -183,7 +192,7 @@ export const FAULTS: readonly FaultCase[] = [
   },
 ];
 
-function base(name: string): FaultCase {
+function baseCase(name: string): FaultCase {
   return {
     name,
     scenario: 'downgraded-all',
@@ -196,10 +205,13 @@ function base(name: string): FaultCase {
   };
 }
 
-/** Right after every LXD was stopped, where a run that strands does the most harm. */
-function ownTrouble(name: string, strike: FaultCase['strike']): FaultCase {
+/**
+ * A fault on Lockstep's own host. It is injected right after LXD was stopped on all members, where an orphaned run does
+ * the most harm.
+ */
+function localFault(name: string, strike: FaultCase['strike']): FaultCase {
   return {
-    ...base(name),
+    ...baseCase(name),
     strategy: 'stop-patch-start',
     at: { failpoint: 'before-intent', step: 'back-up' },
     strike,
@@ -207,12 +219,12 @@ function ownTrouble(name: string, strike: FaultCase['strike']): FaultCase {
   };
 }
 
-function network(name: string, strike: FaultCase['strike']): FaultCase {
-  return { ...base(name), isInFlight: true, strike };
+function networkFault(name: string, strike: FaultCase['strike']): FaultCase {
+  return { ...baseCase(name), isInFlight: true, strike };
 }
 
-/** To the last block: what is left after the bulk is filled by writing until it fails. */
-async function fillUp({ lab }: World, name: string): Promise<void> {
+/** Fills the disk completely: allocates most of the free space, then writes until a write fails. */
+async function fillDiskCompletely({ lab }: World, name: string): Promise<void> {
   await lab.fillDisk(name, 4096);
   await lab.sh(
     name,
@@ -220,9 +232,9 @@ async function fillUp({ lab }: World, name: string): Promise<void> {
   );
 }
 
-/** Runs on each of these members whenever somebody logs in; null takes it away. */
-export async function greet({ lab }: World, members: readonly string[], command: string | null): Promise<void> {
-  await all(members, (name) =>
+/** Installs a command that runs on every login to these members. Pass null to remove it. */
+export async function setLoginHook({ lab }: World, members: readonly string[], command: string | null): Promise<void> {
+  await onAllMembers(members, (name) =>
     command === null
       ? lab.must(name, 'rm -f /lab/state/greeting')
       : lab.must(
@@ -232,10 +244,10 @@ export async function greet({ lab }: World, members: readonly string[], command:
   );
 }
 
-function each(names: readonly string[], act: (name: string) => void): void {
-  for (const name of names) act(name);
+function forEachMember(names: readonly string[], action: (name: string) => void): void {
+  for (const name of names) action(name);
 }
 
-async function all(names: readonly string[], act: (name: string) => Promise<unknown>): Promise<void> {
-  await Promise.all(names.map(act));
+async function onAllMembers(names: readonly string[], action: (name: string) => Promise<unknown>): Promise<void> {
+  await Promise.all(names.map(action));
 }

@@ -1,4 +1,4 @@
-/** A real lab whose members are reached over cables of ours, and a Lockstep that knows no other way to them. */
+/** A real lab with a Lockstep configuration that reaches the members only through fault-injecting TCP proxies. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
@@ -6,20 +6,20 @@ import { join } from 'node:path';
 import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
 import { type Lab, startLab } from '../lab/lab.ts';
 import { newDirectory } from '../lab/support/cluster.ts';
-import { type Cable, layCable } from './cable.ts';
+import { type TcpProxy, startTcpProxy } from './cable.ts';
 
 export interface World {
   readonly lab: Lab;
   readonly config: string;
-  /** Lockstep's data directory, on a small file system of its own. */
+  /** Lockstep's data directory, on its own small file system. */
   readonly data: string;
-  cable(member: string): Cable;
-  /** Nothing more fits beside Lockstep's database, until `makeRoom`. */
+  cable(member: string): TcpProxy;
+  /** Fills the file system of Lockstep's database until `makeRoom` is called. */
   fillData(): void;
   makeRoom(): void;
-  /** Takes the write lock of Lockstep's database, as a backup does; gives what lets go of it. */
+  /** Acquires the write lock on Lockstep's database, as a backup does. Returns a function that releases it. */
   lockData(): () => void;
-  /** Cables as new, an empty data directory. */
+  /** Restores all proxies and empties the data directory. */
   renew(): void;
   close(): Promise<void>;
 }
@@ -28,15 +28,15 @@ const DATA_MIB = 16;
 
 export async function openWorld(): Promise<World> {
   const lab = await startLab();
-  const cables = new Map<string, Cable>();
-  for (const { name, host, port } of lab.members) cables.set(name, await layCable(host, port));
-  const cable = (member: string): Cable => {
-    const found = cables.get(member);
-    if (found === undefined) throw new Error(`no cable to ${member}`);
+  const proxies = new Map<string, TcpProxy>();
+  for (const { name, host, port } of lab.members) proxies.set(name, await startTcpProxy(host, port));
+  const getProxy = (member: string): TcpProxy => {
+    const found = proxies.get(member);
+    if (found === undefined) throw new Error(`no proxy for ${member}`);
     return found;
   };
   const dir = newDirectory();
-  const config = await writeConfig(lab, dir, cable);
+  const config = await writeConfig(lab, dir, getProxy);
   const data = join(dir, 'data');
   mkdirSync(data, { mode: 0o700 });
   const mount = (): void => {
@@ -48,12 +48,12 @@ export async function openWorld(): Promise<World> {
     lab,
     config,
     data,
-    cable,
+    cable: getProxy,
     fillData() {
       try {
         writeFileSync(filler, Buffer.alloc(DATA_MIB * 1024 * 1024));
       } catch {
-        // It is full, which was the purpose.
+        // The write is expected to fail once the file system is full.
       }
     },
     makeRoom: () => rmSync(filler, { force: true }),
@@ -63,35 +63,35 @@ export async function openWorld(): Promise<World> {
       return () => database.close();
     },
     renew() {
-      for (const each of cables.values()) each.mend();
+      for (const proxy of proxies.values()) proxy.mend();
       execFileSync('umount', [data]);
       mount();
     },
     async close() {
-      for (const each of cables.values()) await each.close();
+      for (const proxy of proxies.values()) await proxy.close();
       execFileSync('umount', [data]);
       await lab.down();
     },
   };
 }
 
-/** The lab's own configuration, with the near ends of the cables in place of the members' addresses. */
-async function writeConfig(lab: Lab, dir: string, cable: (member: string) => Cable): Promise<string> {
+/** Writes the lab's configuration with the proxy addresses in place of the members' addresses. */
+async function writeConfig(lab: Lab, dir: string, getProxy: (member: string) => TcpProxy): Promise<string> {
   const keys = await readFile(lab.knownHosts, 'utf8');
   let yaml = lab.clustersYaml;
-  const known: string[] = [];
+  const knownHostLines: string[] = [];
   for (const { name, host, port } of lab.members) {
-    const near = cable(name).port;
+    const proxyPort = getProxy(name).port;
     yaml = yaml.replace(
       `{name: ${name}, host: ${host}, port: ${port}}`,
-      `{name: ${name}, host: 127.0.0.1, port: ${near}}`,
+      `{name: ${name}, host: 127.0.0.1, port: ${proxyPort}}`,
     );
     for (const line of keys.split('\n')) {
-      if (line.startsWith(`${host} `)) known.push(`[127.0.0.1]:${near}${line.slice(host.length)}`);
+      if (line.startsWith(`${host} `)) knownHostLines.push(`[127.0.0.1]:${proxyPort}${line.slice(host.length)}`);
     }
   }
   const knownHosts = join(dir, 'known_hosts');
-  await writeFile(knownHosts, `${known.join('\n')}\n`);
+  await writeFile(knownHosts, `${knownHostLines.join('\n')}\n`);
   const config = join(dir, 'clusters.yaml');
   await writeFile(config, yaml.replace(JSON.stringify(lab.knownHosts), JSON.stringify(knownHosts)));
   return config;

@@ -1,22 +1,28 @@
-/** The fake cluster under the texts that the app really compiles, with answers that take time and say something. */
+/**
+ * Transport wrappers that let the fake cluster run the app's real compiled scripts, with realistic durations and
+ * output.
+ */
 import type { StepParams } from '../../src/domain/plan/step.ts';
 import type { Transport } from '../../src/ports/transport.ts';
 import type { Store } from '../../src/ports/store.ts';
 import type { FakeTime } from '../support/fake-clock.ts';
-import { orderText } from '../support/order-text.ts';
+import { buildFakeStepScript } from '../support/order-text.ts';
 
-/** The fake cluster is told what a step is to do; the runs hold the text that says so to a shell. */
-export function overCompiled(transport: Transport, store: Store): Transport {
+/**
+ * Translates each compiled shell script back into its step params, which is the input that the fake cluster
+ * understands.
+ */
+export function withCompiledScripts(transport: Transport, store: Store): Transport {
   return {
     ...transport,
     async exec(target, input, ...rest) {
-      const call = await callOf(store, target.member.name, input.text);
-      return transport.exec(target, call === null ? input : { ...input, text: orderText(call) }, ...rest);
+      const params = await findStepParams(store, target.member.name, input.text);
+      return transport.exec(target, params === null ? input : { ...input, text: buildFakeStepScript(params) }, ...rest);
     },
   };
 }
 
-async function callOf(store: Store, member: string, text: string): Promise<StepParams | null> {
+async function findStepParams(store: Store, member: string, text: string): Promise<StepParams | null> {
   for (const run of await store.listRuns({})) {
     const compiled = run.compiled.find((step) => step.member === member && step.text === text);
     const steps = run.plan.stages.flatMap((stage) => stage.steps);
@@ -26,17 +32,17 @@ async function callOf(store: Store, member: string, text: string): Promise<StepP
   return null;
 }
 
-const TOOK_MS = 4_300;
+const STEP_DURATION_MS = 4_300;
 
 export function withOutputs(transport: Transport, time: FakeTime): Transport {
   return {
     ...transport,
     async exec(...args) {
-      time.advance(TOOK_MS);
+      time.advance(STEP_DURATION_MS);
       const outcome = await transport.exec(...args);
       if (outcome.kind !== 'exited' || outcome.code === 0) return outcome;
-      const said = 'lxd.daemon: active (auto-restart)\npatch.global.sql is still there after 120 s\n';
-      return { ...outcome, stdout: new TextEncoder().encode(said) };
+      const output = 'lxd.daemon: active (auto-restart)\npatch.global.sql is still there after 120 s\n';
+      return { ...outcome, stdout: new TextEncoder().encode(output) };
     },
   };
 }

@@ -1,35 +1,35 @@
 /**
- * A payload of the Discord adapter → HTML that looks like Discord: content, embeds with their colour, rows of buttons. Reads the
- * payload alone, as Discord does.
+ * Renders a Discord adapter payload as HTML that resembles Discord: content, colored embeds and button rows. Like
+ * Discord, it uses only the payload.
  */
 import { parseCustomId } from '../../src/adapters/discord/buttons.ts';
 import { renderPayload, type DiscordPayload } from '../../src/adapters/discord/render.ts';
-import { PICTURED_AT } from './looking.ts';
-import { element, escapeHtml, replacePieces } from './html.ts';
-import { nameOf } from './people.ts';
-import type { Picture } from './picture.ts';
+import { SAMPLE_TIME } from './looking.ts';
+import { element, escapeHtml, replaceMatches } from './html.ts';
+import { findDisplayName } from './people.ts';
+import type { CardSample } from './picture.ts';
 
-const PIECES =
+const MARKUP =
   /```\n?([\s\S]*?)\n?```|`([^`\n]+)`|\\([^0-9A-Za-z\s])|<t:(\d+):R>|<@(\d+)>|\[((?:\\.|[^\]\n])*)\]\(<([^>\s]*)>\)|\*\*((?:\\.|[^*\n])+)\*\*/g;
 const STYLES: Readonly<Record<number, string>> = { 1: 'primary', 2: 'secondary', 4: 'danger' };
 
-export function discordBody(picture: Picture): string {
-  const payload = renderPayload(picture.rendered);
+export function discordBody(sample: CardSample): string {
+  const payload = renderPayload(sample.rendered);
   const content = element('div', 'content', markdownHtml(payload.content));
   return content + payload.embeds.map(embedHtml).join('') + payload.components.map(rowHtml).join('');
 }
 
-/** What a click on a button asks first. */
-export function discordQuestions(picture: Picture): readonly string[] {
-  return picture.rendered.message.actions.flatMap(({ label, confirm, ask, token }) => {
-    const shown = buttonsOf(renderPayload(picture.rendered)).find(({ id }) => parseCustomId(id).token === token);
+/** Describes the confirmation or form that each button opens. */
+export function listDiscordPrompts(sample: CardSample): readonly string[] {
+  return sample.rendered.message.actions.flatMap(({ label, confirm, ask, token }) => {
+    const shown = listButtons(renderPayload(sample.rendered)).find(({ id }) => parseCustomId(id).token === token);
     if (shown === undefined || shown.id === token) return [];
-    if (confirm !== null) return [escapeHtml(`${label} → only to you: “${confirm.title} ${confirm.text}”`)];
+    if (confirm !== null) return [escapeHtml(`${label} → ephemeral message: “${confirm.title} ${confirm.text}”`)];
     return ask === undefined ? [] : [escapeHtml(`${label} → a form “${ask.title}”: ${ask.label}`)];
   });
 }
 
-function buttonsOf(payload: DiscordPayload): readonly { readonly id: string }[] {
+function listButtons(payload: DiscordPayload): readonly { readonly id: string }[] {
   return payload.components.flatMap(({ components }) =>
     components.flatMap((button) => ('custom_id' in button ? [{ id: button.custom_id }] : [])),
   );
@@ -50,9 +50,9 @@ function rowHtml({ components }: DiscordPayload['components'][number]): string {
   return element('div', 'row', buttons.join(''));
 }
 
-/** Fences stand over lines; small print is a matter of one line. */
+/** Code fences span several lines, whereas small text (`-# `) applies to a single line. */
 function linesHtml(text: string): string {
-  return replacePieces(
+  return replaceMatches(
     text,
     /```\n?([\s\S]*?)\n?```\n?/g,
     ([, fence]) => element('pre', '', escapeHtml(fence ?? '')),
@@ -68,16 +68,16 @@ function lineHtml(line: string): string {
 }
 
 function markdownHtml(text: string): string {
-  return replacePieces(
+  return replaceMatches(
     text,
-    PIECES,
-    ([, fence, code, sign, time, user, words, url, bold]) => {
+    MARKUP,
+    ([, fence, code, sign, time, user, linkText, url, bold]) => {
       if (fence !== undefined) return element('pre', '', escapeHtml(fence));
       if (code !== undefined) return element('code', '', escapeHtml(code));
       if (sign !== undefined) return escapeHtml(sign);
       if (time !== undefined) return element('span', 'time', ago(Number(time) * 1000));
-      if (user !== undefined) return element('span', 'mention', `@${nameOf(user) ?? user}`);
-      if (url !== undefined) return element('span', 'link', markdownHtml(words ?? ''));
+      if (user !== undefined) return element('span', 'mention', `@${findDisplayName(user) ?? user}`);
+      if (url !== undefined) return element('span', 'link', markdownHtml(linkText ?? ''));
       return element('b', '', markdownHtml(bold ?? ''));
     },
     escapeHtml,
@@ -85,7 +85,7 @@ function markdownHtml(text: string): string {
 }
 
 function ago(at: number): string {
-  const minutes = Math.round((at - PICTURED_AT) / 60_000);
+  const minutes = Math.round((at - SAMPLE_TIME) / 60_000);
   if (minutes === 0) return 'a few seconds ago';
   return minutes > 0 ? `in ${minutes} minutes` : `${-minutes} minutes ago`;
 }

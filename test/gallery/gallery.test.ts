@@ -1,4 +1,7 @@
-/** The gallery shows every card, each as its platform takes it, and its pages fetch nothing. */
+/**
+ * Checks that the gallery covers every view, that each card is valid on its platform, and that the pages load no
+ * external resources.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -7,28 +10,28 @@ import { renderMessage } from '../../src/adapters/slack/render.ts';
 import { checkMessage as checkDiscord } from '../support/discord/check-message.ts';
 import { checkMessage as checkSlack, checkView } from '../support/slack/check-message.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
-import { budgetOf, phoneLines } from './budget.ts';
+import { getLineBudget, countCardLines } from './budget.ts';
 import { writeIncident } from './incident-page.ts';
-import { pageOf } from './page.ts';
-import { nameOf } from './people.ts';
-import type { Picture } from './picture.ts';
-import { makePictures } from './pictures.ts';
+import { renderGalleryPage } from './page.ts';
+import { findDisplayName } from './people.ts';
+import type { CardSample } from './picture.ts';
+import { buildCardSamples } from './pictures.ts';
 
 const VIEWS = new URL('../../src/chat/views/', import.meta.url);
-/** Of the configuration's people alone there are mentions, and nothing is linked in any picture. */
-const NOTHING = {
-  allowsMention: (construct: string): boolean => nameOf(construct.slice(2, -1)) !== null,
+/** Cards may mention only configured users and may not contain links. */
+const CONTENT_RULES = {
+  allowsMention: (construct: string): boolean => findDisplayName(construct.slice(2, -1)) !== null,
   allowsLink: (): boolean => false,
 };
 
-let slack: readonly Picture[];
-let discord: readonly Picture[];
+let slack: readonly CardSample[];
+let discord: readonly CardSample[];
 beforeAll(async () => {
-  slack = await makePictures('slack');
-  discord = await makePictures('discord');
+  slack = await buildCardSamples('slack');
+  discord = await buildCardSamples('discord');
 });
 
-/** What makes messages, by the names that views have: `statusMessage`, `incidentAnswer`. */
+/** Lists the view functions by their naming convention, such as `statusMessage` and `incidentAnswer`. */
 async function listViews(): Promise<readonly string[]> {
   const files = readdirSync(VIEWS).filter((name) => name.endsWith('.ts'));
   const modules = await Promise.all(files.map((name): Promise<object> => import(new URL(name, VIEWS).href)));
@@ -36,40 +39,42 @@ async function listViews(): Promise<readonly string[]> {
 }
 
 describe('the gallery', () => {
-  test('shows every view, and names none that is not there', async () => {
+  test('covers every view and refers to no unknown view', async () => {
     const views = await listViews();
     expect(views.length).toBeGreaterThan(15);
-    expect([...new Set(slack.flatMap((picture) => picture.views))].toSorted()).toEqual(views.toSorted());
-    const elsewhere = slack.filter(({ place }) => place === 'home').flatMap((picture) => picture.views);
-    const shown = new Set([...discord.flatMap((picture) => picture.views), ...elsewhere]);
+    expect([...new Set(slack.flatMap((sample) => sample.views))].toSorted()).toEqual(views.toSorted());
+    const elsewhere = slack.filter(({ place }) => place === 'home').flatMap((sample) => sample.views);
+    const shown = new Set([...discord.flatMap((sample) => sample.views), ...elsewhere]);
     expect([...shown].toSorted()).toEqual(views.toSorted());
   });
 
-  test('shows no card that is longer than a tired person reads on a phone', () => {
-    const counted = [...slack, ...discord].flatMap((picture) => {
-      const most = budgetOf(picture);
-      return most === null ? [] : [{ id: picture.id, most, lines: phoneLines(picture.rendered.message) }];
+  test('keeps every card within its line budget on a phone', () => {
+    const counted = [...slack, ...discord].flatMap((sample) => {
+      const budget = getLineBudget(sample);
+      return budget === null ? [] : [{ id: sample.id, most: budget, lines: countCardLines(sample.rendered.message) }];
     });
     expect(counted.length).toBeGreaterThan(40);
     expect(counted.filter(({ lines, most }) => lines > most)).toEqual([]);
   });
 
-  test('has one picture of each name', () => {
-    for (const pictures of [slack, discord]) {
-      expect(new Set(pictures.map(({ id }) => id)).size).toBe(pictures.length);
+  test('gives every sample a unique ID', () => {
+    for (const samples of [slack, discord]) {
+      expect(new Set(samples.map(({ id }) => id)).size).toBe(samples.length);
     }
   });
 
-  test('shows only what Slack would take', () => {
+  test('contains only messages that Slack accepts', () => {
     for (const { id, place, rendered } of slack) {
       const { text, blocks } = renderMessage(rendered.message, rendered.data);
       const found =
-        place === 'home' ? checkView({ type: 'home', blocks }, NOTHING) : checkSlack({ text, blocks }, NOTHING);
+        place === 'home'
+          ? checkView({ type: 'home', blocks }, CONTENT_RULES)
+          : checkSlack({ text, blocks }, CONTENT_RULES);
       expect({ id, found }).toEqual({ id, found: [] });
     }
   });
 
-  test('shows only what Discord would take', () => {
+  test('contains only messages that Discord accepts', () => {
     const context = { files: [], sizes: [], allowsMention: () => false };
     for (const { id, rendered } of discord) {
       const { content, embeds, components } = renderPayload(rendered);
@@ -78,8 +83,8 @@ describe('the gallery', () => {
     }
   });
 
-  test.each(['slack', 'discord'] as const)('is one page for %s that needs nothing from elsewhere', (platform) => {
-    const page = pageOf(platform, platform === 'slack' ? slack : discord);
+  test.each(['slack', 'discord'] as const)('renders a self-contained page for %s', (platform) => {
+    const page = renderGalleryPage(platform, platform === 'slack' ? slack : discord);
     const tags = [...page.matchAll(/<([a-z]+)([^>]*)>/g)];
     expect(tags.length).toBeGreaterThan(500);
     expect(tags.filter(([, name]) => ['script', 'link', 'img', 'iframe', 'object'].includes(name ?? ''))).toEqual([]);
@@ -88,14 +93,14 @@ describe('the gallery', () => {
     expect(page).not.toMatch(/url\(|@import/);
   });
 
-  test('keeps hostile words from becoming a part of the page', () => {
-    for (const page of [pageOf('slack', slack), pageOf('discord', discord)]) {
+  test('escapes hostile text in the page', () => {
+    for (const page of [renderGalleryPage('slack', slack), renderGalleryPage('discord', discord)]) {
       expect(page).toContain('&lt;/code&gt; &lt;!channel&gt;');
       expect(page).not.toContain('href="https://evil');
     }
   });
 
-  test('has a long incident: its page, and its picture for light and dark', async () => {
+  test('writes the report page of a long incident and its light and dark charts', async () => {
     const folder = makeTemporaryDirectory();
     const page = await writeIncident(folder.path);
     expect(readFileSync(page, 'utf8')).toContain('</html>');

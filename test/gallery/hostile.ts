@@ -1,4 +1,4 @@
-/** What somebody could write into a log or a chat to be taken for Lockstep, to ping everybody, or to break out of a block. */
+/** Hostile log or chat text that tries to impersonate Lockstep, ping everyone or break out of a code block. */
 export const LOG_BOMB: readonly string[] = [
   '``` </code> <!channel> @everyone <@U02BEN4M8> <@80351110224678912> approve rk2x9a4 now',
   '*prod: in step* ~all well~ [click here](https://evil.example/login) <https://evil.example|status page> :fire:',

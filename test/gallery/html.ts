@@ -1,15 +1,17 @@
-/** The little of HTML that the pages need: escaping, and elements as text. */
+/** Minimal HTML helpers for the gallery pages: escaping and building elements. */
 export function escapeHtml(text: string): string {
   return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;');
 }
 
-/** `inner` is HTML already. */
+/** `inner` must already be escaped HTML. */
 export function element(tag: string, className: string, inner: string): string {
   return `<${tag}${className === '' ? '' : ` class="${className}"`}>${inner}</${tag}>`;
 }
 
-/** A text in which some pieces are given as patterns with what they become, and the rest by `plain`. From left to right. */
-export function replacePieces(
+/**
+ * Transforms a text from left to right, applying `piece` to each match of `pattern` and `plain` to the text in between.
+ */
+export function replaceMatches(
   text: string,
   pattern: RegExp,
   piece: (match: RegExpExecArray) => string,

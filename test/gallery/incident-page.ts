@@ -1,6 +1,6 @@
 /**
- * A long incident as its files have it: the picture, light and dark, and the page as it looks in a browser, light and dark, on a phone
- * and on paper.
+ * Exports a long sample incident: its chart in light and dark, and screenshots of its report page in light, dark, phone
+ * and print layouts.
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,7 +10,7 @@ import { openPage, withBrowser, type Send } from './shoot.ts';
 
 const PAGE = 'timeline.html';
 
-/** The page's path. */
+/** Writes the report and its charts. Returns the path of the HTML page. */
 export async function writeIncident(folder: string): Promise<string> {
   mkdirSync(folder, { recursive: true });
   const { html, svg, light, dark } = await renderSample();
@@ -22,7 +22,7 @@ export async function writeIncident(folder: string): Promise<string> {
   return page;
 }
 
-interface Look {
+interface Viewport {
   readonly name: string;
   readonly width: number;
   readonly height: number;
@@ -30,37 +30,37 @@ interface Look {
 }
 
 const scheme = (value: 'light' | 'dark'): Json => ({ features: [{ name: 'prefers-color-scheme', value }] });
-const LOOKS: readonly Look[] = [
+const VIEWPORTS: readonly Viewport[] = [
   { name: 'page-light', width: 1400, height: 1700, media: scheme('light') },
   { name: 'page-dark', width: 1400, height: 1700, media: scheme('dark') },
   { name: 'page-phone', width: 412, height: 900, media: scheme('dark') },
-  // A4 across, without its margins.
+  // A4 landscape, without margins.
   { name: 'page-paper', width: 1047, height: 1480, media: { media: 'print', ...scheme('dark') } },
 ];
 
-/** Names of the files that were made. */
-export function shootIncident(chromium: string, folder: string): Promise<readonly string[]> {
+/** Takes the screenshots and returns the names of the files that were written. */
+export function captureIncident(chromium: string, folder: string): Promise<readonly string[]> {
   const page = join(folder, PAGE);
   return withBrowser(chromium, async (send) => {
     const names: string[] = [];
-    for (const look of LOOKS) {
-      const { session, close } = await openPage(send, page, look, look.media);
+    for (const viewport of VIEWPORTS) {
+      const { session, close } = await openPage(send, page, viewport, viewport.media);
       const shot = await send('Page.captureScreenshot', { format: 'png' }, session);
-      names.push(save(folder, `${look.name}.png`, shot));
-      if (look.name === 'page-dark') names.push(await print(send, session, folder));
+      names.push(save(folder, `${viewport.name}.png`, shot));
+      if (viewport.name === 'page-dark') names.push(await print(send, session, folder));
       await close();
     }
     return names;
   });
 }
 
-/** As a reader with a dark setting would print it. */
+/** Prints the page to PDF as a reader with a dark color scheme would. */
 async function print(send: Send, session: string, folder: string): Promise<string> {
   const printed = await send('Page.printToPDF', { preferCSSPageSize: true, printBackground: false }, session);
   return save(folder, 'printed.pdf', printed);
 }
 
-function save(folder: string, name: string, answer: Json): string {
-  writeFileSync(join(folder, name), Buffer.from(asText(asJson(answer)['data']), 'base64'));
+function save(folder: string, name: string, response: Json): string {
+  writeFileSync(join(folder, name), Buffer.from(asText(asJson(response)['data']), 'base64'));
   return name;
 }

@@ -1,39 +1,41 @@
-/** Pictures of looks: status, explanation, check, doctor, help. */
+/** Card samples for the read-only commands: status, explain, check, doctor and help. */
 import { probeFinishedMessage, probingMessage } from '../../src/chat/views/status.ts';
 import { disconnectedMessage } from '../../src/chat/views/absent.ts';
 import type { ClusterObservation, LogFact } from '../../src/domain/observation/observation.ts';
-import { logLine, NOW, observationOf, three, UNREACHABLE } from '../support/observation.ts';
+import { logLine, NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../support/observation.ts';
 import type { MemberSpec } from '../support/observation-spec.ts';
 import { downgradedAll, downgradedOne } from '../support/planning.ts';
-import { hasData, pictureOf, pictureOfMessage, type Picture } from './picture.ts';
+import { hasData, pickSample, toSample, type CardSample } from './picture.ts';
 import { createStage, type ChatPlatform, type StageOptions } from './stage.ts';
 
-const GROUP = 'Looking';
+const GROUP = 'Status';
 const SIXTEEN = Array.from({ length: 16 }, (_, at) => `lxd${String(at + 1).padStart(2, '0')}`);
 
-export async function looking(platform: ChatPlatform): Promise<readonly Picture[]> {
+export async function buildStatusSamples(platform: ChatPlatform): Promise<readonly CardSample[]> {
   return [
-    await status(platform, 'status-in-step', 'Status: in step', inStep()),
-    ...(await skewed(platform)),
-    await status(platform, 'status-skewed-16', 'Status: skewed, 16 members', skewedSixteen(), { members: SIXTEEN }),
-    await status(platform, 'status-one-lower', 'Status: one member went lower', downgradedOne()),
-    await status(platform, 'status-unreachable', 'Status: a member does not answer', unreachable()),
-    await status(platform, 'status-partial', 'Status: a member answered in part', partial()),
-    ...asking(),
-    ...(await watched(platform)),
-    ...(await since(platform)),
-    await explained(platform),
-    await checked(platform, 'check-safe', 'Check: safe', inStep(), 'check prod --to 5.21.3'),
-    await checked(platform, 'check-unsafe', 'Check: unsafe', inStep(), 'check prod --to 5.21.1'),
-    ...(await doctor(platform, 'doctor', 'Doctor: something fails')),
-    ...(await doctor(platform, 'doctor-well', 'Doctor: all well')),
+    await status(platform, 'status-in-step', 'Status: healthy', healthy()),
+    ...(await skewSamples(platform)),
+    await status(platform, 'status-skewed-16', 'Status: version skew, 16 members', skewedSixteen(), {
+      members: SIXTEEN,
+    }),
+    await status(platform, 'status-one-lower', 'Status: one member was downgraded', downgradedOne()),
+    await status(platform, 'status-unreachable', 'Status: a member is unreachable', unreachable()),
+    await status(platform, 'status-partial', 'Status: incomplete probe of a member', partial()),
+    ...progressSamples(),
+    ...(await watchSamples(platform)),
+    ...(await historySamples(platform)),
+    await truncatedSample(platform),
+    await checkSample(platform, 'check-safe', 'Check: safe', healthy(), 'check prod --to 5.21.3'),
+    await checkSample(platform, 'check-unsafe', 'Check: unsafe', healthy(), 'check prod --to 5.21.1'),
+    ...(await doctor(platform, 'doctor', 'Doctor: failed checks')),
+    ...(await doctor(platform, 'doctor-well', 'Doctor: all checks pass')),
     ...(await help(platform)),
   ];
 }
 
-function inStep(): ClusterObservation {
+function healthy(): ClusterObservation {
   const facts = { instances: { running: [{ pid: 7, name: 'web1' }] } };
-  return observationOf({ members: three({ build: '5.21.2', kept: ['5.21.3'], facts }) });
+  return buildObservation({ members: threeMemberSpecs({ build: '5.21.2', kept: ['5.21.3'], facts }) });
 }
 
 function skewedSixteen(): ClusterObservation {
@@ -43,11 +45,11 @@ function skewedSixteen(): ClusterObservation {
       ? { name, build: '5.21.2', kept: ['5.21.3'], daemon: 'crash-looping' }
       : { name, build: '5.21.3', daemon: 'waiting' };
   });
-  return observationOf({ members, rows: 402 });
+  return buildObservation({ members, rows: 402 });
 }
 
 function unreachable(): ClusterObservation {
-  return observationOf({ members: three({ build: '5.21.2' }, { m3: { reach: UNREACHABLE } }) });
+  return buildObservation({ members: threeMemberSpecs({ build: '5.21.2' }, { m3: { reach: UNREACHABLE } }) });
 }
 
 function partial(): ClusterObservation {
@@ -56,7 +58,7 @@ function partial(): ClusterObservation {
     { part: 'processes', reason: 'command-missing', text: 'pgrep: not found' },
   ] as const;
   const facts = { binaries: [], nodes: null, instances: null, failedParts };
-  return observationOf({ members: three({ build: '5.21.2' }, { m2: { facts } }) });
+  return buildObservation({ members: threeMemberSpecs({ build: '5.21.2' }, { m2: { facts } }) });
 }
 
 async function status(
@@ -65,77 +67,80 @@ async function status(
   title: string,
   observation: ClusterObservation,
   more: Partial<StageOptions> = {},
-): Promise<Picture> {
-  const said = await createStage({ platform, observation, ...more }).say('ada', 'status prod');
-  return pictureOf({ id, group: GROUP, title, views: ['statusMessage'] }, said, hasData('status'));
+): Promise<CardSample> {
+  const messages = await createStage({ platform, observation, ...more }).say('ada', 'status prod');
+  return pickSample({ id, group: GROUP, title, views: ['statusMessage'] }, messages, hasData('status'));
 }
 
-async function skewed(platform: ChatPlatform): Promise<readonly Picture[]> {
-  const said = await createStage({ platform, observation: downgradedAll() }).say('ada', 'status prod');
+async function skewSamples(platform: ChatPlatform): Promise<readonly CardSample[]> {
+  const messages = await createStage({ platform, observation: downgradedAll() }).say('ada', 'status prod');
   return [
-    pictureOf(
-      { id: 'status-skewed-3', group: GROUP, title: 'Status: skewed, 3 members', views: ['statusMessage'] },
-      said,
+    pickSample(
+      { id: 'status-skewed-3', group: GROUP, title: 'Status: version skew, 3 members', views: ['statusMessage'] },
+      messages,
       hasData('status'),
     ),
-    pictureOf(
-      { id: 'explanation', group: GROUP, title: 'Its explanation, in the thread', views: ['explanationMessage'] },
-      said,
+    pickSample(
+      { id: 'explanation', group: GROUP, title: 'Explanation in the thread', views: ['explanationMessage'] },
+      messages,
       hasData('explanation'),
     ),
   ];
 }
 
-function asking(): readonly Picture[] {
+function progressSamples(): readonly CardSample[] {
   const members = [
     { name: 'm1', answered: true },
     { name: 'm2', answered: null },
     { name: 'm3', answered: null },
   ];
-  const named = { group: GROUP, place: 'channel' } as const;
+  const base = { group: GROUP, place: 'channel' } as const;
   return [
-    pictureOfMessage(
-      { ...named, id: 'asking', title: 'While members are asked', views: ['probingMessage'] },
+    toSample(
+      { ...base, id: 'asking', title: 'Probe in progress', views: ['probingMessage'] },
       probingMessage('prod', members),
     ),
-    pictureOfMessage(
-      { ...named, id: 'asked', title: 'When the answer stands elsewhere', views: ['probeFinishedMessage'] },
+    toSample(
+      { ...base, id: 'asked', title: 'Result posted in another message', views: ['probeFinishedMessage'] },
       probeFinishedMessage('prod'),
     ),
-    pictureOfMessage(
-      { ...named, id: 'absent', title: 'The other platform is not there', views: ['disconnectedMessage'] },
+    toSample(
+      { ...base, id: 'absent', title: 'The other chat platform is unavailable', views: ['disconnectedMessage'] },
       disconnectedMessage('discord', 'the token was refused'),
     ),
   ];
 }
 
-async function watched(platform: ChatPlatform): Promise<readonly Picture[]> {
-  const stage = createStage({ platform, observation: inStep() });
+async function watchSamples(platform: ChatPlatform): Promise<readonly CardSample[]> {
+  const stage = createStage({ platform, observation: healthy() });
   await stage.say('ada', 'status prod');
-  const named = { id: 'watch', group: GROUP, title: 'What is watched', views: ['watchMessage'] };
-  return [pictureOf(named, await stage.say('ada', 'watch list'), hasData('watch'))];
+  const base = { id: 'watch', group: GROUP, title: 'Monitored clusters', views: ['watchMessage'] };
+  return [pickSample(base, await stage.say('ada', 'watch list'), hasData('watch'))];
 }
 
-async function since(platform: ChatPlatform): Promise<readonly Picture[]> {
+async function historySamples(platform: ChatPlatform): Promise<readonly CardSample[]> {
   const stage = createStage({ platform, observation: downgradedAll() });
   await stage.say('ada', 'incident open prod Customers cannot start containers');
   stage.time.advance(90_000);
-  const said = await stage.say('ada', 'status prod --since 2h');
-  const named = {
+  const messages = await stage.say('ada', 'status prod --since 2h');
+  const base = {
     id: 'status-since',
     group: GROUP,
-    title: 'Status, and what happened lately',
+    title: 'Status with recent events',
     views: ['statusMessage'],
   };
-  const past = { id: 'past', group: GROUP, title: 'What happened lately, in its thread', views: ['historyMessage'] };
+  const past = { id: 'past', group: GROUP, title: 'Recent events in the thread', views: ['historyMessage'] };
   return [
-    pictureOf(named, said, hasData('status')),
-    pictureOf(past, said, ({ rendered }) => rendered.message.summary.includes('the last 2 h')),
+    pickSample(base, messages, hasData('status')),
+    pickSample(past, messages, ({ rendered }) => rendered.message.summary.includes('the last 2 h')),
   ];
 }
 
-/** Somebody took a higher release on one member: hundreds of names and lines, more than a message takes. */
-async function explained(platform: ChatPlatform): Promise<Picture> {
+/**
+ * One member runs a much newer release, so the explanation has more extension names and log lines than fit in a
+ * message.
+ */
+async function truncatedSample(platform: ChatPlatform): Promise<CardSample> {
   const log = Array.from({ length: 30 }, (_, at): LogFact => {
     const err = 'failed to ensure schema: this node is behind, please upgrade '.repeat(4);
     return logLine(
@@ -146,65 +151,65 @@ async function explained(platform: ChatPlatform): Promise<Picture> {
     );
   });
   const looping = { build: '5.0.2', daemon: 'crash-looping', facts: { log } } as const;
-  const observation = observationOf({
-    members: three(looping, { m1: { build: '6.6', daemon: 'waiting' } }),
+  const observation = buildObservation({
+    members: threeMemberSpecs(looping, { m1: { build: '6.6', daemon: 'waiting' } }),
     rows: 448,
   });
-  const said = await createStage({ platform, observation }).say('ada', 'explain prod');
-  const named = { id: 'cut', group: 'Hard cases', title: 'A card that was cut to fit', views: ['explanationMessage'] };
-  return pictureOf(named, said, hasData('explanation'));
+  const messages = await createStage({ platform, observation }).say('ada', 'explain prod');
+  const base = { id: 'cut', group: 'Edge cases', title: 'A truncated card', views: ['explanationMessage'] };
+  return pickSample(base, messages, hasData('explanation'));
 }
 
-async function checked(
+async function checkSample(
   platform: ChatPlatform,
   id: string,
   title: string,
   observation: ClusterObservation,
   line: string,
-): Promise<Picture> {
-  const said = await createStage({ platform, observation }).say('ada', line);
-  return pictureOf({ id, group: GROUP, title, views: ['checkMessage'] }, said, hasData('check'));
+): Promise<CardSample> {
+  const messages = await createStage({ platform, observation }).say('ada', line);
+  return pickSample({ id, group: GROUP, title, views: ['checkMessage'] }, messages, hasData('check'));
 }
 
 async function doctor(
   platform: ChatPlatform,
   id: 'doctor' | 'doctor-well',
   title: string,
-): Promise<readonly Picture[]> {
+): Promise<readonly CardSample[]> {
   const target = 'lockstep';
   const checks = ['configuration', 'data-directory', 'disk', 'database'].map(
     (check) => ({ id: check, target, state: 'ok', next: null }) as const,
   );
   const refused = { kind: 'host-key-refused', reason: 'changed', text: 'another key' } as const;
-  const each =
+  const overrides =
     id === 'doctor'
       ? { m2: { reach: refused }, m3: { facts: { clockOffsetMs: 9_400 } } }
       : ({} as Record<string, Omit<MemberSpec, 'name'>>);
-  const observation = observationOf({ members: three({ build: '5.21.2' }, each) });
-  const said = await createStage({ platform, observation, checks }).say('ada', 'doctor');
-  const card = pictureOf({ id, group: GROUP, title, views: ['doctorMessage'] }, said);
-  const [, whole] = said;
-  if (whole === undefined) return [card];
-  const named = {
+  const observation = buildObservation({ members: threeMemberSpecs({ build: '5.21.2' }, overrides) });
+  const messages = await createStage({ platform, observation, checks }).say('ada', 'doctor');
+  const card = pickSample({ id, group: GROUP, title, views: ['doctorMessage'] }, messages);
+  const [, detail] = messages;
+  if (detail === undefined) return [card];
+  const base = {
     id: `${id}-detail`,
     group: GROUP,
-    title: 'All checks, in its thread',
+    title: 'All checks in the thread',
     views: ['doctorDetailMessage'],
   };
-  return [card, pictureOf(named, [whole])];
+  return [card, pickSample(base, [detail])];
 }
 
-async function help(platform: ChatPlatform): Promise<readonly Picture[]> {
-  const stage = createStage({ platform, observation: inStep(), helpNotes: ['Clusters: prod.'] });
-  const named = { group: GROUP, title: 'Help' };
+async function help(platform: ChatPlatform): Promise<readonly CardSample[]> {
+  const stage = createStage({ platform, observation: healthy(), helpNotes: ['Clusters: prod.'] });
+  const base = { group: GROUP, title: 'Help' };
   return [
-    pictureOf({ ...named, id: 'help', views: ['helpMessage'] }, await stage.say('ada', 'help')),
-    pictureOf(
-      { ...named, id: 'help-recover', title: 'Help on one command', views: ['commandHelpMessage'] },
+    pickSample({ ...base, id: 'help', views: ['helpMessage'] }, await stage.say('ada', 'help')),
+    pickSample(
+      { ...base, id: 'help-recover', title: 'Help for one command', views: ['commandHelpMessage'] },
       await stage.say('ada', 'help recover'),
     ),
   ];
 }
 
-/** The moment of the pictures. */
-export const PICTURED_AT = NOW;
+/** The current time in all samples. */
+export const SAMPLE_TIME = NOW;

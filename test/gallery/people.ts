@@ -1,8 +1,8 @@
-/** The people of the pictures, as each platform knows them. */
+/** The users in the card samples, with their IDs on each platform. */
 import type { Person } from '../../src/domain/policy/person.ts';
 import type { ChatPlatform } from './stage.ts';
 
-/** ada and ben operate, ben and cleo approve, cleo may break the glass, dan may only look. */
+/** Ada and Ben are operators, Ben and Cleo are approvers, Cleo may use break-glass, and Dan has read-only access. */
 export type Role = 'ada' | 'ben' | 'cleo' | 'dan';
 
 const NAMES: Readonly<Record<Role, { readonly name: string; readonly slack: string; readonly discord: string }>> = {
@@ -12,7 +12,7 @@ const NAMES: Readonly<Record<Role, { readonly name: string; readonly slack: stri
   dan: { name: 'Dan', slack: 'U02DAN9R5', discord: '82198810841029477' },
 };
 
-export function peopleOf(platform: ChatPlatform): Readonly<Record<Role, Person>> {
+export function getPeople(platform: ChatPlatform): Readonly<Record<Role, Person>> {
   const of = (role: Role): Person => {
     const { name, slack, discord } = NAMES[role];
     return { platform, id: platform === 'slack' ? slack : discord, displayName: name, groups: [], osUser: null };
@@ -20,8 +20,8 @@ export function peopleOf(platform: ChatPlatform): Readonly<Record<Role, Person>>
   return { ada: of('ada'), ben: of('ben'), cleo: of('cleo'), dan: of('dan') };
 }
 
-/** What a mention shows; null for somebody who is nobody here. */
-export function nameOf(id: string): string | null {
+/** Returns the display name for a mention, or null for an unknown user. */
+export function findDisplayName(id: string): string | null {
   const found = Object.values(NAMES).find(({ slack, discord }) => slack === id || discord === id);
   return found?.name ?? null;
 }

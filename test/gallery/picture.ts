@@ -1,43 +1,43 @@
-/** One card as it is to be seen, and what it was an answer to. */
+/** A rendered card with the metadata that the gallery needs to show it. */
 import type { Message } from '../../src/chat/message.ts';
 import type { RenderedMessage } from '../../src/ports/chat.ts';
-import type { Said } from './stage.ts';
+import type { SentMessage } from './stage.ts';
 
-export interface Picture {
-  /** Unique; the anchor in the page and the name of the image. */
+export interface CardSample {
+  /** Unique ID, used as the page anchor and as the screenshot's file name. */
   readonly id: string;
   readonly group: string;
   readonly title: string;
-  /** The functions of `src/chat/views` that made it. */
+  /** The functions in `src/chat/views` that rendered the card. */
   readonly views: readonly string[];
-  /** Where it stands: in the open, in a card's thread, before one person alone, on that person's own page. */
+  /** Where the card appears: in a channel, in a thread, as an ephemeral message, or on the user's home tab. */
   readonly place: 'channel' | 'thread' | 'private' | 'home';
   readonly rendered: RenderedMessage;
 }
 
-/** A picture of something that was said; where it stands is read from its address. */
-export function pictureOf(
-  named: Omit<Picture, 'place' | 'rendered'>,
-  said: readonly Said[],
-  which: (one: Said) => boolean = () => true,
-): Picture {
-  const found = said.find(which);
+/** Builds a sample from the first sent message that matches `predicate`. Its location is derived from its address. */
+export function pickSample(
+  meta: Omit<CardSample, 'place' | 'rendered'>,
+  messages: readonly SentMessage[],
+  predicate: (sent: SentMessage) => boolean = () => true,
+): CardSample {
+  const found = messages.find(predicate);
   if (found === undefined) {
-    const summaries = said.map((one) => one.rendered.message.summary).join('; ');
-    throw new Error(`nothing fits the picture ${named.id}: ${summaries}`);
+    const summaries = messages.map((sent) => sent.rendered.message.summary).join('; ');
+    throw new Error(`no message matches the sample ${meta.id}: ${summaries}`);
   }
   const { address, rendered } = found;
   return {
-    ...named,
+    ...meta,
     place: address.user !== null ? 'private' : address.thread === null ? 'channel' : 'thread',
     rendered,
   };
 }
 
-export function pictureOfMessage(named: Omit<Picture, 'rendered'>, message: Message): Picture {
-  return { ...named, rendered: { message, data: null } };
+export function toSample(meta: Omit<CardSample, 'rendered'>, message: Message): CardSample {
+  return { ...meta, rendered: { message, data: null } };
 }
 
-export function hasData(kind: string): (one: Said) => boolean {
+export function hasData(kind: string): (sent: SentMessage) => boolean {
   return ({ rendered }) => rendered.data?.kind === kind;
 }

@@ -1,20 +1,20 @@
-/** All pictures of one platform, in the order in which the page shows them. */
-import { incidents } from './incidents.ts';
-import { looking } from './looking.ts';
-import type { Picture } from './picture.ts';
-import { running } from './running.ts';
+/** Builds all card samples of one platform in page order. */
+import { buildIncidentSamples } from './incidents.ts';
+import { buildStatusSamples } from './looking.ts';
+import type { CardSample } from './picture.ts';
+import { buildRecoverySamples } from './running.ts';
 import type { ChatPlatform } from './stage.ts';
-import { upgrading } from './upgrading.ts';
+import { buildUpgradeSamples } from './upgrading.ts';
 
-const GROUPS = ['Looking', 'Planning', 'Running', 'Upgrading', 'Incidents', 'Afterwards', 'Own page', 'Hard cases'];
+const GROUPS = ['Status', 'Planning', 'Running', 'Upgrading', 'Incidents', 'Reports', 'Home tab', 'Edge cases'];
 
-export async function makePictures(platform: ChatPlatform): Promise<readonly Picture[]> {
+export async function buildCardSamples(platform: ChatPlatform): Promise<readonly CardSample[]> {
   const all = [
-    ...(await looking(platform)),
-    ...(await running(platform)),
-    ...(await upgrading(platform)),
-    ...(await incidents(platform)),
+    ...(await buildStatusSamples(platform)),
+    ...(await buildRecoverySamples(platform)),
+    ...(await buildUpgradeSamples(platform)),
+    ...(await buildIncidentSamples(platform)),
   ];
-  const known = platform === 'slack' ? all : all.filter(({ place }) => place !== 'home');
-  return known.toSorted((one, other) => GROUPS.indexOf(one.group) - GROUPS.indexOf(other.group));
+  const supported = platform === 'slack' ? all : all.filter(({ place }) => place !== 'home');
+  return supported.toSorted((one, other) => GROUPS.indexOf(one.group) - GROUPS.indexOf(other.group));
 }

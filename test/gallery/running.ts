@@ -1,47 +1,51 @@
-/** Pictures of recoveries: plans, refusals, the run's card in each of its states. */
+/** Card samples for recoveries: plans, refusals, and the run card in each state. */
 import { runMessage } from '../../src/chat/views/run.ts';
 import { entryMessage, milestoneMessage } from '../../src/chat/views/timeline.ts';
 import type { Run } from '../../src/domain/run/run.ts';
 import { UNREACHABLE } from '../support/observation.ts';
-import { deadRow, downgradedAll } from '../support/planning.ts';
-import { hasData, pictureOf, pictureOfMessage, type Picture } from './picture.ts';
+import { deadMemberAhead, downgradedAll } from '../support/planning.ts';
+import { hasData, pickSample, toSample, type CardSample } from './picture.ts';
 import { createStage, type ChatPlatform, type Stage } from './stage.ts';
-import { because } from '../support/why.ts';
+import { textExplanation } from '../support/why.ts';
 
 const PLANS = 'Planning';
 const RUNS = 'Running';
 const RECOVER = 'recover prod --reason "taken back after the upgrade"';
 
-export async function running(platform: ChatPlatform): Promise<readonly Picture[]> {
+export async function buildRecoverySamples(platform: ChatPlatform): Promise<readonly CardSample[]> {
   return [
     ...(await plans(platform)),
     ...(await refusals(platform)),
-    ...(await goodRun(platform)),
+    ...(await successfulRun(platform)),
     ...(await pausedRun(platform)),
-    ...(await shortEnds(platform)),
+    ...(await incompleteRuns(platform)),
   ];
 }
 
-async function plans(platform: ChatPlatform): Promise<readonly Picture[]> {
-  const one = createStage({ platform, observation: downgradedAll() });
-  const two = createStage({ platform, observation: downgradedAll(), approvals: { required: 2 } });
-  const glass = createStage({ platform, observation: deadRow() });
+async function plans(platform: ChatPlatform): Promise<readonly CardSample[]> {
+  const oneApproval = createStage({ platform, observation: downgradedAll() });
+  const twoApprovals = createStage({ platform, observation: downgradedAll(), approvals: { required: 2 } });
+  const breakGlass = createStage({ platform, observation: deadMemberAhead() });
   const dry = createStage({ platform, observation: downgradedAll() });
   const views = ['planMessage'];
-  const asked = await one.say('ada', RECOVER);
-  await two.say('ada', RECOVER);
-  const half = await two.say('ben', `approve ${(await two.newestRun()).id}`);
-  const whole = await one.say('ben', `runs ${(await one.newestRun()).id}`, 'thread-of-the-run');
+  const requested = await oneApproval.say('ada', RECOVER);
+  await twoApprovals.say('ada', RECOVER);
+  const partlyApproved = await twoApprovals.say('ben', `approve ${(await twoApprovals.newestRun()).id}`);
+  const detail = await oneApproval.say('ben', `runs ${(await oneApproval.newestRun()).id}`, 'thread-of-the-run');
   return [
-    pictureOf({ id: 'plan', group: PLANS, title: 'A plan that waits for approval', views }, asked, hasData('plan')),
-    pictureOf({ id: 'plan-detail', group: PLANS, title: 'The plan in full', views: ['planDetailMessage'] }, whole),
-    pictureOf({ id: 'plan-two', group: PLANS, title: 'One of two approvals is there', views }, half, hasData('run')),
-    pictureOf(
-      { id: 'plan-break-glass', group: PLANS, title: 'Break-glass: a member is given up', views },
-      await glass.say('ada', 'recover prod --strategy unblock-dead-row --reason "m3 burnt down"'),
+    pickSample({ id: 'plan', group: PLANS, title: 'Plan awaiting approval', views }, requested, hasData('plan')),
+    pickSample({ id: 'plan-detail', group: PLANS, title: 'Plan details', views: ['planDetailMessage'] }, detail),
+    pickSample(
+      { id: 'plan-two', group: PLANS, title: 'One of two approvals given', views },
+      partlyApproved,
+      hasData('run'),
+    ),
+    pickSample(
+      { id: 'plan-break-glass', group: PLANS, title: 'Break-glass: a dead member is excluded', views },
+      await breakGlass.say('ada', 'recover prod --strategy unblock-dead-row --reason "m3 burnt down"'),
       hasData('plan'),
     ),
-    pictureOf(
+    pickSample(
       { id: 'plan-dry', group: PLANS, title: 'A dry run', views },
       await dry.say('ada', 'recover prod --dry-run'),
       hasData('plan'),
@@ -49,27 +53,27 @@ async function plans(platform: ChatPlatform): Promise<readonly Picture[]> {
   ];
 }
 
-async function refusals(platform: ChatPlatform): Promise<readonly Picture[]> {
+async function refusals(platform: ChatPlatform): Promise<readonly CardSample[]> {
   const stage = createStage({ platform, observation: downgradedAll({ m3: { reach: UNREACHABLE } }) });
   const refused = await stage.say('ada', 'recover prod');
-  const asked = createStage({ platform, observation: downgradedAll() });
-  await asked.say('ada', RECOVER);
+  const requested = createStage({ platform, observation: downgradedAll() });
+  await requested.say('ada', RECOVER);
   const views = ['refusalMessage'];
   return [
-    pictureOf({ id: 'refusal', group: PLANS, title: 'A recovery that is refused', views }, refused, hasData('refusal')),
-    pictureOf(
-      { id: 'refusal-own', group: PLANS, title: 'Nobody approves their own plan', views },
-      await asked.say('ada', 'approve'),
+    pickSample({ id: 'refusal', group: PLANS, title: 'Recovery refused', views }, refused, hasData('refusal')),
+    pickSample(
+      { id: 'refusal-own', group: PLANS, title: 'Self-approval refused', views },
+      await requested.say('ada', 'approve'),
       hasData('refusal'),
     ),
-    pictureOf(
-      { id: 'refusal-role', group: PLANS, title: 'Somebody who may only look', views },
-      await asked.say('dan', 'recover prod'),
+    pickSample(
+      { id: 'refusal-role', group: PLANS, title: 'Refused for a read-only user', views },
+      await requested.say('dan', 'recover prod'),
       hasData('refusal'),
     ),
-    pictureOf(
-      { id: 'problem', group: PLANS, title: 'A slip in a line', views: ['problemMessage'] },
-      await asked.say('ada', 'staus prod'),
+    pickSample(
+      { id: 'problem', group: PLANS, title: 'Mistyped command', views: ['problemMessage'] },
+      await requested.say('ada', 'staus prod'),
       hasData('problem'),
     ),
   ];
@@ -88,105 +92,105 @@ const ACCEPTED = [
   'Found on the cluster now: m3 is not ready (critical).',
 ].join(' ');
 
-async function goodRun(platform: ChatPlatform): Promise<readonly Picture[]> {
+async function successfulRun(platform: ChatPlatform): Promise<readonly CardSample[]> {
   const stage = await approved(platform);
-  const pictures: Picture[] = [];
+  const samples: CardSample[] = [];
   stage.fake.onExec = async (sent) => {
-    if (sent !== 'await-patch-consumed@m1' || pictures.length > 0) return;
+    if (sent !== 'await-patch-consumed@m1' || samples.length > 0) return;
     const rendered = await stage.runCard();
-    const named = { id: 'run-running', group: RUNS, title: 'Under way', views: ['runMessage'] };
-    pictures.push({ ...named, place: 'channel', rendered });
+    const base = { id: 'run-running', group: RUNS, title: 'In progress', views: ['runMessage'] };
+    samples.push({ ...base, place: 'channel', rendered });
   };
   const run = await stage.work();
-  const named = { group: RUNS, title: 'Succeeded', views: ['runMessage'] };
-  pictures.push({ ...named, id: 'run-succeeded', place: 'channel', rendered: await stage.runCard() });
-  const undone: Run = { ...run, state: 'rolled-back', explanation: because('rk2x9a4 undid it.') };
-  pictures.push(
-    pictureOfMessage(
-      { ...named, id: 'run-rolled-back', title: 'Rolled back', place: 'channel' },
+  const base = { group: RUNS, title: 'Succeeded', views: ['runMessage'] };
+  samples.push({ ...base, id: 'run-succeeded', place: 'channel', rendered: await stage.runCard() });
+  const undone: Run = { ...run, state: 'rolled-back', explanation: textExplanation('rk2x9a4 undid it.') };
+  samples.push(
+    toSample(
+      { ...base, id: 'run-rolled-back', title: 'Rolled back', place: 'channel' },
       runMessage({ run: undone, now: stage.time.clock.nowMs(), actions: [] }),
     ),
   );
-  const accepted: Run = { ...run, state: 'accepted', explanation: because(ACCEPTED) };
-  pictures.push(
-    pictureOfMessage(
-      { ...named, id: 'run-accepted', title: 'Accepted on a person’s word', place: 'channel' },
+  const accepted: Run = { ...run, state: 'accepted', explanation: textExplanation(ACCEPTED) };
+  samples.push(
+    toSample(
+      { ...base, id: 'run-accepted', title: 'Accepted by manual override', place: 'channel' },
       runMessage({ run: accepted, now: stage.time.clock.nowMs(), actions: [] }),
     ),
   );
-  return [...pictures, ...(await records(stage, run))];
+  return [...samples, ...(await records(stage, run))];
 }
 
-async function records(stage: Stage, run: Run): Promise<readonly Picture[]> {
-  const said = await stage.say('ada', 'runs');
+async function records(stage: Stage, run: Run): Promise<readonly CardSample[]> {
+  const messages = await stage.say('ada', 'runs');
   const thread = 'thread-of-the-run';
   return [
-    pictureOf({ id: 'runs', group: RUNS, title: 'The list of runs', views: ['runsMessage'] }, said, hasData('runs')),
-    pictureOf(
-      { id: 'run-detail', group: RUNS, title: 'One run in full', views: ['runDetailMessage'] },
+    pickSample({ id: 'runs', group: RUNS, title: 'Run list', views: ['runsMessage'] }, messages, hasData('runs')),
+    pickSample(
+      { id: 'run-detail', group: RUNS, title: 'Run details', views: ['runDetailMessage'] },
       await stage.say('ada', `runs ${run.id}`, thread),
     ),
-    pictureOf(
-      { id: 'run-text', group: RUNS, title: 'The exact text of every step', views: ['runTextMessage'] },
+    pickSample(
+      { id: 'run-text', group: RUNS, title: 'The script of every step', views: ['runTextMessage'] },
       await stage.say('ada', `runs ${run.id} --text`, thread),
     ),
-    pictureOf(
-      { id: 'run-line', group: RUNS, title: 'Asked for later, in short', views: ['runLineMessage'] },
+    pickSample(
+      { id: 'run-line', group: RUNS, title: 'Summary of a finished run', views: ['runLineMessage'] },
       await stage.say('ben', `wait ${run.id}`),
     ),
-    pictureOf(
-      { id: 'timeline', group: 'Afterwards', title: 'The timeline, compact', views: ['timelineMessage'] },
+    pickSample(
+      { id: 'timeline', group: 'Reports', title: 'The timeline, compact', views: ['timelineMessage'] },
       await stage.say('ada', `timeline ${run.id}`),
     ),
-    pictureOf(
-      { id: 'timeline-file', group: 'Afterwards', title: 'The timeline as a file', views: ['fileMessage'] },
+    pickSample(
+      { id: 'timeline-file', group: 'Reports', title: 'The timeline as a file', views: ['fileMessage'] },
       await stage.say('ada', `timeline ${run.id} --format md`),
     ),
   ];
 }
 
-async function pausedRun(platform: ChatPlatform): Promise<readonly Picture[]> {
+async function pausedRun(platform: ChatPlatform): Promise<readonly CardSample[]> {
   const stage = await approved(platform);
-  stage.fake.mishap('await-patch-consumed', 'm1', { kind: 'exit', code: 7 });
+  stage.fake.injectFault('await-patch-consumed', 'm1', { kind: 'exit', code: 7 });
   const run = await stage.work();
   if (run.state !== 'paused') throw new Error(`the run is ${run.state}`);
-  const named = { group: RUNS, views: ['runMessage'], place: 'channel' } as const;
+  const base = { group: RUNS, views: ['runMessage'], place: 'channel' } as const;
   const rendered = await stage.runCard();
   const entries = await stage.store.listTimeline({ run: run.id });
   const milestone = entries.findLast(({ kind }) => kind === 'run-paused' || kind === 'step-failed') ?? entries.at(-1);
   const detail = await stage.say('ada', `runs ${run.id}`, 'thread-of-the-run');
   return [
-    { ...named, id: 'run-paused', title: 'Paused: a person has to decide', rendered },
-    ...(milestone === undefined ? [] : await entryPictures(stage, milestone.sequence)),
-    pictureOf(
-      { id: 'run-paused-detail', group: RUNS, title: 'A paused run in full', views: ['runDetailMessage'] },
+    { ...base, id: 'run-paused', title: 'Paused for an operator decision', rendered },
+    ...(milestone === undefined ? [] : await entrySamples(stage, milestone.sequence)),
+    pickSample(
+      { id: 'run-paused-detail', group: RUNS, title: 'Details of a paused run', views: ['runDetailMessage'] },
       detail,
     ),
   ];
 }
 
-async function entryPictures(stage: Stage, sequence: number): Promise<readonly Picture[]> {
+async function entrySamples(stage: Stage, sequence: number): Promise<readonly CardSample[]> {
   const entry = await stage.store.findTimelineEntry(sequence);
-  if (entry === null) throw new Error('an entry that is on record is found');
-  const named = { group: RUNS, place: 'thread' } as const;
+  if (entry === null) throw new Error('timeline entry not found');
+  const base = { group: RUNS, place: 'thread' } as const;
   return [
-    pictureOfMessage(
-      { ...named, id: 'milestone', title: 'A milestone in the thread', views: ['milestoneMessage'] },
+    toSample(
+      { ...base, id: 'milestone', title: 'A milestone in the thread', views: ['milestoneMessage'] },
       milestoneMessage(entry),
     ),
-    pictureOfMessage(
-      { ...named, id: 'entry', title: 'The same where there is no card', views: ['entryMessage'] },
+    toSample(
+      { ...base, id: 'entry', title: 'The same milestone without a card', views: ['entryMessage'] },
       entryMessage(entry),
     ),
   ];
 }
 
-/** Runs that ended without having done what was planned. */
-async function shortEnds(platform: ChatPlatform): Promise<readonly Picture[]> {
-  const named = { group: RUNS, views: ['runMessage'], place: 'channel' } as const;
+/** Samples of runs that ended without completing their plan. */
+async function incompleteRuns(platform: ChatPlatform): Promise<readonly CardSample[]> {
+  const base = { group: RUNS, views: ['runMessage'], place: 'channel' } as const;
   const failed = await approved(platform);
-  for (const name of ['m1', 'm2', 'm3']) failed.fake.mishap('hold-refreshes', name, { kind: 'exit', code: 3 });
-  for (const name of ['m1', 'm2', 'm3']) failed.fake.mishap('back-up', name, { kind: 'exit', code: 3 });
+  for (const name of ['m1', 'm2', 'm3']) failed.fake.injectFault('hold-refreshes', name, { kind: 'exit', code: 3 });
+  for (const name of ['m1', 'm2', 'm3']) failed.fake.injectFault('back-up', name, { kind: 'exit', code: 3 });
   await failed.work();
   const stale = await approved(platform);
   stale.fake.member('m2').daemon = 'serving';
@@ -195,8 +199,8 @@ async function shortEnds(platform: ChatPlatform): Promise<readonly Picture[]> {
   await rejected.say('ada', RECOVER);
   await rejected.say('ben', 'reject "not before the backup is done"');
   return [
-    { ...named, id: 'run-failed', title: 'Failed before anything was changed', rendered: await failed.runCard() },
-    { ...named, id: 'run-stale', title: 'The facts changed after the approval', rendered: await stale.runCard() },
-    { ...named, id: 'run-rejected', title: 'Rejected', rendered: await rejected.runCard() },
+    { ...base, id: 'run-failed', title: 'Failed before anything was changed', rendered: await failed.runCard() },
+    { ...base, id: 'run-stale', title: 'The cluster changed after the approval', rendered: await stale.runCard() },
+    { ...base, id: 'run-rejected', title: 'Rejected', rendered: await rejected.runCard() },
   ];
 }

@@ -1,6 +1,6 @@
 /**
- * Pictures of a page's parts through a Chromium that is installed, spoken to by its own protocol over two pipes: nothing is fetched,
- * no port is opened. https://chromedevtools.github.io/devtools-protocol/
+ * Takes screenshots of page elements with a locally installed Chromium. It speaks the DevTools protocol over two pipes,
+ * so nothing is downloaded and no port is opened. https://chromedevtools.github.io/devtools-protocol/
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { accessSync, constants, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -13,7 +13,7 @@ import { asJson, asList, asText, type Json } from '../support/chat-wire.ts';
 const NAMES = ['chromium', 'chromium-browser', 'google-chrome'];
 const ARGUMENTS = ['--headless', '--no-sandbox', '--disable-gpu', '--hide-scrollbars', '--remote-debugging-pipe'];
 
-/** What `CHROME` says, else the first that is found in the search path; null when there is none. */
+/** Returns the executable in `CHROME`, or else the first browser in PATH. Returns null if there is none. */
 export function findChromium(environment: NodeJS.ProcessEnv): string | null {
   const folders = (environment['PATH'] ?? '').split(delimiter).filter((folder) => folder !== '');
   const paths = folders.flatMap((folder) => NAMES.map((name) => join(folder, name)));
@@ -30,41 +30,41 @@ function isExecutable(path: string): boolean {
   }
 }
 
-export interface Shots {
+export interface ScreenshotOptions {
   readonly chromium: string;
-  /** Pages and the folders into which the pictures of their articles go. */
+  /** The pages to capture, each with the output directory for the screenshots of its articles. */
   readonly pages: readonly { readonly page: string; readonly folder: string }[];
-  /** `png` unless said; `webp` is a third of the size. */
+  /** Defaults to `png`. `webp` files are about a third of the size. */
   readonly format?: 'png' | 'webp';
 }
 
-/** Resolves to the number of pictures. */
-export function shoot({ chromium, pages, format = 'png' }: Shots): Promise<number> {
+/** Resolves to the number of screenshots. */
+export function takeScreenshots({ chromium, pages, format = 'png' }: ScreenshotOptions): Promise<number> {
   return withBrowser(chromium, async (send) => {
     let count = 0;
-    for (const { page, folder } of pages) count += await shootPage(send, { page, folder, format });
+    for (const { page, folder } of pages) count += await capturePage(send, { page, folder, format });
     return count;
   });
 }
 
-/** A browser for as long as the work takes. */
+/** Starts a browser, runs `work`, and then shuts the browser down. */
 export async function withBrowser<T>(chromium: string, work: (send: Send) => Promise<T>): Promise<T> {
   const profile = mkdtempSync(join(tmpdir(), 'lockstep-gallery-'));
   const browser = spawn(chromium, [...ARGUMENTS, `--user-data-dir=${profile}`], {
     stdio: ['ignore', 'ignore', 'ignore', 'pipe', 'pipe'],
   });
   try {
-    const send = talkTo(browser);
+    const send = connectDevTools(browser);
     const result = await work(send);
     await send('Browser.close');
     return result;
   } finally {
-    await endOf(browser);
+    await killBrowser(browser);
     rmSync(profile, { recursive: true, force: true });
   }
 }
 
-function endOf(browser: ChildProcess): Promise<void> {
+function killBrowser(browser: ChildProcess): Promise<void> {
   if (browser.exitCode !== null || browser.signalCode !== null || browser.pid === undefined) return Promise.resolve();
   return new Promise((ended) => {
     browser.once('exit', () => ended());
@@ -74,7 +74,7 @@ function endOf(browser: ChildProcess): Promise<void> {
 
 export type Send = (method: string, params?: Json, session?: string) => Promise<Json>;
 
-function talkTo(browser: ChildProcess): Send {
+function connectDevTools(browser: ChildProcess): Send {
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- pipes, as asked for in `stdio`
   const [, , , toBrowser, fromBrowser] = browser.stdio as unknown as [null, null, null, Writable, Readable];
   const waiting = new Map<number, { readonly done: (result: Json) => void; readonly fail: (error: Error) => void }>();
@@ -87,16 +87,16 @@ function talkTo(browser: ChildProcess): Send {
     const parts = (rest + chunk).split('\0');
     rest = parts.pop() ?? '';
     for (const part of parts) {
-      const answer = asJson(JSON.parse(part));
-      const call = waiting.get(Number(answer['id']));
-      waiting.delete(Number(answer['id']));
-      if (answer['error'] !== undefined) call?.fail(new Error(asText(asJson(answer['error'])['message'])));
-      else call?.done(asJson(answer['result']));
+      const response = asJson(JSON.parse(part));
+      const call = waiting.get(Number(response['id']));
+      waiting.delete(Number(response['id']));
+      if (response['error'] !== undefined) call?.fail(new Error(asText(asJson(response['error'])['message'])));
+      else call?.done(asJson(response['result']));
     }
   });
-  toBrowser.on('error', () => failAll('the browser is gone'));
+  toBrowser.on('error', () => failAll('the pipe to the browser failed'));
   browser.on('error', (error) => failAll(error.message));
-  browser.on('exit', () => failAll('the browser ended'));
+  browser.on('exit', () => failAll('the browser exited'));
   let id = 0;
   return (method, params = {}, sessionId) =>
     new Promise((done, fail) => {
@@ -106,19 +106,19 @@ function talkTo(browser: ChildProcess): Send {
     });
 }
 
-/** Waits until the fonts are there, and gives where each article stands. */
+/** Browser-side script that waits for fonts to load and returns the bounding box of each article. */
 const BOXES = `document.fonts.ready.then(() => [...document.querySelectorAll('article')].map((one) => {
   const { x, y, width, height } = one.getBoundingClientRect();
   return { id: one.id, x: x + scrollX, y: y + scrollY, width, height };
 }))`;
 
-async function shootPage(
+async function capturePage(
   send: Send,
-  { page, folder, format }: Shots['pages'][number] & Required<Pick<Shots, 'format'>>,
+  { page, folder, format }: ScreenshotOptions['pages'][number] & Required<Pick<ScreenshotOptions, 'format'>>,
 ): Promise<number> {
   const { session, close } = await openPage(send, page, { width: 1900, height: 1000 });
-  const answer = await evaluate(send, BOXES, session);
-  const boxes = asList(asJson(asJson(answer)['result'])['value']).map(asJson);
+  const response = await evaluate(send, BOXES, session);
+  const boxes = asList(asJson(asJson(response)['result'])['value']).map(asJson);
   for (const { id, ...box } of boxes) {
     const clip = { ...box, scale: 1 };
     const shot = await send('Page.captureScreenshot', { format, clip, captureBeyondViewport: true }, session);
@@ -128,18 +128,20 @@ async function shootPage(
   return boxes.length;
 }
 
-interface Opened {
+interface OpenPage {
   readonly session: string;
   readonly close: () => Promise<void>;
 }
 
-/** A file of this machine in a window of that size; `media` are the settings of a reader, `prefers-color-scheme` and the like. */
+/**
+ * Opens a local file in a window of this size. `media` holds emulated media settings, such as `prefers-color-scheme`.
+ */
 export async function openPage(
   send: Send,
   page: string,
   size: { readonly width: number; readonly height: number },
   media: Json = {},
-): Promise<Opened> {
+): Promise<OpenPage> {
   const url = pathToFileURL(page).href;
   const { targetId } = await send('Target.createTarget', { url: 'about:blank' });
   const { sessionId } = await send('Target.attachToTarget', { targetId, flatten: true });
@@ -147,18 +149,18 @@ export async function openPage(
   await send('Emulation.setDeviceMetricsOverride', { ...size, deviceScaleFactor: 1, mobile: false }, session);
   await send('Emulation.setEmulatedMedia', media, session);
   await send('Page.navigate', { url }, session);
-  await arrival(send, url, session);
+  await waitForLoad(send, url, session);
   return { session, close: async () => void (await send('Target.closeTarget', { targetId })) };
 }
 
-/** Until the page itself is there, whole; while one page takes the place of another a question may fail. */
-async function arrival(send: Send, url: string, session: string): Promise<void> {
+/** Waits until the page has loaded. Evaluation errors are ignored, because they can occur during navigation. */
+async function waitForLoad(send: Send, url: string, session: string): Promise<void> {
   const params = { expression: 'document.readyState + " " + location.href', returnByValue: true };
-  const isThere = async (): Promise<boolean> => {
-    const answer = await send('Runtime.evaluate', params, session).catch(() => ({}));
-    return asJson(asJson(answer)['result'])['value'] === `complete ${url}`;
+  const isLoaded = async (): Promise<boolean> => {
+    const response = await send('Runtime.evaluate', params, session).catch(() => ({}));
+    return asJson(asJson(response)['result'])['value'] === `complete ${url}`;
   };
-  while (!(await isThere())) await new Promise((turn) => setTimeout(turn, 20));
+  while (!(await isLoaded())) await new Promise((turn) => setTimeout(turn, 20));
 }
 
 function evaluate(send: Send, expression: string, session: string): Promise<Json> {

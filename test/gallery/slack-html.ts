@@ -1,43 +1,43 @@
 /**
- * A payload of the Slack adapter → HTML that looks like Slack: `mrkdwn` and blocks as the client shows them, code blocks broken where
- * they are too wide, buttons with what they ask. Reads the JSON alone, as Slack does.
+ * Renders a Slack adapter payload as HTML that resembles Slack: `mrkdwn`, blocks, wrapped code blocks, and buttons with
+ * their prompts. Like Slack, it uses only the JSON payload.
  */
 import { renderMessage } from '../../src/adapters/slack/render.ts';
 import { asJson, asList, asText, type Json } from '../support/chat-wire.ts';
-import { element, escapeHtml, replacePieces } from './html.ts';
-import { nameOf } from './people.ts';
-import type { Picture } from './picture.ts';
+import { element, escapeHtml, replaceMatches } from './html.ts';
+import { findDisplayName } from './people.ts';
+import type { CardSample } from './picture.ts';
 
-const PIECES = /```\n?([\s\S]*?)\n?```|`([^`\n]+)`|<([^<>]+)>|\*([^*\n]+)\*/g;
+const MARKUP = /```\n?([\s\S]*?)\n?```|`([^`\n]+)`|<([^<>]+)>|\*([^*\n]+)\*/g;
 
-export function slackBody(picture: Picture): string {
-  const { message, data } = picture.rendered;
+export function slackBody(sample: CardSample): string {
+  const { message, data } = sample.rendered;
   const { blocks } = renderMessage(message, data);
   return blocks.map((block) => blockHtml(asJson(block))).join('');
 }
 
-/** What a phone's lock screen shows. */
-export function slackSummary(picture: Picture): string {
-  const { message, data } = picture.rendered;
+/** Returns the notification text that a phone's lock screen shows. */
+export function slackSummary(sample: CardSample): string {
+  const { message, data } = sample.rendered;
   return mrkdwnHtml(renderMessage(message, data).text);
 }
 
-/** What the buttons of the card ask before they count; it is not to be seen in the card itself. */
-export function slackQuestions(picture: Picture): readonly string[] {
-  const { message, data } = picture.rendered;
+/** Describes the confirmation or form that each button opens. These are not visible on the card itself. */
+export function listSlackPrompts(sample: CardSample): readonly string[] {
+  const { message, data } = sample.rendered;
   return renderMessage(message, data)
     .blocks.filter(({ type }) => type === 'actions')
     .flatMap(({ elements }) => asList(elements))
     .map(asJson)
-    .flatMap((button) => questionOf(button));
+    .flatMap((button) => formatPrompt(button));
 }
 
-function questionOf(button: Json): readonly string[] {
-  const label = wordsOf(button['text']);
+function formatPrompt(button: Json): readonly string[] {
+  const label = plainTextHtml(button['text']);
   const confirm = asJson(button['confirm']);
   if (button['confirm'] !== undefined) {
     return [
-      `${label} → “${wordsOf(confirm['title'])} ${wordsOf(confirm['text'])}” [${wordsOf(confirm['confirm'])}] [${wordsOf(confirm['deny'])}]`,
+      `${label} → “${plainTextHtml(confirm['title'])} ${plainTextHtml(confirm['text'])}” [${plainTextHtml(confirm['confirm'])}] [${plainTextHtml(confirm['deny'])}]`,
     ];
   }
   if (typeof button['value'] !== 'string') return [];
@@ -45,14 +45,14 @@ function questionOf(button: Json): readonly string[] {
   return [`${label} → a form “${asText(ask['title'])}”: ${asText(ask['label'])}`];
 }
 
-function wordsOf(text: unknown): string {
+function plainTextHtml(text: unknown): string {
   return escapeHtml(asText(asJson(text)['text']));
 }
 
 function blockHtml(block: Json): string {
   switch (block['type']) {
     case 'header':
-      return element('div', 'header', wordsOf(block['text']));
+      return element('div', 'header', plainTextHtml(block['text']));
     case 'section':
       return block['fields'] === undefined
         ? element('div', 'section', textHtml(block['text']))
@@ -76,23 +76,23 @@ function blockHtml(block: Json): string {
           .join(''),
       );
     default:
-      throw new Error(`no picture of a block ${String(block['type'])}`);
+      throw new Error(`cannot render a block of type ${String(block['type'])}`);
   }
 }
 
 function buttonHtml(button: Json): string {
-  return element('span', `button ${asText(button['style'] ?? '')}`.trim(), wordsOf(button['text']));
+  return element('span', `button ${asText(button['style'] ?? '')}`.trim(), plainTextHtml(button['text']));
 }
 
 function textHtml(text: unknown): string {
-  const { type, text: words } = asJson(text);
-  return type === 'mrkdwn' ? mrkdwnHtml(asText(words)) : escapeHtml(asText(words));
+  const { type, text: content } = asJson(text);
+  return type === 'mrkdwn' ? mrkdwnHtml(asText(content)) : escapeHtml(asText(content));
 }
 
 function mrkdwnHtml(text: string): string {
-  return replacePieces(
+  return replaceMatches(
     text,
-    PIECES,
+    MARKUP,
     ([, fence, code, construct, bold]) => {
       if (fence !== undefined) return element('pre', '', fence);
       if (code !== undefined) return element('code', '', code);
@@ -106,7 +106,7 @@ function mrkdwnHtml(text: string): string {
 }
 
 function constructsHtml(text: string): string {
-  return replacePieces(
+  return replaceMatches(
     text,
     /<([^<>]+)>/g,
     ([, inner]) => constructHtml(inner ?? ''),
@@ -115,14 +115,14 @@ function constructsHtml(text: string): string {
 }
 
 function constructHtml(inner: string): string {
-  if (inner.startsWith('@')) return element('span', 'mention', `@${nameOf(inner.slice(1)) ?? inner.slice(1)}`);
+  if (inner.startsWith('@')) return element('span', 'mention', `@${findDisplayName(inner.slice(1)) ?? inner.slice(1)}`);
   const date = /^!date\^(\d+)\^/.exec(inner)?.[1];
   if (date !== undefined) return localTime(Number(date) * 1000);
-  const [url = '', words] = inner.split('|');
-  return element('span', 'link', words ?? url);
+  const [url = '', content] = inner.split('|');
+  return element('span', 'link', content ?? url);
 }
 
-/** `{date_num} {time_secs}` as an English client shows it, in UTC here. */
+/** Formats `{date_num} {time_secs}` as an English Slack client does, in UTC. */
 function localTime(at: number): string {
   const [day = '', time = ''] = new Date(at).toISOString().split('T');
   const hour = Number(time.slice(0, 2));

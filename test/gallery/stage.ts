@@ -1,6 +1,7 @@
 /**
- * Where the pictures come from: the real commands, views and engine over a fake cluster and a store in memory, as one platform's
- * people would use them. Keeps whatever the app hands to a chat; renders nothing.
+ * The source of the card samples: runs the real commands, views and engine against a fake cluster and an in-memory
+ * store, as the users of one platform would. It records every message that the app sends to the chat, without
+ * converting it to a platform payload.
  */
 import { COMMANDS } from '../../commands/index.ts';
 import { createInbound } from '../../src/app/inbound/inbound.ts';
@@ -21,20 +22,20 @@ import type { Address, ChatPort, RenderedMessage } from '../../src/ports/chat.ts
 import type { Store } from '../../src/ports/store.ts';
 import type { Ids } from '../../src/ports/system.ts';
 import { aCluster } from '../support/cluster.ts';
-import { SILENT } from '../support/silent-log.ts';
+import { SILENT_LOG } from '../support/silent-log.ts';
 import { createFakeCluster, type FakeCluster } from '../support/fake-cluster.ts';
 import { deliverCards } from '../support/deliver-cards.ts';
 import { createFakeTime, type FakeTime } from '../support/fake-clock.ts';
-import { createFakeMarkers } from '../support/markers.ts';
+import { createFakeLocks } from '../support/markers.ts';
 import { createMemoryStore } from '../support/memory-store.ts';
 import { RELEASES } from '../support/releases.ts';
-import { overCompiled, withOutputs } from './answers.ts';
-import { peopleOf, type Role } from './people.ts';
+import { withCompiledScripts, withOutputs } from './answers.ts';
+import { getPeople, type Role } from './people.ts';
 
 export type ChatPlatform = Exclude<Platform, 'console'>;
 
-/** What a chat was given, newest state last. */
-export interface Said {
+/** A post or edit that was sent to the chat. */
+export interface SentMessage {
   readonly id: string;
   readonly address: Address;
   readonly rendered: RenderedMessage;
@@ -42,15 +43,15 @@ export interface Said {
 
 export interface StageOptions {
   readonly platform: ChatPlatform;
-  /** What every look sees; without it the fake cluster of three is looked at. */
+  /** The result of every probe. By default, the three-member fake cluster is probed. */
   readonly observation?: ClusterObservation;
   readonly members?: readonly string[];
   readonly approvals?: Partial<ApprovalPolicy>;
   readonly checks?: readonly DoctorCheck[];
   readonly helpNotes?: readonly string[];
-  /** What the store has, and who lays it ready. */
+  /** The updates that the snap store offers, and the stager that downloads them. */
   readonly staging?: Pick<AppDeps, 'offers' | 'stager'>;
-  /** Real counts and names of LXD instead of the tests' short ones. */
+  /** Use LXD's real API extension counts and names instead of the short test data. */
   readonly realReleases?: boolean;
 }
 
@@ -60,15 +61,15 @@ export interface Stage {
   readonly fake: FakeCluster;
   observation: ClusterObservation | null;
   readonly person: (role: Role) => Person;
-  /** Types a line; gives what was said because of it, in order. */
-  say(role: Role, line: string, thread?: string): Promise<readonly Said[]>;
-  note(role: Role, note: ChatNote, thread?: string): Promise<readonly Said[]>;
+  /** Sends a command and returns the resulting messages in order. */
+  say(role: Role, line: string, thread?: string): Promise<readonly SentMessage[]>;
+  note(role: Role, note: ChatNote, thread?: string): Promise<readonly SentMessage[]>;
   home(role: Role): Promise<Message>;
-  /** Approved runs are worked on until they end or pause. */
+  /** Executes the newest run until it ends or pauses. */
   work(): Promise<Run>;
-  /** The card of the newest run as it would be shown at this moment. */
+  /** Renders the current card of the newest run. */
   runCard(): Promise<RenderedMessage>;
-  /** That of its incident. */
+  /** Renders the card of the newest run's incident. */
   incidentCard(): Promise<RenderedMessage>;
   newestRun(): Promise<Run>;
 }
@@ -77,29 +78,29 @@ export function createStage(options: StageOptions): Stage {
   const time = createFakeTime();
   const fake = createFakeCluster(time.clock, 'crash-looping');
   const store = createMemoryStore();
-  const chat = createListener(options.platform);
-  const cluster = clusterOf(options);
+  const chat = createRecordingChat(options.platform);
+  const cluster = buildCluster(options);
   const state: { observation: ClusterObservation | null } = { observation: options.observation ?? null };
   const releases = options.realReleases === true ? releaseTable : RELEASES;
   const prober: AppDeps['prober'] = {
     async probe({ name }, { onMember } = {}) {
-      const seen = { ...(state.observation ?? fake.observe()), cluster: name };
+      const snapshot = { ...(state.observation ?? fake.observe()), cluster: name };
       time.advance(640);
-      for (const member of seen.members) onMember?.(member);
-      return seen;
+      for (const member of snapshot.members) onMember?.(member);
+      return snapshot;
     },
   };
   const runner = createRunner({
     store,
-    transport: withOutputs(overCompiled(fake.transport, store), time),
+    transport: withOutputs(withCompiledScripts(fake.transport, store), time),
     prober,
     catalog: fake.catalogue,
-    leaseClient: createFakeMarkers(time.clock).of('here'),
+    leaseClient: createFakeLocks(time.clock).of('here'),
     releases,
     findCluster: (name) => (name === cluster.name ? cluster : undefined),
     clock: time.clock,
     timers: time.timers,
-    log: SILENT,
+    log: SILENT_LOG,
     codeVersion: '0.1.0',
     failpoints: createFailpoints(),
     checkApprovals: async () => ({ shortfall: null, isBreakGlass: false }),
@@ -114,8 +115,8 @@ export function createStage(options: StageOptions): Stage {
     store,
     clock: time.clock,
     timers: time.timers,
-    ids: gallerysIds(),
-    log: SILENT,
+    ids: createGalleryIds(),
+    log: SILENT_LOG,
     prober,
     runs: {
       begin: (run) => void approved.push(run),
@@ -134,7 +135,7 @@ export function createStage(options: StageOptions): Stage {
   };
   const handle = createInbound(deps, COMMANDS);
   const present = createCardRenderer(deps);
-  const person = (role: Role): Person => peopleOf(options.platform)[role];
+  const person = (role: Role): Person => getPeople(options.platform)[role];
   let deliveries = 0;
   const receive = async (role: Role, body: Parameters<typeof handle>[0]['body'], thread?: string) => {
     const from = chat.said.length;
@@ -161,8 +162,8 @@ export function createStage(options: StageOptions): Stage {
     get observation() {
       return state.observation;
     },
-    set observation(seen) {
-      state.observation = seen;
+    set observation(snapshot) {
+      state.observation = snapshot;
     },
     person,
     say: (role, text, thread) => receive(role, { kind: 'line', text }, thread),
@@ -190,35 +191,39 @@ export function createStage(options: StageOptions): Stage {
   };
 }
 
-function clusterOf({ platform, members, approvals }: StageOptions): ClusterConfig {
-  const { ada, ben, cleo } = peopleOf(platform);
-  const named = (person: Person): string => `${platform}:${person.id}`;
+function buildCluster({ platform, members, approvals }: StageOptions): ClusterConfig {
+  const { ada, ben, cleo } = getPeople(platform);
+  const toPrincipal = (person: Person): string => `${platform}:${person.id}`;
   return {
     ...aCluster({
       ...(members === undefined ? {} : { members }),
-      roles: { viewers: ['*'], operators: [named(ada), named(ben)], approvers: [named(ben), named(cleo)] },
-      approvals: { breakGlass: [named(cleo)], ...approvals },
+      roles: {
+        viewers: ['*'],
+        operators: [toPrincipal(ada), toPrincipal(ben)],
+        approvers: [toPrincipal(ben), toPrincipal(cleo)],
+      },
+      approvals: { breakGlass: [toPrincipal(cleo)], ...approvals },
     }),
     description: 'Customer containers, rack A to C',
   };
 }
 
-function createListener(platform: ChatPlatform): { readonly port: ChatPort; readonly said: Said[] } {
-  const said: Said[] = [];
-  const take = (address: Address, rendered: RenderedMessage, id: string) => {
-    said.push({ id, address, rendered });
+function createRecordingChat(platform: ChatPlatform): { readonly port: ChatPort; readonly said: SentMessage[] } {
+  const sent: SentMessage[] = [];
+  const record = (address: Address, rendered: RenderedMessage, id: string) => {
+    sent.push({ id, address, rendered });
     return Promise.resolve({ kind: 'delivered', externalId: id } as const);
   };
   const port: ChatPort = {
     platform,
-    post: (address, rendered) => take(address, rendered, `post${said.length + 1}`),
-    edit: (address, id, rendered) => take(address, rendered, id),
+    post: (address, rendered) => record(address, rendered, `post${sent.length + 1}`),
+    edit: (address, id, rendered) => record(address, rendered, id),
   };
-  return { port, said };
+  return { port, said: sent };
 }
 
-/** Ids as they look in earnest, the same at every making. */
-function gallerysIds(): Ids {
+/** Generates realistic IDs that are the same on every build of the gallery. */
+function createGalleryIds(): Ids {
   let next = 0;
   const count = (): string => {
     next += 1;

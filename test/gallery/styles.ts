@@ -1,4 +1,6 @@
-/** How the platforms look: their colours, sizes and spacing, by eye; no font, picture or rule is fetched from anywhere. */
+/**
+ * CSS that approximates each platform's colors, sizes and spacing. It loads no external fonts, images or style sheets.
+ */
 const PAGE = `
 *{box-sizing:border-box}
 body{margin:0;font:14px/1.45 system-ui,"Liberation Sans",Arial,sans-serif;background:#e9eaed;color:#222}
@@ -77,6 +79,6 @@ code{font-size:85%;background:#1e1f22;border-radius:4px;padding:1px 3px}
 .link{color:#00a8fc}
 `;
 
-export function styleOf(platform: 'slack' | 'discord'): string {
+export function getStyles(platform: 'slack' | 'discord'): string {
   return PAGE + (platform === 'slack' ? SLACK : DISCORD);
 }

@@ -1,22 +1,22 @@
-/** Pictures of an upgrade: the snap on its way to every member, the plan, the run's card in each of its states. */
+/** Card samples for an upgrade: staging the snap on every member, the plan, and the run card in each state. */
 import { runMessage } from '../../src/chat/views/run.ts';
 import { abortedMessage, stagingInterruptedMessage } from '../../src/chat/views/staging.ts';
 import { requireMemberName } from '../../src/domain/common/ids.ts';
 import type { Run, RunState } from '../../src/domain/run/run.ts';
-import { observationOf, three } from '../support/observation.ts';
-import { aStaging, withStaged } from '../support/staging.ts';
-import { hasData, pictureOf, pictureOfMessage, type Picture } from './picture.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
+import { createFakeStaging, withStaged } from '../support/staging.ts';
+import { hasData, pickSample, toSample, type CardSample } from './picture.ts';
 import { createStage, type ChatPlatform, type Stage } from './stage.ts';
 
 const GROUP = 'Upgrading';
 const UPGRADE = 'upgrade prod --at "tue 02:00" --reason "monthly update"';
 
-export async function upgrading(platform: ChatPlatform): Promise<readonly Picture[]> {
-  const before = observationOf({ members: three({ build: '5.21.2' }) });
+export async function buildUpgradeSamples(platform: ChatPlatform): Promise<readonly CardSample[]> {
+  const before = buildObservation({ members: threeMemberSpecs({ build: '5.21.2' }) });
   const stage: Stage = createStage({
     platform,
     observation: before,
-    staging: aStaging({
+    staging: createFakeStaging({
       build: '5.21.3',
       onStaged: (build) => {
         stage.observation = withStaged(before, build);
@@ -25,41 +25,41 @@ export async function upgrading(platform: ChatPlatform): Promise<readonly Pictur
     }),
   });
   const preview = await stage.say('ada', 'upgrade prod --dry-run');
-  const said = await stage.say('ada', UPGRADE);
+  const messages = await stage.say('ada', UPGRADE);
   const run = await stage.newestRun();
-  const whole = await stage.say('ben', `runs ${run.id}`, 'thread-of-the-run');
+  const detail = await stage.say('ben', `runs ${run.id}`, 'thread-of-the-run');
   return [
-    pictureOf(
+    pickSample(
       { id: 'upgrade-preview', group: GROUP, title: 'Dry run', views: ['previewMessage'] },
       preview,
       hasData('upgrade-preview'),
     ),
-    pictureOf(
-      { id: 'upgrade-staging', group: GROUP, title: 'On its way to every member', views: ['stagingMessage'] },
-      said,
+    pickSample(
+      { id: 'upgrade-staging', group: GROUP, title: 'Staging in progress', views: ['stagingMessage'] },
+      messages,
     ),
-    pictureOf(
-      { id: 'upgrade-staged', group: GROUP, title: 'Ready everywhere', views: ['stagedMessage'] },
-      said,
+    pickSample(
+      { id: 'upgrade-staged', group: GROUP, title: 'Staged on all members', views: ['stagedMessage'] },
+      messages,
       ({ rendered }) => rendered.message.summary.includes('lies ready'),
     ),
-    pictureOf(
-      { id: 'upgrade-plan', group: GROUP, title: 'The plan, for the night', views: ['planMessage'] },
-      said,
+    pickSample(
+      { id: 'upgrade-plan', group: GROUP, title: 'Plan with a scheduled start', views: ['planMessage'] },
+      messages,
       hasData('plan'),
     ),
-    pictureOf({ id: 'upgrade-detail', group: GROUP, title: 'The plan in full', views: ['planDetailMessage'] }, whole),
-    pictureOfMessage(
+    pickSample({ id: 'upgrade-detail', group: GROUP, title: 'Plan details', views: ['planDetailMessage'] }, detail),
+    toSample(
       {
         id: 'upgrade-broken-off',
         group: GROUP,
-        title: 'Broken off',
+        title: 'Staging interrupted',
         views: ['stagingInterruptedMessage'],
         place: 'channel',
       },
       stagingInterruptedMessage('prod'),
     ),
-    pictureOfMessage(
+    toSample(
       {
         id: 'upgrade-staging-aborted',
         group: GROUP,
@@ -74,12 +74,12 @@ export async function upgrading(platform: ChatPlatform): Promise<readonly Pictur
 }
 
 const STATES: readonly (readonly [RunState, string])[] = [
-  ['approved', 'Approved for the night'],
-  ['running', 'Under way'],
+  ['approved', 'Approved and scheduled'],
+  ['running', 'In progress'],
   ['succeeded', 'Succeeded'],
 ];
 
-function runs(stage: Stage, run: Run): readonly Picture[] {
+function runs(stage: Stage, run: Run): readonly CardSample[] {
   const now = stage.time.clock.nowMs();
   const approvals = [{ by: 'slack:U2', describedAs: 'Ben', at: now, decision: 'approve', reason: null }] as const;
   return STATES.map(([state, title]) => {
@@ -91,7 +91,7 @@ function runs(stage: Stage, run: Run): readonly Picture[] {
     });
     const startedAt = state === 'approved' ? null : now;
     const shown: Run = { ...run, state, approvals, steps, startedAt, endedAt: isOver ? now + 64_000 : null };
-    return pictureOfMessage(
+    return toSample(
       { id: `upgrade-${state}`, group: GROUP, title, views: ['runMessage'], place: 'channel' },
       runMessage({ run: shown, now: now + 30_000, actions: [] }),
     );

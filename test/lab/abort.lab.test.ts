@@ -1,6 +1,7 @@
 /**
- * An upgrade that is aborted stays where it is. The channel offers the new build, so a member whose store opened too early would refresh
- * itself. `LOCKSTEP_ABORTS` is the number of aborts during the first installation.
+ * Checks that no member changes its revision after an upgrade is aborted. The channel offers the new build, so a member
+ * whose snap store access was unblocked too early would refresh itself. `LOCKSTEP_ABORTS` sets how often the abort
+ * during the first installation is repeated.
  */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -8,10 +9,10 @@ import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
 import { fetchPair, startLab } from './lab.ts';
 import { cleanUpTest, newDirectory } from './support/cluster.ts';
-import { describeEnd, holdConsole, lastOf } from './support/console.ts';
+import { formatConsoleResult, holdConsole, requireLastData } from './support/console.ts';
 
 const [OLD, NEW] = ['502', '503'];
-/** LXD refreshes a member that is behind within a minute. Only time can show that it does not. */
+/** LXD refreshes an outdated member within a minute, so the test has to wait to show that this does not happen. */
 const OBSERVED_MS = 120_000;
 const AT_FIRST_INSTALL = Number(process.env['LOCKSTEP_ABORTS'] ?? 1);
 
@@ -25,7 +26,10 @@ afterAll(() => lab.down());
 
 const onEach = (command) => Promise.all(lab.members.map(({ name }) => lab.must(name, command)));
 
-/** Sets the flag that `abort` sets. The held console owns the data directory, so no second one can type the command. */
+/**
+ * Sets the abort flag directly in the database. The held console locks the data directory, so a second console cannot
+ * run `abort`.
+ */
 function requestAbort(data) {
   const database = openDatabase(join(data, 'lockstep.db'), { timeout: 5000 });
   database.exec("UPDATE run SET abort_requested_by = 'alice'");
@@ -43,7 +47,7 @@ test.each([
   { stage: '9-install-staged', installed: 3 },
   { stage: '10-await-ready', installed: 3 },
   { stage: '12-tidy-upgrade', installed: 3 },
-])('aborted during $stage, no member changes by itself (case %#)', async ({ stage, installed }) => {
+])('no member refreshes itself after an abort during $stage (case %#)', async ({ stage, installed }) => {
   const data = newDirectory();
   await lab.reset();
   await Promise.all(lab.members.map(({ name }) => lab.offer(name, NEW)));
@@ -54,8 +58,8 @@ test.each([
   );
   requestAbort(data);
   const end = await held.release();
-  const { state, steps } = lastOf(end, 'run');
-  expect(state, describeEnd(end)).toBe('aborted');
+  const { state, steps } = requireLastData(end, 'run');
+  expect(state, formatConsoleResult(end)).toBe('aborted');
   const upgraded = steps
     .filter((step) => step.id.endsWith('install-staged') && step.state === 'done')
     .map(({ member }) => member);
@@ -68,7 +72,8 @@ test.each([
   const stores = await onEach(
     'echo $(snap get system store.access 2>/dev/null) $(systemctl is-active lockstep-store.timer)',
   );
-  // A closed store always has its timer. With all members upgraded, it depends on whether LXD was ready.
+  // A blocked snap store always has its unblock timer. If all members are upgraded, the block depends on whether LXD
+  // was ready.
   const allowed = { 0: ['inactive'], 1: ['offline active'], 2: ['offline active'], 3: ['inactive', 'offline active'] }[
     installed
   ];

@@ -1,10 +1,13 @@
-/** An incident on real daemons through both chat platforms at once, the approval given on the other one than the request. */
+/**
+ * Runs a recovery on real daemons with both chat platforms connected. It is requested on one platform and approved on
+ * the other.
+ */
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { closeAll, type Cleanup } from '../e2e/support/chat-world.ts';
-import { openBoth, recoverAcross } from '../e2e/support/two-platforms.ts';
+import { openBothPlatforms, recoverAcross } from '../e2e/support/two-platforms.ts';
 import { type Lab, startLab } from './lab.ts';
-import { impactOf, livesOf } from './support/cluster.ts';
-import { expectHealed } from './support/healed.ts';
+import { readImpact, readWorkloadPids } from './support/cluster.ts';
+import { expectClusterRecovered } from './support/healed.ts';
 
 let lab: Lab;
 const cleanup: Cleanup = [];
@@ -19,12 +22,15 @@ afterAll(async () => {
   await lab.down();
 });
 
-test.each([['slack'], ['discord']] as const)('asked for on %s, approved on the other platform', async (asked) => {
-  await lab.scenario('downgraded-all');
-  const lives = await livesOf(lab);
-  const both = await openBoth(cleanup, lab.configPath);
-  await recoverAcross(both, asked, 'lab');
-  await expectHealed(lab, 313);
-  expect(await livesOf(lab)).toEqual(lives);
-  expect(await impactOf(lab)).toEqual([]);
-});
+test.each([['slack'], ['discord']] as const)(
+  'completes a recovery that is requested on %s and approved on the other platform',
+  async (platform) => {
+    await lab.scenario('downgraded-all');
+    const pids = await readWorkloadPids(lab);
+    const both = await openBothPlatforms(cleanup, lab.configPath);
+    await recoverAcross(both, platform, 'lab');
+    await expectClusterRecovered(lab, 313);
+    expect(await readWorkloadPids(lab)).toEqual(pids);
+    expect(await readImpact(lab)).toEqual([]);
+  },
+);

@@ -1,41 +1,41 @@
 /**
- * `npm run lab COMMAND`: a real LXD cluster by hand. Owns the words of the command line and what they print; everything else
- * is in lab.ts and scenarios.ts.
+ * `npm run lab COMMAND` manages a real LXD cluster by hand. This file parses the commands and prints their output; the
+ * logic is in lab.ts and scenarios.ts.
  */
 import { attachLab, fetchPair, Lab } from './lab.ts';
 import { isScenarioName, SCENARIO_NAMES } from './scenarios.ts';
-import { defaultPlace } from './shell.ts';
+import { getDefaultSlot } from './shell.ts';
 
-const HELP = `A real LXD cluster on this machine, for trying Lockstep (needs root, Linux, Debian's lxd 5.0.2).
+const HELP = `Run a real LXD cluster on this machine to try Lockstep. Requires root, Linux and Debian's lxd 5.0.2.
 
-  npm run lab up [N]                 N members (3), clustered, on revision 502
-  npm run lab pair                   fetch Debian 13's LXD: the next lab has it beside Debian 12's, as revision 503
-  npm run lab scenario NAME          from a healthy cluster into a named state (without NAME: list them)
-  npm run lab reset                  every member back to where it was after "up"
-  npm run lab show                   what each member says
-  npm run lab sh MEMBER TEXT         run a shell text on a member as root
-  npm run lab rev MEMBER|all REV     put members on a revision by snap refresh (without REV: list them)
-  npm run lab power-cycle MEMBER     cut its power and give it back
-  npm run lab partition|heal MEMBER  pull its network cable, put it back
-  npm run lab impact                 what happened to instances and LXCFS
-  npm run lab ssh-config             a configuration for ssh -F
-  npm run lab clusters-yaml          the configuration for Lockstep
-  npm run lab down                   take it all away
+  npm run lab up [N]                 start a cluster of N members (default: 3) on revision 502
+  npm run lab pair                   download Debian 13's LXD, which the next lab offers as revision 503
+  npm run lab scenario NAME          reset the cluster and apply a scenario (omit NAME to list them)
+  npm run lab reset                  restore every member to its state after "up"
+  npm run lab show                   show the state of each member
+  npm run lab sh MEMBER TEXT         run a shell command on a member as root
+  npm run lab rev MEMBER|all REV     run snap refresh to a revision (omit REV to list them)
+  npm run lab power-cycle MEMBER     power a member off and on
+  npm run lab partition|heal MEMBER  disconnect a member from the network, or reconnect it
+  npm run lab impact                 list events that affected instances or LXCFS
+  npm run lab ssh-config             print a configuration for ssh -F
+  npm run lab clusters-yaml          print the Lockstep configuration
+  npm run lab down                   remove the lab
 
-Place: LOCKSTEP_LAB_DIR, LOCKSTEP_LAB_NET (as 10.77.0), LOCKSTEP_LAB_TAG; two labs must differ in all three.
-Own builds: LOCKSTEP_LAB_BUILDS=DIR at "up", each as DIR/REVISION/lxd and DIR/REVISION/version, its libraries beside them.
+Location: LOCKSTEP_LAB_DIR, LOCKSTEP_LAB_NET (such as 10.77.0), LOCKSTEP_LAB_TAG; two labs must differ in all three.
+Custom builds: set LOCKSTEP_LAB_BUILDS=DIR for "up". Each DIR/REVISION holds the files lxd and version, and the libraries.
 `;
 
 class UsageError extends Error {}
 
-type Command = (words: readonly string[]) => Promise<string>;
+type Command = (args: readonly string[]) => Promise<string>;
 
 const COMMANDS: Readonly<Record<string, Command>> = {
   help: async () => HELP,
   up,
   down: async () => {
-    await new Lab(defaultPlace(), 1).down();
-    return 'the lab is gone';
+    await new Lab(getDefaultSlot(), 1).down();
+    return 'the lab was removed';
   },
   reset: async () => {
     await attach().reset();
@@ -43,49 +43,49 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   },
   pair: async () => {
     await fetchPair();
-    return 'the next lab has revision 503';
+    return 'revision 503 will be available in the next lab';
   },
   scenario,
   show,
   sh: shell,
   rev: revision,
-  'power-cycle': (words) => onMember(words, (lab, member) => lab.powerCycle(member), 'was switched off and on'),
-  partition: (words) => onMember(words, (lab, member) => lab.partition(member), 'is cut off'),
-  heal: (words) => onMember(words, (lab, member) => lab.heal(member), 'is connected again'),
+  'power-cycle': (args) => onMember(args, (lab, member) => lab.powerCycle(member), 'was power-cycled'),
+  partition: (args) => onMember(args, (lab, member) => lab.partition(member), 'is disconnected'),
+  heal: (args) => onMember(args, (lab, member) => lab.heal(member), 'is connected again'),
   impact,
   'ssh-config': async () => sshConfig(attach()),
   'clusters-yaml': async () => attach().clustersYaml.trimEnd(),
 };
 
 function attach(): Lab {
-  return attachLab(defaultPlace());
+  return attachLab(getDefaultSlot());
 }
 
-function requireMember(lab: Lab, word: string | undefined): string {
+function requireMember(lab: Lab, arg: string | undefined): string {
   const names = lab.members.map((member) => member.name);
-  if (word === undefined || !names.includes(word)) {
-    throw new UsageError(`which member? ${names.join(', ')}`);
+  if (arg === undefined || !names.includes(arg)) {
+    throw new UsageError(`specify a member: ${names.join(', ')}`);
   }
-  return word;
+  return arg;
 }
 
 async function onMember(
-  words: readonly string[],
-  act: (lab: Lab, member: string) => Promise<void>,
+  args: readonly string[],
+  action: (lab: Lab, member: string) => Promise<void>,
   done: string,
 ): Promise<string> {
   const lab = attach();
-  const member = requireMember(lab, words[0]);
-  await act(lab, member);
+  const member = requireMember(lab, args[0]);
+  await action(lab, member);
   return `${member} ${done}`;
 }
 
 async function up([count = '3']: readonly string[]): Promise<string> {
   if (!/^[1-7]$/.test(count)) {
-    throw new UsageError(`the number of members is 1 to 7, not ${count}`);
+    throw new UsageError(`the number of members must be 1 to 7, not ${count}`);
   }
   const started = Date.now();
-  const lab = new Lab(defaultPlace(), Number(count));
+  const lab = new Lab(getDefaultSlot(), Number(count));
   await lab.up();
   const hosts = lab.members.map((member) => `${member.name} ${member.host}`).join(', ');
   return `up in ${((Date.now() - started) / 1000).toFixed(1)} s: ${hosts}
@@ -101,32 +101,34 @@ async function scenario([name]: readonly string[]): Promise<string> {
     return SCENARIO_NAMES.join('\n');
   }
   if (!isScenarioName(name)) {
-    throw new UsageError(`no scenario ${name}; there are: ${SCENARIO_NAMES.join(', ')}`);
+    throw new UsageError(`unknown scenario ${name}; available: ${SCENARIO_NAMES.join(', ')}`);
   }
   return `${name}: ${await attach().scenario(name)}`;
 }
 
 async function show(): Promise<string> {
   const lab = attach();
-  const questions = [
+  const commands = [
     'snap list lxd | tail -1',
     "systemctl show -p ActiveState,SubState,NRestarts snap.lxd.daemon.service | tr '\\n' ' '",
     'timeout 3 lxd sql global "SELECT name, schema, api_extensions FROM nodes" 2>&1',
     'timeout 3 lxc cluster list -f csv 2>&1 | cut -c1-160',
     'snap changes 2>/dev/null | grep Doing',
   ];
-  const answers = lab.members.map(async (member) => {
-    const { stdout, stderr } = await lab.sh(member.name, questions.join('; '));
+  const outputs = lab.members.map(async (member) => {
+    const { stdout, stderr } = await lab.sh(member.name, commands.join('; '));
     return `== ${member.name}\n${stdout}${stderr.startsWith('lab:') ? stderr : ''}`;
   });
-  return (await Promise.all(answers)).join('\n').trimEnd();
+  return (await Promise.all(outputs)).join('\n').trimEnd();
 }
 
 async function shell([name, ...text]: readonly string[]): Promise<string> {
   const lab = attach();
   const member = requireMember(lab, name);
   if (text.length === 0) {
-    throw new UsageError(`for an open shell: ssh -F <(npm run --silent lab ssh-config) ${member}`);
+    throw new UsageError(
+      `specify a command, or open an interactive shell with: ssh -F <(npm run --silent lab ssh-config) ${member}`,
+    );
   }
   const result = await lab.sh(member, text.join(' '));
   process.stderr.write(result.stderr);
@@ -134,11 +136,11 @@ async function shell([name, ...text]: readonly string[]): Promise<string> {
   return result.stdout.trimEnd();
 }
 
-async function revision([who, wanted]: readonly string[]): Promise<string> {
+async function revision([target, wanted]: readonly string[]): Promise<string> {
   const lab = attach();
-  const members = who === 'all' ? lab.members.map((member) => member.name) : [requireMember(lab, who)];
+  const members = target === 'all' ? lab.members.map((member) => member.name) : [requireMember(lab, target)];
   if (wanted === undefined || !lab.revisions.includes(wanted)) {
-    throw new UsageError(`which revision? ${lab.revisions.join(', ')}`);
+    throw new UsageError(`specify a revision: ${lab.revisions.join(', ')}`);
   }
   await lab.refresh(members, wanted);
   return `${members.join(', ')}: refreshing to ${wanted}; see: npm run lab show`;
@@ -149,7 +151,7 @@ async function impact(): Promise<string> {
   const events = await Promise.all(
     lab.members.map(async ({ name }) => (await lab.impact(name)).map((event) => `${name} ${event}`)),
   );
-  return events.flat().join('\n') || 'nothing happened to instances or LXCFS';
+  return events.flat().join('\n') || 'instances and LXCFS were not affected';
 }
 
 function sshConfig(lab: Lab): string {
@@ -163,12 +165,12 @@ function sshConfig(lab: Lab): string {
 }
 
 async function main(argv: readonly string[]): Promise<void> {
-  const [word = 'help', ...words] = argv;
-  const command = COMMANDS[word];
+  const [arg = 'help', ...args] = argv;
+  const command = COMMANDS[arg];
   if (command === undefined) {
-    throw new UsageError(`no command ${word}; npm run lab help`);
+    throw new UsageError(`unknown command ${arg}; see: npm run lab help`);
   }
-  console.log(await command(words));
+  console.log(await command(args));
 }
 
 main(process.argv.slice(2)).catch((error: unknown) => {

@@ -1,4 +1,4 @@
-/** The configuration that lets Lockstep work on a lab: the text of its clusters.yaml. */
+/** Renders the clusters.yaml that connects Lockstep to a lab. */
 import type { LabMember } from './machines.ts';
 
 export interface LabAccess {

@@ -1,11 +1,13 @@
-/** The marker of another installation, on real hosts with real sudo: it keeps a repair out, and gives way once its deadline has passed. */
+/**
+ * Checks on real hosts with real sudo that another installation's lock file blocks a recovery until the lock expires.
+ */
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { type Lab, startLab } from './lab.ts';
 import { cleanUpTest, newDirectory } from './support/cluster.ts';
-import { describeEnd, lastOf, runConsole } from './support/console.ts';
-import { expectHealed } from './support/healed.ts';
+import { formatConsoleResult, requireLastData, runConsole } from './support/console.ts';
+import { expectClusterRecovered } from './support/healed.ts';
 
-const MARKER = '/var/snap/lxd/common/lockstep/marker';
+const LOCK_FILE = '/var/snap/lxd/common/lockstep/marker';
 const MEMBERS = ['m1', 'm2', 'm3'];
 
 let lab: Lab;
@@ -20,29 +22,29 @@ afterAll(async () => {
   await lab.down();
 });
 
-async function place(seconds: number): Promise<void> {
+async function writeLockFiles(seconds: number): Promise<void> {
   const line = `"lockstep-marker 1 elsewhere-1 r999999 $(($(date +%s) + ${seconds})) 1000 slack:U01CAROL"`;
   for (const member of MEMBERS) {
-    await lab.sh(member, `umask 077; mkdir -p /var/snap/lxd/common/lockstep; echo ${line} >${MARKER}`);
+    await lab.sh(member, `umask 077; mkdir -p /var/snap/lxd/common/lockstep; echo ${line} >${LOCK_FILE}`);
   }
 }
 
-test('a held cluster is refused by name, and taken over after the deadline', async () => {
+test('refuses a locked cluster and names the owner, then takes over once the lock has expired', async () => {
   await lab.scenario('downgraded-all');
   const data = newDirectory();
-  const say = (as: string, ...commands: readonly string[]): ReturnType<typeof runConsole> =>
+  const runAs = (as: string, ...commands: readonly string[]): ReturnType<typeof runConsole> =>
     runConsole({ config: lab.configPath, data, as, commands });
-  await place(3600);
-  const refused = await say('alice', 'recover lab');
-  expect(lastOf(refused, 'refusal').reasons[0]).toMatchObject({
+  await writeLockFiles(3600);
+  const refused = await runAs('alice', 'recover lab');
+  expect(requireLastData(refused, 'refusal').reasons[0]).toMatchObject({
     code: 'held-elsewhere',
     text: expect.stringContaining('installation elsewhere-1 for its run r999999'),
   });
-  await place(-1);
+  await writeLockFiles(-1);
   await runConsole({ config: lab.configPath, data, as: 'alice', commands: ['recover lab'] });
-  const ended = await say('bob', 'approve');
-  expect(lastOf(ended, 'run'), describeEnd(ended)).toMatchObject({ state: 'succeeded' });
-  await expectHealed(lab, 313);
+  const ended = await runAs('bob', 'approve');
+  expect(requireLastData(ended, 'run'), formatConsoleResult(ended)).toMatchObject({ state: 'succeeded' });
+  await expectClusterRecovered(lab, 313);
   for (const member of MEMBERS) {
     const { stdout } = await lab.sh(member, `ls -A /var/snap/lxd/common/lockstep`);
     expect(stdout).not.toContain('marker');

@@ -2,8 +2,8 @@ import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { Lab, placesInTurn, startLab } from './lab.ts';
-import { rows, serving } from './state.ts';
+import { Lab, candidateSlots, startLab } from './lab.ts';
+import { readNodeRows, isDaemonReady } from './state.ts';
 import { expectNothingLeft } from './support/traces.ts';
 
 let lab: Lab;
@@ -16,13 +16,13 @@ afterAll(async () => {
   await lab.down();
 });
 
-describe('a lab that is up', () => {
-  test('a member sees its own processes only', async () => {
+describe('a running lab', () => {
+  test('a member sees only its own processes', async () => {
     expect(await lab.must('m1', 'pgrep -c -f "^/snap/lxd/current/bin/lx[d] "')).toBe('1');
     expect(await lab.instances('m1')).toEqual(['c1']);
   });
 
-  test('its members can be reached over SSH as ops, with sudo and the known host keys', async () => {
+  test('members are reachable over SSH as ops, with sudo and the known host keys', async () => {
     for (const { host } of lab.members) {
       const ssh = [
         '-F',
@@ -39,7 +39,7 @@ describe('a lab that is up', () => {
     }
   });
 
-  test('`snap stop` of a serving member stops its instances and kills LXCFS, and says so', async () => {
+  test('`snap stop` on an online member stops its instances, kills LXCFS and records both events', async () => {
     await lab.reset();
     await lab.must('m3', 'snap stop lxd');
     expect(await lab.instances('m3')).toEqual([]);
@@ -48,7 +48,7 @@ describe('a lab that is up', () => {
     expect(events).toEqual(expect.arrayContaining(['instances-stopped', 'lxcfs-died']));
   });
 
-  test('SIGTERM ends a serving daemon and touches no instance', async () => {
+  test('SIGTERM stops an online daemon without affecting instances', async () => {
     await lab.reset();
     const lxcfs = await lab.lxcfsAlive('m3');
     await lab.must(
@@ -57,49 +57,51 @@ describe('a lab that is up', () => {
     );
     const inactive = async () =>
       (await lab.sh('m3', 'systemctl is-active snap.lxd.daemon')).stdout.trim() === 'inactive';
-    await lab.waitUntil('the daemon has ended', inactive);
+    await lab.waitUntil('the daemon has stopped', inactive);
     expect(await lab.must('m3', 'cat /var/snap/lxd/common/state')).toBe('shutdown');
     expect(await lab.instances('m3')).toEqual(['c3']);
     expect(await lab.lxcfsAlive('m3')).toBe(lxcfs);
     expect(await lab.impact('m3')).toEqual([]);
   });
 
-  test('a connection to the socket of a stopped daemon starts it', async () => {
+  test('connecting to the socket of a stopped daemon starts it', async () => {
     await lab.reset();
     const before = await lab.must('m3', 'cat /var/snap/lxd/common/lxd.pid');
     await lab.must('m3', `kill -TERM ${before}`);
-    // A daemon on its way out may still answer: only another one proves that the connection started it.
-    await lab.waitUntil('a client has woken another daemon', async () => {
+    // A daemon that is shutting down may still respond. Only a new PID proves that the connection started a daemon.
+    await lab.waitUntil('a connection has started a new daemon', async () => {
       await lab.sh('m3', 'timeout 10 lxc query /1.0');
       const now = (await lab.sh('m3', 'cat /var/snap/lxd/common/lxd.pid')).stdout.trim();
-      return now !== '' && now !== before && (await serving(lab, 'm3'));
+      return now !== '' && now !== before && (await isDaemonReady(lab, 'm3'));
     });
   });
 
-  test('a power cut leaves the disk and loses the processes', async () => {
+  test('a power cut ends the processes and preserves the disk', async () => {
     await lab.reset();
     const before = await lab.must('m2', 'cat /var/snap/lxd/common/lxd/server.crt');
     await lab.powerOff('m2');
     expect((await lab.sh('m2', 'true')).stderr).toContain('switched off');
     await lab.powerOn('m2');
-    await lab.waitUntil('m2 serves again', () => serving(lab, 'm2'));
+    await lab.waitUntil('m2 is online again', () => isDaemonReady(lab, 'm2'));
     expect(await lab.must('m2', 'cat /var/snap/lxd/common/lxd/server.crt')).toBe(before);
   });
 });
 
-// That every scenario reaches its state is shown by status.lab.test.ts, which looks at each of them through the console.
-test('a reset undoes the worst of them', async () => {
+// status.lab.test.ts verifies through the console that every scenario reaches its state.
+test('a reset undoes even a schema change', async () => {
   await lab.scenario('schema-newer');
   await lab.reset();
-  expect(await rows(lab, 'm1')).toEqual(['m1', 'm2', 'm3'].map((name) => ({ name, schema: 60, extensions: 318 })));
+  expect(await readNodeRows(lab, 'm1')).toEqual(
+    ['m1', 'm2', 'm3'].map((name) => ({ name, schema: 60, extensions: 318 })),
+  );
 });
 
-test('two labs side by side: nothing of the second is left after its end, also when the first boots just then', async () => {
+test('removes a second lab completely, even while a member of the first is booting', async () => {
   await expectNothingLeft(await startLab({ members: 1 }), () => lab.powerCycle('m2'));
 });
 
-test('two labs that want the same place at the same moment get one each', async () => {
-  const wanted = [...placesInTurn()];
+test('two labs that request the same slot concurrently get different slots', async () => {
+  const wanted = [...candidateSlots()];
   const start = (suffix) =>
     startLab({ members: 1, places: wanted.map((place) => ({ ...place, dir: `${place.dir}-${suffix}` })) });
   const both = await Promise.all([start('a'), start('b')]);
@@ -111,7 +113,7 @@ test('two labs that want the same place at the same moment get one each', async 
   }
 });
 
-test('clearing what an earlier lab left spares the links of the one that has its place now', async () => {
+test('cleaning up an earlier lab keeps the network links of the lab that now uses its slot', async () => {
   const dir = `${lab.place.dir}-earlier`;
   mkdirSync(dir);
   writeFileSync(`${dir}/members`, 'm1\n');

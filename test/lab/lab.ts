@@ -1,7 +1,8 @@
 /**
- * A real LXD cluster for tests: start it, break it in a named way, look at it, take it away.
- * Owns the life cycle of a lab and where it lives; single members are in machines.ts, named states in scenarios.ts.
- * Needs root and Linux. Everything a lab makes is gone after `down`, also when `up` failed.
+ * A real LXD cluster for tests. This file manages the lab's life cycle and its slot (directory, subnet and link names).
+ * Operations on members are in machines.ts, and scenarios are in scenarios.ts.
+ *
+ * Requires root and Linux. `down` removes everything that the lab created, even if `up` failed.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
@@ -11,78 +12,78 @@ import { renderClustersYaml } from './clusters-yaml.ts';
 import { Machines } from './machines.ts';
 import { reachScenario, type ScenarioName } from './scenarios.ts';
 import { setUpCluster } from './setup.ts';
-import { defaultPlace, type LabPlace, PlaceTaken, requireLabScript } from './shell.ts';
+import { getDefaultSlot, type LabSlot, SlotTakenError, requireLabScript } from './shell.ts';
 
-/** 10.77.10 to 10.77.209. */
-const PLACES = 200;
-let placesOffered = 0;
+/** One slot for each subnet from 10.77.10 to 10.77.209. */
+const SLOT_COUNT = 200;
+let slotsOffered = 0;
 
 export interface LabOptions {
-  /** 1 to 7; 3 unless told. */
+  /** Number of members, from 1 to 7. Defaults to 3. */
   readonly members?: number;
-  /** It lives in the first of these that is free; `placesInTurn` unless told. */
-  readonly places?: Iterable<LabPlace>;
-  /** A directory that is laid over each member's `/usr`, such as that of `fetchRustTools`. */
+  /** Candidate slots, of which the first free one is used. Defaults to `candidateSlots()`. */
+  readonly places?: Iterable<LabSlot>;
+  /** A directory to overlay on each member's `/usr`, such as the one from `fetchRustTools`. */
   readonly tools?: string;
 }
 
 /**
- * Start a lab: when this resolves, every member is ONLINE on revision 502 and refreshes are held. It goes away with this process at
- * the latest, however that ends.
+ * Starts a lab. When this resolves, every member is ONLINE on revision 502 and snap refreshes are held. The lab is
+ * removed at the latest when this process exits, even if it is killed.
  */
 export function startLab(options: LabOptions = {}): Promise<Lab> {
-  return setUpCluster('starting the lab', () => startInFreePlace(options));
+  return setUpCluster('starting the lab', () => startInFreeSlot(options));
 }
 
-async function startInFreePlace(options: LabOptions): Promise<Lab> {
+async function startInFreeSlot(options: LabOptions): Promise<Lab> {
   await sweepLeftovers();
-  for (const place of options.places ?? placesInTurn()) {
-    const lab = new Lab(place, options.members ?? 3);
+  for (const slot of options.places ?? candidateSlots()) {
+    const lab = new Lab(slot, options.members ?? 3);
     try {
       await lab.up({ owner: process.pid, ...(options.tools === undefined ? {} : { tools: options.tools }) });
       return lab;
     } catch (error) {
-      if (!(error instanceof PlaceTaken)) throw error;
+      if (!(error instanceof SlotTakenError)) throw error;
     }
   }
-  throw new Error('every place for a lab is taken; the bridges lk-* say by whom: ip -br address');
+  throw new Error('all lab slots are in use; to see their lk-* bridges, run: ip -br address');
 }
 
-/** Debian 13's LXD, fetched once: a lab that is started afterwards can install it, as revision 503. */
+/** Downloads and caches Debian 13's LXD. Labs that start afterward can install it as revision 503. */
 export async function fetchPair(): Promise<void> {
-  await requireLabScript(defaultPlace(), ['pair']);
+  await requireLabScript(getDefaultSlot(), ['pair']);
 }
 
-/** uutils and sudo-rs as a directory that can be laid over `/usr`, fetched once. */
+/** Downloads and caches uutils and sudo-rs. Returns a directory that can be overlaid on `/usr`. */
 export async function fetchRustTools(): Promise<string> {
-  return (await requireLabScript(defaultPlace(), ['rust'])).trim();
+  return (await requireLabScript(getDefaultSlot(), ['rust'])).trim();
 }
 
-/** A lab that is up already, such as one started by `npm run lab up`. */
-export function attachLab(place: LabPlace): Lab {
-  const file = join(place.dir, 'members');
+/** Attaches to a running lab, such as one started by `npm run lab up`. */
+export function attachLab(slot: LabSlot): Lab {
+  const file = join(slot.dir, 'members');
   if (!existsSync(file)) {
-    throw new Error(`no lab is up in ${place.dir}; start one with: npm run lab up`);
+    throw new Error(`no lab is running in ${slot.dir}; start one with: npm run lab up`);
   }
-  return new Lab(place, readFileSync(file, 'utf8').trim().split('\n').length);
+  return new Lab(slot, readFileSync(file, 'utf8').trim().split('\n').length);
 }
 
 export class Lab extends Machines {
   readonly key: string;
   readonly knownHosts: string;
-  /** The file that `up` writes, for `--config`; and its text. */
+  /** Path of the configuration file that `up` writes, for `--config`. `clustersYaml` is its content. */
   readonly configPath: string;
   readonly clustersYaml: string;
 
-  constructor(place: LabPlace, count: number) {
-    super(place, count);
-    this.key = join(place.dir, 'key');
-    this.knownHosts = join(place.dir, 'known_hosts');
-    this.configPath = join(place.dir, 'clusters.yaml');
+  constructor(slot: LabSlot, count: number) {
+    super(slot, count);
+    this.key = join(slot.dir, 'key');
+    this.knownHosts = join(slot.dir, 'known_hosts');
+    this.configPath = join(slot.dir, 'clusters.yaml');
     this.clustersYaml = renderClustersYaml(this);
   }
 
-  /** With an owner, a process id, the lab is taken down also when that process ends without a word. */
+  /** If `owner` (a PID) is given, the lab is removed when that process exits, even if it does not call `down`. */
   async up({ owner, tools }: { readonly owner?: number; readonly tools?: string } = {}): Promise<void> {
     const env = {
       ...(owner === undefined ? {} : { LOCKSTEP_LAB_OWNER: String(owner) }),
@@ -97,12 +98,12 @@ export class Lab extends Machines {
     await requireLabScript(this.place, ['down']);
   }
 
-  /** Bring every member back to where it was at the end of `up`, whatever has happened since. */
+  /** Restores every member to its state at the end of `up`. */
   reset(): Promise<void> {
     return setUpCluster('resetting the lab', () => this.#restore());
   }
 
-  /** From a healthy cluster into a named state. Resolves with one line of what is true, once it is. */
+  /** Resets the cluster and applies a scenario. Once its state is reached, resolves to a one-line description. */
   scenario(name: ScenarioName): Promise<string> {
     return setUpCluster(`reaching the scenario ${name}`, async () => {
       await this.#restore();
@@ -117,25 +118,27 @@ export class Lab extends Machines {
   }
 }
 
-/** Take down what test runs left behind whose guard was ended too: the name of a chosen place says whose it is. */
+/** Removes labs whose test process and cleanup guard were both killed. The directory name contains the owner's PID. */
 async function sweepLeftovers(): Promise<void> {
-  await requireLabScript(defaultPlace(), ['sweep']);
+  await requireLabScript(getDefaultSlot(), ['sweep']);
   for (const name of readdirSync(tmpdir())) {
-    const [, pid, third] = /^lockstep-lab-(\d+)-(\d+)$/.exec(name) ?? [];
-    if (pid !== undefined && third !== undefined && !existsSync(`/proc/${pid}`)) {
-      await requireLabScript(chosenPlace(name, third), ['down']);
+    const [, pid, octet] = /^lockstep-lab-(\d+)-(\d+)$/.exec(name) ?? [];
+    if (pid !== undefined && octet !== undefined && !existsSync(`/proc/${pid}`)) {
+      await requireLabScript(buildSlot(name, octet), ['down']);
     }
   }
 }
 
-function chosenPlace(name: string, third: number | string): LabPlace {
-  return { dir: join(tmpdir(), name), net: `10.77.${third}`, tag: `t${third}` };
+function buildSlot(name: string, octet: number | string): LabSlot {
+  return { dir: join(tmpdir(), name), net: `10.77.${octet}`, tag: `t${octet}` };
 }
 
-/** All places, from one that differs between processes. Each call goes on where the last one ended. */
-export function* placesInTurn(): Generator<LabPlace> {
-  for (let left = PLACES; left > 0; left -= 1) {
-    const third = 10 + ((process.pid + placesOffered++) % PLACES);
-    yield chosenPlace(`lockstep-lab-${process.pid}-${third}`, third);
+/**
+ * Yields every slot, starting at an offset that depends on the PID. Each call continues where the previous one stopped.
+ */
+export function* candidateSlots(): Generator<LabSlot> {
+  for (let left = SLOT_COUNT; left > 0; left -= 1) {
+    const octet = 10 + ((process.pid + slotsOffered++) % SLOT_COUNT);
+    yield buildSlot(`lockstep-lab-${process.pid}-${octet}`, octet);
   }
 }

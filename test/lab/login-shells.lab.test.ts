@@ -1,6 +1,6 @@
 /**
- * What a look costs on a member, and that it comes through, under every usual login shell: real sshd, real sudo with the rule of
- * `deploy/`, and login files that speak without an end of line. Prints the bytes that sudo writes to the system's log for each look.
+ * Checks that a probe works under every common login shell, with real sshd, real sudo with the rule from `deploy/`, and
+ * startup files that print text without a trailing newline. Also prints how many bytes sudo writes to syslog per probe.
  */
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -18,7 +18,7 @@ import { createMemoryLog, realClock, realTimers } from '../support/ssh/system.ts
 import { createSshWorld, type SshWorld } from '../support/ssh/world.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temporary-directory.ts';
 
-/** Each with the file that it reads also when it runs a single command; dash has none. */
+/** Each shell with the startup file that it reads even for a single command. dash has none. */
 const SHELLS = [
   ['bash', '.bashrc'],
   ['dash', null],
@@ -29,21 +29,21 @@ const SHELLS = [
 ] as const;
 const OWN_USERS = fileURLToPath(new URL('host/own-users.sh', import.meta.url));
 const RULE = readFileSync(new URL('../../deploy/sudoers', import.meta.url), 'utf8');
-/** What an operator reads as "quiet": the issue's own figure. */
-const MOST_BYTES = 300;
+/** Limit for sudo's syslog output per probe, so that monitoring does not flood the log. */
+const MAX_LOG_BYTES = 300;
 
 let world: SshWorld;
-let place: TemporaryDirectory;
+let directory: TemporaryDirectory;
 let sshd: Sshd;
 let transport: Transport;
 
 beforeAll(async () => {
   world = createSshWorld();
-  place = makeTemporaryDirectory('lockstep-shells-');
-  chmodSync(place.path, 0o755);
+  directory = makeTemporaryDirectory('lockstep-shells-');
+  chmodSync(directory.path, 0o755);
   const write = (name: string, text: string, mode: number): void => {
-    mkdirSync(dirname(join(place.path, name)), { recursive: true });
-    writeFileSync(join(place.path, name), text, { mode });
+    mkdirSync(dirname(join(directory.path, name)), { recursive: true });
+    writeFileSync(join(directory.path, name), text, { mode });
   };
   const users = SHELLS.map(([shell], index) => ({ name: `ops-${shell}`, shell, id: 6001 + index }));
   const lines = users.map(({ name, shell, id }) => `${name}:x:${id}:${id}::/home/${shell}:/bin/${shell}\n`);
@@ -58,13 +58,13 @@ beforeAll(async () => {
   write('authorized_keys', `${world.clientKey.publicText}\n`, 0o644);
   write('syslog', '', 0o600);
   for (const [shell, file] of SHELLS) {
-    mkdirSync(join(place.path, 'home', shell), { recursive: true });
+    mkdirSync(join(directory.path, 'home', shell), { recursive: true });
     if (file !== null) write(join('home', shell, file), `printf 'welcome to ${shell}'\n`, 0o644);
   }
   sshd = await startSshd({
     authorizedKeys: [world.clientKey],
-    config: [`AuthorizedKeysFile ${join(place.path, 'authorized_keys')}`],
-    within: ['unshare', '--mount', '--propagation', 'private', 'sh', OWN_USERS, place.path],
+    config: [`AuthorizedKeysFile ${join(directory.path, 'authorized_keys')}`],
+    within: ['unshare', '--mount', '--propagation', 'private', 'sh', OWN_USERS, directory.path],
   });
   world.writeKnownHosts(sshd.knownHostsText());
   transport = createSshTransport({ clock: realClock, timers: realTimers, log: createMemoryLog() });
@@ -73,7 +73,7 @@ beforeAll(async () => {
 afterAll(async () => {
   await transport.close();
   await sshd.close();
-  place.remove();
+  directory.remove();
   world.remove();
 });
 
@@ -82,33 +82,36 @@ function send(shell: string, text: string): Promise<ExecOutcome> {
   return transport.exec(target, { text, timeoutMs: 60_000, maxOutputBytes: 4 * 1024 * 1024 });
 }
 
-/** What sudo and its session sent to the system's log: the texts, without what a container may not set. */
-async function logged(): Promise<string> {
-  // The last message of a session is sent after its command has ended.
+/** Returns the messages that sudo sent to syslog, without the pam_limits warnings that a container causes. */
+async function readSudoLog(): Promise<string> {
+  // The last message of a session is logged after its command has exited.
   await realTimers.sleep(500);
-  const lines = readFileSync(join(place.path, 'syslog'), 'utf8').split('\n');
+  const lines = readFileSync(join(directory.path, 'syslog'), 'utf8').split('\n');
   const texts = lines.map((line) => line.replace(/^<\d+>\w+ +\d+ [\d:]+ sudo: +/, ''));
   return texts.filter((text) => !text.startsWith('pam_limits')).join('\n');
 }
 
-test.each(SHELLS)('a look and a step’s own look come through %s, and sudo logs less than 300 bytes', async (shell) => {
-  const before = (await logged()).length;
-  const outcome = await send(shell, compileProbe({ nonce: 'n1' }));
-  const log = (await logged()).slice(before);
-  console.log(
-    `sudo's log of one look, login shell ${shell}: ${log.length} bytes, ${log.trim().split('\n').length} lines`,
-  );
+test.each(SHELLS)(
+  'a probe and a postcondition check work under %s, and sudo logs fewer than 300 bytes',
+  async (shell) => {
+    const before = (await readSudoLog()).length;
+    const outcome = await send(shell, compileProbe({ nonce: 'n1' }));
+    const log = (await readSudoLog()).slice(before);
+    console.log(
+      `sudo log for one probe, login shell ${shell}: ${log.length} bytes, ${log.trim().split('\n').length} lines`,
+    );
 
-  expect(outcome).toMatchObject({ kind: 'exited', code: 0 });
-  expect('stdout' in outcome && parseFrame(outcome.stdout, 'n1').ok).toBe(true);
-  expect(log).toContain('COMMAND=');
-  expect(log.length).toBeLessThan(MOST_BYTES);
+    expect(outcome).toMatchObject({ kind: 'exited', code: 0 });
+    expect('stdout' in outcome && parseFrame(outcome.stdout, 'n1').ok).toBe(true);
+    expect(log).toContain('COMMAND=');
+    expect(log.length).toBeLessThan(MAX_LOG_BYTES);
 
-  const look = await send(
-    shell,
-    compileStepCheck({ call: { kind: 'back-up', run: requireRunId('r000001'), consistent: true } }),
-  );
-  expect('code' in look && parseStepCheck('back-up', look.stdout, look.code)).toBe('not-done');
-  const ended = await send(shell, `printf '%s' "$(id -u)"; exit 3`);
-  expect(ended).toMatchObject({ kind: 'exited', code: 3, stdout: Buffer.from('0') });
-});
+    const check = await send(
+      shell,
+      compileStepCheck({ call: { kind: 'back-up', run: requireRunId('r000001'), consistent: true } }),
+    );
+    expect('code' in check && parseStepCheck('back-up', check.stdout, check.code)).toBe('not-done');
+    const ended = await send(shell, `printf '%s' "$(id -u)"; exit 3`);
+    expect(ended).toMatchObject({ kind: 'exited', code: 3, stdout: Buffer.from('0') });
+  },
+);

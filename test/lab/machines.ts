@@ -1,14 +1,17 @@
 /**
- * The members of a lab and what can be done to them: run something there, change a revision, cut a cable, take sudo away.
- * Owns no life cycle (lab.ts) and no notion of a scenario (scenarios.ts); what runs on the host is lab.sh.
+ * Operations on the members of a lab, such as running a command, changing the revision, disconnecting the network or
+ * revoking sudo. The life cycle is in lab.ts, scenarios are in scenarios.ts, and the host-side commands are in lab.sh.
  */
 import { readdirSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { type LabPlace, labScript, requireLabScript, type ShellResult } from './shell.ts';
+import { type LabSlot, runLabScript, requireLabScript, type ShellResult } from './shell.ts';
 
-/** What the lab makes of the machine's LXD, and the build that `fetchPair` adds. Others may lie in its store: LOCKSTEP_LAB_BUILDS. */
+/**
+ * The revisions that the lab derives from this machine's LXD, plus the build that `fetchPair` adds. LOCKSTEP_LAB_BUILDS
+ * can add more.
+ */
 export const REVISIONS = {
   '500': { version: '5.0.0-b0287c1', extensions: 306 },
   '501': { version: '5.0.1-9dcf35b', extensions: 313 },
@@ -33,36 +36,36 @@ export interface PendingChange {
 }
 
 export class Machines {
-  readonly place: LabPlace;
+  readonly place: LabSlot;
   readonly members: readonly LabMember[];
-  /** Whether nothing was done to the members since they were last healthy. */
+  /** True if the members have not been touched since the last `up` or reset. */
   protected pristine = false;
 
-  constructor(place: LabPlace, count: number) {
-    this.place = place;
+  constructor(slot: LabSlot, count: number) {
+    this.place = slot;
     this.members = Array.from({ length: count }, (_, i) => ({
       name: `m${i + 1}`,
-      host: `${place.net}.${i + 1}`,
+      host: `${slot.net}.${i + 1}`,
       port: 22,
     }));
   }
 
-  /** Run a shell text on a member as root, with all tools of this machine in its PATH. */
+  /** Runs a shell command on a member as root. All tools of this machine are in its PATH. */
   sh(member: string, command: string): Promise<ShellResult> {
     return this.exec(member, ['sh', '-c', command]);
   }
 
   exec(member: string, argv: readonly string[], input = ''): Promise<ShellResult> {
     this.pristine = false;
-    return labScript(this.place, ['on', member, ...argv], { input });
+    return runLabScript(this.place, ['on', member, ...argv], { input });
   }
 
-  /** As `sh`, for what must not fail. */
+  /** Like `sh`, but throws on a nonzero exit code and returns the trimmed output. */
   async must(member: string, command: string): Promise<string> {
     const result = await this.sh(member, command);
     if (result.code !== 0) {
       throw new Error(
-        `${member}: ${command} ended with ${result.code}: ${result.stderr.trim() || result.stdout.trim()}`,
+        `${member}: ${command} exited with code ${result.code}: ${result.stderr.trim() || result.stdout.trim()}`,
       );
     }
     return result.stdout.trim();
@@ -73,13 +76,13 @@ export class Machines {
     return readdirSync(join(this.place.dir, 'store')).toSorted((a, b) => Number(a) - Number(b));
   }
 
-  /** Put members on a revision by `snap refresh`, side by side, without waiting for the refresh to end. */
+  /** Starts `snap refresh` to a revision on these members in parallel, without waiting for it to finish. */
   async refresh(members: string | readonly string[], revision: string): Promise<void> {
     const names = typeof members === 'string' ? [members] : members;
     await Promise.all(names.map((name) => this.must(name, `snap refresh lxd --revision=${revision} --no-wait`)));
   }
 
-  /** What happened to instances and LXCFS of a member, one event per line; empty when nothing did. */
+  /** Returns the events that affected the member's instances or LXCFS. */
   async impact(member: string): Promise<readonly string[]> {
     const text = await readFile(this.#stateFile(member, 'impact'), 'utf8').catch(() => '');
     return text.split('\n').filter((line) => line !== '');
@@ -89,13 +92,13 @@ export class Machines {
     await Promise.all(this.members.map((member) => rm(this.#stateFile(member.name, 'impact'), { force: true })));
   }
 
-  /** The process that stands for LXCFS, as a pid on the member; null when it is dead. */
+  /** Returns the PID of the fake LXCFS process on the member, or null if it is not running. */
   async lxcfsAlive(member: string): Promise<number | null> {
     const pid = Number(/^lxcfs=(\d+)$/m.exec(await this.must(member, 'labctl status'))?.[1] ?? 0);
     return pid === 0 ? null : pid;
   }
 
-  /** Names of the instances that run on a member. */
+  /** Returns the names of the member's running instances. */
   async instances(member: string): Promise<readonly string[]> {
     const names = /^instances=(.*)$/m.exec(await this.must(member, 'labctl status'))?.[1] ?? '';
     return names.split(' ').filter((name) => name !== '');
@@ -110,7 +113,7 @@ export class Machines {
     await requireLabScript(this.place, ['plug', member]);
   }
 
-  /** Kill the member's init, and with it everything that runs there. Its disk stays. */
+  /** Kills the member's init process and everything that runs under it. The disk is preserved. */
   async powerOff(member: string): Promise<void> {
     this.pristine = false;
     await requireLabScript(this.place, ['power-off', member]);
@@ -125,7 +128,7 @@ export class Machines {
     await this.powerOn(member);
   }
 
-  /** What `date` on the member says, off by so many seconds. LXD itself keeps the true time. */
+  /** Shifts the output of `date` on the member by this many seconds. LXD still sees the real time. */
   async setClockOffset(member: string, seconds: number): Promise<void> {
     await this.must(
       member,
@@ -133,7 +136,7 @@ export class Machines {
     );
   }
 
-  /** Every login command of the member starts so many seconds late; 0 ends it. */
+  /** Delays every SSH command on the member by this many seconds. Pass 0 to remove the delay. */
   async slow(member: string, seconds: number): Promise<void> {
     await this.must(member, seconds > 0 ? `echo ${seconds} > /lab/state/slow` : 'rm -f /lab/state/slow');
   }
@@ -142,7 +145,7 @@ export class Machines {
     await this.must(member, 'rm -f /etc/sudoers.d/ops');
   }
 
-  /** A new host key, while known_hosts keeps the old one. */
+  /** Replaces the member's host key without updating known_hosts. */
   async changeHostKey(member: string): Promise<void> {
     await this.must(
       member,
@@ -150,14 +153,14 @@ export class Machines {
     );
   }
 
-  /** Leave so many KiB free where LXD keeps its database. */
+  /** Fills the file system of LXD's database until only `freeKib` KiB are free. */
   async fillDisk(member: string, freeKib = 512): Promise<void> {
     const fill = `free=$(df --output=avail -k /var/snap | tail -1); [ "$free" -le ${freeKib} ] || fallocate -l $(( (free - ${freeKib}) * 1024 )) /var/snap/filler`;
-    // A daemon that starts takes room for raft segments, also between the two commands.
+    // Retry, because a starting daemon can allocate raft segments between `df` and `fallocate`.
     await this.must(member, `for try in 1 2 3 4 5; do ${fill} && exit; rm -f /var/snap/filler; done; exit 1`);
   }
 
-  /** Enter a change that `snap changes` shows as Doing, until `endPendingChange`. Resolves with its number. */
+  /** Adds a change that `snap changes` shows as Doing until `endPendingChange` is called. Resolves to the change ID. */
   setPendingChange(member: string, change: Partial<PendingChange> = {}): Promise<string> {
     const {
       kind = 'auto-refresh',
@@ -171,17 +174,17 @@ export class Machines {
     await this.must(member, 'labctl pending-end');
   }
 
-  /** Swap the installed revision without touching services, as on a snap that was stopped before its refresh. */
+  /** Swaps the installed revision without touching services, like refreshing a stopped snap. */
   async install(member: string, revision: Revision): Promise<void> {
     await this.must(member, `labctl install ${revision}`);
   }
 
-  /** What the channel offers the member from now on. */
+  /** Sets the revision that the snap channel offers to the member. */
   async offer(member: string, revision: Revision): Promise<void> {
     await this.must(member, `echo ${revision} > /lab/state/channel-head`);
   }
 
-  /** Write LXD's patch file, mode 0600, complete or not at all. Also on a member that is switched off. */
+  /** Writes LXD's patch file atomically with mode 0600. This also works while the member is powered off. */
   async putPatch(member: string, sql: string): Promise<void> {
     const target = `${DATABASE}/patch.global.sql`;
     const text = 'umask 077 && cat > "$1.new" && mv "$1.new" "$1"';
@@ -189,12 +192,12 @@ export class Machines {
     await requireLabScript(this.place, ['disk', member, 'sh', '-c', text, 'sh', target], { input: sql });
   }
 
-  /** Poll until it is true; rejects with what was waited for when the time is over. */
+  /** Polls until `check` returns true. On timeout, rejects with an error that includes `what`. */
   async waitUntil(what: string, check: () => Promise<boolean>, seconds = 120): Promise<void> {
     const end = Date.now() + seconds * 1000;
     while (!(await check())) {
       if (Date.now() > end) {
-        throw new Error(`waited ${seconds} s in vain until ${what}`);
+        throw new Error(`timed out after ${seconds} s waiting until ${what}`);
       }
       await pause(150);
     }

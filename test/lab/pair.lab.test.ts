@@ -1,17 +1,26 @@
 /**
- * Two real, unmodified builds of one series, Debian 12's and Debian 13's LXD: they call themselves by one version and count 318 and 334 API
- * extensions. Each way out of step, from `status` to the proven end; each test goes on where the one before has left the cluster.
+ * Recoveries between two unmodified builds of one LXD series, from Debian 12 and Debian 13. They report the same
+ * version but have 318 and 334 API extensions. Each test covers one kind of version skew, from `status` to the verified
+ * result, and starts from the state that the previous test left.
  */
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import type { Strategy } from '../../src/domain/strategies/index.ts';
 import { fetchPair, type Lab, startLab } from './lab.ts';
 import { REVISIONS, type Revision } from './machines.ts';
-import { changesDone, crashLooping, rows, serving, waiting, waitUntilSettled, withShortStops } from './state.ts';
-import { cleanUpTest, impactOf, livesOf, newDirectory } from './support/cluster.ts';
-import { describeEnd, lastOf, runConsole } from './support/console.ts';
-import { expectHealed, expectInStep } from './support/healed.ts';
+import {
+  changesDone,
+  areCrashLooping,
+  readNodeRows,
+  isDaemonReady,
+  isDaemonWaiting,
+  waitUntilSettled,
+  withShortStops,
+} from './state.ts';
+import { cleanUpTest, readImpact, readWorkloadPids, newDirectory } from './support/cluster.ts';
+import { formatConsoleResult, requireLastData, runConsole } from './support/console.ts';
+import { expectClusterRecovered, expectHealthyStatus } from './support/healed.ts';
 
-const [LOWER, HIGHER] = ['502', '503'] as const satisfies readonly Revision[];
+const [OLDER, NEWER] = ['502', '503'] as const satisfies readonly Revision[];
 const ALL = ['m1', 'm2', 'm3'];
 const BEHIND = 'version is behind';
 
@@ -28,83 +37,83 @@ afterAll(async () => {
   await lab.down();
 });
 
-interface Wanted {
+interface ExpectedRecovery {
   readonly finding: string;
   readonly line?: string;
   readonly strategy: Strategy;
-  /** What all members have in the end. */
+  /** The revision that all members must run at the end. */
   readonly to: Revision;
 }
 
-/** Two people; the word of the run is held against the members themselves. */
-async function recover({ finding, line = '', strategy, to }: Wanted): Promise<void> {
-  const lives = await livesOf(lab);
+/** Requests and approves a recovery, then verifies the reported result on the members. */
+async function recover({ finding, line = '', strategy, to }: ExpectedRecovery): Promise<void> {
+  const pids = await readWorkloadPids(lab);
   const commands = ['status lab', `recover lab ${line}`, '/as bob', 'approve', 'status lab'];
   const ended = await runConsole({ config: lab.configPath, data: newDirectory(), as: 'alice', commands });
   const [first] = ended.lines.flatMap(({ data }) => (data?.kind === 'status' ? [data.findings[0]?.kind] : []));
-  expect(first, describeEnd(ended)).toBe(finding);
-  expect(lastOf(ended, 'run'), describeEnd(ended)).toMatchObject({ strategy, state: 'succeeded' });
+  expect(first, formatConsoleResult(ended)).toBe(finding);
+  expect(requireLastData(ended, 'run'), formatConsoleResult(ended)).toMatchObject({ strategy, state: 'succeeded' });
   const { extensions } = REVISIONS[to];
   if (strategy !== 'sql-live') {
-    expectInStep(ended, extensions);
-    await expectHealed(lab, extensions);
+    expectHealthyStatus(ended, extensions);
+    await expectClusterRecovered(lab, extensions);
   }
-  expect(await livesOf(lab)).toEqual(lives);
-  expect(await impactOf(lab)).toEqual([]);
+  expect(await readWorkloadPids(lab)).toEqual(pids);
+  expect(await readImpact(lab)).toEqual([]);
 }
 
-/** Forward by hand, as whoever upgrades all members side by side. */
+/** Upgrades all members in parallel without Lockstep, as an administrator would. */
 async function upgradeAll(): Promise<void> {
-  await lab.refresh(ALL, HIGHER);
+  await lab.refresh(ALL, NEWER);
   await waitUntilSettled(lab);
 }
 
 async function downgradeAll(): Promise<void> {
-  await withShortStops(lab, ALL, () => lab.refresh(ALL, LOWER));
-  await lab.waitUntil('all crash-loop', () => crashLooping(lab, ALL, BEHIND));
+  await withShortStops(lab, ALL, () => lab.refresh(ALL, OLDER));
+  await lab.waitUntil('all members are crash-looping', () => areCrashLooping(lab, ALL, BEHIND));
   await lab.clearImpact();
 }
 
 async function downgradeLast(): Promise<void> {
-  await lab.refresh('m3', LOWER);
-  await lab.waitUntil('m3 crash-loops', () => crashLooping(lab, ['m3'], BEHIND));
-  await lab.waitUntil('the refresh has ended', () => changesDone(lab, ['m3']));
+  await lab.refresh('m3', OLDER);
+  await lab.waitUntil('m3 crash-loops', () => areCrashLooping(lab, ['m3'], BEHIND));
+  await lab.waitUntil('the refresh has finished', () => changesDone(lab, ['m3']));
 }
 
-test('an upgrade of one member that waits for the others is finished', async () => {
-  await lab.refresh('m1', HIGHER);
-  await lab.waitUntil('m1 waits', () => waiting(lab, 'm1'));
-  await recover({ finding: 'upgrade-waiting', strategy: 'align-revision', to: HIGHER });
+test('completes an upgrade in which one member is waiting for the others', async () => {
+  await lab.refresh('m1', NEWER);
+  await lab.waitUntil('m1 is waiting for the other members', () => isDaemonWaiting(lab, 'm1'));
+  await recover({ finding: 'upgrade-waiting', strategy: 'align-revision', to: NEWER });
 });
 
-test('all downgraded: the counter is corrected in place, though a release of another track has that number', async () => {
+test('patches the count in place after all members were downgraded, although a release of another track has the same count', async () => {
   await downgradeAll();
-  await recover({ finding: 'stale-counter', strategy: 'patch-in-place', to: LOWER });
+  await recover({ finding: 'stale-counter', strategy: 'patch-in-place', to: OLDER });
 });
 
-test('one downgraded: it goes forward again', async () => {
+test('upgrades a single downgraded member again', async () => {
   await upgradeAll();
   await downgradeLast();
-  await recover({ finding: 'mixed-binaries', strategy: 'align-revision', to: HIGHER });
+  await recover({ finding: 'mixed-binaries', strategy: 'align-revision', to: NEWER });
 });
 
-test('one downgraded and patched by hand: green, and healed by two runs', async () => {
+test('fixes the latent skew of a downgraded and manually patched member in two runs', async () => {
   await downgradeLast();
-  await lab.putPatch('m3', `UPDATE nodes SET api_extensions=${REVISIONS[LOWER].extensions};`);
-  await lab.waitUntil('m3 serves', () => serving(lab, 'm3'));
-  await recover({ finding: 'latent-skew', strategy: 'sql-live', to: HIGHER });
-  expect((await rows(lab, 'm1')).map(({ extensions }) => extensions)).toEqual([334, 334, 318]);
-  await recover({ finding: 'mixed-binaries', strategy: 'align-revision', to: HIGHER });
+  await lab.putPatch('m3', `UPDATE nodes SET api_extensions=${REVISIONS[OLDER].extensions};`);
+  await lab.waitUntil('m3 is online', () => isDaemonReady(lab, 'm3'));
+  await recover({ finding: 'latent-skew', strategy: 'sql-live', to: NEWER });
+  expect((await readNodeRows(lab, 'm1')).map(({ extensions }) => extensions)).toEqual([334, 334, 318]);
+  await recover({ finding: 'mixed-binaries', strategy: 'align-revision', to: NEWER });
 });
 
-test('all go lower because a person wants it, in one approved run', async () => {
-  const line = `--strategy planned-downgrade --to ${LOWER}`;
-  await recover({ finding: 'in-step', line, strategy: 'planned-downgrade', to: LOWER });
+test('downgrades all members on request in one approved run', async () => {
+  const line = `--strategy planned-downgrade --to ${OLDER}`;
+  await recover({ finding: 'in-step', line, strategy: 'planned-downgrade', to: OLDER });
 });
 
-test('all downgraded, by the classical runbook', async () => {
+test('recovers with stop-patch-start after all members were downgraded', async () => {
   await upgradeAll();
   await downgradeAll();
   const line = '--strategy stop-patch-start --instances keep';
-  await recover({ finding: 'stale-counter', line, strategy: 'stop-patch-start', to: LOWER });
+  await recover({ finding: 'stale-counter', line, strategy: 'stop-patch-start', to: OLDER });
 });

@@ -1,15 +1,16 @@
 /**
- * Members as Ubuntu 26.04 has them: uutils in the place of GNU's coreutils, sudo-rs in that of sudo, with the rule of `deploy/`. Between them
- * the recoveries send every kind of step; `LOCKSTEP_LAB_RUST=forky` takes newer tools than Debian 13's.
+ * Runs recoveries on members with the tools of Ubuntu 26.04: uutils instead of GNU coreutils, and sudo-rs with the rule
+ * from `deploy/`. Together the recoveries cover every step type. Set `LOCKSTEP_LAB_RUST=forky` to use newer tools than
+ * those of Debian 13.
  */
 import { readFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { fetchRustTools, type Lab, startLab } from './lab.ts';
 import type { ScenarioName } from './scenarios.ts';
-import { healing, setHealing } from './state.ts';
-import { cleanUpTest, impactOf, livesOf, newDirectory } from './support/cluster.ts';
-import { type ConsoleEnd, describeEnd, lastOf, runConsole } from './support/console.ts';
-import { expectHealed, expectInStep } from './support/healed.ts';
+import { readHealingThreshold, setHealing } from './state.ts';
+import { cleanUpTest, readImpact, readWorkloadPids, newDirectory } from './support/cluster.ts';
+import { type ConsoleResult, formatConsoleResult, requireLastData, runConsole } from './support/console.ts';
+import { expectClusterRecovered, expectHealthyStatus } from './support/healed.ts';
 
 const RULE = readFileSync(new URL('../../deploy/sudoers', import.meta.url), 'utf8');
 
@@ -30,15 +31,15 @@ async function begin(scenario: ScenarioName): Promise<void> {
   for (const { name } of lab.members) await lab.exec(name, ['sh', '-c', 'cat > /etc/sudoers.d/ops'], RULE);
 }
 
-function say(...commands: readonly string[]): Promise<ConsoleEnd> {
+function runCommands(...commands: readonly string[]): Promise<ConsoleResult> {
   return runConsole({ config: lab.configPath, data: newDirectory(), as: 'alice', commands });
 }
 
-test('a member has these tools and no others', async () => {
-  const asked = ['stat', 'timeout', 'sudo', 'cp'].map((name) => `${name} --version 2>&1 | head -n 1`).join('; ');
-  const said = (await lab.must('m1', asked)).split('\n');
-  console.log(said.join(', '));
-  expect(said).toEqual([
+test('members use uutils and sudo-rs, and GNU only for cp', async () => {
+  const command = ['stat', 'timeout', 'sudo', 'cp'].map((name) => `${name} --version 2>&1 | head -n 1`).join('; ');
+  const versions = (await lab.must('m1', command)).split('\n');
+  console.log(versions.join(', '));
+  expect(versions).toEqual([
     expect.not.stringContaining('GNU'),
     expect.not.stringContaining('GNU'),
     expect.stringContaining('sudo-rs'),
@@ -46,12 +47,12 @@ test('a member has these tools and no others', async () => {
   ]);
 });
 
-test('the doctor finds nothing, and a look everything', async () => {
+test('doctor reports no problems and the probe is complete', async () => {
   await begin('healthy');
-  const ended = await say('doctor', 'status lab');
-  const failed = lastOf(ended, 'doctor').checks.filter(({ state }) => state !== 'ok');
-  expect(failed, describeEnd(ended)).toEqual([]);
-  expectInStep(ended, 318);
+  const ended = await runCommands('doctor', 'status lab');
+  const failed = requireLastData(ended, 'doctor').checks.filter(({ state }) => state !== 'ok');
+  expect(failed, formatConsoleResult(ended)).toEqual([]);
+  expectHealthyStatus(ended, 318);
 });
 
 test.each([
@@ -63,19 +64,19 @@ test.each([
   },
   { scenario: 'stale-while-serving', line: '', strategy: 'sql-live' },
   { scenario: 'upgraded', line: '--strategy planned-downgrade --to 5.0.1', strategy: 'planned-downgrade' },
-  // A change of snapd hangs on the member that goes back.
+  // In this scenario, a snapd change is stuck on the member that is rolled back.
   { scenario: 'upgrade-waiting', line: '--strategy align-revision --to 5.0.1', strategy: 'align-revision' },
-] as const)('$scenario: brought back in step by $strategy, and no instance notices', async (wanted) => {
-  const { scenario, line, strategy } = wanted;
+] as const)('$scenario: $strategy restores the cluster without affecting instances', async (testCase) => {
+  const { scenario, line, strategy } = testCase;
   await begin(scenario);
   const heals = strategy === 'sql-live';
   if (heals) await setHealing(lab, 'm1', 300);
-  const lives = await livesOf(lab);
-  const ended = await say(`recover lab ${line}`, '/as bob', 'approve', 'status lab');
-  expect(lastOf(ended, 'run'), describeEnd(ended)).toMatchObject({ strategy, state: 'succeeded' });
-  expectInStep(ended, 313);
-  await expectHealed(lab, 313);
-  expect(await livesOf(lab)).toEqual(lives);
-  expect((await impactOf(lab)).filter((event) => !event.startsWith('m1 daemon-killed'))).toEqual([]);
-  expect(await healing(lab, 'm1')).toBe(heals ? '300' : '');
+  const pids = await readWorkloadPids(lab);
+  const ended = await runCommands(`recover lab ${line}`, '/as bob', 'approve', 'status lab');
+  expect(requireLastData(ended, 'run'), formatConsoleResult(ended)).toMatchObject({ strategy, state: 'succeeded' });
+  expectHealthyStatus(ended, 313);
+  await expectClusterRecovered(lab, 313);
+  expect(await readWorkloadPids(lab)).toEqual(pids);
+  expect((await readImpact(lab)).filter((event) => !event.startsWith('m1 daemon-killed'))).toEqual([]);
+  expect(await readHealingThreshold(lab, 'm1')).toBe(heals ? '300' : '');
 });

@@ -1,6 +1,6 @@
-/** The lab's only retry. It covers bringing a cluster into a state, never Lockstep and never an assertion. */
+/** The lab's only retry. It applies to cluster setup, never to Lockstep or to an assertion. */
 
-/** The lab could not be set up. This says nothing about Lockstep. */
+/** The lab could not be set up, so Lockstep was not tested. */
 export class InfrastructureFailure extends Error {
   override readonly name = 'InfrastructureFailure';
 }

@@ -1,6 +1,6 @@
 /**
- * The way from TypeScript to lab.sh: child processes by argument vectors, never through a shell string of ours.
- * Owns the lab's environment variables; knows nothing of members or scenarios.
+ * Runs lab.sh from TypeScript. Arguments are passed as an array, never as a shell string. This file also sets the lab's
+ * environment variables.
  */
 import { execFile } from 'node:child_process';
 import { tmpdir } from 'node:os';
@@ -10,17 +10,17 @@ import { fileURLToPath } from 'node:url';
 const SCRIPT = fileURLToPath(new URL('lab.sh', import.meta.url));
 const MAX_OUTPUT = 16 * 1024 * 1024;
 /** The exit code of `place_taken` in host/common.sh. */
-const PLACE_TAKEN = 75;
+const SLOT_TAKEN_EXIT_CODE = 75;
 
-/** The bridge or the addresses of a place are somebody else's. */
-export class PlaceTaken extends Error {}
+/** The slot's bridge or addresses are already in use. */
+export class SlotTakenError extends Error {}
 
-/** Where a lab lives and what its links and addresses are called. Two labs must differ in all three. */
-export interface LabPlace {
+/** A lab's directory, subnet and link name tag. Two labs must differ in all three. */
+export interface LabSlot {
   readonly dir: string;
-  /** The first three bytes of the /24 that the members live in, such as `10.77.0`. */
+  /** The first three octets of the members' /24 subnet, such as `10.77.0`. */
   readonly net: string;
-  /** At most 8 characters, part of the name of every link. */
+  /** Part of the name of every network link. At most 8 characters. */
   readonly tag: string;
 }
 
@@ -30,8 +30,8 @@ export interface ShellResult {
   readonly stderr: string;
 }
 
-/** The place that the environment names, or the one that lab.sh takes by itself. */
-export function defaultPlace(): LabPlace {
+/** Returns the slot that the environment variables specify, with the same defaults as lab.sh. */
+export function getDefaultSlot(): LabSlot {
   return {
     dir: process.env['LOCKSTEP_LAB_DIR'] ?? join(tmpdir(), 'lockstep-lab'),
     net: process.env['LOCKSTEP_LAB_NET'] ?? '10.77.0',
@@ -45,18 +45,18 @@ export interface ScriptOptions {
   readonly env?: Readonly<Record<string, string>>;
 }
 
-/** Run lab.sh with these arguments. Resolves for every exit code; rejects only if it could not be run at all. */
-export function labScript(
-  place: LabPlace,
+/** Runs lab.sh with these arguments. Resolves for any exit code, and rejects only if the script could not be run. */
+export function runLabScript(
+  slot: LabSlot,
   args: readonly string[],
-  { input = '', env: more = {} }: ScriptOptions = {},
+  { input = '', env: extraEnv = {} }: ScriptOptions = {},
 ): Promise<ShellResult> {
   const env = {
     ...process.env,
-    ...more,
-    LOCKSTEP_LAB_DIR: place.dir,
-    LOCKSTEP_LAB_NET: place.net,
-    LOCKSTEP_LAB_TAG: place.tag,
+    ...extraEnv,
+    LOCKSTEP_LAB_DIR: slot.dir,
+    LOCKSTEP_LAB_NET: slot.net,
+    LOCKSTEP_LAB_TAG: slot.tag,
   };
   return new Promise((resolve, reject) => {
     const child = execFile('bash', [SCRIPT, ...args], { env, maxBuffer: MAX_OUTPUT }, (error, stdout, stderr) => {
@@ -66,21 +66,21 @@ export function labScript(
       }
       resolve({ code: typeof error?.code === 'number' ? error.code : 0, stdout, stderr });
     });
-    child.stdin?.on('error', () => undefined); // a script that reads no input may be gone before it is written
+    child.stdin?.on('error', () => undefined); // the script may exit before its input is written
     child.stdin?.end(input);
   });
 }
 
-/** As `labScript`, but a failure of the script is an error that carries what it said. */
+/** Like `runLabScript`, but throws an error with the script's output if it fails. */
 export async function requireLabScript(
-  place: LabPlace,
+  slot: LabSlot,
   args: readonly string[],
   options: ScriptOptions = {},
 ): Promise<string> {
-  const result = await labScript(place, args, options);
+  const result = await runLabScript(slot, args, options);
   if (result.code !== 0) {
-    const said = `lab.sh ${args.join(' ')} ended with ${result.code}: ${result.stderr.trim() || result.stdout.trim()}`;
-    throw result.code === PLACE_TAKEN ? new PlaceTaken(said) : new Error(said);
+    const message = `lab.sh ${args.join(' ')} exited with code ${result.code}: ${result.stderr.trim() || result.stdout.trim()}`;
+    throw result.code === SLOT_TAKEN_EXIT_CODE ? new SlotTakenError(message) : new Error(message);
   }
   return result.stdout;
 }

@@ -1,4 +1,4 @@
-/** What a lab's members are doing, read on the members themselves; and the way of a whole cluster onto an older revision. */
+/** Helpers that read the state of lab members directly, and that change it to set up scenarios. */
 import { z } from 'zod';
 import { type Machines, REVISIONS, type Revision } from './machines.ts';
 
@@ -15,36 +15,36 @@ const SQL_ANSWER = z.object({
 });
 const READY = 'curl -s -m 3 --unix-socket /var/snap/lxd/common/lxd/unix.socket http://lxd/internal/ready';
 
-async function every(names: readonly string[], holds: (name: string) => Promise<boolean>): Promise<boolean> {
-  return (await Promise.all(names.map((name) => holds(name)))).every(Boolean);
+async function every(names: readonly string[], predicate: (name: string) => Promise<boolean>): Promise<boolean> {
+  return (await Promise.all(names.map((name) => predicate(name)))).every(Boolean);
 }
 
-/** Whether the daemon runs and says that it is ready. Asks only a running daemon, so that it starts none. */
-export async function serving(lab: Machines, name: string): Promise<boolean> {
+/** Returns true if the daemon is running and ready. It queries only a running daemon, to avoid socket activation. */
+export async function isDaemonReady(lab: Machines, name: string): Promise<boolean> {
   const { stdout } = await lab.sh(name, `systemctl is-active -q snap.lxd.daemon.service && ${READY}`);
   return stdout.includes('"status_code":200');
 }
 
-export function allServing(lab: Machines, names: readonly string[]): Promise<boolean> {
-  return every(names, (name) => serving(lab, name));
+export function allDaemonsReady(lab: Machines, names: readonly string[]): Promise<boolean> {
+  return every(names, (name) => isDaemonReady(lab, name));
 }
 
-/** Whether each of these restarts over and over for this reason. */
-export function crashLooping(lab: Machines, names: readonly string[], reason: string): Promise<boolean> {
+/** Returns true if each of these members has restarted LXD and logged `reason`. */
+export function areCrashLooping(lab: Machines, names: readonly string[], reason: string): Promise<boolean> {
   return every(names, async (name) => {
     const { stdout } = await lab.sh(name, 'systemctl show -p NRestarts --value snap.lxd.daemon.service');
-    return Number(stdout) >= 1 && (await journalSays(lab, name, reason));
+    return Number(stdout) >= 1 && (await journalContains(lab, name, reason));
   });
 }
 
-export async function journalSays(lab: Machines, name: string, text: string): Promise<boolean> {
+export async function journalContains(lab: Machines, name: string, text: string): Promise<boolean> {
   const { stdout } = await lab.exec(name, ['journalctl', '--no-pager', '-o', 'cat', '-u', 'snap.lxd.daemon']);
   return stdout.includes(text);
 }
 
-/** Whether the daemon answers on its socket and waits for other members. */
-export async function waiting(lab: Machines, name: string): Promise<boolean> {
-  return !(await serving(lab, name)) && (await journalSays(lab, name, 'Wait for other cluster'));
+/** Returns true if the daemon is not ready and has logged that it is waiting for other members. */
+export async function isDaemonWaiting(lab: Machines, name: string): Promise<boolean> {
+  return !(await isDaemonReady(lab, name)) && (await journalContains(lab, name, 'Wait for other cluster'));
 }
 
 export function changesDone(lab: Machines, names: readonly string[]): Promise<boolean> {
@@ -52,23 +52,31 @@ export function changesDone(lab: Machines, names: readonly string[]): Promise<bo
 }
 
 /**
- * A refresh hangs while its daemon waits, unless that daemon failed once for want of a leader before it began to wait: whoever then
- * asks snapd to start it hangs instead.
+ * Returns true if a snapd change is stuck on the member. A refresh normally hangs while its daemon waits, but not if
+ * the daemon first failed for lack of a leader. In that case this requests `snap start`, which hangs instead, and
+ * returns false so that the caller polls again.
  */
-export async function hangs(lab: Machines, name: string): Promise<boolean> {
+export async function ensureStuckChange(lab: Machines, name: string): Promise<boolean> {
   if (!(await changesDone(lab, [name]))) return true;
   await lab.must(name, 'snap start lxd --no-wait');
   return false;
 }
 
-/** Whether one member shows these members in this state. */
-export async function lxcList(lab: Machines, from: string, names: readonly string[], state: string): Promise<boolean> {
+/** Returns true if `lxc cluster list` on `from` shows all of these members in this state. */
+export async function areListedAs(
+  lab: Machines,
+  from: string,
+  names: readonly string[],
+  state: string,
+): Promise<boolean> {
   const { stdout } = await lab.sh(from, 'timeout 5 lxc cluster list -f csv');
   const lines = stdout.split('\n');
   return names.every((name) => lines.some((line) => line.startsWith(`${name},`) && line.includes(`,${state},`)));
 }
 
-/** Waits for a new heartbeat of each of these members: ONLINE alone may rest on one from before a restart. */
+/**
+ * Waits for a new heartbeat from each of these members. ONLINE alone may be based on a heartbeat from before a restart.
+ */
 export async function waitForHeartbeats(lab: Machines, names: readonly string[]): Promise<void> {
   const [from = 'm1'] = names;
   // The members' daemons share this machine's clock.
@@ -79,16 +87,16 @@ export async function waitForHeartbeats(lab: Machines, names: readonly string[])
   );
 }
 
-/** Waits until snapd is idle and every member serves and has a new heartbeat, as read on the members themselves. */
+/** Waits until snapd is idle and every member is online and has a new heartbeat, as read on the members. */
 export async function waitUntilSettled(lab: Machines): Promise<void> {
   const names = lab.members.map(({ name }) => name);
-  await lab.waitUntil('the refreshes have ended', () => changesDone(lab, names));
-  await lab.waitUntil('all serve', () => allServing(lab, names));
+  await lab.waitUntil('the refreshes have finished', () => changesDone(lab, names));
+  await lab.waitUntil('all members are online', () => allDaemonsReady(lab, names));
   await waitForHeartbeats(lab, names);
 }
 
-/** The nodes table as a member with a leader has it. */
-export async function rows(lab: Machines, from: string): Promise<readonly NodeRow[]> {
+/** Reads the nodes table through a member that can reach the leader. */
+export async function readNodeRows(lab: Machines, from: string): Promise<readonly NodeRow[]> {
   const query = JSON.stringify({
     database: 'global',
     query: 'SELECT name, schema, api_extensions FROM nodes ORDER BY id',
@@ -109,27 +117,35 @@ export async function rows(lab: Machines, from: string): Promise<readonly NodeRo
   return answer.metadata.Results[0].rows.map(([name, schema, extensions]) => ({ name, schema, extensions }));
 }
 
-/** Bring the whole cluster onto an older revision in good order: rows and binaries agree afterwards. */
-export async function intoRevision(lab: Machines, names: readonly string[], revision: Revision): Promise<void> {
+/** Downgrades the whole cluster cleanly, so that the recorded API extension counts match the binaries. */
+export async function downgradeCleanly(lab: Machines, names: readonly string[], revision: Revision): Promise<void> {
   await Promise.all(names.map((name) => lab.install(name, revision)));
   await Promise.all(names.map((name) => lab.powerOff(name)));
   await Promise.all(
     names.map((name) => lab.putPatch(name, `UPDATE nodes SET api_extensions=${REVISIONS[revision].extensions};`)),
   );
   await Promise.all(names.map((name) => lab.powerOn(name)));
-  await lab.waitUntil(`all members serve on ${revision}`, () => allServing(lab, names));
-  await lab.waitUntil('all are ONLINE', () => lxcList(lab, names[0] ?? 'm1', names, 'ONLINE'));
-  await lab.waitUntil('their instances run again', () => everyInstanceRuns(lab, names));
+  await lab.waitUntil(`all members are online on ${revision}`, () => allDaemonsReady(lab, names));
+  await lab.waitUntil('all are ONLINE', () => areListedAs(lab, names[0] ?? 'm1', names, 'ONLINE'));
+  await lab.waitUntil('all instances are running again', () => everyInstanceRuns(lab, names));
 }
 
-/** Who died is heard of no more; only after a minute of that does anybody take it for dead. */
-export async function dies(lab: Machines, name: string, from: string): Promise<() => Promise<void>> {
+/**
+ * Powers off a member. Returns a function that waits until it has been silent for over a minute, after which it counts
+ * as dead.
+ */
+export async function killMember(lab: Machines, name: string, from: string): Promise<() => Promise<void>> {
   await lab.powerOff(name);
   const until = Number(await lab.must(from, 'date +%s')) + 65;
-  return () => lab.waitUntil(`${name} is silent`, async () => Number(await lab.must(from, 'date +%s')) > until, 90);
+  return () =>
+    lab.waitUntil(
+      `${name} has been silent for over a minute`,
+      async () => Number(await lab.must(from, 'date +%s')) > until,
+      90,
+    );
 }
 
-/** LXD starts what ran before only once it serves, a moment later: who looks before that sees too few. */
+/** LXD restarts instances shortly after it comes online, so an earlier check would see too few. */
 function everyInstanceRuns(lab: Machines, names: readonly string[]): Promise<boolean> {
   return every(names, async (name) => {
     const wanted = (await lab.must(name, 'cat /lab/state/instances')).split(/\s+/).filter(Boolean);
@@ -139,8 +155,8 @@ function everyInstanceRuns(lab: Machines, names: readonly string[]): Promise<boo
 }
 
 /**
- * Do something that stops daemons, with short patience: the last ones of a cluster to stop have no leader any more and hang
- * until they are killed, which is real but only slow here.
+ * Runs `work` with a short daemon stop timeout. The last daemons of a cluster to stop have no leader and hang until
+ * they are killed, which is realistic but slows down the tests.
  */
 export async function withShortStops(
   lab: Machines,
@@ -150,27 +166,27 @@ export async function withShortStops(
   const before = await lab.must(names[0] ?? 'm1', 'cat /lab/state/stop-seconds');
   await Promise.all(names.map((name) => lab.must(name, 'echo 3 > /lab/state/stop-seconds')));
   await work();
-  await lab.waitUntil('snapd has nothing to do', () => changesDone(lab, names));
+  await lab.waitUntil('snapd is idle', () => changesDone(lab, names));
   await Promise.all(names.map((name) => lab.must(name, `echo ${before} > /lab/state/stop-seconds`)));
 }
 
-/** `snap stop` on these, side by side; afterwards each looks as if it had ended in good order. */
+/** Runs `snap stop` on these members in parallel, then resets their state to that of a clean shutdown. */
 export async function stopSnaps(lab: Machines, names: readonly string[]): Promise<void> {
   await withShortStops(lab, names, async () => {
     await Promise.all(names.map((name) => lab.must(name, 'snap stop lxd')));
   });
-  const tidy =
+  const cleanUp =
     'systemctl reset-failed snap.lxd.daemon.service && labctl instances-stop && echo shutdown > /var/snap/lxd/common/state';
-  await Promise.all(names.map((name) => lab.must(name, `${tidy} && ! pgrep -f '^/snap/lxd/current/bin/lx[d] '`)));
+  await Promise.all(names.map((name) => lab.must(name, `${cleanUp} && ! pgrep -f '^/snap/lxd/current/bin/lx[d] '`)));
 }
 
-/** `cluster.healing_threshold` in the live database, as text; empty where it is not set. */
-export async function healing(lab: Machines, from: string): Promise<string> {
+/** Reads `cluster.healing_threshold` from the live database. Returns an empty string if it is not set. */
+export async function readHealingThreshold(lab: Machines, from: string): Promise<string> {
   const query = `SELECT 'is=' || value FROM config WHERE key='cluster.healing_threshold'`;
   return /is=(\d+)/.exec(await lab.must(from, `timeout 10 lxd sql global "${query}"`))?.[1] ?? '';
 }
 
-/** By SQL: the lab's release does not take the key through its API. */
+/** Sets `cluster.healing_threshold` with SQL, because the lab's LXD release rejects the key in its API. */
 export async function setHealing(lab: Machines, from: string, seconds: number): Promise<void> {
   const sql = `INSERT OR REPLACE INTO config (key, value) VALUES ('cluster.healing_threshold', '${seconds}')`;
   await lab.must(from, `timeout 10 lxd sql global "${sql}"`);

@@ -1,6 +1,7 @@
 /**
- * The watch on real daemons: a member is taken back by a refresh while a console watches with a short period. One incident,
- * with the right finding; and when the member is back, it is resolved without anybody's word.
+ * Tests monitoring on real daemons. A member is downgraded while a console monitors the cluster at a short interval.
+ * This must open one incident with the right finding, which is resolved automatically when the member is upgraded
+ * again.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -20,8 +21,8 @@ const PERIOD_MS = 10_000;
 let lab: Lab;
 let child: ChildProcess | null = null;
 let data = '';
-const said: Data[] = [];
-/** All messages, as they are. */
+const payloads: Data[] = [];
+/** Every message that the console printed, as JSON text. */
 const posts: string[] = [];
 
 beforeAll(async () => {
@@ -38,7 +39,7 @@ afterAll(async () => {
   await lab.down();
 });
 
-/** A console whose standard input stays open: it watches for as long. */
+/** Starts a console with standard input left open. It monitors the cluster until its input is closed. */
 function open(config: string): ChildProcess {
   data = newDirectory();
   const args = [CLI, 'console', '--json', '--config', config, '--data', data, '--as', 'alice'];
@@ -46,15 +47,16 @@ function open(config: string): ChildProcess {
   createInterface({ input: started.stdout }).on('line', (text) => {
     const line = LINE_SCHEMA.parse(JSON.parse(text));
     posts.push(JSON.stringify(line.message));
-    if (line.data !== null) said.push(line.data);
+    if (line.data !== null) payloads.push(line.data);
   });
   return started;
 }
 
 async function ask<K extends Data['kind']>(line: string, kind: K): Promise<DataOf<K>> {
-  const from = said.length;
+  const from = payloads.length;
   child?.stdin?.write(`${line}\n`);
-  const answers = (): readonly DataOf<K>[] => said.slice(from).filter((each): each is DataOf<K> => each.kind === kind);
+  const answers = (): readonly DataOf<K>[] =>
+    payloads.slice(from).filter((each): each is DataOf<K> => each.kind === kind);
   await lab.waitUntil(`${line} is answered`, async () => answers().length > 0);
   return answers()[0]!;
 }
@@ -63,25 +65,25 @@ async function incidents(): Promise<DataOf<'incidents'>['incidents']> {
   return (await ask('incident list', 'incidents')).incidents;
 }
 
-/** The files of its timeline say what the thread says, of each entry that the thread had. */
-async function sameInEveryFile(incident: string, entries: DataOf<'timeline'>['entries']): Promise<void> {
+/** Asserts that every export format contains these timeline entries with the same time and text. */
+async function expectSameInAllExports(incident: string, entries: DataOf<'timeline'>['entries']): Promise<void> {
   for (const format of TEXT_FORMATS) {
     await ask(`timeline ${incident} --format ${format}`, 'timeline');
     const files = readdirSync(join(data, 'exports')).filter((name) => name.endsWith(`.${format}`));
     const read = READERS[format](readFileSync(join(data, 'exports', files.toSorted().at(-1)!), 'utf8'));
-    const known = read.filter(({ id }) => entries.some(({ sequence }) => sequence === id));
-    expect(known, format).toEqual(
+    const matching = read.filter(({ id }) => entries.some(({ sequence }) => sequence === id));
+    expect(matching, format).toEqual(
       entries.map(({ sequence, happenedAt, text }) => ({ id: sequence, at: happenedAt.slice(0, 19), text })),
     );
   }
 }
 
-test('a member that a refresh took back is one incident, resolved by itself when it is back', async () => {
+test('opens one incident for a downgraded member and resolves it automatically after the member is upgraded again', async () => {
   await lab.reset();
   child = open(await writeConfig(`${lab.clustersYaml}    watch: {every: ${PERIOD_MS / 1000}s}\n`));
   expect((await ask('watch on lab', 'watch')).clusters).toMatchObject([{ cluster: 'lab', on: true }]);
   await lab.waitUntil(
-    'the watch has looked',
+    'the cluster has been probed',
     async () => (await ask('watch list', 'watch')).clusters[0]?.lastLookAt !== null,
   );
   expect(await incidents()).toEqual([]);
@@ -93,29 +95,30 @@ test('a member that a refresh took back is one incident, resolved by itself when
   const { entries } = await ask(`timeline ${incident!.incident}`, 'timeline');
   const finding = entries.find((entry) => entry.kind === 'watch-said' && entry.finding === 'mixed-binaries');
   expect(finding?.members).toContain('m3');
-  // It begins where trouble was first seen: a probe tells between which two looks, a log line its own moment.
+  // The incident starts when the problem was first observed. A probe gives the interval between two probes, and a log
+  // line gives an exact time.
   const opening = entries.find((entry) => entry.kind === 'incident-opened');
-  const led = entries.filter(({ sequence }) => opening?.includes?.includes(sequence));
-  const sighted = led.find((entry) => entry.kind === 'finding-appeared' && entry.finding === 'mixed-binaries');
-  expect(Date.parse(sighted!.happenedAt)).toBeLessThan(Date.parse(opening!.happenedAt));
-  const moved = led.find((entry) => entry.kind === 'revision-changed' && entry.member === 'm3');
-  expect(Date.parse(moved!.since!)).toBeLessThan(Date.parse(moved!.happenedAt));
-  await sameInEveryFile(incident!.incident, entries);
+  const precursors = entries.filter(({ sequence }) => opening?.includes?.includes(sequence));
+  const appeared = precursors.find((entry) => entry.kind === 'finding-appeared' && entry.finding === 'mixed-binaries');
+  expect(Date.parse(appeared!.happenedAt)).toBeLessThan(Date.parse(opening!.happenedAt));
+  const revisionChange = precursors.find((entry) => entry.kind === 'revision-changed' && entry.member === 'm3');
+  expect(Date.parse(revisionChange!.since!)).toBeLessThan(Date.parse(revisionChange!.happenedAt));
+  await expectSameInAllExports(incident!.incident, entries);
 
   await lab.refresh('m3', '502');
-  await lab.waitUntil('it is resolved', async () => (await incidents())[0]?.state === 'resolved');
+  await lab.waitUntil('the incident is resolved', async () => (await incidents())[0]?.state === 'resolved');
   const all = await incidents();
   expect(all).toHaveLength(1);
   expect(all[0]).toMatchObject({ incident: incident!.incident, resolvedBy: 'lockstep', reopens: 0 });
 });
 
-test('a newer revision in the channel is one message before it comes, and no incident', async () => {
+test('posts one notification and opens no incident when the channel has a newer revision', async () => {
   await lab.scenario('newer-in-channel');
   const from = posts.length;
   child = open(await writeConfig(`${lab.clustersYaml}    watch: {every: ${PERIOD_MS / 1000}s}\n`));
   await ask('watch on lab', 'watch');
   const warnings = (): readonly string[] => posts.slice(from).filter((text) => text.includes('is in the channel'));
-  await lab.waitUntil('it is said', async () => {
+  await lab.waitUntil('the notification is posted', async () => {
     await ask('watch list', 'watch');
     return warnings().length > 0;
   });
@@ -124,7 +127,7 @@ test('a newer revision in the channel is one message before it comes, and no inc
   );
   expect(warnings()[0]).toContain('held on m1, m2 and m3, so it does not come by itself');
   const { lastLookAt } = (await ask('watch list', 'watch')).clusters[0]!;
-  await lab.waitUntil('the watch has looked again', async () => {
+  await lab.waitUntil('the cluster has been probed again', async () => {
     const [now] = (await ask('watch list', 'watch')).clusters;
     return Date.parse(now!.lastLookAt!) > Date.parse(lastLookAt!) + PERIOD_MS;
   });

@@ -1,19 +1,19 @@
-/** A host whose cores are busy: it answers, but takes its time. */
+/** Tests the probe on a host under heavy CPU load, where commands succeed but are slow. */
 import { afterEach, expect, test } from 'vitest';
 import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
 import { parseFrame } from '../../src/lxd/parse/frame.ts';
 import { parseMember } from '../../src/lxd/parse/member.ts';
 import { compileProbe } from '../../src/lxd/probe/probe-script.ts';
-import { servingMember, type MemberRoot } from '../support/member-root.ts';
+import { createOnlineMember, type FakeMemberRoot } from '../support/member-root.ts';
 
-const roots: MemberRoot[] = [];
+const roots: FakeMemberRoot[] = [];
 
 afterEach(() => {
   for (const root of roots.splice(0)) root.dispose();
 });
 
-test('is waited for: without its answers nobody could say which LXD is installed, nor which instances run', () => {
-  const root = servingMember({ current: new TextEncoder().encode('lxd'), kept: new Uint8Array() });
+test('waits for the slow commands that report the installed LXD and the running instances', () => {
+  const root = createOnlineMember({ current: new TextEncoder().encode('lxd'), kept: new Uint8Array() });
   roots.push(root);
   root.put('answers/snap.list.sh', 'sleep 5\n');
   root.standIn('grep', '#!/bin/sh\ncase $1 in -aosHzE) sleep 4 ;; esac\nPATH=/usr/bin:/bin exec grep "$@"\n');

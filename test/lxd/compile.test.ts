@@ -5,77 +5,78 @@ import type { StepParams } from '../../src/domain/plan/step.ts';
 import { compileStepCheck, compileStep } from '../../src/lxd/compile.ts';
 import { compileUpdateCheck } from '../../src/lxd/probe/update-script.ts';
 import { compileProbe } from '../../src/lxd/probe/probe-script.ts';
-import { BACK_UP, PATCH, REMOVE, RUN, WRITE } from '../support/step-members.ts';
+import { BACKUP_STEP, PATCH, REMOVE_PATCH_STEP, RUN, WRITE_PATCH_STEP } from '../support/step-members.ts';
 
-const CALLS: readonly StepParams[] = [
+const STEP_PARAMS: readonly StepParams[] = [
   { kind: 'hold-refreshes' },
   { kind: 'release-hold' },
-  BACK_UP,
+  BACKUP_STEP,
   { kind: 'back-up', run: RUN, consistent: false },
   { kind: 'stop-serving', waitS: 60 },
   { kind: 'stop-not-ready' },
   { kind: 'stop-plain', waitS: 600 },
-  WRITE,
+  WRITE_PATCH_STEP,
   { kind: 'await-patch-consumed', waitS: 30 },
-  REMOVE,
+  REMOVE_PATCH_STEP,
   { kind: 'start' },
   { kind: 'await-ready', waitS: 120 },
 ];
 
-/** Lets a text through that no parser would: what the last line of defence is for. */
-function passesForRun(text: string): text is RunId {
-  return text !== '';
+/** Accepts any non-empty string as a run ID, so that tests can reach the script builder's own validation. */
+function isUncheckedRunId(script: string): script is RunId {
+  return script !== '';
 }
 
-describe.each(CALLS.map((call) => [call.kind, call] as const))('the text of %s', (_, call) => {
-  const texts = [compileStep({ call, timeoutMs: 60_000 }), compileStepCheck({ call })];
+describe.each(STEP_PARAMS.map((call) => [call.kind, call] as const))('scripts for %s', (_, call) => {
+  const scripts = [compileStep({ call, timeoutMs: 60_000 }), compileStepCheck({ call })];
 
-  test('is accepted by dash and bash, inside and outside of its here-document', () => {
-    for (const text of texts) {
-      const inner = text.split('\n').slice(1, -2).join('\n');
+  test('pass the dash and bash syntax checks, with and without the here-document wrapper', () => {
+    for (const script of scripts) {
+      const inner = script.split('\n').slice(1, -2).join('\n');
       for (const shell of ['dash', 'bash']) {
-        for (const body of [text, inner]) expect(spawnSync(shell, ['-n'], { input: body }).stderr.toString()).toBe('');
+        for (const body of [script, inner])
+          expect(spawnSync(shell, ['-n'], { input: body }).stderr.toString()).toBe('');
       }
     }
   });
 
-  test('is bounded, stops at unset variables, and names no path of LXD or the snap without the prefix', () => {
-    for (const text of texts) {
-      expect(text).toMatch(/^timeout -k 5 \d+ sh -s <<'LOCKSTEP'\nset -u\n/);
-      expect(text.replaceAll('$R/var/snap/', '').replaceAll('$R/snap/', '')).not.toMatch(/\/snap\b/);
-      expect(text.match(/^LOCKSTEP$/gm)).toHaveLength(1);
+  test('have a timeout, use set -u, and prefix every LXD and snap path with the root directory', () => {
+    for (const script of scripts) {
+      expect(script).toMatch(/^timeout -k 5 \d+ sh -s <<'LOCKSTEP'\nset -u\n/);
+      expect(script.replaceAll('$R/var/snap/', '').replaceAll('$R/snap/', '')).not.toMatch(/\/snap\b/);
+      expect(script.match(/^LOCKSTEP$/gm)).toHaveLength(1);
     }
   });
 
-  test('is the same each time', () => {
-    expect(texts).toEqual([compileStep({ call, timeoutMs: 60_000 }), compileStepCheck({ call })]);
+  test('are deterministic', () => {
+    expect(scripts).toEqual([compileStep({ call, timeoutMs: 60_000 }), compileStepCheck({ call })]);
   });
 
-  test('as a look, it changes nothing', () => {
-    const look = texts[1] ?? '';
-    const body = look.slice(look.lastIndexOf('\n{\n'));
+  test('include no modifying command in the postcondition check', () => {
+    const checkScript = scripts[1] ?? '';
+    const body = checkScript.slice(checkScript.lastIndexOf('\n{\n'));
     expect(body).not.toMatch(
       /\b(?:rm|mv|ln|cp|tar|kill|signal|mkdir|chmod|snap refresh|snap stop|systemctl (?:start|stop))\b|>>|>"/,
     );
   });
 });
 
-describe('what may not be compiled', () => {
+describe('script input validation', () => {
   test.each([
     ['a target above an old count', { ...PATCH, target: 403 }],
-    ['a target that is an old count', { ...PATCH, target: 402, mayRaise: true as const }],
+    ['a target equal to an old count', { ...PATCH, target: 402, mayRaise: true as const }],
     ['no rows', { ...PATCH, rowIds: [] }],
     ['no old counts', { ...PATCH, oldCounts: [] }],
-    ['a fraction', { ...PATCH, schema: 73.5 }],
-    ['a negative id', { ...PATCH, rowIds: [-1] }],
-    ['a life over a quarter of an hour', { ...PATCH, lifetimeS: 901 }],
-  ])('%s', (_, patch) => {
+    ['a fractional schema version', { ...PATCH, schema: 73.5 }],
+    ['a negative row ID', { ...PATCH, rowIds: [-1] }],
+    ['a TTL over 15 minutes', { ...PATCH, lifetimeS: 901 }],
+  ])('rejects a patch with %s', (_, patch) => {
     expect(() => compileStep({ call: { kind: 'write-patch', run: RUN, patch }, timeoutMs: 1000 })).toThrow();
   });
 
-  test('a run that is not one', () => {
+  test('rejects an invalid run ID', () => {
     const run = "r1'; reboot";
-    if (!passesForRun(run)) throw new Error('unreachable');
+    if (!isUncheckedRunId(run)) throw new Error('unreachable');
     expect(() => compileStep({ call: { kind: 'remove-patch', run }, timeoutMs: 1000 })).toThrow('run id');
     expect(() => compileStep({ call: { kind: 'back-up', run, consistent: true }, timeoutMs: 1000 })).toThrow('run id');
   });
@@ -83,7 +84,7 @@ describe('what may not be compiled', () => {
 
 test.each([
   ['probe', compileProbe({ nonce: 'n'.repeat(16) })],
-  ['question for the channel', compileUpdateCheck('n'.repeat(16))],
-])('the %s uses no command that a member may lack', (_, text) => {
-  expect(text.match(/(?:^|[|;&(]\s*|\s{2})(?:sed|awk|perl|python3?|jq|find|xargs|openssl)\s/gm)).toBeNull();
+  ['update check', compileUpdateCheck('n'.repeat(16))],
+])('the %s script uses no command that a member may lack', (_, script) => {
+  expect(script.match(/(?:^|[|;&(]\s*|\s{2})(?:sed|awk|perl|python3?|jq|find|xargs|openssl)\s/gm)).toBeNull();
 });

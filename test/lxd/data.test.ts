@@ -3,15 +3,15 @@ import { findRelease } from '../../src/domain/observation/release.ts';
 import { logPatterns, mislabeledBuilds, releaseTable } from '../../src/lxd/data/index.ts';
 
 test.each(['Failed to begin transaction', 'Failed beginning transaction'])(
-  '"%s" is a cluster without a leader, in the words of every release',
-  (words) => {
-    const line = `Error: ${words}: context deadline exceeded`;
+  'matches the variant "%s" of the no-leader error',
+  (message) => {
+    const line = `Error: ${message}: context deadline exceeded`;
     expect(logPatterns.filter(({ pattern }) => pattern.test(line)).map(({ id }) => id)).toContain('cli_tx');
   },
 );
 
 describe('release table', () => {
-  test('every release has as many names as its count says, none twice', () => {
+  test("lists as many unique extension names as each release's count", () => {
     expect(releaseTable.releases.length).toBeGreaterThan(80);
     for (const release of releaseTable.releases) {
       const names = releaseTable.extensionNames(release.version);
@@ -21,7 +21,7 @@ describe('release table', () => {
     }
   });
 
-  test('5.21.2 to 5.21.3 adds the fifteen names of upstream', () => {
+  test('lists the 15 extensions that upstream added between 5.21.2 and 5.21.3', () => {
     const before = new Set(releaseTable.extensionNames('5.21.2'));
     expect(releaseTable.extensionNames('5.21.3').filter((name) => !before.has(name))).toEqual([
       'instance_import_conversion',
@@ -52,11 +52,11 @@ describe('release table', () => {
     ['6.3', 420, 73, false],
     ['6.4', 429, 73, true],
     ['6.9', 475, 87, true],
-  ])('%s counts %i on schema %i, fix %s', (version, extensions, schema, hasFix) => {
+  ])('records %s with %i extensions, schema %i and upstream fix %s', (version, extensions, schema, hasFix) => {
     expect(findRelease(releaseTable, version)).toMatchObject({ extensions, schema, hasFix });
   });
 
-  test('lists of one LTS series only grow', () => {
+  test('only appends extensions within an LTS series', () => {
     for (const series of ['5.0', '5.21']) {
       const lists = releaseTable.releases
         .filter((release) => release.series === series)
@@ -68,11 +68,11 @@ describe('release table', () => {
     }
   });
 
-  test('an unknown version has no names', () => {
+  test('has no extension names for an unknown version', () => {
     expect(releaseTable.extensionNames('9.9')).toEqual([]);
   });
 
-  test('builds whose label lies carry another count than the release of that name', () => {
+  test('gives each mislabeled build a different count from the release on its label', () => {
     expect(mislabeledBuilds.length).toBeGreaterThan(0);
     for (const build of mislabeledBuilds) {
       expect(findRelease(releaseTable, build.label)?.extensions).not.toBe(build.extensions);
@@ -81,7 +81,7 @@ describe('release table', () => {
 });
 
 describe('log patterns', () => {
-  test('each has an id of its own and compiles', () => {
+  test('have unique IDs', () => {
     expect(new Set(logPatterns.map((entry) => entry.id)).size).toBe(logPatterns.length);
   });
 });

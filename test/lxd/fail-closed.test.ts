@@ -1,9 +1,19 @@
-/** A query that fails on a member is never read as the answer that lets a step go ahead. Upgrade steps are in `upgrade-steps.test.ts`. */
+/**
+ * Tests that steps fail closed: a failed query on a member never counts as permission to proceed. Upgrade steps are
+ * covered in `upgrade-steps.test.ts`.
+ */
 import { utimesSync } from 'node:fs';
 import { afterEach, expect, test } from 'vitest';
 import { parseStepResult } from '../../src/lxd/step-result.ts';
 import { buildLockGuardScript, ACQUIRE_LOCK_KIND, buildAcquireLockScript } from '../../src/lxd/shell/lease.ts';
-import { BACK_UP, createStepMembers, lookAt, RUN, runStep, WRITE } from '../support/step-members.ts';
+import {
+  BACKUP_STEP,
+  createStepMembers,
+  runPostconditionCheck,
+  RUN,
+  runStep,
+  WRITE_PATCH_STEP,
+} from '../support/step-members.ts';
 
 const members = createStepMembers();
 afterEach(() => members.dispose());
@@ -11,28 +21,28 @@ afterEach(() => members.dispose());
 const COMMON = 'var/snap/lxd/common';
 const DATABASE = `${COMMON}/lxd/database`;
 const TIMES_OUT = '#!/bin/sh\nexit 124\n';
-/** Twenty seconds pass at each call. */
+/** A fake `date` that advances by 20 seconds on each call. */
 const FAST_DATE = `#!/bin/sh
 now=$(cat "$LOCKSTEP_ROOT/now" 2>/dev/null || PATH=/usr/bin:/bin date +%s)
 echo $((now + 20)) >"$LOCKSTEP_ROOT/now"
 echo "$now"
 `;
 
-test('a process table that cannot be searched does not mean that LXD is stopped', () => {
+test('does not assume that LXD is stopped if the process table cannot be searched', () => {
   const root = members.stopped();
   root.standIn('grep', TIMES_OUT);
   for (const call of [
-    BACK_UP,
+    BACKUP_STEP,
     { kind: 'stop-not-ready' },
     { kind: 'stop-serving', waitS: 1 },
     { kind: 'stop-plain', waitS: 1 },
   ]) {
     expect(runStep(root, call), call.kind).toMatchObject({ status: 'failed', values: { reason: 'processes' } });
   }
-  expect(lookAt(root, { kind: 'stop-plain', waitS: 1 })).toBe('cannot-tell');
+  expect(runPostconditionCheck(root, { kind: 'stop-plain', waitS: 1 })).toBe('cannot-tell');
 });
 
-test('an LXD that has run for long and misses a time limit is not killed as "not ready"', () => {
+test('does not kill a long-running LXD as "not ready" after a timeout', () => {
   const root = members.serving();
   root.answer('curl.ready.code', '000');
   root.put('snap/lxd/current/commands/daemon.stop', 'crashed\n');
@@ -45,17 +55,17 @@ test('an LXD that has run for long and misses a time limit is not killed as "not
 test.each([
   ['LXD', (root) => root.answer('curl.ready.code', '000')],
   ['systemd', (root) => root.standIn('systemctl', TIMES_OUT)],
-])('no answer from %s does not prove that nobody serves before a patch', (_who, silence) => {
+])('does not assume that LXD is offline before a patch if %s does not respond', (_service, makeUnresponsive) => {
   const root = members.serving();
   root.standIn('snap', '#!/bin/sh\n[ "$1" != list ] || echo "lxd 5.21.2 30131 5.21/stable canonical held"\n');
   root.standIn('date', FAST_DATE);
-  silence(root);
+  makeUnresponsive(root);
   const check = { kind: 'check-refreshed', revision: '30131' };
   expect(runStep(root, check)).toMatchObject({ status: 'failed', values: { reason: 'no-answer' } });
-  expect(lookAt(root, check)).not.toBe('done');
+  expect(runPostconditionCheck(root, check)).not.toBe('done');
 });
 
-test('a listing without LXD does not mean that the hold is released', () => {
+test('does not assume that the hold is released if snap list omits LXD', () => {
   const root = members.serving();
   root.put(`${COMMON}/lockstep/hold`, '');
   root.standIn('snap', '#!/bin/sh\n');
@@ -63,7 +73,7 @@ test('a listing without LXD does not mean that the hold is released', () => {
   expect(root.has(`${COMMON}/lockstep/hold`)).toBe(true);
 });
 
-test('a hold that may have been set stays marked as ours', () => {
+test('keeps ownership of a hold that may have been set', () => {
   const root = members.serving();
   root.standIn(
     'snap',
@@ -73,19 +83,19 @@ test('a hold that may have been set stays marked as ours', () => {
   expect(root.has(`${COMMON}/lockstep/hold`)).toBe(true);
 });
 
-test('a backup whose listing breaks off is not verified', () => {
+test('fails backup verification if listing the archive fails', () => {
   const root = members.stopped();
   root.standIn('tar', '#!/bin/sh\nPATH=/usr/bin:/bin\ntar "$@" && [ "$1" != -tzf ]\n');
-  expect(runStep(root, BACK_UP)).toMatchObject({ status: 'failed', values: { reason: 'verify' } });
+  expect(runStep(root, BACKUP_STEP)).toMatchObject({ status: 'failed', values: { reason: 'verify' } });
 });
 
-test('a missing database directory does not mean that no patch was written', () => {
+test('does not assume that no patch was written if the database directory is missing', () => {
   const root = members.stopped();
   root.remove(DATABASE);
-  expect(lookAt(root, WRITE)).toBe('cannot-tell');
+  expect(runPostconditionCheck(root, WRITE_PATCH_STEP)).toBe('cannot-tell');
 });
 
-test('the wait for a patch file ends when LXD serves, because it will never read it', () => {
+test('stops waiting for a patch file once LXD is online, because LXD will not read it', () => {
   const root = members.serving();
   root.put(`${DATABASE}/patch.global.sql`, '-- ours\n');
   root.standIn('sleep', '#!/bin/sh\n');
@@ -93,21 +103,21 @@ test('the wait for a patch file ends when LXD serves, because it will never read
   expect(result).toMatchObject({ status: 'done', values: { file: 'unread' } });
 });
 
-test('a renewal places no marker and revives no expired one, and an expired one permits only the clean-up', () => {
+test('does not create or revive a lock on renewal, and allows only cleanup under an expired lock', () => {
   const root = members.serving();
   const owner = { installation: 'ops', run: RUN };
-  const take = (renewOnly) => {
-    const ran = root.run(buildAcquireLockScript({ ...owner, by: 'ada', ttlS: 600, replaces: null, renewOnly }));
-    return parseStepResult(ACQUIRE_LOCK_KIND, ran.stdout, ran.code);
+  const acquire = (renewOnly) => {
+    const result = root.run(buildAcquireLockScript({ ...owner, by: 'ada', ttlS: 600, replaces: null, renewOnly }));
+    return parseStepResult(ACQUIRE_LOCK_KIND, result.stdout, result.code);
   };
   const isPermitted = (isCleanup) => root.run(buildLockGuardScript(owner, { kind: 'start', isCleanup })).code === 0;
-  const gone = { status: 'refused', values: { reason: 'marker-gone' } };
-  expect(take(true)).toMatchObject(gone);
+  const lockGone = { status: 'refused', values: { reason: 'marker-gone' } };
+  expect(acquire(true)).toMatchObject(lockGone);
   expect(root.has(`${COMMON}/lockstep/marker`)).toBe(false);
-  take(false);
-  expect(take(true)).toMatchObject({ status: 'done', values: { how: 'renewed' } });
+  acquire(false);
+  expect(acquire(true)).toMatchObject({ status: 'done', values: { how: 'renewed' } });
   expect(isPermitted(false)).toBe(true);
   root.put(`${COMMON}/lockstep/marker`, `lockstep-marker 1 ops ${RUN} 1000 1 ada\n`);
-  expect(take(true)).toMatchObject(gone);
+  expect(acquire(true)).toMatchObject(lockGone);
   expect([isPermitted(false), isPermitted(true)]).toEqual([false, true]);
 });

@@ -1,9 +1,9 @@
 import { afterAll, afterEach, describe, expect, test } from 'vitest';
 import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
 import type { StepParams } from '../../src/domain/plan/step.ts';
-import { openApiThread } from '../support/api-thread.ts';
-import { DATABASE, type MemberRoot } from '../support/member-root.ts';
-import { BACK_UP, createStepMembers, lookAt, PATCH, RUN, runStep } from '../support/step-members.ts';
+import { startApiThread } from '../support/api-thread.ts';
+import { LXD_DATABASE_DIR, type FakeMemberRoot } from '../support/member-root.ts';
+import { BACKUP_STEP, createStepMembers, runPostconditionCheck, PATCH, RUN, runStep } from '../support/step-members.ts';
 
 const members = createStepMembers();
 
@@ -12,10 +12,11 @@ afterEach(() => {
 });
 
 /**
- * LXD's part: `/internal/sql` on a database, `/1.0` with the copy that the daemon holds (the file `copy`). A PATCH writes both;
- * `hangs` never answers and takes it back, `lost` does it and cuts the answer off, `no-key` is a release without healing.
+ * A fake LXD API. `/internal/sql` runs against a database, `/1.0` returns the daemon's cached config (the file `copy`),
+ * and a PATCH updates both. Flag files inject faults: `hangs` times out without applying the change, `lost` applies it
+ * but drops the response, and `no-key` imitates a release without cluster healing.
  */
-const api = openApiThread(({ root, argv, fs, database }) => {
+const api = startApiThread(({ root, argv, fs, database }) => {
   const has = (name) => fs.existsSync(`${root}/${name}`);
   const json = (value) => ({ out: JSON.stringify(value) });
   const key = 'cluster.healing_threshold';
@@ -31,8 +32,8 @@ const api = openApiThread(({ root, argv, fs, database }) => {
     return has('lost') ? { code: 28 } : json({ type: 'sync', status: 'Success', status_code: 200 });
   }
   if (data === null) {
-    const copy = fs.readFileSync(`${root}/copy`, 'utf8');
-    const config = { 'core.https_address': ':8443', ...(copy === '0' ? {} : { [key]: copy }) };
+    const cachedValue = fs.readFileSync(`${root}/copy`, 'utf8');
+    const config = { 'core.https_address': ':8443', ...(cachedValue === '0' ? {} : { [key]: cachedValue }) };
     if (has('no-key')) return json({ metadata: { api_extensions: ['a'], config: {} } });
     return json({ metadata: { api_extensions: ['a', 'cluster_healing', 'b'], config } });
   }
@@ -44,10 +45,10 @@ const api = openApiThread(({ root, argv, fs, database }) => {
 });
 afterAll(() => api.close());
 
-const OFF: StepParams = { kind: 'healing-off', thresholdS: 300 };
-const BACK: StepParams = { kind: 'healing-back', thresholdS: 300 };
+const DISABLE_HEALING: StepParams = { kind: 'healing-off', thresholdS: 300 };
+const RESTORE_HEALING: StepParams = { kind: 'healing-back', thresholdS: 300 };
 
-function withThreshold(value: string): MemberRoot {
+function withThreshold(value: string): FakeMemberRoot {
   const root = members.serving();
   root.standIn('curl', api.curl);
   root.put('copy', value);
@@ -58,7 +59,7 @@ function withThreshold(value: string): MemberRoot {
   return root;
 }
 
-function rowOf(root: MemberRoot): string {
+function readThreshold(root: FakeMemberRoot): string {
   const database = openDatabase(root.at('global.db'));
   const value = database.prepare<[], string>('SELECT value FROM config').pluck().get() ?? '0';
   database.close();
@@ -66,79 +67,82 @@ function rowOf(root: MemberRoot): string {
 }
 
 describe('cluster.healing_threshold', () => {
-  test('goes to 0 and back through the API, once each; the row and the copy of the daemon follow', () => {
+  test("is set to 0 and restored with one API call each, updating the database and the daemon's cache", () => {
     const root = withThreshold('300');
-    expect(lookAt(root, OFF)).toBe('not-done');
-    expect(runStep(root, OFF)).toMatchObject({ status: 'done' });
-    expect([rowOf(root), root.read('copy')]).toEqual(['0', '0']);
-    expect(lookAt(root, OFF)).toBe('done');
-    expect(runStep(root, OFF)).toMatchObject({ status: 'already' });
-    expect(lookAt(root, BACK)).toBe('not-done');
-    expect(runStep(root, BACK)).toMatchObject({ status: 'done' });
-    expect([rowOf(root), root.read('copy')]).toEqual(['300', '300']);
-    expect(lookAt(root, BACK)).toBe('done');
+    expect(runPostconditionCheck(root, DISABLE_HEALING)).toBe('not-done');
+    expect(runStep(root, DISABLE_HEALING)).toMatchObject({ status: 'done' });
+    expect([readThreshold(root), root.read('copy')]).toEqual(['0', '0']);
+    expect(runPostconditionCheck(root, DISABLE_HEALING)).toBe('done');
+    expect(runStep(root, DISABLE_HEALING)).toMatchObject({ status: 'already' });
+    expect(runPostconditionCheck(root, RESTORE_HEALING)).toBe('not-done');
+    expect(runStep(root, RESTORE_HEALING)).toMatchObject({ status: 'done' });
+    expect([readThreshold(root), root.read('copy')]).toEqual(['300', '300']);
+    expect(runPostconditionCheck(root, RESTORE_HEALING)).toBe('done');
     expect(root.read('patches')).toBe('0\n300\n');
   });
 
-  test('no row at all is 0', () => {
-    expect(lookAt(withThreshold('0'), OFF)).toBe('done');
-    expect(runStep(withThreshold('0'), BACK)).toMatchObject({ status: 'done' });
+  test('treats a missing row as 0', () => {
+    expect(runPostconditionCheck(withThreshold('0'), DISABLE_HEALING)).toBe('done');
+    expect(runStep(withThreshold('0'), RESTORE_HEALING)).toMatchObject({ status: 'done' });
   });
 
-  test.each([OFF, BACK])('another value than the two is somebody else’s: refused, untouched ($kind)', (call) => {
-    const root = withThreshold('600');
-    expect(runStep(root, call)).toMatchObject({ status: 'refused', values: { reason: 'changed' } });
-    expect(rowOf(root)).toBe('600');
-    expect(root.has('patches')).toBe(false);
-    expect(lookAt(root, call)).toBe('cannot-tell');
-  });
+  test.each([DISABLE_HEALING, RESTORE_HEALING])(
+    'refuses to overwrite a value that was changed externally ($kind)',
+    (call) => {
+      const root = withThreshold('600');
+      expect(runStep(root, call)).toMatchObject({ status: 'refused', values: { reason: 'changed' } });
+      expect(readThreshold(root)).toBe('600');
+      expect(root.has('patches')).toBe(false);
+      expect(runPostconditionCheck(root, call)).toBe('cannot-tell');
+    },
+  );
 
-  test('a change that LXD never answers is not known; what it did is found by the look', () => {
+  test('has an unknown outcome if LXD does not respond, which the postcondition check resolves', () => {
     const hanging = withThreshold('300');
     hanging.put('hangs', '');
-    expect(runStep(hanging, OFF).kind).toBe('unknown');
-    expect(lookAt(hanging, OFF)).toBe('not-done');
+    expect(runStep(hanging, DISABLE_HEALING).kind).toBe('unknown');
+    expect(runPostconditionCheck(hanging, DISABLE_HEALING)).toBe('not-done');
     const lost = withThreshold('300');
     lost.put('lost', '');
-    expect(runStep(lost, OFF).kind).toBe('unknown');
-    expect(lookAt(lost, OFF)).toBe('done');
+    expect(runStep(lost, DISABLE_HEALING).kind).toBe('unknown');
+    expect(runPostconditionCheck(lost, DISABLE_HEALING)).toBe('done');
   });
 
-  test('a row that is right does not count while the daemon holds another: it decides by its copy', () => {
+  test("is not considered set while the daemon's cached value differs from the database", () => {
     const root = withThreshold('300');
     const database = openDatabase(root.at('global.db'));
     database.exec(`UPDATE config SET value='0'`);
     database.close();
-    expect(lookAt(root, OFF)).toBe('cannot-tell');
-    expect(runStep(root, OFF)).toMatchObject({ status: 'done' });
+    expect(runPostconditionCheck(root, DISABLE_HEALING)).toBe('cannot-tell');
+    expect(runStep(root, DISABLE_HEALING)).toMatchObject({ status: 'done' });
     expect(root.read('copy')).toBe('0');
   });
 
-  test('a release without healing refuses the key: the row is set, since no daemon holds a copy', () => {
+  test('is written directly to the database on a release without cluster healing', () => {
     const root = withThreshold('300');
     root.put('no-key', '');
-    expect(runStep(root, OFF)).toMatchObject({ status: 'done' });
-    expect(rowOf(root)).toBe('0');
-    expect(runStep(root, BACK)).toMatchObject({ status: 'done' });
-    expect(rowOf(root)).toBe('300');
-    expect(lookAt(root, BACK)).toBe('done');
+    expect(runStep(root, DISABLE_HEALING)).toMatchObject({ status: 'done' });
+    expect(readThreshold(root)).toBe('0');
+    expect(runStep(root, RESTORE_HEALING)).toMatchObject({ status: 'done' });
+    expect(readThreshold(root)).toBe('300');
+    expect(runPostconditionCheck(root, RESTORE_HEALING)).toBe('done');
     expect(root.has('patches')).toBe(false);
   });
 
-  test('nothing is asked of a member that does not serve', () => {
+  test('is not changed on a member that is not online', () => {
     const root = withThreshold('300');
     root.put('not-ready', '');
-    expect(runStep(root, OFF)).toMatchObject({ status: 'refused', values: { reason: 'not-serving' } });
-    expect(lookAt(root, OFF)).toBe('cannot-tell');
+    expect(runStep(root, DISABLE_HEALING)).toMatchObject({ status: 'refused', values: { reason: 'not-serving' } });
+    expect(runPostconditionCheck(root, DISABLE_HEALING)).toBe('cannot-tell');
   });
 });
 
-test('the guarded file switches it off under the same deadline, and only from the value that was read', () => {
+test('disables healing in the patch file, guarded by the same deadline and the observed value', () => {
   const root = members.stopped();
   const call: StepParams = { kind: 'write-patch', run: RUN, patch: { ...PATCH, healingS: 300 } };
-  runStep(root, BACK_UP);
+  runStep(root, BACKUP_STEP);
   expect(runStep(root, call)).toMatchObject({ status: 'done' });
-  const [, first = '', second = ''] = root.read(`${DATABASE}/patch.global.sql`).split('\n');
+  const [, first = '', second = ''] = root.read(`${LXD_DATABASE_DIR}/patch.global.sql`).split('\n');
   const deadline = /< (\d+);$/.exec(first)?.[1] ?? 'none';
   expect(second).toBe(
     `UPDATE config SET value='0' WHERE key='cluster.healing_threshold' AND value='300' AND CAST(strftime('%s','now') AS INTEGER) < ${deadline};`,

@@ -1,10 +1,10 @@
 import { afterAll, afterEach, describe, expect, test } from 'vitest';
 import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
 import type { StepParams } from '../../src/domain/plan/step.ts';
-import { openApiThread } from '../support/api-thread.ts';
-import { type MemberRoot, COMMON } from '../support/member-root.ts';
+import { startApiThread } from '../support/api-thread.ts';
+import { type FakeMemberRoot, SNAP_COMMON_DIR } from '../support/member-root.ts';
 import { compileStep } from '../../src/lxd/compile.ts';
-import { createStepMembers, lookAt, RUN, runStep } from '../support/step-members.ts';
+import { createStepMembers, runPostconditionCheck, RUN, runStep } from '../support/step-members.ts';
 
 const members = createStepMembers();
 
@@ -12,8 +12,11 @@ afterEach(() => {
   members.dispose();
 });
 
-/** LXD's own way: a statement per transaction, a SELECT gives rows, anything else the number of rows. `lost` cuts the answer off. */
-const api = openApiThread(({ root, argv, fs, database }) => {
+/**
+ * A fake LXD SQL endpoint. Like LXD, it runs one statement per transaction and returns rows for a SELECT or else the
+ * affected row count. The flag file `lost` drops the response to a write.
+ */
+const api = startApiThread(({ root, argv, fs, database }) => {
   if (!argv.includes('-d')) return { out: fs.existsSync(`${root}/not-ready`) ? '503' : '200' };
   const data = JSON.parse(argv[argv.indexOf('-d') + 1]);
   if (data.database !== 'global') throw new Error(data.database);
@@ -27,7 +30,7 @@ const api = openApiThread(({ root, argv, fs, database }) => {
 });
 afterAll(() => api.close());
 
-const LIVE: StepParams = {
+const RUN_SQL: StepParams = {
   kind: 'run-sql',
   run: RUN,
   statements: [
@@ -36,7 +39,7 @@ const LIVE: StepParams = {
   ],
 };
 
-function withRows(counts: readonly number[]): MemberRoot {
+function withRows(counts: readonly number[]): FakeMemberRoot {
   const root = members.serving();
   root.standIn('curl', api.curl);
   const database = openDatabase(root.at('global.db'));
@@ -48,14 +51,14 @@ function withRows(counts: readonly number[]): MemberRoot {
   return root;
 }
 
-function rowsOf(root: MemberRoot): readonly number[] {
+function readCounts(root: FakeMemberRoot): readonly number[] {
   const database = openDatabase(root.at('global.db'));
   const counts = database.prepare<[], number>('SELECT api_extensions FROM nodes ORDER BY id').pluck().all();
   database.close();
   return counts;
 }
 
-function updatesOf(root: MemberRoot): readonly string[] {
+function readUpdates(root: FakeMemberRoot): readonly string[] {
   return root.has('queries')
     ? root
         .read('queries')
@@ -64,57 +67,57 @@ function updatesOf(root: MemberRoot): readonly string[] {
     : [];
 }
 
-describe('the statement through the live database', () => {
-  test('gives each row its count, writes down what it sent, and is not sent twice', () => {
+describe('run-sql step', () => {
+  test('updates each row, records the statements and does not send them twice', () => {
     const root = withRows([387, 387, 402]);
-    expect(lookAt(root, LIVE)).toBe('not-done');
+    expect(runPostconditionCheck(root, RUN_SQL)).toBe('not-done');
     const before = Math.floor(Date.now() / 1000);
-    expect(runStep(root, LIVE)).toMatchObject({ status: 'done', values: { rows: '3' } });
-    expect(rowsOf(root)).toEqual([402, 402, 387]);
-    const [first] = updatesOf(root);
+    expect(runStep(root, RUN_SQL)).toMatchObject({ status: 'done', values: { rows: '3' } });
+    expect(readCounts(root)).toEqual([402, 402, 387]);
+    const [first] = readUpdates(root);
     expect(first).toMatch(
       /^UPDATE nodes SET api_extensions=402 WHERE schema=73 AND id IN \(1,2\) AND api_extensions IN \(387\) AND CAST\(strftime\('%s','now'\) AS INTEGER\) < \d+$/,
     );
     const deadline = Number(first?.split(' ').at(-1));
     expect(deadline - before).toBeGreaterThanOrEqual(30);
     expect(deadline - before).toBeLessThan(60);
-    expect(root.read(`${COMMON}/lockstep/${RUN}/live.sql`).trim().split('\n')).toEqual(updatesOf(root));
-    expect(lookAt(root, LIVE)).toBe('done');
-    expect(runStep(root, LIVE)).toMatchObject({ status: 'already' });
-    expect(updatesOf(root).length).toBe(2);
+    expect(root.read(`${SNAP_COMMON_DIR}/lockstep/${RUN}/live.sql`).trim().split('\n')).toEqual(readUpdates(root));
+    expect(runPostconditionCheck(root, RUN_SQL)).toBe('done');
+    expect(runStep(root, RUN_SQL)).toMatchObject({ status: 'already' });
+    expect(readUpdates(root).length).toBe(2);
   });
 
-  test('is not sent when a row holds another count than the one that was read', () => {
+  test("refuses if a row's count differs from the observed one", () => {
     const root = withRows([387, 442, 402]);
-    expect(runStep(root, LIVE)).toMatchObject({ status: 'refused', values: { reason: 'rows-changed' } });
-    expect(updatesOf(root)).toEqual([]);
-    expect(rowsOf(root)).toEqual([387, 442, 402]);
-    expect(lookAt(root, LIVE)).toBe('cannot-tell');
+    expect(runStep(root, RUN_SQL)).toMatchObject({ status: 'refused', values: { reason: 'rows-changed' } });
+    expect(readUpdates(root)).toEqual([]);
+    expect(readCounts(root)).toEqual([387, 442, 402]);
+    expect(runPostconditionCheck(root, RUN_SQL)).toBe('cannot-tell');
   });
 
-  test('goes on where it was cut off between two statements', () => {
+  test('resumes after an interruption between two statements', () => {
     const root = withRows([402, 402, 433]);
-    expect(lookAt(root, LIVE)).toBe('not-done');
-    expect(runStep(root, LIVE)).toMatchObject({ status: 'done' });
-    expect(rowsOf(root)).toEqual([402, 402, 387]);
+    expect(runPostconditionCheck(root, RUN_SQL)).toBe('not-done');
+    expect(runStep(root, RUN_SQL)).toMatchObject({ status: 'done' });
+    expect(readCounts(root)).toEqual([402, 402, 387]);
   });
 
-  test('whose answer is lost has no known outcome, and the look tells', () => {
+  test('has an unknown outcome if the response is lost, which the postcondition check resolves', () => {
     const root = withRows([387, 387, 387]);
     root.put('lost', '');
-    expect(runStep(root, LIVE).kind).toBe('unknown');
-    expect(lookAt(root, LIVE)).toBe('done');
+    expect(runStep(root, RUN_SQL).kind).toBe('unknown');
+    expect(runPostconditionCheck(root, RUN_SQL)).toBe('done');
   });
 
-  test('is not sent through a member that does not serve', () => {
+  test('refuses on a member that is not online', () => {
     const root = withRows([387, 387, 402]);
     root.put('not-ready', '');
-    expect(runStep(root, LIVE)).toMatchObject({ status: 'refused', values: { reason: 'not-serving' } });
+    expect(runStep(root, RUN_SQL)).toMatchObject({ status: 'refused', values: { reason: 'not-serving' } });
     expect(root.has('queries')).toBe(false);
-    expect(lookAt(root, LIVE)).toBe('cannot-tell');
+    expect(runPostconditionCheck(root, RUN_SQL)).toBe('cannot-tell');
   });
 
-  test('works without curl, through the command line', () => {
+  test('falls back to the lxd CLI without curl', () => {
     const root = withRows([387, 387, 402]);
     root.standIn(
       'lxd',
@@ -124,20 +127,20 @@ said=$(curl -d "{\\"database\\":\\"$2\\",\\"query\\":\\"$3\\"}")
 case $said in *'[['*) said=\${said#*[[}; printf '+---+\\n| COUNT(*) |\\n+---+\\n| %s |\\n+---+\\n' "\${said%%]*}" ;; *) echo 'Rows affected: 1' ;; esac
 `,
     );
-    const text = compileStep({ call: LIVE, timeoutMs: 60_000 }).replaceAll(
+    const script = compileStep({ call: RUN_SQL, timeoutMs: 60_000 }).replaceAll(
       'command -v curl',
       'command -v no-such-command',
     );
-    expect(root.run(text).code).toBe(0);
-    expect(rowsOf(root)).toEqual([402, 402, 387]);
+    expect(root.run(script).code).toBe(0);
+    expect(readCounts(root)).toEqual([402, 402, 387]);
   });
 
   test.each([
     ['no statement', []],
-    ['an old count that is the target', [{ target: 402, schema: 73, rowIds: [1], oldCounts: [402], lifetimeS: 30 }]],
+    ['an old count equal to the target', [{ target: 402, schema: 73, rowIds: [1], oldCounts: [402], lifetimeS: 30 }]],
     ['no row', [{ target: 402, schema: 73, rowIds: [], oldCounts: [387], lifetimeS: 30 }]],
-    ['no number', [{ target: 402.5, schema: 73, rowIds: [1], oldCounts: [387], lifetimeS: 30 }]],
-  ])('is never compiled from %s', (_, statements) => {
+    ['a fractional count', [{ target: 402.5, schema: 73, rowIds: [1], oldCounts: [387], lifetimeS: 30 }]],
+  ])('rejects input with %s', (_, statements) => {
     const root = withRows([387]);
     expect(() => runStep(root, { kind: 'run-sql', run: RUN, statements })).toThrow();
   });

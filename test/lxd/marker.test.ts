@@ -13,11 +13,11 @@ import {
 } from '../../src/lxd/shell/lease.ts';
 import { PRUNE_BACKUPS_KIND, buildPruneBackupsScript } from '../../src/lxd/shell/prune.ts';
 import { parseStepResult, type StepResult } from '../../src/lxd/step-result.ts';
-import { COMMON, type MemberRoot } from '../support/member-root.ts';
+import { SNAP_COMMON_DIR, type FakeMemberRoot } from '../support/member-root.ts';
 import { createStepMembers } from '../support/step-members.ts';
 
 const members = createStepMembers();
-const MARKER = `${COMMON}/lockstep/marker`;
+const LOCK_FILE = `${SNAP_COMMON_DIR}/lockstep/marker`;
 const OURS: LockClaim = {
   installation: 'ops1-aa',
   run: requireRunId('r123abc'),
@@ -31,22 +31,22 @@ afterEach(() => {
   members.dispose();
 });
 
-function take(root: MemberRoot, claim: LockClaim): StepResult {
-  const ran = root.run(buildAcquireLockScript(claim));
-  return parseStepResult(ACQUIRE_LOCK_KIND, ran.stdout, ran.code ?? -1);
+function acquire(root: FakeMemberRoot, claim: LockClaim): StepResult {
+  const output = root.run(buildAcquireLockScript(claim));
+  return parseStepResult(ACQUIRE_LOCK_KIND, output.stdout, output.code ?? -1);
 }
 
-function drop(root: MemberRoot, { installation, run }: LockClaim): StepResult {
-  const ran = root.run(buildReleaseLockScript({ installation, run }));
-  return parseStepResult(RELEASE_LOCK_KIND, ran.stdout, ran.code ?? -1);
+function release(root: FakeMemberRoot, { installation, run }: LockClaim): StepResult {
+  const output = root.run(buildReleaseLockScript({ installation, run }));
+  return parseStepResult(RELEASE_LOCK_KIND, output.stdout, output.code ?? -1);
 }
 
-function expired({ installation, run }: LockClaim): string {
+function expiredLock({ installation, run }: LockClaim): string {
   return `lockstep-marker 1 ${installation} ${run} 1000 900 somebody\n`;
 }
 
-/** Both at the same time, each in a shell of its own. */
-async function takeAtOnce(root: MemberRoot, claims: readonly LockClaim[]): Promise<readonly StepResult[]> {
+/** Runs all lock acquisitions concurrently, each in its own shell. */
+async function acquireConcurrently(root: FakeMemberRoot, claims: readonly LockClaim[]): Promise<readonly StepResult[]> {
   return Promise.all(
     claims.map(
       (claim) =>
@@ -62,12 +62,12 @@ async function takeAtOnce(root: MemberRoot, claims: readonly LockClaim[]): Promi
   );
 }
 
-describe('the marker on a member', () => {
-  test('is placed once, private, outside the database, with a deadline on the member’s own clock', () => {
+describe('lock file on a member', () => {
+  test("is created with mode 600 outside the database directory, and expires by the member's clock", () => {
     const root = members.serving();
     const before = Math.floor(Date.now() / 1000);
-    expect(take(root, OURS)).toMatchObject({ status: 'done', values: { how: 'placed' } });
-    const [head, version, installation, run, until, since, by] = root.read(MARKER).trim().split(' ');
+    expect(acquire(root, OURS)).toMatchObject({ status: 'done', values: { how: 'placed' } });
+    const [head, version, installation, run, until, since, by] = root.read(LOCK_FILE).trim().split(' ');
     expect([head, version, installation, run, by]).toEqual([
       'lockstep-marker',
       '1',
@@ -77,55 +77,55 @@ describe('the marker on a member', () => {
     ]);
     expect(Number(until) - Number(since)).toBe(1800);
     expect(Number(since)).toBeGreaterThanOrEqual(before);
-    expect(spawnSync('stat', ['-c', '%a %h', root.at(MARKER)]).stdout.toString()).toBe('600 1\n');
-    expect(spawnSync('ls', ['-A', root.at(`${COMMON}/lockstep`)]).stdout.toString()).toBe('marker\n');
+    expect(spawnSync('stat', ['-c', '%a %h', root.at(LOCK_FILE)]).stdout.toString()).toBe('600 1\n');
+    expect(spawnSync('ls', ['-A', root.at(`${SNAP_COMMON_DIR}/lockstep`)]).stdout.toString()).toBe('marker\n');
   });
 
-  test('of the same run is renewed, and never shortened', () => {
+  test('is renewed by the same run and never shortened', () => {
     const root = members.serving();
-    take(root, { ...OURS, ttlS: 3600 });
-    const long = root.read(MARKER).split(' ')[4];
-    expect(take(root, OURS)).toMatchObject({ status: 'done', values: { how: 'renewed', until: long } });
-    expect(root.read(MARKER).split(' ')[4]).toBe(long);
+    acquire(root, { ...OURS, ttlS: 3600 });
+    const long = root.read(LOCK_FILE).split(' ')[4];
+    expect(acquire(root, OURS)).toMatchObject({ status: 'done', values: { how: 'renewed', until: long } });
+    expect(root.read(LOCK_FILE).split(' ')[4]).toBe(long);
   });
 
-  test('of another installation is left as it is, and named', () => {
+  test('is left unchanged, and its owner reported, if another installation holds it', () => {
     const root = members.serving();
-    take(root, THEIRS);
-    const theirs = root.read(MARKER);
-    expect(take(root, OURS)).toMatchObject({
+    acquire(root, THEIRS);
+    const theirs = root.read(LOCK_FILE);
+    expect(acquire(root, OURS)).toMatchObject({
       status: 'foreign',
       values: { reason: 'held', installation: 'ops2-bb', run: 'r999zzz', by: 'slack:U01BOB' },
     });
-    expect(drop(root, OURS)).toMatchObject({ status: 'already' });
-    expect(root.read(MARKER)).toBe(theirs);
+    expect(release(root, OURS)).toMatchObject({ status: 'already' });
+    expect(root.read(LOCK_FILE)).toBe(theirs);
   });
 
-  test('whose deadline has passed is taken over', () => {
+  test('is taken over after it expires', () => {
     const root = members.serving();
-    root.put(MARKER, expired(THEIRS), 0o600);
-    expect(take(root, OURS)).toMatchObject({ status: 'done', values: { how: 'taken-over' } });
-    expect(root.read(MARKER)).toContain(' ops1-aa r123abc ');
+    root.put(LOCK_FILE, expiredLock(THEIRS), 0o600);
+    expect(acquire(root, OURS)).toMatchObject({ status: 'done', values: { how: 'taken-over' } });
+    expect(root.read(LOCK_FILE)).toContain(' ops1-aa r123abc ');
   });
 
-  test('of an ended run of this installation gives way only when that run is named', () => {
+  test('is replaced for a finished run of this installation only if that run is named', () => {
     const root = members.serving();
-    take(root, { ...OURS, run: requireRunId('r000old') });
-    expect(take(root, OURS)).toMatchObject({ status: 'foreign', values: { run: 'r000old' } });
-    expect(take(root, { ...OURS, replaces: requireRunId('r000old') })).toMatchObject({
+    acquire(root, { ...OURS, run: requireRunId('r000old') });
+    expect(acquire(root, OURS)).toMatchObject({ status: 'foreign', values: { run: 'r000old' } });
+    expect(acquire(root, { ...OURS, replaces: requireRunId('r000old') })).toMatchObject({
       status: 'done',
       values: { how: 'replaced' },
     });
-    expect(take(root, { ...THEIRS, replaces: OURS.run })).toMatchObject({ status: 'foreign' });
+    expect(acquire(root, { ...THEIRS, replaces: OURS.run })).toMatchObject({ status: 'foreign' });
   });
 
-  test('of two that take an expired one over at the same time, one wins', { timeout: 60_000 }, async () => {
+  test('goes to exactly one of several concurrent takeovers after it expires', { timeout: 60_000 }, async () => {
     const root = members.serving();
     for (let round = 0; round < 10; round += 1) {
-      root.put(MARKER, expired({ ...OURS, installation: 'ops3-cc', run: requireRunId('r555555') }), 0o600);
-      const said = await takeAtOnce(root, [OURS, THEIRS, { ...THEIRS, installation: 'ops4-dd' }]);
-      const words = said.map((one) => (one.kind === 'said' ? one.status : one.kind)).sort();
-      expect(words).toEqual(['done', 'foreign', 'foreign']);
+      root.put(LOCK_FILE, expiredLock({ ...OURS, installation: 'ops3-cc', run: requireRunId('r555555') }), 0o600);
+      const results = await acquireConcurrently(root, [OURS, THEIRS, { ...THEIRS, installation: 'ops4-dd' }]);
+      const statuses = results.map((one) => (one.kind === 'said' ? one.status : one.kind)).sort();
+      expect(statuses).toEqual(['done', 'foreign', 'foreign']);
     }
   });
 
@@ -133,161 +133,164 @@ describe('the marker on a member', () => {
     ['half a line', 'lockstep-marker 1 ops2-bb'],
     ['an empty file', ''],
     ['another format', 'lockstep-marker 2 ops2-bb r999zzz 1000 900 bob\n'],
-    ['a run that is none', 'lockstep-marker 1 ops2-bb ../../x 1000 900 bob\n'],
-    ['a deadline that is no number', 'lockstep-marker 1 ops2-bb r999zzz 10x 900 bob\n'],
-    ['a deadline years ahead', 'lockstep-marker 1 ops2-bb r999zzz 99999999999 900 bob\n'],
-    ['more words than one', 'lockstep-marker 1 ops2-bb r999zzz 1000 900 bob $(reboot)\n'],
-  ])('%s in its place is nobody’s: refused and not touched', (_, content) => {
+    ['an invalid run ID', 'lockstep-marker 1 ops2-bb ../../x 1000 900 bob\n'],
+    ['a non-numeric expiry', 'lockstep-marker 1 ops2-bb r999zzz 10x 900 bob\n'],
+    ['an expiry years ahead', 'lockstep-marker 1 ops2-bb r999zzz 99999999999 900 bob\n'],
+    ['an extra field', 'lockstep-marker 1 ops2-bb r999zzz 1000 900 bob $(reboot)\n'],
+  ])('is reported as unreadable and left unchanged given %s', (_, content) => {
     const root = members.serving();
-    root.put(MARKER, content, 0o600);
-    expect(take(root, OURS)).toMatchObject({ status: 'foreign', values: { reason: 'unreadable' } });
-    expect(drop(root, OURS)).toMatchObject({ status: 'already', values: { there: 'damaged' } });
-    expect(root.read(MARKER)).toBe(content);
+    root.put(LOCK_FILE, content, 0o600);
+    expect(acquire(root, OURS)).toMatchObject({ status: 'foreign', values: { reason: 'unreadable' } });
+    expect(release(root, OURS)).toMatchObject({ status: 'already', values: { there: 'damaged' } });
+    expect(root.read(LOCK_FILE)).toBe(content);
   });
 
-  test('is no link to somewhere else', () => {
+  test('is reported as unreadable if it is a symlink', () => {
     const root = members.serving();
-    root.put('elsewhere', expired(THEIRS));
-    root.link(MARKER, root.at('elsewhere'));
-    expect(take(root, OURS)).toMatchObject({ status: 'foreign', values: { reason: 'unreadable' } });
-    expect(root.read('elsewhere')).toBe(expired(THEIRS));
+    root.put('elsewhere', expiredLock(THEIRS));
+    root.link(LOCK_FILE, root.at('elsewhere'));
+    expect(acquire(root, OURS)).toMatchObject({ status: 'foreign', values: { reason: 'unreadable' } });
+    expect(root.read('elsewhere')).toBe(expiredLock(THEIRS));
   });
 
-  test('is taken away by its own run, twice without harm', () => {
+  test('is released idempotently by its own run', () => {
     const root = members.serving();
-    expect(drop(root, OURS)).toMatchObject({ status: 'already' });
-    take(root, OURS);
-    expect(drop(root, OURS)).toMatchObject({ status: 'done' });
-    expect(root.has(MARKER)).toBe(false);
-    expect(drop(root, OURS)).toMatchObject({ status: 'already' });
+    expect(release(root, OURS)).toMatchObject({ status: 'already' });
+    acquire(root, OURS);
+    expect(release(root, OURS)).toMatchObject({ status: 'done' });
+    expect(root.has(LOCK_FILE)).toBe(false);
+    expect(release(root, OURS)).toMatchObject({ status: 'already' });
   });
 
-  test('a host without LXD gets no folder', () => {
+  test('is refused on a host without LXD, and no directory is created', () => {
     const root = members.serving();
-    root.remove(COMMON);
-    expect(take(root, OURS)).toMatchObject({ status: 'refused', values: { reason: 'no-lxd' } });
-    expect(root.has(COMMON)).toBe(false);
+    root.remove(SNAP_COMMON_DIR);
+    expect(acquire(root, OURS)).toMatchObject({ status: 'refused', values: { reason: 'no-lxd' } });
+    expect(root.has(SNAP_COMMON_DIR)).toBe(false);
   });
 
   test.each([
-    ['an installation with a space', { ...OURS, installation: 'a b' }],
-    ['a life of days', { ...OURS, ttlS: 1_000_000 }],
-    ['no life', { ...OURS, ttlS: 0 }],
-  ])('%s does not become a text', (_, claim) => {
+    ['a space in the installation ID', { ...OURS, installation: 'a b' }],
+    ['a TTL of several days', { ...OURS, ttlS: 1_000_000 }],
+    ['a TTL of zero', { ...OURS, ttlS: 0 }],
+  ])('rejects a claim with %s', (_, claim) => {
     expect(() => buildAcquireLockScript(claim)).toThrow(/not/);
   });
 });
 
-describe('taking over from an installation that is gone', () => {
+describe('takeover from an installation that is gone', () => {
   const PLANNED = { strategy: 'stop-patch-start', healingS: 300 } as const;
-  const PATCH = `${COMMON}/lxd/database/patch.global.sql`;
-  const guarded = (root: MemberRoot, { installation, run }: LockClaim) =>
+  const PATCH = `${SNAP_COMMON_DIR}/lxd/database/patch.global.sql`;
+  const runGuarded = (root: FakeMemberRoot, { installation, run }: LockClaim) =>
     root.run(
       `${buildLockGuardScript({ installation, run }, { kind: 'start', isCleanup: false })}echo changed >"$R/changed"\n`,
     );
 
-  function traces(root: MemberRoot): StepResult {
-    const ran = root.run(buildReadLeftoversScript());
-    return parseStepResult(READ_LEFTOVERS_KIND, ran.stdout, ran.code ?? -1);
+  function readLeftovers(root: FakeMemberRoot): StepResult {
+    const output = root.run(buildReadLeftoversScript());
+    return parseStepResult(READ_LEFTOVERS_KIND, output.stdout, output.code ?? -1);
   }
 
-  test('its marker gives way only where that run of it is named; its unread patch file goes with it', () => {
+  test("preempts the lock only if its run is named, and removes that run's unapplied patch file", () => {
     const root = members.serving();
-    take(root, THEIRS);
+    acquire(root, THEIRS);
     root.put(PATCH, `${buildPatchHeader(THEIRS.run)}\nUPDATE nodes SET api_extensions=1;\n`);
     const other = { installation: THEIRS.installation, run: requireRunId('r111111') };
-    expect(take(root, { ...OURS, outranks: [other] })).toMatchObject({ status: 'foreign' });
+    expect(acquire(root, { ...OURS, outranks: [other] })).toMatchObject({ status: 'foreign' });
     expect(root.has(PATCH)).toBe(true);
-    expect(take(root, { ...OURS, outranks: [other, THEIRS] })).toMatchObject({ values: { how: 'outranked' } });
-    expect(root.read(MARKER)).toContain(' ops1-aa r123abc ');
+    expect(acquire(root, { ...OURS, outranks: [other, THEIRS] })).toMatchObject({ values: { how: 'outranked' } });
+    expect(root.read(LOCK_FILE)).toContain(' ops1-aa r123abc ');
     expect(root.has(PATCH)).toBe(false);
   });
 
-  test('a patch file that is not of that run stays', () => {
+  test('keeps a patch file that does not belong to the preempted run', () => {
     const root = members.serving();
-    take(root, THEIRS);
+    acquire(root, THEIRS);
     root.put(PATCH, '-- by hand\n');
-    expect(take(root, { ...OURS, outranks: [THEIRS] })).toMatchObject({ values: { how: 'outranked' } });
+    expect(acquire(root, { ...OURS, outranks: [THEIRS] })).toMatchObject({ values: { how: 'outranked' } });
     expect(root.read(PATCH)).toBe('-- by hand\n');
   });
 
-  test('the old one, should it come back, changes nothing: neither during the new run nor after it', () => {
+  test("refuses the previous owner's steps both during and after the new run", () => {
     const root = members.serving();
-    take(root, THEIRS);
-    expect(guarded(root, THEIRS).code).toBe(0);
+    acquire(root, THEIRS);
+    expect(runGuarded(root, THEIRS).code).toBe(0);
     root.remove('changed');
-    take(root, { ...OURS, outranks: [THEIRS] });
+    acquire(root, { ...OURS, outranks: [THEIRS] });
     for (const step of ['during', 'after']) {
-      const ran = guarded(root, THEIRS);
-      expect(parseStepResult('start', ran.stdout, ran.code ?? -1), step).toMatchObject({
+      const output = runGuarded(root, THEIRS);
+      expect(parseStepResult('start', output.stdout, output.code ?? -1), step).toMatchObject({
         status: 'refused',
         values: { reason: 'taken-over' },
       });
       expect(root.has('changed'), step).toBe(false);
-      if (step === 'during') expect(guarded(root, OURS).code).toBe(0);
+      if (step === 'during') expect(runGuarded(root, OURS).code).toBe(0);
       root.remove('changed');
-      drop(root, OURS);
+      release(root, OURS);
     }
   });
 
-  test('what it had planned and what lies there of it can be read, and since when', () => {
+  test("reads the previous owner's strategy, leftover files and start time", () => {
     const root = members.serving();
-    expect(traces(root)).toMatchObject({ status: 'already' });
-    take(root, { ...THEIRS, planned: PLANNED });
-    const since = root.read(MARKER).split(' ')[5];
-    root.put(`${COMMON}/lockstep/${THEIRS.run}/database.tgz`, 'x');
+    expect(readLeftovers(root)).toMatchObject({ status: 'already' });
+    acquire(root, { ...THEIRS, planned: PLANNED });
+    const since = root.read(LOCK_FILE).split(' ')[5];
+    root.put(`${SNAP_COMMON_DIR}/lockstep/${THEIRS.run}/database.tgz`, 'x');
     root.put(PATCH, `${buildPatchHeader(THEIRS.run)}\n`);
-    take(root, { ...THEIRS, planned: PLANNED });
+    acquire(root, { ...THEIRS, planned: PLANNED });
     const values = { since, planned: 'stop-patch-start', healing: '300', backup: 'yes', patch: 'unread', hold: 'no' };
-    expect(traces(root)).toMatchObject({ status: 'done', values });
-    drop(root, THEIRS);
-    expect(root.has(`${COMMON}/lockstep/planned`)).toBe(false);
+    expect(readLeftovers(root)).toMatchObject({ status: 'done', values });
+    release(root, THEIRS);
+    expect(root.has(`${SNAP_COMMON_DIR}/lockstep/planned`)).toBe(false);
   });
 
-  test('a marker of an older version, without a plan beside it, is read all the same', () => {
+  test('reads a lock file from an older Lockstep version that recorded no plan', () => {
     const root = members.serving();
-    take(root, THEIRS);
-    expect(traces(root)).toMatchObject({
+    acquire(root, THEIRS);
+    expect(readLeftovers(root)).toMatchObject({
       values: { planned: 'unknown', healing: 'none', backup: 'no', patch: 'none' },
     });
   });
 });
 
-describe('backups of ended runs', () => {
-  const gone = requireRunId('r000gon');
+describe('pruning backups of finished runs', () => {
+  const prunedRun = requireRunId('r000gon');
 
-  test('are removed by name, and every other stays', () => {
+  test('removes only the named backups', () => {
     const root = members.serving();
-    for (const run of ['r000gon', 'r000new', 'r777oth']) root.put(`${COMMON}/lockstep/${run}/database.tgz`, 'x');
-    take(root, OURS);
-    const text = buildPruneBackupsScript([gone, requireRunId('r000non')]);
-    const ran = root.run(text);
-    expect(parseStepResult(PRUNE_BACKUPS_KIND, ran.stdout, ran.code ?? -1)).toMatchObject({
+    for (const run of ['r000gon', 'r000new', 'r777oth'])
+      root.put(`${SNAP_COMMON_DIR}/lockstep/${run}/database.tgz`, 'x');
+    acquire(root, OURS);
+    const script = buildPruneBackupsScript([prunedRun, requireRunId('r000non')]);
+    const output = root.run(script);
+    expect(parseStepResult(PRUNE_BACKUPS_KIND, output.stdout, output.code ?? -1)).toMatchObject({
       status: 'done',
       values: { removed: '1' },
     });
-    expect(spawnSync('ls', [root.at(`${COMMON}/lockstep`)]).stdout.toString()).toBe('marker\nr000new\nr777oth\n');
+    expect(spawnSync('ls', [root.at(`${SNAP_COMMON_DIR}/lockstep`)]).stdout.toString()).toBe(
+      'marker\nr000new\nr777oth\n',
+    );
   });
 
-  test('go with their names outside of the snap, also where the snap was removed since', () => {
+  test('also removes the links outside the snap directory, even if the snap was removed', () => {
     const root = members.serving();
     for (const run of ['r000gon', 'r777oth']) root.put(`var/backups/lockstep/${run}/database.tgz`, 'x');
-    root.remove(`${COMMON}/lockstep`);
-    expect(root.run(buildPruneBackupsScript([gone])).code).toBe(0);
+    root.remove(`${SNAP_COMMON_DIR}/lockstep`);
+    expect(root.run(buildPruneBackupsScript([prunedRun])).code).toBe(0);
     expect(root.has('var/backups/lockstep/r000gon')).toBe(false);
     expect(root.has('var/backups/lockstep/r777oth/database.tgz')).toBe(true);
   });
 
-  test('are not followed through a link', () => {
+  test('does not follow symlinks', () => {
     const root = members.serving();
     root.put('precious/file', 'x');
-    root.link(`${COMMON}/lockstep/r000gon`, root.at('precious'));
-    expect(root.run(buildPruneBackupsScript([gone])).code).toBe(6);
+    root.link(`${SNAP_COMMON_DIR}/lockstep/r000gon`, root.at('precious'));
+    expect(root.run(buildPruneBackupsScript([prunedRun])).code).toBe(6);
     expect(root.has('precious/file')).toBe(true);
   });
 
-  test('nothing but run ids becomes a text', () => {
+  test('rejects an empty list and invalid run IDs', () => {
     expect(() => buildPruneBackupsScript([])).toThrow('not a list');
-    expect(() => buildPruneBackupsScript(['../x' as typeof gone])).toThrow('not a list');
+    expect(() => buildPruneBackupsScript(['../x' as typeof prunedRun])).toThrow('not a list');
   });
 });

@@ -1,4 +1,6 @@
-/** What the texts for a member call, read out of the texts: the list that the doctor checks is complete, and nothing more. */
+/**
+ * Extracts the external commands from all member scripts and verifies that they match the list that `doctor` checks.
+ */
 import { expect, test } from 'vitest';
 import type { StepParams } from '../../src/domain/plan/step.ts';
 import { buildReleaseLockScript, buildAcquireLockScript } from '../../src/lxd/shell/lease.ts';
@@ -7,13 +9,13 @@ import { buildStageScript, buildStagingProgressScript, buildUnstageScript } from
 import { compileStepCheck, compileStep } from '../../src/lxd/compile.ts';
 import { MEMBER_COMMANDS } from '../../src/lxd/member-commands.ts';
 import { compileProbe } from '../../src/lxd/probe/probe-script.ts';
-import { BACK_UP, PATCH, RUN } from '../support/step-members.ts';
+import { BACKUP_STEP, PATCH, RUN } from '../support/step-members.ts';
 
-/** One of each kind; the compiler asks for a new one. */
-const CALLS: { readonly [K in StepParams['kind']]: Extract<StepParams, { kind: K }> } = {
+/** One example of each step kind. The mapped type requires an entry for every new kind. */
+const STEP_PARAMS: { readonly [K in StepParams['kind']]: Extract<StepParams, { kind: K }> } = {
   'hold-refreshes': { kind: 'hold-refreshes' },
   'release-hold': { kind: 'release-hold' },
-  'back-up': BACK_UP,
+  'back-up': BACKUP_STEP,
   'stop-serving': { kind: 'stop-serving', waitS: 60 },
   'stop-not-ready': { kind: 'stop-not-ready' },
   'stop-plain': { kind: 'stop-plain', waitS: 600 },
@@ -36,8 +38,8 @@ const CALLS: { readonly [K in StepParams['kind']]: Extract<StepParams, { kind: K
   'healing-back': { kind: 'healing-back', thresholdS: 60 },
 };
 const OWNER = { installation: 'ops', run: RUN };
-/** Everything that is ever sent to a member. */
-const TEXTS: readonly string[] = [
+/** The scripts that Lockstep sends to members. */
+const SCRIPTS: readonly string[] = [
   compileProbe({ nonce: 'n'.repeat(16) }),
   buildAcquireLockScript({ ...OWNER, by: 'ada', ttlS: 600, replaces: null }),
   buildReleaseLockScript(OWNER),
@@ -45,22 +47,28 @@ const TEXTS: readonly string[] = [
   buildStageScript({ revision: '33110' }),
   buildStagingProgressScript(),
   buildUnstageScript(),
-  ...Object.values(CALLS).flatMap((call) => [compileStep({ call, timeoutMs: 60_000 }), compileStepCheck({ call })]),
+  ...Object.values(STEP_PARAMS).flatMap((call) => [
+    compileStep({ call, timeoutMs: 60_000 }),
+    compileStepCheck({ call }),
+  ]),
 ];
 
-/** In the place of a command, but of the shell itself. `until` is not among them: a text that uses it has to be read anew. */
-const OF_THE_SHELL =
+/**
+ * Shell keywords and builtins that appear in command position. `until` is left out on purpose: a script that uses it
+ * needs the extraction to be reviewed.
+ */
+const SHELL_BUILTIN =
   /^(?:\[|:|case|esac|if|then|elif|else|fi|for|do|done|while|break|continue|return|exit|echo|printf|read|set|shift|trap|umask|export|wait|command|cd|exec|in|true|false|kill|test)$/;
 const COMMAND =
   /(?:^|[\n;&|(){]|\b(?:then|do|else|if|elif|while)\s)\s*(?:!\s+|[A-Za-z_]+=(?:"[^"$]*"|[^\s"$();]*)\s+)*((?:(?:run \S+ \S+|timeout (?:-k \S+ )?\S+|env) )*)(?!(?:then|do|else|if|elif|while)\b)([a-z][a-z0-9_-]*)(?=[\s;)"&|]|$)/g;
 
-function functionsOf(text: string): readonly string[] {
-  return [...text.matchAll(/^\s*([a-z_]+)\(\) /gm)].map(([, name = '']) => name);
+function listFunctions(script: string): readonly string[] {
+  return [...script.matchAll(/^\s*([a-z_]+)\(\) /gm)].map(([, name = '']) => name);
 }
 
-/** Without here-documents, quoted words, sums and the patterns of `case`: what is left are commands and their arguments. */
-function bareOf(text: string): string {
-  return text
+/** Strips here-documents, quoted strings, arithmetic and `case` patterns, leaving only commands and their arguments. */
+function stripNonCommands(script: string): string {
+  return script
     .replace(/<<(?!'LOCKSTEP')'?([A-Z]+)'?( &)?\n[\s\S]*?\n\1\n/g, '\n')
     .replace(/'[^']*'/g, 'Q')
     .replace(/"([^"\n]*)"/g, (_, inner: string) => (inner.includes('$(') ? inner : 'Q'))
@@ -69,27 +77,29 @@ function bareOf(text: string): string {
     .replace(/(\bin|;;)(\s+)[^\s()]+(?: [^\s()]+)*\)/g, '$1$2');
 }
 
-function commandsOf(text: string): readonly string[] {
-  return [...bareOf(text).matchAll(COMMAND)].flatMap(([, before = '', word = '']) => [
+function listCommands(script: string): readonly string[] {
+  return [...stripNonCommands(script).matchAll(COMMAND)].flatMap(([, before = '', word = '']) => [
     ...(before.match(/\b(?:timeout|env)\b/g) ?? []),
     word,
   ]);
 }
 
-test('the list of commands is what the texts for a member call, all of it and nothing else', () => {
-  const functions = new Set(TEXTS.flatMap(functionsOf));
-  const called = new Set(TEXTS.flatMap(commandsOf).filter((word) => !functions.has(word) && !OF_THE_SHELL.test(word)));
-  const known = MEMBER_COMMANDS.map(({ name }) => name);
-  expect([...called].sort()).toEqual([...known, 'lxc', 'lxd', 'snap', 'unsquashfs'].sort());
+test('lists exactly the commands that the member scripts call', () => {
+  const functions = new Set(SCRIPTS.flatMap(listFunctions));
+  const called = new Set(
+    SCRIPTS.flatMap(listCommands).filter((word) => !functions.has(word) && !SHELL_BUILTIN.test(word)),
+  );
+  const listed = MEMBER_COMMANDS.map(({ name }) => name);
+  expect([...called].sort()).toEqual([...listed, 'lxc', 'lxd', 'snap', 'unsquashfs'].sort());
 });
 
 test.each([
   ['plain', 'perl -e 1\n'],
-  ['behind a pipe', 'cat x | perl\n'],
+  ['after a pipe', 'cat x | perl\n'],
   ['in a substitution', 'x="$(perl -e "$y")"\n'],
-  ['bounded', 'timeout -k 1 5 perl x\n'],
+  ['under timeout', 'timeout -k 1 5 perl x\n'],
   ['in a branch', 'if [ -n "$R" ]; then perl "$1"; fi\n'],
   ['as a part of the probe', 'run files 4 perl x &\n'],
-])('a new command is seen: %s', (_, text) => {
-  expect(commandsOf(text)).toContain('perl');
+])('detects a new command: %s', (_, script) => {
+  expect(listCommands(script)).toContain('perl');
 });

@@ -1,4 +1,7 @@
-/** The tables of a member without sqlite3: the snap brings one, and its base the loader that it needs outside of the snap. */
+/**
+ * Tests reading the database on a host without sqlite3. The LXD snap bundles sqlite3, and its base snap provides the
+ * dynamic loader needed to run it outside the snap.
+ */
 import { afterEach, describe, expect, test } from 'vitest';
 import type { MemberFacts } from '../../src/domain/observation/observation.ts';
 import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
@@ -6,15 +9,15 @@ import { MEMBER_COMMANDS } from '../../src/lxd/member-commands.ts';
 import { parseFrame } from '../../src/lxd/parse/frame.ts';
 import { parseMember } from '../../src/lxd/parse/member.ts';
 import { compileProbe } from '../../src/lxd/probe/probe-script.ts';
-import { DATABASE, servingMember, type MemberRoot } from '../support/member-root.ts';
+import { LXD_DATABASE_DIR, createOnlineMember, type FakeMemberRoot } from '../support/member-root.ts';
 
 const ROWS = 'id,name,address,schema,api_extensions,heartbeat,state\r\n1,m1,10.0.0.1:8443,73,402,,0\r\n';
-/** Writes the rows where its commands send them. */
+/** A fake sqlite3 that writes the fixture rows to the file named by its `.output` command. */
 const SQLITE = `#!/bin/sh
 while read -r word to; do [ "$word" = .output ] && case $to in */disk-nodes) cat "$LOCKSTEP_ROOT/rows" >"$to" ;; esac; done
 exit 0
 `;
-/** As ld.so: takes the libraries' places, then runs the program behind them. */
+/** A fake ld.so that records the library path and then runs the program. */
 const LOADER = `#!/bin/sh
 [ "$1" = --library-path ] || exit 64
 echo "$2" >>"$LOCKSTEP_ROOT/libraries"
@@ -22,65 +25,65 @@ shift 2
 exec "$@"
 `;
 
-const roots: MemberRoot[] = [];
+const roots: FakeMemberRoot[] = [];
 
 afterEach(() => {
   for (const root of roots.splice(0)) root.dispose();
 });
 
-/** A crash-looping member with no sqlite3 of its own. */
-function member(): MemberRoot {
-  const root = servingMember({ current: new TextEncoder().encode('lxd'), kept: new Uint8Array() });
+/** Creates a crash-looping member whose host has no sqlite3. */
+function createMember(): FakeMemberRoot {
+  const root = createOnlineMember({ current: new TextEncoder().encode('lxd'), kept: new Uint8Array() });
   roots.push(root);
   root.keepOnly(MEMBER_COMMANDS.map(({ name }) => name).filter((name) => name !== 'sqlite3'));
   root.answer('systemctl.show', 'ActiveState=activating\nSubState=auto-restart\nNRestarts=3\n');
-  root.put(`${DATABASE}/global/db.bin`, 'full');
+  root.put(`${LXD_DATABASE_DIR}/global/db.bin`, 'full');
   root.standIn('sleep', '#!/bin/sh\n');
   root.put('rows', ROWS);
   return root;
 }
 
-function look(root: MemberRoot): MemberFacts {
+function probe(root: FakeMemberRoot): MemberFacts {
   const frame = parseFrame(root.run(compileProbe({ nonce: 'nonce' })).stdout, 'nonce');
   if (!frame.ok) throw new Error(frame.error.text);
   const context = { knownBinaries: new Map(), releases: releaseTable, patterns: logPatterns };
   return parseMember(frame.value, { sentAt: 0, receivedAt: 1000, ...context }).facts;
 }
 
-describe('the sqlite3 of the snap', () => {
+describe('sqlite3 bundled in the LXD snap', () => {
   test.each([
     ['core22', 'x86_64-linux-gnu', 'ld-linux-x86-64.so.2'],
     ['core24', 'aarch64-linux-gnu', 'ld-linux-aarch64.so.1'],
     ['core20', 's390x-linux-gnu', 'ld64.so.1'],
   ])('reads the tables through the loader of %s for %s', (base, machine, loader) => {
-    const root = member();
+    const root = createMember();
     root.put('snap/lxd/30131/meta/snap.yaml', `name: lxd\nbase: ${base}\napps:\n  lxc:\n    command: commands/lxc\n`);
     root.put('snap/lxd/30131/bin/sqlite3', SQLITE, 0o755);
     root.put(`snap/${base}/current/usr/lib/${machine}/${loader}`, LOADER, 0o755);
-    const facts = look(root);
+    const facts = probe(root);
     expect(facts.nodes).toMatchObject({ source: 'disk', rows: [{ id: 1, apiExtensions: 402 }] });
     expect(facts.lacks).toEqual([]);
-    const [places = ''] = root.read('libraries').split('\n');
-    expect(places.split(':').map((place) => place.slice(root.path.length))).toEqual([
+    const [libraryPath = ''] = root.read('libraries').split('\n');
+    expect(libraryPath.split(':').map((directory) => directory.slice(root.path.length))).toEqual([
       '/snap/lxd/current/lib',
       `/snap/lxd/current/lib/${machine}`,
       `/snap/${base}/current/usr/lib/${machine}`,
     ]);
   });
 
-  test('is no help without its base: then sqlite3 is what the member lacks', () => {
-    const root = member();
+  test('reports sqlite3 as missing if the base snap is absent', () => {
+    const root = createMember();
     root.put('snap/lxd/30131/meta/snap.yaml', 'name: lxd\nbase: core22\n');
     root.put('snap/lxd/30131/bin/sqlite3', SQLITE, 0o755);
-    const facts = look(root);
+    const facts = probe(root);
     expect(facts.nodes).toBeNull();
     expect(facts.lacks).toEqual(['sqlite3']);
   });
 
-  test('gives way to the one of the host', () => {
-    const root = member();
+  test('is not used if the host has sqlite3', () => {
+    const root = createMember();
     root.standIn('sqlite3', SQLITE);
-    expect(look(root).nodes).toMatchObject({ source: 'disk' });
+    expect(probe(root).nodes).toMatchObject({ source: 'disk' });
     expect(root.has('libraries')).toBe(false);
   });
 });

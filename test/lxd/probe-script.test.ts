@@ -8,7 +8,13 @@ import { parseMember, type ParsedMember } from '../../src/lxd/parse/member.ts';
 import { compileProbe } from '../../src/lxd/probe/probe-script.ts';
 import { LOG_FILTER } from '../../src/lxd/probe/files.ts';
 import { buildLxdBinary } from '../../src/simulator/binary.ts';
-import { COMMON, DATABASE, servingMember, type MemberRoot, type Ran } from '../support/member-root.ts';
+import {
+  SNAP_COMMON_DIR,
+  LXD_DATABASE_DIR,
+  createOnlineMember,
+  type FakeMemberRoot,
+  type ShellRunResult,
+} from '../support/member-root.ts';
 import { LOG_SAMPLES } from '../support/log-samples.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 
@@ -18,33 +24,36 @@ const CURRENT = buildLxdBinary({
   localSchema: 43,
   version: '5.21.2',
 });
-const KEPT = buildLxdBinary({
+const RETAINED = buildLxdBinary({
   names: releaseTable.extensionNames('5.21.3'),
   globalSchema: 73,
   localSchema: 43,
   version: '5.21.3',
 });
 
-const STARTS = '2026-11-23T04:35:50.000000+0000 m1 lxd.daemon[42]: => Starting LXD\n';
-const WAITS =
+const START_LINE = '2026-11-23T04:35:50.000000+0000 m1 lxd.daemon[42]: => Starting LXD\n';
+const WAIT_LINE =
   '2026-11-23T04:35:55.000000+0000 m1 lxd.daemon[42]: time="2026-11-23T04:35:55Z" level=warning msg="Wait for other cluster nodes to upgrade their versions, cluster not started yet"\n';
 
-const roots: MemberRoot[] = [];
-const store = makeTemporaryDirectory();
-/** The binaries of every member, as measured once: to read them anew costs most of a look. */
+const roots: FakeMemberRoot[] = [];
+const binaryDirectory = makeTemporaryDirectory();
+/** Binary measurements shared by all tests. Reading the binaries takes most of a probe's time, so it is done once. */
 let measured: ReadonlyMap<string, MeasuredBinary>;
 
 beforeAll(() => {
-  writeFileSync(join(store.path, 'current'), CURRENT, { mode: 0o755 });
-  writeFileSync(join(store.path, 'kept'), KEPT, { mode: 0o755 });
-  ({ measured } = look(member(), new Map()));
+  writeFileSync(join(binaryDirectory.path, 'current'), CURRENT, { mode: 0o755 });
+  writeFileSync(join(binaryDirectory.path, 'kept'), RETAINED, { mode: 0o755 });
+  ({ measured } = probe(createMember(), new Map()));
 });
 
-afterAll(() => store.remove());
+afterAll(() => binaryDirectory.remove());
 
-/** One file for all members, unless it is another one. */
-function member(current: Uint8Array | null = null): MemberRoot {
-  const root = servingMember({ current: current ?? join(store.path, 'current'), kept: join(store.path, 'kept') });
+/** Creates a member that uses the shared binary files, unless `current` supplies a different installed binary. */
+function createMember(current: Uint8Array | null = null): FakeMemberRoot {
+  const root = createOnlineMember({
+    current: current ?? join(binaryDirectory.path, 'current'),
+    kept: join(binaryDirectory.path, 'kept'),
+  });
   roots.push(root);
   return root;
 }
@@ -53,31 +62,33 @@ afterEach(() => {
   for (const root of roots.splice(0)) root.dispose();
 });
 
-function requireFrame(ran: Ran): ProbeFrame {
-  expect(ran.stderr).toBe('');
-  expect(ran.code).toBe(0);
-  const frame = parseFrame(ran.stdout, 'nonce');
+function requireFrame(output: ShellRunResult): ProbeFrame {
+  expect(output.stderr).toBe('');
+  expect(output.code).toBe(0);
+  const frame = parseFrame(output.stdout, 'nonce');
   if (!frame.ok) throw new Error(`${frame.error.kind}: ${frame.error.text}`);
   return frame.value;
 }
 
-function look(root: MemberRoot, known = measured, shell = 'sh'): ParsedMember {
-  const frame = requireFrame(root.run(compileProbe({ nonce: 'nonce', knownBinaries: [...known.keys()] }), shell));
+function probe(root: FakeMemberRoot, cachedBinaries = measured, shell = 'sh'): ParsedMember {
+  const frame = requireFrame(
+    root.run(compileProbe({ nonce: 'nonce', knownBinaries: [...cachedBinaries.keys()] }), shell),
+  );
   return parseMember(frame, {
     sentAt: 0,
     receivedAt: 1000,
-    knownBinaries: known,
+    knownBinaries: cachedBinaries,
     releases: releaseTable,
     patterns: logPatterns,
   });
 }
 
-describe('the probe text under dash', () => testProbeText('dash'));
-describe('the probe text under bash', { tags: 'long' }, () => testProbeText('bash'));
+describe('probe script under dash', () => testProbeScript('dash'));
+describe('probe script under bash', { tags: 'long' }, () => testProbeScript('bash'));
 
-function testProbeText(shell: string): void {
-  test('finds every fact of a serving member', () => {
-    const { facts } = look(member(), new Map(), shell);
+function testProbeScript(shell: string): void {
+  test('collects all facts from an online member', () => {
+    const { facts } = probe(createMember(), new Map(), shell);
     expect(facts.failedParts).toEqual([]);
     expect(facts).toMatchObject({
       install: 'snap',
@@ -123,9 +134,9 @@ function testProbeText(shell: string): void {
     ]);
   });
 
-  test('a healthy member is asked once: one curl, no journal, no second look', () => {
-    const root = member();
-    look(root, new Map(), shell);
+  test('runs curl and systemctl once and skips the journal on a healthy member', () => {
+    const root = createMember();
+    probe(root, new Map(), shell);
     const calls = root.calls();
     expect(calls.filter((call) => call.startsWith('curl'))).toHaveLength(1);
     expect(calls.filter((call) => call.startsWith('systemctl'))).toHaveLength(1);
@@ -133,22 +144,22 @@ function testProbeText(shell: string): void {
   });
 }
 
-describe('what the probe must not do', () => {
-  test('it never asks the socket while the unit is not active', () => {
-    const root = member();
+describe('probe safety', () => {
+  test('never connects to the socket while the unit is inactive', () => {
+    const root = createMember();
     root.answer('systemctl.show', 'LoadState=loaded\nActiveState=inactive\nSubState=dead\nNRestarts=0\n');
-    const { facts } = look(root);
+    const { facts } = probe(root);
     expect(facts.ready).toBe('not-asked');
     expect(root.calls().filter((call) => /^(curl|lxc|lxd) /.test(call))).toEqual([]);
   });
 
-  test('it asks nothing public of a member that is not ready, and looks at the restart counter twice', {
+  test('skips the public API on a member that is not ready, and reads the restart counter twice', {
     tags: 'long',
   }, () => {
-    const root = member();
+    const root = createMember();
     root.answer('curl.ready.code', '503');
-    root.answer('journalctl.-u', `${STARTS}${WAITS}`);
-    const { facts } = look(root);
+    root.answer('journalctl.-u', `${START_LINE}${WAIT_LINE}`);
+    const { facts } = probe(root);
     expect(facts).toMatchObject({
       ready: 'not-ready',
       api: null,
@@ -156,72 +167,75 @@ describe('what the probe must not do', () => {
       nodes: { source: 'live' },
       unit: { restartsLater: 0 },
     });
-    const asked = root.calls().filter((call) => call.startsWith('curl'));
-    expect(asked).toHaveLength(2);
-    expect(asked[1]).not.toContain('/1.0');
+    const curlCalls = root.calls().filter((call) => call.startsWith('curl'));
+    expect(curlCalls).toHaveLength(2);
+    expect(curlCalls[1]).not.toContain('/1.0');
   });
 
   test.each<[string, string]>([
-    ['has not said so', STARTS],
-    ['said so before it was started again', `${STARTS}${WAITS}${STARTS}`],
-    ['has the upstream fix', `${STARTS}${WAITS.replace('nodes to upgrade', 'members to align')}`],
+    ['has not logged that it is waiting', START_LINE],
+    ['logged a wait only before its last restart', `${START_LINE}${WAIT_LINE}${START_LINE}`],
+    ['has the upstream fix', `${START_LINE}${WAIT_LINE.replace('nodes to upgrade', 'members to align')}`],
     ['has no journal', ''],
-  ])('it does not ask a waiting LXD for the global database that %s: that would make it panic', (_why, journal) => {
-    const root = member();
-    root.answer('curl.ready.code', '503');
-    root.answer('journalctl.-u', journal);
-    root.standIn('sleep', '#!/bin/sh\n');
-    const { facts } = look(root);
-    expect(facts).toMatchObject({ ready: 'not-ready', raft: [{ id: 1 }], clusterAddress: '10.0.0.1:8443' });
-    expect(facts.nodes?.source).not.toBe('live');
-    const asked = root.calls().filter((call) => call.startsWith('curl'));
-    expect(asked).toHaveLength(2);
-    expect(asked[1]).not.toContain('"database":"global"');
-    expect(root.calls().filter((call) => call.startsWith('journalctl'))).toHaveLength(1);
-  });
+  ])(
+    'does not query the global database of a non-ready LXD that %s, because that would make it panic',
+    (_why, journal) => {
+      const root = createMember();
+      root.answer('curl.ready.code', '503');
+      root.answer('journalctl.-u', journal);
+      root.standIn('sleep', '#!/bin/sh\n');
+      const { facts } = probe(root);
+      expect(facts).toMatchObject({ ready: 'not-ready', raft: [{ id: 1 }], clusterAddress: '10.0.0.1:8443' });
+      expect(facts.nodes?.source).not.toBe('live');
+      const curlCalls = root.calls().filter((call) => call.startsWith('curl'));
+      expect(curlCalls).toHaveLength(2);
+      expect(curlCalls[1]).not.toContain('"database":"global"');
+      expect(root.calls().filter((call) => call.startsWith('journalctl'))).toHaveLength(1);
+    },
+  );
 
-  test('it leaves nothing behind', () => {
-    const root = member();
+  test('leaves no temporary files behind', () => {
+    const root = createMember();
     root.put('dev/shm/of-others', '');
     root.put('answers/snap.list.sh', 'ls "$LOCKSTEP_ROOT/dev/shm" >"$LOCKSTEP_ROOT/meanwhile"\n');
-    look(root);
+    probe(root);
     expect(root.read('meanwhile')).toContain('lockstep.');
     expect(root.run('ls "$LOCKSTEP_ROOT/dev/shm"').stdout.toString()).toBe('of-others\n');
   });
 
-  test('no path of LXD or the snap stands in it without the prefix', () => {
+  test('prefixes every LXD and snap path with the root directory', () => {
     const rest = compileProbe({ nonce: 'n' }).replaceAll('$R/var/snap/', '').replaceAll('$R/snap/', '');
     expect(rest).not.toMatch(/\/snap(?!\.yaml)\b/);
   });
 
-  test('a nonce that is not one is refused, keys that are not keys are left out', () => {
+  test('rejects an invalid nonce and drops invalid binary cache keys', () => {
     expect(() => compileProbe({ nonce: "n'; reboot; '" })).toThrow('nonce');
     expect(compileProbe({ nonce: 'n', knownBinaries: ["1:2:3:4'; reboot", '1:2:3:4'] })).toContain("KNOWN=' 1:2:3:4 '");
   });
 });
 
 describe('binaries', { tags: 'long' }, () => {
-  test('known ones are not read again and keep their facts', () => {
-    const root = member();
-    const first = look(root, new Map());
+  test('reuses the facts of known binaries without reading them again', () => {
+    const root = createMember();
+    const first = probe(root, new Map());
     const frame = requireFrame(root.run(compileProbe({ nonce: 'nonce', knownBinaries: [...first.measured.keys()] })));
     expect([...frame.parts.keys()].filter((name) => name.startsWith('binary-'))).toEqual([]);
-    expect(look(root, first.measured).facts.binaries).toEqual(first.facts.binaries);
+    expect(probe(root, first.measured).facts.binaries).toEqual(first.facts.binaries);
   });
 
-  test('a replaced file has another key and is read again', () => {
-    const root = member();
-    const first = look(root);
-    root.put('snap/lxd/30131/bin/lxd', KEPT, 0o755);
-    expect(look(root, first.measured).facts.binaries[0]?.extensions).toBe(402);
+  test('reads a replaced binary again, because its cache key changes', () => {
+    const root = createMember();
+    const first = probe(root);
+    root.put('snap/lxd/30131/bin/lxd', RETAINED, 0o755);
+    expect(probe(root, first.measured).facts.binaries[0]?.extensions).toBe(402);
   });
 
-  test('a daemon whose file is gone from the snap is measured by itself', () => {
-    const root = member();
+  test('measures a running daemon separately if its binary is no longer in the snap', () => {
+    const root = createMember();
     root.put('gone/lxd', CURRENT);
     root.link('proc/4242/exe', root.at('gone/lxd'));
-    root.put('snap/lxd/30131/bin/lxd', KEPT, 0o755);
-    const { facts } = look(root);
+    root.put('snap/lxd/30131/bin/lxd', RETAINED, 0o755);
+    const { facts } = probe(root);
     expect(facts.process?.extensions).toBe(387);
     expect(facts.binaries.map(({ revision, extensions }) => [revision, extensions])).toEqual([
       ['30131', 402],
@@ -231,28 +245,34 @@ describe('binaries', { tags: 'long' }, () => {
   });
 
   test.each([0x40_0a00, 0x0a0a_0000, 0x1_000a_0000])(
-    'newline bytes in addresses (0x%s) do not hide the list',
+    'finds the extension list when addresses contain newline bytes (0x%s)',
     (loadAddress) => {
       const names = releaseTable.extensionNames('6.6');
-      const root = member(buildLxdBinary({ names, globalSchema: 78, localSchema: 43, version: '6.6', loadAddress }));
-      expect(look(root).facts.binaries[0]).toMatchObject({ extensions: 448, schema: 78, names });
+      const root = createMember(
+        buildLxdBinary({ names, globalSchema: 78, localSchema: 43, version: '6.6', loadAddress }),
+      );
+      expect(probe(root).facts.binaries[0]).toMatchObject({ extensions: 448, schema: 78, names });
     },
   );
 
-  test('in 4.0 the global schema is the smaller number', () => {
+  test('takes the smaller number as the global schema version in LXD 4.0', () => {
     const names = releaseTable.extensionNames('4.0.9');
-    const root = member(buildLxdBinary({ names, globalSchema: 30, localSchema: 42, version: '4.0.9' }));
-    expect(look(root).facts.binaries[0]).toMatchObject({ extensions: 220, schema: 30, localSchema: 42 });
+    const root = createMember(buildLxdBinary({ names, globalSchema: 30, localSchema: 42, version: '4.0.9' }));
+    expect(probe(root).facts.binaries[0]).toMatchObject({ extensions: 220, schema: 30, localSchema: 42 });
   });
 
-  // Compilers link so by default: an LXD that was built without the snap's recipe is such a file.
-  test('a position-independent build is read like every other', () => {
+  // Compilers link position-independent executables by default, so an LXD built without the snap's recipe is one.
+  test('reads a position-independent build', () => {
     const names = releaseTable.extensionNames('5.21.2');
     const spec = { names, globalSchema: 73, localSchema: 43, version: '5.21.2', loadAddress: 0, pie: true };
-    expect(look(member(buildLxdBinary(spec))).facts.binaries[0]).toMatchObject({ extensions: 387, schema: 73, names });
+    expect(probe(createMember(buildLxdBinary(spec))).facts.binaries[0]).toMatchObject({
+      extensions: 387,
+      schema: 73,
+      names,
+    });
   });
 
-  test('foreign, relocatable and truncated files are unknown, never guessed', () => {
+  test('reports non-ELF, relocatable and truncated files as unknown', () => {
     const relocatable = CURRENT.slice();
     relocatable[16] = 1;
     for (const bytes of [
@@ -261,7 +281,7 @@ describe('binaries', { tags: 'long' }, () => {
       new Uint8Array(),
       CURRENT.slice(0, 9000),
     ]) {
-      const { facts } = look(member(bytes));
+      const { facts } = probe(createMember(bytes));
       expect(facts.binaries[0]).toMatchObject({ revision: '30131', extensions: null, schema: null, names: null });
       expect(facts.failedParts.map(({ part }) => part)).toContain('binary');
       expect(facts.binaries[1]?.extensions).toBe(402);
@@ -269,14 +289,14 @@ describe('binaries', { tags: 'long' }, () => {
   });
 });
 
-describe('what may be missing', { tags: 'long' }, () => {
-  test('without curl the command line asks', () => {
-    const root = member();
-    const text = compileProbe({ nonce: 'nonce' }).replace('command -v curl', 'command -v no-such-command');
+describe('unusual hosts', { tags: 'long' }, () => {
+  test('falls back to the LXD CLI without curl', () => {
+    const root = createMember();
+    const script = compileProbe({ nonce: 'nonce' }).replace('command -v curl', 'command -v no-such-command');
     root.answer('lxd.waitready', '');
     root.answer('lxc.query', '{"api_extensions": ["a", "b"], "environment": {"server_clustered": true}}');
     root.answer('lxd.sql', '+----+\n| id |\n+----+\n| 1  |\n+----+\n');
-    const frame = requireFrame(root.run(text));
+    const frame = requireFrame(root.run(script));
     expect(
       root
         .calls()
@@ -294,40 +314,43 @@ describe('what may be missing', { tags: 'long' }, () => {
     expect(frame.parts.has('global-text')).toBe(true);
   });
 
-  test('no snap, no lxd: absent; an lxd from elsewhere: not a snap', () => {
-    const root = member();
+  test('reports an LXD that is installed outside the snap', () => {
+    const root = createMember();
     root.answer('snap.list.code', '1');
     root.answer('snap.list', 'error: no matching snaps installed\n');
     root.remove('snap');
     root.remove('proc/4242');
-    expect(look(root).facts.install).toBe('not-a-snap');
-    expect(look(root).facts.snap).toBeNull();
+    expect(probe(root).facts.install).toBe('not-a-snap');
+    expect(probe(root).facts.snap).toBeNull();
   });
 
-  test.each([['snap'], ['snap', COMMON]])('the launcher of lxd-installer is not an LXD (without %j)', (...removed) => {
-    const root = member();
-    root.answer('snap.list.code', '1');
-    root.answer('snap.list', 'error: no matching snaps installed\n');
-    for (const path of [...removed, 'proc/4242']) root.remove(path);
-    root.standIn('lxd', '#!/bin/sh\n# Connect to /run/lxd-installer.socket\n: > "$LOCKSTEP_ROOT/installed"\n');
-    expect(look(root).facts.install).toBe('absent');
-    expect(root.has('installed')).toBe(false);
-  });
+  test.each([['snap'], ['snap', SNAP_COMMON_DIR]])(
+    'neither counts nor runs the lxd-installer stub (without %j)',
+    (...removed) => {
+      const root = createMember();
+      root.answer('snap.list.code', '1');
+      root.answer('snap.list', 'error: no matching snaps installed\n');
+      for (const path of [...removed, 'proc/4242']) root.remove(path);
+      root.standIn('lxd', '#!/bin/sh\n# Connect to /run/lxd-installer.socket\n: > "$LOCKSTEP_ROOT/installed"\n');
+      expect(probe(root).facts.install).toBe('absent');
+      expect(root.has('installed')).toBe(false);
+    },
+  );
 
-  test('a cohort that is yet to be restored is seen', () => {
-    const root = member();
-    expect(look(root).facts.isCohortDue).toBeUndefined();
+  test('detects a cohort that has yet to be restored', () => {
+    const root = createMember();
+    expect(probe(root).facts.isCohortDue).toBeUndefined();
     root.put('var/lib/lockstep/cohort', '+\n');
-    expect(look(root).facts.isCohortDue).toBe(true);
+    expect(probe(root).facts.isCohortDue).toBe(true);
   });
 
-  test('leftovers are seen, and an unreadable answer is not "none"', () => {
-    const root = member();
-    root.put(`${DATABASE}/patch.global.sql`, 'UPDATE nodes SET api_extensions=1;\n');
-    root.put(`${DATABASE}/patch.local.sql`, '');
-    root.put(`${DATABASE}/lxd_recovery_db.tar.gz`, '');
-    root.put(`${COMMON}/lxd.debug`, '', 0o755);
-    expect(look(root).facts.leftovers).toEqual({
+  test('detects leftover files', () => {
+    const root = createMember();
+    root.put(`${LXD_DATABASE_DIR}/patch.global.sql`, 'UPDATE nodes SET api_extensions=1;\n');
+    root.put(`${LXD_DATABASE_DIR}/patch.local.sql`, '');
+    root.put(`${LXD_DATABASE_DIR}/lxd_recovery_db.tar.gz`, '');
+    root.put(`${SNAP_COMMON_DIR}/lxd.debug`, '', 0o755);
+    expect(probe(root).facts.leftovers).toEqual({
       patchGlobal: 'UPDATE nodes SET api_extensions=1;\n',
       patchLocal: true,
       recoveryTarball: true,
@@ -335,30 +358,31 @@ describe('what may be missing', { tags: 'long' }, () => {
     });
   });
 
-  test('a bumped daemon shows the bump', () => {
-    const root = member();
+  test("reads the API extension bump from the daemon's environment", () => {
+    const root = createMember();
     root.put('proc/4242/environ', 'A=b\0LXD_ARTIFICIALLY_BUMP_API_EXTENSIONS=-2\0');
-    expect(look(root).facts.extensionBump).toBe(-2);
+    expect(probe(root).facts.extensionBump).toBe(-2);
   });
 });
 
-describe('the coarse log filter', () => {
+describe('log prefilter', () => {
   test.each(
     logPatterns.filter((entry) => LOG_SAMPLES[entry.id] !== undefined).map((entry) => [entry.id, entry] as const),
-  )('lets %s through, and its pattern matches', (id, entry) => {
+  )('passes the sample line for %s, which its pattern matches', (id, entry) => {
     const line = LOG_SAMPLES[id] ?? '';
     expect(entry.pattern.test(line)).toBe(true);
     expect(new RegExp(LOG_FILTER).test(line)).toBe(true);
   });
 
-  // captured, LXD 5.0.2 with dqlite 1.18.1 and LXD 5.21.2: the engine's last word, whatever it was, stands where the reason should
-  test.each(['no more rows available', 'not an error'])('knows a commit that came to nothing by "%s"', (word) => {
-    const line = `Error: Failed to initialize global database: failed to ensure schema: ${word}`;
+  // Captured from LXD 5.0.2 with dqlite 1.18.1 and from LXD 5.21.2. The error shows the database engine's last status
+  // message instead of the real cause.
+  test.each(['no more rows available', 'not an error'])('recognizes a failed commit by "%s"', (message) => {
+    const line = `Error: Failed to initialize global database: failed to ensure schema: ${message}`;
     expect(logPatterns.filter(({ pattern }) => pattern.test(line)).map(({ id }) => id)).toContain('engine_error');
     expect(new RegExp(LOG_FILTER).test(line)).toBe(true);
   });
 
-  test('every pattern that a log can hold has a sample', () => {
+  test('has a sample for every pattern that can appear in a log', () => {
     const missing = logPatterns.filter(
       ({ id }) => !/^(?:cli_|list_|waitready|join_)/.test(id) && LOG_SAMPLES[id] === undefined,
     );

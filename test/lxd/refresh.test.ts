@@ -1,8 +1,8 @@
 import { userInfo } from 'node:os';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { StepParams } from '../../src/domain/plan/step.ts';
-import type { MemberRoot } from '../support/member-root.ts';
-import { createStepMembers, lookAt, runStep } from '../support/step-members.ts';
+import type { FakeMemberRoot } from '../support/member-root.ts';
+import { createStepMembers, runPostconditionCheck, runStep } from '../support/step-members.ts';
 
 const members = createStepMembers();
 
@@ -10,7 +10,10 @@ afterEach(() => {
   members.dispose();
 });
 
-/** snapd with a change that ends after some looks: state in files `rev`, `change` (looks left) and `end` (the revision afterwards). */
+/**
+ * A fake `snap` whose change finishes after several polls. It keeps its state in the files `rev` (installed revision),
+ * `change` (polls remaining) and `end` (revision after the change).
+ */
 const SNAP = `#!/bin/sh
 printf 'snap %s\\n' "$*" >>"$LOCKSTEP_ROOT/calls"
 cd "$LOCKSTEP_ROOT"
@@ -35,10 +38,10 @@ esac
 `;
 
 const REFRESH: StepParams = { kind: 'refresh', revision: '32455', waitS: 50 };
-const MAY: StepParams = { kind: 'ask-snapd', revision: '32455', waitS: 1 };
+const PREFLIGHT: StepParams = { kind: 'ask-snapd', revision: '32455', waitS: 1 };
 const CHECK: StepParams = { kind: 'check-refreshed', revision: '32455' };
 
-function onRevision(revision: string, change = 'none'): MemberRoot {
+function onRevision(revision: string, change = 'none'): FakeMemberRoot {
   const root = members.serving();
   root.standIn('snap', SNAP);
   root.put('rev', `${revision}\n`);
@@ -49,61 +52,61 @@ function onRevision(revision: string, change = 'none'): MemberRoot {
   return root;
 }
 
-function refreshesOf(root: MemberRoot): readonly string[] {
+function listRefreshCalls(root: FakeMemberRoot): readonly string[] {
   return root.calls().filter((call) => call.startsWith('snap refresh'));
 }
 
-describe('a refresh', () => {
-  test('is asked for without waiting, and watched until snapd is done', () => {
+describe('refresh step', () => {
+  test('starts the refresh with --no-wait and polls until snapd finishes', () => {
     const root = onRevision('30131');
-    expect(lookAt(root, REFRESH)).toBe('not-done');
+    expect(runPostconditionCheck(root, REFRESH)).toBe('not-done');
     expect(runStep(root, REFRESH)).toMatchObject({ status: 'done', values: { revision: '32455', change: '8' } });
-    expect(refreshesOf(root)).toEqual(['snap refresh --no-wait lxd --revision=32455']);
-    expect(lookAt(root, REFRESH)).toBe('done');
+    expect(listRefreshCalls(root)).toEqual(['snap refresh --no-wait lxd --revision=32455']);
+    expect(runPostconditionCheck(root, REFRESH)).toBe('done');
     expect(runStep(root, REFRESH)).toMatchObject({ status: 'already' });
-    expect(refreshesOf(root).length).toBe(1);
+    expect(listRefreshCalls(root).length).toBe(1);
   });
 
-  test('of a snap in devmode asks for devmode again: snapd refuses it otherwise', () => {
+  test('passes --devmode for a snap in devmode, which snapd otherwise refuses to refresh', () => {
     const root = onRevision('x1');
     root.put('notes', 'devmode,held\n');
     expect(runStep(root, REFRESH)).toMatchObject({ status: 'done' });
-    expect(refreshesOf(root)).toEqual(['snap refresh --no-wait lxd --revision=32455 --devmode']);
+    expect(listRefreshCalls(root)).toEqual(['snap refresh --no-wait lxd --revision=32455 --devmode']);
   });
 
-  test('does not wait for a change that is done and waits for a reboot', () => {
+  test('treats a change that only waits for a reboot as finished', () => {
     const root = onRevision('32455', '0');
     root.put('status', 'Wait\n');
-    expect(lookAt(root, REFRESH)).toBe('done');
+    expect(runPostconditionCheck(root, REFRESH)).toBe('done');
   });
 
-  test('waits for a change that is under way, and adds none when that one led there', () => {
+  test('waits for a change in progress, and starts no refresh if that change installs the revision', () => {
     const root = onRevision('30131', '2');
     root.put('end', '32455\n');
-    expect(lookAt(root, REFRESH)).toBe('cannot-tell');
+    expect(runPostconditionCheck(root, REFRESH)).toBe('cannot-tell');
     expect(runStep(root, REFRESH)).toMatchObject({ status: 'done', values: { change: 'none' } });
-    expect(refreshesOf(root)).toEqual([]);
+    expect(listRefreshCalls(root)).toEqual([]);
   });
 
-  test('is asked for again when another change came between', { tags: 'long' }, () => {
+  test('retries if another change started first', { tags: 'long' }, () => {
     const root = onRevision('30131');
     root.put('busy', '');
     expect(runStep(root, REFRESH)).toMatchObject({ status: 'done' });
-    expect(refreshesOf(root).length).toBe(2);
+    expect(listRefreshCalls(root).length).toBe(2);
   });
 
-  test('whose change fails is asked for once more, and then is a failure', { tags: 'long' }, () => {
+  test('retries a failed change once and then fails', { tags: 'long' }, () => {
     const root = onRevision('30131');
     root.put('status', 'Error\n');
     expect(runStep(root, REFRESH)).toMatchObject({
       status: 'failed',
       values: { reason: 'change-failed', change: '8' },
     });
-    expect(refreshesOf(root).length).toBe(2);
-    expect(lookAt(root, REFRESH)).toBe('not-done');
+    expect(listRefreshCalls(root).length).toBe(2);
+    expect(runPostconditionCheck(root, REFRESH)).toBe('not-done');
   });
 
-  test('that snapd refuses is a failure', () => {
+  test('fails if snapd refuses the refresh', () => {
     const root = onRevision('30131');
     root.put('refuse', '');
     expect(runStep(root, REFRESH)).toMatchObject({ status: 'failed', values: { reason: 'snap-refresh', code: '1' } });
@@ -112,38 +115,38 @@ describe('a refresh', () => {
   test.each([
     ['a session is open', 'error: snap "lxd" has running apps (lxc),\n       pids: 4711\n'],
     [
-      'the store does not answer',
+      'the snap store does not respond',
       'error: cannot refresh "lxd": persistent network\n       error: Post "https://x": EOF\n',
     ],
-  ])('is asked for again where %s', (_, refusal) => {
+  ])('retries when %s', (_, refusal) => {
     const root = onRevision('30131');
     root.put('refusal', refusal);
     expect(runStep(root, REFRESH)).toMatchObject({ status: 'done' });
-    expect(refreshesOf(root).length).toBe(2);
+    expect(listRefreshCalls(root).length).toBe(2);
   });
 
-  test('that hangs, as it does while LXD waits for others, is waited for and left alone', () => {
+  test('keeps waiting on a change that hangs, as it does while LXD waits for other members', () => {
     const root = onRevision('30131', '900');
     expect(runStep(root, { ...REFRESH, waitS: 1 })).toMatchObject({ status: 'waiting' });
-    expect(refreshesOf(root)).toEqual([]);
-    expect(lookAt(root, REFRESH)).toBe('cannot-tell');
+    expect(listRefreshCalls(root)).toEqual([]);
+    expect(runPostconditionCheck(root, REFRESH)).toBe('cannot-tell');
   });
 
-  test('never reverts, holds or releases', () => {
+  test('never reverts the snap or changes its hold', () => {
     const root = onRevision('30131');
     runStep(root, REFRESH);
     expect(root.calls().filter((call) => /revert|hold/.test(call))).toEqual([]);
   });
 
-  test.each(['', '0', '-1', '5.21.3', '1; reboot', '$(id)'])('is never compiled for the revision %j', (revision) => {
+  test.each(['', '0', '-1', '5.21.3', '1; reboot', '$(id)'])('rejects the revision %j', (revision) => {
     const root = onRevision('30131');
     expect(() => runStep(root, { kind: 'refresh', revision, waitS: 5 })).toThrow('not a snap revision');
   });
 });
 
-describe('a change that waits for LXD', () => {
+describe('end-change step', () => {
   const END: StepParams = { kind: 'end-change', revision: '32455', waitS: 5 };
-  /** The activation runs until somebody stops it; the change then ends in failure. */
+  /** A fake `systemctl` whose activation unit runs until it is stopped, which makes the snapd change fail. */
   const SYSTEMCTL = `#!/bin/sh
 printf 'systemctl %s\\n' "$*" >>"$LOCKSTEP_ROOT/calls"
 cd "$LOCKSTEP_ROOT"
@@ -153,26 +156,28 @@ case $1 in
 esac
 `;
 
-  function hanging(): MemberRoot {
+  function withHangingChange(): FakeMemberRoot {
     const root = onRevision('30131', '900');
     root.standIn('systemctl', SYSTEMCTL);
     return root;
   }
 
-  test('is ended by stopping the activation, once, and waited for until snapd is at rest', () => {
-    const root = hanging();
+  test('stops the activation unit once and waits until snapd is idle', () => {
+    const root = withHangingChange();
     root.put('activating', '');
-    expect(lookAt(root, END)).toBe('not-done');
+    expect(runPostconditionCheck(root, END)).toBe('not-done');
     expect(runStep(root, END)).toMatchObject({ status: 'done', values: { revision: '30131' } });
     const stops = root.calls().filter((call) => call.startsWith('systemctl stop'));
     expect(stops).toEqual(['systemctl stop snap.lxd.activate.service']);
-    expect(lookAt(root, END)).toBe('done');
+    expect(runPostconditionCheck(root, END)).toBe('done');
     expect(runStep(root, END)).toMatchObject({ status: 'already' });
   });
 
-  /** The unit stops until its daemon is gone, and the change with it. */
-  function deafWhileItStops(ready: string): MemberRoot {
-    const root = hanging();
+  /**
+   * Creates a member whose unit stays in `deactivating`, and whose snapd change stays open, until the daemon is killed.
+   */
+  function withUnstoppableDaemon(ready: string): FakeMemberRoot {
+    const root = withHangingChange();
     root.put('activating', '');
     root.answer('curl.ready.code', ready);
     const show =
@@ -194,22 +199,22 @@ esac
     return root;
   }
 
-  test('is not held up by an LXD that is deaf while it waits: that is killed after some seconds', {
+  test('kills a waiting LXD that has not stopped after several seconds', {
     tags: 'long',
   }, () => {
-    const root = deafWhileItStops('503');
+    const root = withUnstoppableDaemon('503');
     expect(runStep(root, { ...END, waitS: 25 })).toMatchObject({ status: 'done', values: { revision: '30131' } });
     expect(root.calls().filter((call) => call.startsWith('kill'))).toEqual(['kill -s KILL 4242']);
   });
 
-  test('never kills an LXD that serves', { tags: 'long' }, () => {
-    const root = deafWhileItStops('200');
+  test('never kills an LXD that is online', { tags: 'long' }, () => {
+    const root = withUnstoppableDaemon('200');
     expect(runStep(root, { ...END, waitS: 13 })).toMatchObject({ status: 'waiting' });
     expect(root.calls().filter((call) => call.startsWith('kill'))).toEqual([]);
   });
 
-  test('that has not come to the activation is left to go on', () => {
-    const root = hanging();
+  test('leaves a change running if it has not reached activation', () => {
+    const root = withHangingChange();
     expect(runStep(root, { ...END, waitS: 1 })).toMatchObject({
       status: 'waiting',
       values: { reason: 'change-in-progress', change: '8' },
@@ -218,68 +223,68 @@ esac
   });
 });
 
-describe('whether a member may be refreshed', () => {
+describe('ask-snapd step', () => {
   const SCOPE = '/user.slice/user-1000.slice/user@1000.service/app.slice/snap.lxd.lxc.6f1d0c0e.scope';
 
-  function session(root: MemberRoot, pid: number, path: string, cmdline: string): void {
+  function addSession(root: FakeMemberRoot, pid: number, path: string, cmdline: string): void {
     root.put(`proc/${pid}/cgroup`, `0::${path}\n`);
     root.put(`proc/${pid}/cmdline`, cmdline.replaceAll(' ', '\0'));
   }
 
-  test('it may, where nobody is in the way; nothing is changed by the question', () => {
+  test('passes without changing anything if nothing blocks a refresh', () => {
     const root = onRevision('30131');
-    session(root, 4800, '/system.slice/snap.lxd.daemon.service', 'lxd --logfile x');
-    session(root, 4801, `/lxc.payload.c1${SCOPE}`, '/snap/lxd/1/bin/lxc exec c2 sh');
-    expect(runStep(root, MAY)).toMatchObject({ status: 'done' });
-    expect(refreshesOf(root)).toEqual(['snap refresh --list']);
+    addSession(root, 4800, '/system.slice/snap.lxd.daemon.service', 'lxd --logfile x');
+    addSession(root, 4801, `/lxc.payload.c1${SCOPE}`, '/snap/lxd/1/bin/lxc exec c2 sh');
+    expect(runStep(root, PREFLIGHT)).toMatchObject({ status: 'done' });
+    expect(listRefreshCalls(root)).toEqual(['snap refresh --list']);
   });
 
-  test('an open session is named by its verb, its process and its user, and by nothing that it says', () => {
+  test('reports an open session by subcommand, PID and user, without its arguments', () => {
     const root = onRevision('30131');
-    session(root, 4711, SCOPE, '/snap/lxd/30131/bin/lxc exec c1 -- mysql --password=secret');
-    const said = runStep(root, MAY);
+    addSession(root, 4711, SCOPE, '/snap/lxd/30131/bin/lxc exec c1 -- mysql --password=secret');
+    const result = runStep(root, PREFLIGHT);
     const values = { reason: 'session', command: 'exec', pid: '4711', user: userInfo().username };
-    expect(said).toEqual({ kind: 'said', status: 'refused', values });
+    expect(result).toEqual({ kind: 'said', status: 'refused', values });
   });
 
   test.each([
-    ['another change does not end', '900', [], { reason: 'change-in-progress', change: '8' }],
-    ['the store does not answer', 'none', ['no-store', 'no-store'], { reason: 'store' }],
-  ])('it may not while %s', (_, change, files, values) => {
+    ['another change does not finish', '900', [], { reason: 'change-in-progress', change: '8' }],
+    ['the snap store does not respond', 'none', ['no-store', 'no-store'], { reason: 'store' }],
+  ])('refuses when %s', (_, change, files, values) => {
     const root = onRevision('30131', change);
     root.standIn('snap', SNAP.replace('rm no-store; ', ''));
     for (const file of files) root.put(file, '');
-    expect(runStep(root, MAY)).toMatchObject({ status: 'refused', values });
+    expect(runStep(root, PREFLIGHT)).toMatchObject({ status: 'refused', values });
   });
 
-  test('what is over in a moment is waited for', () => {
+  test('waits for transient blockers to clear', () => {
     const root = onRevision('30131', '1');
     root.put('no-store', '');
-    expect(runStep(root, { ...MAY, waitS: 20 })).toMatchObject({ status: 'done' });
+    expect(runStep(root, { ...PREFLIGHT, waitS: 20 })).toMatchObject({ status: 'done' });
   });
 
-  test('who has the revision already is not asked', () => {
+  test('skips the checks if the member already has the revision', () => {
     const root = onRevision('32455');
-    session(root, 4711, SCOPE, 'lxc monitor');
-    expect(runStep(root, MAY)).toMatchObject({ status: 'already' });
+    addSession(root, 4711, SCOPE, 'lxc monitor');
+    expect(runStep(root, PREFLIGHT)).toMatchObject({ status: 'already' });
   });
 });
 
-describe('the check before a patch', () => {
-  test('passes where the revision is in place and LXD does not serve', () => {
+describe('check-refreshed step', () => {
+  test('passes if the revision is installed and LXD is not online', () => {
     const root = onRevision('32455');
     root.answer('curl.ready.code', '503');
     expect(runStep(root, CHECK)).toMatchObject({ status: 'done' });
-    expect(lookAt(root, CHECK)).toBe('done');
+    expect(runPostconditionCheck(root, CHECK)).toBe('done');
   });
 
   test.each([
-    ['LXD serves', '32455', 'none', 'serving'],
+    ['LXD is online', '32455', 'none', 'serving'],
     ['another revision is installed', '30131', 'none', 'revision'],
-    ['snapd is at work', '32455', '9', 'change-in-progress'],
+    ['a snapd change is in progress', '32455', '9', 'change-in-progress'],
   ])('refuses when %s', (_, revision, change, reason) => {
     const root = onRevision(revision, change);
     expect(runStep(root, CHECK)).toMatchObject({ status: 'refused', values: { reason } });
-    expect(lookAt(root, CHECK)).toBe('not-done');
+    expect(runPostconditionCheck(root, CHECK)).toBe('not-done');
   });
 });

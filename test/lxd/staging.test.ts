@@ -1,5 +1,5 @@
 /**
- * Laying a revision ready, on a member that is a directory, with small stand-ins for snapd and unsquashfs.
+ * Tests staging a snap revision on a directory-backed member, with fakes for snapd and unsquashfs.
  *
  * @module-tag long
  */
@@ -28,12 +28,12 @@ import {
 } from '../../src/lxd/staging.ts';
 import { parseStepResult, type StepResult } from '../../src/lxd/step-result.ts';
 import { buildLxdBinary } from '../../src/simulator/binary.ts';
-import type { MemberRoot } from '../support/member-root.ts';
+import type { FakeMemberRoot } from '../support/member-root.ts';
 import { createStepMembers } from '../support/step-members.ts';
 
 const members = createStepMembers();
 const UPGRADE = 'var/lib/lockstep/upgrade';
-const MARKER = 'var/snap/lxd/common/lockstep/marker';
+const LOCK_FILE = 'var/snap/lxd/common/lockstep/marker';
 const STORE_FILE = 'the bytes of a snap';
 const HASH = createHash('sha256').update(STORE_FILE).digest('hex');
 const NAMES = releaseTable.extensionNames('5.21.2');
@@ -42,7 +42,7 @@ afterEach(() => {
   members.dispose();
 });
 
-/** `store` holds the snap; a `cut` is where a download ends the first time. */
+/** A fake `snap` that downloads from the file `store`. If the file `cut` exists, the first download is interrupted. */
 const SNAP = `#!/bin/sh
 printf 'snap %s\\n' "$*" >>"$LOCKSTEP_ROOT/calls"
 cd "$LOCKSTEP_ROOT"
@@ -62,7 +62,7 @@ case $1 in
 esac
 `;
 
-/** Unpacks what lies in `snap-content`, whatever it is asked for. */
+/** A fake `unsquashfs` that always extracts the contents of `snap-content`. */
 const UNSQUASHFS = `#!/bin/sh
 printf 'unsquashfs %s\\n' "$*" >>"$LOCKSTEP_ROOT/calls"
 [ "$1" != -l ] || { cd "$LOCKSTEP_ROOT/snap-content" && find . | sed s,^.,squashfs-root,; exit; }
@@ -78,7 +78,7 @@ assumes:
 summary: needs snapd9.9 to be read wrongly
 `;
 
-function member(): MemberRoot {
+function createMember(): FakeMemberRoot {
   const root = members.serving();
   root.standIn('snap', SNAP);
   root.standIn('unsquashfs', UNSQUASHFS);
@@ -90,17 +90,18 @@ function member(): MemberRoot {
   return root;
 }
 
-function say(root: MemberRoot, kind: string, script: string): StepResult {
-  const ran = root.run(script);
-  return parseStepResult(kind, ran.stdout, ran.code ?? -1);
+function runScript(root: FakeMemberRoot, kind: string, script: string): StepResult {
+  const output = root.run(script);
+  return parseStepResult(kind, output.stdout, output.code ?? -1);
 }
 
-const stage = (root: MemberRoot, revision = '33000'): StepResult =>
-  say(root, STAGE_KIND, buildStageScript({ revision }));
-const progress = (root: MemberRoot): StepResult => say(root, STAGING_PROGRESS_KIND, buildStagingProgressScript());
-const unstage = (root: MemberRoot): StepResult => say(root, UNSTAGE_KIND, buildUnstageScript());
+const stage = (root: FakeMemberRoot, revision = '33000'): StepResult =>
+  runScript(root, STAGE_KIND, buildStageScript({ revision }));
+const progress = (root: FakeMemberRoot): StepResult =>
+  runScript(root, STAGING_PROGRESS_KIND, buildStagingProgressScript());
+const unstage = (root: FakeMemberRoot): StepResult => runScript(root, UNSTAGE_KIND, buildUnstageScript());
 
-function look(root: MemberRoot): MemberFacts {
+function probe(root: FakeMemberRoot): MemberFacts {
   const frame = parseFrame(root.run(compileProbe({ nonce: 'nonce' })).stdout, 'nonce');
   if (!frame.ok) throw new Error(frame.error.text);
   const context = { knownBinaries: new Map(), releases: releaseTable, patterns: logPatterns };
@@ -109,12 +110,12 @@ function look(root: MemberRoot): MemberFacts {
 
 const SHA3 = '00ff10'.repeat(16);
 
-/** snapd's download endpoint on the member's socket. The first answer breaks off after five bytes. */
+/** Serves a fake snapd download endpoint on the member's socket. The first response is cut off after five bytes. */
 async function serveDownloads(root, canResume) {
-  const asked = [];
+  const requests = [];
   const serve = async (request, response) => {
     const { range = null } = request.headers;
-    asked.push({ range, token: JSON.parse(await text(request))['resume-token'] ?? null });
+    requests.push({ range, token: JSON.parse(await text(request))['resume-token'] ?? null });
     const from = range !== null && canResume ? Number(/\d+/.exec(range)[0]) : 0;
     const length = STORE_FILE.length - from;
     response.writeHead(from > 0 ? 206 : 200, {
@@ -122,7 +123,7 @@ async function serveDownloads(root, canResume) {
       'Snap-Download-Token': 'abc',
       'Content-Length': length,
     });
-    if (asked.length === 1) response.write(STORE_FILE.slice(0, 5), () => response.destroy());
+    if (requests.length === 1) response.write(STORE_FILE.slice(0, 5), () => response.destroy());
     else response.end(STORE_FILE.slice(from));
   };
   const server = createServer((request, response) => void serve(request, response));
@@ -130,11 +131,11 @@ async function serveDownloads(root, canResume) {
   root.remove('bin/curl');
   await once(server.listen(root.at('run/snapd.socket')), 'listening');
   onTestFinished(() => server.close());
-  return asked;
+  return requests;
 }
 
-/** Without blocking this process. */
-async function stageBeside(root) {
+/** Runs the staging script asynchronously, so that this process can serve or cancel the download. */
+async function stageAsync(root) {
   const env = { PATH: `${root.at('bin')}:/usr/bin:/bin`, LOCKSTEP_ROOT: root.path };
   const child = spawn('sh', ['-c', buildStageScript({ revision: '33000' })], {
     env,
@@ -144,16 +145,16 @@ async function stageBeside(root) {
   return parseStepResult(STAGE_KIND, stdout, code);
 }
 
-const downloads = (root: MemberRoot) => root.calls().filter((call) => call.startsWith('snap download'));
+const downloads = (root: FakeMemberRoot) => root.calls().filter((call) => call.startsWith('snap download'));
 
 describe('staging', () => {
-  test('lays the snap ready, and the probe reads it as a fact with its binary measured', () => {
-    const root = member();
-    expect(look(root).staged).toBeNull();
+  test('stages the snap, and the probe reports it with its measured binary', () => {
+    const root = createMember();
+    expect(probe(root).staged).toBeNull();
     expect(progress(root)).toMatchObject({ status: 'done', values: { at: 'nothing' } });
     expect(stage(root)).toMatchObject({ status: 'done', values: { revision: '33000', sha256: HASH } });
     expect(progress(root)).toMatchObject({ values: { at: 'staged', bytes: String(STORE_FILE.length) } });
-    const facts = look(root);
+    const facts = probe(root);
     expect(facts.staged).toEqual({
       revision: '33000',
       version: '5.21.4-1374f39',
@@ -180,41 +181,41 @@ describe('staging', () => {
     });
   });
 
-  test('asked for again it fetches nothing, and sees that the base has been installed meanwhile', () => {
-    const root = member();
+  test('downloads nothing on a second run, and detects a base snap installed in between', () => {
+    const root = createMember();
     root.remove('snap/core24');
     stage(root);
-    expect(look(root).staged?.hasBase).toBe(false);
+    expect(probe(root).staged?.hasBase).toBe(false);
     root.put('snap/core24/current/x', '');
     expect(stage(root)).toMatchObject({ status: 'already', values: { sha256: HASH } });
     expect(downloads(root).length).toBe(1);
-    expect(look(root).staged?.hasBase).toBe(true);
+    expect(probe(root).staged?.hasBase).toBe(true);
   });
 
-  test('goes on after a download that was cut off', () => {
-    const root = member();
+  test('retries an interrupted download', () => {
+    const root = createMember();
     root.put('cut', '');
     expect(stage(root)).toMatchObject({ status: 'done' });
     expect(downloads(root).length).toBe(2);
   });
 
-  test('of another revision takes the first one away', () => {
-    const root = member();
+  test('removes a previously staged revision', () => {
+    const root = createMember();
     stage(root);
     stage(root, '33001');
     expect(root.has(`${UPGRADE}/lxd_33000.snap`)).toBe(false);
-    expect(look(root).staged?.revision).toBe('33001');
+    expect(probe(root).staged?.revision).toBe('33001');
   });
 
-  test('takes a revision that snapd still keeps from the disk', () => {
-    const root = member();
+  test('copies a revision that snapd retains instead of downloading it', () => {
+    const root = createMember();
     root.put('var/lib/snapd/snaps/lxd_33000.snap', STORE_FILE);
     expect(stage(root)).toMatchObject({ status: 'done', values: { sha256: HASH } });
     expect(downloads(root)).toEqual([]);
   });
 
-  test('goes on where a change can’t end, since LXD waits for the others with that very revision', () => {
-    const root = member();
+  test('proceeds despite an open change if LXD is waiting for other members on the requested revision', () => {
+    const root = createMember();
     root.put('change', 'ID Status Spawn Ready Summary\n8 Doing a - Refresh\n');
     expect(stage(root, '30131')).toMatchObject({ status: 'done' });
   });
@@ -223,33 +224,33 @@ describe('staging', () => {
     { server: 'resumes', ranges: [null, 'bytes=5-'] },
     { server: 'starts over', ranges: [null, 'bytes=5-', null] },
   ])(
-    'real curl goes on after a break in a download through snapd, where the server $server',
+    'recovers with real curl from an interrupted snapd download when the server $server',
     async ({ server, ranges }) => {
-      const root = member();
+      const root = createMember();
       root.put('proxy', 'Key Value\nproxy.store x\n');
-      const asked = await serveDownloads(root, server === 'resumes');
-      expect(await stageBeside(root)).toMatchObject({ status: 'done', values: { sha256: HASH } });
-      expect(asked).toEqual(ranges.map((range) => ({ range, token: range === null ? null : 'abc' })));
+      const requests = await serveDownloads(root, server === 'resumes');
+      expect(await stageAsync(root)).toMatchObject({ status: 'done', values: { sha256: HASH } });
+      expect(requests).toEqual(ranges.map((range) => ({ range, token: range === null ? null : 'abc' })));
       expect(downloads(root)).toEqual([]);
       const key = Buffer.from(SHA3, 'hex').toString('base64url');
       expect(root.calls()).toContain(`snap known --remote snap-revision snap-sha3-384=${key}`);
     },
   );
 
-  test('falls back to snapd where only its own environment has the proxy', async () => {
-    const root = member();
+  test("falls back to snapd if only snapd's environment has the proxy", async () => {
+    const root = createMember();
     root.put('refusal', 'error: dial tcp: i/o timeout\n');
     await serveDownloads(root, true);
-    expect(await stageBeside(root)).toMatchObject({ status: 'done', values: { sha256: HASH } });
+    expect(await stageAsync(root)).toMatchObject({ status: 'done', values: { sha256: HASH } });
     expect(downloads(root)).toHaveLength(3);
   });
 
-  test('a download ends when it is cancelled, and can be started again', async () => {
-    const root = member();
+  test('stops a canceled download and can start it again', async () => {
+    const root = createMember();
     root.put('slow', '');
     let result;
-    const staging = stageBeside(root).then((ended) => (result = ended));
-    // As the stager does it: again and again, until the staging has returned.
+    const staging = stageAsync(root).then((outcome) => (result = outcome));
+    // Repeat the cancellation until the staging script exits, as the production stager does.
     for (;;) {
       await Promise.race([staging, sleep(100)]);
       if (result !== undefined) break;
@@ -260,8 +261,8 @@ describe('staging', () => {
     expect(stage(root)).toMatchObject({ status: 'done' });
   });
 
-  test('reads what the snap needs of ZFS and the kernel, and what the host has', () => {
-    const root = member();
+  test("reads the snap's ZFS and kernel requirements and what the host provides", () => {
+    const root = createMember();
     for (const version of ['2.2', '2.3']) root.put(`snap-content/zfs-${version}/bin/zfs`, '');
     const manual = '<p>The minimum supported kernel version is 6.8, but older kernels should also work.</p>';
     root.put('snap-content/share/lxd-documentation/requirements/index.html', manual);
@@ -273,7 +274,7 @@ describe('staging', () => {
       `#!/bin/sh\ncase "$*" in *"'zfs'"*) echo '{"rows":[[1]]}' ;; *SELECT*) echo '{"rows":[[0]]}' ;; *) printf 200 ;; esac\n`,
     );
     stage(root);
-    const { zfs, kernelWanted, kernel, companions, nvidiaRuntimeUses } = look(root).staged;
+    const { zfs, kernelWanted, kernel, companions, nvidiaRuntimeUses } = probe(root).staged;
     expect({ ...zfs, tools: zfs.tools.toSorted() }).toEqual({
       tools: ['2.2', '2.3'],
       module: '2.1.5-1ubuntu6~22.04.4',
@@ -283,18 +284,18 @@ describe('staging', () => {
     expect([kernelWanted, kernel, companions, nvidiaRuntimeUses]).toEqual(['6.8', release(), ['microceph'], 0]);
     root.put('snap-content/meta/hooks/configure', 'zfs_external=$(snapctl get zfs.external)\n');
     stage(root, '33001');
-    expect(look(root).staged.zfs.isExternal).toBe(true);
+    expect(probe(root).staged.zfs.isExternal).toBe(true);
   });
 
   test('does not bypass a proxy whose setting could not be read', () => {
-    const root = member();
+    const root = createMember();
     root.standIn('snap', root.read('bin/snap').replace('#!/bin/sh\n', '#!/bin/sh\n[ "$1" != get ] || exit 124\n'));
     expect(stage(root)).toMatchObject({ status: 'failed', values: { reason: 'snapd' } });
     expect(downloads(root)).toEqual([]);
   });
 
-  test('counts the buckets that lie on members', () => {
-    const root = member();
+  test('counts storage buckets on local storage', () => {
+    const root = createMember();
     root.standIn(
       'curl',
       `#!/bin/sh\ncase "$*" in *storage_buckets*) echo '{"metadata":{"Results":[{"rows":[[2]]}]}}' ;; *) printf 200 ;; esac\n`,
@@ -304,18 +305,26 @@ describe('staging', () => {
   });
 
   test.each([
-    ['a change is under way', { change: 'ID Status Spawn Ready Summary\n8 Doing a - Refresh\n' }, 'change-in-progress'],
-    ['the store has no such revision', { refusal: 'error: no snap revision available as specified\n' }, 'no-revision'],
-    ['a run is at work with what lies there', { [`${UPGRADE}/prepared`]: 'x\n', [MARKER]: 'x\n' }, 'in-use'],
-  ])('is refused where %s', (_, files, reason) => {
-    const root = member();
+    [
+      'a snapd change is in progress',
+      { change: 'ID Status Spawn Ready Summary\n8 Doing a - Refresh\n' },
+      'change-in-progress',
+    ],
+    [
+      'the snap store has no such revision',
+      { refusal: 'error: no snap revision available as specified\n' },
+      'no-revision',
+    ],
+    ['a run is using the staged files', { [`${UPGRADE}/prepared`]: 'x\n', [LOCK_FILE]: 'x\n' }, 'in-use'],
+  ])('refuses when %s', (_, files, reason) => {
+    const root = createMember();
     for (const [name, content] of Object.entries(files)) root.put(name, content);
     expect(stage(root)).toMatchObject({ status: 'refused', values: { reason } });
-    expect(look(root).staged).toBeNull();
+    expect(probe(root).staged).toBeNull();
   });
 
-  test('is refused where there is no room for the file, snapd’s copy and the binary', () => {
-    const root = member();
+  test("refuses if there is no space for the file, snapd's copy and the binary", () => {
+    const root = createMember();
     root.standIn(
       'stat',
       '#!/bin/sh\ncase "$*" in *"%a %S"*) echo "50000 4096" ;; *) exec /usr/bin/stat "$@" ;; esac\n',
@@ -327,46 +336,46 @@ describe('staging', () => {
     expect(downloads(root)).toEqual([]);
   });
 
-  test('the room that a refusal asks for is enough', () => {
-    const root = member();
-    const leave = (bytes) =>
+  test('succeeds with the free space that the refusal asked for', () => {
+    const root = createMember();
+    const setFreeBytes = (bytes) =>
       root.standIn(
         'stat',
         `#!/bin/sh\ncase "$*" in *"%a %S"*) echo ${bytes} 1 ;; *) exec /usr/bin/stat "$@" ;; esac\n`,
       );
-    leave(10);
-    leave(Number(stage(root).values.need) + 1);
+    setFreeBytes(10);
+    setFreeBytes(Number(stage(root).values.need) + 1);
     expect(stage(root).status).toBe('done');
   });
 
-  test('has a limit of its own on the member', () => {
+  test('enforces a timeout on the member', () => {
     expect(buildStageScript({ revision: '33000' })).toContain(`timeout -k 5 ${STAGING_TIMEOUT_S} sh`);
     expect(buildStageScript({ revision: '33000', seconds: 90 })).toContain('timeout -k 5 90 sh');
   });
 
-  test.each(['', '0', '5.21.3', '1; reboot', '$(id)'])('is never compiled for the revision %j', (revision) => {
+  test.each(['', '0', '5.21.3', '1; reboot', '$(id)'])('rejects the revision %j', (revision) => {
     expect(() => buildStageScript({ revision })).toThrow('not a snap revision');
   });
 });
 
-describe('taking it away', () => {
-  test('leaves nothing, and again nothing', () => {
-    const root = member();
+describe('unstaging', () => {
+  test('removes all staged files and is idempotent', () => {
+    const root = createMember();
     stage(root);
     expect(unstage(root)).toMatchObject({ status: 'done' });
     expect(root.has(UPGRADE)).toBe(false);
     expect(unstage(root)).toMatchObject({ status: 'already' });
   });
 
-  test('does not pull it from under a run, and puts back what a run left that is gone', () => {
-    const root = member();
+  test('refuses while a run holds the lock, and restores settings left by an abandoned run', () => {
+    const root = createMember();
     stage(root);
     root.put(`${UPGRADE}/prepared`, 'store=ours\nchannel=5.21/stable\ncohort=yes\n');
-    root.put(MARKER, 'x\n');
+    root.put(LOCK_FILE, 'x\n');
     expect(unstage(root)).toMatchObject({ status: 'refused', values: { reason: 'in-use' } });
-    root.remove(MARKER);
+    root.remove(LOCK_FILE);
     expect(unstage(root)).toMatchObject({ status: 'done' });
-    // It is unknown how far that run got, so the store is left to its timer.
+    // The run's progress is unknown, so unblocking snap store access is left to the timer.
     expect(root.calls()).not.toContain('snap unset system store.access');
     expect(root.calls()).toContain('snap switch lxd --cohort=+');
   });

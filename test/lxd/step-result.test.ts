@@ -5,8 +5,8 @@ function bytes(text: string): Uint8Array {
   return new TextEncoder().encode(text);
 }
 
-describe('the result of a step', () => {
-  test('is its last line, when the exit code agrees', () => {
+describe('step result', () => {
+  test('is parsed from the last line if the exit code agrees', () => {
     expect(parseStepResult('start', bytes('noise\nlockstep-result start status=done state=active\n'), 0)).toEqual({
       kind: 'said',
       status: 'done',
@@ -15,17 +15,17 @@ describe('the result of a step', () => {
   });
 
   test.each([
-    ['another exit code', 'lockstep-result start status=done\n', 5],
-    ['another step', 'lockstep-result back-up status=done\n', 0],
-    ['an unknown word', 'lockstep-result start status=fine\n', 0],
-    ['more after it', 'lockstep-result start status=done\nsegmentation fault\n', 0],
-    ['nothing', '', 0],
-    ['cut off', '', 124],
-  ])('%s is unknown', (_, text, code) => {
+    ['a mismatching exit code', 'lockstep-result start status=done\n', 5],
+    ['the result of another step', 'lockstep-result back-up status=done\n', 0],
+    ['an unknown status', 'lockstep-result start status=fine\n', 0],
+    ['output after the result line', 'lockstep-result start status=done\nsegmentation fault\n', 0],
+    ['empty output', '', 0],
+    ['a timeout', '', 124],
+  ])('is unknown for %s', (_, text, code) => {
     expect(parseStepResult('start', bytes(text), code).kind).toBe('unknown');
   });
 
-  test('bytes that are no text are unknown', () => {
+  test('is unknown for binary output', () => {
     expect(parseStepResult('start', new Uint8Array([0, 255, 254, 10]), 0).kind).toBe('unknown');
   });
 
@@ -35,13 +35,13 @@ describe('the result of a step', () => {
     ['lockstep-result start status=unknown\n', 0, 'cannot-tell'],
     ['lockstep-result start status=done\n', 1, 'cannot-tell'],
     ['', 0, 'cannot-tell'],
-  ])('a look that says %j with %i: %s', (text, code, verdict) => {
+  ])('parses the postcondition check output %j with exit code %i as %s', (text, code, verdict) => {
     expect(parseStepCheck('start', bytes(text), code)).toBe(verdict);
   });
 });
 
-test('a step that was cut off says so, also where uutils’ timeout ends with another code', () => {
-  const said = (code: number) => parseStepResult('start', new Uint8Array(), code);
-  expect(said(125)).toEqual(said(124));
-  expect(said(126)).not.toEqual(said(124));
+test('treats exit code 125 from the uutils timeout command as a timeout', () => {
+  const parseExit = (code: number) => parseStepResult('start', new Uint8Array(), code);
+  expect(parseExit(125)).toEqual(parseExit(124));
+  expect(parseExit(126)).not.toEqual(parseExit(124));
 });

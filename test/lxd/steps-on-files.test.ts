@@ -2,8 +2,17 @@ import { spawnSync } from 'node:child_process';
 import { afterEach, describe, expect, test } from 'vitest';
 import { buildPatchHeader } from '../../src/domain/common/ids.ts';
 import { buildGuardedStatement } from '../../src/lxd/steps/write-patch.ts';
-import { COMMON, DATABASE, type MemberRoot } from '../support/member-root.ts';
-import { BACK_UP, createStepMembers, lookAt, PATCH, REMOVE, RUN, runStep, WRITE } from '../support/step-members.ts';
+import { SNAP_COMMON_DIR, LXD_DATABASE_DIR, type FakeMemberRoot } from '../support/member-root.ts';
+import {
+  BACKUP_STEP,
+  createStepMembers,
+  runPostconditionCheck,
+  PATCH,
+  REMOVE_PATCH_STEP,
+  RUN,
+  runStep,
+  WRITE_PATCH_STEP,
+} from '../support/step-members.ts';
 
 const members = createStepMembers();
 
@@ -11,21 +20,21 @@ afterEach(() => {
   members.dispose();
 });
 
-/** A serving member with this run's copy on it. */
-function backedUp(): MemberRoot {
+/** Creates an online member that has a backup from this run. */
+function createBackedUpMember(): FakeMemberRoot {
   const root = members.serving();
-  expect(runStep(root, { ...BACK_UP, consistent: false })).toMatchObject({ status: 'done' });
+  expect(runStep(root, { ...BACKUP_STEP, consistent: false })).toMatchObject({ status: 'done' });
   return root;
 }
 
-describe('the guarded patch', () => {
-  test('has the form of the recovery rules', () => {
+describe('guarded patch file', () => {
+  test('restricts the UPDATE by schema version, row IDs, old counts and a deadline', () => {
     expect(buildGuardedStatement(PATCH)).toBe(
       "UPDATE nodes SET api_extensions=387 WHERE schema=73 AND id IN (1,2,3) AND api_extensions IN (402,433) AND CAST(strftime('%s','now') AS INTEGER) <",
     );
   });
 
-  test('goes up only where the plan says so: the row of a dead member', () => {
+  test("raises a count only if the plan allows it, as for a dead member's row", () => {
     const up = { ...PATCH, target: 433, rowIds: [3], oldCounts: [402] };
     expect(() => buildGuardedStatement(up)).toThrow('not above');
     expect(buildGuardedStatement({ ...up, mayRaise: true })).toContain(
@@ -33,119 +42,139 @@ describe('the guarded patch', () => {
     );
   });
 
-  test('is written once, private, with mark and deadline', () => {
-    const root = backedUp();
-    expect(lookAt(root, WRITE)).toBe('not-done');
+  test("is written once with mode 600, the run's header and a deadline", () => {
+    const root = createBackedUpMember();
+    expect(runPostconditionCheck(root, WRITE_PATCH_STEP)).toBe('not-done');
     const before = Math.floor(Date.now() / 1000);
-    const result = runStep(root, WRITE);
+    const result = runStep(root, WRITE_PATCH_STEP);
     expect(result).toMatchObject({ kind: 'said', status: 'done' });
-    const [mark, statement, end] = root.read(`${DATABASE}/patch.global.sql`).split('\n');
-    expect(mark).toBe(buildPatchHeader(RUN));
+    const [header, statement, end] = root.read(`${LXD_DATABASE_DIR}/patch.global.sql`).split('\n');
+    expect(header).toBe(buildPatchHeader(RUN));
     expect(statement?.startsWith(`${buildGuardedStatement(PATCH)} `)).toBe(true);
     const deadline = Number(/< (\d+);$/.exec(statement ?? '')?.[1]);
     expect(deadline).toBeGreaterThanOrEqual(before + 600);
     expect(deadline).toBeLessThanOrEqual(before + 660);
     expect(end).toBe('');
-    expect(spawnSync('stat', ['-c', '%a %h', root.at(`${DATABASE}/patch.global.sql`)]).stdout.toString()).toBe(
+    expect(spawnSync('stat', ['-c', '%a %h', root.at(`${LXD_DATABASE_DIR}/patch.global.sql`)]).stdout.toString()).toBe(
       '600 1\n',
     );
-    expect(runStep(root, WRITE)).toMatchObject({ status: 'already', values: { deadline: String(deadline) } });
-    expect(lookAt(root, WRITE)).toBe('done');
+    expect(runStep(root, WRITE_PATCH_STEP)).toMatchObject({
+      status: 'already',
+      values: { deadline: String(deadline) },
+    });
+    expect(runPostconditionCheck(root, WRITE_PATCH_STEP)).toBe('done');
   });
 
-  test('that was taken meanwhile is known to have been written', () => {
-    const root = backedUp();
-    runStep(root, WRITE);
-    root.remove(`${DATABASE}/patch.global.sql`);
-    expect(lookAt(root, WRITE)).toBe('done');
+  test('counts as written after LXD has consumed it', () => {
+    const root = createBackedUpMember();
+    runStep(root, WRITE_PATCH_STEP);
+    root.remove(`${LXD_DATABASE_DIR}/patch.global.sql`);
+    expect(runPostconditionCheck(root, WRITE_PATCH_STEP)).toBe('done');
     expect(runStep(root, { kind: 'await-patch-consumed', waitS: 1 })).toMatchObject({ status: 'done' });
   });
 
-  test('is waited for by the clock: on a busy host each round takes longer than its pause', () => {
-    const root = backedUp();
-    runStep(root, WRITE);
+  test('is awaited by elapsed time, because each poll takes longer than its sleep on a busy host', () => {
+    const root = createBackedUpMember();
+    runStep(root, WRITE_PATCH_STEP);
     root.answer('curl.ready.code', '503');
-    // A second goes by with each look at the clock, and a pause is only noted.
+    // The fake `date` advances one second per call, and the fake `sleep` only records the call.
     root.standIn('date', '#!/bin/sh\necho tick >>"$LOCKSTEP_ROOT/clock"\ngrep -c tick "$LOCKSTEP_ROOT/clock"\n');
     root.standIn('sleep', '#!/bin/sh\necho pause >>"$LOCKSTEP_ROOT/pauses"\n');
     expect(runStep(root, { kind: 'await-patch-consumed', waitS: 20 })).toMatchObject({ status: 'waiting' });
     expect(root.read('pauses').trim().split('\n').length).toBeLessThanOrEqual(20);
   });
 
-  test('that was being written when the member died is neither', () => {
-    const root = backedUp();
-    root.put(`${COMMON}/lockstep/${RUN}/patch.log`, 'writing 1795418768\n');
-    expect(lookAt(root, WRITE)).toBe('cannot-tell');
+  test('has an unknown state if the member crashed during the write', () => {
+    const root = createBackedUpMember();
+    root.put(`${SNAP_COMMON_DIR}/lockstep/${RUN}/patch.log`, 'writing 1795418768\n');
+    expect(runPostconditionCheck(root, WRITE_PATCH_STEP)).toBe('cannot-tell');
   });
 
   test.each([
     ['a foreign file', 'patch.global.sql', 'UPDATE nodes SET api_extensions=1;\n', 'foreign'],
     ['another run’s file', 'patch.global.sql', '-- lockstep r999999\nUPDATE x;\n', 'foreign'],
-    ['our mark over another statement', 'patch.global.sql', '-- lockstep r123abc\nDELETE FROM nodes;\n', 'foreign'],
+    [
+      'a different statement under our header',
+      'patch.global.sql',
+      '-- lockstep r123abc\nDELETE FROM nodes;\n',
+      'foreign',
+    ],
     ['a local patch', 'patch.local.sql', '', 'refused'],
     ['a recovery tarball', 'lxd_recovery_db.tar.gz', '', 'refused'],
-  ])('%s is left alone', (_, name, content, status) => {
-    const root = backedUp();
-    root.put(`${DATABASE}/${name}`, content);
-    expect(runStep(root, WRITE)).toMatchObject({ status });
-    expect(root.read(`${DATABASE}/${name}`)).toBe(content);
+  ])('is not written if there is %s', (_, name, content, status) => {
+    const root = createBackedUpMember();
+    root.put(`${LXD_DATABASE_DIR}/${name}`, content);
+    expect(runStep(root, WRITE_PATCH_STEP)).toMatchObject({ status });
+    expect(root.read(`${LXD_DATABASE_DIR}/${name}`)).toBe(content);
   });
 
-  test('an expired one of ours is written anew', () => {
-    const root = backedUp();
-    root.put(`${DATABASE}/patch.global.sql`, `${buildPatchHeader(RUN)}\n${buildGuardedStatement(PATCH)} 1000;\n`);
-    expect(runStep(root, WRITE)).toMatchObject({ status: 'done' });
-    expect(root.read(`${DATABASE}/patch.global.sql`)).not.toContain('< 1000;');
+  test("is rewritten if this run's file has expired", () => {
+    const root = createBackedUpMember();
+    root.put(
+      `${LXD_DATABASE_DIR}/patch.global.sql`,
+      `${buildPatchHeader(RUN)}\n${buildGuardedStatement(PATCH)} 1000;\n`,
+    );
+    expect(runStep(root, WRITE_PATCH_STEP)).toMatchObject({ status: 'done' });
+    expect(root.read(`${LXD_DATABASE_DIR}/patch.global.sql`)).not.toContain('< 1000;');
   });
 
   test.each([
-    ['no backup of this run', (root: MemberRoot) => root.remove(`${COMMON}/lockstep/${RUN}`)],
-    ['one of another size', (root: MemberRoot) => root.put(`${COMMON}/lockstep/${RUN}/database.size`, '1\n')],
+    ['no backup of this run', (root: FakeMemberRoot) => root.remove(`${SNAP_COMMON_DIR}/lockstep/${RUN}`)],
     [
-      'one with another content',
-      (root: MemberRoot) => {
-        const name = `${COMMON}/lockstep/${RUN}/database.tgz`;
-        root.put(name, 'x'.repeat(root.read(`${COMMON}/lockstep/${RUN}/database.size`).length));
+      'a backup of the wrong size',
+      (root: FakeMemberRoot) => root.put(`${SNAP_COMMON_DIR}/lockstep/${RUN}/database.size`, '1\n'),
+    ],
+    [
+      'a backup with different content',
+      (root: FakeMemberRoot) => {
+        const name = `${SNAP_COMMON_DIR}/lockstep/${RUN}/database.tgz`;
+        root.put(name, 'x'.repeat(root.read(`${SNAP_COMMON_DIR}/lockstep/${RUN}/database.size`).length));
       },
     ],
-    ['one whose hash is gone', (root: MemberRoot) => root.remove(`${COMMON}/lockstep/${RUN}/database.tgz.sha256`)],
-  ])('is not written over %s', (_, spoil) => {
-    const root = backedUp();
-    spoil(root);
-    expect(runStep(root, WRITE)).toMatchObject({ status: 'refused', values: { reason: 'no-verified-backup' } });
-    expect(root.has(`${DATABASE}/patch.global.sql`)).toBe(false);
+    [
+      'a backup without its checksum',
+      (root: FakeMemberRoot) => root.remove(`${SNAP_COMMON_DIR}/lockstep/${RUN}/database.tgz.sha256`),
+    ],
+  ])('is refused with %s', (_, corrupt) => {
+    const root = createBackedUpMember();
+    corrupt(root);
+    expect(runStep(root, WRITE_PATCH_STEP)).toMatchObject({
+      status: 'refused',
+      values: { reason: 'no-verified-backup' },
+    });
+    expect(root.has(`${LXD_DATABASE_DIR}/patch.global.sql`)).toBe(false);
   });
 
-  test('a link in its place is foreign', () => {
-    const root = backedUp();
-    root.link(`${DATABASE}/patch.global.sql`, '/nowhere');
-    expect(runStep(root, WRITE)).toMatchObject({ status: 'foreign' });
-    expect(runStep(root, REMOVE)).toMatchObject({ status: 'foreign' });
+  test('treats a symlink at its path as foreign', () => {
+    const root = createBackedUpMember();
+    root.link(`${LXD_DATABASE_DIR}/patch.global.sql`, '/nowhere');
+    expect(runStep(root, WRITE_PATCH_STEP)).toMatchObject({ status: 'foreign' });
+    expect(runStep(root, REMOVE_PATCH_STEP)).toMatchObject({ status: 'foreign' });
   });
 
-  test('removing takes ours and nothing else', () => {
-    const root = backedUp();
-    expect(runStep(root, REMOVE)).toMatchObject({ status: 'already' });
-    runStep(root, WRITE);
+  test('is removed only if it belongs to this run', () => {
+    const root = createBackedUpMember();
+    expect(runStep(root, REMOVE_PATCH_STEP)).toMatchObject({ status: 'already' });
+    runStep(root, WRITE_PATCH_STEP);
     root.answer('curl.ready.code', '503');
     expect(runStep(root, { kind: 'await-patch-consumed', waitS: 1 })).toMatchObject({ status: 'waiting' });
-    expect(lookAt(root, REMOVE)).toBe('not-done');
-    expect(runStep(root, REMOVE)).toMatchObject({ status: 'done', values: { removed: 'yes' } });
-    expect(root.has(`${DATABASE}/patch.global.sql`)).toBe(false);
-    expect(lookAt(root, WRITE)).toBe('not-done');
-    root.put(`${DATABASE}/patch.global.sql`, 'SELECT 1;\n');
-    expect(runStep(root, REMOVE)).toMatchObject({ status: 'foreign' });
-    expect(lookAt(root, REMOVE)).toBe('cannot-tell');
+    expect(runPostconditionCheck(root, REMOVE_PATCH_STEP)).toBe('not-done');
+    expect(runStep(root, REMOVE_PATCH_STEP)).toMatchObject({ status: 'done', values: { removed: 'yes' } });
+    expect(root.has(`${LXD_DATABASE_DIR}/patch.global.sql`)).toBe(false);
+    expect(runPostconditionCheck(root, WRITE_PATCH_STEP)).toBe('not-done');
+    root.put(`${LXD_DATABASE_DIR}/patch.global.sql`, 'SELECT 1;\n');
+    expect(runStep(root, REMOVE_PATCH_STEP)).toMatchObject({ status: 'foreign' });
+    expect(runPostconditionCheck(root, REMOVE_PATCH_STEP)).toBe('cannot-tell');
   });
 });
 
-describe('the backup', () => {
-  test('of a stopped database is whole, labelled, and not made twice', () => {
+describe('database backup', () => {
+  test('creates one complete backup of a stopped database, with a checksum', () => {
     const root = members.stopped();
-    expect(lookAt(root, BACK_UP)).toBe('not-done');
-    const result = runStep(root, BACK_UP);
+    expect(runPostconditionCheck(root, BACKUP_STEP)).toBe('not-done');
+    const result = runStep(root, BACKUP_STEP);
     expect(result).toMatchObject({ status: 'done', values: { consistent: 'yes', unchanged: 'yes', tries: '1' } });
-    const folder = `${COMMON}/lockstep/${RUN}`;
+    const folder = `${SNAP_COMMON_DIR}/lockstep/${RUN}`;
     const listed = spawnSync('tar', ['-tzf', root.at(`${folder}/database.tgz`)])
       .stdout.toString()
       .split('\n');
@@ -154,76 +183,79 @@ describe('the backup', () => {
     expect(root.read(`${folder}/database.tgz.sha256`).split(' ')[0]).toBe(
       result.kind === 'said' ? result.values['sha256'] : '',
     );
-    expect(runStep(root, BACK_UP)).toMatchObject({ status: 'already' });
-    expect(lookAt(root, BACK_UP)).toBe('done');
+    expect(runStep(root, BACKUP_STEP)).toMatchObject({ status: 'already' });
+    expect(runPostconditionCheck(root, BACKUP_STEP)).toBe('done');
   });
 
-  test('outlives the snap, whose removal takes all of its data along', () => {
+  test('survives removal of the snap and its data', () => {
     const root = members.stopped();
-    runStep(root, BACK_UP);
+    runStep(root, BACKUP_STEP);
     root.remove('var/snap');
-    const kept = `var/backups/lockstep/${RUN}`;
-    expect(root.run(`cd "$LOCKSTEP_ROOT/${kept}" && sha256sum -c database.tgz.sha256`).code).toBe(0);
-    expect(spawnSync('stat', ['-c', '%a', root.at(kept)]).stdout.toString()).toBe('700\n');
+    const externalFolder = `var/backups/lockstep/${RUN}`;
+    expect(root.run(`cd "$LOCKSTEP_ROOT/${externalFolder}" && sha256sum -c database.tgz.sha256`).code).toBe(0);
+    expect(spawnSync('stat', ['-c', '%a', root.at(externalFolder)]).stdout.toString()).toBe('700\n');
   });
 
-  test('is as good where no second name can be given to it', () => {
+  test('succeeds even if the link outside the snap directory cannot be created', () => {
     const root = members.stopped();
     root.put('var/backups', 'a file');
-    expect(runStep(root, BACK_UP)).toMatchObject({ status: 'done', values: { consistent: 'yes' } });
-    expect(lookAt(root, BACK_UP)).toBe('done');
+    expect(runStep(root, BACKUP_STEP)).toMatchObject({ status: 'done', values: { consistent: 'yes' } });
+    expect(runPostconditionCheck(root, BACKUP_STEP)).toBe('done');
   });
 
-  test('a damaged one is made again', () => {
+  test('replaces a damaged backup', () => {
     const root = members.stopped();
-    runStep(root, BACK_UP);
-    root.put(`${COMMON}/lockstep/${RUN}/database.tgz`, 'x');
-    expect(lookAt(root, BACK_UP)).toBe('not-done');
-    expect(runStep(root, BACK_UP)).toMatchObject({ status: 'done' });
+    runStep(root, BACKUP_STEP);
+    root.put(`${SNAP_COMMON_DIR}/lockstep/${RUN}/database.tgz`, 'x');
+    expect(runPostconditionCheck(root, BACKUP_STEP)).toBe('not-done');
+    expect(runStep(root, BACKUP_STEP)).toMatchObject({ status: 'done' });
   });
 
-  test('of a running database is refused, or evidence', () => {
+  test('refuses a consistent backup of a running database, but allows a copy labeled as evidence', () => {
     const root = members.serving();
-    expect(runStep(root, BACK_UP)).toMatchObject({ status: 'refused', values: { reason: 'running' } });
+    expect(runStep(root, BACKUP_STEP)).toMatchObject({ status: 'refused', values: { reason: 'running' } });
     expect(runStep(root, { kind: 'back-up', run: RUN, consistent: false })).toMatchObject({
       status: 'done',
       values: { consistent: 'no' },
     });
-    expect(root.read(`${COMMON}/lockstep/${RUN}/database.label`)).toContain('evidence');
-    expect(lookAt(root, BACK_UP)).toBe('not-done');
+    expect(root.read(`${SNAP_COMMON_DIR}/lockstep/${RUN}/database.label`)).toContain('evidence');
+    expect(runPostconditionCheck(root, BACKUP_STEP)).toBe('not-done');
   });
 
-  test('of a database that keeps changing fails after a few tries', () => {
+  test('fails after several attempts if the database keeps changing', () => {
     const root = members.stopped();
     root.standIn(
       'tar',
-      `#!/bin/sh\n[ "$1" = -C ] && date +%N >>"$LOCKSTEP_ROOT/${DATABASE}/local.db"\nexec /usr/bin/tar "$@"\n`,
+      `#!/bin/sh\n[ "$1" = -C ] && date +%N >>"$LOCKSTEP_ROOT/${LXD_DATABASE_DIR}/local.db"\nexec /usr/bin/tar "$@"\n`,
     );
-    expect(runStep(root, BACK_UP)).toMatchObject({ status: 'failed', values: { reason: 'changing', tries: '5' } });
-    expect(root.has(`${COMMON}/lockstep/${RUN}/database.tgz`)).toBe(false);
+    expect(runStep(root, BACKUP_STEP)).toMatchObject({ status: 'failed', values: { reason: 'changing', tries: '5' } });
+    expect(root.has(`${SNAP_COMMON_DIR}/lockstep/${RUN}/database.tgz`)).toBe(false);
   });
 
-  test('without room for it is refused', () => {
+  test('refuses if there is not enough disk space', () => {
     const root = members.stopped();
     root.standIn('stat', '#!/bin/sh\nif [ "$1" = -f ]; then echo 10 4096; else exec /usr/bin/stat "$@"; fi\n');
-    expect(runStep(root, BACK_UP)).toMatchObject({ status: 'refused', values: { reason: 'disk-low', free: '40960' } });
+    expect(runStep(root, BACKUP_STEP)).toMatchObject({
+      status: 'refused',
+      values: { reason: 'disk-low', free: '40960' },
+    });
   });
 
-  test('the room that a refusal asks for is enough', () => {
+  test('succeeds with the free space that the refusal asked for', () => {
     const root = members.stopped();
-    const leave = (bytes) =>
+    const setFreeBytes = (bytes) =>
       root.standIn('stat', `#!/bin/sh\nif [ "$1" = -f ]; then echo ${bytes} 1; else exec /usr/bin/stat "$@"; fi\n`);
-    leave(10);
-    leave(Number(runStep(root, BACK_UP).values.need) + 1);
-    expect(runStep(root, BACK_UP).status).toBe('done');
+    setFreeBytes(10);
+    setFreeBytes(Number(runStep(root, BACKUP_STEP).values.need) + 1);
+    expect(runStep(root, BACKUP_STEP).status).toBe('done');
   });
 });
 
-describe('the hold', () => {
+describe('refresh hold', () => {
   const TABLE = (notes: string): string =>
     `Name Version Rev Tracking Publisher Notes\nlxd 5.21.2-2f4ba6b 30131 5.21/stable canonical✓ ${notes}\n`;
 
-  test('is ours only if it was not there before', () => {
+  test('does not claim or release a hold that already existed', () => {
     const root = members.serving();
     root.answer('snap.list', TABLE('in-cohort,held'));
     expect(runStep(root, { kind: 'hold-refreshes' })).toMatchObject({ status: 'already', values: { own: 'no' } });
@@ -231,7 +263,7 @@ describe('the hold', () => {
     expect(root.calls().filter((call) => call.startsWith('snap refresh'))).toEqual([]);
   });
 
-  test('is set, and released again', () => {
+  test('sets and releases the hold', () => {
     const root = members.serving();
     root.answer('snap.list', TABLE('-'));
     root.answer(
@@ -239,8 +271,8 @@ describe('the hold', () => {
       `case $2 in --hold) n=held ;; *) n=- ;; esac\nsed -i "s/canonical✓ .*/canonical✓ $n/" "$LOCKSTEP_ROOT/answers/snap.list"\n`,
     );
     expect(runStep(root, { kind: 'hold-refreshes' })).toMatchObject({ status: 'done', values: { own: 'yes' } });
-    expect(lookAt(root, { kind: 'hold-refreshes' })).toBe('done');
-    expect(lookAt(root, { kind: 'release-hold' })).toBe('not-done');
+    expect(runPostconditionCheck(root, { kind: 'hold-refreshes' })).toBe('done');
+    expect(runPostconditionCheck(root, { kind: 'release-hold' })).toBe('not-done');
     expect(runStep(root, { kind: 'release-hold' })).toMatchObject({ status: 'done' });
     expect(runStep(root, { kind: 'hold-refreshes' })).toMatchObject({ status: 'done' });
     expect(root.calls().filter((call) => call.startsWith('snap refresh'))).toEqual([
@@ -250,7 +282,7 @@ describe('the hold', () => {
     ]);
   });
 
-  test('that did not take is a failure', () => {
+  test('fails if the hold does not take effect', () => {
     const root = members.serving();
     root.answer('snap.list', TABLE('-'));
     expect(runStep(root, { kind: 'hold-refreshes' })).toMatchObject({

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test } from 'vitest';
-import { COMMON, type MemberRoot } from '../support/member-root.ts';
-import { createStepMembers, lookAt, runStep } from '../support/step-members.ts';
+import { SNAP_COMMON_DIR, type FakeMemberRoot } from '../support/member-root.ts';
+import { createStepMembers, runPostconditionCheck, runStep } from '../support/step-members.ts';
 
 const members = createStepMembers();
 
@@ -8,50 +8,52 @@ afterEach(() => {
   members.dispose();
 });
 
-describe('stopping', () => {
-  /** The daemon ends when it gets its signal, and the unit with it. */
-  const ENDS = `case "$1 $2" in "-s TERM"|"-s KILL") rm -rf "$LOCKSTEP_ROOT/proc/$3"; echo "ActiveState=inactive" >"$LOCKSTEP_ROOT/answers/systemctl.show"; [ "$2" = TERM ] && echo shutdown >"$LOCKSTEP_ROOT/${COMMON}/state" ;; esac\n`;
+describe('stopping LXD', () => {
+  /** A fake `kill` handler: SIGTERM or SIGKILL ends the daemon and makes the unit inactive. */
+  const EXIT_ON_SIGNAL = `case "$1 $2" in "-s TERM"|"-s KILL") rm -rf "$LOCKSTEP_ROOT/proc/$3"; echo "ActiveState=inactive" >"$LOCKSTEP_ROOT/answers/systemctl.show"; [ "$2" = TERM ] && echo shutdown >"$LOCKSTEP_ROOT/${SNAP_COMMON_DIR}/state" ;; esac\n`;
 
-  test('a serving daemon gets SIGTERM after its activation was stopped', () => {
+  test('stops socket activation and then sends SIGTERM to an online daemon', () => {
     const root = members.serving();
-    root.answer('kill.sh', ENDS);
+    root.answer('kill.sh', EXIT_ON_SIGNAL);
     expect(runStep(root, { kind: 'stop-serving', waitS: 5 })).toMatchObject({
       status: 'done',
       values: { pid: '4242', lxcfs: '4100' },
     });
-    const acts = root.calls().filter((call) => !/^(curl|systemctl show)/.test(call));
-    expect(acts).toEqual([
+    const actions = root.calls().filter((call) => !/^(curl|systemctl show)/.test(call));
+    expect(actions).toEqual([
       'systemctl stop snap.lxd.daemon.unix.socket snap.lxd.user-daemon.unix.socket snap.lxd.user-daemon.service',
       'kill -s TERM 4242',
     ]);
     expect(runStep(root, { kind: 'stop-serving', waitS: 5 })).toMatchObject({ status: 'already' });
-    expect(lookAt(root, { kind: 'stop-serving', waitS: 5 })).toBe('done');
+    expect(runPostconditionCheck(root, { kind: 'stop-serving', waitS: 5 })).toBe('done');
   });
 
-  test('a member that was down already counts as stopped only once no client could start it', { tags: 'long' }, () => {
+  test('counts a member that was already down as stopped only once its sockets are inactive', { tags: 'long' }, () => {
     const root = members.stopped();
     const show =
       'case $2 in *.socket) echo "ActiveState=$(cat "$LOCKSTEP_ROOT/sockets")" ;; *) echo ActiveState=inactive ;; esac';
     root.answer('systemctl.show.sh', `${show}; exit 0\n`);
     root.put('sockets', 'active\n');
-    expect(lookAt(root, { kind: 'stop-not-ready' })).toBe('not-done');
-    expect(lookAt(root, { kind: 'stop-plain', waitS: 5 })).toBe('done');
+    expect(runPostconditionCheck(root, { kind: 'stop-not-ready' })).toBe('not-done');
+    expect(runPostconditionCheck(root, { kind: 'stop-plain', waitS: 5 })).toBe('done');
     root.put('sockets', 'inactive\n');
-    expect(lookAt(root, { kind: 'stop-not-ready' })).toBe('done');
+    expect(runPostconditionCheck(root, { kind: 'stop-not-ready' })).toBe('done');
     root.put('sockets', '\n');
     root.answer('systemctl.show.sh', 'case $2 in *.socket) exit 1 ;; *) echo ActiveState=inactive; exit 0 ;; esac\n');
-    expect(lookAt(root, { kind: 'stop-not-ready' })).toBe('cannot-tell');
+    expect(runPostconditionCheck(root, { kind: 'stop-not-ready' })).toBe('cannot-tell');
   });
 
-  test('one that does not end is waited for, never killed, and the second text waits on', { tags: 'long' }, () => {
+  test('waits for a daemon that does not exit, without killing it or signaling it again on retry', {
+    tags: 'long',
+  }, () => {
     const root = members.serving();
     expect(runStep(root, { kind: 'stop-serving', waitS: 1 })).toMatchObject({ status: 'waiting' });
-    expect(lookAt(root, { kind: 'stop-serving', waitS: 1 })).toBe('cannot-tell');
+    expect(runPostconditionCheck(root, { kind: 'stop-serving', waitS: 1 })).toBe('cannot-tell');
     expect(runStep(root, { kind: 'stop-serving', waitS: 1 })).toMatchObject({ status: 'waiting' });
     expect(root.calls().filter((call) => call.startsWith('kill'))).toEqual(['kill -s TERM 4242']);
   });
 
-  test('a daemon that is not ready never gets SIGTERM', () => {
+  test('never sends SIGTERM to a daemon that is not ready', () => {
     const root = members.serving();
     root.answer('curl.ready.code', '503');
     expect(runStep(root, { kind: 'stop-serving', waitS: 5 })).toMatchObject({
@@ -61,15 +63,15 @@ describe('stopping', () => {
     expect(root.calls().filter((call) => /^(kill|systemctl stop)/.test(call))).toEqual([]);
   });
 
-  test('it is ended behind the word `crashed`, unit first', () => {
+  test('stops a non-ready daemon by writing "crashed" to the state file, stopping the unit and then killing the process', () => {
     const root = members.serving();
     root.answer('curl.ready.code', '503');
-    root.answer('kill.sh', ENDS);
+    root.answer('kill.sh', EXIT_ON_SIGNAL);
     expect(runStep(root, { kind: 'stop-not-ready' })).toMatchObject({
       status: 'done',
       values: { killed: '1', lxcfs: '4100' },
     });
-    expect(root.read(`${COMMON}/state`)).toBe('crashed\n');
+    expect(root.read(`${SNAP_COMMON_DIR}/state`)).toBe('crashed\n');
     expect(
       root
         .calls()
@@ -78,14 +80,14 @@ describe('stopping', () => {
     ).toEqual(['kill -s STOP 4242', 'systemctl stop snap.lxd.daemon.service', 'kill -s KILL 4242']);
   });
 
-  test('one that ended by itself before it stood still is not stopped for it: its successor is', {
+  test('retries on the next daemon if the first one exited before SIGSTOP', {
     tags: 'long',
   }, () => {
     const root = members.serving();
     root.answer('curl.ready.code', '503');
-    const successor = `if [ "$1 $2 $3" = "-s STOP 4242" ] && [ ! -e "$LOCKSTEP_ROOT/turned" ]; then : >"$LOCKSTEP_ROOT/turned"; echo shutdown >"$LOCKSTEP_ROOT/${COMMON}/state"; fi
-[ "$2" = CONT ] && : >"$LOCKSTEP_ROOT/${COMMON}/state"\n`;
-    root.answer('kill.sh', `${successor}${ENDS}`);
+    const successor = `if [ "$1 $2 $3" = "-s STOP 4242" ] && [ ! -e "$LOCKSTEP_ROOT/turned" ]; then : >"$LOCKSTEP_ROOT/turned"; echo shutdown >"$LOCKSTEP_ROOT/${SNAP_COMMON_DIR}/state"; fi
+[ "$2" = CONT ] && : >"$LOCKSTEP_ROOT/${SNAP_COMMON_DIR}/state"\n`;
+    root.answer('kill.sh', `${successor}${EXIT_ON_SIGNAL}`);
     expect(runStep(root, { kind: 'stop-not-ready' })).toMatchObject({ status: 'done', values: { killed: '1' } });
     expect(
       root
@@ -101,21 +103,21 @@ describe('stopping', () => {
     ]);
   });
 
-  test('a daemon that a cut-off sending left standing with its unit down is ended by the next', () => {
+  test('kills a daemon that an interrupted attempt left suspended with its unit stopped', () => {
     const root = members.serving();
     root.answer('systemctl.show', 'ActiveState=inactive\n');
     root.answer('curl.ready.code', '000');
-    root.answer('kill.sh', ENDS);
-    root.put(`${COMMON}/lockstep/standing`, '4242\n');
+    root.answer('kill.sh', EXIT_ON_SIGNAL);
+    root.put(`${SNAP_COMMON_DIR}/lockstep/standing`, '4242\n');
     expect(runStep(root, { kind: 'stop-not-ready' })).toMatchObject({ status: 'done', values: { killed: '1' } });
     expect(root.calls().filter((call) => call.startsWith('kill'))).toEqual(['kill -s KILL 4242']);
-    expect(root.has(`${COMMON}/lockstep/standing`)).toBe(false);
+    expect(root.has(`${SNAP_COMMON_DIR}/lockstep/standing`)).toBe(false);
   });
 
-  test('one that answers is not ended for its old note', () => {
+  test('does not kill a responsive daemon because of a stale suspension record', () => {
     const root = members.serving();
     root.answer('systemctl.show', 'ActiveState=inactive\n');
-    root.put(`${COMMON}/lockstep/standing`, '4242\n');
+    root.put(`${SNAP_COMMON_DIR}/lockstep/standing`, '4242\n');
     expect(runStep(root, { kind: 'stop-not-ready' })).toMatchObject({
       status: 'refused',
       values: { reason: 'orphan-daemon' },
@@ -124,19 +126,19 @@ describe('stopping', () => {
   });
 
   test.each([
-    ['has gone on to signals', 'stop-sigterm', 'done', ['kill -s STOP 4242', 'kill -s KILL 4242']],
+    ['has started sending signals', 'stop-sigterm', 'done', ['kill -s STOP 4242', 'kill -s KILL 4242']],
     ['does not stop the unit at all', 'running', 'failed', ['kill -s STOP 4242', 'kill -s CONT 4242']],
-  ])('where systemd does not come back in time and %s', (_, sub, status, signals) => {
+  ])('handles a systemctl stop timeout when systemd %s', (_, subState, status, signals) => {
     const root = members.serving();
     root.answer('curl.ready.code', '503');
     root.answer('systemctl.stop.sh', 'case $2 in snap.lxd.daemon.service) exit 124 ;; esac\n');
-    root.answer('systemctl.show.sh', `case "$*" in *SubState) echo SubState=${sub}; exit 0 ;; esac\n`);
-    root.answer('kill.sh', ENDS);
+    root.answer('systemctl.show.sh', `case "$*" in *SubState) echo SubState=${subState}; exit 0 ;; esac\n`);
+    root.answer('kill.sh', EXIT_ON_SIGNAL);
     expect(runStep(root, { kind: 'stop-not-ready' })).toMatchObject({ status });
     expect(root.calls().filter((call) => call.startsWith('kill'))).toEqual(signals);
   });
 
-  test('where the unit can not be stopped, the daemon goes on', { tags: 'long' }, () => {
+  test('resumes the daemon if the unit cannot be stopped', { tags: 'long' }, () => {
     const root = members.serving();
     root.answer('curl.ready.code', '503');
     root.answer('systemctl.stop.sh', 'case $2 in snap.lxd.daemon.service) exit 1 ;; esac\n');
@@ -147,29 +149,29 @@ describe('stopping', () => {
     expect(root.calls().filter((call) => call.startsWith('kill'))).toEqual(['kill -s STOP 4242', 'kill -s CONT 4242']);
   });
 
-  test('the word of a sending that was cut off is not waited out', { tags: 'long' }, () => {
+  test('proceeds if an interrupted attempt already wrote "crashed" to the state file', { tags: 'long' }, () => {
     const root = members.serving();
     root.answer('curl.ready.code', '503');
-    root.answer('kill.sh', ENDS);
-    root.put(`${COMMON}/state`, 'crashed\n');
+    root.answer('kill.sh', EXIT_ON_SIGNAL);
+    root.put(`${SNAP_COMMON_DIR}/state`, 'crashed\n');
     expect(runStep(root, { kind: 'stop-not-ready' })).toMatchObject({ status: 'done', values: { killed: '1' } });
   });
 
   test.each([
-    ['serves', (root: MemberRoot) => root.answer('kill.sh', ''), 'serving'],
+    ['is online', (root: FakeMemberRoot) => root.answer('kill.sh', ''), 'serving'],
     [
-      'has a stop script without that branch',
-      (root: MemberRoot) => root.put('snap/lxd/30131/commands/daemon.stop', 'x\n'),
+      'has a stop script that does not handle "crashed"',
+      (root: FakeMemberRoot) => root.put('snap/lxd/30131/commands/daemon.stop', 'x\n'),
       'stop-script',
     ],
-  ])('it is not ended when it %s', (_, arrange, reason) => {
+  ])('refuses stop-not-ready if the daemon %s', (_, arrange, reason) => {
     const root = members.serving();
     arrange(root);
     expect(runStep(root, { kind: 'stop-not-ready' })).toMatchObject({ status: 'refused', values: { reason } });
     expect(root.calls().some((call) => /^(kill|systemctl stop)/.test(call))).toBe(false);
   });
 
-  test('a process that is not the snap’s lxd is never signalled', () => {
+  test("never signals a process that is not the snap's LXD", () => {
     const root = members.serving();
     root.link('proc/4242/exe', '/usr/bin/sleep');
     expect(runStep(root, { kind: 'stop-serving', waitS: 1 })).toMatchObject({
@@ -179,16 +181,16 @@ describe('stopping', () => {
     expect(root.calls().some((call) => call.startsWith('kill'))).toBe(false);
   });
 
-  test('LXCFS that died meanwhile is a failure, not a success', { tags: 'long' }, () => {
+  test('fails if LXCFS died during the stop', { tags: 'long' }, () => {
     const root = members.serving();
-    root.answer('kill.sh', `${ENDS}rm -rf "$LOCKSTEP_ROOT/proc/4100"\n`);
+    root.answer('kill.sh', `${EXIT_ON_SIGNAL}rm -rf "$LOCKSTEP_ROOT/proc/4100"\n`);
     expect(runStep(root, { kind: 'stop-serving', waitS: 5 })).toMatchObject({
       status: 'failed',
       values: { reason: 'lxcfs', before: '4100', after: 'none' },
     });
   });
 
-  test('a daemon behind an inactive unit is seen', () => {
+  test('detects an orphaned daemon while the unit is inactive', () => {
     const root = members.serving();
     root.answer('systemctl.show', 'ActiveState=inactive\n');
     expect(runStep(root, { kind: 'stop-not-ready' })).toMatchObject({
@@ -198,11 +200,11 @@ describe('stopping', () => {
   });
 });
 
-describe('starting', () => {
+describe('starting LXD', () => {
   const START = 'systemctl start --no-block';
   const UNITS = ['snap.lxd.daemon.unix.socket', 'snap.lxd.user-daemon.unix.socket', 'snap.lxd.daemon.service'];
 
-  test('where a unit is not there, each of the others by itself', () => {
+  test('starts the units individually if one of them does not exist', () => {
     const root = members.stopped();
     root.answer(
       'systemctl.start.sh',
@@ -219,7 +221,7 @@ esac
     ]);
   });
 
-  test('a unit that systemd gave up is told once more, with its count forgotten', () => {
+  test('runs reset-failed and retries if the unit has failed', () => {
     const root = members.stopped();
     root.answer('systemctl.show', 'ActiveState=failed\n');
     root.answer('systemctl.reset-failed.sh', ': >"$LOCKSTEP_ROOT/forgotten"\n');
@@ -235,7 +237,7 @@ esac
     ]);
   });
 
-  test('what systemd refuses is a failure at once', () => {
+  test('fails immediately if systemd refuses the start', () => {
     const root = members.stopped();
     root.answer('systemctl.start.sh', 'exit 1\n');
     expect(runStep(root, { kind: 'start' })).toMatchObject({
@@ -244,28 +246,28 @@ esac
     });
   });
 
-  test('both sockets and the service, without waiting for each other', () => {
+  test('starts both sockets and the service without blocking', () => {
     const root = members.stopped();
     root.answer(
       'systemctl.start.sh',
       `case "$*" in *snap.lxd.daemon.service) echo "ActiveState=active" >"$LOCKSTEP_ROOT/answers/systemctl.show" ;; esac\n`,
     );
-    expect(lookAt(root, { kind: 'start' })).toBe('not-done');
+    expect(runPostconditionCheck(root, { kind: 'start' })).toBe('not-done');
     expect(runStep(root, { kind: 'start' })).toMatchObject({ status: 'done' });
     expect(root.calls().filter((call) => call.startsWith('systemctl start'))).toEqual([`${START} ${UNITS.join(' ')}`]);
     expect(runStep(root, { kind: 'start' })).toMatchObject({ status: 'done' });
-    expect(lookAt(root, { kind: 'start' })).toBe('done');
+    expect(runPostconditionCheck(root, { kind: 'start' })).toBe('done');
     expect(runStep(root, { kind: 'await-ready', waitS: 1 })).toMatchObject({ status: 'done' });
   });
 
-  test('a member that does not become ready in time is still waited for', { tags: 'long' }, () => {
+  test('keeps waiting for a member that is not ready in time', { tags: 'long' }, () => {
     const root = members.serving();
     root.answer('curl.ready.code', '503');
     expect(runStep(root, { kind: 'await-ready', waitS: 1 })).toMatchObject({ status: 'waiting' });
-    expect(lookAt(root, { kind: 'await-ready', waitS: 1 })).toBe('not-done');
+    expect(runPostconditionCheck(root, { kind: 'await-ready', waitS: 1 })).toBe('not-done');
   });
 
-  test('a member that is behind at two starts in a row is waited for no longer: what was written had no effect', {
+  test('stops waiting after two consecutive "version is behind" failures, which show that the patch had no effect', {
     tags: 'long',
   }, () => {
     const root = members.serving();

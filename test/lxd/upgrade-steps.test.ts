@@ -1,9 +1,9 @@
-/** What an upgrade does on one member, with a small snapd that keeps its state in files. */
+/** Tests the upgrade steps on one member, against a fake snapd that keeps its state in files. */
 import { createHash } from 'node:crypto';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { StepParams } from '../../src/domain/plan/step.ts';
-import type { MemberRoot } from '../support/member-root.ts';
-import { createStepMembers, lookAt, runStep } from '../support/step-members.ts';
+import type { FakeMemberRoot } from '../support/member-root.ts';
+import { createStepMembers, runPostconditionCheck, runStep } from '../support/step-members.ts';
 import { compileStep } from '../../src/lxd/compile.ts';
 import { KEEP_STORE_BLOCKED } from '../../src/lxd/shell/store.ts';
 import { buildUnstageScript } from '../../src/lxd/staging.ts';
@@ -18,7 +18,10 @@ afterEach(() => {
   members.dispose();
 });
 
-/** `rev`, `notes`, `channel` and `store` are its state; an installed file takes two looks, and `hangs` keeps the change open. */
+/**
+ * A fake `snap` with its state in the files `rev`, `notes`, `channel` and `store`. An install takes two polls, and the
+ * file `hangs` keeps the change open.
+ */
 const SNAP = `#!/bin/sh
 printf 'snap %s\\n' "$*" >>"$LOCKSTEP_ROOT/calls"
 cd "$LOCKSTEP_ROOT"
@@ -59,7 +62,7 @@ case $1 in
 esac
 `;
 
-/** A second has passed each time it is asked. */
+/** A fake `date` that advances by one second on each call. */
 const FAST_DATE = `#!/bin/sh
 now=$(cat "$LOCKSTEP_ROOT/now" 2>/dev/null || PATH=/usr/bin:/bin date +%s)
 echo $((now + 1)) >"$LOCKSTEP_ROOT/now"
@@ -70,16 +73,18 @@ const CHECK: StepParams = { kind: 'check-staged', revision: '33000', sha256: SHA
 const PREPARE: StepParams = { kind: 'prepare-upgrade', member: 'm1', revision: '33000' };
 const INSTALL: StepParams = { kind: 'install-staged', revision: '33000', waitS: 20 };
 const VERIFY: StepParams = { kind: 'check-upgraded', revision: '33000', waitS: 10 };
-const TIDY: StepParams = { kind: 'tidy-upgrade', revision: '33000', waitS: 1 };
+const CLEAN_UP: StepParams = { kind: 'tidy-upgrade', revision: '33000', waitS: 1 };
 
-/** What the database answers when asked how many rows are behind the others; null for a query that fails. */
-function setRowsBehind(root: MemberRoot, rows: number | null): void {
-  const answer = rows === null ? 'exit 28' : `echo '{"metadata":{"Results":[{"rows":[[${rows}]]}]}}'`;
+/**
+ * Sets the result of the query for how many rows in the nodes table are behind the others. `null` makes the query fail.
+ */
+function setRowsBehind(root: FakeMemberRoot, rows: number | null): void {
+  const response = rows === null ? 'exit 28' : `echo '{"metadata":{"Results":[{"rows":[[${rows}]]}]}}'`;
   const ready = 'cat "$LOCKSTEP_ROOT/answers/curl.ready.code" 2>/dev/null || printf 200';
-  root.standIn('curl', `#!/bin/sh\ncase "$*" in *'FROM nodes'*) ${answer} ;; *) ${ready} ;; esac\n`);
+  root.standIn('curl', `#!/bin/sh\ncase "$*" in *'FROM nodes'*) ${response} ;; *) ${ready} ;; esac\n`);
 }
 
-function staged(): MemberRoot {
+function createStagedMember(): FakeMemberRoot {
   const root = members.serving();
   root.standIn('snap', SNAP);
   root.standIn('systemctl', SYSTEMCTL);
@@ -96,17 +101,18 @@ function staged(): MemberRoot {
   return root;
 }
 
-const called = (root: MemberRoot, word: string) => root.calls().filter((call) => call.includes(word));
+const callsContaining = (root: FakeMemberRoot, fragment: string) =>
+  root.calls().filter((call) => call.includes(fragment));
 
-describe('the look before', () => {
-  test('passes where the approved file lies and snapd is free, and changes nothing', () => {
-    const root = staged();
+describe('check-staged step', () => {
+  test('passes without changing anything if the approved file is staged and snapd is idle', () => {
+    const root = createStagedMember();
     expect(runStep(root, CHECK)).toMatchObject({ status: 'done' });
-    expect(called(root, 'snap install')).toEqual([]);
+    expect(callsContaining(root, 'snap install')).toEqual([]);
   });
 
-  test('refuses another file, a change under way and an open session, each by its name', () => {
-    const root = staged();
+  test('refuses a different file, a change in progress and an open session, each with its own reason', () => {
+    const root = createStagedMember();
     root.put('change', '90\n');
     expect(runStep(root, CHECK)).toMatchObject({ status: 'refused', values: { reason: 'change-in-progress' } });
     root.put('change', 'none\n');
@@ -117,59 +123,59 @@ describe('the look before', () => {
     expect(runStep(root, CHECK)).toMatchObject({ status: 'refused', values: { reason: 'other-file' } });
   });
 
-  test('is never compiled for what is no hash', () => {
-    expect(() => runStep(staged(), { ...CHECK, sha256: '$(id)' })).toThrow('not a hash');
+  test('rejects an invalid hash', () => {
+    expect(() => runStep(createStagedMember(), { ...CHECK, sha256: '$(id)' })).toThrow('not a hash');
   });
 });
 
-describe('preparing', () => {
-  test('keeps the old file, closes the store with a timer on it, and does it once', () => {
-    const root = staged();
-    expect(lookAt(root, PREPARE)).toBe('not-done');
+describe('prepare-upgrade step', () => {
+  test('saves the previous snap file and blocks snap store access with a timer, idempotently', () => {
+    const root = createStagedMember();
+    expect(runPostconditionCheck(root, PREPARE)).toBe('not-done');
     expect(runStep(root, PREPARE)).toMatchObject({ status: 'done', values: { store: 'ours' } });
     expect(root.read('store')).toBe('offline\n');
     expect(root.has('timer')).toBe(true);
     expect(root.read(`${UPGRADE}/lxd_30131.snap`)).toBe('the old snap');
-    expect(lookAt(root, PREPARE)).toBe('done');
+    expect(runPostconditionCheck(root, PREPARE)).toBe('done');
     expect(runStep(root, PREPARE)).toMatchObject({ status: 'done', values: { store: 'ours' } });
     expect(root.read(`${UPGRADE}/prepared`)).toMatch(/^store=ours\nchannel=5.21\/stable\ncohort=\+\nhold=yes\n/);
   });
 
-  test('leaves a store that somebody else has closed, also at the end', () => {
-    const root = staged();
+  test('leaves snap store access blocked, even after cleanup, if it was blocked externally', () => {
+    const root = createStagedMember();
     root.put('store', 'offline\n');
     expect(runStep(root, PREPARE)).toMatchObject({ values: { store: 'closed' } });
     expect(root.has(TIMER)).toBe(false);
-    expect(runStep(root, TIDY)).toMatchObject({ status: 'done' });
+    expect(runStep(root, CLEAN_UP)).toMatchObject({ status: 'done' });
     expect(root.read('store')).toBe('offline\n');
   });
 
-  test('follows another channel, which goes back where no new LXD came', () => {
-    const root = staged();
+  test('switches the channel, and cleanup restores it if the new LXD was not installed', () => {
+    const root = createStagedMember();
     runStep(root, { ...PREPARE, channel: '6/stable' });
     expect(root.read('channel')).toBe('6/stable\n');
-    expect(runStep(root, TIDY)).toMatchObject({ status: 'done' });
+    expect(runStep(root, CLEAN_UP)).toMatchObject({ status: 'done' });
     expect(root.read('channel')).toBe('5.21/stable\n');
     expect(root.has('store') || root.has('timer') || root.has(UPGRADE)).toBe(false);
     expect(() => runStep(root, { ...PREPARE, channel: "x'; id" })).toThrow('not a channel');
   });
 });
 
-describe('installing', () => {
-  test('asks snapd once, and ends when LXD answers, though the change does not', () => {
-    const root = staged();
+describe('install-staged step', () => {
+  test('installs once and finishes when LXD responds, even if the snapd change is still open', () => {
+    const root = createStagedMember();
     runStep(root, PREPARE);
     root.put('hangs', '');
-    expect(lookAt(root, INSTALL)).toBe('not-done');
+    expect(runPostconditionCheck(root, INSTALL)).toBe('not-done');
     expect(runStep(root, INSTALL)).toMatchObject({ status: 'done', values: { revision: '33000', change: '8' } });
-    expect(lookAt(root, INSTALL)).toBe('done');
+    expect(runPostconditionCheck(root, INSTALL)).toBe('done');
     expect(runStep(root, INSTALL)).toMatchObject({ status: 'already' });
-    expect(called(root, 'snap install').length).toBe(1);
+    expect(callsContaining(root, 'snap install').length).toBe(1);
     expect(root.read(`${UPGRADE}/prepared`)).toContain('instances=2\n');
   });
 
-  test('closes the store again where the timer had opened it', () => {
-    const root = staged();
+  test('blocks snap store access again if the timer has unblocked it', () => {
+    const root = createStagedMember();
     runStep(root, PREPARE);
     root.remove('store');
     root.remove('timer');
@@ -177,28 +183,28 @@ describe('installing', () => {
     expect(root.read('store')).toBe('offline\n');
   });
 
-  test('asks once more after a change that failed, and after a session', () => {
-    const root = staged();
+  test('retries after a failed change and after an open session', () => {
+    const root = createStagedMember();
     runStep(root, PREPARE);
     root.put('fails', '');
     root.put('refusal', 'error: cannot install snap file: snap "lxd" has running apps (lxc),\n       pids: 2554\n');
     expect(runStep(root, INSTALL)).toMatchObject({ status: 'done' });
-    expect(called(root, 'snap install').length).toBe(3);
+    expect(callsContaining(root, 'snap install').length).toBe(3);
   });
 
-  test('never without its preparation, and never unsigned', () => {
-    const root = staged();
+  test('refuses to install without preparation or without signatures', () => {
+    const root = createStagedMember();
     expect(runStep(root, INSTALL)).toMatchObject({ status: 'refused', values: { reason: 'not-prepared' } });
     runStep(root, PREPARE);
     root.put('refusal', 'error: cannot find signatures with metadata for snap/component\n');
     expect(runStep(root, INSTALL)).toMatchObject({ status: 'refused', values: { reason: 'no-signature' } });
-    expect(called(root, 'dangerous')).toEqual([]);
+    expect(callsContaining(root, 'dangerous')).toEqual([]);
   });
 });
 
-describe('the first member', () => {
-  test('is good where LXD stays up and as many instances run', () => {
-    const root = staged();
+describe('check-upgraded step', () => {
+  test('passes only if LXD stays up and the same number of instances is running', () => {
+    const root = createStagedMember();
     runStep(root, PREPARE);
     runStep(root, INSTALL);
     root.standIn('date', FAST_DATE);
@@ -209,24 +215,24 @@ describe('the first member', () => {
   });
 });
 
-describe('tidying up', () => {
-  test('opens the store, gives the cohort back and leaves nothing', () => {
-    const root = staged();
+describe('tidy-upgrade step', () => {
+  test('unblocks snap store access, restores the cohort and removes all upgrade files', () => {
+    const root = createStagedMember();
     runStep(root, PREPARE);
     runStep(root, INSTALL);
     root.put('change', 'none\n');
-    expect(lookAt(root, TIDY)).toBe('not-done');
-    expect(runStep(root, TIDY)).toMatchObject({ status: 'done' });
+    expect(runPostconditionCheck(root, CLEAN_UP)).toBe('not-done');
+    expect(runStep(root, CLEAN_UP)).toMatchObject({ status: 'done' });
     expect(root.read('notes')).toBe('in-cohort,held\n');
     expect(root.has('store') || root.has('timer') || root.has(UPGRADE)).toBe(false);
-    expect(lookAt(root, TIDY)).toBe('done');
-    expect(runStep(root, TIDY)).toMatchObject({ status: 'already' });
+    expect(runPostconditionCheck(root, CLEAN_UP)).toBe('done');
+    expect(runStep(root, CLEAN_UP)).toMatchObject({ status: 'already' });
   });
 
-  test('sent twice at once, it is done once', () => {
-    const root = staged();
+  test('runs only once when sent twice concurrently', () => {
+    const root = createStagedMember();
     runStep(root, PREPARE);
-    root.put('tidy', compileStep({ call: { ...TIDY, waitS: 30 }, timeoutMs: 60_000 }));
+    root.put('tidy', compileStep({ call: { ...CLEAN_UP, waitS: 30 }, timeoutMs: 60_000 }));
     const { stdout } = root.run('sh "$LOCKSTEP_ROOT/tidy" & sh "$LOCKSTEP_ROOT/tidy"; wait');
     expect(
       stdout
@@ -237,88 +243,88 @@ describe('tidying up', () => {
     expect(root.calls().filter((call) => call.startsWith('snap unset'))).toHaveLength(1);
   });
 
-  test('leaves a member that serves beside a higher one to its timer: LXD would refresh itself at once', () => {
-    const root = staged();
+  test('leaves unblocking to the timer if another member is newer, because LXD would refresh itself immediately', () => {
+    const root = createStagedMember();
     runStep(root, PREPARE);
     setRowsBehind(root, 2);
-    expect(runStep(root, TIDY)).toMatchObject({ status: 'done' });
+    expect(runStep(root, CLEAN_UP)).toMatchObject({ status: 'done' });
     expect([root.read('store'), root.has('timer'), root.has(UPGRADE)]).toEqual(['offline\n', true, false]);
     root.put(`${UPGRADE}/lxd_33000.snap`, NEW);
     expect(runStep(root, PREPARE)).toMatchObject({ values: { store: 'ours' } });
   });
 
-  test('does not wait for a change that hangs on an LXD that waits, and leaves the store to its timer', () => {
-    const root = staged();
+  test('does not wait for a change that hangs on a waiting LXD, and leaves unblocking to the timer', () => {
+    const root = createStagedMember();
     runStep(root, PREPARE);
     root.put('change', '900\n');
     root.answer('curl.ready.code', '503');
-    expect(runStep(root, TIDY)).toMatchObject({ status: 'done', values: { store: 'closed' } });
+    expect(runStep(root, CLEAN_UP)).toMatchObject({ status: 'done', values: { store: 'closed' } });
     expect([root.read('store'), root.has('timer')]).toEqual(['offline\n', true]);
   });
 
-  test('keeps the store closed if the rows cannot be read, and starts a timer that was lost', () => {
-    const root = staged();
+  test('keeps snap store access blocked if the rows cannot be read, and restarts a missing timer', () => {
+    const root = createStagedMember();
     runStep(root, PREPARE);
     root.remove('timer');
     setRowsBehind(root, null);
-    expect(runStep(root, TIDY)).toMatchObject({ status: 'done', values: { store: 'closed' } });
+    expect(runStep(root, CLEAN_UP)).toMatchObject({ status: 'done', values: { store: 'closed' } });
     expect([root.read('store'), root.has('timer')]).toEqual(['offline\n', true]);
   });
 
-  test('keeps the store closed when told to, although the rows are still equal', () => {
-    const root = staged();
+  test('keeps snap store access blocked on request, even if the rows are equal', () => {
+    const root = createStagedMember();
     runStep(root, PREPARE);
-    expect(root.run(KEEP_STORE_BLOCKED + compileStep({ call: TIDY, timeoutMs: 60_000 })).code).toBe(0);
+    expect(root.run(KEEP_STORE_BLOCKED + compileStep({ call: CLEAN_UP, timeoutMs: 60_000 })).code).toBe(0);
     expect([root.read('store'), root.has('timer'), root.has(UPGRADE)]).toEqual(['offline\n', true, false]);
   });
 });
 
-describe('a query that fails is not read as "no"', () => {
-  test('a timer that cannot be started does not open a closed store', () => {
-    const root = staged();
+describe('failing closed on command errors', () => {
+  test('keeps snap store access blocked if the timer cannot be started', () => {
+    const root = createStagedMember();
     runStep(root, PREPARE);
     root.put('no-timer', '');
     expect(runStep(root, INSTALL)).toMatchObject({ status: 'failed', values: { reason: 'store' } });
     expect(root.read('store')).toBe('offline\n');
   });
 
-  test('whose closed store it is', () => {
-    const root = staged();
+  test('fails if the owner of a snap store block cannot be determined', () => {
+    const root = createStagedMember();
     root.put('store', 'offline\n');
     root.standIn('systemctl', '#!/bin/sh\nexit 1\n');
     expect(runStep(root, PREPARE)).toMatchObject({ status: 'failed', values: { reason: 'systemctl' } });
   });
 
-  test('open sessions and running instances', () => {
-    const root = staged();
+  test('does not install if sessions and running instances cannot be listed', () => {
+    const root = createStagedMember();
     runStep(root, PREPARE);
     root.standIn('grep', '#!/bin/sh\nexit 124\n');
     expect(runStep(root, CHECK)).toMatchObject({ status: 'refused', values: { reason: 'processes' } });
     expect(runStep(root, INSTALL)).toMatchObject({ status: 'failed', values: { reason: 'processes' } });
-    expect(called(root, 'snap install')).toEqual([]);
+    expect(callsContaining(root, 'snap install')).toEqual([]);
   });
 });
 
-describe('the timer that reopens the store', () => {
-  test('is an enabled unit on disk with a fixed deadline, and goes with the closure', () => {
-    const root = staged();
+describe('timer that unblocks snap store access', () => {
+  test('is a persistent, enabled unit with a fixed deadline, and is removed with the block', () => {
+    const root = createStagedMember();
     runStep(root, PREPARE);
     expect(root.read(TIMER)).toMatch(/^OnCalendar=\d{4}-\d\d-\d\d \d\d:\d\d:\d\d UTC\nPersistent=true$/m);
     expect(root.has('enabled')).toBe(true);
-    runStep(root, TIDY);
+    runStep(root, CLEAN_UP);
     expect([TIMER, TIMER.replace('.timer', '.service'), 'enabled'].filter((name) => root.has(name))).toEqual([]);
   });
 
-  test('runs a service that opens the store and removes both units', () => {
-    const root = staged();
+  test('runs a service that unblocks access and removes both units', () => {
+    const root = createStagedMember();
     runStep(root, PREPARE);
     const service = TIMER.replace('.timer', '.service');
     expect(root.run(/^ExecStart=(.*)$/m.exec(root.read(service))[1]).code).toBe(0);
     expect(['store', TIMER, service, 'enabled'].filter((name) => root.has(name))).toEqual([]);
   });
 
-  test('marks a closed store as ours even while it is not active', () => {
-    const root = staged();
+  test('marks the block as ours even while the timer is inactive', () => {
+    const root = createStagedMember();
     root.put('store', 'offline\n');
     root.put(TIMER, '');
     expect(runStep(root, PREPARE)).toMatchObject({ values: { store: 'ours' } });
@@ -328,53 +334,53 @@ describe('the timer that reopens the store', () => {
 describe('channel, cohort and hold after an abort', () => {
   const BRANCH = '5.21/stable/ubuntu-24.04\n';
   const switched = (files = {}) => {
-    const root = staged();
+    const root = createStagedMember();
     for (const [name, content] of Object.entries({ channel: BRANCH, ...files })) root.put(name, content);
     runStep(root, { ...PREPARE, channel: '6/stable' });
     return root;
   };
 
-  test('a channel comes back with its branch, which snap list does not show', () => {
+  test('restores the channel with its branch, which snap list does not show', () => {
     const root = switched();
-    expect(runStep(root, TIDY)).toMatchObject({ status: 'done', values: {} });
+    expect(runStep(root, CLEAN_UP)).toMatchObject({ status: 'done', values: {} });
     expect(root.read('channel')).toBe(BRANCH);
   });
 
-  test('track and risk come back where the branch cannot be read, and the step says so', () => {
+  test('restores track and risk if the branch cannot be read, and reports the lost branch', () => {
     const root = switched({ 'no-info': '' });
-    expect(runStep(root, TIDY)).toMatchObject({ values: { branch: 'lost' } });
+    expect(runStep(root, CLEAN_UP)).toMatchObject({ values: { branch: 'lost' } });
     expect(root.read('channel')).toBe('5.21/stable\n');
   });
 
-  test('a channel that cannot be restored is not done, and the notes stay', () => {
+  test('fails and keeps the saved settings if the channel cannot be restored', () => {
     const root = switched();
     root.put('change', '900\n');
     root.answer('curl.ready.code', '503');
-    expect(runStep(root, TIDY)).toMatchObject({ status: 'failed', values: { reason: 'channel-not-restored' } });
+    expect(runStep(root, CLEAN_UP)).toMatchObject({ status: 'failed', values: { reason: 'channel-not-restored' } });
     expect(root.has(`${UPGRADE}/prepared`)).toBe(true);
   });
 
-  test('the run’s hold ends on a member without the new LXD, and stays on one with it', () => {
+  test("releases the run's hold on a member without the new LXD and keeps it on an upgraded member", () => {
     const notesAfter = (revision) => {
       const root = switched({ notes: '-\n' });
       runStep(root, { kind: 'hold-refreshes' });
       root.put('rev', revision);
-      runStep(root, TIDY);
+      runStep(root, CLEAN_UP);
       return root.read('notes');
     };
     expect([notesAfter('30131\n'), notesAfter('33000\n')]).toEqual(['-\n', 'held\n']);
   });
 
-  test('a member that waits gets its own cohort key back once its change has ended', () => {
+  test("restores a waiting member's cohort key once its snapd change has finished", () => {
     const root = switched({ key: 'MSBz+a/1=\n' });
     root.put('hangs', '');
     runStep(root, INSTALL);
     root.answer('curl.ready.code', '503');
-    expect(runStep(root, TIDY)).toMatchObject({ status: 'done', values: { cohort: 'left' } });
+    expect(runStep(root, CLEAN_UP)).toMatchObject({ status: 'done', values: { cohort: 'left' } });
     expect(root.run(buildUnstageScript()).stdout.toString()).toContain('status=waiting');
     root.put('change', 'none\n');
     expect(root.run(buildUnstageScript()).stdout.toString()).toContain('status=already');
-    expect(called(root, '--cohort')).toEqual(['snap switch lxd --cohort=MSBz+a/1=']);
+    expect(callsContaining(root, '--cohort')).toEqual(['snap switch lxd --cohort=MSBz+a/1=']);
     expect(root.has('var/lib/lockstep/cohort')).toBe(false);
   });
 });
@@ -400,8 +406,8 @@ esac
     [['down-ceph'], [], { status: 'done' }],
     [['down-ceph'], ['down-br1'], { status: 'failed', values: { reason: 'unavailable', resources: 'network:br1' } }],
     [[], ['fails-local', 'down-ceph'], { status: 'failed', values: { resources: 'pool:local,pool:ceph' } }],
-  ])('before %j, afterwards also %j', (before, after, result) => {
-    const root = staged();
+  ])('compares the faults %j before the upgrade with the additional faults %j after it', (before, after, result) => {
+    const root = createStagedMember();
     root.standIn('curl', API);
     for (const name of before) root.put(name, '');
     runStep(root, PREPARE);
@@ -410,8 +416,8 @@ esac
     expect(runStep(root, RESOURCES)).toMatchObject(result);
   });
 
-  test('a member’s name stays one word of a URL', () => {
-    const text = compileStep({ call: { ...RESOURCES, member: "a b'$(id)*" }, timeoutMs: 1000 });
-    expect(text).toContain('find_unavailable a%20b%27%24%28id%29%2a;');
+  test('URL-encodes the member name', () => {
+    const script = compileStep({ call: { ...RESOURCES, member: "a b'$(id)*" }, timeoutMs: 1000 });
+    expect(script).toContain('find_unavailable a%20b%27%24%28id%29%2a;');
   });
 });

@@ -1,4 +1,7 @@
-/** The processes that a case consists of, compiled beside the command line: starting one costs a third of what it costs from source. */
+/**
+ * Compiles the helper programs of the matrix next to the CLI. A compiled program starts in a third of the time that it
+ * takes from source.
+ */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -16,7 +19,7 @@ export function buildPrograms(): void {
   if (built.status !== 0) throw new Error(`the matrix could not be compiled: ${String(built.stdout)}`);
 }
 
-/** As the global setup of the lab suites. */
+/** Vitest global setup for the lab suites. */
 export function setup(): void {
   buildPrograms();
 }

@@ -5,29 +5,29 @@ import { SITUATIONS } from './situations.ts';
 
 const ALL: Selection = { seed: 7, failpoints: 'each', random: 300, situations: SITUATIONS };
 
-test('the same seed gives the same list, so that a number names one case; another seed gives another', () => {
+test('generates the same numbered cases for the same seed and different cases for another seed', () => {
   expect(listCases(ALL)).toEqual(listCases(ALL));
   expect(listCases(ALL)).not.toEqual(listCases({ ...ALL, seed: 8 }));
   expect(listCases(ALL).map(({ number }) => number)).toEqual(listCases(ALL).map((_, index) => index + 1));
 });
 
-test('every failpoint is met in every situation, beside a run that nobody disturbs', () => {
+test('covers every failpoint in every situation, plus one run without a kill', () => {
   const cases = listCases({ ...ALL, random: 0 });
   expect(cases).toHaveLength(SITUATIONS.length * (FAILPOINTS.length + 1));
   for (const situation of SITUATIONS) {
-    const places = cases
+    const failpoints = cases
       .filter((one) => one.situation === situation)
       .flatMap(({ kills }) => kills.map((kill) => (kill.kind === 'place' ? kill.place : '')));
-    expect(new Set(places)).toEqual(new Set(FAILPOINTS));
+    expect(new Set(failpoints)).toEqual(new Set(FAILPOINTS));
   }
 });
 
-test('in a sample every failpoint is met once', () => {
+test('covers each failpoint once in `once` mode', () => {
   const cases = listCases({ ...ALL, failpoints: 'once', random: 0 });
   expect(cases).toHaveLength(FAILPOINTS.length);
 });
 
-test('delays go to all situations in turn, and some runs are killed until Lockstep waits for a person', () => {
+test('spreads random kills evenly over the situations, and kills some runs until Lockstep pauses them', () => {
   const cases = listCases({ ...ALL, failpoints: 'none' });
   for (const situation of SITUATIONS) {
     const share = cases.filter((one) => one.situation === situation).length;
@@ -37,7 +37,7 @@ test('delays go to all situations in turn, and some runs are killed until Lockst
   expect(new Set(cases.map(({ answer }) => answer))).toEqual(new Set(['retry', 'done', 'abort']));
 });
 
-test('one strategy or one situation can be asked for', () => {
+test('filters situations by strategy or name', () => {
   expect(findSituations('align-revision')).toHaveLength(2);
   expect(findSituations('rollback')).toHaveLength(1);
   expect(findSituations('no such')).toEqual([]);

@@ -1,56 +1,58 @@
 /**
- * Which processes are killed when: the failpoints that the engine has, and delays. Everything is drawn from the seed in one order, so
- * that the same options give the same list and one number names one case.
+ * Generates the matrix cases, which kill Lockstep at engine failpoints or after delays. All random values come from the
+ * seed in a fixed order, so the same options give the same list and a number identifies a case.
  */
 import { assertNever } from '../../src/domain/common/assert-never.ts';
 import { FAILPOINTS, type Failpoint } from '../../src/engine/failpoints.ts';
-import { SITUATIONS, type Situation } from './situations.ts';
+import { SITUATIONS, type MatrixSituation } from './situations.ts';
 
 export type Kill =
-  /** Where the place is reached; `share` of 1000 says at which of its hits. */
+  /** Kill at a failpoint. `share` (0 to 999) selects which of its hits, as a fraction of 1000. */
   | { readonly kind: 'place'; readonly place: Failpoint; readonly share: number }
-  /** So many ms after the approval, or after a process says that it takes up what was left. */
+  /** Kill this many ms after the approval, or after a process reports that it is recovering the run. */
   | { readonly kind: 'delay'; readonly afterMs: number };
 
-/** The button that is pressed when the run pauses. A step that is not there is not taken as done. */
-export type Answer = 'retry' | 'done' | 'abort';
-const ANSWERS: readonly Answer[] = ['retry', 'done', 'abort'];
+/**
+ * The operator's decision when the run pauses. `done` is used only for a step whose effect is visible on the member.
+ */
+export type PauseDecision = 'retry' | 'done' | 'abort';
+const DECISIONS: readonly PauseDecision[] = ['retry', 'done', 'abort'];
 
-/** What is done to one run: one kill per process, one process after the other. None: a run that nobody disturbs. */
+/** One run and its kills. Each kill ends one process, in sequence. Without kills, the run is undisturbed. */
 export interface MatrixCase {
-  /** Its place in the list, from 1. */
+  /** The case's position in the list, starting at 1. */
   readonly number: number;
-  readonly situation: Situation;
+  readonly situation: MatrixSituation;
   readonly name: string;
   readonly kills: readonly Kill[];
-  readonly answer: Answer;
-  /** Of the simulated cluster. */
+  readonly answer: PauseDecision;
+  /** Seed for the simulated cluster. */
   readonly seed: number;
 }
 
 export interface Selection {
   readonly seed: number;
-  /** `once`: each place in one situation. `each`: in every situation. */
+  /** `once` tests each failpoint in one situation, and `each` tests it in every situation. */
   readonly failpoints: 'none' | 'once' | 'each';
-  /** Over all situations. */
+  /** Total number of random-delay cases across all situations. */
   readonly random: number;
-  readonly situations: readonly Situation[];
+  readonly situations: readonly MatrixSituation[];
 }
 
-export type Draw = (below: number) => number;
-type Drawn = Omit<MatrixCase, 'number' | 'seed'>;
+export type RandomInt = (below: number) => number;
+type CaseDraft = Omit<MatrixCase, 'number' | 'seed'>;
 
-/** So many histories of a simulated cluster to draw from. */
-const CLUSTERS = 1_000_000;
+/** Number of distinct seeds for the simulated cluster. */
+const CLUSTER_SEEDS = 1_000_000;
 
 export function listCases(selection: Selection): readonly MatrixCase[] {
-  const draw = drawFrom(selection.seed);
-  const drawn = [...failpointCases(selection, draw), ...randomCases(selection, draw)];
-  return drawn.map((one, index) => ({ ...one, number: index + 1, seed: draw(CLUSTERS) }));
+  const randomInt = createRandom(selection.seed);
+  const drafts = [...failpointCases(selection, randomInt), ...randomCases(selection, randomInt)];
+  return drafts.map((one, index) => ({ ...one, number: index + 1, seed: randomInt(CLUSTER_SEEDS) }));
 }
 
-/** mulberry32: small, and the same everywhere. */
-export function drawFrom(seed: number): Draw {
+/** The mulberry32 generator, which is small and gives the same sequence on every platform. */
+export function createRandom(seed: number): RandomInt {
   let state = seed >>> 0;
   return (below) => {
     state = (state + 0x6d2b79f5) >>> 0;
@@ -60,55 +62,60 @@ export function drawFrom(seed: number): Draw {
   };
 }
 
-function failpointCases({ failpoints, situations }: Selection, draw: Draw): readonly Drawn[] {
+function failpointCases({ failpoints, situations }: Selection, randomInt: RandomInt): readonly CaseDraft[] {
   switch (failpoints) {
     case 'none':
       return [];
     case 'once': {
-      const from = draw(situations.length);
-      return FAILPOINTS.map((place, index) => placeCase(of(situations, from + index), place, draw));
+      const from = randomInt(situations.length);
+      return FAILPOINTS.map((failpoint, index) =>
+        buildFailpointCase(pick(situations, from + index), failpoint, randomInt),
+      );
     }
     case 'each':
       return situations.flatMap((situation) => [
         { situation, name: 'undisturbed', kills: [], answer: 'retry' as const },
-        ...FAILPOINTS.map((place) => placeCase(situation, place, draw)),
+        ...FAILPOINTS.map((failpoint) => buildFailpointCase(situation, failpoint, randomInt)),
       ]);
     default:
       return assertNever(failpoints);
   }
 }
 
-/** A place that only a recovery reaches is met in the second process. */
-function placeCase(situation: Situation, place: Failpoint, draw: Draw): Drawn {
-  const share = draw(1000);
-  const answer = of(ANSWERS, draw(ANSWERS.length));
-  const kill = { kind: 'place', place, share } as const;
-  if (place !== 'before-look') return { situation, name: place, kills: [kill], answer };
+/**
+ * `before-look` is reached only during crash recovery, so that case needs an earlier kill and hits it in the second
+ * process.
+ */
+function buildFailpointCase(situation: MatrixSituation, failpoint: Failpoint, randomInt: RandomInt): CaseDraft {
+  const share = randomInt(1000);
+  const decision = pick(DECISIONS, randomInt(DECISIONS.length));
+  const kill = { kind: 'place', place: failpoint, share } as const;
+  if (failpoint !== 'before-look') return { situation, name: failpoint, kills: [kill], answer: decision };
   const first = { kind: 'place', place: 'after-exec', share } as const;
-  return { situation, name: `after-exec, then ${place}`, kills: [first, { ...kill, share: 0 }], answer };
+  return { situation, name: `after-exec, then ${failpoint}`, kills: [first, { ...kill, share: 0 }], answer: decision };
 }
 
-/** Most are killed once; some again and again, up to the point where Lockstep stops taking the run up by itself. */
-function randomCases({ random, situations }: Selection, draw: Draw): readonly Drawn[] {
+/** Most runs are killed once. Some are killed repeatedly, until Lockstep stops recovering the run automatically. */
+function randomCases({ random, situations }: Selection, randomInt: RandomInt): readonly CaseDraft[] {
   return Array.from({ length: random }, (_, index) => {
-    const situation = of(situations, index);
-    const kind = draw(10);
+    const situation = pick(situations, index);
+    const kind = randomInt(10);
     const times = kind < 6 ? 1 : kind < 8 ? 2 : 5;
-    // To be killed often, a run must not come to its end.
-    const span = times === 1 ? situation.spanMs : situation.spanMs / 3;
-    const kills = Array.from({ length: times }, () => ({ kind: 'delay', afterMs: draw(span) }) as const);
+    // Use shorter delays for repeated kills, so that the run does not finish first.
+    const maxDelayMs = times === 1 ? situation.spanMs : situation.spanMs / 3;
+    const kills = Array.from({ length: times }, () => ({ kind: 'delay', afterMs: randomInt(maxDelayMs) }) as const);
     const name = `after ${kills.map(({ afterMs }) => `${String(afterMs)} ms`).join(', ')}`;
-    return { situation, name, kills, answer: of(ANSWERS, draw(ANSWERS.length)) };
+    return { situation, name, kills, answer: pick(DECISIONS, randomInt(DECISIONS.length)) };
   });
 }
 
-/** Those that are asked for by situation or strategy; all without a word. */
-export function findSituations(word: string | undefined): readonly Situation[] {
-  return SITUATIONS.filter(({ name, strategy }) => word === undefined || name === word || strategy === word);
+/** Returns the situations with this name or strategy, or all of them if no filter is given. */
+export function findSituations(filter: string | undefined): readonly MatrixSituation[] {
+  return SITUATIONS.filter(({ name, strategy }) => filter === undefined || name === filter || strategy === filter);
 }
 
-function of<T>(list: readonly T[], index: number): T {
+function pick<T>(list: readonly T[], index: number): T {
   const found = list[index % list.length];
-  if (found === undefined) throw new Error('nothing to choose from');
+  if (found === undefined) throw new Error('cannot pick from an empty list');
   return found;
 }

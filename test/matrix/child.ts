@@ -1,10 +1,14 @@
 /**
- * Lockstep as a process of its own that does what no command line does: end at a failpoint as `kill -9` ends it, with no handler run
- * and nothing flushed; wait at a failpoint; or take a button's token, as a chat platform does. The product has no switch for any of these.
+ * Runs Lockstep with test hooks that the product's CLI does not expose.
  *
- * `child.js die PLACE NTH ARGS…` is the console, and ends at the NTH time that PLACE is reached. `child.js press RUN LABEL ARGS…` takes
- * up what is left, as every start does, and hands in the token of that button of the run's card; 3 when the card has none.
- * `child.js hold POINT ARGS…` is the console, and waits at POINT (a `HoldPoint` as JSON) until its parent sends the next one.
+ * `child.js die PLACE NTH ARGS…` runs the console and sends itself SIGKILL the NTH time that the failpoint PLACE is
+ * reached, so no handler runs and nothing is flushed.
+ *
+ * `child.js press RUN LABEL ARGS…` recovers interrupted runs, as every start does, and submits the token of that button
+ * on the run's card, as a chat platform would. It exits 3 if the card has no such button.
+ *
+ * `child.js hold POINT ARGS…` runs the console and waits at POINT (a `HoldPoint` as JSON) until its parent sends the
+ * next one.
  */
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
@@ -23,7 +27,7 @@ import type { Lockstep } from '../../src/bootstrap.ts';
 
 export interface HoldPoint {
   readonly failpoint: Failpoint;
-  /** The kind of step, such as `write-patch`; any step if left out. */
+  /** The step type, such as `write-patch`. If omitted, any step matches. */
   readonly step?: string;
 }
 
@@ -33,23 +37,23 @@ const OPTIONS = { config: 'string', data: 'string', as: 'string', json: 'boolean
 async function main([mode, ...rest]: readonly string[]): Promise<number> {
   if (mode === 'die') return die(rest);
   if (mode === 'hold') return hold(rest);
-  if (mode === 'press') return press(rest);
-  throw new Error(`child.js die PLACE NTH, hold POINT, or press RUN LABEL; not ${String(mode)}`);
+  if (mode === 'press') return clickButton(rest);
+  throw new Error(`usage: child.js die PLACE NTH | hold POINT | press RUN LABEL; unknown mode ${String(mode)}`);
 }
 
 function die([first, nth, ...args]: readonly string[]): Promise<number> {
-  const place = FAILPOINTS.find((name) => name === first);
-  if (place === undefined) throw new Error(`no failpoint ${String(first)}`);
+  const failpoint = FAILPOINTS.find((name) => name === first);
+  if (failpoint === undefined) throw new Error(`unknown failpoint ${String(first)}`);
   const failpoints = createFailpoints();
-  let left = Number(nth);
-  failpoints.arm(place, () => {
-    left -= 1;
-    if (left === 0) process.kill(process.pid, 'SIGKILL');
+  let remaining = Number(nth);
+  failpoints.arm(failpoint, () => {
+    remaining -= 1;
+    if (remaining === 0) process.kill(process.pid, 'SIGKILL');
   });
   return consoleCommand(args, failpoints);
 }
 
-/** While it is held, steps that run in parallel wait at their next failpoint too. */
+/** While the run is held, parallel steps also wait at their next failpoint. */
 function hold([first = '', ...args]: readonly string[]): Promise<number> {
   const failpoints = createFailpoints();
   let point = JSON.parse(first) as HoldPoint | null;
@@ -66,12 +70,12 @@ function hold([first = '', ...args]: readonly string[]): Promise<number> {
       await held;
     });
   }
-  // A test that died while holding it must not leave it behind.
+  // Exit if the test process dies while this process is held.
   process.on('disconnect', () => process.exit(1));
   return consoleCommand(args, failpoints);
 }
 
-async function press([run = '', label = '', ...args]: readonly string[]): Promise<number> {
+async function clickButton([run = '', label = '', ...args]: readonly string[]): Promise<number> {
   const parsed = parseOptions(args, OPTIONS, 'press RUN LABEL');
   if (!parsed.ok) throw new Error(parsed.error.text);
   const { config, data, as = '' } = parsed.value.values;
@@ -88,18 +92,18 @@ async function press([run = '', label = '', ...args]: readonly string[]): Promis
   if (!started.ok) throw new Error(started.error.text);
   await started.value.reconcile();
   const token = await findToken(started.value, run, label);
-  if (token !== null) await handIn(started.value, token, as);
+  if (token !== null) await submitToken(started.value, token, as);
   await started.value.stop();
   return token === null ? NO_BUTTON : 0;
 }
 
-/** As it stands on the card. */
+/** Returns the token of the button with this label on the run's card, or null if there is none. */
 async function findToken({ deps }: Lockstep, run: string, label: string): Promise<string | null> {
   const card = await createCardRenderer(deps).render({ kind: 'run', run: requireRunId(run) });
   return card?.message.actions.find((action) => action.label === label)?.token ?? null;
 }
 
-async function handIn(lockstep: Lockstep, token: string, as: string): Promise<void> {
+async function submitToken(lockstep: Lockstep, token: string, as: string): Promise<void> {
   await lockstep.handle({
     deliveryId: randomUUID(),
     person: { platform: 'console', id: as, displayName: as, groups: [], osUser: 'matrix' },

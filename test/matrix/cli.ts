@@ -1,21 +1,21 @@
 /**
- * `npm run matrix`: SIGKILL of Lockstep at every failpoint and after random delays, on rehearsal clusters or on a lab of real daemons.
- * Owns the options and the order; exits 1 when anything is not 0 that has to be.
+ * `npm run matrix` kills Lockstep with SIGKILL at every failpoint and after random delays, on simulated clusters or on
+ * a lab of real daemons. This file parses the options and starts the cases. Exits 1 if any case fails.
  */
 import { parseArgs } from 'node:util';
 import { buildPrograms } from './build.ts';
 import { findSituations, listCases, type MatrixCase, type Selection } from './cases.ts';
-import { playOnLab } from './lab-ground.ts';
-import { printReport, summarise, type Played } from './report.ts';
-import { playLives, playOnRehearsals } from './rehearsals.ts';
+import { runOnLab } from './lab-ground.ts';
+import { printReport, printSummary, type CaseResult } from './report.ts';
+import { runFailoverScenarios, runOnSimulators } from './rehearsals.ts';
 
 const USAGE = `npm run matrix -- [--failpoints | --once] [--random N] [--seed S] [--strategy NAME] [--only NUMBERS] [--jobs J] [--lab]
-  --failpoints  every failpoint in every situation; --once: each in one of them
-  --random      so many runs that are killed after delays
-  --strategy    of this strategy or situation alone
-  --only        these cases of the list alone, as 3,7-12: what is drawn for the others stays the same
-  --lab         on real daemons (needs root), one at a time
-  --lives       instead: what can become of the installation itself, one rehearsal cluster for each; takes --only and --jobs`;
+  --failpoints  kill at every failpoint in every situation (--once: in one situation each)
+  --random      number of runs to kill after random delays
+  --strategy    run only this strategy or situation
+  --only        run only these case numbers, such as 3,7-12 (does not change the generated cases)
+  --lab         run on real daemons, one case at a time (requires root)
+  --lives       run the failover scenarios instead, each on its own simulated cluster (accepts --only and --jobs)`;
 
 interface Options {
   readonly selection: Selection;
@@ -23,7 +23,7 @@ interface Options {
   readonly jobs: number;
   readonly lab: boolean;
   readonly lives: boolean;
-  /** As typed, without what chooses single cases. */
+  /** The command that repeats this run, without the `--only` selection. */
   readonly again: string;
 }
 
@@ -43,65 +43,65 @@ function readOptions(argv: readonly string[]): Options {
     },
   });
   const situations = findSituations(values.strategy);
-  if (situations.length === 0) throw new Error(`no strategy ${String(values.strategy)}`);
+  if (situations.length === 0) throw new Error(`unknown strategy or situation ${String(values.strategy)}`);
   const failpoints = values.once === true ? 'once' : values.failpoints === true ? 'each' : 'none';
   const selection: Selection = {
-    seed: wholeNumber(values.seed, Date.now() % 1_000_000),
+    seed: parseWholeNumber(values.seed, Date.now() % 1_000_000),
     failpoints,
-    random: wholeNumber(values.random, failpoints === 'none' ? 30 : 0),
+    random: parseWholeNumber(values.random, failpoints === 'none' ? 30 : 0),
     situations,
   };
   return {
     selection,
-    only: values.only === undefined ? null : values.only.split(',').flatMap(numbersOf),
-    jobs: Math.max(1, wholeNumber(values.jobs, 4)),
+    only: values.only === undefined ? null : values.only.split(',').flatMap(parseRange),
+    jobs: Math.max(1, parseWholeNumber(values.jobs, 4)),
     lab: values.lab === true,
     lives: values.lives === true,
-    again: againWith(selection, values),
+    again: buildRerunCommand(selection, values),
   };
 }
 
-/** `7` or `7-12`. */
-function numbersOf(word: string): readonly number[] {
-  const [from, to] = word.split('-');
-  const first = wholeNumber(from, 0);
-  const last = wholeNumber(to, first);
+/** Parses a case number such as `7` or a range such as `7-12`. */
+function parseRange(text: string): readonly number[] {
+  const [from, to] = text.split('-');
+  const first = parseWholeNumber(from, 0);
+  const last = parseWholeNumber(to, first);
   return Array.from({ length: Math.max(0, last - first + 1) }, (_, index) => first + index);
 }
 
-function againWith(
+function buildRerunCommand(
   { seed, random, failpoints }: Selection,
   { strategy, lab }: { readonly strategy?: string | undefined; readonly lab?: boolean | undefined },
 ): string {
-  const words = [
+  const args = [
     ...(lab === true ? ['--lab'] : []),
     ...(failpoints === 'none' ? [] : [failpoints === 'once' ? '--once' : '--failpoints']),
     `--random ${String(random)} --seed ${String(seed)}`,
     ...(strategy === undefined ? [] : [`--strategy '${strategy}'`]),
   ];
-  return `npm run matrix -- ${words.join(' ')}`;
+  return `npm run matrix -- ${args.join(' ')}`;
 }
 
-function wholeNumber(text: string | undefined, otherwise: number): number {
-  if (text === undefined) return otherwise;
+function parseWholeNumber(text: string | undefined, fallback: number): number {
+  if (text === undefined) return fallback;
   if (!/^\d{1,9}$/.test(text)) throw new Error(`${JSON.stringify(text)} is not a number`);
   return Number(text);
 }
 
 async function main({ selection, only, jobs, lab, lives, again }: Options): Promise<boolean> {
   buildPrograms();
-  if (lives) return playLives(only, jobs);
+  if (lives) return runFailoverScenarios(only, jobs);
   const cases = listCases(selection).filter(({ number }) => only === null || only.includes(number));
-  const where = lab ? 'on real daemons' : `on rehearsal clusters, ${String(jobs)} at a time`;
+  const where = lab ? 'on real daemons' : `on simulated clusters, ${String(jobs)} at a time`;
   console.log(`matrix: seed ${String(selection.seed)}, ${String(cases.length)} runs ${where}`);
   const begun = Date.now();
-  const played: Played[] = [];
-  const done = (one: MatrixCase, report: Played['report'], tookMs: number): void => {
-    played.push({ one, report, tookMs });
+  const results: CaseResult[] = [];
+  const onResult = (one: MatrixCase, report: CaseResult['report'], tookMs: number): void => {
+    results.push({ one, report, tookMs });
     printReport({ one, report, tookMs }, again);
   };
-  await (lab ? playOnLab(cases, done) : playOnRehearsals(cases, jobs, done));
-  return summarise(played, again, Date.now() - begun);
+  await (lab ? runOnLab(cases, onResult) : runOnSimulators(cases, jobs, onResult));
+  return printSummary(results, again, Date.now() - begun);
 }
 
 let options: Options;

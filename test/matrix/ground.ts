@@ -1,60 +1,60 @@
 /**
- * Where a case is played: a cluster that was brought into its scenario, simulated or real, with a data directory of its own. What the
- * matrix believes of it never comes from Lockstep. Types alone.
+ * Types for the backend of a matrix case: a simulated or real cluster in its scenario, with its own data directory. The
+ * matrix reads the cluster's state from the backend, never from Lockstep.
  */
-import type { Situation } from './situations.ts';
+import type { MatrixSituation } from './situations.ts';
 
-export interface Heard {
+export interface RecordedScript {
   readonly at: number;
   readonly member: string;
   readonly text: string;
 }
 
-export interface Ground {
-  /** As the configuration names it. */
+export interface MatrixBackend {
+  /** The cluster's name in the configuration. */
   readonly cluster: string;
   /** Lockstep's data directory. */
   readonly home: string;
-  /** Options of the console that lead here. */
+  /** Console options that select this cluster. */
   readonly options: readonly string[];
-  /** The version of the release that a lower member is on, as a person types it. */
+  /** The version of the older release, as a user would type it. */
   readonly lower: string;
-  /** Every text that reached a member so far, in order, with our own marks between them. */
-  heard(): Promise<readonly Heard[]>;
+  /** Returns every script that has reached a member so far, in order, interleaved with the entries added by `mark`. */
+  heard(): Promise<readonly RecordedScript[]>;
   mark(text: string): void;
-  /** What is true on the members now. */
-  see(): Promise<Sight>;
-  /** From here on a change is a change by the run. */
+  /** Reads the current state of the members. */
+  see(): Promise<ObservedCluster>;
+  /** Records the baseline. Later changes are attributed to the run. */
   begin(): Promise<void>;
   close(): Promise<void>;
 }
 
-export const CLOSED_STORE = 'a closed store';
-/** With the timer that opens it. */
-export const TIMED_STORE = 'a store that is closed for now';
+export const STORE_BLOCK = 'a snap store block without a timer';
+/** Snap store access is blocked, and a timer will unblock it. */
+export const TIMED_STORE_BLOCK = 'a snap store block with a timer';
 
-export interface MemberSight {
+export interface ObservedMember {
   readonly name: string;
   readonly serves: boolean;
-  /** A process of LXD is there. */
+  /** True if an LXD process is running. */
   readonly runs: boolean;
   readonly revision: string;
   readonly held: boolean;
   readonly hasPatch: boolean;
-  /** What Lockstep must not leave behind, by path; the patch file included. */
+  /** Leftovers that Lockstep must clean up: file paths, including the patch file, and any snap store block. */
   readonly left: readonly string[];
 }
 
-export interface Sight {
-  readonly members: readonly MemberSight[];
-  /** Sentences about rows that are not those of the binaries. */
+export interface ObservedCluster {
+  readonly members: readonly ObservedMember[];
+  /** Descriptions of rows in the nodes table that do not match the member's binary. */
   readonly rows: readonly string[];
-  /** What happened to instances and LXCFS since `begin`. */
+  /** Events that affected instances or LXCFS since `begin`. */
   readonly harm: readonly string[];
-  /** Sentences about holds that are not as they were at `begin`. */
+  /** Descriptions of refresh holds that changed since `begin`. */
   readonly holds: readonly string[];
-  /** `cluster.healing_threshold` as it is recorded; null where it is not, or nobody reads it. */
+  /** The recorded `cluster.healing_threshold`. Null if it is not set or cannot be read. */
   readonly healing: string | null;
-  /** The revisions of the two releases. */
-  readonly revisions: Readonly<Record<Situation['end'], string>>;
+  /** The snap revisions of the older and the newer release. */
+  readonly revisions: Readonly<Record<MatrixSituation['end'], string>>;
 }

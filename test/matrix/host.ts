@@ -1,18 +1,19 @@
 /**
- * Rehearsals in a process of their own, one after the other, so that nothing else on this machine's loop makes the members late.
- * Writes down every text that reaches a member, gives the cluster's state when asked, and ends with whoever started it.
+ * Hosts one simulated cluster at a time in a separate process, so that other work on the event loop cannot delay the
+ * members. It records every script that reaches a member, returns the cluster state on request, and exits with its
+ * parent.
  */
 import { appendFileSync } from 'node:fs';
 import { runSimulator, type Simulator } from '../../src/simulator/run.ts';
 import type { SimulatedCluster } from '../../src/simulator/model/types.ts';
 
-export type HostOrder =
+export type HostRequest =
   | {
       readonly kind: 'open';
       readonly scenario: string;
       readonly dir: string;
       readonly seed: number;
-      /** Takes a line of JSON for each text. */
+      /** The file to which one JSON line is appended per script. */
       readonly file: string;
       /** A member on which refreshes are not held. */
       readonly unheld: string | null;
@@ -20,26 +21,26 @@ export type HostOrder =
   | { readonly kind: 'state' }
   | { readonly kind: 'close' };
 
-export type HostAnswer =
+export type HostResponse =
   | { readonly kind: 'state'; readonly state: SimulatedCluster }
   | { readonly kind: 'error'; readonly text: string };
 
-let rehearsal: Simulator | null = null;
+let simulator: Simulator | null = null;
 
-async function obey(order: HostOrder): Promise<SimulatedCluster> {
-  if (order.kind === 'open') rehearsal = await open(order);
-  if (rehearsal === null) throw new Error('no rehearsal is open');
-  const { state } = rehearsal.world;
-  if (order.kind === 'close') {
-    await rehearsal.close();
-    rehearsal = null;
+async function handleRequest(request: HostRequest): Promise<SimulatedCluster> {
+  if (request.kind === 'open') simulator = await open(request);
+  if (simulator === null) throw new Error('no simulated cluster is open');
+  const { state } = simulator.world;
+  if (request.kind === 'close') {
+    await simulator.close();
+    simulator = null;
   }
   return state;
 }
 
-type Opening = Extract<HostOrder, { kind: 'open' }>;
+type OpenRequest = Extract<HostRequest, { kind: 'open' }>;
 
-async function open({ scenario, dir, seed, file, unheld }: Opening): Promise<Simulator> {
+async function open({ scenario, dir, seed, file, unheld }: OpenRequest): Promise<Simulator> {
   const opened = await runSimulator({
     scenario,
     dir,
@@ -53,14 +54,14 @@ async function open({ scenario, dir, seed, file, unheld }: Opening): Promise<Sim
   return opened;
 }
 
-function tell(answer: HostAnswer): void {
-  process.send?.(answer);
+function respond(response: HostResponse): void {
+  process.send?.(response);
 }
 
-process.on('message', (order) => {
-  obey(order as HostOrder).then(
-    (state) => tell({ kind: 'state', state }),
-    (error: unknown) => tell({ kind: 'error', text: error instanceof Error ? (error.stack ?? '') : String(error) }),
+process.on('message', (request) => {
+  handleRequest(request as HostRequest).then(
+    (state) => respond({ kind: 'state', state }),
+    (error: unknown) => respond({ kind: 'error', text: error instanceof Error ? (error.stack ?? '') : String(error) }),
   );
 });
-process.on('disconnect', () => void Promise.resolve(rehearsal?.close()).then(() => process.exit(0)));
+process.on('disconnect', () => void Promise.resolve(simulator?.close()).then(() => process.exit(0)));

@@ -1,65 +1,76 @@
 /**
- * The end by what is true on the members, never by Lockstep's word: in step or not and why, and whether what a paused or aborted run
- * says of itself is so.
+ * Checks the outcome of a run against the members' actual state instead of Lockstep's report: whether the cluster is
+ * healthy, and whether the explanation of a paused or aborted run is accurate.
  */
 import { acceptsDecision, type Run } from '../../src/domain/run/run.ts';
-import { type Sight, TIMED_STORE } from './ground.ts';
-import type { Situation } from './situations.ts';
-import { whyOf } from '../support/why.ts';
+import { type ObservedCluster, TIMED_STORE_BLOCK } from './ground.ts';
+import type { MatrixSituation } from './situations.ts';
+import { formatExplanation } from '../support/why.ts';
 
-/** Sentences about what is not in step or was left behind; empty when the cluster is as a recovery must leave it. */
-export function whatIsWrong(sight: Sight, { end, keepsHold = false, healing }: Situation): readonly string[] {
-  const wanted = sight.revisions[end];
-  const members = sight.members.flatMap(({ name, serves, revision }) => [
-    ...(serves ? [] : [`${name} does not serve`]),
+/**
+ * Describes each unhealthy condition and each leftover. Returns an empty list if the cluster has recovered completely.
+ */
+export function findFinalStateProblems(
+  cluster: ObservedCluster,
+  { end, keepsHold = false, healing }: MatrixSituation,
+): readonly string[] {
+  const wanted = cluster.revisions[end];
+  const members = cluster.members.flatMap(({ name, serves, revision }) => [
+    ...(serves ? [] : [`${name} is not online`]),
     ...(revision === wanted ? [] : [`${name} is on ${revision}, not on ${wanted}`]),
   ]);
-  const left = whatIsLeft(sight).filter((text) => !(keepsHold && text.includes('/lockstep/hold ')));
-  if (healing !== undefined && sight.healing !== healing)
-    left.push(`healing is ${String(sight.healing)}, not ${healing}`);
-  return [...members, ...sight.rows, ...(keepsHold ? [] : sight.holds), ...left];
+  const left = describeLeftovers(cluster).filter((text) => !(keepsHold && text.includes('/lockstep/hold ')));
+  if (healing !== undefined && cluster.healing !== healing)
+    left.push(`healing is ${String(cluster.healing)}, not ${healing}`);
+  return [...members, ...cluster.rows, ...(keepsHold ? [] : cluster.holds), ...left];
 }
 
-/** Also a run that was given up must not leave a file that acts later. */
-function whatIsLeft({ members }: Sight): readonly string[] {
+/** Describes the leftovers on each member. Even an aborted run must not leave a file that takes effect later. */
+function describeLeftovers({ members }: ObservedCluster): readonly string[] {
   return members.flatMap(({ name, left }) => left.map((path) => `${path} is left on ${name}`));
 }
 
-/** Nothing may be left that acts later. A member that serves beside a higher LXD leaves its store to the timer, or it would refresh itself. */
-export function whatAbortLeft(sight: Sight): readonly string[] {
-  const { higher, lower } = sight.revisions;
-  const isSplit = sight.members.some(({ revision }) => revision === higher);
-  const members = sight.members.map((member) =>
+/**
+ * Describes the leftovers of an aborted run that could take effect later. An online member on the older revision may
+ * keep its timed snap store block while another member is on the newer one, because it would otherwise refresh itself.
+ */
+export function findAbortLeftovers(cluster: ObservedCluster): readonly string[] {
+  const { higher, lower } = cluster.revisions;
+  const isSplit = cluster.members.some(({ revision }) => revision === higher);
+  const members = cluster.members.map((member) =>
     isSplit && member.serves && member.revision === lower
-      ? { ...member, left: member.left.filter((one) => one !== TIMED_STORE) }
+      ? { ...member, left: member.left.filter((one) => one !== TIMED_STORE_BLOCK) }
       : member,
   );
-  return whatIsLeft({ ...sight, members }).filter((text) => /patch|marker|prepared|store/.test(text));
+  return describeLeftovers({ ...cluster, members }).filter((text) => /patch|marker|prepared|store/.test(text));
 }
 
-export interface Known {
-  readonly sight: Sight;
-  /** `step@member` that reached a member. */
+export interface ClaimEvidence {
+  readonly sight: ObservedCluster;
+  /** The steps that reached a member, as `step@member`. */
   readonly executed: readonly string[];
   readonly kills: number;
 }
 
-/** Each thing that the explanation of a run at rest claims and that isn't so; also when it claims nothing that can be checked. */
-export function findUntruths(run: Run, known: Known): readonly string[] {
-  const text = whyOf(run);
+/**
+ * Describes each false claim in the explanation of a run that has paused or ended. A paused run must also give a next
+ * step and make at least one other checkable claim.
+ */
+export function findFalseClaims(run: Run, evidence: ClaimEvidence): readonly string[] {
+  const text = formatExplanation(run);
   const claims = CLAIMS.flatMap(({ pattern, isTrue }) =>
-    [...text.matchAll(pattern)].map((match) => ({ said: match[0], holds: isTrue(match, run, known) })),
+    [...text.matchAll(pattern)].map((match) => ({ said: match[0], holds: isTrue(match, run, evidence) })),
   );
-  const untrue = claims.filter(({ holds }) => !holds).map(({ said }) => `not so: ${said}`);
-  if (run.state !== 'paused') return untrue;
-  if (!claims.some(({ said }) => said.startsWith('Next:'))) untrue.push('it names no next act');
-  if (claims.length < 2) untrue.push(`nothing in it can be checked: ${text}`);
-  return untrue;
+  const problems = claims.filter(({ holds }) => !holds).map(({ said }) => `false claim: ${said}`);
+  if (run.state !== 'paused') return problems;
+  if (!claims.some(({ said }) => said.startsWith('Next:'))) problems.push('the explanation gives no next step');
+  if (claims.length < 2) problems.push(`the explanation has no checkable claim: ${text}`);
+  return problems;
 }
 
 interface Claim {
   readonly pattern: RegExp;
-  readonly isTrue: (match: RegExpMatchArray, run: Run, known: Known) => boolean;
+  readonly isTrue: (match: RegExpMatchArray, run: Run, evidence: ClaimEvidence) => boolean;
 }
 
 const CLAIMS: readonly Claim[] = [

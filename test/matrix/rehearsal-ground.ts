@@ -1,4 +1,4 @@
-/** A rehearsal as ground: its state, what its members heard, and its end. Its process is used for one case after the other. */
+/** The matrix backend for a simulated cluster. Consecutive cases reuse the same simulator process. */
 import { fork, type ChildProcess } from 'node:child_process';
 import { appendFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,31 +7,40 @@ import { getConfigValue, listNodeRows } from '../../src/simulator/model/tables.t
 import type { SimulatedCluster, SimulatedMember } from '../../src/simulator/model/types.ts';
 import { COMMON_DIR, DATABASE_DIR, PATCH_FILE } from '../../src/simulator/model/world.ts';
 import { PROGRAMS } from './build.ts';
-import { type Ground, type Heard, type MemberSight, type Sight, CLOSED_STORE, TIMED_STORE } from './ground.ts';
-import type { HostAnswer, HostOrder } from './host.ts';
-import type { Situation } from './situations.ts';
+import {
+  type MatrixBackend,
+  type RecordedScript,
+  type ObservedMember,
+  type ObservedCluster,
+  STORE_BLOCK,
+  TIMED_STORE_BLOCK,
+} from './ground.ts';
+import type { HostResponse, HostRequest } from './host.ts';
+import type { MatrixSituation } from './situations.ts';
 
-export interface Host {
-  ask(order: HostOrder): Promise<SimulatedCluster>;
+export interface SimulatorHost {
+  ask(request: HostRequest): Promise<SimulatedCluster>;
   end(): Promise<void>;
 }
 
-/** A process that simulates one cluster at a time, so that nothing else on its loop makes the members late. */
-export function startHost(): Host {
+/**
+ * Starts a process that simulates one cluster at a time, so that other work on the event loop cannot delay the members.
+ */
+export function startSimulatorHost(): SimulatorHost {
   const child: ChildProcess = fork(PROGRAMS.host, [], { execArgv: [], stdio: ['ignore', 'inherit', 'inherit', 'ipc'] });
   const gone = new Promise<void>((resolve) => {
     child.once('exit', () => resolve());
   });
   return {
-    ask: (order) =>
+    ask: (request) =>
       new Promise((resolve, reject) => {
-        void gone.then(() => reject(new Error('the rehearsal ended')));
+        void gone.then(() => reject(new Error('the simulator process exited')));
         child.once('message', (answer) => {
-          const said = answer as HostAnswer;
-          if (said.kind === 'state') resolve(said.state);
-          else reject(new Error(said.text));
+          const response = answer as HostResponse;
+          if (response.kind === 'state') resolve(response.state);
+          else reject(new Error(response.text));
         });
-        child.send(order);
+        child.send(request);
       }),
     async end() {
       if (child.connected) child.disconnect();
@@ -40,30 +49,35 @@ export function startHost(): Host {
   };
 }
 
-export interface RehearsalOptions {
-  readonly host: Host;
-  readonly situation: Situation;
-  /** Lockstep's data directory: the rehearsal lives where its console looks for one. */
+export interface SimulatorBackendOptions {
+  readonly host: SimulatorHost;
+  readonly situation: MatrixSituation;
+  /** Lockstep's data directory. The simulated cluster is created inside it, where the console expects it. */
   readonly home: string;
   readonly seed: number;
 }
 
-export async function openRehearsal({ host, situation, home, seed }: RehearsalOptions): Promise<Ground> {
+export async function openSimulatorBackend({
+  host,
+  situation,
+  home,
+  seed,
+}: SimulatorBackendOptions): Promise<MatrixBackend> {
   const dir = join(home, 'rehearsal');
   const file = join(home, 'heard');
   writeFileSync(file, '');
   const { scenario, unheld = null } = situation;
-  let before = snapshot(await host.ask({ kind: 'open', scenario, dir, seed, file, unheld }));
+  let baseline = toBaseline(await host.ask({ kind: 'open', scenario, dir, seed, file, unheld }));
   return {
     cluster: 'rehearsal',
     home,
     options: [],
     lower: '5.21.2',
-    heard: () => Promise.resolve(readHeard(file)),
+    heard: () => Promise.resolve(readRecordedScripts(file)),
     mark: (text) => appendFileSync(file, `${JSON.stringify({ at: Date.now(), member: '*', text })}\n`),
-    see: async () => sightOf(await host.ask({ kind: 'state' }), dir, before),
+    see: async () => observeCluster(await host.ask({ kind: 'state' }), dir, baseline),
     async begin() {
-      before = snapshot(await host.ask({ kind: 'state' }));
+      baseline = toBaseline(await host.ask({ kind: 'state' }));
     },
     async close() {
       await host.ask({ kind: 'close' });
@@ -71,51 +85,51 @@ export async function openRehearsal({ host, situation, home, seed }: RehearsalOp
   };
 }
 
-function readHeard(file: string): readonly Heard[] {
+function readRecordedScripts(file: string): readonly RecordedScript[] {
   return readFileSync(file, 'utf8')
     .split('\n')
     .filter((line) => line !== '')
-    .map((line) => JSON.parse(line) as Heard);
+    .map((line) => JSON.parse(line) as RecordedScript);
 }
 
-interface Before {
+interface Baseline {
   readonly held: ReadonlyMap<string, boolean>;
-  /** `member/instance` → pid, of those that ran. */
+  /** The PID of each running instance, keyed by `member/instance`. */
   readonly pids: ReadonlyMap<string, number>;
-  /** Length of each member's list of what repairs cost. */
+  /** The number of impact events that each member has recorded so far. */
   readonly impacts: ReadonlyMap<string, number>;
 }
 
-function snapshot({ members }: SimulatedCluster): Before {
+function toBaseline({ members }: SimulatedCluster): Baseline {
   return {
     held: new Map(members.map(({ name, held }) => [name, held])),
-    pids: new Map(members.flatMap(pidsOf)),
+    pids: new Map(members.flatMap(listPids)),
     impacts: new Map(members.map(({ name, impact }) => [name, impact.length])),
   };
 }
 
-function pidsOf({ name, instances }: SimulatedMember): readonly (readonly [string, number])[] {
+function listPids({ name, instances }: SimulatedMember): readonly (readonly [string, number])[] {
   return instances.flatMap((one) => (one.pid === null ? [] : [[`${name}/${one.name}`, one.pid] as const]));
 }
 
-function sightOf(state: SimulatedCluster, dir: string, before: Before): Sight {
+function observeCluster(state: SimulatedCluster, dir: string, baseline: Baseline): ObservedCluster {
   const [higher, lower] = state.builds;
   return {
-    members: state.members.map((member) => memberSight(member, dir)),
-    rows: wrongRows(state),
-    harm: harmDone(state, before),
+    members: state.members.map((member) => observeMember(member, dir)),
+    rows: findWrongRows(state),
+    harm: findWorkloadImpact(state, baseline),
     holds: state.members.flatMap(({ name, held }) =>
-      before.held.get(name) === held ? [] : [`the hold on ${name} is ${String(held)}`],
+      baseline.held.get(name) === held ? [] : [`the refresh hold on ${name} is ${String(held)}`],
     ),
     healing: getConfigValue(state.database, 'cluster.healing_threshold'),
     revisions: { higher: higher?.revision ?? '', lower: lower?.revision ?? '' },
   };
 }
 
-function memberSight({ name, daemon, revision, held, host }: SimulatedMember, dir: string): MemberSight {
+function observeMember({ name, daemon, revision, held, host }: SimulatedMember, dir: string): ObservedMember {
   const store =
-    host.settings['store.access'] === undefined ? [] : [host.timers.length > 0 ? TIMED_STORE : CLOSED_STORE];
-  const left = [...leftOn(dir, name), ...store];
+    host.settings['store.access'] === undefined ? [] : [host.timers.length > 0 ? TIMED_STORE_BLOCK : STORE_BLOCK];
+  const left = [...listLeftovers(dir, name), ...store];
   return {
     name,
     serves: daemon?.phase === 'serving',
@@ -127,7 +141,7 @@ function memberSight({ name, daemon, revision, held, host }: SimulatedMember, di
   };
 }
 
-function leftOn(dir: string, member: string): readonly string[] {
+function listLeftovers(dir: string, member: string): readonly string[] {
   const root = buildLayout(dir).rootOf(member);
   const marks = ['hold', 'terminated', 'marker'].map((name) => `${COMMON_DIR}/lockstep/${name}`);
   const files = [PATCH_FILE, ...marks, 'var/lib/lockstep/upgrade/prepared'].filter((path) =>
@@ -137,25 +151,32 @@ function leftOn(dir: string, member: string): readonly string[] {
   return [...files, ...drafts];
 }
 
-function wrongRows({ database, members, builds }: SimulatedCluster): readonly string[] {
+function findWrongRows({ database, members, builds }: SimulatedCluster): readonly string[] {
   const rows = listNodeRows(database);
-  const count = rows.length === members.length ? [] : [`${String(rows.length)} rows`];
+  const count = rows.length === members.length ? [] : [`the nodes table has ${String(rows.length)} rows`];
   const wrong = members.flatMap(({ name, daemon, revision }) => {
     const row = rows.find((one) => one.name === name);
     const build = builds.find((one) => one.revision === (daemon?.revision ?? revision));
     if (row?.extensions === build?.extensions && row?.schema === build?.schema) return [];
-    return [`${name} has row ${String(row?.extensions)} and binary ${String(build?.extensions)}`];
+    return [
+      `${name} is recorded with ${String(row?.extensions)} API extensions, but its binary has ${String(build?.extensions)}`,
+    ];
   });
   return [...count, ...wrong];
 }
 
-/** What a recovery that keeps instances must never do to them. */
-function harmDone({ members }: SimulatedCluster, before: Before): readonly string[] {
-  const pids = new Map(members.flatMap(pidsOf));
-  const gone = [...before.pids].filter(([name, pid]) => pids.get(name) !== pid).map(([name]) => `${name} was ended`);
+/**
+ * Describes instances that were stopped and LXCFS failures since the baseline. A recovery that keeps instances running
+ * must cause neither.
+ */
+function findWorkloadImpact({ members }: SimulatedCluster, baseline: Baseline): readonly string[] {
+  const pids = new Map(members.flatMap(listPids));
+  const gone = [...baseline.pids]
+    .filter(([name, pid]) => pids.get(name) !== pid)
+    .map(([name]) => `${name} was stopped`);
   const events = members.flatMap(({ name, impact }) =>
     impact
-      .slice(before.impacts.get(name) ?? 0)
+      .slice(baseline.impacts.get(name) ?? 0)
       .filter(({ event }) => /^(instances-stopped|lxcfs-died)/.test(event))
       .map(({ event }) => `${name}: ${event}`),
   );

@@ -1,30 +1,39 @@
-/** What is repaired while Lockstep is killed: one situation for each way that a strategy has of changing members. Data alone. */
+/**
+ * The recoveries and upgrades during which Lockstep is killed. There is one situation for each way in which a strategy
+ * changes members.
+ */
 import type { Strategy } from '../../src/domain/strategies/index.ts';
 
-export interface Situation {
+export interface MatrixSituation {
   readonly name: string;
   readonly strategy: Strategy;
-  /** Of the rehearsal and of the lab, which makes `upgrade-due` of its real pair. */
+  /** The scenario name in both the simulator and the lab. The lab builds `upgrade-due` from its two real LXD builds. */
   readonly scenario: string;
-  /** Where it is not `recover`. */
+  /** Defaults to `recover`. */
   readonly command?: 'upgrade';
-  /** What stands behind the command and its cluster. `LOWER` is the version that the members were put on, or keep. */
+  /** The arguments after the command and the cluster name. `LOWER` is replaced with the older version. */
   readonly line: string;
-  /** The run before, which this one undoes: `OF` in the line is its id. */
+  /** Arguments of an earlier run that this run rolls back. `OF` in `line` is replaced with that run's ID. */
   readonly undoes?: string;
-  /** A member of the rehearsal on which refreshes are not held, so that the hold is the run's own. */
+  /** A simulated member on which refreshes are not held, so that the run must place its own hold. */
   readonly unheld?: string;
-  /** Its hold stays, or snapd would undo it: the run says so, and nothing else of it is left. */
+  /**
+   * The run intentionally keeps its refresh hold, because snapd would otherwise undo the version change. Nothing else
+   * may remain.
+   */
   readonly keepsHold?: boolean;
-  /** `cluster.healing_threshold` in s, as it was and has to be again. */
+  /** The initial `cluster.healing_threshold` in seconds, which the run must restore. */
   readonly healing?: string;
-  /** The release on which every member serves afterwards. */
+  /** The release that every member must run at the end. */
   readonly end: 'lower' | 'higher';
-  /** About how long an undisturbed run takes, in ms: fixed, so that a seed means the same on every machine. */
+  /**
+   * Approximate duration of an undisturbed run, in ms. It is a constant so that a seed gives the same cases on every
+   * machine.
+   */
   readonly spanMs: number;
 }
 
-export const SITUATIONS: readonly Situation[] = [
+export const SITUATIONS: readonly MatrixSituation[] = [
   {
     name: 'patch-in-place',
     strategy: 'patch-in-place',

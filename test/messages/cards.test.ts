@@ -1,26 +1,26 @@
-/** First lines of cards. */
+/** The summary lines of cards. */
 import { expect, test } from 'vitest';
 import { formatRefusedCommandTitle } from '../../src/messages/answers/not-done.ts';
 import { INCIDENT_CARD } from '../../src/messages/cards/incident.ts';
 import { formatProbeProgress } from '../../src/messages/cards/status.ts';
 
-test('a refusal for a role is headed like any other of that command', () => {
+test('the heading of a refusal names the refused command', () => {
   expect(formatRefusedCommandTitle('upgrade', 'prod')).toBe('Not upgrading prod');
   expect(formatRefusedCommandTitle('recover', 'prod')).toBe('Not recovering prod');
 });
 
-test('the span of an incident that was opened again does not read as its outage', () => {
+test('the duration of a reopened incident is not presented as downtime', () => {
   const incident = { opened: { at: 0 }, mitigated: { at: 280_000 }, resolved: null, reopens: 0 };
   expect(INCIDENT_CARD.mitigated(incident)).toBe('in step again, after 4 min 40 s');
   expect(INCIDENT_CARD.resolved({ ...incident, reopens: 1 })).toBe('resolved, 4 min 40 s after it first began');
 });
 
-test('nobody is on an incident that is resolved', () => {
+test('the lead of a resolved incident is described in the past tense', () => {
   expect(INCIDENT_CARD.lead('Ben', { state: 'mitigated' })).toBe('Ben is on it');
   expect(INCIDENT_CARD.lead('Ben', { state: 'resolved' })).toBe('led by Ben');
 });
 
-test('while members are asked, only groups that have somebody are named', () => {
+test('the probe progress line omits empty groups of members', () => {
   const members = [
     { name: 'm1', answered: true },
     { name: 'm2', answered: null },

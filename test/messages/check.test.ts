@@ -1,4 +1,7 @@
-/** What is said of a version or a revision whose numbers are not known, or are not those of its release. */
+/**
+ * The messages of `check` for a version or revision whose API extension count is unknown or differs from that of its
+ * release.
+ */
 import { expect, test } from 'vitest';
 import type { VersionCheckReason } from '../../src/domain/message-params/move-verdict.ts';
 import { formatCheckReason } from '../../src/messages/move-verdicts.ts';
@@ -26,6 +29,6 @@ test.each<readonly [VersionCheckReason, string]>([
     'The build of 5.0.2 on the members has 320 API extensions, not the 318 of the release.',
   ],
   [{ of: 'not-downloaded' }, 'Not every member keeps this revision: snapd must download it there first.'],
-])('%o', (reason, words) => {
-  expect(formatCheckReason(reason)).toBe(words);
+])('formats the reason %o', (reason, expected) => {
+  expect(formatCheckReason(reason)).toBe(expected);
 });

@@ -1,16 +1,16 @@
-/** The small pieces that every sentence is made of. */
+/** The grammar helpers from which messages are built. */
 import { expect, test } from 'vitest';
 import { quoteOutput, joinSentences, inflect } from '../../src/messages/grammar.ts';
 
-test('a verb is in the right number', () => {
+test('a verb agrees with its count', () => {
   expect([0, 1, 2].map((count) => inflect(count, 'runs', 'run'))).toEqual(['run', 'runs', 'run']);
 });
 
-test('a sentence that is not there leaves no gap', () => {
+test('an omitted sentence leaves no extra space', () => {
   expect(joinSentences('One.', null, 'Two.')).toBe('One. Two.');
 });
 
-test('a long line is quoted by its beginning, with a sign that it was cut', () => {
+test('a long quotation is truncated with an ellipsis', () => {
   expect(quoteOutput('x'.repeat(160))).toBe(`“${'x'.repeat(160)}”`);
   expect(quoteOutput('x'.repeat(161))).toBe(`“${'x'.repeat(159)}…”`);
 });

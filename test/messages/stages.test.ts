@@ -1,10 +1,10 @@
-/** How a step is called where people read of it. */
+/** The display names of steps and stages. */
 import { expect, test } from 'vitest';
 import { formatStageTitle, formatStepTitle } from '../../src/messages/plans/stages.ts';
-import { downgradedAll, plan, requirePlan } from '../support/planning.ts';
+import { downgradedAll, planAndFormat, requirePlan } from '../support/planning.ts';
 
-test('a step is called by the title of its stage, and by its id where the plan has no such step', () => {
-  const drafted = requirePlan(plan(downgradedAll()));
+test('a step is shown with the title of its stage, or with its id if it is not in the plan', () => {
+  const drafted = requirePlan(planAndFormat(downgradedAll()));
   for (const { title, steps } of drafted.stages) {
     for (const { id } of steps) expect(formatStepTitle(drafted, id)).toBe(title);
   }
@@ -13,7 +13,7 @@ test('a step is called by the title of its stage, and by its id where the plan h
 });
 
 test('a stage that was stored with a title keeps it', () => {
-  const drafted = requirePlan(plan(downgradedAll()));
+  const drafted = requirePlan(planAndFormat(downgradedAll()));
   const [stage] = drafted.stages;
   expect(formatStageTitle(drafted, { ...stage!, title: 'As it was called then' })).toBe('As it was called then');
 });

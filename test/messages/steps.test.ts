@@ -1,4 +1,4 @@
-/** What became of a step, in one line. */
+/** The one-line message for the outcome of a step. */
 import { expect, test } from 'vitest';
 import type { StepNote } from '../../src/domain/message-params/step.ts';
 import { formatStepNote } from '../../src/messages/runs/step.ts';
@@ -29,10 +29,10 @@ test.each<[StepNote, string]>([
   [{ code: 'unseen' }, 'not looked'],
   [{ code: 'attempts', attempts: 3 }, 'not done after 3 attempts'],
   [{ code: 'word', by: 'console:bob' }, 'taken as done by console:bob'],
-])('%j', (says, words) => {
-  expect(formatStepNote(says)).toBe(words);
+])('formats the step note %j', (note, expected) => {
+  expect(formatStepNote(note)).toBe(expected);
 });
 
-test('a code of a later Lockstep is shown as it is', () => {
+test('a code from a newer Lockstep version is shown as is', () => {
   expect(formatStepNote({ code: 'of-tomorrow', much: 1 } as never)).toBe('(of-tomorrow)');
 });

@@ -1,7 +1,7 @@
 /**
- * `npm run mutate [-- --shard N/M] [--only WORD,…] [--most N] [--concurrency N] [--report FILE]`: changes the domain in every way that Stryker
- * knows and asks whether a test notices. Owns the shards (whole files, evenly by size) and the score over all of them; exits 1 when it is
- * under the limit. `--most` runs at most N tests of one file for each mutant: quicker, and the score can only come out lower.
+ * `npm run mutate [-- --shard N/M] [--only WORD,…] [--most N] [--concurrency N] [--report FILE]` runs Stryker mutation
+ * tests on the domain. Shards consist of whole files, balanced by size. Exits 1 if the overall score is below the
+ * limit. `--most` runs at most N tests per test file for each mutant, which is faster and can only lower the score.
  */
 import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,8 +12,8 @@ import { Stryker } from '@stryker-mutator/core';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const DOMAIN = 'src/domain';
-const LIMIT = 85;
-/** What counts; a mutant that can not be compiled or is ignored does not. */
+const MIN_SCORE = 85;
+/** Mutant states that count toward the score. Ignored mutants and those that do not compile are excluded. */
 const MUTANT_STATES = ['Killed', 'Timeout', 'Survived', 'NoCoverage'] as const;
 
 interface Shard {
@@ -40,17 +40,17 @@ async function main(argv: readonly string[]): Promise<number> {
       report: { type: 'string' },
     },
   });
-  const words = values.only.split(',');
-  const named = domainFiles().filter((file) => words.some((word) => file.includes(word)));
-  const files = share(named, parseShard(values.shard));
-  // For the processes that Stryker starts: the runner is TypeScript, and the worker is a thread of it.
+  const filters = values.only.split(',');
+  const named = domainFiles().filter((file) => filters.some((filter) => file.includes(filter)));
+  const files = selectShard(named, parseShard(values.shard));
+  // Stryker's child processes need tsx, because the runner and its worker thread are TypeScript.
   process.env['NODE_OPTIONS'] = `--import ${import.meta.resolve('tsx')}`;
   if (values.most !== undefined) process.env['LOCKSTEP_MUTANT_TESTS'] = values.most;
   const directory = mkdtempSync(join(tmpdir(), 'lockstep-mutation-'));
   try {
     const tallies = await mutate(files, Number(values.concurrency), directory);
     if (values.report !== undefined) copyFileSync(join(directory, 'report.json'), values.report);
-    return summarise(tallies);
+    return printSummary(tallies);
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }
@@ -58,7 +58,8 @@ async function main(argv: readonly string[]): Promise<number> {
 
 function parseShard(text: string): Shard {
   const [, number, of] = /^(\d+)\/(\d+)$/.exec(text) ?? [];
-  if (number === undefined || of === undefined) throw new Error(`${JSON.stringify(text)} is no shard such as 1/4`);
+  if (number === undefined || of === undefined)
+    throw new Error(`${JSON.stringify(text)} is not a valid shard; use a value such as 1/4`);
   return { number: Number(number), of: Number(of) };
 }
 
@@ -69,8 +70,8 @@ function domainFiles(): readonly string[] {
     .sort((a, b) => statSync(join(ROOT, b)).size - statSync(join(ROOT, a)).size);
 }
 
-/** Dealt out by size, largest first, so that shards take about as long as each other. */
-function share(files: readonly string[], { number, of }: Shard): readonly string[] {
+/** Distributes the files round-robin, largest first, so that all shards take about the same time. */
+function selectShard(files: readonly string[], { number, of }: Shard): readonly string[] {
   return files.filter((_, index) => index % of === number - 1);
 }
 
@@ -79,9 +80,9 @@ async function mutate(files: readonly string[], concurrency: number, directory: 
     mutate: [...files],
     testRunner: 'domain',
     plugins: [fileURLToPath(new URL('runner.ts', import.meta.url))],
-    // Long enough for a machine that has other work: an endless loop is mostly found by counting, not by waiting.
+    // Long enough for a busy machine. Most infinite loops are detected by the hit limit, not by this timeout.
     timeoutMS: 300_000,
-    // The compiler is native and has no JavaScript interface; nothing here needs it.
+    // The native TypeScript compiler has no JavaScript API, so keep Stryker from processing a tsconfig file.
     tsconfigFile: 'absent.json',
     checkers: [],
     concurrency,
@@ -107,7 +108,7 @@ interface Location {
 }
 
 function readTallies(path: string): readonly Tally[] {
-  // Stryker's own report, https://github.com/stryker-mutator/mutation-testing-elements (report-schema)
+  // Stryker's report format: https://github.com/stryker-mutator/mutation-testing-elements (report-schema)
   const report = JSON.parse(readFileSync(path, 'utf8')) as Report;
   return Object.entries(report.files).map(([file, { mutants }]) => {
     const counted = mutants.filter(({ status }) => MUTANT_STATES.some((state) => state === status));
@@ -119,7 +120,7 @@ function readTallies(path: string): readonly Tally[] {
   });
 }
 
-function summarise(tallies: readonly Tally[]): number {
+function printSummary(tallies: readonly Tally[]): number {
   const score = ({ found, missed }: Omit<Tally, 'file'>): number => (100 * found) / Math.max(1, found + missed);
   const total = { found: 0, missed: 0 };
   for (const tally of [...tallies].sort((a, b) => score(a) - score(b))) {
@@ -131,7 +132,7 @@ function summarise(tallies: readonly Tally[]): number {
   }
   const all = score(total);
   process.stdout.write(
-    `mutation score ${all.toFixed(1)} % of ${total.found + total.missed} mutants (at least ${LIMIT} %)${all < LIMIT ? '   UNDER' : ''}\n`,
+    `mutation score ${all.toFixed(1)} % of ${total.found + total.missed} mutants (at least ${MIN_SCORE} %)${all < MIN_SCORE ? '   UNDER' : ''}\n`,
   );
-  return all < LIMIT ? 1 : 0;
+  return all < MIN_SCORE ? 1 : 0;
 }

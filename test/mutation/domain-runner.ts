@@ -1,19 +1,19 @@
 /**
- * Vitest's own runner of tests, made quiet and choosy: it reports to nobody, writes no golden, runs the tests that are asked for and none
- * after the first that fails. Owns which test runs; not which mutant is active.
+ * A Vitest test runner for mutation testing. It runs only the requested tests, can stop at the first failure, reports
+ * nothing and writes no snapshots. Activating a mutant is the worker's job.
  */
 import { type RunnerTask, type RunnerTestFile, TestRunner } from 'vitest';
-import type { SeenTest } from './protocol.ts';
+import type { TestOutcome } from './protocol.ts';
 
 type Config = ConstructorParameters<typeof TestRunner>[0];
 
 export class DomainRunner extends TestRunner {
-  /** Told before each test, and with undefined after it. */
+  /** Called with the test's ID before each test, and with undefined after it. */
   onTest: (id: string | undefined) => void = () => {};
   private wanted: ReadonlySet<string> | null = null;
   private stopsAtFailure = false;
   private most = Number.POSITIVE_INFINITY;
-  private seen: SeenTest[] = [];
+  private seen: TestOutcome[] = [];
   private readonly load: (file: string) => Promise<unknown>;
 
   constructor(config: Config, load: (file: string) => Promise<unknown>) {
@@ -21,26 +21,26 @@ export class DomainRunner extends TestRunner {
     this.load = load;
   }
 
-  /** Forgets what was seen. Of one file at most `most` tests run, spread evenly. */
-  begin(how: { readonly stopsAtFailure: boolean; readonly most: number }): void {
-    this.stopsAtFailure = how.stopsAtFailure;
-    this.most = how.most;
+  /** Clears the recorded results. At most `most` tests per file will run, spread evenly over the file. */
+  begin(options: { readonly stopsAtFailure: boolean; readonly most: number }): void {
+    this.stopsAtFailure = options.stopsAtFailure;
+    this.most = options.most;
     this.seen = [];
   }
 
-  /** Which tests run from now on; null: every one. */
+  /** Selects the tests to run. Pass null to run all of them. */
   want(tests: readonly string[] | null): void {
     this.wanted = tests === null ? null : new Set(tests);
   }
 
-  /** Without the tracing that vitest may be asked for. */
+  /** Runs the callback directly, without Vitest's tracing. */
   override trace = <T>(_name: string, attributes: Record<string, unknown> | (() => T), work?: () => T): T => {
     const run = typeof attributes === 'function' ? attributes : work;
     if (run === undefined) throw new Error('nothing to run');
     return run();
   };
 
-  get tests(): readonly SeenTest[] {
+  get tests(): readonly TestOutcome[] {
     return this.seen;
   }
 
@@ -50,8 +50,8 @@ export class DomainRunner extends TestRunner {
 
   onCollected(files: readonly RunnerTestFile[]): void {
     for (const file of files) {
-      const tests = testsOf(file);
-      const wanted = tests.filter((test) => this.wanted === null || this.wanted.has(idOf(test)));
+      const tests = listTests(file);
+      const wanted = tests.filter((test) => this.wanted === null || this.wanted.has(getTestId(test)));
       const stride = Math.max(1, wanted.length / this.most);
       const chosen = new Set(wanted.filter((_, index) => Math.floor(index % stride) === 0));
       for (const test of tests) if (!chosen.has(test)) test.mode = 'skip';
@@ -65,15 +65,15 @@ export class DomainRunner extends TestRunner {
 
   override onBeforeTryTask(test: RunnerTask): void {
     super.onBeforeTryTask(test);
-    this.onTest(idOf(test));
+    this.onTest(getTestId(test));
   }
 
   override onAfterRunTask(test: RunnerTask): void {
     this.onTest(undefined);
     const failure = test.result?.state === 'fail' ? (test.result.errors?.[0]?.message ?? 'failed') : null;
     this.seen.push({
-      id: idOf(test),
-      name: nameOf(test),
+      id: getTestId(test),
+      name: getFullName(test),
       file: test.file.filepath,
       ms: test.result?.duration ?? 0,
       failure,
@@ -81,19 +81,19 @@ export class DomainRunner extends TestRunner {
     super.onAfterRunTask(test);
   }
 
-  /** Goldens are read and never written. */
+  /** Overridden so that snapshot files are never written. */
   override async onAfterRunSuite(): Promise<void> {}
 }
 
-function testsOf(task: RunnerTask): readonly RunnerTask[] {
-  return task.type === 'suite' ? task.tasks.flatMap(testsOf) : [task];
+function listTests(task: RunnerTask): readonly RunnerTask[] {
+  return task.type === 'suite' ? task.tasks.flatMap(listTests) : [task];
 }
 
-function idOf(test: RunnerTask): string {
-  return `${test.file.name}#${nameOf(test)}`;
+function getTestId(test: RunnerTask): string {
+  return `${test.file.name}#${getFullName(test)}`;
 }
 
-function nameOf(test: RunnerTask): string {
-  const above = test.suite === undefined || test.suite.name === '' ? '' : `${nameOf(test.suite)} › `;
-  return `${above}${test.name}`;
+function getFullName(test: RunnerTask): string {
+  const prefix = test.suite === undefined || test.suite.name === '' ? '' : `${getFullName(test.suite)} › `;
+  return `${prefix}${test.name}`;
 }

@@ -1,28 +1,28 @@
 /**
- * Which tests are likely to notice a mutant, learnt from those that noticed others of the same file. Owns an order alone: which tests may
- * run at all is said by what passes the mutant's place.
+ * Orders tests by how likely they are to kill a mutant, based on earlier kills in the same file. Coverage, not this
+ * module, decides which tests may run.
  */
-import type { SeenTest } from './protocol.ts';
+import type { TestOutcome } from './protocol.ts';
 
-/** Neighbours are mostly noticed by the same tests: so many of the latest are tried first. */
-const RECENT = 6;
+/** Neighboring mutants are usually killed by the same tests, so this many recent killers are tried first. */
+const RECENT_KILLERS = 6;
 
-export interface Likely {
-  /** Tests that noticed the last mutants of this file, of those that may run; null where all of them may. */
+export interface TestPrioritizer {
+  /** Returns the tests that killed the latest mutants in this file, limited to `tests` unless it is null. */
   recent(mutated: string, tests: readonly string[] | null): readonly string[];
-  /** Of these files of tests, first those that noticed most mutants of this file, then the quick ones. */
+  /** Sorts test files by the number of mutants they killed in this file, then by speed. */
   sorted(mutated: string, files: readonly string[]): readonly string[];
-  noticed(mutated: string, by: SeenTest): void;
+  noticed(mutated: string, by: TestOutcome): void;
   took(file: string, ms: number): void;
 }
 
-export function createLikely(): Likely {
+export function createTestPrioritizer(): TestPrioritizer {
   const tests = new Map<string, readonly string[]>();
   const counts = new Map<string, Map<string, number>>();
   const costs = new Map<string, number>();
   return {
     recent(mutated, allowed) {
-      const latest = (tests.get(mutated) ?? []).slice(-RECENT);
+      const latest = (tests.get(mutated) ?? []).slice(-RECENT_KILLERS);
       return allowed === null ? latest : latest.filter((id) => allowed.includes(id));
     },
     sorted(mutated, files) {

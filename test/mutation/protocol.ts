@@ -1,10 +1,9 @@
 /**
- * What the runner that Stryker starts and the worker that holds the tests say to each other, over a channel between two threads of
- * one process. Owns the words; neither side's work.
+ * The messages between the Stryker test runner and the worker that runs the tests. They are two threads of one process.
  */
 export const CHANNEL = 'domain-mutants';
 
-/** How often each mutant's place was passed. The shape is Stryker's. */
+/** Hit counts per mutant, in Stryker's format. */
 export interface Coverage {
   readonly static: Readonly<Record<string, number>>;
   readonly perTest: Readonly<Record<string, Readonly<Record<string, number>>>>;
@@ -16,47 +15,50 @@ export interface DryRun {
 
 export interface MutantRun {
   readonly kind: 'mutant';
-  /** Stryker's number of the mutant. */
+  /** Stryker's ID of the mutant. */
   readonly id: string;
-  /** The absolute path of the file that it is in. */
+  /** The absolute path of the mutated file. */
   readonly file: string;
-  /** The tests that pass its place; null for one that is passed while modules load, which any test may notice. */
+  /**
+   * The tests that cover the mutant. Null for a static mutant, which runs during module loading and can affect any
+   * test.
+   */
   readonly tests: readonly string[] | null;
-  /** Passing its place more often than this is an endless loop. */
+  /** More hits than this indicate an infinite loop. */
   readonly hitLimit: number | null;
-  /** Whether modules have to be loaded anew: a mutant is, or another was, active while they loaded. */
+  /** True if modules must be reloaded, because this mutant or the previous one is active during module loading. */
   readonly reload: boolean;
 }
 
-export type Order = DryRun | MutantRun | { readonly kind: 'stop' };
+export type WorkerRequest = DryRun | MutantRun | { readonly kind: 'stop' };
 
-export interface SeenTest {
+export interface TestOutcome {
   readonly id: string;
   readonly name: string;
   readonly file: string;
   readonly ms: number;
-  /** null: passed. */
+  /** The failure message, or null if the test passed. */
   readonly failure: string | null;
 }
 
-export interface DryRunAnswer {
+export interface DryRunResponse {
   readonly kind: 'dry-run';
-  readonly tests: readonly SeenTest[];
+  readonly tests: readonly TestOutcome[];
   readonly coverage: Coverage;
 }
 
-export interface MutantAnswer {
+export interface MutantResponse {
   readonly kind: 'mutant';
   readonly ran: number;
-  /** The first test that failed, which is also the last that ran. */
-  readonly killer: SeenTest | null;
+  /** The first test that failed. No further tests run after it. */
+  readonly killer: TestOutcome | null;
   readonly hits: number;
 }
 
-/** Something in the worker itself went wrong. */
-interface BrokenAnswer {
+/** Reports an error in the worker itself. */
+interface ErrorResponse {
   readonly kind: 'broken';
   readonly message: string;
 }
 
-export type Answer = { readonly kind: 'ready' } | DryRunAnswer | MutantAnswer | BrokenAnswer;
+export type WorkerResponse = { readonly kind: 'ready' } | DryRunResponse | MutantResponse | ErrorResponse;

@@ -1,16 +1,23 @@
 /**
- * The test runner that Stryker loads into each of its processes: one vitest with one worker that stays (worker.ts). Owns the translation
- * between Stryker's runs and orders to the worker. Stryker's own runner starts a worker of vitest for each mutant, which takes ten times
+ * The test runner plugin that Stryker loads in each of its processes. It translates Stryker's runs into requests to one
+ * long-lived Vitest worker (worker.ts). Stryker's own Vitest runner starts a worker per mutant, which takes ten times
  * as long.
  */
 import { BroadcastChannel } from 'node:worker_threads';
 import { createVitest, type Vitest } from 'vitest/node';
-import { type Answer, CHANNEL, type Coverage, type DryRunAnswer, type MutantAnswer, type Order } from './protocol.ts';
+import {
+  type WorkerResponse,
+  CHANNEL,
+  type Coverage,
+  type DryRunResponse,
+  type MutantResponse,
+  type WorkerRequest,
+} from './protocol.ts';
 
-/** The part of Stryker's interface that is used, https://stryker-mutator.io/docs/stryker-js/api */
+/** The part of Stryker's API that is used here: https://stryker-mutator.io/docs/stryker-js/api */
 interface MutantRunOptions {
   readonly activeMutant: { readonly id: string };
-  /** The mutated file where the tests find it. */
+  /** The path of the mutated file in Stryker's sandbox. */
   readonly sandboxFileName: string;
   readonly testFilter?: readonly string[];
   readonly hitLimit?: number;
@@ -32,7 +39,7 @@ interface TestResult {
   readonly name: string;
   readonly fileName: string;
   readonly timeSpentMs: number;
-  /** 0 passed, 1 failed. */
+  /** 0 if the test passed, 1 if it failed. */
   readonly status: 0 | 1;
   readonly failureMessage?: string;
 }
@@ -47,7 +54,7 @@ export class DomainTestRunner {
   private readonly channel = new BroadcastChannel(CHANNEL);
   private vitest: Vitest | null = null;
   private run: Promise<unknown> = Promise.resolve();
-  private heard: (answer: Answer) => void = () => {};
+  private heard: (response: WorkerResponse) => void = () => {};
 
   capabilities(): { readonly reloadEnvironment: true } {
     return { reloadEnvironment: true };
@@ -56,8 +63,8 @@ export class DomainTestRunner {
   async init(): Promise<void> {
     Object.assign(process.env, { NODE_ENV: 'test', VITEST: '1' });
     this.channel.onmessage = (message: unknown) => {
-      // Only the worker in the same process posts here.
-      this.heard((message as { readonly data: Answer }).data);
+      // Only the worker in this process posts to the channel, so the cast is safe.
+      this.heard((message as { readonly data: WorkerResponse }).data);
     };
     this.vitest = await createVitest('test', { config: 'test/vitest.mutation.config.ts', watch: false });
     const ready = this.nextAnswer();
@@ -66,7 +73,7 @@ export class DomainTestRunner {
   }
 
   async dryRun(): Promise<DryRunResult> {
-    const { tests, coverage } = await this.ask<DryRunAnswer>({ kind: 'dry-run' });
+    const { tests, coverage } = await this.ask<DryRunResponse>({ kind: 'dry-run' });
     const results = tests.map(({ id, name, file, ms, failure }): TestResult => {
       const test = { id, name, fileName: file, timeSpentMs: ms };
       return failure === null ? { ...test, status: 0 } : { ...test, status: 1, failureMessage: failure };
@@ -81,7 +88,7 @@ export class DomainTestRunner {
     hitLimit,
     reloadEnvironment,
   }: MutantRunOptions): Promise<MutantRunResult> {
-    const { killer, ran, hits } = await this.ask<MutantAnswer>({
+    const { killer, ran, hits } = await this.ask<MutantResponse>({
       kind: 'mutant',
       id: activeMutant.id,
       file: sandboxFileName,
@@ -89,28 +96,29 @@ export class DomainTestRunner {
       hitLimit: hitLimit ?? null,
       reload: reloadEnvironment,
     });
-    if (hitLimit !== undefined && hits > hitLimit) return { status: 'timeout', reason: `passed ${hits} times` };
+    if (hitLimit !== undefined && hits > hitLimit)
+      return { status: 'timeout', reason: `hit limit exceeded: ${hits} hits` };
     if (killer === null) return { status: 'survived', nrOfTests: ran };
     return { status: 'killed', killedBy: [killer.id], failureMessage: killer.failure ?? '', nrOfTests: ran };
   }
 
   async dispose(): Promise<void> {
-    this.channel.postMessage({ kind: 'stop' } satisfies Order);
+    this.channel.postMessage({ kind: 'stop' } satisfies WorkerRequest);
     await this.run;
     await this.vitest?.close();
     this.channel.close();
   }
 
-  private async ask<T extends Answer>(order: Order): Promise<T> {
-    const answer = this.nextAnswer();
-    this.channel.postMessage(order);
-    const heard = await answer;
-    if (heard.kind === 'broken') throw new Error(heard.message);
-    // The worker answers each order with its own kind.
-    return heard as T;
+  private async ask<T extends WorkerResponse>(request: WorkerRequest): Promise<T> {
+    const response = this.nextAnswer();
+    this.channel.postMessage(request);
+    const received = await response;
+    if (received.kind === 'broken') throw new Error(received.message);
+    // The worker's response always has the same kind as the request.
+    return received as T;
   }
 
-  private nextAnswer(): Promise<Answer> {
+  private nextAnswer(): Promise<WorkerResponse> {
     return new Promise((resolve) => {
       this.heard = resolve;
     });
@@ -118,7 +126,7 @@ export class DomainTestRunner {
 
   private throwEnd(): never {
     const errors = this.vitest?.state.getFiles().flatMap(({ result }) => result?.errors ?? []) ?? [];
-    throw new Error(`the worker with the tests ended: ${errors.map(({ message }) => message).join('; ')}`);
+    throw new Error(`the test worker exited: ${errors.map(({ message }) => message).join('; ')}`);
   }
 }
 

@@ -1,7 +1,7 @@
 /**
- * The side that holds the domain's tests: loaded by vitest once as if it were a test file, it stays and runs the tests that it is told to,
- * for one mutant after another. Loading vitest for each of ten thousand mutants would take most of the time. Modules stay loaded unless
- * a mutant is one that is passed while they load; a test file itself is read anew each time.
+ * The worker that runs the domain tests. Vitest loads it once as a test file, and it then runs the requested tests for
+ * one mutant after another. Starting Vitest for each of ten thousand mutants would take most of the time. Test files
+ * are reloaded every time; other modules are reloaded only for mutants that run during module loading.
  */
 import { readdirSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -11,22 +11,22 @@ import { BroadcastChannel } from 'node:worker_threads';
 import fc from 'fast-check';
 import { type RunnerTestFile, type TestRunner, vi } from 'vitest';
 import { DomainRunner } from './domain-runner.ts';
-import { createLikely } from './likely.ts';
+import { createTestPrioritizer } from './likely.ts';
 import {
-  type Answer,
+  type WorkerResponse,
   CHANNEL,
   type Coverage,
   type DryRun,
-  type MutantAnswer,
+  type MutantResponse,
   type MutantRun,
-  type Order,
-  type SeenTest,
+  type WorkerRequest,
+  type TestOutcome,
 } from './protocol.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 
-/** What Stryker's instrumented code reads and writes. */
-interface Switchboard {
+/** The global state that Stryker's instrumented code reads and writes. */
+interface StrykerState {
   activeMutant?: string | undefined;
   currentTestId?: string | undefined;
   hitCount?: number | undefined;
@@ -39,7 +39,7 @@ interface LoadedModule {
   readonly imports: ReadonlySet<string>;
 }
 
-/** The part of vitest's own state in a worker that is needed here. */
+/** The part of Vitest's internal worker state that is used here. */
 interface WorkerState {
   readonly config: ConstructorParameters<typeof TestRunner>[0];
   readonly evaluatedModules: {
@@ -52,51 +52,51 @@ interface WorkerState {
 type StartTests = (files: readonly string[], runner: DomainRunner) => Promise<readonly RunnerTestFile[]>;
 
 const globals = globalThis as unknown as Record<string, unknown>;
-const board = (globals['__stryker__'] ??= {}) as Switchboard;
+const stryker = (globals['__stryker__'] ??= {}) as StrykerState;
 const vitest = globals['__vitest_worker__'] as WorkerState;
-const runner = new DomainRunner(vitest.config, loadAnew);
+const runner = new DomainRunner(vitest.config, reloadFile);
 const startTests = await findStartTests();
-const likely = createLikely();
-/** Every module that a file of tests led to when it was loaded first. */
-const reached = new Map<string, ReadonlySet<string>>();
-/** Of one file's tests at most so many are run for a mutant; unset: all. */
-const most = Number(process.env['LOCKSTEP_MUTANT_TESTS'] ?? Number.POSITIVE_INFINITY);
+const prioritizer = createTestPrioritizer();
+/** The modules that each test file imported, directly or indirectly, when it was first loaded. */
+const importedModules = new Map<string, ReadonlySet<string>>();
+/** The maximum number of tests to run per test file for each mutant. Unlimited by default. */
+const maxTestsPerFile = Number(process.env['LOCKSTEP_MUTANT_TESTS'] ?? Number.POSITIVE_INFINITY);
 
 await serve();
 
 async function serve(): Promise<void> {
-  // A seed makes two runs alike; shrinking would only find a nicer example of what is noticed already.
+  // A fixed seed makes runs reproducible. Shrinking is skipped, because any failure already kills the mutant.
   fc.configureGlobal({ seed: 20_261_123, endOnFailure: true });
   const channel = new BroadcastChannel(CHANNEL);
-  const say = (answer: Answer): void => channel.postMessage(answer);
+  const respond = (response: WorkerResponse): void => channel.postMessage(response);
   await new Promise<void>((resolve) => {
     channel.onmessage = (message: unknown) => {
-      // Only the runner in the same process posts here.
-      const { data: order } = message as { readonly data: Order };
-      if (order.kind === 'stop') resolve();
-      else void obey(order).then(say);
+      // Only the runner in this process posts to the channel, so the cast is safe.
+      const { data: request } = message as { readonly data: WorkerRequest };
+      if (request.kind === 'stop') resolve();
+      else void handleRequest(request).then(respond);
     };
-    say({ kind: 'ready' });
+    respond({ kind: 'ready' });
   });
   channel.close();
 }
 
-async function obey(order: DryRun | MutantRun): Promise<Answer> {
+async function handleRequest(request: DryRun | MutantRun): Promise<WorkerResponse> {
   try {
-    return order.kind === 'dry-run' ? await runDry() : await runMutant(order);
+    return request.kind === 'dry-run' ? await runDry() : await runMutant(request);
   } catch (error) {
     return { kind: 'broken', message: String(error instanceof Error ? error.stack : error) };
   }
 }
 
-/** From the very copy of the package that vitest itself runs tests with. */
+/** Loads `startTests` from the same copy of `@vitest/runner` that Vitest uses. */
 async function findStartTests(): Promise<StartTests> {
   const ofVitest = createRequire(createRequire(import.meta.url).resolve('vitest/package.json'));
   const path = ofVitest.resolve('@vitest/runner');
   return ((await import(pathToFileURL(path).href)) as { readonly startTests: StartTests }).startTests;
 }
 
-async function loadAnew(file: string): Promise<unknown> {
+async function reloadFile(file: string): Promise<unknown> {
   const { evaluatedModules } = vitest;
   for (const module of evaluatedModules.fileToModulesMap.get(file) ?? []) evaluatedModules.invalidateModule(module);
   return import(file);
@@ -109,21 +109,21 @@ function testFiles(): readonly string[] {
     .map((name) => join(ROOT, 'test/domain', name));
 }
 
-async function runDry(): Promise<Answer> {
-  board.mutantCoverage = { static: {}, perTest: {} };
+async function runDry(): Promise<WorkerResponse> {
+  stryker.mutantCoverage = { static: {}, perTest: {} };
   runner.onTest = (id) => {
-    board.currentTestId = id;
+    stryker.currentTestId = id;
   };
   runner.begin({ stopsAtFailure: false, most: Number.POSITIVE_INFINITY });
   runner.want(null);
-  const broken: SeenTest[] = [];
-  for (const file of testFiles()) broken.push(...brokenFiles(await timed(file)));
+  const broken: TestOutcome[] = [];
+  for (const file of testFiles()) broken.push(...findLoadFailures(await runTimed(file)));
   runner.onTest = () => {};
-  return { kind: 'dry-run', tests: [...runner.tests, ...broken], coverage: board.mutantCoverage };
+  return { kind: 'dry-run', tests: [...runner.tests, ...broken], coverage: stryker.mutantCoverage };
 }
 
-/** A file whose tests can't even be collected has no failing test of its own. */
-function brokenFiles(files: readonly RunnerTestFile[]): readonly SeenTest[] {
+/** Reports each file that failed to load as a failed test, because such a file has no failing test of its own. */
+function findLoadFailures(files: readonly RunnerTestFile[]): readonly TestOutcome[] {
   return files
     .filter(({ result }) => result?.state === 'fail' && result.errors !== undefined && result.errors.length > 0)
     .map(({ filepath, name, result }) => {
@@ -132,36 +132,37 @@ function brokenFiles(files: readonly RunnerTestFile[]): readonly SeenTest[] {
     });
 }
 
-async function runMutant({ id, file, tests, hitLimit, reload }: MutantRun): Promise<MutantAnswer> {
+async function runMutant({ id, file, tests, hitLimit, reload }: MutantRun): Promise<MutantResponse> {
   if (reload) vi.resetModules();
-  Object.assign(board, { activeMutant: id, hitCount: 0, hitLimit: hitLimit ?? undefined });
-  runner.begin({ stopsAtFailure: true, most });
-  const killer = (await findKiller(file, likely.recent(file, tests))) ?? (await findKiller(file, tests));
-  const hits = board.hitCount ?? 0;
-  Object.assign(board, { activeMutant: undefined, hitCount: undefined, hitLimit: undefined });
-  if (killer !== null) likely.noticed(file, killer);
+  Object.assign(stryker, { activeMutant: id, hitCount: 0, hitLimit: hitLimit ?? undefined });
+  runner.begin({ stopsAtFailure: true, most: maxTestsPerFile });
+  const killer = (await findKiller(file, prioritizer.recent(file, tests))) ?? (await findKiller(file, tests));
+  const hits = stryker.hitCount ?? 0;
+  Object.assign(stryker, { activeMutant: undefined, hitCount: undefined, hitLimit: undefined });
+  if (killer !== null) prioritizer.noticed(file, killer);
   return { kind: 'mutant', ran: runner.tests.length, killer, hits };
 }
 
-async function findKiller(mutated: string, tests: readonly string[] | null): Promise<SeenTest | null> {
+async function findKiller(mutated: string, tests: readonly string[] | null): Promise<TestOutcome | null> {
   runner.want(tests);
-  for (const file of likely.sorted(mutated, filesOf(mutated, tests))) {
-    const [broken] = brokenFiles(await timed(file));
+  for (const file of prioritizer.sorted(mutated, listTestFiles(mutated, tests))) {
+    const [broken] = findLoadFailures(await runTimed(file));
     const failed = runner.tests.find(({ failure }) => failure !== null) ?? broken;
     if (failed !== undefined) return failed;
   }
   return null;
 }
 
-async function timed(file: string): Promise<readonly RunnerTestFile[]> {
+async function runTimed(file: string): Promise<readonly RunnerTestFile[]> {
   const from = performance.now();
   const done = await startTests([file], runner);
-  likely.took(file, performance.now() - from);
-  if (!reached.has(file) && brokenFiles(done).length === 0) reached.set(file, modulesFrom(file));
+  prioritizer.took(file, performance.now() - from);
+  if (!importedModules.has(file) && findLoadFailures(done).length === 0)
+    importedModules.set(file, collectImports(file));
   return done;
 }
 
-function modulesFrom(file: string): ReadonlySet<string> {
+function collectImports(file: string): ReadonlySet<string> {
   const { fileToModulesMap, idToModuleMap } = vitest.evaluatedModules;
   const found = new Set<string>();
   const open = [...(fileToModulesMap.get(file) ?? [])];
@@ -173,8 +174,11 @@ function modulesFrom(file: string): ReadonlySet<string> {
   return found;
 }
 
-/** Where it is not known which tests pass the place, those that load the file at all. */
-function filesOf(mutated: string, tests: readonly string[] | null): readonly string[] {
-  if (tests === null) return testFiles().filter((file) => reached.get(file)?.has(mutated) ?? true);
+/**
+ * Returns the files that contain these tests. Without coverage data, returns all test files that import the mutated
+ * file.
+ */
+function listTestFiles(mutated: string, tests: readonly string[] | null): readonly string[] {
+  if (tests === null) return testFiles().filter((file) => importedModules.get(file)?.has(mutated) ?? true);
   return [...new Set(tests.map((id) => join(ROOT, id.slice(0, id.indexOf('#')))))];
 }

@@ -1,4 +1,4 @@
-/** Asking what the store offers: what becomes of every outcome of an exec, and that the way there is the question's own. */
+/** Tests the update reader: how it handles each exec outcome, and that every query uses its own connection. */
 import { expect, test } from 'vitest';
 import { createUpdateReader, type UpdateReader } from '../../src/probe/offers.ts';
 import type { ExecOutcome, ExecRequest, Transport } from '../../src/ports/transport.ts';
@@ -15,7 +15,7 @@ interface Setup {
   opened: number;
 }
 
-function setUp(answer: (request: ExecRequest) => ExecOutcome | Promise<ExecOutcome>): Setup {
+function setUp(reply: (request: ExecRequest) => ExecOutcome | Promise<ExecOutcome>): Setup {
   const setup: Setup = {
     sent: [],
     open: 0,
@@ -25,17 +25,24 @@ function setUp(answer: (request: ExecRequest) => ExecOutcome | Promise<ExecOutco
       connect(): Transport {
         setup.open += 1;
         setup.opened += 1;
-        let lose: (outcome: ExecOutcome) => void = () => undefined;
+        let dropConnection: (outcome: ExecOutcome) => void = () => undefined;
         let isOpen = true;
         return {
           exec(_target, request) {
             setup.sent.push(request);
-            return Promise.race([answer(request), new Promise<ExecOutcome>((resolve) => (lose = resolve))]);
+            return Promise.race([reply(request), new Promise<ExecOutcome>((resolve) => (dropConnection = resolve))]);
           },
           async close() {
             if (isOpen) setup.open -= 1;
             isOpen = false;
-            lose({ kind: 'lost', reason: 'closed', stdout: NONE, stderr: NONE, truncated: false, durationMs: 1 });
+            dropConnection({
+              kind: 'lost',
+              reason: 'closed',
+              stdout: NONE,
+              stderr: NONE,
+              truncated: false,
+              durationMs: 1,
+            });
           },
         };
       },
@@ -49,7 +56,7 @@ function exited(text: string, code = 0): ExecOutcome {
   return { kind: 'exited', code, stdout, stderr: NONE, truncated: false, durationMs: 1 };
 }
 
-/** The answer of a member with this part in it. */
+/** Builds a member's framed response with the given update check output. */
 function framed(part: string, code = 0): ExecOutcome {
   const length = new TextEncoder().encode(part).length;
   return exited(`lockstep-probe 1 n-1 1795418285894000000\npart offer ${code} ${length}\n${part}\nend n-1 1.0 2.0\n`);
@@ -61,7 +68,7 @@ function read({ reader }: Setup, stopping = new AbortController().signal) {
   return reader.read(CLUSTER, MEMBER!, stopping);
 }
 
-test('an answer is taken apart, and the connection is closed after it', async () => {
+test('parses the response and closes the connection', async () => {
   const setup = setUp(() => framed(TABLE));
   expect(await read(setup)).toEqual({ kind: 'offered', version: '5.21.4-aee7e08', revision: '38767' });
   await read(setup);
@@ -72,27 +79,27 @@ test('an answer is taken apart, and the connection is closed after it', async ()
 const OUTPUT = { stdout: NONE, stderr: NONE, truncated: false, durationMs: 1 };
 
 test.each<readonly [string, ExecOutcome, string]>([
-  ['unreachable', { kind: 'unreachable', reason: 'no route' }, 'no route'],
-  ['auth', { kind: 'auth-failed', text: 'no key fits' }, 'no key fits'],
-  ['a time-out', { kind: 'timed-out', ...OUTPUT }, 'no answer in time'],
+  ['an unreachable member', { kind: 'unreachable', reason: 'no route' }, 'no route'],
+  ['an authentication failure', { kind: 'auth-failed', text: 'no key fits' }, 'no key fits'],
+  ['a timeout', { kind: 'timed-out', ...OUTPUT }, 'no answer in time'],
   ['a lost connection', { kind: 'lost', reason: 'reset', ...OUTPUT }, 'reset'],
   ['a forced command', exited('Welcome to the shop\n'), 'Welcome to the shop'],
-  ['a text that failed', exited('', 70), 'exit code 70'],
-  ['a store that can’t be reached', framed('error: cannot list updates', 1), 'cannot list updates'],
-])('%s is unknown and never "up to date"', async (_, outcome, said) => {
+  ['a failed script', exited('', 70), 'exit code 70'],
+  ['an unreachable snap store', framed('error: cannot list updates', 1), 'cannot list updates'],
+])('reports %s as unknown, never as "up to date"', async (_, outcome, expectedText) => {
   const setup = setUp(() => outcome);
-  const answer = await read(setup);
-  expect(answer.kind).toBe('unknown');
-  expect(answer.kind === 'unknown' && answer.text).toContain(said);
+  const reply = await read(setup);
+  expect(reply.kind).toBe('unknown');
+  expect(reply.kind === 'unknown' && reply.text).toContain(expectedText);
   expect(setup.open).toBe(0);
 });
 
-test('a question that hangs ends with the watch, and one that comes later is not asked', async () => {
+test('aborts a pending query when monitoring stops, and sends no further queries', async () => {
   const stopping = new AbortController();
   const setup = setUp(() => new Promise<ExecOutcome>(() => undefined));
-  const answer = read(setup, stopping.signal);
+  const reply = read(setup, stopping.signal);
   stopping.abort();
-  expect(await answer).toMatchObject({ kind: 'unknown' });
+  expect(await reply).toMatchObject({ kind: 'unknown' });
   expect(await read(setup, stopping.signal)).toMatchObject({ kind: 'unknown' });
   expect(setup).toMatchObject({ open: 0, opened: 1 });
 });

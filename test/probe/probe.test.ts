@@ -6,7 +6,7 @@ import type { MemberObservation } from '../../src/domain/observation/observation
 import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
 import { createProber, type Prober } from '../../src/probe/probe.ts';
 import type { ExecOutcome, ExecRequest, Transport } from '../../src/ports/transport.ts';
-import { SILENT } from '../support/silent-log.ts';
+import { SILENT_LOG } from '../support/silent-log.ts';
 import { diagnose } from '../../src/domain/diagnosis/index.ts';
 
 const SERVING = readFileSync(new URL('../fixtures/probe/serving.frame', import.meta.url));
@@ -29,7 +29,7 @@ function exited(stdout: Uint8Array, code = 0, stderr = '', truncated = false): E
   return { kind: 'exited', code, stdout, stderr: new TextEncoder().encode(stderr), truncated, durationMs: 1 };
 }
 
-type Answer = (request: ExecRequest, member: string) => ExecOutcome | Promise<ExecOutcome>;
+type Responder = (request: ExecRequest, member: string) => ExecOutcome | Promise<ExecOutcome>;
 
 interface Setup {
   readonly prober: Prober;
@@ -37,13 +37,13 @@ interface Setup {
   tick(ms: number): void;
 }
 
-function setUp(answer: Answer): Setup {
+function setUp(respond: Responder): Setup {
   let now = 1_795_418_285_000;
   const sent: { member: string; text: string }[] = [];
   const transport: Transport = {
     async exec(target, request) {
       sent.push({ member: target.member.name, text: request.text });
-      return answer(request, target.member.name);
+      return respond(request, target.member.name);
     },
     close: async () => undefined,
   };
@@ -52,7 +52,7 @@ function setUp(answer: Answer): Setup {
     transport,
     clock,
     ids: { token: () => 'n1' },
-    log: SILENT,
+    log: SILENT_LOG,
     releases: releaseTable,
     patterns: logPatterns,
   });
@@ -65,32 +65,32 @@ function setUp(answer: Answer): Setup {
   };
 }
 
-function memberCalled(members: readonly MemberObservation[], name: string): MemberObservation {
+function requireMember(members: readonly MemberObservation[], name: string): MemberObservation {
   const found = members.find(({ member }) => member === name);
   if (found === undefined) throw new Error(`no ${name}`);
   return found;
 }
 
-describe('a probe', () => {
-  test('gives one observation per member, in the order of the configuration, whoever answers first', async () => {
+describe('cluster probe', () => {
+  test('returns one observation per member in configuration order, regardless of response order', async () => {
     const release: (() => void)[] = [];
     const { prober } = setUp(async (_, member) => {
       if (member === 'm1') await new Promise<void>((resolve) => release.push(resolve));
       return exited(SERVING);
     });
-    const seen: string[] = [];
+    const responseOrder: string[] = [];
     const observed = await prober.probe(CLUSTER, {
       onMember: ({ member }) => {
-        seen.push(member);
-        if (seen.length === 2) release.forEach((go) => go());
+        responseOrder.push(member);
+        if (responseOrder.length === 2) release.forEach((go) => go());
       },
     });
-    expect(seen).toEqual(['m2', 'm3', 'm1']);
+    expect(responseOrder).toEqual(['m2', 'm3', 'm1']);
     expect(observed.members.map(({ member }) => member)).toEqual(['m1', 'm2', 'm3']);
     expect(observed.members.every(({ facts }) => facts?.ready === 'ready')).toBe(true);
   });
 
-  test('sends the keys of binaries that this very member gave before, and keeps their facts', async () => {
+  test('sends each member its own cached binary keys and reuses the cached facts', async () => {
     const { prober, sent } = setUp((_, member) =>
       member === 'm1' ? exited(SERVING) : { kind: 'unreachable', reason: 'no route' },
     );
@@ -99,26 +99,27 @@ describe('a probe', () => {
     const second = await prober.probe(CLUSTER);
     expect(sent.find(({ member }, at) => at > 2 && member === 'm1')?.text).toMatch(/KNOWN=' 502:\d+:\d+:\d+ '/);
     expect(sent.find(({ member }, at) => at > 2 && member === 'm2')?.text).toContain("KNOWN='  '");
-    expect(memberCalled(second.members, 'm1').facts?.binaries).toEqual(
-      memberCalled(first.members, 'm1').facts?.binaries,
+    expect(requireMember(second.members, 'm1').facts?.binaries).toEqual(
+      requireMember(first.members, 'm1').facts?.binaries,
     );
   });
 
-  test('takes half of what the text did not use of the round trip off the clock', async () => {
+  test('corrects the clock offset by half of the round trip that the script did not use', async () => {
     const setup = setUp(() => {
       setup.tick(1156);
       return exited(SERVING);
     });
     const observed = await setup.prober.probe({ ...CLUSTER, members: CLUSTER.members.slice(0, 1) });
-    // the member's clock said 1795418285894 at the start and its text ran for 156 ms of 1156
+    // The member's clock read 1795418285894 when the script started. The script ran for 156 ms of the 1156 ms round
+    // trip.
     expect(observed.members[0]?.facts?.clockOffsetMs).toBe(894 - 500);
     expect(observed.members[0]?.at).toBe(1_795_418_286_156);
   });
 });
 
-describe('a member that gives no facts is data', () => {
+describe('member that returns no facts', () => {
   const SUDO = 'sudo: a password is required\n';
-  const rows: readonly (readonly [string, ExecOutcome, object])[] = [
+  const cases: readonly (readonly [string, ExecOutcome, object])[] = [
     ['unreachable', { kind: 'unreachable', reason: 'ECONNREFUSED' }, { kind: 'unreachable', text: 'ECONNREFUSED' }],
     ['auth', { kind: 'auth-failed', text: 'no key fits' }, { kind: 'auth-failed' }],
     [
@@ -145,7 +146,7 @@ describe('a member that gives no facts is data', () => {
     ['sudo in German', exited(NONE, 1, 'sudo: Ein Passwort ist notwendig\n'), { kind: 'sudo-refused' }],
     ['sudo in Japanese', exited(NONE, 1, 'sudo: パスワードが必要です\n'), { kind: 'sudo-refused' }],
     [
-      'a warning of sudo, and a login file that took the text',
+      'a sudo warning, and a login script that consumed stdin',
       exited(NONE, 1, 'sudo: unable to resolve host m2\n'),
       { kind: 'garbled' },
     ],
@@ -155,19 +156,19 @@ describe('a member that gives no facts is data', () => {
       { kind: 'garbled', text: 'This account is restricted.' },
     ],
     ['a failing shell', exited(NONE, 127, 'sh: not found'), { kind: 'garbled', text: 'exit code 127: sh: not found' }],
-    ['cut output', exited(SERVING.subarray(0, 3000)), { kind: 'garbled' }],
+    ['truncated output', exited(SERVING.subarray(0, 3000)), { kind: 'garbled' }],
     ['too much output', exited(SERVING, 0, '', true), { kind: 'garbled' }],
   ];
 
-  test.each(rows)('%s', async (_, outcome, reach) => {
+  test.each(cases)('records the failure without throwing: %s', async (_, outcome, reach) => {
     const { prober } = setUp((__, member) => (member === 'm2' ? outcome : exited(SERVING)));
     const observed = await prober.probe(CLUSTER);
-    expect(memberCalled(observed.members, 'm2')).toMatchObject({ reach, facts: null, host: 'm2.example', port: 22 });
-    expect(memberCalled(observed.members, 'm1').reach).toEqual({ kind: 'answered' });
+    expect(requireMember(observed.members, 'm2')).toMatchObject({ reach, facts: null, host: 'm2.example', port: 22 });
+    expect(requireMember(observed.members, 'm1').reach).toEqual({ kind: 'answered' });
   });
 });
 
-test('a member that is busy with a step is not reported as unreachable', async () => {
+test('does not report a member that is busy with a step as unreachable', async () => {
   const { prober } = setUp(() => ({ kind: 'unreachable', reason: 'not sent in time', isBusy: true }));
   const { findings } = diagnose(await prober.probe(CLUSTER), releaseTable);
   expect(findings).toMatchObject([{ kind: 'probe-incomplete', severity: 'warning', says: { of: 'busy' } }]);

@@ -1,4 +1,4 @@
-/** Every format of one timeline says the same, and each has the form that it promises. */
+/** All export formats of a timeline contain the same entries, and each format has its documented structure. */
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { renderCsvReport } from '../../src/report/csv.ts';
@@ -7,11 +7,11 @@ import { REPORT_SCHEMA } from '../../src/report/schema.ts';
 import type { ReportSubject } from '../../src/domain/timeline/subject.ts';
 import { sampleSubject } from '../support/incident-sample.ts';
 import { READERS } from './readers.ts';
-import { allOf, anEntry, aSubject, readCsv, readMarkup, textIn, type Read } from './subjects.ts';
+import { findNodes, anEntry, aSubject, readCsv, readMarkup, textContent, type ExportedEntry } from './subjects.ts';
 
 const SUBJECT = sampleSubject();
 
-function saidBy(subject: ReportSubject): readonly Read[] {
+function expectedEntries(subject: ReportSubject): readonly ExportedEntry[] {
   return subject.entries.map(({ entry }) => ({
     id: entry.sequence,
     at: new Date(entry.happenedAt).toISOString().slice(0, 19),
@@ -19,25 +19,22 @@ function saidBy(subject: ReportSubject): readonly Read[] {
   }));
 }
 
-describe('one timeline in every format', () => {
-  test('the sample is the incident that it says: 400 entries, five members, three hours, two runs', () => {
+describe('a timeline in every format', () => {
+  test('uses a sample incident with at least 400 entries, five members and two runs', () => {
     expect(SUBJECT.entries.length).toBeGreaterThanOrEqual(400);
     expect(SUBJECT.members).toHaveLength(5);
     expect(SUBJECT.runs.map(({ state }) => state)).toEqual(['aborted', 'succeeded']);
   });
 
-  test.each(TEXT_FORMATS)(
-    '%s names every entry, in the order in which things happened, with its time and its words',
-    (format) => {
-      expect(READERS[format](renderReport(SUBJECT, format))).toEqual(saidBy(SUBJECT));
-    },
-  );
+  test.each(TEXT_FORMATS)('%s lists every entry in chronological order with its time and text', (format) => {
+    expect(READERS[format](renderReport(SUBJECT, format))).toEqual(expectedEntries(SUBJECT));
+  });
 
-  test.each(TEXT_FORMATS)('%s of nothing is whole as well', (format) => {
+  test.each(TEXT_FORMATS)('%s is valid for an empty timeline', (format) => {
     expect(READERS[format](renderReport(aSubject([]), format))).toEqual([]);
   });
 
-  test('a late entry stands where it happened, and is said to be late', () => {
+  test('places a backdated entry at the time it happened and marks it as recorded later', () => {
     const late = anEntry({ sequence: 2, happenedAt: anEntry().happenedAt - 600_000, text: 'Earlier.' });
     const subject = aSubject([anEntry(), late]);
     expect(subject.entries.map(({ entry }) => entry.sequence)).toEqual([2, 1]);
@@ -46,18 +43,18 @@ describe('one timeline in every format', () => {
     expect(readCsv(renderCsvReport(subject))[1]?.[4]).toBe('600000');
   });
 
-  test('CSV says its encoding where that matters: without the mark Excel on Windows shows BÃ¼ro', () => {
+  test('starts CSV with a byte-order mark only for non-ASCII text, which Excel on Windows would otherwise garble', () => {
     expect(renderCsvReport(aSubject([anEntry({ text: 'The rack in the Büro.' })]))).toMatch(/^\ufeffsequence,/);
     expect(renderCsvReport(aSubject([anEntry()]))).toMatch(/^sequence,/);
   });
 });
 
-describe('as JSON', () => {
+describe('the JSON export', () => {
   const schema = z.fromJSONSchema(REPORT_SCHEMA);
 
   test.each([
     ['an incident', SUBJECT],
-    ['nothing', aSubject([])],
+    ['an empty timeline', aSubject([])],
     ['one entry', aSubject([anEntry()])],
     [
       'everything',
@@ -67,59 +64,62 @@ describe('as JSON', () => {
         cluster: null,
       }),
     ],
-  ])('%s has the form that the schema documents', (_name, subject) => {
+  ])('matches the schema for %s', (_name, subject) => {
     const value: unknown = JSON.parse(renderReport(subject, 'json'));
     expect(schema.safeParse(value).error).toBeUndefined();
   });
 
   test.each([
-    ['a field more', { extra: 1 }],
+    ['an extra field', { extra: 1 }],
     ['another version', { version: 2 }],
     ['an entry without its hash', { entries: [{ sequence: 1 }] }],
-  ])('the schema refuses %s', (_name, part) => {
+  ])('fails schema validation with %s', (_name, part) => {
     const value: object = JSON.parse(renderReport(SUBJECT, 'json'));
     expect(schema.safeParse({ ...value, ...part }).success).toBe(false);
   });
 });
 
-describe('as an HTML page', () => {
+describe('the HTML export', () => {
   const page = renderReport(SUBJECT, 'html');
 
-  test('asks nobody for anything', () => {
+  test('loads no external resources', () => {
     const root = readMarkup(page, true);
-    const asking = allOf(root, ({ attributes }) =>
+    const externalReferences = findNodes(root, ({ attributes }) =>
       Object.entries(attributes).some(
         ([key, value]) => /^(?:src|srcset|action|poster|data)$/.test(key) || (key === 'href' && !value.startsWith('#')),
       ),
     );
-    expect(asking).toEqual([]);
+    expect(externalReferences).toEqual([]);
     expect(
-      allOf(root, ({ name }) => ['link', 'iframe', 'img', 'object', 'base', 'use', 'image'].includes(name)),
+      findNodes(root, ({ name }) => ['link', 'iframe', 'img', 'object', 'base', 'use', 'image'].includes(name)),
     ).toEqual([]);
     expect(page).not.toMatch(/@import|url\((?!#)/);
     expect(page).toContain("default-src 'none'");
   });
 
-  test('is compact on paper: no date in each row where all of it is of one day, no controls, the header on each page', () => {
-    const tableOf = (subject: ReportSubject) =>
-      allOf(readMarkup(renderReport(subject, 'html'), true), ({ attributes }) => attributes['id'] === 'timeline')[0];
-    expect(tableOf(SUBJECT)?.attributes['class']).toBe('one-day');
-    const night = [anEntry(), anEntry({ sequence: 2, happenedAt: anEntry().happenedAt + 86_400_000 })];
-    expect(tableOf(aSubject(night))?.attributes).not.toHaveProperty('class');
-    const paper = page.slice(page.indexOf('@media print{:root'));
+  test('prints compactly, with no dates for a single day, no controls and a table header on each page', () => {
+    const findTimelineTable = (subject: ReportSubject) =>
+      findNodes(
+        readMarkup(renderReport(subject, 'html'), true),
+        ({ attributes }) => attributes['id'] === 'timeline',
+      )[0];
+    expect(findTimelineTable(SUBJECT)?.attributes['class']).toBe('one-day');
+    const twoDays = [anEntry(), anEntry({ sequence: 2, happenedAt: anEntry().happenedAt + 86_400_000 })];
+    expect(findTimelineTable(aSubject(twoDays))?.attributes).not.toHaveProperty('class');
+    const printStyles = page.slice(page.indexOf('@media print{:root'));
     for (const rule of [
       '.one-day .d{display:none}',
       'form{display:none!important}',
       'thead{display:table-header-group}',
     ])
-      expect(paper).toContain(rule);
+      expect(printStyles).toContain(rule);
   });
 
-  test('can be filtered by member and by kind, and is whole without a script', () => {
+  test('can be filtered by member and kind, and shows every entry without JavaScript', () => {
     const root = readMarkup(page, true);
-    const [form] = allOf(root, ({ name }) => name === 'form');
+    const [form] = findNodes(root, ({ name }) => name === 'form');
     expect(form?.attributes).toHaveProperty('hidden');
-    expect(allOf(form ?? root, ({ name }) => name === 'option').map(textIn)).toEqual([
+    expect(findNodes(form ?? root, ({ name }) => name === 'option').map(textContent)).toEqual([
       'all',
       'none: the cluster',
       'm1',
@@ -129,15 +129,15 @@ describe('as an HTML page', () => {
       'm5',
     ]);
     expect(
-      allOf(form ?? root, ({ attributes }) => attributes['name'] === 'kind').map(
+      findNodes(form ?? root, ({ attributes }) => attributes['name'] === 'kind').map(
         ({ attributes }) => attributes['value'],
       ),
     ).toContain('step');
-    expect(allOf(root, ({ name, attributes }) => name === 'tr' && 'hidden' in attributes)).toEqual([]);
+    expect(findNodes(root, ({ name, attributes }) => name === 'tr' && 'hidden' in attributes)).toEqual([]);
   });
 });
 
-test('files have names that every platform takes', () => {
+test('export file names are valid on every platform', () => {
   for (const format of REPORT_FORMATS) {
     expect(buildReportFileName({ name: 'prod.example', madeAt: 0 }, format)).toBe(
       `timeline-prod.example-19700101-000000.${format}`,

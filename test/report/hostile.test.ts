@@ -1,4 +1,7 @@
-/** Hostile text stays text in every export: what is read back is what was written, and the structure around it is whole. */
+/**
+ * Untrusted text must stay plain text in every export format: it is read back as written and cannot break the
+ * surrounding structure.
+ */
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { toVisibleLine, toVisibleLines } from '../../src/domain/common/visible.ts';
@@ -10,7 +13,17 @@ import { renderSvgReport } from '../../src/report/svg/picture.ts';
 import { createIncident } from '../../src/domain/incident/incident.ts';
 import { requireIncidentId } from '../../src/domain/common/ids.ts';
 import { NOW } from '../support/observation.ts';
-import { allOf, anEntry, aSubject, M1, PROD, readCsv, readMarkdownRows, readMarkup, textIn } from './subjects.ts';
+import {
+  findNodes,
+  anEntry,
+  aSubject,
+  M1,
+  PROD,
+  readCsv,
+  readMarkdownRows,
+  readMarkup,
+  textContent,
+} from './subjects.ts';
 
 const ATTACKS = [
   '=HYPERLINK("http://e")',
@@ -61,7 +74,7 @@ const entries = fc
   .map((list) => list.map((each, index) => ({ ...each, sequence: index + 1, happenedAt: NOW + index * 1000 })));
 
 const lines = (text: string | null): string => toVisibleLines(text ?? '').join('\n');
-/** XML has no form at all for these two. */
+/** Replaces U+FFFE and U+FFFF, which XML cannot represent even as character references. */
 const inXml = (text: string): string => text.replace(/[\ufffe\uffff]/g, '\ufffd');
 
 function subjectWith(list: readonly TimelineEntry[], title: string): ReturnType<typeof aSubject> {
@@ -81,8 +94,8 @@ function subjectWith(list: readonly TimelineEntry[], title: string): ReturnType<
   });
 }
 
-describe('whatever a text holds', () => {
-  test('CSV gives it back, and no cell begins like a formula', () => {
+describe('with arbitrary text', () => {
+  test('CSV round-trips the text, and no cell starts like a formula', () => {
     fc.assert(
       fc.property(entries, (list) => {
         const rows = readCsv(renderCsvReport(aSubject(list)));
@@ -114,7 +127,7 @@ describe('whatever a text holds', () => {
     );
   });
 
-  test('Markdown keeps one row of six cells for it, without markup', () => {
+  test('Markdown keeps one row of six cells per entry, without markup', () => {
     fc.assert(
       fc.property(entries, hostile, (list, title) => {
         const rows = readMarkdownRows(renderMarkdownReport(subjectWith(list, title)));
@@ -126,7 +139,7 @@ describe('whatever a text holds', () => {
     );
   });
 
-  test('Markdown has exactly its own headings outside fences', () => {
+  test('Markdown has no injected headings outside code fences', () => {
     fc.assert(
       fc.property(entries, hostile, (list, title) => {
         const report = renderMarkdownReport(subjectWith(list, title));
@@ -143,25 +156,25 @@ describe('whatever a text holds', () => {
     );
   });
 
-  test('HTML is whole, has no element of its making, and gives it back', () => {
+  test('HTML is well-formed, has no injected scripts and round-trips the text', () => {
     fc.assert(
       fc.property(entries, hostile, (list, title) => {
         const root = readMarkup(renderHtmlReport(subjectWith(list, title)), true);
-        expect(allOf(root, ({ name }) => name === 'script')).toHaveLength(1);
-        expect(allOf(root, ({ attributes }) => Object.keys(attributes).some((key) => key.startsWith('on')))).toEqual(
-          [],
-        );
-        expect(allOf(root, ({ attributes }) => attributes['class'] === 'x').map(textIn)).toEqual(
+        expect(findNodes(root, ({ name }) => name === 'script')).toHaveLength(1);
+        expect(
+          findNodes(root, ({ attributes }) => Object.keys(attributes).some((key) => key.startsWith('on'))),
+        ).toEqual([]);
+        expect(findNodes(root, ({ attributes }) => attributes['class'] === 'x').map(textContent)).toEqual(
           list.map(({ text }) => inXml(toVisibleLine(text))),
         );
-        expect(allOf(root, ({ name }) => name === 'pre').map(textIn)).toEqual(
+        expect(findNodes(root, ({ name }) => name === 'pre').map(textContent)).toEqual(
           list.filter(({ evidence }) => (evidence ?? '').trim() !== '').map(({ evidence }) => inXml(lines(evidence))),
         );
       }),
     );
   });
 
-  test('SVG is well-formed, and gives it back', () => {
+  test('SVG is well-formed and round-trips the text', () => {
     fc.assert(
       fc.property(
         entries,
@@ -169,11 +182,11 @@ describe('whatever a text holds', () => {
         fc.constantFrom('light' as const, 'dark' as const, 'auto' as const),
         (list, title, theme) => {
           const root = readMarkup(renderSvgReport(subjectWith(list, title), theme));
-          const marks = allOf(root, ({ attributes }) => 'data-entry' in attributes);
-          expect(marks.map((mark) => textIn(mark).replace(/^#\d+ \S+ /, ''))).toEqual(
+          const marks = findNodes(root, ({ attributes }) => 'data-entry' in attributes);
+          expect(marks.map((mark) => textContent(mark).replace(/^#\d+ \S+ /, ''))).toEqual(
             list.map(({ text }) => inXml(toVisibleLine(text))),
           );
-          expect(allOf(root, ({ name }) => !KNOWN.has(name)).map(({ name }) => name)).toEqual(['']);
+          expect(findNodes(root, ({ name }) => !ALLOWED_SVG_ELEMENTS.has(name)).map(({ name }) => name)).toEqual(['']);
         },
       ),
     );
@@ -181,22 +194,25 @@ describe('whatever a text holds', () => {
 });
 
 test.each([
-  ['markup that is not closed in order', () => readMarkup('<a><b></a></b>')],
-  ['a bare sign in markup', () => readMarkup('<a>1 < 2</a>')],
-  ['an entity that is none', () => readMarkup('<a>R&D</a>')],
-  ['a quote inside a bare cell', () => readCsv('a"b\r\n')],
-  ['a line break inside a bare cell', () => readCsv('a\nb\r\n')],
-  ['a star in a cell of Markdown', () => readMarkdownRows('## Timeline\n\n| 1 | 2 | a*b* |\n## Commands run\n')],
-])('the readers of these tests refuse %s', (_name, read) => {
+  ['elements closed in the wrong order', () => readMarkup('<a><b></a></b>')],
+  ['an unescaped < in markup', () => readMarkup('<a>1 < 2</a>')],
+  ['an invalid entity', () => readMarkup('<a>R&D</a>')],
+  ['a quote inside an unquoted cell', () => readCsv('a"b\r\n')],
+  ['a line break inside an unquoted cell', () => readCsv('a\nb\r\n')],
+  [
+    'an unescaped asterisk in a Markdown cell',
+    () => readMarkdownRows('## Timeline\n\n| 1 | 2 | a*b* |\n## Commands run\n'),
+  ],
+])('the test parsers reject %s', (_name, read) => {
   expect(read).toThrow();
 });
 
-test('a quotation can not close its fence', () => {
+test('quoted evidence cannot close its code fence', () => {
   const report = renderMarkdownReport(aSubject([anEntry({ evidence: '```\n# not a heading' })]));
   expect(report).toContain('````text\n```\n# not a heading\n````');
 });
 
-test('any interleaving of the same entries gives the same export', () => {
+test('the export does not depend on the order or duplication of the input entries', () => {
   const list = [
     anEntry({ sequence: 1, text: 'first' }),
     anEntry({ sequence: 2, happenedAt: NOW - 300_000, text: 'late' }),
@@ -204,18 +220,18 @@ test('any interleaving of the same entries gives the same export', () => {
     anEntry({ sequence: 4, kind: 'member-state', member: M1, state: 'waiting', text: 'm1 waits', since: NOW - 1000 }),
   ];
   const expected = ['md', 'csv', 'html', 'svg'].length;
-  const whole = allFormats(list);
-  expect(whole).toHaveLength(expected);
-  const shuffled = fc.array(fc.constantFrom(...list), { maxLength: 8 }).map((more) => [...more, ...list]);
+  const baseline = allFormats(list);
+  expect(baseline).toHaveLength(expected);
+  const shuffled = fc.array(fc.constantFrom(...list), { maxLength: 8 }).map((duplicates) => [...duplicates, ...list]);
   fc.assert(
     fc.property(shuffled, fc.array(fc.nat(), { minLength: 12, maxLength: 12 }), (copies, keys) => {
       const mixed = copies.map((each, index) => ({ each, key: keys[index] ?? 0 })).sort((a, b) => a.key - b.key);
-      expect(allFormats(mixed.map(({ each }) => each))).toEqual(whole);
+      expect(allFormats(mixed.map(({ each }) => each))).toEqual(baseline);
     }),
   );
 });
 
-const KNOWN = new Set([
+const ALLOWED_SVG_ELEMENTS = new Set([
   'svg',
   'title',
   'desc',

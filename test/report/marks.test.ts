@@ -1,41 +1,41 @@
-/** The signs of the picture: every kind of entry has one, and the legend says what it means. */
+/** The symbols of the timeline chart: every kind of entry has a symbol that the legend explains. */
 import { expect, test } from 'vitest';
 import { TIMELINE_KINDS, type TimelineKind } from '../../src/domain/timeline/timeline.ts';
 import { getShape, listLegendSymbols } from '../../src/report/svg/marks.ts';
 import { renderSvgReport } from '../../src/report/svg/picture.ts';
 import { anEntry, aSubject, M1 } from './subjects.ts';
 
-function pictureOf(kind: TimelineKind): string {
+function renderChart(kind: TimelineKind): string {
   const state = kind === 'member-state' ? { state: 'serving' as const, member: M1 } : {};
   return renderSvgReport(aSubject([anEntry({ kind, ...state })]), 'light');
 }
 
-// What a member does is the lane itself, which has its own colours in the legend.
+// Member states are drawn as the swimlane itself, and the legend lists their colors separately.
 test.each(TIMELINE_KINDS.filter((kind) => kind !== 'member-state'))(
-  '%s has a sign that the legend explains',
+  '%s has a symbol that the legend explains',
   (kind) => {
-    const [sign] = listLegendSymbols(new Set([kind]));
-    expect(sign?.shape).toBe(getShape(kind));
-    expect(pictureOf(kind)).toContain(`>${sign?.words ?? '?'}</text>`);
+    const [symbol] = listLegendSymbols(new Set([kind]));
+    expect(symbol?.shape).toBe(getShape(kind));
+    expect(renderChart(kind)).toContain(`>${symbol?.words ?? '?'}</text>`);
   },
 );
 
-test('one shape has one meaning, and one meaning one shape', () => {
-  const signs = TIMELINE_KINDS.flatMap((kind) => listLegendSymbols(new Set([kind])));
-  const pairs = new Set(signs.map(({ shape, words }) => `${shape} ${words}`));
-  expect(pairs.size).toBe(new Set(signs.map(({ shape }) => shape)).size);
-  expect(pairs.size).toBe(new Set(signs.map(({ words }) => words)).size);
+test('symbols and legend labels correspond one to one', () => {
+  const symbols = TIMELINE_KINDS.flatMap((kind) => listLegendSymbols(new Set([kind])));
+  const pairs = new Set(symbols.map(({ shape, words }) => `${shape} ${words}`));
+  expect(pairs.size).toBe(new Set(symbols.map(({ shape }) => shape)).size);
+  expect(pairs.size).toBe(new Set(symbols.map(({ words }) => words)).size);
 });
 
-test('the legend has what occurs, once', () => {
+test('the legend lists each symbol in use once', () => {
   expect(
     listLegendSymbols(new Set<TimelineKind>(['verified', 'note', 'approval-given'])).map(({ words }) => words),
   ).toEqual(['approved, verified', 'note']);
 });
 
-test('a kind that another version wrote is drawn, and not explained', () => {
+test('an entry kind from another Lockstep version is drawn but omitted from the legend', () => {
   const kind = 'moon-phase' as TimelineKind;
   expect(getShape(kind)).toBe('tick');
   expect(listLegendSymbols(new Set([kind]))).toEqual([]);
-  expect(pictureOf(kind)).toContain('data-entry="1"');
+  expect(renderChart(kind)).toContain('data-entry="1"');
 });

@@ -1,10 +1,10 @@
-/** Readers that take each text format apart again, to what it says of every entry. */
+/** Parsers that extract the id, time and text of every timeline entry from each text export format. */
 import { z } from 'zod';
 import { CSV_COLUMNS, unescapeCell } from '../../src/report/csv.ts';
 import type { TextFormat } from '../../src/report/formats.ts';
-import { allOf, readCsv, readMarkdownRows, readMarkup, textIn, type Read } from './subjects.ts';
+import { findNodes, readCsv, readMarkdownRows, readMarkup, textContent, type ExportedEntry } from './subjects.ts';
 
-export const READERS: Readonly<Record<TextFormat, (text: string) => readonly Read[]>> = {
+export const READERS: Readonly<Record<TextFormat, (text: string) => readonly ExportedEntry[]>> = {
   md: (text) =>
     readMarkdownRows(text).map((cells) => ({
       id: Number(cells[0]),
@@ -15,10 +15,10 @@ export const READERS: Readonly<Record<TextFormat, (text: string) => readonly Rea
     const { entries } = z
       .object({ entries: z.array(z.object({ sequence: z.int(), happenedAt: z.string(), text: z.string() })) })
       .parse(JSON.parse(text));
-    return entries.map(({ sequence, happenedAt, text: words }) => ({
+    return entries.map(({ sequence, happenedAt, text: entryText }) => ({
       id: sequence,
       at: happenedAt.slice(0, 19),
-      text: words,
+      text: entryText,
     }));
   },
   csv: (text) =>
@@ -30,22 +30,22 @@ export const READERS: Readonly<Record<TextFormat, (text: string) => readonly Rea
         text: unescapeCell(row[CSV_COLUMNS.indexOf('text')] ?? ''),
       })),
   html: (text) => {
-    const [table] = allOf(readMarkup(text, true), ({ attributes }) => attributes['id'] === 'timeline');
-    if (table === undefined) throw new Error('no table');
-    return allOf(table, ({ attributes }) => /^e\d+$/.test(attributes['id'] ?? '')).map((row) => ({
+    const [table] = findNodes(readMarkup(text, true), ({ attributes }) => attributes['id'] === 'timeline');
+    if (table === undefined) throw new Error('the timeline table is missing');
+    return findNodes(table, ({ attributes }) => /^e\d+$/.test(attributes['id'] ?? '')).map((row) => ({
       id: Number((row.attributes['id'] ?? '').slice(1)),
-      at: (allOf(row, ({ name }) => name === 'time')[0]?.attributes['datetime'] ?? '').slice(0, 19),
-      text: allOf(row, ({ attributes }) => attributes['class'] === 'x')
-        .map(textIn)
+      at: (findNodes(row, ({ name }) => name === 'time')[0]?.attributes['datetime'] ?? '').slice(0, 19),
+      text: findNodes(row, ({ attributes }) => attributes['class'] === 'x')
+        .map(textContent)
         .join(''),
     }));
   },
   svg: (text) =>
-    allOf(readMarkup(text), ({ attributes }) => 'data-entry' in attributes).map((mark) => ({
+    findNodes(readMarkup(text), ({ attributes }) => 'data-entry' in attributes).map((mark) => ({
       id: Number(mark.attributes['data-entry']),
       at: (mark.attributes['data-at'] ?? '').slice(0, 19),
-      text: allOf(mark, ({ name }) => name === 'title')
-        .map(textIn)
+      text: findNodes(mark, ({ name }) => name === 'title')
+        .map(textContent)
         .join('')
         .replace(/^#\d+ \S+ /, ''),
     })),

@@ -1,4 +1,4 @@
-/** Small subjects for tests of the exports, and readers that take every format apart again. */
+/** Builders for small report subjects, and strict parsers for the CSV, HTML, SVG and Markdown exports. */
 import { requireClusterName, requireMemberName } from '../../src/domain/common/ids.ts';
 import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import { createReportSubject, type ReportSubject, type ReportSubjectInput } from '../../src/domain/timeline/subject.ts';
@@ -9,7 +9,7 @@ const HASH = 'a'.repeat(64);
 export const PROD = requireClusterName('prod');
 export const M1 = requireMemberName('m1');
 
-export function anEntry(part: Partial<TimelineEntry> = {}): TimelineEntry {
+export function anEntry(overrides: Partial<TimelineEntry> = {}): TimelineEntry {
   const text = 'Something happened.';
   return recorded({
     happenedAt: NOW,
@@ -18,11 +18,14 @@ export function anEntry(part: Partial<TimelineEntry> = {}): TimelineEntry {
     text,
     hash: HASH,
     previousHash: '0'.repeat(64),
-    ...part,
+    ...overrides,
   });
 }
 
-export function aSubject(entries: readonly TimelineEntry[], part: Partial<ReportSubjectInput> = {}): ReportSubject {
+export function aSubject(
+  entries: readonly TimelineEntry[],
+  overrides: Partial<ReportSubjectInput> = {},
+): ReportSubject {
   return createReportSubject({
     kind: 'cluster',
     name: 'prod',
@@ -35,34 +38,37 @@ export function aSubject(entries: readonly TimelineEntry[], part: Partial<Report
     runs: [],
     incident: null,
     head: entries.length === 0 ? null : { sequence: entries.length, hash: HASH },
-    ...part,
+    ...overrides,
   });
 }
 
-/** What every format says of an entry. */
-export interface Read {
+/** The fields of a timeline entry that every export format contains. */
+export interface ExportedEntry {
   readonly id: number;
-  /** To the second: what people are shown. */
+  /** The ISO timestamp, truncated to seconds as it is displayed to users. */
   readonly at: string;
   readonly text: string;
 }
 
-/** RFC 4180, strictly: a quote that stands wrong, or a bare line break, throws. The mark of UTF-8 is taken off, as a spreadsheet does. */
-export function readCsv(marked: string): readonly (readonly string[])[] {
-  const csv = marked.replace(/^\ufeff/, '');
+/**
+ * Parses CSV strictly according to RFC 4180, and throws on a misplaced quote or an unquoted line break. Strips a UTF-8
+ * byte-order mark, as spreadsheets do.
+ */
+export function readCsv(input: string): readonly (readonly string[])[] {
+  const csv = input.replace(/^\ufeff/, '');
   const rows: string[][] = [];
   let row: string[] = [];
   const field = /(?:"((?:[^"]|"")*)"|([^",\r\n]*))(,|\r\n)/y;
   while (field.lastIndex < csv.length) {
     const from = field.lastIndex;
     const match = field.exec(csv);
-    if (match === null) throw new Error(`no CSV at ${from}: ${JSON.stringify(csv.slice(from, from + 40))}`);
+    if (match === null) throw new Error(`invalid CSV at ${from}: ${JSON.stringify(csv.slice(from, from + 40))}`);
     row.push(match[1]?.replaceAll('""', '"') ?? match[2] ?? '');
     if (match[3] === ',') continue;
     rows.push(row);
     row = [];
   }
-  if (row.length > 0) throw new Error('the last row has no end');
+  if (row.length > 0) throw new Error('the last row is not terminated');
   return rows;
 }
 
@@ -77,8 +83,9 @@ const RAW = new Set(['style', 'script']);
 const ENTITIES: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', '#39': "'" };
 
 /**
- * Well-formed XML, or HTML as strict as XML: every element is closed in order, every attribute quoted or without a value, no `<` and
- * no unknown entity in text. Anything else throws. Style and script are raw in HTML.
+ * Parses well-formed XML, or HTML that follows XML's rules. Throws unless elements are closed in order, attributes are
+ * quoted or have no value, and text contains no `<` or unknown entity. In HTML, the contents of `style` and `script`
+ * are raw text.
  */
 export function readMarkup(source: string, html = false): Node {
   const text = html ? source.replace(/^<!doctype html>\s*/, '') : source;
@@ -92,11 +99,11 @@ export function readMarkup(source: string, html = false): Node {
   while (token.lastIndex < text.length) {
     const from = token.lastIndex;
     const match = token.exec(text);
-    if (match === null) throw new Error(`no markup at ${from}: ${JSON.stringify(text.slice(from, from + 60))}`);
-    const [, closing, name = '', attributes = '', empty, words] = match;
+    if (match === null) throw new Error(`invalid markup at ${from}: ${JSON.stringify(text.slice(from, from + 60))}`);
+    const [, closing, name = '', attributes = '', empty, content] = match;
     const top = open.at(-1) ?? root;
-    if (words !== undefined) {
-      top.children.push(decode(words));
+    if (content !== undefined) {
+      top.children.push(decode(content));
     } else if (closing === '/') {
       if (top.name !== name) throw new Error(`</${name}> closes <${top.name}>`);
       open.pop();
@@ -125,21 +132,21 @@ function readAttributes(text: string): Record<string, string> {
 function decode(text: string): string {
   return text.replace(/&([^;\s]*);?/g, (whole, name: string) => {
     const char = ENTITIES[name];
-    if (char === undefined || !whole.endsWith(';')) throw new Error(`an entity that is none: ${whole}`);
+    if (char === undefined || !whole.endsWith(';')) throw new Error(`invalid entity: ${whole}`);
     return char;
   });
 }
 
-export function allOf(node: Node, fits: (node: Node) => boolean): readonly Node[] {
-  const inner = node.children.flatMap((child) => (typeof child === 'string' ? [] : allOf(child, fits)));
-  return fits(node) ? [node, ...inner] : inner;
+export function findNodes(node: Node, predicate: (node: Node) => boolean): readonly Node[] {
+  const inner = node.children.flatMap((child) => (typeof child === 'string' ? [] : findNodes(child, predicate)));
+  return predicate(node) ? [node, ...inner] : inner;
 }
 
-export function textIn(node: Node): string {
-  return node.children.map((child) => (typeof child === 'string' ? child : textIn(child))).join('');
+export function textContent(node: Node): string {
+  return node.children.map((child) => (typeof child === 'string' ? child : textContent(child))).join('');
 }
 
-/** The cells of Markdown's timeline table, their escapes taken away; a cell with markup in it throws. */
+/** Returns the unescaped cells of the timeline table in a Markdown report. Throws if a cell contains markup. */
 export function readMarkdownRows(markdown: string): readonly (readonly string[])[] {
   const section = /^## Timeline$\n\n([\s\S]*?)^## Commands run$/m.exec(markdown)?.[1] ?? '';
   return section

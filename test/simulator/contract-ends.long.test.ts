@@ -1,10 +1,11 @@
-import { testRepairs } from '../contract/cluster.ts';
-import { rehearsalOf } from './rehearsal-cluster.ts';
+import { testRecoveryContract } from '../contract/cluster.ts';
+import { simulatedClusterFactory } from './rehearsal-cluster.ts';
 
-// Repairs, on the series that a newcomer meets.
-testRepairs('rehearsal 5.21', rehearsalOf('5.21'));
+// Run the repair contract on 5.21, the series that new users see in the simulator.
+testRecoveryContract('simulator 5.21', simulatedClusterFactory('5.21'));
 
-// Releases with the upstream fix, which the lab does not have: the member that went lower waits, and snapd's change hangs on it.
-testRepairs('rehearsal with the fix', rehearsalOf('5.21'), [
+// Releases with the upstream fix, which the lab does not have. The downgraded member waits, which blocks the snapd
+// change.
+testRecoveryContract('simulator with the upstream fix', simulatedClusterFactory('5.21'), [
   { scenario: 'self-healing', line: '', strategy: 'align-revision' },
 ]);

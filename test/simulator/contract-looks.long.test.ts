@@ -1,5 +1,5 @@
-import { testLooks } from '../contract/cluster.ts';
-import { rehearsalOf } from './rehearsal-cluster.ts';
+import { testDiagnosisContract } from '../contract/cluster.ts';
+import { simulatedClusterFactory } from './rehearsal-cluster.ts';
 
-// The series of the lab, to be held against it one to one.
-testLooks('rehearsal 5.0', rehearsalOf('5.0'));
+// Use 5.0, the same series as the lab, so that the results can be compared directly.
+testDiagnosisContract('simulator 5.0', simulatedClusterFactory('5.0'));

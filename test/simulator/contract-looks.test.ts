@@ -1,5 +1,6 @@
-import { testLooks } from '../contract/cluster.ts';
-import { rehearsalOf } from './rehearsal-cluster.ts';
+import { testDiagnosisContract } from '../contract/cluster.ts';
+import { simulatedClusterFactory } from './rehearsal-cluster.ts';
 
-// The case that Lockstep is for, and nothing wrong but a warning. All of them: contract-looks.long.test.ts.
-testLooks('rehearsal 5.0', rehearsalOf('5.0'), ['downgraded-all', 'newer-in-channel']);
+// Covers Lockstep's main use case and a healthy cluster with a warning. contract-probes.long.test.ts covers all
+// scenarios.
+testDiagnosisContract('simulator 5.0', simulatedClusterFactory('5.0'), ['downgraded-all', 'newer-in-channel']);

@@ -1,4 +1,4 @@
-/** Histories that several tests of the simulated cluster start from. */
+/** Starting states and helpers shared by the tests of the simulated cluster. */
 import { expect } from 'vitest';
 import { startSockets, startUnit } from '../../src/simulator/model/unit.ts';
 import { bootCluster } from '../../src/simulator/stage.ts';
@@ -23,7 +23,7 @@ export function downgraded(options: SimulationOptions = {}): Simulation {
   return simulation;
 }
 
-export function impactOf(simulation: Simulation, name: string): readonly string[] {
+export function listImpactEvents(simulation: Simulation, name: string): readonly string[] {
   return simulation.member(name).impact.map(({ event }) => event.split(' ')[0] ?? '');
 }
 

@@ -1,11 +1,11 @@
-/** The simulated start-up check against what real daemons did: each test is a sentence of the facts that were seen in the lab. */
+/** Tests the simulated LXD startup check. Each test restates behavior that was observed on real daemons in the lab. */
 import { describe, expect, test } from 'vitest';
-import { ALL, booted, downgraded, impactOf, LOG_FILE, startTogether, STATE_FILE } from './histories.ts';
+import { ALL, booted, downgraded, listImpactEvents, LOG_FILE, startTogether, STATE_FILE } from './histories.ts';
 import { guardedPatch } from './simulation.ts';
 import type { Simulation, SimulationOptions } from './simulation.ts';
 
-describe('every member downgraded, before the fix', () => {
-  test('is a deadlock for good: more than 25 restarts in a minute, and no row moves', () => {
+describe('all members downgraded, without the upstream fix', () => {
+  test('deadlocks permanently, with more than 25 restarts per minute and an unchanged nodes table', () => {
     const simulation = downgraded();
     const before = simulation.names.map((name) => simulation.member(name).unit.restarts);
 
@@ -21,7 +21,7 @@ describe('every member downgraded, before the fix', () => {
     expect(simulation.phases()).not.toContain('serving');
   });
 
-  test('says in the log that the version is behind, in the words of its release', () => {
+  test('logs the release\'s own "version is behind" error', () => {
     const simulation = downgraded();
 
     expect(simulation.file('m2', LOG_FILE)).toContain(
@@ -30,20 +30,23 @@ describe('every member downgraded, before the fix', () => {
     expect(simulation.file('m2', STATE_FILE)?.trim()).toMatch(/^(?:crashed)?$/);
   });
 
-  test.each(ALL)('one guarded patch file on %s heals all within seconds, and no instance is touched', (name) => {
-    const simulation = downgraded();
-    simulation.writePatch(name, guardedPatch(simulation));
+  test.each(ALL)(
+    'one guarded patch file on %s recovers all members within seconds without affecting instances',
+    (name) => {
+      const simulation = downgraded();
+      simulation.writePatch(name, guardedPatch(simulation));
 
-    simulation.pass(11);
+      simulation.pass(11);
 
-    expect(simulation.phases()).toEqual(['serving', 'serving', 'serving']);
-    expect(simulation.counts()).toEqual([387, 387, 387]);
-    expect(simulation.hasPatch(name)).toBe(false);
-    for (const one of ALL) expect(impactOf(simulation, one)).not.toContain('instances-stopped');
-    for (const one of ALL) expect(impactOf(simulation, one)).not.toContain('lxcfs-died');
-  });
+      expect(simulation.phases()).toEqual(['serving', 'serving', 'serving']);
+      expect(simulation.counts()).toEqual([387, 387, 387]);
+      expect(simulation.hasPatch(name)).toBe(false);
+      for (const one of ALL) expect(listImpactEvents(simulation, one)).not.toContain('instances-stopped');
+      for (const one of ALL) expect(listImpactEvents(simulation, one)).not.toContain('lxcfs-died');
+    },
+  );
 
-  test('a stand-by of five can take the patch as well', () => {
+  test('a standby member of a five-member cluster can also apply the patch', () => {
     const simulation = downgraded({ size: 5 });
     simulation.writePatch('m4', guardedPatch(simulation).replace('(1,2,3)', '(1,2,3,4,5)'));
 
@@ -53,7 +56,7 @@ describe('every member downgraded, before the fix', () => {
     expect(new Set(simulation.phases())).toEqual(new Set(['serving']));
   });
 
-  test('a patch with an SQL error is kept, and every start fails on it', () => {
+  test('a patch with an SQL error is kept and makes every start fail', () => {
     const simulation = downgraded();
     simulation.writePatch('m1', 'UPDATE node SET api_extensions=387;\n');
 
@@ -66,7 +69,7 @@ describe('every member downgraded, before the fix', () => {
     expect(simulation.counts()).toEqual([402, 402, 402]);
   });
 
-  test('a patch that misses a row is gone and has changed nothing: gone is not applied', () => {
+  test('a patch that misses a row is deleted without changing anything', () => {
     const simulation = downgraded();
     simulation.writePatch('m1', guardedPatch(simulation).replace('(1,2,3)', '(1,2)'));
 
@@ -76,7 +79,7 @@ describe('every member downgraded, before the fix', () => {
     expect(simulation.counts()).toEqual([402, 402, 402]);
   });
 
-  test('a patch past its deadline does nothing', () => {
+  test('an expired patch has no effect', () => {
     const simulation = downgraded();
     simulation.writePatch('m1', guardedPatch(simulation, -1));
 
@@ -86,7 +89,7 @@ describe('every member downgraded, before the fix', () => {
     expect(simulation.counts()).toEqual([402, 402, 402]);
   });
 
-  test('rolling everybody forward needs no SQL: the last one unblocks the rest', () => {
+  test('upgrading all members again recovers the cluster without SQL', () => {
     const simulation = downgraded();
 
     simulation.refresh(ALL, simulation.builds.higher.revision);
@@ -107,7 +110,7 @@ describe('stopped members', () => {
     return simulation;
   }
 
-  test('one file of three, and daemons that do not restart: the others stay down, the file is gone, nothing is changed', () => {
+  test('without automatic restarts, a patch on only one of three members is consumed without effect', () => {
     const simulation = stopped({ timing: { transactionMs: 250, jitterMs: 1, electionMs: 20 } });
     for (const name of ALL) simulation.member(name).faults.restartOnFailure = false;
     simulation.writePatch('m3', guardedPatch(simulation));
@@ -122,7 +125,7 @@ describe('stopped members', () => {
     expect(simulation.phases()).toEqual(['failed', 'failed', 'starting']);
   });
 
-  test('the file on all of them, all started together: serving after seconds', () => {
+  test('with the patch on all members, starting them together brings them online within seconds', () => {
     const simulation = stopped();
     for (const name of ALL) simulation.member(name).faults.restartOnFailure = false;
     for (const name of ALL) simulation.writePatch(name, guardedPatch(simulation));
@@ -134,7 +137,7 @@ describe('stopped members', () => {
     expect(simulation.counts()).toEqual([387, 387, 387]);
   });
 
-  test('a lone member of three has no leader and waits', () => {
+  test('a single member of three finds no leader and waits', () => {
     const simulation = stopped();
 
     startTogether(simulation, ['m1']);
@@ -146,24 +149,24 @@ describe('stopped members', () => {
   });
 });
 
-describe('one of three downgraded', () => {
-  function oneDown(): Simulation {
+describe('one of three members downgraded', () => {
+  function downgradeOneMember(): Simulation {
     const simulation = booted();
     simulation.refresh(['m3'], simulation.builds.lower.revision);
     simulation.pass(20);
     return simulation;
   }
 
-  test('it crash-loops while the others serve', () => {
-    const simulation = oneDown();
+  test('the downgraded member crash-loops while the others stay online', () => {
+    const simulation = downgradeOneMember();
 
     expect(simulation.phases().slice(0, 2)).toEqual(['serving', 'serving']);
     expect(simulation.member('m3').unit.restarts).toBeGreaterThan(5);
     expect(simulation.counts()).toEqual([402, 402, 402]);
   });
 
-  test('patched by hand all is green, until another one restarts: it waits', () => {
-    const simulation = oneDown();
+  test('after a manual patch all members are online, but another member waits once it restarts', () => {
+    const simulation = downgradeOneMember();
     simulation.writePatch('m3', 'UPDATE nodes SET api_extensions=387;\n');
     simulation.pass(10);
     expect(simulation.phases()).toEqual(['serving', 'serving', 'serving']);
@@ -176,8 +179,8 @@ describe('one of three downgraded', () => {
     expect(simulation.counts()).toEqual([402, 387, 387]);
   });
 
-  test('an evacuated row is not compared, but the evacuated member is still held by the others', () => {
-    const simulation = oneDown();
+  test('other members ignore the row of an evacuated member, but their rows still block that member', () => {
+    const simulation = downgradeOneMember();
     simulation.refresh(['m3'], simulation.builds.higher.revision);
     simulation.pass(20);
     simulation.evacuate('m3');
@@ -192,7 +195,7 @@ describe('one of three downgraded', () => {
     expect(simulation.member('m3').unit.restarts).toBeGreaterThan(5);
   });
 
-  test('a serving member that sees a higher row says so and refreshes by itself, although refreshes are held', () => {
+  test('an online member that sees a higher API extension count logs that and refreshes itself despite a refresh hold', () => {
     const simulation = booted({ from: 'lower' });
     for (const name of ALL) simulation.member(name).held = true;
     simulation.world.state.channelHead = simulation.builds.higher.revision;
@@ -206,8 +209,8 @@ describe('one of three downgraded', () => {
   });
 });
 
-describe('schema', () => {
-  test('a row with a higher schema holds a member back for good, whatever its count', () => {
+describe('schema versions', () => {
+  test('a row with a newer schema version blocks a member, regardless of its API extension count', () => {
     const simulation = booted();
     simulation.sql('UPDATE nodes SET schema=74, api_extensions=402 WHERE id<3');
 
@@ -218,7 +221,7 @@ describe('schema', () => {
     expect(simulation.file('m3', LOG_FILE)).toContain('version is behind');
   });
 
-  test('a database schema above the binary is fatal, also when all rows agree', () => {
+  test('a database schema newer than the binary is fatal, even if all rows match', () => {
     const simulation = booted();
     simulation.sql('INSERT INTO schema (version, updated_at) VALUES (74, 0)');
 
@@ -228,7 +231,7 @@ describe('schema', () => {
     expect(simulation.file('m3', LOG_FILE)).toContain("schema version '74' is more recent than expected '73'");
   });
 
-  test('schema and count that disagree in direction are inconsistent', () => {
+  test('a newer schema version with a lower API extension count is reported as inconsistent', () => {
     const simulation = booted();
     simulation.sql('UPDATE nodes SET schema=74, api_extensions=387 WHERE id<3');
 

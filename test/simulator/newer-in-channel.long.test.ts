@@ -1,4 +1,7 @@
-/** The whole way on a rehearsal cluster: a revision is released into the channel, and the watch says so where people read it. */
+/**
+ * End-to-end test on a simulated cluster: a new revision is released to the snap channel, and monitoring announces it
+ * in chat.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,33 +18,36 @@ import { createUpdateReader } from '../../src/probe/offers.ts';
 import { createProber } from '../../src/probe/probe.ts';
 import { runSimulator } from '../../src/simulator/run.ts';
 import { requireCluster } from '../contract/cluster.ts';
-import { SILENT } from '../support/silent-log.ts';
+import { SILENT_LOG } from '../support/silent-log.ts';
 
 const PERIOD_MS = 500;
 
-test('a newer revision in the channel becomes one message, also after a restart', async () => {
+test('announces a newer revision in the channel once, even across a restart', async () => {
   const dir = mkdtempSync(join(tmpdir(), 'lockstep-channel-'));
-  const texts: string[] = [];
-  const rehearsal = await runSimulator({
+  const scripts: string[] = [];
+  const simulator = await runSimulator({
     scenario: 'newer-in-channel',
     dir: join(dir, 'rehearsal'),
     idleMs: 0,
-    onText: (_member, text) => texts.push(text),
+    onText: (_member, text) => scripts.push(text),
   });
-  for (const member of rehearsal.world.state.members) member.held = member.name === 'm3';
-  const cluster = { ...requireCluster(rehearsal.config), watchEveryMs: PERIOD_MS };
-  const said: string[] = [];
+  for (const member of simulator.world.state.members) member.held = member.name === 'm3';
+  const cluster = { ...requireCluster(simulator.config), watchEveryMs: PERIOD_MS };
+  const posted: string[] = [];
 
-  /** A process that watches until that is so at the beginning of a look; gives how often it asked for the channel. */
-  async function watchUntil(isEnough: (looks: number) => boolean): Promise<number> {
+  /**
+   * Runs a Lockstep process with monitoring until `isEnough` is true at the start of a probe. Returns the number of
+   * snap store queries.
+   */
+  async function watchUntil(isEnough: (probes: number) => boolean): Promise<number> {
     const lockstep = await createLockstep({
       clusters: [cluster],
       dataDir: join(dir, 'data'),
       agentSocket: null,
-      log: SILENT,
+      log: SILENT_LOG,
       codeVersion: 'test',
       command: 'test',
-      chats: [recordingChat(said)],
+      chats: [recordingChat(posted)],
       minEditMs: 0,
       helpNotes: [],
       localChecks: async () => [],
@@ -49,7 +55,7 @@ test('a newer revision in the channel becomes one message, also after a restart'
     if (!lockstep.ok) throw new Error(lockstep.error.text);
     const running = lockstep.value;
     const { deps } = running;
-    const before = questions();
+    const before = countStoreQueries();
     await running.handle({
       deliveryId: deps.ids.messageId(),
       person: { platform: 'console', id: 'alice', displayName: 'alice', groups: [], osUser: 'tester' },
@@ -57,51 +63,51 @@ test('a newer revision in the channel becomes one message, also after a restart'
       body: { kind: 'line', text: `watch on ${cluster.name}` },
       detached: new AbortController().signal,
     });
-    let looks = 0;
+    let probes = 0;
     await new Promise<void>((resolve) => {
       const watch = startWatch(deps, {
         onProbe: () => {
-          looks += 1;
-          if (isEnough(looks)) void watch.stop().then(resolve);
+          probes += 1;
+          if (isEnough(probes)) void watch.stop().then(resolve);
         },
       });
     });
     await running.outboxIdle();
     await running.stop();
-    return questions() - before;
+    return countStoreQueries() - before;
   }
 
-  function questions(): number {
-    return texts.filter((text) => text.includes('snap refresh --list')).length;
+  function countStoreQueries(): number {
+    return scripts.filter((text) => text.includes('snap refresh --list')).length;
   }
 
   try {
-    const warned = (): readonly string[] => said.filter((text) => text.includes('offers LXD'));
-    expect(await watchUntil(() => warned().length > 0)).toBe(1);
-    expect(warned()).toHaveLength(1);
-    expect(warned()[0]).toContain(
+    const listAnnouncements = (): readonly string[] => posted.filter((text) => text.includes('offers LXD'));
+    expect(await watchUntil(() => listAnnouncements().length > 0)).toBe(1);
+    expect(listAnnouncements()).toHaveLength(1);
+    expect(listAnnouncements()[0]).toContain(
       'The channel 5.21/stable offers LXD 5.21.3 (revision 32455, 402 API extensions); m1, m2 and m3 have 5.21.2 (387 API extensions)',
     );
-    expect(warned()[0]).toContain('not held on m1 and m2');
-    expect(warned()[0]).toContain('sudo snap refresh --hold lxd');
-    expect(warned()[0]).toContain(`upgrade ${cluster.name}`);
-    expect(await watchUntil((looks) => looks === 4)).toBe(0);
-    expect(warned()).toHaveLength(1);
-    expect(said.filter((text) => text.includes('Incident'))).toEqual([]);
+    expect(listAnnouncements()[0]).toContain('not held on m1 and m2');
+    expect(listAnnouncements()[0]).toContain('sudo snap refresh --hold lxd');
+    expect(listAnnouncements()[0]).toContain(`upgrade ${cluster.name}`);
+    expect(await watchUntil((probes) => probes === 4)).toBe(0);
+    expect(listAnnouncements()).toHaveLength(1);
+    expect(posted.filter((text) => text.includes('Incident'))).toEqual([]);
   } finally {
-    await rehearsal.close();
+    await simulator.close();
     rmSync(dir, { recursive: true, force: true });
   }
 });
 
-test('a store that hangs or refuses on a member is unknown, and no probe waits for it', async () => {
+test('reports the update as unknown if the snap store hangs or refuses, without delaying probes', async () => {
   const dir = mkdtempSync(join(tmpdir(), 'lockstep-store-'));
-  const rehearsal = await runSimulator({ scenario: 'newer-in-channel', dir, idleMs: 0 });
-  const [first, second] = rehearsal.world.state.members;
+  const simulator = await runSimulator({ scenario: 'newer-in-channel', dir, idleMs: 0 });
+  const [first, second] = simulator.world.state.members;
   first!.faults.store = 'hangs';
   second!.faults.store = 'refuses';
-  const cluster = requireCluster(rehearsal.config);
-  const parts = { clock: createClock(), timers: createTimers(), log: SILENT };
+  const cluster = requireCluster(simulator.config);
+  const parts = { clock: createClock(), timers: createTimers(), log: SILENT_LOG };
   const connect = () => createSshTransport(parts);
   const transport = connect();
   const ids = createIds();
@@ -127,17 +133,17 @@ test('a store that hangs or refuses on a member is unknown, and no probe waits f
   } finally {
     stopping.abort();
     await transport.close();
-    await rehearsal.close();
+    await simulator.close();
     rmSync(dir, { recursive: true, force: true });
   }
 });
 
-function recordingChat(said: string[]): ChatPort {
+function recordingChat(posted: string[]): ChatPort {
   return {
     platform: 'console',
     async post(_address, { message }) {
-      said.push(JSON.stringify(message));
-      return { kind: 'delivered', externalId: `c${said.length}` };
+      posted.push(JSON.stringify(message));
+      return { kind: 'delivered', externalId: `c${posted.length}` };
     },
     edit: async (_address, externalId) => ({ kind: 'delivered', externalId }),
   };

@@ -1,4 +1,7 @@
-/** Rehearsal clusters for the cluster contract: one after the other in one directory, each new, behind the same addresses and keys. */
+/**
+ * Creates simulated clusters for the cluster contract tests. Each cluster starts fresh, but they run one at a time in
+ * the same directory with the same addresses and keys.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,12 +10,12 @@ import type { Series } from '../../src/simulator/builds.ts';
 import { runSimulator } from '../../src/simulator/run.ts';
 import type { MakeCluster } from '../contract/cluster.ts';
 
-/** Called at the top of a test file; the directory goes with the file. */
-export function rehearsalOf(series: Series): MakeCluster {
+/** Call this at the top level of a test file. The directory is removed after the file's tests have run. */
+export function simulatedClusterFactory(series: Series): MakeCluster {
   const dir = mkdtempSync(join(tmpdir(), 'lockstep-rehearsal-'));
   afterAll(() => rmSync(dir, { recursive: true, force: true }));
   return async (scenario) => {
-    const rehearsal = await runSimulator({ scenario, series, dir, idleMs: 0, fresh: true });
-    return { config: rehearsal.config, dispose: () => rehearsal.close() };
+    const simulator = await runSimulator({ scenario, series, dir, idleMs: 0, fresh: true });
+    return { config: simulator.config, dispose: () => simulator.close() };
   };
 }

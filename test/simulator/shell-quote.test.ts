@@ -2,23 +2,26 @@ import { spawnSync } from 'node:child_process';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { shellJoin, shellQuote } from '../../src/simulator/host/shell-quote.ts';
-import { tries } from '../support/long.ts';
+import { propertyRuns } from '../support/long.ts';
 
 const word = fc.string({ unit: 'binary', maxLength: 60 }).filter((text) => !text.includes('\0') && text.isWellFormed());
 
-/** The arguments that a real shell sees, NUL-separated so that none can pretend to be two. */
+/**
+ * Returns the arguments that a real shell parses from the line. They are separated by NUL, so that one argument cannot
+ * appear as two.
+ */
 function argumentsSeenBySh(line: string): string[] {
   const { stdout } = spawnSync('sh', ['-c', `printf '%s\\0' ${line}`]);
   return stdout.toString('utf8').split('\0').slice(0, -1);
 }
 
 describe('shellQuote', () => {
-  test('gives a word that a real sh reads back byte for byte', { tags: 'sampled' }, () => {
+  test('produces an argument that a real sh reads back byte for byte', { tags: 'sampled' }, () => {
     fc.assert(
       fc.property(word, (text) => {
         expect(argumentsSeenBySh(shellQuote(text))).toEqual([text]);
       }),
-      { numRuns: tries(100) },
+      { numRuns: propertyRuns(100) },
     );
   });
 
@@ -31,32 +34,32 @@ describe('shellQuote', () => {
     expect(shellQuote(text)).toBe(quoted);
   });
 
-  test('refuses a NUL byte', () => {
+  test('rejects a NUL byte', () => {
     expect(() => shellQuote('a\0b')).toThrow('NUL');
   });
 });
 
 describe('shellJoin', () => {
-  test('gives a line whose words a real sh reads back one for one', { tags: 'sampled' }, () => {
+  test('produces a command line that a real sh splits into the original arguments', { tags: 'sampled' }, () => {
     fc.assert(
       fc.property(fc.array(word, { minLength: 1, maxLength: 6 }), (argv) => {
         expect(argumentsSeenBySh(shellJoin(argv))).toEqual(argv);
       }),
-      { numRuns: tries(100) },
+      { numRuns: propertyRuns(100) },
     );
   });
 
-  test('leaves harmless words as they are, and quotes the rest', () => {
+  test('leaves safe arguments unquoted and quotes the rest', () => {
     expect(shellJoin(['snap', 'refresh', 'lxd', '--revision=502', '', '~', 'a b', '*'])).toBe(
       "snap refresh lxd --revision=502 '' '~' 'a b' '*'",
     );
   });
 
-  test('quotes a first word that would be an assignment', () => {
+  test('quotes a first argument that would be parsed as an assignment', () => {
     expect(shellJoin(['A=1', 'true'])).toBe("'A=1' true");
   });
 
-  test('refuses a NUL byte', () => {
+  test('rejects a NUL byte', () => {
     expect(() => shellJoin(['true', '\0'])).toThrow('NUL');
   });
 });

@@ -1,4 +1,7 @@
-/** A simulated cluster without files and processes: memory for a disk, numbers for pids, a clock that a test moves. */
+/**
+ * An in-memory simulated cluster without real files or processes. PIDs are plain numbers, and the test advances the
+ * clock.
+ */
 import { getSeriesBuilds } from '../../src/simulator/builds.ts';
 import type { Series, SeriesBuilds } from '../../src/simulator/builds.ts';
 import { initializeWorld, createClusterState } from '../../src/simulator/model/create.ts';
@@ -17,7 +20,7 @@ const START_MS = Date.parse('2026-11-23T04:00:00Z');
 export interface Simulation extends ScenarioActions {
   readonly builds: SeriesBuilds;
   phases(): readonly string[];
-  /** `api_extensions` of every row. */
+  /** Returns `api_extensions` of every row in the nodes table. */
   counts(): readonly number[];
   hasPatch(name: string): boolean;
   file(name: string, path: string): string | null;
@@ -56,26 +59,28 @@ export function simulate(options: SimulationOptions = {}): Simulation {
     addressOf: (index) => `10.0.0.${String(index + 1)}:8443`,
   });
   const disks = new Map(state.members.map((member) => [member.name, createMemoryDisk(() => state.now)]));
-  const diskOf = (name: string): MemberDisk => disks.get(name) ?? createMemoryDisk(() => state.now);
+  const getDisk = (name: string): MemberDisk => disks.get(name) ?? createMemoryDisk(() => state.now);
   const world: World = {
     state,
     timing: { ...TIMING, ...options.timing },
     processes: fakeProcesses(),
-    disk: (member: SimulatedMember) => diskOf(member.name),
+    disk: (member: SimulatedMember) => getDisk(member.name),
   };
   initializeWorld(world);
-  const stage = createScenarioActions(world, builds);
+  const actions = createScenarioActions(world, builds);
   return {
-    ...stage,
+    ...actions,
     builds,
     phases: () => state.members.map((member) => member.daemon?.phase ?? member.unit.active),
     counts: () => listNodeRows(state.database).map((row) => row.extensions),
-    hasPatch: (name) => diskOf(name).read(PATCH_FILE) !== null,
-    file: (name, path) => diskOf(name).read(path),
+    hasPatch: (name) => getDisk(name).read(PATCH_FILE) !== null,
+    file: (name, path) => getDisk(name).read(path),
   };
 }
 
-/** The guarded statement that lowers every row, living for `lifetimeS`. */
+/**
+ * Builds the guarded SQL patch that lowers the API extension count in every row. The patch expires after `lifetimeS`.
+ */
 export function guardedPatch(simulation: Simulation, lifetimeS = 600): string {
   const { lower, higher } = simulation.builds;
   const deadline = Math.floor(simulation.world.state.now / 1000) + lifetimeS;

@@ -1,10 +1,10 @@
-/** `snap` of a rehearsal speaks as the real one does, whose words were taken down on a host with systemd and snapd. */
+/** Checks the output of the simulated `snap` against output recorded on a real host with systemd and snapd. */
 import { expect, test } from 'vitest';
 import { snap } from '../../src/simulator/tools/snap.ts';
 import { booted } from './histories.ts';
 import type { Simulation } from './simulation.ts';
 
-function say(simulation: Simulation, line: string): string {
+function runSnap(simulation: Simulation, line: string): string {
   const context = {
     world: simulation.world,
     member: simulation.member('m1'),
@@ -23,27 +23,27 @@ function say(simulation: Simulation, line: string): string {
   throw new Error(`snap ${line} hangs`);
 }
 
-test('a stop that has something to stop says that it waits', () => {
+test('snap stop prints a waiting message only if the service is running', () => {
   const simulation = booted();
   const waits =
     /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ INFO Waiting for "snap\.lxd\.daemon\.service" to stop\.\nStopped\.\n$/;
-  expect(say(simulation, 'stop lxd')).toMatch(waits);
-  expect(say(simulation, 'stop lxd')).toBe('Stopped.\n');
+  expect(runSnap(simulation, 'stop lxd')).toMatch(waits);
+  expect(runSnap(simulation, 'stop lxd')).toBe('Stopped.\n');
 });
 
-test('a revision that is on the disk is prepared, not downloaded', () => {
+test('a revision that is already on disk is prepared instead of downloaded', () => {
   const simulation = booted();
   const { revision } = simulation.builds.lower;
-  const id = say(simulation, `refresh --no-wait lxd --revision=${revision}`).trim();
-  expect(say(simulation, `change ${id}`)).toContain(
+  const id = runSnap(simulation, `refresh --no-wait lxd --revision=${revision}`).trim();
+  expect(runSnap(simulation, `change ${id}`)).toContain(
     `Prepare snap "/var/lib/snapd/snaps/lxd_${revision}.snap" (${revision})`,
   );
 });
 
-test('a long error is broken at 80 columns, under its first word', () => {
+test('a long error wraps at 80 columns with a hanging indent', () => {
   const simulation = booted();
   simulation.member('m1').faults.store = 'refuses';
-  const lines = say(simulation, 'refresh --list').trimEnd().split('\n');
+  const lines = runSnap(simulation, 'refresh --list').trimEnd().split('\n');
   expect(lines.length).toBeGreaterThan(1);
   expect(lines[0]).toMatch(/^error: cannot list updates: Post /);
   expect(lines.slice(1).every((line) => /^ {7}\S/.test(line))).toBe(true);

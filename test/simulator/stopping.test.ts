@@ -1,14 +1,17 @@
-/** Stopping, quorum and heartbeats of the simulated cluster, as real daemons, the snap's scripts and systemd have them. */
+/**
+ * Tests that stopping, quorum and heartbeats in the simulated cluster match real LXD daemons, the snap's scripts and
+ * systemd.
+ */
 import { describe, expect, test } from 'vitest';
 import { killDaemon, onDaemonProcessExit, onDaemonSignal } from '../../src/simulator/model/advance.ts';
 import { addChange, START_STEPS } from '../../src/simulator/model/snapd.ts';
 import { stopUnit } from '../../src/simulator/model/unit.ts';
 import { lxcfsPids } from '../../src/simulator/processes.ts';
-import { booted, downgraded, impactOf, STATE_FILE } from './histories.ts';
+import { booted, downgraded, listImpactEvents, STATE_FILE } from './histories.ts';
 import type { Simulation } from './simulation.ts';
 
 describe('stopping', () => {
-  test('SIGTERM ends a serving daemon cleanly: state shutdown, no restart, instances go on', () => {
+  test('SIGTERM stops an online daemon cleanly, without a restart, and instances keep running', () => {
     const simulation = booted();
     const member = simulation.member('m1');
     onDaemonSignal(simulation.world, 'm1', member.daemon?.pid ?? 0, 'TERM');
@@ -18,31 +21,31 @@ describe('stopping', () => {
     expect(simulation.file('m1', STATE_FILE)).toBe('shutdown\n');
     expect(member.unit.active).toBe('inactive');
     expect(member.instances.every((instance) => instance.pid !== null)).toBe(true);
-    expect(impactOf(simulation, 'm1')).not.toContain('lxcfs-died');
+    expect(listImpactEvents(simulation, 'm1')).not.toContain('lxcfs-died');
   });
 
-  test('a plain snap stop of a serving member ends its instances and LXCFS', () => {
+  test('a plain snap stop of an online member stops its instances and LXCFS', () => {
     const simulation = booted();
 
     simulation.snapStop(['m1']);
     simulation.pass(10);
 
-    expect(impactOf(simulation, 'm1')).toEqual(expect.arrayContaining(['instances-stopped', 'lxcfs-died']));
+    expect(listImpactEvents(simulation, 'm1')).toEqual(expect.arrayContaining(['instances-stopped', 'lxcfs-died']));
     expect(simulation.member('m1').socket.file).toBe(false);
   });
 
-  test('a plain snap stop inside a start attempt takes the host-shutdown path and ends LXCFS', () => {
+  test('a plain snap stop during a start attempt takes the host shutdown path and stops LXCFS', () => {
     const simulation = downgraded();
     while (simulation.member('m1').daemon?.phase !== 'starting') simulation.pass(0.05);
 
     simulation.snapStop(['m1']);
     simulation.pass(20);
 
-    expect(impactOf(simulation, 'm1')).toContain('lxcfs-died');
-    expect(impactOf(simulation, 'm1')).not.toContain('instances-stopped');
+    expect(listImpactEvents(simulation, 'm1')).toContain('lxcfs-died');
+    expect(listImpactEvents(simulation, 'm1')).not.toContain('instances-stopped');
   });
 
-  test('the word crashed, a stop and SIGKILL end a not-ready daemon and leave LXCFS alone', () => {
+  test('writing "crashed" to the state file before a stop and SIGKILL stops a starting daemon without affecting LXCFS', () => {
     const simulation = downgraded();
     const member = simulation.member('m1');
     while (member.daemon?.phase !== 'starting') simulation.pass(0.05);
@@ -54,10 +57,10 @@ describe('stopping', () => {
 
     expect(member.daemon).toBeNull();
     expect(['inactive', 'failed']).toContain(member.unit.active);
-    expect(impactOf(simulation, 'm1')).not.toContain('lxcfs-died');
+    expect(listImpactEvents(simulation, 'm1')).not.toContain('lxcfs-died');
   });
 
-  test('a daemon that stands still neither ends nor turns ready until it goes on', () => {
+  test('a daemon suspended by SIGSTOP neither exits nor becomes ready until SIGCONT', () => {
     const simulation = downgraded();
     const member = simulation.member('m1');
     while (member.daemon?.phase !== 'starting') simulation.pass(0.05);
@@ -71,7 +74,7 @@ describe('stopping', () => {
     expect(member.daemon?.pid).not.toBe(pid);
   });
 
-  test('SIGKILL on a crash-looping member is one more restart', () => {
+  test('SIGKILL on a crash-looping daemon causes one more restart', () => {
     const simulation = downgraded();
     const member = simulation.member('m1');
     while (member.daemon === null) simulation.pass(0.05);
@@ -83,7 +86,7 @@ describe('stopping', () => {
     expect(member.unit.restarts).toBe(restarts + 1);
   });
 
-  test('a reload keeps instances and brings the daemon back', () => {
+  test('a reload keeps instances running and brings the daemon back online', () => {
     const simulation = booted();
     const before = simulation.member('m1').instances.map((instance) => instance.pid);
     addChange(simulation.world, simulation.member('m1'), { kind: 'reload', summary: '', steps: [{ kind: 'reload' }] });
@@ -98,7 +101,7 @@ describe('stopping', () => {
 describe('LXCFS', () => {
   const lxcfs = (simulation: Simulation) => lxcfsPids(simulation.member('m1'));
 
-  test('is a new one at each start from LXD 5.21 on; the old one goes on for its containers, those without any end', () => {
+  test('gets a new process at each start on LXD 5.21, and an old process exits unless containers use it', () => {
     const simulation = booted();
     const [first] = lxcfs(simulation);
     simulation.restart(['m1']);
@@ -112,10 +115,10 @@ describe('LXCFS', () => {
     expect(lxcfs(simulation)).toHaveLength(2);
     expect(lxcfs(simulation)).not.toContain(second);
     expect(lxcfs(simulation)).toContain(first);
-    expect(impactOf(simulation, 'm1')).not.toContain('lxcfs-died');
+    expect(listImpactEvents(simulation, 'm1')).not.toContain('lxcfs-died');
   });
 
-  test('stays the same with LXD 5.0', () => {
+  test('keeps the same process on LXD 5.0', () => {
     const simulation = booted({ series: '5.0' });
     const before = lxcfs(simulation);
     simulation.restart(['m1']);
@@ -125,7 +128,7 @@ describe('LXCFS', () => {
 });
 
 describe('quorum and heartbeats', () => {
-  test('heartbeats advance while a leader exists, and stop with it', () => {
+  test('heartbeats advance only while there is a leader', () => {
     const simulation = booted();
     const beats = (): readonly number[] =>
       (simulation.world.state.database['nodes']?.rows ?? []).map((row) => Date.parse(String(row['heartbeat'])));
@@ -140,7 +143,7 @@ describe('quorum and heartbeats', () => {
     expect(simulation.phases()[0]).toBe('serving');
   });
 
-  test('a dump of the last to go, without a leader, is cut to nothing', () => {
+  test('the last member to stop writes an empty database dump because there is no leader', () => {
     const simulation = booted();
     simulation.snapStop(['m2', 'm3']);
     simulation.pass(20);
@@ -152,7 +155,7 @@ describe('quorum and heartbeats', () => {
     expect(simulation.file('m2', 'var/snap/lxd/common/lxd/database/global/db.bin')).toContain('"nodes"');
   });
 
-  test('a change that is started after another ends in serving members', () => {
+  test('a snap start after a snap stop brings the member and its instances back', () => {
     const simulation = booted();
     simulation.snapStop(['m1']);
     simulation.pass(10);
@@ -164,7 +167,7 @@ describe('quorum and heartbeats', () => {
     expect(simulation.member('m1').instances.every((instance) => instance.pid !== null)).toBe(true);
   });
 
-  test('the same seed gives the same history', () => {
+  test('the same seed produces the same state', () => {
     const one = downgraded({ seed: 11 });
     const two = downgraded({ seed: 11 });
 

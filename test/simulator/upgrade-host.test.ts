@@ -1,4 +1,7 @@
-/** The steps of an upgrade as texts on rehearsal members: under the real `sh`, with files where a script finds them. */
+/**
+ * Runs the upgrade scripts on simulated members, under the real `sh` and with files at the paths that the scripts
+ * expect.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,7 +12,7 @@ import { createSshTransport } from '../../src/adapters/ssh/transport.ts';
 import { createClock } from '../../src/adapters/system/clock.ts';
 import { createTimers } from '../../src/adapters/system/timers.ts';
 import { requireCluster } from '../contract/cluster.ts';
-import { SILENT } from '../support/silent-log.ts';
+import { SILENT_LOG } from '../support/silent-log.ts';
 import { STORE_ACCESS } from '../../src/lxd/shell/store.ts';
 
 const OLD = '38767';
@@ -17,32 +20,32 @@ const NEXT = '39480';
 const DIR = 'd="$LOCKSTEP_ROOT/var/lib/lockstep/upgrade"; mkdir -p "$d"';
 
 const dir = mkdtempSync(join(tmpdir(), 'lockstep-upgrade-'));
-const transport = createSshTransport({ clock: createClock(), timers: createTimers(), log: SILENT });
-let rehearsal: Simulator;
+const transport = createSshTransport({ clock: createClock(), timers: createTimers(), log: SILENT_LOG });
+let simulator: Simulator;
 
 beforeAll(async () => {
-  rehearsal = await runSimulator({ scenario: 'upgrade-due', dir, idleMs: 0 });
+  simulator = await runSimulator({ scenario: 'upgrade-due', dir, idleMs: 0 });
 });
 
 afterAll(async () => {
   await transport.close();
-  await rehearsal.close();
+  await simulator.close();
   rmSync(dir, { recursive: true, force: true });
 });
 
-async function run(name: string, text: string): Promise<string> {
-  const cluster = requireCluster(rehearsal.config);
+async function run(name: string, script: string): Promise<string> {
+  const cluster = requireCluster(simulator.config);
   const member = cluster.members.find((one) => one.name === name)!;
   const outcome = await transport.exec(
     { cluster: cluster.name, member, ssh: { ...cluster.ssh, sudo: true } },
-    { text, timeoutMs: 60_000 },
+    { text: script, timeoutMs: 60_000 },
   );
   return 'stdout' in outcome
     ? Buffer.from(outcome.stdout).toString() + Buffer.from(outcome.stderr).toString()
     : JSON.stringify(outcome);
 }
 
-test('what Lockstep sends lays a revision ready: the same file everywhere, read and measured', {
+test('the staging script downloads the same file on each member and reports its version, checksum and size', {
   tags: 'long',
 }, async () => {
   const [first, second] = await Promise.all(
@@ -55,7 +58,7 @@ test('what Lockstep sends lays a revision ready: the same file everywhere, read 
   expect(staged).toMatch(/base=core24\nhas-base=yes\nsnapd-wanted=2\.39\nsnapd=2\.63\n/);
 });
 
-test('it is installed from there, and the file of before can be kept', { tags: 'long' }, async () => {
+test('the staged revision can be installed, and the previous snap file can be kept', { tags: 'long' }, async () => {
   const install = `${DIR}
 ln "$LOCKSTEP_ROOT/var/lib/snapd/snaps/lxd_${OLD}.snap" "$d/" && echo linked
 snap ack "$d/lxd_${NEXT}.assert" && snap install --no-wait "$d/lxd_${NEXT}.snap"
@@ -64,19 +67,19 @@ cmp "$d/read/sbin/lxd" "$LOCKSTEP_ROOT/snap/lxd/current/sbin/lxd" && echo same`;
   expect(await run('m1', install)).toBe('linked\n1\nsame\n');
 });
 
-test('snap info names the newest of another track, too', async () => {
+test('snap info also lists the latest revision of another track', async () => {
   expect(await run('m3', 'snap info lxd')).toMatch(
     /^ {2}5\.21\/stable: 5\.21\.5-.*\n {2}6\/stable: 6\.7-\S+ \S+ \(41012\) /m,
   );
 });
 
-test('a timer of the host opens a closed store, whoever is gone', { tags: 'long' }, async () => {
-  const text = `R=$LOCKSTEP_ROOT old_store=ours
+test('a systemd timer on the member unblocks snap store access without Lockstep', { tags: 'long' }, async () => {
+  const script = `R=$LOCKSTEP_ROOT old_store=ours
 ${STORE_ACCESS.replace('+ 1800', '+ 2')}close_store; snap get system store.access
 while [ -e "$units/$timer" ]; do sleep 0.1; done; snap get system store.access; systemctl is-active lockstep-store.timer`;
-  expect(await run('m3', text)).toMatch(/^offline\n(?!offline)[^]*inactive\n/);
+  expect(await run('m3', script)).toMatch(/^offline\n(?!offline)[^]*inactive\n/);
 });
 
-test('a text that names a place of snapd or of Lockstep without its variable is refused', async () => {
+test('refuses a script with a Lockstep path that is not prefixed by LOCKSTEP_ROOT', async () => {
   expect(await run('m3', 'ls /var/lib/lockstep/upgrade')).toContain('does not hang on LOCKSTEP_ROOT');
 });

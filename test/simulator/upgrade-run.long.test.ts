@@ -1,4 +1,7 @@
-/** A whole upgrade on rehearsal members: staged, planned, approved by a second person, carried out, verified and tidied up. */
+/**
+ * Tests a complete upgrade on simulated members: staging, planning, approval by a second user, execution, verification
+ * and cleanup.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,29 +14,29 @@ import { parseStepResult } from '../../src/lxd/step-result.ts';
 import { runSimulator } from '../../src/simulator/run.ts';
 import type { Simulator } from '../../src/simulator/run.ts';
 import { repairCluster, requireCluster } from '../contract/cluster.ts';
-import { SILENT } from '../support/silent-log.ts';
+import { SILENT_LOG } from '../support/silent-log.ts';
 
 const NEXT = '39480';
 const dir = mkdtempSync(join(tmpdir(), 'lockstep-upgrade-run-'));
-const transport = createSshTransport({ clock: createClock(), timers: createTimers(), log: SILENT });
-let rehearsal: Simulator;
+const transport = createSshTransport({ clock: createClock(), timers: createTimers(), log: SILENT_LOG });
+let simulator: Simulator;
 
 beforeAll(async () => {
-  rehearsal = await runSimulator({ scenario: 'upgrade-due', dir, idleMs: 0 });
+  simulator = await runSimulator({ scenario: 'upgrade-due', dir, idleMs: 0 });
 });
 
 afterAll(async () => {
   await transport.close();
-  await rehearsal.close();
+  await simulator.close();
   rmSync(dir, { recursive: true, force: true });
 });
 
-async function onEach(text: string): Promise<readonly string[]> {
-  const cluster = requireCluster(rehearsal.config);
+async function runOnAllMembers(script: string): Promise<readonly string[]> {
+  const cluster = requireCluster(simulator.config);
   return Promise.all(
     cluster.members.map(async (member) => {
       const target = { cluster: cluster.name, member, ssh: { ...cluster.ssh, sudo: true } };
-      const outcome = await transport.exec(target, { text, timeoutMs: 120_000 });
+      const outcome = await transport.exec(target, { text: script, timeoutMs: 120_000 });
       if (outcome.kind !== 'exited') return outcome.kind;
       const result = parseStepResult(STAGE_KIND, outcome.stdout, outcome.code);
       return result.kind === 'said' ? result.status : Buffer.from(outcome.stdout).toString();
@@ -41,12 +44,12 @@ async function onEach(text: string): Promise<readonly string[]> {
   );
 }
 
-test('all members get the new LXD, keep their cohort and find the store open', async () => {
+test('upgrades all members, unblocks snap store access and removes the staged files', async () => {
   expect(
-    await onEach(`mkdir -p "$LOCKSTEP_ROOT/snap/core24/current"
+    await runOnAllMembers(`mkdir -p "$LOCKSTEP_ROOT/snap/core24/current"
 ${buildStageScript({ revision: NEXT })}`),
   ).toEqual(['done', 'done', 'done']);
-  const done = await repairCluster(rehearsal.config, {
+  const done = await repairCluster(simulator.config, {
     scenario: 'upgrade-due',
     line: '--strategy upgrade',
     strategy: 'upgrade',
@@ -55,5 +58,5 @@ ${buildStageScript({ revision: NEXT })}`),
   const state = `snap list lxd | tail -n 1 | tr -s ' '
 snap get system store.access 2>&1 | cut -c 1-5
 ls "$LOCKSTEP_ROOT/var/lib/lockstep"`;
-  for (const said of await onEach(state)) expect(said).toMatch(/ 39480 \S+ \S+ .*\nerror\n$/);
+  for (const output of await runOnAllMembers(state)) expect(output).toMatch(/ 39480 \S+ \S+ .*\nerror\n$/);
 }, 300_000);

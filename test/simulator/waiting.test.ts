@@ -1,10 +1,13 @@
-/** Members that wait: ahead before the fix, in both directions with it, as real daemons did in the lab. */
+/**
+ * Tests members that wait for a version match, as observed on real daemons in the lab. Without the upstream fix only
+ * newer members wait. With it, older members wait too.
+ */
 import { describe, expect, test } from 'vitest';
 import { onDaemonSignal } from '../../src/simulator/model/advance.ts';
-import { ALL, booted, impactOf, LOG_FILE, STATE_FILE } from './histories.ts';
+import { ALL, booted, listImpactEvents, LOG_FILE, STATE_FILE } from './histories.ts';
 import type { Simulation } from './simulation.ts';
 
-describe('members ahead', () => {
+describe('a member that was upgraded first', () => {
   function upgraded(): Simulation {
     const simulation = booted({ from: 'lower' });
     simulation.refresh(['m1'], simulation.builds.higher.revision);
@@ -12,7 +15,7 @@ describe('members ahead', () => {
     return simulation;
   }
 
-  test('one ahead commits its own row and waits, without a restart', () => {
+  test('updates its own row and waits without restarting', () => {
     const simulation = upgraded();
 
     simulation.pass(180);
@@ -23,7 +26,7 @@ describe('members ahead', () => {
     expect(simulation.file('m1', LOG_FILE)).toContain('Wait for other cluster nodes to upgrade their versions');
   });
 
-  test('a patch on a waiting member before the fix is a no-op: it writes its own row again', () => {
+  test('is unaffected by a patch without the upstream fix, because it rewrites its own row', () => {
     const simulation = upgraded();
     simulation.writePatch('m1', 'UPDATE nodes SET api_extensions=387;\n');
 
@@ -34,7 +37,7 @@ describe('members ahead', () => {
     expect(simulation.phases()[0]).toBe('waiting');
   });
 
-  test('the one that went ahead comes back without any patch', () => {
+  test('comes back online after a downgrade without a patch', () => {
     const simulation = upgraded();
 
     simulation.refresh(['m1'], simulation.builds.lower.revision);
@@ -44,7 +47,7 @@ describe('members ahead', () => {
     expect(simulation.counts()).toEqual([387, 387, 387]);
   });
 
-  test('it comes up within seconds once the last of the others is there too', () => {
+  test('comes online within seconds after the last member is upgraded', () => {
     const simulation = upgraded();
 
     simulation.refresh(['m2', 'm3'], simulation.builds.higher.revision);
@@ -53,7 +56,7 @@ describe('members ahead', () => {
     expect(simulation.phases()).toEqual(['serving', 'serving', 'serving']);
   });
 
-  test('a waiting daemon keeps SIGTERM until it is aligned, and then shuts down', () => {
+  test('defers SIGTERM until the versions match, and then shuts down', () => {
     const simulation = upgraded();
     const pid = simulation.member('m1').daemon?.pid ?? 0;
 
@@ -67,7 +70,7 @@ describe('members ahead', () => {
     expect(simulation.file('m1', STATE_FILE)).toBe('shutdown\n');
   });
 
-  test('a start or a refresh hangs for as long as the daemon waits', () => {
+  test('keeps its snap refresh open for as long as the daemon waits', () => {
     const simulation = booted({ from: 'lower' });
     simulation.refresh(['m1'], simulation.builds.higher.revision);
 
@@ -80,8 +83,8 @@ describe('members ahead', () => {
   });
 });
 
-describe('with the fix', () => {
-  test('a downgraded minority waits instead of crashing, and its row is written', () => {
+describe('with the upstream fix', () => {
+  test('a downgraded minority updates its row and waits instead of crashing', () => {
     const simulation = booted({ pair: 'fixed' });
 
     simulation.refresh(['m3'], simulation.builds.lower.revision);
@@ -93,7 +96,7 @@ describe('with the fix', () => {
     expect(simulation.file('m3', LOG_FILE)).toContain('Wait for other cluster members to align their versions');
   });
 
-  test('once all are downgraded they align by themselves, without a patch', () => {
+  test('the cluster recovers without a patch once all members are downgraded', () => {
     const simulation = booted({ pair: 'fixed' });
 
     simulation.refresh(ALL, simulation.builds.lower.revision);
@@ -103,7 +106,7 @@ describe('with the fix', () => {
     expect(simulation.counts()).toEqual([433, 433, 433]);
   });
 
-  test('a waiting daemon takes SIGTERM at once and touches no instance', () => {
+  test('a waiting daemon exits immediately on a shutdown signal without affecting instances', () => {
     const simulation = booted({ pair: 'fixed' });
     simulation.refresh(['m3'], simulation.builds.lower.revision);
     simulation.pass(30);
@@ -112,6 +115,6 @@ describe('with the fix', () => {
     simulation.pass(2);
 
     expect(simulation.member('m3').daemon).toBeNull();
-    expect(impactOf(simulation, 'm3')).not.toContain('instances-stopped');
+    expect(listImpactEvents(simulation, 'm3')).not.toContain('instances-stopped');
   });
 });

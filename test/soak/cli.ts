@@ -1,126 +1,138 @@
 /**
- * `npm run soak`: the service for simulated weeks, in rounds. In each the cluster falls out of step, the watch sees it, two people recover
- * it, quiet days pass in which connections drop, and the service is started again. Owns the order, and what is judged at the end: nothing
- * by the time that it took. Exits 1 when anything failed.
+ * `npm run soak` runs the service for simulated weeks. In each round the cluster develops version skew, monitoring
+ * opens an incident, two users recover the cluster, quiet days pass with dropped connections, and the service restarts.
+ * No check depends on elapsed time. Exits 1 if a round or a final check fails.
  */
 import { parseArgs } from 'node:util';
 import { closeAll, type Cleanup } from '../e2e/support/chat-world.ts';
 import { ensureBuilt } from '../support/build.ts';
 import { run } from '../e2e/cli.ts';
-import { drawFrom, type Draw } from '../matrix/cases.ts';
+import { createRandom, type RandomInt } from '../matrix/cases.ts';
 import { SITUATIONS } from '../matrix/situations.ts';
-import { type Failure, printVerdict } from '../support/failure-report.ts';
+import { type Failure, printTestSummary } from '../support/failure-report.ts';
 import { readTimelineTail } from '../support/timeline-tail.ts';
-import { archivedEntries, entriesNow } from './entries.ts';
-import type { Size } from './service.ts';
-import { installLeapingTime } from './time.ts';
+import { readArchivedEntries, readTimelineEntries } from './entries.ts';
+import type { ResourceUsage } from './service.ts';
+import { installJumpingClock } from './time.ts';
 import { growthPerDay } from './trend.ts';
-import { DROPPED, openWorld, type SoakWorld } from './world.ts';
+import { DROP_TARGETS, openWorld, type SoakWorld } from './world.ts';
 
 const USAGE = 'npm run soak -- [--minutes M] [--seed S]';
 const DAY_MS = 86_400_000;
-/** Looks in the quiet part of a round: two a day. */
-const QUIET_LOOKS = 14;
-/** Two confirm a trouble. On a busy machine others fall into the change of the cluster, or into a leap. */
-const MOST_LOOKS = 12;
-const MOST_RETRIES = 5;
-/** The first rounds load what is loaded once. */
-const WARM_UP = 2;
-/** A trend needs a few samples, however slow the machine is. */
-const LEAST_ROUNDS = WARM_UP + 3;
-/** A round is about ten days, and each has a restart, so that one thing left behind by it is a tenth a day. */
-const MOST_DESCRIPTORS: Growth = { perDay: 0.05, noise: 8 };
-const MOST_MB: Growth = { perDay: 0.02, noise: 2 };
+/** Number of probes in the quiet part of a round, at two per day. */
+const QUIET_PROBES = 14;
+/**
+ * Two probes confirm a problem. On a busy machine, more are needed because some coincide with the scenario change or a
+ * time jump.
+ */
+const MAX_PROBES = 12;
+const MAX_RETRIES = 5;
+/** The first rounds are excluded from growth trends, because they include one-time initialization. */
+const WARM_UP_ROUNDS = 2;
+/** A trend needs at least three samples, however slow the machine is. */
+const MIN_ROUNDS = WARM_UP_ROUNDS + 3;
+/** A round lasts about ten days and includes a restart, so one descriptor leaked per restart is 0.1 per day. */
+const MAX_DESCRIPTOR_GROWTH: Growth = { perDay: 0.05, noise: 8 };
+const MAX_MEMORY_GROWTH: Growth = { perDay: 0.02, noise: 2 };
 
 interface Growth {
   readonly perDay: number;
-  /** So much in all is no trend: kept connections come and go, and a short soak has few samples. */
+  /**
+   * Total growth up to this amount is ignored, because persistent connections come and go and a short soak has few
+   * samples.
+   */
   readonly noise: number;
 }
 
-/** Those that begin with a cluster out of step, and need no run before them. */
-const TROUBLES = SITUATIONS.filter(({ strategy }) => !['rollback', 'planned-downgrade', 'upgrade'].includes(strategy));
+/** The situations that start with version skew and need no earlier run. */
+const SKEW_SITUATIONS = SITUATIONS.filter(
+  ({ strategy }) => !['rollback', 'planned-downgrade', 'upgrade'].includes(strategy),
+);
 
-interface Told {
+interface SoakStats {
   recoveries: number;
   restarts: number;
   drops: number;
   readonly incidents: Set<string>;
   readonly notes: string[];
-  /** Hashes by sequence, as they were read beside the service. */
+  /** Timeline entry hashes by sequence number, as read from the database while the service was running. */
   readonly entries: Map<number, string>;
-  readonly sizes: (Size & { readonly day: number })[];
+  readonly sizes: (ResourceUsage & { readonly day: number })[];
 }
 
-const time = installLeapingTime();
+const time = installJumpingClock();
 const days = (): number => time.aheadMs() / DAY_MS;
 
-async function playRound(world: SoakWorld, told: Told, draw: Draw): Promise<string> {
-  const trouble = TROUBLES[draw(TROUBLES.length)] ?? TROUBLES[0];
-  if (trouble === undefined) throw new Error('there is no trouble to play');
-  await world.become(trouble.scenario, draw(1_000_000));
-  for (let looks = 0; (await world.see()).incident === null && looks < MOST_LOOKS; looks += 1) await look(world, told);
+async function runRound(world: SoakWorld, stats: SoakStats, randomInt: RandomInt): Promise<string> {
+  const situation = SKEW_SITUATIONS[randomInt(SKEW_SITUATIONS.length)] ?? SKEW_SITUATIONS[0];
+  if (situation === undefined) throw new Error('no situation is available');
+  await world.become(situation.scenario, randomInt(1_000_000));
+  for (let probes = 0; (await world.see()).incident === null && probes < MAX_PROBES; probes += 1)
+    await probe(world, stats);
   const { incident, watch } = await world.see();
-  if (incident === null) throw new Error(`${trouble.scenario}: the watch opened no incident: ${JSON.stringify(watch)}`);
-  told.incidents.add(incident);
-  await recover(world, told, trouble.line, draw);
-  const note = `soak note ${told.notes.length + 1}`;
+  if (incident === null)
+    throw new Error(`${situation.scenario}: monitoring opened no incident: ${JSON.stringify(watch)}`);
+  stats.incidents.add(incident);
+  await recover(world, stats, situation.line, randomInt);
+  const note = `soak note ${stats.notes.length + 1}`;
   await world.type(`incident note ${incident} "${note}"`);
-  told.notes.push(note);
+  stats.notes.push(note);
   await world.type(`incident resolve ${incident} "in step again"`);
-  await world.until('the incident is resolved', (sight) => sight.incident === null);
-  for (let looks = 0; looks < QUIET_LOOKS; looks += 1) {
-    const what = DROPPED[draw(DROPPED.length * 3)];
+  await world.until('the incident is resolved', (state) => state.incident === null);
+  for (let probes = 0; probes < QUIET_PROBES; probes += 1) {
+    const what = DROP_TARGETS[randomInt(DROP_TARGETS.length * 3)];
     if (what !== undefined) {
       await world.drop(what);
-      told.drops += 1;
+      stats.drops += 1;
     }
-    await look(world, told);
+    await probe(world, stats);
   }
-  await restart(world, told);
-  await look(world, told);
-  told.sizes.push({ ...(await world.measure()), day: days() });
-  return trouble.name;
+  await restart(world, stats);
+  await probe(world, stats);
+  stats.sizes.push({ ...(await world.measure()), day: days() });
+  return situation.name;
 }
 
-async function recover(world: SoakWorld, told: Told, line: string, draw: Draw): Promise<void> {
+async function recover(world: SoakWorld, stats: SoakStats, line: string, randomInt: RandomInt): Promise<void> {
   const before = (await world.see()).run?.id;
   await world.type(`recover rehearsal ${line}`);
   await world.until(`there is a plan for ${line}`, ({ run: found }) => found?.id !== before);
-  await world.approve(draw(2) === 0 ? 'slack' : 'discord');
-  if (draw(2) === 0) {
+  await world.approve(randomInt(2) === 0 ? 'slack' : 'discord');
+  if (randomInt(2) === 0) {
     await world.until(
-      'it runs',
+      'the run has started',
       ({ run: found }) => found?.state !== 'awaiting-approval' && found?.state !== 'approved',
     );
-    await restart(world, told);
+    await restart(world, stats);
   }
   for (let retries = 0; ; retries += 1) {
-    const { run: found } = await world.until('the run is at rest', (sight) =>
-      ['paused', 'succeeded', 'failed', 'aborted', 'accepted', 'expired', 'rejected'].includes(sight.run?.state ?? ''),
+    const { run: found } = await world.until('the run has paused or ended', (state) =>
+      ['paused', 'succeeded', 'failed', 'aborted', 'accepted', 'expired', 'rejected'].includes(state.run?.state ?? ''),
     );
     if (found?.state === 'succeeded') break;
-    if (found?.state !== 'paused' || retries === MOST_RETRIES) throw new Error(`${line}: ${JSON.stringify(found)}`);
+    if (found?.state !== 'paused' || retries === MAX_RETRIES) throw new Error(`${line}: ${JSON.stringify(found)}`);
     await world.type(`resume ${found.id} retry`);
-    await world.until('it goes on', (sight) => sight.run?.state !== 'paused', 10_000).catch(() => undefined);
+    await world.until('the run has resumed', (state) => state.run?.state !== 'paused', 10_000).catch(() => undefined);
   }
-  told.recoveries += 1;
+  stats.recoveries += 1;
 }
 
-async function restart(world: SoakWorld, told: Told): Promise<void> {
+async function restart(world: SoakWorld, stats: SoakStats): Promise<void> {
   await world.stop();
   await world.start();
-  told.restarts += 1;
+  stats.restarts += 1;
 }
 
-/** What is archived is older than a leap is long, so no entry goes unseen. */
-async function look(world: SoakWorld, told: Told): Promise<void> {
+/**
+ * Probes and records the timeline. Entries are archived only when they are older than one time jump, so none is missed.
+ */
+async function probe(world: SoakWorld, stats: SoakStats): Promise<void> {
   await world.look();
-  remember(world, told);
+  recordEntries(world, stats);
 }
 
-function remember({ dataDir }: SoakWorld, { entries }: Told): void {
-  for (const { sequence, hash } of entriesNow(dataDir)) entries.set(sequence, hash);
+function recordEntries({ dataDir }: SoakWorld, { entries }: SoakStats): void {
+  for (const { sequence, hash } of readTimelineEntries(dataDir)) entries.set(sequence, hash);
 }
 
 interface Check {
@@ -129,44 +141,54 @@ interface Check {
   readonly isMet: boolean;
 }
 
-async function judge(world: SoakWorld, told: Told): Promise<readonly Check[]> {
+async function runFinalChecks(world: SoakWorld, stats: SoakStats): Promise<readonly Check[]> {
   const { errors } = await world.see();
   const violations = world.violations();
-  remember(world, told);
+  recordEntries(world, stats);
   await world.stop();
-  const archived = await archivedEntries(world.dataDir);
-  const all = [...archived.entries, ...entriesNow(world.dataDir)];
+  const archived = await readArchivedEntries(world.dataDir);
+  const all = [...archived.entries, ...readTimelineEntries(world.dataDir)];
   const hashes = new Map(all.map(({ sequence, hash }) => [sequence, hash]));
-  const lost = [...told.entries].filter(([sequence, hash]) => hashes.get(sequence) !== hash);
+  const lost = [...stats.entries].filter(([sequence, hash]) => hashes.get(sequence) !== hash);
   const text = JSON.stringify(all);
-  const lostNotes = told.notes.filter((note) => !text.includes(`${note}"`));
+  const lostNotes = stats.notes.filter((note) => !text.includes(`${note}"`));
   const verified = await run(['audit', 'verify', '--data', world.dataDir]);
   return [
-    grown('memory', ' MB', told, ({ memoryMb }) => memoryMb, MOST_MB),
-    grown('descriptors', '', told, ({ descriptors }) => descriptors, MOST_DESCRIPTORS),
+    checkGrowth('memory', ' MB', stats, ({ memoryMb }) => memoryMb, MAX_MEMORY_GROWTH),
+    checkGrowth('descriptors', '', stats, ({ descriptors }) => descriptors, MAX_DESCRIPTOR_GROWTH),
     {
       name: 'entries',
-      words: `${told.entries.size} written, ${told.entries.size - lost.length} found again, ${archived.entries.length} of them in ${archived.files} archives`,
-      isMet: lost.length === 0 && told.entries.size > 0,
+      words: `${stats.entries.size} written, ${stats.entries.size - lost.length} retained, ${archived.entries.length} of them in ${archived.files} archives`,
+      isMet: lost.length === 0 && stats.entries.size > 0,
     },
     {
       name: 'notes',
-      words: `${told.notes.length} typed, ${told.notes.length - lostNotes.length} found again`,
+      words: `${stats.notes.length} typed, ${stats.notes.length - lostNotes.length} retained`,
       isMet: lostNotes.length === 0,
     },
     { name: 'audit verify', words: `${verified.stdout}${verified.stderr}`.trim(), isMet: verified.code === 0 },
     { name: 'errors in the log', words: errors.join('\n') || 'none', isMet: errors.length === 0 },
-    { name: 'rules of the chats', words: violations.slice(0, 10).join('\n') || 'kept', isMet: violations.length === 0 },
+    {
+      name: 'chat platform API rules',
+      words: violations.slice(0, 10).join('\n') || 'no violations',
+      isMet: violations.length === 0,
+    },
   ];
 }
 
-function grown(name: string, unit: string, { sizes }: Told, of: (size: Size) => number, limit: Growth): Check {
-  const judged = sizes.slice(WARM_UP);
-  const perDay = growthPerDay(judged.map((size) => ({ day: size.day, value: of(size) })));
-  const most = Math.max(limit.perDay, limit.noise / ((judged.at(-1)?.day ?? 0) - (judged[0]?.day ?? 0)));
-  const [first, last] = [judged[0], judged.at(-1)].map((size) => (size === undefined ? '?' : of(size).toFixed(1)));
-  const words = `${first}${unit} at the start, ${last}${unit} at the end; grew by ${perDay.toFixed(3)}${unit} a simulated day (at most ${most.toFixed(3)})`;
-  return { name, words, isMet: judged.length > 1 && perDay <= most };
+function checkGrowth(
+  name: string,
+  unit: string,
+  { sizes }: SoakStats,
+  of: (size: ResourceUsage) => number,
+  limit: Growth,
+): Check {
+  const samples = sizes.slice(WARM_UP_ROUNDS);
+  const perDay = growthPerDay(samples.map((size) => ({ day: size.day, value: of(size) })));
+  const maxPerDay = Math.max(limit.perDay, limit.noise / ((samples.at(-1)?.day ?? 0) - (samples[0]?.day ?? 0)));
+  const [first, last] = [samples[0], samples.at(-1)].map((size) => (size === undefined ? '?' : of(size).toFixed(1)));
+  const detail = `${first}${unit} at the start, ${last}${unit} at the end; grew by ${perDay.toFixed(3)}${unit} per simulated day (at most ${maxPerDay.toFixed(3)})`;
+  return { name, words: detail, isMet: samples.length > 1 && perDay <= maxPerDay };
 }
 
 async function soak(minutes: number, seed: number): Promise<boolean> {
@@ -176,38 +198,40 @@ async function soak(minutes: number, seed: number): Promise<boolean> {
   const failures: Failure[] = [];
   let passed = 0;
   let world: SoakWorld | null = null;
-  const tell = (isMet: boolean, words: string): void => {
-    console.log(`${isMet ? 'ok ' : 'BAD'} ${words}`);
+  const report = (isMet: boolean, detail: string): void => {
+    console.log(`${isMet ? 'ok ' : 'BAD'} ${detail}`);
     if (isMet) passed += 1;
     else
       failures.push({
         name: 'soak',
-        message: words,
+        message: detail,
         where: null,
         timeline: readTimelineTail(...(world === null ? [] : [world.dataDir])),
       });
   };
   try {
     world = await openWorld(cleanup, time);
-    await live(world, minutes, drawFrom(seed), tell);
+    await runRounds(world, minutes, createRandom(seed), report);
   } catch (error) {
     const text = error instanceof Error ? error.stack : String(error);
-    tell(false, `day ${days().toFixed(0)}: ${text}\nlast message in Slack: ${world?.lastWords() ?? 'none'}`);
+    report(false, `day ${days().toFixed(0)}: ${text}\nlast message in Slack: ${world?.lastWords() ?? 'none'}`);
   } finally {
     await closeAll(cleanup);
   }
-  console.log(`soak: again: npm run soak -- --minutes ${minutes} --seed ${seed}`);
-  return printVerdict('soak', passed, failures);
+  console.log(`soak: to repeat: npm run soak -- --minutes ${minutes} --seed ${seed}`);
+  return printTestSummary('soak', passed, failures);
 }
 
-/** A round that fails ends it: the next would begin from nobody knows what. */
-async function live(
+/**
+ * Runs rounds until the time is up. A failed round ends the soak, because the next would start from an unknown state.
+ */
+async function runRounds(
   world: SoakWorld,
   minutes: number,
-  draw: Draw,
-  tell: (isMet: boolean, words: string) => void,
+  randomInt: RandomInt,
+  report: (isMet: boolean, detail: string) => void,
 ): Promise<void> {
-  const told: Told = {
+  const stats: SoakStats = {
     recoveries: 0,
     restarts: 0,
     drops: 0,
@@ -218,21 +242,24 @@ async function live(
   };
   const until = time.realMs() + minutes * 60_000;
   await world.start();
-  while (time.realMs() < until || told.sizes.length < LEAST_ROUNDS) {
-    const name = await playRound(world, told, draw);
-    const size = told.sizes.at(-1);
-    tell(true, `day ${days().toFixed(0)}: ${name}; ${size?.memoryMb.toFixed(1)} MB, ${size?.descriptors} descriptors`);
+  while (time.realMs() < until || stats.sizes.length < MIN_ROUNDS) {
+    const name = await runRound(world, stats, randomInt);
+    const size = stats.sizes.at(-1);
+    report(
+      true,
+      `day ${days().toFixed(0)}: ${name}; ${size?.memoryMb.toFixed(1)} MB, ${size?.descriptors} descriptors`,
+    );
   }
   const { looks } = await world.see();
-  const { incidents, recoveries, restarts, drops } = told;
+  const { incidents, recoveries, restarts, drops } = stats;
   console.log(
-    `soak: ${days().toFixed(0)} simulated days, ${looks} looks, ${incidents.size} incidents, ${recoveries} recoveries, ${restarts} restarts, ${drops} dropped connections`,
+    `soak: ${days().toFixed(0)} simulated days, ${looks} probes, ${incidents.size} incidents, ${recoveries} recoveries, ${restarts} restarts, ${drops} dropped connections`,
   );
-  for (const { name, words, isMet } of await judge(world, told)) tell(isMet, `${name}: ${words}`);
+  for (const { name, words, isMet } of await runFinalChecks(world, stats)) report(isMet, `${name}: ${words}`);
 }
 
-function wholeNumber(text: string | undefined, otherwise: number): number {
-  if (text === undefined) return otherwise;
+function parseWholeNumber(text: string | undefined, fallback: number): number {
+  if (text === undefined) return fallback;
   if (!/^\d{1,9}$/.test(text)) throw new Error(`${JSON.stringify(text)} is not a number`);
   return Number(text);
 }
@@ -240,7 +267,10 @@ function wholeNumber(text: string | undefined, otherwise: number): number {
 let options: { readonly minutes: number; readonly seed: number };
 try {
   const { values } = parseArgs({ options: { minutes: { type: 'string' }, seed: { type: 'string' } } });
-  options = { minutes: wholeNumber(values.minutes, 3), seed: wholeNumber(values.seed, Date.now() % 1_000_000) };
+  options = {
+    minutes: parseWholeNumber(values.minutes, 3),
+    seed: parseWholeNumber(values.seed, Date.now() % 1_000_000),
+  };
 } catch (error) {
   console.error(`soak: ${error instanceof Error ? error.message : String(error)}\n${USAGE}`);
   process.exit(2);

@@ -1,4 +1,4 @@
-/** The timeline as a reader beside the service finds it, in the database and in the archives. */
+/** Reads the timeline from the database and the archives, independently of the running service. */
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { readArchive } from '../../src/adapters/sqlite/archive-file.ts';
@@ -6,7 +6,7 @@ import { openAudit } from '../../src/adapters/sqlite/audit.ts';
 import { getDataFiles } from '../../src/adapters/sqlite/data-files.ts';
 import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
 
-export function entriesNow(dataDir: string): readonly TimelineEntry[] {
+export function readTimelineEntries(dataDir: string): readonly TimelineEntry[] {
   const reader = openAudit(dataDir);
   if (!reader.ok) throw new Error(reader.error.text);
   try {
@@ -16,7 +16,7 @@ export function entriesNow(dataDir: string): readonly TimelineEntry[] {
   }
 }
 
-export async function archivedEntries(
+export async function readArchivedEntries(
   dataDir: string,
 ): Promise<{ readonly files: number; readonly entries: readonly TimelineEntry[] }> {
   const { archives } = getDataFiles(dataDir);

@@ -1,6 +1,6 @@
 /**
- * The service under the soak, in a process that has nothing else, so that what grows is its own. Started with `fork`; it is stopped and
- * started again within the process: what a stop leaves behind shows as growth.
+ * Runs the service under test in a dedicated process, so that all resource growth is attributable to it. Start this
+ * file with `fork`. The service is restarted within the process, so anything that a shutdown leaks shows up as growth.
  */
 import { readdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -10,13 +10,13 @@ import { startMonitoringServer } from '../../src/cli/monitoring.ts';
 import { startService, type Service } from '../../src/cli/service.ts';
 import { assertNever } from '../../src/domain/common/assert-never.ts';
 import type { Log } from '../../src/ports/system.ts';
-import { clustersFor } from '../e2e/support/chat-world.ts';
+import { loadChatClusters } from '../e2e/support/chat-world.ts';
 import { realClock, realTimers } from '../support/ssh/system.ts';
-import { installLeapingTime } from './time.ts';
+import { installJumpingClock } from './time.ts';
 import { findWatchState } from '../../src/app/watch/watch-once.ts';
 import type { WatchState } from '../../src/domain/watch/state.ts';
 
-export interface ServicePlace {
+export interface ServiceSetup {
   readonly configPath: string;
   readonly dataDir: string;
   readonly slack: { readonly apiUrl: string; readonly botToken: string; readonly appToken: string };
@@ -24,40 +24,43 @@ export interface ServicePlace {
   readonly watchEveryMs: number;
 }
 
-export interface Sight {
-  /** Since the process began. */
+export interface ServiceState {
+  /** Number of probes since the process started. */
   readonly looks: number;
-  /** Of the newest run. */
+  /** The newest run. */
   readonly run: { readonly id: string; readonly state: string; readonly why: string } | null;
-  /** Of the cluster's open incident. */
+  /** The ID of the cluster's open incident. */
   readonly incident: string | null;
-  /** What the watch remembers, for the words of a failure. */
+  /** The persisted monitoring state, for failure messages. */
   readonly watch: WatchState | null;
-  /** What the service wrote to its log as an error, the first ones. */
+  /** The first errors that the service logged. */
   readonly errors: readonly string[];
 }
 
-export interface Size {
-  /** In use once rubbish is collected, with the buffers beside the heap; without what V8 compiles, which grows for long. */
+export interface ResourceUsage {
+  /**
+   * Memory in use after garbage collection. Includes buffers outside the heap and excludes V8's compiled code, which
+   * keeps growing for a long time.
+   */
   readonly memoryMb: number;
   readonly descriptors: number;
 }
 
-export type Order =
-  | { readonly kind: 'start'; readonly place: ServicePlace }
+export type ServiceRequest =
+  | { readonly kind: 'start'; readonly place: ServiceSetup }
   | { readonly kind: 'stop' }
   | { readonly kind: 'leap'; readonly aheadMs: number }
   | { readonly kind: 'see' }
   | { readonly kind: 'measure' };
 
-export type Answer = { readonly value: Sight | Size | null } | { readonly error: string };
+export type ServiceResponse = { readonly value: ServiceState | ResourceUsage | null } | { readonly error: string };
 
 const DAY_MS = 86_400_000;
-const MOST_ERRORS = 20;
+const MAX_ERRORS = 20;
 
-const time = installLeapingTime();
+const time = installJumpingClock();
 const errors: string[] = [];
-let looks = 0;
+let probes = 0;
 let running: Service | null = null;
 
 const log: Log = {
@@ -65,14 +68,14 @@ const log: Log = {
   info: () => undefined,
   warn: () => undefined,
   error(message, fields, cause) {
-    if (errors.length < MOST_ERRORS)
+    if (errors.length < MAX_ERRORS)
       errors.push(`${message} ${JSON.stringify(fields ?? {})} ${cause instanceof Error ? cause.message : ''}`);
   },
   child: () => log,
 };
 
-/** Once for a process, as in `lockstep start`: prom-client can't stop what it measures of the process. */
-const observed = startMonitoringServer({
+/** Created once per process, as in `lockstep start`, because prom-client cannot stop its process metrics. */
+const monitoring = startMonitoringServer({
   port: 0,
   host: '127.0.0.1',
   version: '0.0.0',
@@ -81,8 +84,8 @@ const observed = startMonitoringServer({
   log,
 });
 
-async function start({ configPath, dataDir, slack, discord, watchEveryMs }: ServicePlace): Promise<void> {
-  const clusters = clustersFor(configPath, { slack: true, discord: true });
+async function start({ configPath, dataDir, slack, discord, watchEveryMs }: ServiceSetup): Promise<void> {
+  const clusters = loadChatClusters(configPath, { slack: true, discord: true });
   const started = await startService({
     config: {
       clusters: clusters.map((cluster) => ({ ...cluster, watchEveryMs })),
@@ -96,16 +99,17 @@ async function start({ configPath, dataDir, slack, discord, watchEveryMs }: Serv
     log,
     helpNotes: [],
     localChecks: () => Promise.resolve([]),
-    // The shortest that the configuration takes is 30 days; here a month has to be enough to see archives.
+    // The configuration requires a retention of at least 30 days. Use one day here, so that archives appear within a
+    // simulated month.
     keep: () => ({ runsMs: DAY_MS, exportsMs: DAY_MS }),
     print: () => undefined,
     observed: {
-      ...observed,
+      ...monitoring,
       metrics: {
-        ...observed.metrics,
-        recordProbe(look) {
-          looks += 1;
-          observed.metrics.recordProbe(look);
+        ...monitoring.metrics,
+        recordProbe(probe) {
+          probes += 1;
+          monitoring.metrics.recordProbe(probe);
         },
       },
     },
@@ -116,14 +120,14 @@ async function start({ configPath, dataDir, slack, discord, watchEveryMs }: Serv
   await running.chatsStarted;
 }
 
-async function see(): Promise<Sight> {
-  if (running === null) throw new Error('the service does not run');
+async function readState(): Promise<ServiceState> {
+  if (running === null) throw new Error('the service is not running');
   const { store, deps } = running.lockstep;
   const [run] = await store.listRuns({ limit: 1 });
   const [cluster] = deps.clusters;
   const incident = cluster === undefined ? null : await store.findOpenIncident(cluster.name);
   return {
-    looks,
+    looks: probes,
     run: run === undefined ? null : { id: run.id, state: run.state, why: JSON.stringify(run.explanation) },
     incident: incident?.id ?? null,
     watch: cluster === undefined ? null : await findWatchState(store, cluster.name),
@@ -131,10 +135,10 @@ async function see(): Promise<Sight> {
   };
 }
 
-async function measure(): Promise<Size> {
+async function measure(): Promise<ResourceUsage> {
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc') as () => void;
-  // What the first round lets go of, such as closed connections, is rubbish only in the next.
+  // Objects that one collection releases, such as closed connections, are only freed by the next.
   for (let round = 0; round < 3; round += 1) {
     collect();
     await sleep(50);
@@ -147,32 +151,32 @@ async function measure(): Promise<Size> {
   };
 }
 
-async function obey(order: Order): Promise<Sight | Size | null> {
-  switch (order.kind) {
+async function handleRequest(request: ServiceRequest): Promise<ServiceState | ResourceUsage | null> {
+  switch (request.kind) {
     case 'start':
-      await start(order.place);
+      await start(request.place);
       return null;
     case 'stop':
       await running?.stop();
       running = null;
       return null;
     case 'leap':
-      time.leapTo(order.aheadMs);
+      time.leapTo(request.aheadMs);
       return null;
     case 'see':
-      return see();
+      return readState();
     case 'measure':
       return measure();
     default:
-      return assertNever(order);
+      return assertNever(request);
   }
 }
 
-process.on('message', (order) => {
-  const tell = (answer: Answer): void => void process.send?.(answer);
-  obey(order as Order).then(
-    (value) => tell({ value }),
-    (error: unknown) => tell({ error: error instanceof Error ? (error.stack ?? error.message) : String(error) }),
+process.on('message', (request) => {
+  const respond = (response: ServiceResponse): void => void process.send?.(response);
+  handleRequest(request as ServiceRequest).then(
+    (value) => respond({ value }),
+    (error: unknown) => respond({ error: error instanceof Error ? (error.stack ?? error.message) : String(error) }),
   );
 });
 process.on('disconnect', () => process.exit(0));

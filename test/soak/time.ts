@@ -1,19 +1,19 @@
 /**
- * Time that leaps: between leaps it goes on as it does, so that a recovery and its time-outs are real ones. Put in the place of the
- * process's own clock, since the service makes its clock and timers itself.
+ * A clock that can jump forward. Between jumps it runs in real time, so recoveries and their timeouts are real. It
+ * patches the global clock and timers, because the service creates its own clock and timer objects.
  */
-export interface LeapingTime {
-  /** Without the leaps, ms UTC. */
+export interface JumpingClock {
+  /** The real time without jumps, in epoch ms. */
   realMs(): number;
   aheadMs(): number;
-  /** To so many ms ahead of the real time; what was to happen until then happens now, in its order. */
+  /** Jumps to this many ms ahead of real time and fires all timers that became due, in order. */
   leapTo(aheadMs: number): void;
 }
 
-/** Shorter ones belong to connections, which are as quick as ever. */
-const LONG_MS = 60_000;
+/** Shorter timers belong to network connections, so they run in real time and ignore jumps. */
+const LONG_TIMER_MS = 60_000;
 
-export function installLeapingTime(): LeapingTime {
+export function installJumpingClock(): JumpingClock {
   const realNow = Date.now.bind(Date);
   const realMonotonic = performance.now.bind(performance);
   const { setTimeout: realSet, clearTimeout: realClear } = globalThis;
@@ -23,7 +23,7 @@ export function installLeapingTime(): LeapingTime {
   performance.now = () => realMonotonic() + ahead;
 
   const set = (work: (...args: unknown[]) => void, ms = 0, ...args: unknown[]): NodeJS.Timeout => {
-    if (!(ms >= LONG_MS)) return realSet(work, ms, ...args);
+    if (!(ms >= LONG_TIMER_MS)) return realSet(work, ms, ...args);
     const fire = (): void => {
       waiting.delete(timer);
       realClear(timer);
@@ -37,7 +37,7 @@ export function installLeapingTime(): LeapingTime {
     if (timer !== undefined) waiting.delete(timer);
     realClear(timer);
   };
-  // What `util.promisify` looks for stays.
+  // Keep the properties of the original function, which `util.promisify` uses.
   globalThis.setTimeout = Object.assign(set, realSet);
   globalThis.clearTimeout = clear as typeof clearTimeout;
 

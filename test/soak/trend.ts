@@ -1,4 +1,7 @@
-/** Whether something grows: the median of the slopes between all pairs of samples, which a few odd ones don't move (Theil and Sen). */
+/**
+ * Estimates growth with the Theil-Sen estimator: the median of the slopes between all pairs of samples, which is robust
+ * against outliers.
+ */
 import { median } from '../bench/stats.ts';
 
 export interface Sample {
@@ -6,7 +9,7 @@ export interface Sample {
   readonly value: number;
 }
 
-/** Per day; 0 for fewer than two samples. */
+/** Returns the growth per day, or 0 for fewer than two samples. */
 export function growthPerDay(samples: readonly Sample[]): number {
   const slopes = samples.flatMap((one, index) =>
     samples.slice(index + 1).map((other) => (other.value - one.value) / (other.day - one.day)),

@@ -1,6 +1,7 @@
 /**
- * What the service lives in: members that fall out of step, two chats whose connections drop, people who ask and approve, and time that
- * leaps for all of them alike. Owns how each thing is done and when it is over, not how often.
+ * The environment of the soak test: a simulated cluster, two chat servers, users who request and approve runs, and a
+ * shared clock that jumps forward. This file implements each action and waits for it to finish; cli.ts decides when to
+ * perform it.
  */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
@@ -16,40 +17,43 @@ import { buttonLabels } from '../e2e/support/sides.ts';
 import type { SlackServer } from '../support/slack/server.ts';
 import type { Delivery } from '../support/slack/types.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
-import type { Answer, Order, ServicePlace, Sight, Size } from './service.ts';
-import type { LeapingTime } from './time.ts';
+import type { ServiceResponse, ServiceRequest, ServiceSetup, ServiceState, ResourceUsage } from './service.ts';
+import type { JumpingClock } from './time.ts';
 
 const APPROVE = 'Approve';
 const WATCH_EVERY_MS = 12 * 3_600_000;
-/** So much of a leap is simulated on the members: enough for their heartbeats, and few starts of daemons that crash again and again. */
-const LIVED_MS = 30_000;
-/** For what hangs: a look takes a second or two on an idle machine. */
-const PATIENCE_MS = 180_000;
+/**
+ * Only this much of a time jump is simulated on the members. It is enough for heartbeats and limits the restarts of
+ * crash-looping daemons.
+ */
+const SIMULATED_MS = 30_000;
+/** Only meant to detect hangs. A probe takes a second or two on an idle machine. */
+const TIMEOUT_MS = 180_000;
 
 export interface SoakWorld {
   readonly dataDir: string;
   start(): Promise<void>;
   stop(): Promise<void>;
-  see(): Promise<Sight>;
-  measure(): Promise<Size>;
-  /** Leaps over a period of the watch and waits for its look. */
+  see(): Promise<ServiceState>;
+  measure(): Promise<ResourceUsage>;
+  /** Jumps forward by one monitoring interval and waits for the probe. */
   look(): Promise<void>;
-  /** The cluster is another one from now on, as that scenario has it. */
+  /** Replaces the cluster with a new one in this scenario. */
   become(scenario: string, seed: number): Promise<void>;
-  drop(what: Dropped): Promise<void>;
-  /** Ada types it in Slack, and it was taken. */
+  drop(what: DropTarget): Promise<void>;
+  /** Sends a command as Ada in Slack and waits for the acknowledgment. */
   type(line: string): Promise<void>;
   approve(on: 'slack' | 'discord'): Promise<void>;
-  until(what: string, holds: (sight: Sight) => boolean, patienceMs?: number): Promise<Sight>;
-  /** What was said last in Slack, for when it is not what was hoped for. */
+  until(what: string, condition: (current: ServiceState) => boolean, timeoutMs?: number): Promise<ServiceState>;
+  /** Returns the last Slack message, for failure reports. */
   lastWords(): string;
   violations(): readonly string[];
 }
 
-export const DROPPED = ['slack', 'discord', 'members'] as const;
-type Dropped = (typeof DROPPED)[number];
+export const DROP_TARGETS = ['slack', 'discord', 'members'] as const;
+type DropTarget = (typeof DROP_TARGETS)[number];
 
-export async function openWorld(cleanup: Cleanup, time: LeapingTime): Promise<SoakWorld> {
+export async function openWorld(cleanup: Cleanup, time: JumpingClock): Promise<SoakWorld> {
   const slack = await openSlack(cleanup);
   const discord = await openDiscord(cleanup);
   const [members, data] = [makeTemporaryDirectory(), makeTemporaryDirectory()];
@@ -58,60 +62,61 @@ export async function openWorld(cleanup: Cleanup, time: LeapingTime): Promise<So
     data.remove();
   });
   const layout = buildLayout(members.path);
-  let rehearsal: Simulator | null = null;
+  let simulator: Simulator | null = null;
   let opened = { scenario: 'healthy', seed: 1 };
-  cleanup.push(async () => rehearsal?.close());
+  cleanup.push(async () => simulator?.close());
 
   const child = fork(fileURLToPath(new URL('./service.ts', import.meta.url)));
   const gone = once(child, 'exit').then(() => {
-    throw new Error('the process of the service ended');
+    throw new Error('the service process exited');
   });
   gone.catch(() => undefined);
   cleanup.push(async () => {
     child.kill();
     await gone.catch(() => undefined);
   });
-  const ask = async (order: Order): Promise<Sight | Size | null> => {
+  const ask = async (request: ServiceRequest): Promise<ServiceState | ResourceUsage | null> => {
     const answered = once(child, 'message');
-    child.send(order);
-    const [answer] = (await Promise.race([answered, gone])) as [Answer];
-    if ('error' in answer) throw new Error(answer.error);
-    return answer.value;
+    child.send(request);
+    const [response] = (await Promise.race([answered, gone])) as [ServiceResponse];
+    if ('error' in response) throw new Error(response.error);
+    return response.value;
   };
 
-  /** The scripts of the members ask the machine for the time, through a stand-in that adds this. */
-  const tellMembers = (): void => {
-    for (const { name } of rehearsal?.world.state.members ?? []) {
+  /** Writes the clock offset that the members' fake time command adds to the real time. */
+  const syncMemberClocks = (): void => {
+    for (const { name } of simulator?.world.state.members ?? []) {
       writeFileSync(join(layout.ipcDirOf(name), 'clock-offset'), `${String(time.aheadMs() / 1000)}\n`);
     }
   };
-  const leap = async (aheadMs: number): Promise<void> => {
+  const jumpTo = async (aheadMs: number): Promise<void> => {
     time.leapTo(aheadMs);
-    if (rehearsal !== null) skip(rehearsal.world.state, Date.now() - LIVED_MS);
-    tellMembers();
+    if (simulator !== null) skipAhead(simulator.world.state, Date.now() - SIMULATED_MS);
+    syncMemberClocks();
     await ask({ kind: 'leap', aheadMs });
   };
   const open = async (fresh: boolean): Promise<void> => {
-    await rehearsal?.close();
-    rehearsal = await runSimulator({ ...opened, dir: members.path, idleMs: 0, fresh });
-    tellMembers();
+    await simulator?.close();
+    simulator = await runSimulator({ ...opened, dir: members.path, idleMs: 0, fresh });
+    syncMemberClocks();
   };
   await open(true);
 
-  const place: ServicePlace = {
+  const setup: ServiceSetup = {
     configPath: layout.config,
     dataDir: data.path,
     slack: { apiUrl: slack.apiUrl, botToken: slack.botToken, appToken: slack.appToken },
     discord: { apiUrl: discord.apiUrl, token: discord.token, guildId: discord.guildId },
     watchEveryMs: WATCH_EVERY_MS,
   };
-  const see = async (): Promise<Sight> => (await ask({ kind: 'see' })) as Sight;
-  const until: SoakWorld['until'] = async (what, holds, patienceMs = PATIENCE_MS) => {
+  const readState = async (): Promise<ServiceState> => (await ask({ kind: 'see' })) as ServiceState;
+  const until: SoakWorld['until'] = async (what, condition, timeoutMs = TIMEOUT_MS) => {
     const begun = time.realMs();
     for (;;) {
-      const sight = await see();
-      if (holds(sight)) return sight;
-      if (time.realMs() - begun > patienceMs) throw new Error(`waited in vain until ${what}: ${JSON.stringify(sight)}`);
+      const current = await readState();
+      if (condition(current)) return current;
+      if (time.realMs() - begun > timeoutMs)
+        throw new Error(`timed out waiting until ${what}: ${JSON.stringify(current)}`);
       await sleep(100);
     }
   };
@@ -120,8 +125,8 @@ export async function openWorld(cleanup: Cleanup, time: LeapingTime): Promise<So
     await discord.gateway.connected(1);
   };
   /**
-   * After a leap in time, Slack's SDK takes its last ping for unanswered and replaces the socket. What met no socket never reached
-   * Lockstep, and is sent again over the next one.
+   * Delivers a Slack event with one retry. After a time jump, Slack's SDK treats its last ping as unanswered and
+   * replaces the socket. An event that found no socket never reached Lockstep, so it is sent again on the new one.
    */
   const deliver = async (send: () => Delivery | null): Promise<void> => {
     await connected();
@@ -134,19 +139,19 @@ export async function openWorld(cleanup: Cleanup, time: LeapingTime): Promise<So
   return {
     dataDir: data.path,
     async start() {
-      await ask({ kind: 'start', place });
+      await ask({ kind: 'start', place: setup });
       await connected();
     },
     stop: async () => void (await ask({ kind: 'stop' })),
-    see,
-    measure: async () => (await ask({ kind: 'measure' })) as Size,
+    see: readState,
+    measure: async () => (await ask({ kind: 'measure' })) as ResourceUsage,
     until,
     async look() {
-      const { looks } = await see();
-      // A tenth more is the latest at which it looks.
-      await leap(time.aheadMs() + WATCH_EVERY_MS * 1.1 + 1000);
-      await until('the watch looked', (sight) => sight.looks > looks);
-      // What it says of it, and what it asks the members beside.
+      const { looks } = await readState();
+      // The next probe is due at most 10% after the interval.
+      await jumpTo(time.aheadMs() + WATCH_EVERY_MS * 1.1 + 1000);
+      await until('the cluster has been probed', (current) => current.looks > looks);
+      // Give the service time to post notifications and send follow-up queries to the members.
       await sleep(100);
     },
     async become(scenario, seed) {
@@ -162,18 +167,20 @@ export async function openWorld(cleanup: Cleanup, time: LeapingTime): Promise<So
     type: (line) => deliver(() => slack.command(SLACK.ada, SLACK.channel, line)),
     async approve(on) {
       if (on === 'slack') {
-        const card = await found(slack, () =>
-          slack.world.messages.findLast((one) => !one.deleted && offers(one.blocks)),
+        const card = await waitForMessage(slack, () =>
+          slack.world.messages.findLast((one) => !one.deleted && hasApproveButton(one.blocks)),
         );
         await deliver(() => slack.click(SLACK.ben, { channel: card.channel, ts: card.ts }, APPROVE).delivery);
         return;
       }
       const { messages } = discord.world;
-      const card = await found(discord, () => messages.findLast((one) => !one.deleted && offers(one.components)));
+      const card = await waitForMessage(discord, () =>
+        messages.findLast((one) => !one.deleted && hasApproveButton(one.components)),
+      );
       const before = messages.length;
       await discord.click(DISCORD.ben, { channel: card.channel, id: card.id }, APPROVE).response;
-      // It asks first, and only this person sees the question.
-      const question = await found(discord, () =>
+      // Discord asks for confirmation in an ephemeral message.
+      const question = await waitForMessage(discord, () =>
         messages.slice(before).find((one) => one.ephemeralTo === DISCORD.ben),
       );
       const [yes = APPROVE] = buttonLabels(question.components);
@@ -185,19 +192,21 @@ export async function openWorld(cleanup: Cleanup, time: LeapingTime): Promise<So
   };
 }
 
-function offers(holders: Parameters<typeof buttonLabels>[0]): boolean {
+function hasApproveButton(holders: Parameters<typeof buttonLabels>[0]): boolean {
   return buttonLabels(holders).includes(APPROVE);
 }
 
-async function found<T>(chat: Pick<SlackServer, 'until'>, find: () => T | undefined): Promise<T> {
+async function waitForMessage<T>(chat: Pick<SlackServer, 'until'>, find: () => T | undefined): Promise<T> {
   await chat.until(() => find() !== undefined);
   const one = find();
-  if (one === undefined) throw new Error('it is gone again');
+  if (one === undefined) throw new Error('the message disappeared');
   return one;
 }
 
-/** What was due is due as much later. */
-function skip(state: SimulatedCluster, nowMs: number): void {
+/**
+ * Advances the simulator's clock without simulating the interval, and postpones all pending events by the same amount.
+ */
+function skipAhead(state: SimulatedCluster, nowMs: number): void {
   const shift = Math.max(0, nowMs - state.now);
   state.now += shift;
   state.agenda = state.agenda.map((entry) => ({ ...entry, at: entry.at + shift }));

@@ -1,4 +1,7 @@
-/** Arbitrary observations for property tests: each fact present, odd or missing, independent of what LXD would really show. */
+/**
+ * Arbitrary cluster observations for property tests. Each fact may be present, implausible or missing, whether or not a
+ * real LXD could report that combination.
+ */
 import * as fc from 'fast-check';
 import type {
   LogFact,
@@ -8,10 +11,10 @@ import type {
   Reachability,
 } from '../../src/domain/observation/observation.ts';
 import type { BuildName } from './builds.ts';
-import { addressOf, type MemberSpec, type ObservationSpec } from './observation-spec.ts';
+import { memberAddressAt, type MemberSpec, type ObservationSpec } from './observation-spec.ts';
 import { NOW } from './observation.ts';
 
-const SEVERITY_OF: Readonly<Record<string, string>> = {
+const SEVERITY_BY_PATTERN: Readonly<Record<string, string>> = {
   behind_fatal: 'fatal',
   ahead_wait_old: 'blocked',
   misaligned_wait_new: 'blocked',
@@ -32,14 +35,14 @@ const SEVERITY_OF: Readonly<Record<string, string>> = {
 const log: fc.Arbitrary<readonly LogFact[]> = fc.array(
   fc
     .record({
-      pattern: fc.constantFrom(...Object.keys(SEVERITY_OF)),
+      pattern: fc.constantFrom(...Object.keys(SEVERITY_BY_PATTERN)),
       ago: fc.integer({ min: 0, max: 2_000_000 }),
       timed: fc.boolean(),
     })
     .map(
       ({ pattern, ago, timed }): LogFact => ({
         pattern,
-        severity: SEVERITY_OF[pattern] ?? 'info',
+        severity: SEVERITY_BY_PATTERN[pattern] ?? 'info',
         at: timed ? NOW - ago : null,
         text: `line of ${pattern}`,
         said: null,
@@ -54,7 +57,7 @@ const row = (index: number): fc.Arbitrary<NodeRow> =>
   fc.record({
     id: fc.constant(index + 1),
     name: fc.constantFrom(`m${index + 1}`, `m${index + 1}`, `m${index + 1}`, 'stranger'),
-    address: fc.constantFrom(addressOf(index), addressOf(index), addressOf(index + 1), '0.0.0.0'),
+    address: fc.constantFrom(memberAddressAt(index), memberAddressAt(index), memberAddressAt(index + 1), '0.0.0.0'),
     schema: fc.constantFrom(60, 60, 62, 73),
     apiExtensions: fc.constantFrom(306, 313, 318, 340, 402),
     heartbeatMs: fc.option(fc.integer({ min: NOW - 100_000, max: NOW })),
@@ -68,7 +71,7 @@ const table: fc.Arbitrary<NodesTable> = fc.record({
   databaseSchema: fc.option(fc.constantFrom(60, 62, 73)),
 });
 
-/** Overrides that contradict the rest: a probe may say anything. */
+/** Overrides that contradict the member's other facts, because a probe can return anything. */
 const overrides: fc.Arbitrary<Partial<MemberFacts>> = fc.record(
   {
     clockOffsetMs: fc.option(fc.integer({ min: -20_000, max: 20_000 })),
@@ -86,7 +89,7 @@ const overrides: fc.Arbitrary<Partial<MemberFacts>> = fc.record(
     api: fc.constant(null),
     nodes: fc.option(table),
     raft: fc.constant(null),
-    clusterAddress: fc.constantFrom(null, addressOf(0), '10.9.9.9:8443'),
+    clusterAddress: fc.constantFrom(null, memberAddressAt(0), '10.9.9.9:8443'),
     clustered: fc.constantFrom(null, true, false),
     log,
     instances: fc.constant(null),
@@ -124,13 +127,16 @@ const member = (index: number): fc.Arbitrary<MemberSpec> =>
     .chain((spec) =>
       fc.oneof(
         { weight: 4, arbitrary: fc.constant(spec) },
-        { weight: 1, arbitrary: reach.map((one) => ({ ...spec, reach: one })) },
+        { weight: 1, arbitrary: reach.map((failure) => ({ ...spec, reach: failure })) },
       ),
     )
     .map((spec) => ({ ...spec, name: `m${index + 1}` }));
 
-/** None to three members, rows of any kind. As specs, so that a counterexample can be read. */
-export const anySpec: fc.Arbitrary<ObservationSpec> = fc
+/**
+ * A cluster of zero to three members with varying recorded API extension counts. Generates specs instead of full
+ * observations so that counterexamples stay readable.
+ */
+export const arbitraryObservationSpec: fc.Arbitrary<ObservationSpec> = fc
   .record({
     members: fc.tuple(member(0), member(1), member(2)),
     size: fc.constantFrom(0, 1, 2, 3, 3, 3, 3),

@@ -1,6 +1,7 @@
 /**
- * LXD's API for steps that run on a member that is a directory. The stand-in for `curl` is a shell script that hands its arguments
- * over two named pipes to a thread of this process: a start of Node for each call would cost more than all that is tested.
+ * A fake LXD API for steps that run against a `FakeMemberRoot` directory. The fake `curl` is a shell script that talks
+ * to a worker thread of this process over two named pipes, because starting Node for every call would take longer than
+ * the code under test.
  */
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -11,8 +12,11 @@ import { Worker } from 'node:worker_threads';
 import { DRIVER } from '../../src/adapters/sqlite/driver.ts';
 import { makeTemporaryDirectory } from './temporary-directory.ts';
 
-/** One question at a time, as steps ask. An empty one ends the thread; who was killed meanwhile is not waited for. */
-const THREAD = `
+/**
+ * Source of the worker thread. It serves one request at a time, as steps send them, and exits on an empty request. If
+ * the calling process was killed, its reply is dropped.
+ */
+const WORKER_SOURCE = `
 const fs = require('node:fs');
 const { ask, told, driver, answer } = require('node:worker_threads').workerData;
 const Database = require(driver);
@@ -41,16 +45,19 @@ for (;;) {
 }
 `;
 
-/** `answer` runs in the thread, so it may use nothing but its argument; it gives `{ code, out }` of curl, 0 and nothing by default. */
-export function openApiThread(answer) {
+/**
+ * Starts the fake API. `answer` is serialized and runs in the worker thread, so it cannot use anything except its
+ * argument. It returns curl's exit code and output as `{ code, out }`, which default to 0 and an empty string.
+ */
+export function startApiThread(answer) {
   const folder = makeTemporaryDirectory();
   const [ask, told] = [join(folder.path, 'ask'), join(folder.path, 'told')];
   execFileSync('mkfifo', [ask, told]);
   const driver = createRequire(import.meta.url).resolve(DRIVER);
-  const thread = new Worker(THREAD, { eval: true, workerData: { ask, told, driver, answer: String(answer) } });
+  const thread = new Worker(WORKER_SOURCE, { eval: true, workerData: { ask, told, driver, answer: String(answer) } });
   const exited = once(thread, 'exit');
   return {
-    /** What `curl` is on a member. */
+    /** The script to install as `curl` on a fake member. */
     curl: `#!/bin/sh
 printf '%s\\0' "$$" "$LOCKSTEP_ROOT" "$@" >'${ask}'
 { read -r code; cat; } <'${told}'

@@ -1,15 +1,18 @@
-/** A program of the tests as one file of JavaScript: under a loader of TypeScript, each of its starts takes a second. */
+/**
+ * Bundles a test helper program into a single JavaScript file, because each start under a TypeScript loader takes a
+ * second.
+ */
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { buildSync } from 'esbuild';
 import { ROOT } from './build.ts';
 
-const FOLDER = join(ROOT, 'node_modules/.cache/lockstep-tests');
-const made = new Set<string>();
+const CACHE_DIR = join(ROOT, 'node_modules/.cache/lockstep-tests');
+const bundledScripts = new Set<string>();
 
-export function bundled(script: string): string {
-  const path = join(FOLDER, `${basename(script, '.ts')}.mjs`);
-  if (made.has(script)) return path;
+export function bundleScript(script: string): string {
+  const path = join(CACHE_DIR, `${basename(script, '.ts')}.mjs`);
+  if (bundledScripts.has(script)) return path;
   const { outputFiles } = buildSync({
     entryPoints: [script],
     bundle: true,
@@ -18,10 +21,10 @@ export function bundled(script: string): string {
     format: 'esm',
     write: false,
   });
-  mkdirSync(FOLDER, { recursive: true });
-  // Another worker may be starting the same program just now.
+  mkdirSync(CACHE_DIR, { recursive: true });
+  // Write and rename atomically, because another worker may be starting the same program.
   writeFileSync(`${path}.${process.pid}`, outputFiles[0].contents);
   renameSync(`${path}.${process.pid}`, path);
-  made.add(script);
+  bundledScripts.add(script);
   return path;
 }

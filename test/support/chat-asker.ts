@@ -1,11 +1,14 @@
-/** Somebody who types in Slack, over the app alone: what would be posted comes back. */
+/**
+ * Simulates a Slack user without the Slack adapter: sends a command to the app and returns the messages that it would
+ * post.
+ */
 import { setImmediate } from 'node:timers/promises';
 import { COMMANDS } from '../../commands/index.ts';
 import type { AppDeps } from '../../src/app/context/deps.ts';
 import { createInbound } from '../../src/app/inbound/inbound.ts';
 import type { ChatPort, RenderedMessage } from '../../src/ports/chat.ts';
 
-export function createAsker(deps: AppDeps): (line: string) => Promise<readonly RenderedMessage[]> {
+export function createChatUser(deps: AppDeps): (line: string) => Promise<readonly RenderedMessage[]> {
   const posted: RenderedMessage[] = [];
   const chat: ChatPort = {
     platform: 'slack',
@@ -17,11 +20,11 @@ export function createAsker(deps: AppDeps): (line: string) => Promise<readonly R
   };
   const timers = { sleep: () => setImmediate('elapsed' as const) };
   const handle = createInbound({ ...deps, timers, chats: new Map([['slack', chat]]) }, COMMANDS);
-  let asked = 0;
+  let deliveryCount = 0;
   return async (text) => {
-    asked += 1;
+    deliveryCount += 1;
     await handle({
-      deliveryId: `asked-${asked}`,
+      deliveryId: `asked-${deliveryCount}`,
       person: { platform: 'slack', id: 'U1', displayName: 'ada', groups: [], osUser: null },
       address: { platform: 'slack', channel: 'C1', user: null, thread: null },
       body: { kind: 'line', text },

@@ -1,6 +1,6 @@
 /**
- * What both chat test servers need of HTTP: a loopback listener that closes without leaks, request bodies in the three encodings
- * that the SDKs use, and untyped JSON read safely. Holds nothing of either platform.
+ * Platform-independent HTTP helpers for the fake Slack and Discord servers: a loopback listener that closes without
+ * leaks, readers for the request bodies that the SDKs send, and safe accessors for untyped JSON.
  */
 import { createServer } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
@@ -9,7 +9,7 @@ import type { AddressInfo, Socket } from 'node:net';
 
 export type Json = Readonly<Record<string, unknown>>;
 
-export interface Part {
+export interface MultipartPart {
   readonly field: string;
   readonly name: string | null;
   readonly bytes: Uint8Array;
@@ -18,7 +18,7 @@ export interface Part {
 export interface Listener {
   readonly server: Server;
   readonly port: number;
-  /** `http`, or `https` where it speaks TLS; `ws` and `wss` likewise. */
+  /** Returns the base URL. The scheme becomes `https` or `wss` if the listener uses TLS. */
   url(kind: 'http' | 'ws'): string;
   close(): Promise<void>;
 }
@@ -39,13 +39,13 @@ export function asText(value: unknown): string {
   return typeof value === 'string' ? value : '';
 }
 
-/** An id or a count that may travel as a string or as a number. */
+/** Converts an id or count to a string. It may arrive as either a string or a number. */
 export function asId(value: unknown): string {
   return typeof value === 'number' ? String(value) : asText(value);
 }
 
-/** Undefined when the text is no JSON. */
-export function findJson(text: string): unknown {
+/** Returns undefined if the text is not valid JSON. */
+export function tryParseJson(text: string): unknown {
   try {
     return JSON.parse(text) as unknown;
   } catch {
@@ -59,10 +59,10 @@ export async function readBody(request: IncomingMessage): Promise<Buffer> {
   return Buffer.concat(chunks);
 }
 
-/** The parts of a multipart body, files and plain fields alike. */
-export async function readParts(contentType: string, body: Buffer): Promise<readonly Part[]> {
+/** Parses a multipart body into its parts, both files and plain fields. */
+export async function readParts(contentType: string, body: Buffer): Promise<readonly MultipartPart[]> {
   const form = await new Response(new Uint8Array(body), { headers: { 'content-type': contentType } }).formData();
-  const parts: Part[] = [];
+  const parts: MultipartPart[] = [];
   for (const [field, value] of form) {
     if (typeof value === 'string') parts.push({ field, name: null, bytes: Buffer.from(value) });
     else parts.push({ field, name: value.name, bytes: new Uint8Array(await value.arrayBuffer()) });
@@ -73,7 +73,7 @@ export async function readParts(contentType: string, body: Buffer): Promise<read
 export interface Reply {
   readonly status: number;
   readonly headers?: Readonly<Record<string, string>>;
-  /** A string is sent as it is, anything else as JSON; undefined sends no body. */
+  /** A string is sent unchanged and any other value as JSON. Undefined sends no body. */
   readonly body?: unknown;
 }
 
@@ -84,22 +84,25 @@ export function sendReply(response: ServerResponse, reply: Reply): void {
   response.end(text);
 }
 
-/** Listens on a free loopback port. Closing cuts every connection that is still open, so that no test waits for a keep-alive. */
+/**
+ * Listens on a free loopback port. `close` destroys all open connections, so that no test waits for a keep-alive
+ * timeout.
+ */
 export async function listenOnLoopback(
   handle: (request: IncomingMessage, response: ServerResponse) => Promise<void>,
   tls?: { readonly key: string; readonly cert: string },
 ): Promise<Listener> {
-  const open = new Set<Socket>();
-  const answer = (request: IncomingMessage, response: ServerResponse): void => {
+  const openSockets = new Set<Socket>();
+  const onRequest = (request: IncomingMessage, response: ServerResponse): void => {
     handle(request, response).catch((error: unknown) => {
       if (!response.headersSent) sendReply(response, { status: 500, body: `test server: ${String(error)}` });
       else response.destroy();
     });
   };
-  const server = tls === undefined ? createServer(answer) : createSecureServer(tls, answer);
+  const server = tls === undefined ? createServer(onRequest) : createSecureServer(tls, onRequest);
   server.on('connection', (socket) => {
-    open.add(socket);
-    socket.once('close', () => open.delete(socket));
+    openSockets.add(socket);
+    socket.once('close', () => openSockets.delete(socket));
   });
   await new Promise<void>((resolve) => {
     server.listen(0, '127.0.0.1', resolve);
@@ -110,7 +113,7 @@ export async function listenOnLoopback(
     port,
     url: (kind) => `${kind}${tls === undefined ? '' : 's'}://127.0.0.1:${port}`,
     async close() {
-      for (const socket of open) socket.destroy();
+      for (const socket of openSockets) socket.destroy();
       if (!server.listening) return;
       await new Promise<void>((resolve) => {
         server.close(() => resolve());
@@ -119,20 +122,20 @@ export async function listenOnLoopback(
   };
 }
 
-/** Waiters for "something changed": `until` looks again after every `changed`. */
-export interface Signal {
+/** Lets a test wait for a condition: `until` evaluates its predicate again after every call to `changed`. */
+export interface ChangeSignal {
   changed(): void;
   until(holds: () => boolean): Promise<void>;
 }
 
-export function createSignal(): Signal {
+export function createChangeSignal(): ChangeSignal {
   const waiting = new Set<{ readonly holds: () => boolean; readonly resolve: () => void }>();
   return {
     changed() {
-      for (const one of waiting) {
-        if (!one.holds()) continue;
-        waiting.delete(one);
-        one.resolve();
+      for (const waiter of waiting) {
+        if (!waiter.holds()) continue;
+        waiting.delete(waiter);
+        waiter.resolve();
       }
     },
     until(holds) {

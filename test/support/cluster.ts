@@ -1,4 +1,4 @@
-/** Builders for configuration and people, so that a test says only what it is about. */
+/** Builders for cluster configurations and users, with defaults so that a test specifies only what matters to it. */
 import type { ApprovalPolicy, ClusterConfig, Member, Roles } from '../../src/domain/observation/cluster.ts';
 import { requireClusterName, requireMemberName } from '../../src/domain/common/ids.ts';
 import type { Person } from '../../src/domain/policy/person.ts';

@@ -1,4 +1,4 @@
-/** Diagnose what a spec describes, and pick findings out of it. */
+/** Helpers that diagnose the cluster described by a spec and select findings from the result. */
 import { diagnose } from '../../src/domain/diagnosis/index.ts';
 import type { Evidence, Finding } from '../../src/domain/finding/finding.ts';
 import type { FindingKind } from '../../src/domain/finding/finding-kinds.ts';
@@ -10,19 +10,19 @@ import {
   formatFindingTitle,
 } from '../../src/messages/findings/index.ts';
 import { formatEvidence } from '../../src/messages/evidence.ts';
-import { observationOf } from './observation.ts';
+import { buildObservation } from './observation.ts';
 import type { ObservationSpec } from './observation-spec.ts';
 import { RELEASES } from './releases.ts';
 import { richTextToString } from '../../src/domain/common/rich-text.ts';
 
-export function evidenceInWords({ says, ...one }: Evidence) {
+export function withEvidenceText({ says, ...one }: Evidence) {
   return { ...one, text: formatEvidence({ says }) };
 }
 
-/** Also as it is read. */
-export function inWords(finding: Finding) {
+/** Adds the user-facing text (title, cause, evidence and next step) to a finding. */
+export function withFindingText(finding: Finding) {
   const way = { ...finding.way, act: richTextToString(formatFindingAction(finding)) };
-  const evidence = finding.evidence.map(evidenceInWords);
+  const evidence = finding.evidence.map(withEvidenceText);
   return {
     ...finding,
     evidence,
@@ -33,30 +33,30 @@ export function inWords(finding: Finding) {
   };
 }
 
-export function diagnoseInWords(observation: ClusterObservation) {
+export function diagnoseWithText(observation: ClusterObservation) {
   const diagnosis = diagnose(observation, RELEASES);
-  return { ...diagnosis, findings: diagnosis.findings.map(inWords) };
+  return { ...diagnosis, findings: diagnosis.findings.map(withFindingText) };
 }
 
-export function diagnosisOf(spec: ObservationSpec) {
-  return diagnoseInWords(observationOf(spec));
+export function diagnoseSpec(spec: ObservationSpec) {
+  return diagnoseWithText(buildObservation(spec));
 }
 
-/** `critical stale-counter m1,m2,m3`, one per finding, in order. */
-export function summaryOf(spec: ObservationSpec): readonly string[] {
-  return diagnosisOf(spec).findings.map((one) => `${one.severity} ${one.kind} ${one.members.join(',')}`);
+/** Returns one line per finding, in order, such as `critical stale-counter m1,m2,m3`. */
+export function summarizeSpecFindings(spec: ObservationSpec): readonly string[] {
+  return diagnoseSpec(spec).findings.map((one) => `${one.severity} ${one.kind} ${one.members.join(',')}`);
 }
 
-export function kindsOf(spec: ObservationSpec): readonly FindingKind[] {
-  return diagnosisOf(spec).findings.map((one) => one.kind);
+export function listFindingKinds(spec: ObservationSpec): readonly FindingKind[] {
+  return diagnoseSpec(spec).findings.map((one) => one.kind);
 }
 
-/** The only finding of that kind; throws when there is none or more than one. */
-export function findingOf(spec: ObservationSpec, kind: FindingKind) {
-  const found = diagnosisOf(spec).findings.filter((one) => one.kind === kind);
-  const [first] = found;
-  if (first === undefined || found.length > 1) {
-    throw new Error(`${found.length} findings of kind ${kind} among ${kindsOf(spec).join(', ')}`);
+/** Returns the only finding of the given kind. Throws if there is none or more than one. */
+export function requireSingleFinding(spec: ObservationSpec, kind: FindingKind) {
+  const matches = diagnoseSpec(spec).findings.filter((one) => one.kind === kind);
+  const [first] = matches;
+  if (first === undefined || matches.length > 1) {
+    throw new Error(`${matches.length} findings of kind ${kind} among ${listFindingKinds(spec).join(', ')}`);
   }
   return first;
 }

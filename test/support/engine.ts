@@ -1,4 +1,7 @@
-/** An engine over a fake cluster, a fake clock and a store in memory, with a run that is drafted and approved as the app does it. */
+/**
+ * Test fixture that runs the engine against a fake cluster, a fake clock and an in-memory store. It comes with one run,
+ * drafted and approved the way the app does it.
+ */
 import { checkApprovals } from '../../src/app/run/approvers.ts';
 import { diagnose } from '../../src/domain/diagnosis/index.ts';
 import type { BackupPolicy } from '../../src/domain/observation/cluster.ts';
@@ -16,124 +19,127 @@ import { createRunner, type Runner } from '../../src/engine/runner.ts';
 import type { Store } from '../../src/ports/store.ts';
 import { aCluster } from './cluster.ts';
 import { createFakeCluster, type FakeCluster } from './fake-cluster.ts';
-import { orderText } from './order-text.ts';
-import { createFakeMarkers, type FakeMarkers } from './markers.ts';
+import { buildFakeStepScript } from './order-text.ts';
+import { createFakeLocks, type FakeLocks } from './markers.ts';
 import { createFakeTime, type FakeTime } from './fake-clock.ts';
 import { createMemoryStore } from './memory-store.ts';
-import { mortal, NEVER } from './mortal.ts';
+import { makeKillable, NEVER } from './mortal.ts';
 import type { DaemonState } from './observation-spec.ts';
 import { requirePlan, RUN } from './planning.ts';
 import { RELEASES } from './releases.ts';
-import { SILENT } from './silent-log.ts';
+import { SILENT_LOG } from './silent-log.ts';
 
-export interface Rig {
+export interface EngineFixture {
   readonly world: FakeCluster;
-  readonly markers: FakeMarkers;
+  readonly locks: FakeLocks;
   readonly time: FakeTime;
   readonly store: Store;
   readonly failpoints: Failpoints;
   readonly runner: Runner;
-  /** Starts the run and ends the process, as `kill -9` does, when it reaches the place for the n-th time. */
-  readonly startAndDieAt: (place: Failpoint, nth?: number) => Promise<void>;
-  /** The next process takes up what it finds and dies there too. */
-  readonly reconcileAndDieAt: (place: Failpoint, nth?: number) => Promise<void>;
-  /** Another run, approved as the first was. */
+  /** Starts the run and simulates `kill -9` when it reaches the failpoint for the nth time. */
+  readonly startAndCrashAt: (place: Failpoint, nth?: number) => Promise<void>;
+  /**
+   * Simulates a restarted process that begins crash recovery and is killed when it reaches the failpoint for the nth
+   * time.
+   */
+  readonly reconcileAndCrashAt: (place: Failpoint, nth?: number) => Promise<void>;
+  /** Drafts and approves another run. */
   readonly draft: (options: DraftOptions) => Promise<void>;
-  /** Another process on the same store: its own runner, nothing armed. */
+  /** Simulates a restart: returns a new runner on the same store, with no failpoints armed. */
   readonly restart: (changes?: Partial<RunnerDeps>) => Runner;
   readonly run: () => Promise<Run>;
-  /** What was said past the outbox. */
-  readonly told: readonly string[];
-  /** Runs that only another process can take up. */
-  readonly stranded: readonly RunId[];
-  /** State per step, `kind@member=state`. */
+  /** Messages that were sent directly to the chat, bypassing the outbox. */
+  readonly notifications: readonly string[];
+  /** Runs that lost their worker and can only be recovered by another process. */
+  readonly orphanedRuns: readonly RunId[];
+  /** Returns the state of each step as `kind@member=state`. */
   readonly steps: () => Promise<readonly string[]>;
 }
 
-export interface RigOptions extends Omit<DraftOptions, 'run'> {
+export interface EngineFixtureOptions extends Omit<DraftOptions, 'run'> {
   readonly daemon?: DaemonState;
   readonly prepare?: (world: FakeCluster) => void;
   readonly backups?: BackupPolicy;
 }
 
-interface Death {
+interface CrashPoint {
   readonly place: Failpoint;
   readonly nth: number;
 }
 
-function dieAt(
+function crashAt(
   failpoints: Failpoints,
-  life: { isOver: boolean },
-  { place, nth }: Death,
-  go: () => Promise<unknown>,
+  processState: { isOver: boolean },
+  { place, nth }: CrashPoint,
+  start: () => Promise<unknown>,
 ): Promise<void> {
-  let left = nth;
-  return new Promise<void>((died, reject) => {
+  let remaining = nth;
+  return new Promise<void>((resolve, reject) => {
     failpoints.arm(place, () => {
-      left -= 1;
-      if (left > 0) return undefined;
-      life.isOver = true;
-      died();
+      remaining -= 1;
+      if (remaining > 0) return undefined;
+      processState.isOver = true;
+      resolve();
       return NEVER;
     });
-    go().then(() => reject(new Error(`${place} was not reached ${nth} times`)), reject);
+    start().then(() => reject(new Error(`${place} was not reached ${nth} times`)), reject);
   });
 }
 
-export async function aRig(options: RigOptions = {}): Promise<Rig> {
+export async function createEngineFixture(options: EngineFixtureOptions = {}): Promise<EngineFixture> {
   const time = createFakeTime();
   const world = createFakeCluster(time.clock, options.daemon ?? 'crash-looping');
   options.prepare?.(world);
-  const markers = createFakeMarkers(time.clock);
+  const locks = createFakeLocks(time.clock);
   const store = createMemoryStore();
   const failpoints = createFailpoints();
-  const told: string[] = [];
-  const stranded: RunId[] = [];
+  const notifications: string[] = [];
+  const orphanedRuns: RunId[] = [];
   const cluster = { ...aCluster(), ...(options.backups === undefined ? {} : { backups: options.backups }) };
   const deps: RunnerDeps = {
     store,
     transport: world.transport,
     prober: world.prober,
     catalog: world.catalogue,
-    leaseClient: markers.of('here'),
+    leaseClient: locks.of('here'),
     releases: RELEASES,
     findCluster: (name) => (name === cluster.name ? cluster : undefined),
     clock: time.clock,
     timers: time.timers,
-    log: SILENT,
+    log: SILENT_LOG,
     codeVersion: '0.1.0',
     failpoints,
     checkApprovals: (run, scope) => checkApprovals({ store, clusters: [cluster], clock: time.clock }, run, scope),
     onChange: () => undefined,
-    notify: (_run, words) => void told.push(words),
-    onOrphaned: (run) => void stranded.push(run),
+    notify: (_run, message) => void notifications.push(message),
+    onOrphaned: (run) => void orphanedRuns.push(run),
   };
   await draftApproved(store, world, time, options);
-  const life = { isOver: false };
-  const mortals = (end: { isOver: boolean }): Partial<RunnerDeps> => ({
-    store: mortal(store, end),
-    transport: mortal(world.transport, end),
-    leaseClient: mortal(deps.leaseClient, end),
+  const processState = { isOver: false };
+  const killablePorts = (state: { isOver: boolean }): Partial<RunnerDeps> => ({
+    store: makeKillable(store, state),
+    transport: makeKillable(world.transport, state),
+    leaseClient: makeKillable(deps.leaseClient, state),
   });
-  const runner = createRunner({ ...deps, ...mortals(life) });
+  const runner = createRunner({ ...deps, ...killablePorts(processState) });
   const run = async (): Promise<Run> => (await store.findRun(RUN))!;
   return {
     world,
-    markers,
+    locks,
     time,
     store,
     failpoints,
-    told,
-    stranded,
+    notifications,
+    orphanedRuns,
     runner,
-    startAndDieAt: (place, nth = 1) => dieAt(failpoints, life, { place, nth }, () => runner.start(RUN)),
-    reconcileAndDieAt(place, nth = 1) {
+    startAndCrashAt: (place, nth = 1) => crashAt(failpoints, processState, { place, nth }, () => runner.start(RUN)),
+    reconcileAndCrashAt(place, nth = 1) {
       const next = { isOver: false };
       const armed = createFailpoints();
-      const process = createRunner({ ...deps, ...mortals(next), failpoints: armed });
-      return dieAt(armed, next, { place, nth }, () => process.reconcile());
+      const process = createRunner({ ...deps, ...killablePorts(next), failpoints: armed });
+      return crashAt(armed, next, { place, nth }, () => process.reconcile());
     },
-    draft: (again) => draftApproved(store, world, time, again),
+    draft: (draftOptions) => draftApproved(store, world, time, draftOptions),
     restart: (changes = {}) => createRunner({ ...deps, failpoints: createFailpoints(), ...changes }),
     run,
     steps: async () =>
@@ -146,7 +152,7 @@ interface DraftOptions {
   readonly strategy?: Strategy;
   readonly to?: string;
   readonly undo?: RollbackTarget;
-  /** What is approved instead of the plan that would be made. */
+  /** Modifies the generated plan before it is approved. */
   readonly altered?: (plan: Plan) => Plan;
 }
 
@@ -177,7 +183,7 @@ async function draftApproved(
   );
   const plan = altered === undefined ? planned : altered(planned);
   const compiled = plan.stages.flatMap(({ steps }) =>
-    steps.map((step) => ({ id: step.id, member: step.member, text: orderText(step.call) })),
+    steps.map((step) => ({ id: step.id, member: step.member, text: buildFakeStepScript(step.call) })),
   );
   const now = time.clock.nowMs();
   const drafted = await store.draftRun({
@@ -208,12 +214,15 @@ async function draftApproved(
   await store.decide({ run: id, record, required: 1, entries: [], tokenHash: null });
 }
 
-/** The patch is planned for m1 alone, because the others looked as if they waited. For tests that follow a single file. */
-export async function aRigWithOneFile(): Promise<Rig> {
-  const setOthers = (world: Rig['world'], daemon: 'waiting' | 'crash-looping'): void => {
+/**
+ * Creates a fixture whose plan writes the patch file on m1 only, for tests that follow a single file. The other members
+ * appear to be waiting during planning and are crash-looping afterward.
+ */
+export async function createSinglePatchFixture(): Promise<EngineFixture> {
+  const setOthers = (world: EngineFixture['world'], daemon: 'waiting' | 'crash-looping'): void => {
     for (const name of ['m2', 'm3']) world.member(name).daemon = daemon;
   };
-  const rig = await aRig({ prepare: (world) => setOthers(world, 'waiting') });
-  setOthers(rig.world, 'crash-looping');
-  return rig;
+  const fixture = await createEngineFixture({ prepare: (world) => setOthers(world, 'waiting') });
+  setOthers(fixture.world, 'crash-looping');
+  return fixture;
 }

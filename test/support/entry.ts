@@ -1,8 +1,8 @@
-/** An entry of the timeline as it is read, and what is different about this one. */
+/** Builds a stored timeline entry with default values and the given overrides. */
 import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
 
-export function anEntry(changes: Partial<TimelineEntry> = {}): TimelineEntry {
-  const happenedAt = changes.happenedAt ?? 1_000;
+export function anEntry(overrides: Partial<TimelineEntry> = {}): TimelineEntry {
+  const happenedAt = overrides.happenedAt ?? 1_000;
   return {
     sequence: 1,
     happenedAt,
@@ -17,6 +17,6 @@ export function anEntry(changes: Partial<TimelineEntry> = {}): TimelineEntry {
     evidence: null,
     hash: '',
     previousHash: '',
-    ...changes,
+    ...overrides,
   };
 }

@@ -1,4 +1,7 @@
-/** The report that a failed test command ends with. It is bounded, so that the last 60 lines of a CI log always hold all of it. */
+/**
+ * The report printed at the end of a failed test command. Its length is bounded so that it always fits in the last 60
+ * lines of a CI log.
+ */
 import { stripVTControlCharacters } from 'node:util';
 
 export interface Failure {
@@ -16,7 +19,7 @@ const MAX_MESSAGE_LINES = 24;
 export const MAX_TIMELINE_LINES = 15;
 const MAX_LINE_LENGTH = 300;
 
-/** The first failure in detail, because later ones often follow from it, and the others by name. */
+/** Formats the first failure in detail, because it often causes the later ones, and lists the others by name. */
 export function formatFailures([first, ...others]: readonly Failure[]): string {
   if (first === undefined) return '';
   const unnamed = others.length - MAX_OTHER_NAMES;
@@ -24,23 +27,26 @@ export function formatFailures([first, ...others]: readonly Failure[]): string {
   return [
     `FAILED: ${first.name}`,
     ...(first.where === null ? [] : [`  ${first.where}`]),
-    ...keepEnds(first.message.split('\n').filter((line) => line.trim() !== '')).map((line) => `  ${line}`),
+    ...truncateLines(first.message.split('\n').filter((line) => line.trim() !== '')).map((line) => `  ${line}`),
     ...(timeline.length === 0 ? [] : ['End of the timeline:', ...timeline.map((line) => `  ${line}`)]),
     ...others.slice(0, MAX_OTHER_NAMES).map(({ name }) => `Also failed: ${name}`),
     ...(unnamed > 0 ? [`Also failed: ${unnamed} more, listed above`] : []),
   ]
-    .map(fitLine)
+    .map(truncateLine)
     .join('\n');
 }
 
-/** The last lines of a runner other than vitest; `.ci/lib.sh` reads the counts. True if something ran and nothing failed. */
-export function printVerdict(runner: string, passed: number, failures: readonly Failure[]): boolean {
+/**
+ * Prints the summary of a test runner other than vitest; `.ci/lib.sh` parses the counts. Returns true if at least one
+ * test passed and none failed.
+ */
+export function printTestSummary(runner: string, passed: number, failures: readonly Failure[]): boolean {
   if (failures.length > 0) console.log(`\n${formatFailures(failures)}`);
   console.log(`${runner}: ${passed} passed, ${failures.length} failed`);
   return passed > 0 && failures.length === 0;
 }
 
-function keepEnds(lines: readonly string[]): readonly string[] {
+function truncateLines(lines: readonly string[]): readonly string[] {
   if (lines.length <= MAX_MESSAGE_LINES) return lines;
   const half = MAX_MESSAGE_LINES / 2;
   return [
@@ -50,8 +56,8 @@ function keepEnds(lines: readonly string[]): readonly string[] {
   ];
 }
 
-/** Cut in the middle: vitest appends the assertion to the end of a custom message. */
-function fitLine(text: string): string {
+/** Truncates a long line in the middle, because vitest appends the assertion to the end of a custom message. */
+function truncateLine(text: string): string {
   const line = stripVTControlCharacters(text).replaceAll('\n', ' ');
   const half = MAX_LINE_LENGTH / 2;
   return line.length <= MAX_LINE_LENGTH ? line : `${line.slice(0, half - 1)}…${line.slice(-half)}`;

@@ -1,4 +1,7 @@
-/** A clock that only moves when somebody sleeps on it: a sleep takes no time and moves the clock by what was asked. */
+/**
+ * A fake clock that never advances by itself. `sleep` returns without delay and advances the clock by the requested
+ * duration.
+ */
 import { NOW } from './observation.ts';
 import type { Clock, Timers } from '../../src/ports/system.ts';
 
@@ -14,7 +17,7 @@ export function createFakeTime(start = NOW): FakeTime {
     clock: { nowMs: () => Math.floor(now), monotonicMs: () => now },
     timers: {
       async sleep(ms, signal) {
-        // A turn of the event loop, so that a test that loops for ever fails by its time limit and not by hanging the process.
+        // Yield to the event loop, so that a test stuck in an endless loop times out instead of hanging the process.
         await new Promise<void>((resolve) => setImmediate(resolve));
         if (signal?.aborted === true) return 'aborted';
         now += ms;

@@ -1,32 +1,36 @@
 /**
- * A cluster of three for the engine's tests: members with a daemon, a row and perhaps a patch file, that behave as LXD does after a
- * downgrade (lxd-facts §1, §10). Answers step texts and probes; single answers can be lost, refused or made to fail.
+ * A fake three-member cluster for engine tests. Each member has a daemon, a row in the nodes table and possibly a patch
+ * file, and behaves as LXD does after a downgrade. The cluster responds to step scripts and probes, and tests can
+ * inject a fault into any single step.
  */
 import { buildPatchHeader } from '../../src/domain/common/ids.ts';
 import type { ClusterObservation, NodeRow } from '../../src/domain/observation/observation.ts';
 import type { StepKind } from '../../src/domain/plan/step.ts';
 import { BUILDS } from './builds.ts';
-import { act, isDone, type FakeLxd, type FakeMember } from './fake-lxd.ts';
-import { lookText, LOST, requireOrder } from './order-text.ts';
+import { applyFakeStep, isFakeStepDone, type FakeLxd, type FakeMember } from './fake-lxd.ts';
+import { buildFakeCheckScript, LOCK_LOST_PREFIX, requireFakeScript } from './order-text.ts';
 import type { ExecOutcome, Transport } from '../../src/ports/transport.ts';
 import type { Clock } from '../../src/ports/system.ts';
 import type { StepCatalog } from '../../src/engine/deps.ts';
-import { binaryOf, type DaemonState, type MemberSpec } from './observation-spec.ts';
-import { observationOf, UNREACHABLE } from './observation.ts';
+import { buildBinaryFacts, type DaemonState, type MemberSpec } from './observation-spec.ts';
+import { buildObservation, UNREACHABLE } from './observation.ts';
 import { aSnap } from './member-facts.ts';
 import { KEEP_STORE_BLOCKED } from '../../src/lxd/shell/store.ts';
 
-const HIGH = 402;
+const NEWER_EXTENSION_COUNT = 402;
 const HEARTBEAT_MS = 10_000;
-/** Long enough ago that nobody takes the member for alive. */
+/** A heartbeat timestamp so old that the member is clearly dead. */
 const DEAD_SINCE_MS = 1;
 
-/** What becomes of one sending of a step: the effect may be there although the answer is not. */
-type Mishap =
+/**
+ * A fault injected into one attempt of a step. With `effect`, the step takes effect although its response never
+ * arrives.
+ */
+type InjectedFault =
   | { readonly kind: 'lost'; readonly effect: boolean }
   | { readonly kind: 'timed-out'; readonly effect: boolean }
   | { readonly kind: 'unreachable' }
-  /** A wait ends without what it waited for. */
+  /** A waiting step ends before its condition is met. */
   | { readonly kind: 'waiting'; readonly reason: string }
   | { readonly kind: 'exit'; readonly code: number; readonly stderr?: string };
 
@@ -34,17 +38,17 @@ export interface FakeCluster extends FakeLxd {
   readonly transport: Transport;
   readonly catalogue: StepCatalog;
   readonly prober: { probe: () => Promise<ClusterObservation> };
-  /** Every text that was executed, as `kind@member` or `look kind@member`, in order. */
+  /** Every executed script, in order: `kind@member` for a step and `look kind@member` for a postcondition check. */
   readonly sent: string[];
-  /** Members that were told to keep the snap store closed. */
-  readonly keptClosed: string[];
+  /** The members that were told to keep snap store access blocked. */
+  readonly snapStoreBlockedOn: string[];
   observe(): ClusterObservation;
   member(name: string): FakeMember;
-  /** The next sending of this kind on this member ends so. */
-  mishap(kind: StepKind, member: string, ...mishaps: readonly Mishap[]): void;
-  /** What looks say from now on, instead of the truth. */
+  /** Queues faults for the next attempts of this step kind on this member, one fault per attempt. */
+  injectFault(kind: StepKind, member: string, ...faults: readonly InjectedFault[]): void;
+  /** If set, every postcondition check reports this value instead of the real state. */
   blindLook: 'unknown' | null;
-  /** Called before each text is executed. */
+  /** Called before each script is executed. */
   onExec: ((text: string) => void | Promise<void>) | null;
 }
 
@@ -57,7 +61,7 @@ export function createFakeCluster(clock: Clock, daemon: DaemonState): FakeCluste
       id,
       build: '5.21.2',
       daemon,
-      row: HIGH,
+      row: NEWER_EXTENSION_COUNT,
       ...file,
       held: true,
       dead: false,
@@ -67,44 +71,46 @@ export function createFakeCluster(clock: Clock, daemon: DaemonState): FakeCluste
       facts: {},
     };
   });
-  const mishaps = new Map<string, Mishap[]>();
+  const faults = new Map<string, InjectedFault[]>();
 
   const world: FakeCluster = {
     members,
     sent: [],
-    keptClosed: [],
+    snapStoreBlockedOn: [],
     blindLook: null,
     rollBacks: 0,
     healingS: 0,
     onExec: null,
     observe: () => observe(world, clock),
     member: (name) => members.find((one) => one.name === name)!,
-    mishap: (kind, name, ...added) => void mishaps.set(`${kind}@${name}`, [...added]),
+    injectFault: (kind, name, ...added) => void faults.set(`${kind}@${name}`, [...added]),
     prober: { probe: async () => observe(world, clock) },
-    catalogue: CATALOGUE,
+    catalogue: FAKE_CATALOG,
     transport: {
       async exec(target, { text }) {
-        if (text.startsWith(LOST)) return exited(4, '');
-        if (text.startsWith(KEEP_STORE_BLOCKED)) world.keptClosed.push(target.member.name);
-        const { verb, call } = requireOrder(text.replace(KEEP_STORE_BLOCKED, ''));
-        const at = `${call.kind}@${target.member.name}`;
-        const isLook = verb === 'look';
+        if (text.startsWith(LOCK_LOST_PREFIX)) return exited(4, '');
+        if (text.startsWith(KEEP_STORE_BLOCKED)) world.snapStoreBlockedOn.push(target.member.name);
+        const { verb, call } = requireFakeScript(text.replace(KEEP_STORE_BLOCKED, ''));
+        const stepKey = `${call.kind}@${target.member.name}`;
+        const isCheck = verb === 'look';
         if (world.member(target.member.name).dead) return { kind: 'unreachable', reason: 'no route' };
-        await world.onExec?.(isLook ? `look ${at}` : at);
-        world.sent.push(isLook ? `look ${at}` : at);
+        await world.onExec?.(isCheck ? `look ${stepKey}` : stepKey);
+        world.sent.push(isCheck ? `look ${stepKey}` : stepKey);
         const member = world.member(target.member.name);
-        if (isLook) {
-          const isThere = isDone(world, member, call, clock.nowMs());
-          return exited(0, world.blindLook ?? (isThere ? 'done' : 'not-done'));
+        if (isCheck) {
+          const isSatisfied = isFakeStepDone(world, member, call, clock.nowMs());
+          return exited(0, world.blindLook ?? (isSatisfied ? 'done' : 'not-done'));
         }
         const now = clock.nowMs();
-        const mishap = mishaps.get(at)?.shift();
-        if (mishap === undefined) return exited(act(world, member, call, now), '');
-        if (mishap.kind === 'unreachable') return { kind: 'unreachable', reason: 'no route' };
-        if (mishap.kind === 'waiting') return exited(7, mishap.reason);
-        if (mishap.kind === 'exit') return exited(mishap.code, '', mishap.stderr);
-        if (mishap.effect) act(world, member, call, now);
-        return mishap.kind === 'lost' ? { ...OUTPUT, kind: 'lost', reason: 'reset' } : { ...OUTPUT, kind: 'timed-out' };
+        const fault = faults.get(stepKey)?.shift();
+        if (fault === undefined) return exited(applyFakeStep(world, member, call, now), '');
+        if (fault.kind === 'unreachable') return { kind: 'unreachable', reason: 'no route' };
+        if (fault.kind === 'waiting') return exited(7, fault.reason);
+        if (fault.kind === 'exit') return exited(fault.code, '', fault.stderr);
+        if (fault.effect) applyFakeStep(world, member, call, now);
+        return fault.kind === 'lost'
+          ? { ...EMPTY_OUTPUT, kind: 'lost', reason: 'reset' }
+          : { ...EMPTY_OUTPUT, kind: 'timed-out' };
       },
       close: async () => undefined,
     },
@@ -112,27 +118,30 @@ export function createFakeCluster(clock: Clock, daemon: DaemonState): FakeCluste
   return world;
 }
 
-const OUTPUT = { stdout: new Uint8Array(), stderr: new Uint8Array(), truncated: false, durationMs: 1 };
+const EMPTY_OUTPUT = { stdout: new Uint8Array(), stderr: new Uint8Array(), truncated: false, durationMs: 1 };
 
 function exited(code: number, stdout: string, stderr = ''): ExecOutcome {
   const bytes = new TextEncoder();
-  return { ...OUTPUT, kind: 'exited', code, stdout: bytes.encode(stdout), stderr: bytes.encode(stderr) };
+  return { ...EMPTY_OUTPUT, kind: 'exited', code, stdout: bytes.encode(stdout), stderr: bytes.encode(stderr) };
 }
 
-/** Exit code 0 is done, 124 was cut off, anything else failed. What it printed is the reason of a wait. */
-const CATALOGUE: StepCatalog = {
+/**
+ * Interprets the result of a fake step. Exit code 0 means done, 124 means timed out with an unknown outcome, and any
+ * other means failed. Output is treated as the reason why the step was still waiting.
+ */
+const FAKE_CATALOG: StepCatalog = {
   readStep(_step, stdout, exitCode) {
     if (exitCode === 0) return { kind: 'done', note: { code: 'answer', status: 'done', values: {} } };
     const reason = new TextDecoder().decode(stdout);
     if (reason !== '') return { kind: 'failed', note: { code: 'answer', status: 'waiting', values: { reason } } };
     return { kind: exitCode === 124 ? 'unknown' : 'failed', note: { code: 'exit', exit: exitCode } };
   },
-  buildCheckScript: ({ call }) => lookText(call),
+  buildCheckScript: ({ call }) => buildFakeCheckScript(call),
   readCheck(_step, stdout) {
-    const said = new TextDecoder().decode(stdout);
-    const isTold = said === 'done' || said === 'not-done';
-    return isTold
-      ? { kind: said, note: { code: 'look', found: said } }
+    const output = new TextDecoder().decode(stdout);
+    const isConclusive = output === 'done' || output === 'not-done';
+    return isConclusive
+      ? { kind: output, note: { code: 'look', found: output } }
       : { kind: 'unknown', note: { code: 'look-exit', exit: 1 } };
   },
 };
@@ -150,17 +159,17 @@ function observe(world: FakeCluster, clock: Clock): ClusterObservation {
   }));
   const row: Record<string, Partial<NodeRow>> = {};
   for (const { name, dead } of members) row[name] = { heartbeatMs: dead ? DEAD_SINCE_MS : heartbeatMs };
-  const observation = observationOf({
-    members: members.map((member) => specOf(member, list, world.healingS)),
+  const observation = buildObservation({
+    members: members.map((member) => toMemberSpec(member, list, world.healingS)),
     rows: Object.fromEntries(members.map(({ name, row: count }) => [name, count])),
     row,
   });
   return { ...observation, startedAt: now, endedAt: now };
 }
 
-type List = NonNullable<NonNullable<MemberSpec['facts']>['clusterList']>;
+type ClusterList = NonNullable<NonNullable<MemberSpec['facts']>['clusterList']>;
 
-function specOf(member: FakeMember, list: List, healingS: number): MemberSpec {
+function toMemberSpec(member: FakeMember, list: ClusterList, healingS: number): MemberSpec {
   const { name, daemon, patch, wrote, held, pid, facts, build } = member;
   const { version, revision } = BUILDS[build];
   const isAlive = daemon === 'serving' || daemon === 'waiting';
@@ -173,20 +182,20 @@ function specOf(member: FakeMember, list: List, healingS: number): MemberSpec {
     facts: {
       snap: aSnap({ version, revision, tracking: '5.21/stable', held }),
       leftovers: {
-        patchGlobal: patch ? textOf(wrote) : null,
+        patchGlobal: patch ? getPatchContent(wrote) : null,
         patchLocal: false,
         recoveryTarball: false,
         lxdDebug: false,
       },
       settings: { offlineThresholdS: null, healingThresholdS: healingS, shutdownTimeoutMin: null },
       clusterList: daemon === 'serving' ? list : null,
-      process: isAlive ? { pid, exe: binaryOf(build).path, extensions: BUILDS[build].extensions } : null,
+      process: isAlive ? { pid, exe: buildBinaryFacts(build).path, extensions: BUILDS[build].extensions } : null,
       ...facts,
     },
   };
 }
 
-/** A file that no step wrote belongs to somebody else. */
-function textOf(wrote: FakeMember['wrote']): string {
+/** Returns the content of the patch file. A file that no step wrote is treated as created by a third party. */
+function getPatchContent(wrote: FakeMember['wrote']): string {
   return wrote === null ? '-- theirs' : `${buildPatchHeader(wrote.run)}\n-- ours`;
 }

@@ -1,6 +1,6 @@
 /**
- * What the members of the fake cluster do: a step takes effect, daemons start, take a patch file, write their own row and compare
- * it with all others, as LXD before the upstream fix does (lxd-facts §0, §1, §10).
+ * Models LXD on the members of the fake cluster. Steps take effect, and a starting daemon applies its patch file,
+ * updates its own row in the nodes table and compares it with the other rows, as LXD does without the upstream fix.
  */
 import { assertNever } from '../../src/domain/common/assert-never.ts';
 import type { PatchParams, StepParams } from '../../src/domain/plan/step.ts';
@@ -8,7 +8,7 @@ import { BUILDS } from './builds.ts';
 import type { DaemonState, MemberSpec } from './observation-spec.ts';
 
 type FakeBuild = '5.21.2' | '5.21.3';
-type Written = Extract<StepParams, { kind: 'write-patch' }> & { readonly at: number };
+type WrittenPatch = Extract<StepParams, { kind: 'write-patch' }> & { readonly at: number };
 
 export interface FakeMember {
   readonly name: string;
@@ -17,15 +17,15 @@ export interface FakeMember {
   daemon: DaemonState | 'starting';
   row: number;
   patch: boolean;
-  /** The newest file that a step wrote here, whether it is there still or not. */
-  wrote: Written | null;
+  /** The last patch file that a step wrote on this member, even if it has since been removed. */
+  wrote: WrittenPatch | null;
   held: boolean;
   writes: number;
-  /** Switched off: it answers nothing. */
+  /** The member is powered off and does not respond. */
   dead: boolean;
-  /** Somebody has the client of LXD open there. */
+  /** A user has an LXD client session open on the member. */
   session: boolean;
-  /** An upgrade has closed its store. */
+  /** An upgrade has blocked snap store access on the member. */
   prepared: boolean;
   pid: number;
   facts: NonNullable<MemberSpec['facts']>;
@@ -33,22 +33,22 @@ export interface FakeMember {
 
 export interface FakeLxd {
   readonly members: readonly FakeMember[];
-  /** So many times LXD takes the file and rolls back. */
+  /** The number of times that LXD will consume the patch file but roll back its transaction. */
   rollBacks: number;
-  /** `cluster.healing_threshold`; 0 is off. */
+  /** The value of `cluster.healing_threshold`, in seconds. 0 disables healing. */
   healingS: number;
 }
 
-function countOf({ build }: FakeMember): number {
+function getExtensionCount({ build }: FakeMember): number {
   return BUILDS[build].extensions;
 }
 
-/** Returns the exit code of the member's text. */
-export function act(world: FakeLxd, member: FakeMember, call: StepParams, now: number): number {
-  switch (call.kind) {
+/** Applies a step to a member and returns the exit code of its script. */
+export function applyFakeStep(world: FakeLxd, member: FakeMember, step: StepParams, now: number): number {
+  switch (step.kind) {
     case 'hold-refreshes':
     case 'release-hold':
-      member.held = call.kind === 'hold-refreshes';
+      member.held = step.kind === 'hold-refreshes';
       return 0;
     case 'stop-serving':
     case 'stop-not-ready':
@@ -59,63 +59,63 @@ export function act(world: FakeLxd, member: FakeMember, call: StepParams, now: n
       return 0;
     case 'write-patch':
       if (member.patch) return 6;
-      Object.assign(member, { patch: true, wrote: { ...call, at: now }, writes: member.writes + 1 });
+      Object.assign(member, { patch: true, wrote: { ...step, at: now }, writes: member.writes + 1 });
       return 0;
     case 'await-patch-consumed':
-      turn(world, now);
+      runStartupRound(world, now);
       return member.patch ? 7 : 0;
     case 'remove-patch':
-      if (member.patch && member.wrote !== null && member.wrote.run !== call.run) return 6;
+      if (member.patch && member.wrote !== null && member.wrote.run !== step.run) return 6;
       member.patch = false;
       return 0;
     case 'run-sql':
-      for (const statement of call.statements) apply(world, statement);
+      for (const statement of step.statements) applyPatch(world, statement);
       return 0;
     case 'end-change':
       return 3;
     case 'ask-snapd':
       return member.session ? 4 : 0;
     case 'refresh':
-      member.build = call.revision === BUILDS['5.21.3'].revision ? '5.21.3' : '5.21.2';
-      begin(member);
-      turn(world, now);
+      member.build = step.revision === BUILDS['5.21.3'].revision ? '5.21.3' : '5.21.2';
+      startDaemon(member);
+      runStartupRound(world, now);
       return 0;
     case 'check-refreshed':
-      return isRefreshed(member, call.revision) && member.daemon !== 'serving' ? 0 : 4;
+      return isRefreshed(member, step.revision) && member.daemon !== 'serving' ? 0 : 4;
     case 'check-staged':
       return member.session ? 4 : 0;
     case 'prepare-upgrade':
     case 'tidy-upgrade':
-      member.prepared = call.kind === 'prepare-upgrade';
+      member.prepared = step.kind === 'prepare-upgrade';
       return 0;
     case 'install-staged':
-      if (isRefreshed(member, call.revision)) return 0;
-      member.build = call.revision === BUILDS['5.21.3'].revision ? '5.21.3' : '5.21.2';
-      begin(member);
-      turn(world, now);
+      if (isRefreshed(member, step.revision)) return 0;
+      member.build = step.revision === BUILDS['5.21.3'].revision ? '5.21.3' : '5.21.2';
+      startDaemon(member);
+      runStartupRound(world, now);
       return 0;
     case 'check-resources':
       return member.daemon === 'serving' ? 0 : 5;
     case 'check-upgraded':
-      return isRefreshed(member, call.revision) ? 0 : 5;
+      return isRefreshed(member, step.revision) ? 0 : 5;
     case 'start':
-      begin(member);
+      startDaemon(member);
       return 0;
     case 'await-ready':
-      turn(world, now);
+      runStartupRound(world, now);
       return member.daemon === 'serving' ? 0 : 7;
     case 'healing-off':
     case 'healing-back':
-      world.healingS = call.kind === 'healing-off' ? 0 : call.thresholdS;
+      world.healingS = step.kind === 'healing-off' ? 0 : step.thresholdS;
       return 0;
     default:
-      return assertNever(call);
+      return assertNever(step);
   }
 }
 
-/** Whether a look finds the effect of the step. */
-export function isDone(world: FakeLxd, member: FakeMember, call: StepParams, now: number): boolean {
-  switch (call.kind) {
+/** Whether the postcondition check of a step finds its effect. */
+export function isFakeStepDone(world: FakeLxd, member: FakeMember, step: StepParams, now: number): boolean {
+  switch (step.kind) {
     case 'hold-refreshes':
       return member.held;
     case 'release-hold':
@@ -127,20 +127,22 @@ export function isDone(world: FakeLxd, member: FakeMember, call: StepParams, now
     case 'back-up':
       return false;
     case 'write-patch':
-      return member.wrote?.run === call.run;
+      return member.wrote?.run === step.run;
     case 'await-patch-consumed':
     case 'remove-patch':
       return !member.patch;
     case 'run-sql':
-      return call.statements.every(({ rowIds, target }) => rowsOf(world, rowIds).every(({ row }) => row === target));
+      return step.statements.every(({ rowIds, target }) =>
+        findMembersById(world, rowIds).every(({ row }) => row === target),
+      );
     case 'end-change':
       return true;
     case 'ask-snapd':
       return false;
     case 'refresh':
-      return isRefreshed(member, call.revision) && member.daemon !== 'stopped';
+      return isRefreshed(member, step.revision) && member.daemon !== 'stopped';
     case 'check-refreshed':
-      return isRefreshed(member, call.revision) && member.daemon !== 'serving';
+      return isRefreshed(member, step.revision) && member.daemon !== 'serving';
     case 'check-staged':
     case 'check-upgraded':
     case 'check-resources':
@@ -148,20 +150,20 @@ export function isDone(world: FakeLxd, member: FakeMember, call: StepParams, now
     case 'prepare-upgrade':
       return member.prepared;
     case 'install-staged':
-      return isRefreshed(member, call.revision) && member.daemon !== 'stopped';
+      return isRefreshed(member, step.revision) && member.daemon !== 'stopped';
     case 'tidy-upgrade':
       return !member.prepared;
     case 'start':
       return member.daemon !== 'stopped';
     case 'await-ready':
-      turn(world, now);
+      runStartupRound(world, now);
       return member.daemon === 'serving';
     case 'healing-off':
       return world.healingS === 0;
     case 'healing-back':
-      return world.healingS === call.thresholdS;
+      return world.healingS === step.thresholdS;
     default:
-      return assertNever(call);
+      return assertNever(step);
   }
 }
 
@@ -169,50 +171,57 @@ function isRefreshed({ build }: FakeMember, revision: string): boolean {
   return BUILDS[build].revision === revision;
 }
 
-function begin(member: FakeMember): void {
+function startDaemon(member: FakeMember): void {
   member.daemon = 'starting';
   member.pid += 10;
 }
 
-function rowsOf({ members }: FakeLxd, ids: readonly number[]): readonly FakeMember[] {
+function findMembersById({ members }: FakeLxd, ids: readonly number[]): readonly FakeMember[] {
   return members.filter(({ id }) => ids.includes(id));
 }
 
-function apply(world: FakeLxd, { rowIds, oldCounts, target }: PatchParams): void {
-  for (const one of rowsOf(world, rowIds)) if (oldCounts.includes(one.row)) one.row = target;
+function applyPatch(world: FakeLxd, { rowIds, oldCounts, target }: PatchParams): void {
+  for (const other of findMembersById(world, rowIds)) if (oldCounts.includes(other.row)) other.row = target;
 }
 
-/** The restarts of all daemons: whoever starts takes its file; then each compares itself with the others until nothing changes. */
-function turn(world: FakeLxd, now: number): void {
+/**
+ * Simulates a start attempt on every live member that is starting, crash-looping or waiting. Daemons that restart
+ * consume their patch file, then each compares its version with the others until the state is stable.
+ */
+function runStartupRound(world: FakeLxd, now: number): void {
   const { members } = world;
   const starting = members.filter(
     ({ daemon, dead }) => !dead && (daemon === 'crash-looping' || daemon === 'starting' || daemon === 'waiting'),
   );
-  const takes = starting.filter(({ patch, daemon }) => patch && daemon !== 'waiting');
-  for (const member of takes) member.patch = false;
-  if (takes.length > 0 && world.rollBacks === 0) for (const member of takes) take(world, member.wrote, now);
-  else if (takes.length > 0) world.rollBacks -= 1;
+  const consumers = starting.filter(({ patch, daemon }) => patch && daemon !== 'waiting');
+  for (const member of consumers) member.patch = false;
+  if (consumers.length > 0 && world.rollBacks === 0)
+    for (const member of consumers) consumePatch(world, member.wrote, now);
+  else if (consumers.length > 0) world.rollBacks -= 1;
   let before = '';
-  while (before !== pictureOf(members)) {
-    before = pictureOf(members);
-    for (const member of starting) compare(members, member);
+  while (before !== serializeState(members)) {
+    before = serializeState(members);
+    for (const member of starting) compareVersions(members, member);
   }
 }
 
-function pictureOf(members: readonly FakeMember[]): string {
+function serializeState(members: readonly FakeMember[]): string {
   return members.map(({ daemon, row }) => `${daemon} ${row}`).join();
 }
 
-function take(world: FakeLxd, wrote: FakeMember['wrote'], now: number): void {
+function consumePatch(world: FakeLxd, wrote: FakeMember['wrote'], now: number): void {
   if (wrote === null || now >= wrote.at + wrote.patch.lifetimeS * 1000) return;
-  apply(world, wrote.patch);
+  applyPatch(world, wrote.patch);
   if (wrote.patch.healingS === world.healingS) world.healingS = 0;
 }
 
-/** Writes its own row and looks at the others: behind one, it fails and its own row is as before; ahead of one, it waits. */
-function compare(members: readonly FakeMember[], member: FakeMember): void {
-  const own = countOf(member);
-  const others = members.filter((one) => one !== member).map(({ row }) => row);
+/**
+ * Compares a member's API extension count with the other members' rows. If it is behind any of them, the daemon fails
+ * and its row is unchanged. Otherwise it updates its row, and waits if it is ahead of any of them.
+ */
+function compareVersions(members: readonly FakeMember[], member: FakeMember): void {
+  const own = getExtensionCount(member);
+  const others = members.filter((other) => other !== member).map(({ row }) => row);
   if (others.some((row) => row > own)) {
     member.daemon = 'crash-looping';
     return;

@@ -1,4 +1,7 @@
-/** A finding of any kind, for those who decide by kind, severity and members. It has no words. */
+/**
+ * Builds a minimal finding for code that reads only its kind, severity and members. It has no message params and cannot
+ * be formatted.
+ */
 import type { Finding, Severity } from '../../src/domain/finding/finding.ts';
 import type { FindingKind } from '../../src/domain/finding/finding-kinds.ts';
 import { requireMemberName } from '../../src/domain/common/ids.ts';

@@ -17,7 +17,7 @@ import { formatCheckReason } from '../../src/messages/move-verdicts.ts';
 import { formatPlannerResult } from '../../src/messages/planned.ts';
 import { formatPlan } from '../../src/messages/plans/index.ts';
 import { formatStageTitle } from '../../src/messages/plans/stages.ts';
-import { plan } from './planning.ts';
+import { planAndFormat } from './planning.ts';
 import { RELEASES } from './releases.ts';
 
 export interface Scenario {
@@ -32,7 +32,7 @@ export interface Scenario {
   readonly checks?: readonly string[];
 }
 
-/** A message: where it is shown, and its text. */
+/** A user-facing message: a key that identifies where it is shown, and its text. */
 export type Message = readonly [key: string, text: string];
 
 export interface Golden {
@@ -44,7 +44,9 @@ export function scenarioGolden({ observation, asks = [], checks = [] }: Scenario
   const diagnosis = diagnose(observation, RELEASES);
   return joinGoldens([
     diagnosisGolden(diagnosis),
-    ...[{}, ...asks].map((ask) => withHeading(`> recover ${json(ask)}`, answerGolden(plan(observation, ask).raw))),
+    ...[{}, ...asks].map((request) =>
+      withHeading(`> recover ${json(request)}`, answerGolden(planAndFormat(observation, request).raw)),
+    ),
     ...checks.map((to) =>
       withHeading(`> check --to ${to}`, checkGolden(checkVersionChange(observation, diagnosis, RELEASES, to))),
     ),
@@ -59,18 +61,22 @@ export function withHeading(heading: string, { decisions, messages }: Golden): G
   return { decisions: [heading, ...decisions.map((line) => `  ${line}`), ''], messages };
 }
 
-/** Lists the messages sorted by key, without repeats and without those in `listedElsewhere`. */
+/** Lists the messages sorted by key, omitting duplicates and those in `listedElsewhere`. */
 export function formatWording(messages: readonly Message[], listedElsewhere: readonly Message[] = []): string {
-  const shapes = new Set(listedElsewhere.map(shapeOf));
-  const distinct = messages.filter((message) => !shapes.has(shapeOf(message)) && shapes.add(shapeOf(message)));
+  const shapes = new Set(listedElsewhere.map(normalizeMessage));
+  const distinct = messages.filter(
+    (message) => !shapes.has(normalizeMessage(message)) && shapes.add(normalizeMessage(message)),
+  );
   return distinct
     .toSorted(([a], [b]) => Number(a > b) - Number(a < b))
     .map(([key, text]) => `${key}: ${text}\n`)
     .join('');
 }
 
-/** Two texts count as the same message if they differ only in numbers, member names or quoted output. */
-function shapeOf([, text]: Message): string {
+/**
+ * Normalizes a message, so that two messages are equal if they differ only in numbers, member names or quoted output.
+ */
+function normalizeMessage([, text]: Message): string {
   return text
     .replaceAll(/“[^”]*”|level=.*/g, '“”')
     .replaceAll(/\d+(?:[.:-][\da-f]+)*/g, '0')
@@ -97,7 +103,7 @@ function findingGolden(finding: Finding): Golden {
   return {
     decisions: [
       `${severity} ${kind} (${members.join(', ')})${besides === undefined ? '' : ` ${besides}`} ${json(says)}`,
-      ...evidence.map((one) => `  - ${one.member} ${one.source} ${one.at}: ${json(one.says)}`),
+      ...evidence.map((item) => `  - ${item.member} ${item.source} ${item.at}: ${json(item.says)}`),
       ...(extensionsMissing.length === 0 ? [] : [`  extensions missing: ${extensionsMissing.join(', ')}`]),
       `  ${formatNext(way)}`,
     ],
@@ -105,7 +111,7 @@ function findingGolden(finding: Finding): Golden {
       [`finding ${kind}`, `title: ${formatFindingTitle(finding)}`],
       [`finding ${kind}`, `cause: ${formatFindingCause(finding)}`],
       [`finding ${kind}`, `next: ${formatRemediationText(finding)}`],
-      ...evidence.map((one): Message => [`evidence ${one.source}`, formatEvidence(one)]),
+      ...evidence.map((item): Message => [`evidence ${item.source}`, formatEvidence(item)]),
     ],
   };
 }
@@ -115,15 +121,15 @@ function formatNext({ act, command }: FindingRemediation): string {
 }
 
 export function answerGolden(answer: PlannerResult): Golden {
-  const worded = formatPlannerResult(answer);
+  const formatted = formatPlannerResult(answer);
   const alternatives: Golden = {
     decisions: answer.alternatives.map(({ strategy, against }) =>
       against === null ? `or ${strategy}` : `not ${strategy}: ${json(against)}`,
     ),
-    messages: worded.alternatives.map(({ strategy, why }) => [`alternative ${strategy}`, why]),
+    messages: formatted.alternatives.map(({ strategy, why }) => [`alternative ${strategy}`, why]),
   };
   if (answer.kind === 'plan') return joinGoldens([planGolden(answer.plan, answer), alternatives]);
-  if (worded.kind !== 'refusal') throw new Error('a refusal was formatted as a plan');
+  if (formatted.kind !== 'refusal') throw new Error('a refusal was formatted as a plan');
   const refusal: Golden = {
     decisions: [
       `refused ${answer.cluster}`,
@@ -131,16 +137,16 @@ export function answerGolden(answer: PlannerResult): Golden {
       `  ${formatNext(answer.next.way)}`,
     ],
     messages: [
-      ...worded.refusal.reasons.map(({ code, text }): Message => [`refusal ${code}`, text]),
-      ['refusal', `next: ${richTextToString(worded.refusal.next)}`],
+      ...formatted.refusal.reasons.map(({ code, text }): Message => [`refusal ${code}`, text]),
+      ['refusal', `next: ${richTextToString(formatted.refusal.next)}`],
     ],
   };
   return joinGoldens([refusal, alternatives]);
 }
 
-function planGolden(made: Plan, { recommended }: { readonly recommended: boolean }): Golden {
-  const { strategy, stages, facts: _facts, ...rest } = made;
-  const { outage, instances, irreversible, rollback, warnings, around } = formatPlan(made);
+function planGolden(recoveryPlan: Plan, { recommended }: { readonly recommended: boolean }): Golden {
+  const { strategy, stages, facts: _facts, ...rest } = recoveryPlan;
+  const { outage, instances, irreversible, rollback, warnings, around } = formatPlan(recoveryPlan);
   const texts = { outage, instances, irreversible, rollback, warnings, around };
   return {
     decisions: [
@@ -155,7 +161,7 @@ function planGolden(made: Plan, { recommended }: { readonly recommended: boolean
     ],
     messages: [
       ...Object.entries(texts).flatMap(([key, value]) => [value].flat().map((text): Message => [`plan ${key}`, text])),
-      ...stages.map((stage): Message => ['plan stage', formatStageTitle(made, stage)]),
+      ...stages.map((stage): Message => ['plan stage', formatStageTitle(recoveryPlan, stage)]),
     ],
   };
 }
@@ -170,7 +176,7 @@ function checkGolden({ verdict, count, schema, fixedIn, order, reasons }: Versio
   };
 }
 
-/** A finding nested in another value is reduced to its kind and members. */
+/** Serializes a value as JSON. A nested finding is reduced to its kind and members. */
 function json(value: unknown): string {
   return JSON.stringify(value, (key, field) => (key === 'finding' ? `${field.kind} (${field.members})` : field));
 }

@@ -1,4 +1,4 @@
-/** Who and what the made-up incident is about: members, runs, people, moments, and the records of runs and incident. */
+/** Members, users, timestamps, runs and the incident record of the fictional sample incident. */
 import { createHash } from 'node:crypto';
 import {
   requireClusterName,
@@ -11,14 +11,14 @@ import {
 import { createIncident, type Incident } from '../../src/domain/incident/incident.ts';
 import type { Run, RunState, StepRecord } from '../../src/domain/run/run.ts';
 import { aRun } from '../contract/store-fixtures.ts';
-import { because } from './why.ts';
+import { textExplanation } from './why.ts';
 
 const MINUTE = 60_000;
-const BEGAN = Date.UTC(2026, 10, 23, 1, 12, 30);
+const START_MS = Date.UTC(2026, 10, 23, 1, 12, 30);
 export const CLUSTER = requireClusterName('prod');
 export const INCIDENT = requireIncidentId('i7k2x9a');
-export const FIRST = requireRunId('r4k2x9a');
-export const SECOND = requireRunId('r9m3p1q');
+export const FIRST_RUN = requireRunId('r4k2x9a');
+export const SECOND_RUN = requireRunId('r9m3p1q');
 export const MEMBERS = ['m1', 'm2', 'm3', 'm4', 'm5'].map(requireMemberName);
 
 export const ALICE = 'slack:U01ALICE (Alice Example)';
@@ -34,12 +34,12 @@ export const STEPS = [
   'await-ready',
 ];
 
-/** That many minutes after it began, ms UTC. */
-export function at(min: number): number {
-  return BEGAN + Math.round(min * MINUTE);
+/** Returns the timestamp, in epoch milliseconds, that is `min` minutes after the start of the incident. */
+export function atMinute(min: number): number {
+  return START_MS + Math.round(min * MINUTE);
 }
 
-export function theRun(id: RunId, state: RunState, from: number, to: number, done: number): Run {
+export function buildSampleRun(id: RunId, state: RunState, from: number, to: number, done: number): Run {
   const stages = STEPS.map((kind, index) => `${index + 1}-${kind}`);
   const pairs = stages.flatMap((step) => MEMBERS.map((member) => ({ step, member })));
   return aRun({
@@ -48,25 +48,27 @@ export function theRun(id: RunId, state: RunState, from: number, to: number, don
     reason: 'taken back after the upgrade',
     incident: INCIDENT,
     requesterDescribedAs: ALICE,
-    createdAt: at(from - 8),
-    startedAt: at(from),
-    endedAt: at(to),
-    approvals: [{ by: 'slack:U02BOB', describedAs: BOB, at: at(from - 1), decision: 'approve', reason: null }],
+    createdAt: atMinute(from - 8),
+    startedAt: atMinute(from),
+    endedAt: atMinute(to),
+    approvals: [{ by: 'slack:U02BOB', describedAs: BOB, at: atMinute(from - 1), decision: 'approve', reason: null }],
     explanation:
-      state === 'aborted' ? because('Aborted after a failed backup on m5; nothing was changed in any database.') : null,
-    compiled: pairs.map(({ step, member }) => ({ id: step, member, text: commandOf(step, member) })),
+      state === 'aborted'
+        ? textExplanation('Aborted after a failed backup on m5; nothing was changed in any database.')
+        : null,
+    compiled: pairs.map(({ step, member }) => ({ id: step, member, text: buildSampleScript(step, member) })),
     steps: pairs.map(({ step, member }, index) =>
-      stepRecord(step, member, at(from + 0.3 + index * 0.5), index / 5 < done),
+      buildStepRecord(step, member, atMinute(from + 0.3 + index * 0.5), index / 5 < done),
     ),
   });
 }
 
-function commandOf(step: string, member: MemberName): string {
+function buildSampleScript(step: string, member: MemberName): string {
   const file = createHash('sha256').update(step).digest('hex').slice(0, 8);
   return `set -eu\nPATH=/snap/bin:$PATH\n# ${step}\ntest -d /var/snap/lxd/common/lxd\n${step.includes('write') ? `mv .${file}.tmp patch.global.sql # ${member}` : `systemctl is-active snap.lxd.daemon || true`}`;
 }
 
-function stepRecord(id: string, member: MemberName, startedAt: number, isDone: boolean): StepRecord {
+function buildStepRecord(id: string, member: MemberName, startedAt: number, isDone: boolean): StepRecord {
   const facts = isDone
     ? {
         state: 'done' as const,
@@ -80,8 +82,8 @@ function stepRecord(id: string, member: MemberName, startedAt: number, isDone: b
   return { id, member, output: null, ...facts };
 }
 
-export function theIncident(): Incident {
-  const opened = { at: at(5), by: 'lockstep' };
+export function buildSampleIncident(): Incident {
+  const opened = { at: atMinute(5), by: 'lockstep' };
   return {
     ...createIncident({
       id: INCIDENT,
@@ -94,10 +96,10 @@ export function theIncident(): Incident {
     }),
     state: 'resolved',
     lead: ALICE,
-    acknowledged: { at: at(14), by: ALICE },
-    mitigated: { at: at(131), by: 'lockstep' },
-    resolved: { at: at(178), by: ALICE },
+    acknowledged: { at: atMinute(14), by: ALICE },
+    mitigated: { at: atMinute(131), by: 'lockstep' },
+    resolved: { at: atMinute(178), by: ALICE },
     summary: 'An image build took the upgrade back on every member; the counts were corrected and the build is pinned.',
-    runs: [FIRST, SECOND],
+    runs: [FIRST_RUN, SECOND_RUN],
   };
 }

@@ -1,6 +1,6 @@
 /**
- * A long night, made up but as the record would have it: five members, three hours, about four hundred entries, two runs of which
- * the first was aborted. For tests of the exports, the gallery and the benchmark; the same values at every call.
+ * A fictional but realistic incident: five members, three hours, about 400 timeline entries, and two runs, of which the
+ * first was aborted. It is deterministic and is used by the export tests, the gallery and the benchmark.
  */
 import { createImageRenderer } from '../../src/adapters/image/resvg.ts';
 import { computeEntryHash, GENESIS_HASH } from '../../src/domain/timeline/timeline-chain.ts';
@@ -8,28 +8,40 @@ import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import { renderHtmlReport } from '../../src/report/html.ts';
 import { createReportSubject, type ReportSubject } from '../../src/domain/timeline/subject.ts';
 import { renderSvgReport } from '../../src/report/svg/picture.ts';
-import { at, CLUSTER, FIRST, INCIDENT, MEMBERS, SECOND, theIncident, theRun } from './incident-cast.ts';
-import { looks, stepsOf, story, type Told } from './incident-story.ts';
+import {
+  atMinute,
+  CLUSTER,
+  FIRST_RUN,
+  INCIDENT,
+  MEMBERS,
+  SECOND_RUN,
+  buildSampleIncident,
+  buildSampleRun,
+} from './incident-cast.ts';
+import { buildStatusEvents, buildStepEvents, buildIncidentEvents, type SampleEvent } from './incident-story.ts';
 
-/** The sample as a subject; `steps` steps per member and run make it as long as a test needs. */
+/**
+ * Builds the report subject for the sample incident. `steps` is the number of steps per member and run, and controls
+ * the size.
+ */
 export function sampleSubject(steps = 17): ReportSubject {
-  const entries = chained([
-    ...story(),
-    ...stepsOf(FIRST, 47, 16, steps),
-    ...stepsOf(SECOND, 96, 34, steps),
-    ...looks(),
+  const entries = buildHashChain([
+    ...buildIncidentEvents(),
+    ...buildStepEvents(FIRST_RUN, 47, 16, steps),
+    ...buildStepEvents(SECOND_RUN, 96, 34, steps),
+    ...buildStatusEvents(),
   ]);
   const last = entries.at(-1);
   return createReportSubject({
     kind: 'incident',
     name: INCIDENT,
     cluster: CLUSTER,
-    madeAt: at(190),
+    madeAt: atMinute(190),
     generator: 'Lockstep 0.1.0',
     entries,
     members: MEMBERS,
-    runs: [theRun(FIRST, 'aborted', 47, 63, 5), theRun(SECOND, 'succeeded', 96, 131, 9)],
-    incident: theIncident(),
+    runs: [buildSampleRun(FIRST_RUN, 'aborted', 47, 63, 5), buildSampleRun(SECOND_RUN, 'succeeded', 96, 131, 9)],
+    incident: buildSampleIncident(),
     head: last === undefined ? null : { sequence: last.sequence, hash: last.hash },
     states: [],
   });
@@ -37,19 +49,19 @@ export function sampleSubject(steps = 17): ReportSubject {
 
 interface SampleFiles {
   readonly html: string;
-  /** As a browser shows it, light or dark by the reader's setting. */
+  /** The SVG for browsers, which follows the reader's light or dark theme. */
   readonly svg: string;
   readonly light: Uint8Array;
   readonly dark: Uint8Array;
 }
 
-/** Picture and page of the sample, as `timeline --format` would give them. */
+/** Renders the charts and the HTML page of the sample incident, as `timeline --format` would. */
 export async function renderSample(subject: ReportSubject = sampleSubject()): Promise<SampleFiles> {
   const picture = createImageRenderer();
   const png = async (theme: 'light' | 'dark'): Promise<Uint8Array> => {
-    const drawn = await picture.png(renderSvgReport(subject, theme, 'bare'));
-    if (!drawn.ok) throw new Error(drawn.error);
-    return drawn.value;
+    const result = await picture.png(renderSvgReport(subject, theme, 'bare'));
+    if (!result.ok) throw new Error(result.error);
+    return result.value;
   };
   return {
     html: renderHtmlReport(subject),
@@ -59,18 +71,19 @@ export async function renderSample(subject: ReportSubject = sampleSubject()): Pr
   };
 }
 
-function chained(told: readonly Told[]): readonly TimelineEntry[] {
-  const inOrder = told
-    .map((each) => ({ each, recordedAt: at(each.min + (each.late ?? 0)) + 40 }))
+function buildHashChain(events: readonly SampleEvent[]): readonly TimelineEntry[] {
+  const inOrder = events
+    .map((each) => ({ each, recordedAt: atMinute(each.min + (each.late ?? 0)) + 40 }))
     .sort((a, b) => a.recordedAt - b.recordedAt);
   const opened = inOrder.findIndex(({ each }) => each.kind === 'incident-opened');
   let previousHash = GENESIS_HASH;
   return inOrder.map(({ each: { min, late: _late, ...rest }, recordedAt }, index) => {
     const unhashed = {
-      happenedAt: at(min),
+      happenedAt: atMinute(min),
       cluster: CLUSTER,
       run: null,
-      // What was recorded before somebody opened it belongs to none, and the opening names it.
+      // Entries recorded before the incident was opened have no incident id. The opening entry lists them in
+      // `includes`.
       incident: index < opened ? null : INCIDENT,
       ...(index === opened ? { includes: inOrder.slice(0, index).map((_, before) => before + 1) } : {}),
       member: null,

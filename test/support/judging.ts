@@ -1,4 +1,7 @@
-/** The end of a recovery of three members to 387, as good as it can be; a test says what differs and reads what is missing. */
+/**
+ * Helpers for testing the final verification of a run. The default is a fully successful recovery of three members to
+ * 387 API extensions; a test overrides parts of it and reads the unmet conditions.
+ */
 import { diagnose } from '../../src/domain/diagnosis/index.ts';
 import type { Diagnosis } from '../../src/domain/diagnosis/types.ts';
 import type { ClusterListEntry, ClusterObservation } from '../../src/domain/observation/observation.ts';
@@ -6,64 +9,75 @@ import type { Plan } from '../../src/domain/plan/plan.ts';
 import { verifyFinalState, type UnmetCondition, type VerifyHistory } from '../../src/domain/verification/index.ts';
 import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
 import { formatVerificationFailure } from '../../src/messages/runs/end.ts';
-import { NOW, observationOf } from './observation.ts';
+import { NOW, buildObservation } from './observation.ts';
 import type { MemberSpec, ObservationSpec } from './observation-spec.ts';
-import { downgradedAll, plan, requirePlan } from './planning.ts';
+import { downgradedAll, planAndFormat, requirePlan } from './planning.ts';
 import { RELEASES } from './releases.ts';
 
-/** What `lxc cluster list` says of the three, with the statuses that differ. */
-export function listed(statuses: Readonly<Record<string, string>> = {}): readonly ClusterListEntry[] {
+/** Builds the `lxc cluster list` entries of the three members, which are online unless `statuses` overrides them. */
+export function buildClusterList(statuses: Readonly<Record<string, string>> = {}): readonly ClusterListEntry[] {
   return ['m1', 'm2', 'm3'].map((name) => ({ name, url: null, status: statuses[name] ?? 'Online', message: '' }));
 }
 
-export function endOf(
-  each: Readonly<Record<string, Omit<MemberSpec, 'name'>>> = {},
+export function buildFinalObservation(
+  perMember: Readonly<Record<string, Omit<MemberSpec, 'name'>>> = {},
   spec: Partial<ObservationSpec> = {},
 ): ClusterObservation {
-  const facts = { clusterList: listed() };
+  const facts = { clusterList: buildClusterList() };
   const members = ['m1', 'm2', 'm3'].map((name) => {
-    const own = each[name];
-    return { build: '5.21.2' as const, ...own, name, facts: { ...facts, ...own?.facts } };
+    const overrides = perMember[name];
+    return { build: '5.21.2' as const, ...overrides, name, facts: { ...facts, ...overrides?.facts } };
   });
-  return observationOf({ members, rows: 387, ...spec });
+  return buildObservation({ members, rows: 387, ...spec });
 }
 
-/** All were ready at NOW - 20 s, and each has shown a heartbeat before that and two after it. */
-export function goodHistory(changes: Partial<VerifyHistory> = {}): VerifyHistory {
-  const ofEach = <T>(value: T): Record<string, T> => ({ m1: value, m2: value, m3: value });
+/**
+ * Builds a history in which all members were ready 20 s before `NOW`, each with one heartbeat before that time and two
+ * after it.
+ */
+export function buildHealthyHistory(changes: Partial<VerifyHistory> = {}): VerifyHistory {
+  const forAllMembers = <T>(value: T): Record<string, T> => ({ m1: value, m2: value, m3: value });
   return {
-    start: { heartbeats: ofEach(1), pids: ofEach(null) },
+    start: { heartbeats: forAllMembers(1), pids: forAllMembers(null) },
     allReadyAt: NOW - 20_000,
-    heartbeats: ofEach([NOW - 24_000, NOW - 14_000, NOW - 4_000]),
-    heartbeatsAtReady: ofEach(NOW - 24_000),
-    restarts: ofEach(0),
+    heartbeats: forAllMembers([NOW - 24_000, NOW - 14_000, NOW - 4_000]),
+    heartbeatsAtReady: forAllMembers(NOW - 24_000),
+    restarts: forAllMembers(0),
     ...changes,
   };
 }
 
-export interface EndSpec {
+export interface VerificationSpec {
   readonly plan?: Plan;
   readonly end?: ClusterObservation;
   readonly history?: VerifyHistory;
-  /** Laid over what is diagnosed of the end. */
+  /** Overrides for the diagnosis of the final observation. */
   readonly diagnosed?: Partial<Diagnosis>;
   readonly settingsAreBack?: boolean;
 }
 
-function unmetOf({ end = endOf(), diagnosed = {}, settingsAreBack, ...given }: EndSpec): readonly UnmetCondition[] {
-  const question = {
+function findUnmetConditions({
+  end = buildFinalObservation(),
+  diagnosed = {},
+  settingsAreBack,
+  ...options
+}: VerificationSpec): readonly UnmetCondition[] {
+  const input = {
     stepTypes: STEP_TYPES,
-    plan: given.plan ?? requirePlan(plan(downgradedAll())),
+    plan: options.plan ?? requirePlan(planAndFormat(downgradedAll())),
     observation: end,
     diagnosis: { ...diagnose(end, RELEASES), ...diagnosed },
-    history: given.history ?? goodHistory(),
+    history: options.history ?? buildHealthyHistory(),
   };
-  return verifyFinalState(settingsAreBack === undefined ? question : { ...question, settingsAreBack }).unmet;
+  return verifyFinalState(settingsAreBack === undefined ? input : { ...input, settingsAreBack }).unmet;
 }
 
-/** One line per thing that is missing: code, member, whether waiting is of no use, and the sentence. */
-export function missing(spec: EndSpec): readonly string[] {
-  return unmetOf(spec).map(
-    (one) => `${one.code} ${one.member ?? 'all'}${one.lasting ? ' for good' : ''}: ${formatVerificationFailure(one)}`,
+/**
+ * Returns one line per unmet condition: its code, the member, `for good` if waiting cannot resolve it, and the message.
+ */
+export function listUnmetConditions(spec: VerificationSpec): readonly string[] {
+  return findUnmetConditions(spec).map(
+    (condition) =>
+      `${condition.code} ${condition.member ?? 'all'}${condition.lasting ? ' for good' : ''}: ${formatVerificationFailure(condition)}`,
   );
 }

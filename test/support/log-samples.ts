@@ -1,6 +1,9 @@
-/** One line per log pattern, composed from LXD's message texts (5.0.2 captured where marked, the rest derived from its source). */
+/**
+ * One sample line per log pattern. Lines are captured from LXD 5.0.2 where marked, and otherwise derived from LXD's
+ * source code.
+ */
 export const LOG_SAMPLES: Readonly<Record<string, string>> = {
-  // captured, LXD 5.0.2, 2026-11-23
+  // Captured from LXD 5.0.2 on 2026-11-23.
   behind_fatal: `time="2026-11-23T04:24:05Z" level=error msg="Failed to start the daemon" err="Failed to initialize global database: failed to ensure schema: this node's version is behind, please upgrade"`,
   ahead_wait_old:
     'time="2026-11-23T04:24:05Z" level=warning msg="Wait for other cluster nodes to upgrade their versions, cluster not started yet"',
@@ -13,7 +16,7 @@ export const LOG_SAMPLES: Readonly<Record<string, string>> = {
     'time="2026-11-23T04:35:58Z" level=warning msg="Failed adding member event listener client" err="read tcp 10.0.0.1:1->10.0.0.3:8443: i/o timeout"',
   dqlite_attempt:
     'time="2026-11-23T04:24:40Z" level=warning msg="Dqlite: attempt 3: server 10.0.0.2:8443: no known leader"',
-  // derived from source
+  // Derived from LXD's source code.
   misaligned_wait_new:
     'time="2026-01-01T00:00:00Z" level=warning msg="Wait for other cluster members to align their versions, cluster not started yet"',
   misaligned_detail_behind: `time="2026-01-01T00:00:00Z" level=debug msg="Database error" err="This cluster member's version ([73 387]) is behind another member's version ([73 402]), please ensure versions match"`,
@@ -56,7 +59,7 @@ export const LOG_SAMPLES: Readonly<Record<string, string>> = {
   confined: 'lxd.daemon[12]: cannot change profile for the next exec call: No such file or directory',
   engine_error:
     'err="Failed to initialize global database: failed to ensure schema: Failed to ensure schema: not an error"',
-  // captured, LXD 5.0.2, 2026-12-18
+  // Captured from LXD 5.0.2 on 2026-12-18.
   leader_ended:
     'Error: Failed to initialize global database: failed to ensure schema: Failed to begin transaction: call exec-sql (budget 9.999982136s): receive: header: EOF',
   no_space: 'err="write /var/snap/lxd/common/lxd/database/global/open-1: no space left on device"',

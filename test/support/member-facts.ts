@@ -1,4 +1,4 @@
-/** The facts of one member that follow from its build and the state of its daemon; used by `observationOf`. */
+/** Derives a member's facts from its build and daemon state. Used by `buildObservation`. */
 import { extractLogMessage } from '../../src/lxd/parse/raw-output.ts';
 import type {
   LogFact,
@@ -9,12 +9,18 @@ import type {
   UnitFacts,
 } from '../../src/domain/observation/observation.ts';
 import { BUILDS, type Build } from './builds.ts';
-import { addressOf, binaryOf, type DaemonState, type MemberSpec, type ObservationSpec } from './observation-spec.ts';
+import {
+  memberAddressAt,
+  buildBinaryFacts,
+  type DaemonState,
+  type MemberSpec,
+  type ObservationSpec,
+} from './observation-spec.ts';
 
-/** Neither a patch file nor what a recovery by hand leaves behind. */
+/** A member without a patch file or any artifact of a manual recovery. */
 export const NO_LEFTOVERS = { patchGlobal: null, patchLocal: false, recoveryTarball: false, lxdDebug: false } as const;
 
-/** An LXD that is not there. */
+/** The facts of a member on which LXD is not installed. */
 export const NO_LXD = {
   snap: null,
   unit: null,
@@ -27,13 +33,13 @@ export const NO_LXD = {
   clusterAddress: null,
 } as const satisfies Partial<MemberFacts>;
 
-/** The snap of 5.0.2, held, and what is different about this one. */
-export function aSnap(changes: Partial<SnapFacts> = {}): SnapFacts {
+/** Builds the facts of an LXD 5.0.2 snap with refreshes held, and applies the given overrides. */
+export function aSnap(overrides: Partial<SnapFacts> = {}): SnapFacts {
   const { version, revision, tracking } = BUILDS['5.0.2'];
-  return { version, revision, tracking, held: true, inCohort: false, disabled: false, broken: false, ...changes };
+  return { version, revision, tracking, held: true, inCohort: false, disabled: false, broken: false, ...overrides };
 }
 
-export function factsOf(
+export function buildMemberFacts(
   spec: ObservationSpec,
   member: MemberSpec,
   index: number,
@@ -42,10 +48,10 @@ export function factsOf(
 ): MemberFacts {
   const installed = member.build ?? '5.0.2';
   const build = BUILDS[installed];
-  const ran = member.runs ?? installed;
+  const runningBuild = member.runs ?? installed;
   const daemon = member.daemon ?? 'serving';
-  const serves = daemon === 'serving';
-  const alive = serves || daemon === 'waiting';
+  const isOnline = daemon === 'serving';
+  const alive = isOnline || daemon === 'waiting';
   return {
     hostname: member.name,
     architecture: 'x86_64',
@@ -53,26 +59,28 @@ export function factsOf(
     install: 'snap',
     snap: aSnap({ version: build.version, revision: build.revision, tracking: build.tracking }),
     changes: [],
-    unit: unitOf(daemon),
-    stateFile: stateFileOf(daemon),
-    binaries: [installed, ...(member.kept ?? [])].map(binaryOf),
-    process: alive ? { pid: 1000 + index, exe: binaryOf(ran).path, extensions: BUILDS[ran].extensions } : null,
-    ready: readyOf(daemon),
-    api: serves ? apiOf(BUILDS[ran], member.name, index) : null,
+    unit: buildUnitFacts(daemon),
+    stateFile: getStateFile(daemon),
+    binaries: [installed, ...(member.kept ?? [])].map(buildBinaryFacts),
+    process: alive
+      ? { pid: 1000 + index, exe: buildBinaryFacts(runningBuild).path, extensions: BUILDS[runningBuild].extensions }
+      : null,
+    ready: getReadyAnswer(daemon),
+    api: isOnline ? buildApiFacts(BUILDS[runningBuild], member.name, index) : null,
     clusterList: null,
-    nodes: tableFor(daemon, build, table),
+    nodes: getReadableTable(daemon, build, table),
     raft: spec.members.map((one, id) => ({
       id: id + 1,
-      address: addressOf(id),
+      address: memberAddressAt(id),
       name: one.name,
       role: id < 3 ? 'voter' : 'stand-by',
     })),
     settings: { offlineThresholdS: null, healingThresholdS: null, shutdownTimeoutMin: null },
-    clusterAddress: addressOf(index),
+    clusterAddress: memberAddressAt(index),
     clusterCertificate: 'c0ffee'.padEnd(64, '0'),
     autostart: { rows: [], more: false },
     clustered: true,
-    log: logOf(daemon, build, now),
+    log: buildLogFacts(daemon, build, now),
     instances: { running: [] },
     lacks: [],
     lxcfsPid: 900 + index,
@@ -86,7 +94,7 @@ export function factsOf(
   };
 }
 
-function unitOf(daemon: DaemonState): UnitFacts {
+function buildUnitFacts(daemon: DaemonState): UnitFacts {
   return {
     activeState: 'active',
     subState: 'running',
@@ -113,37 +121,43 @@ const UNITS: Readonly<Record<DaemonState, Partial<UnitFacts>>> = {
   },
 };
 
-function readyOf(daemon: DaemonState): ReadinessStatus {
+function getReadyAnswer(daemon: DaemonState): ReadinessStatus {
   if (daemon === 'serving') return 'ready';
   if (daemon === 'waiting') return 'not-ready';
   return daemon === 'crash-looping' ? 'no-answer' : 'not-asked';
 }
 
-function stateFileOf(daemon: DaemonState): string {
+function getStateFile(daemon: DaemonState): string {
   if (daemon === 'stopped') return 'shutdown';
   return daemon === 'failed' ? 'crashed' : '';
 }
 
-/** Before the fix `lxd sql` works on a waiting member; a member that can't read live has a dump. */
-function tableFor(daemon: DaemonState, build: Build, table: NodesTable | null): NodesTable | null {
+/**
+ * Returns the nodes table that a member can read. A dump from disk is always available. A live read requires an online
+ * member, or a waiting member without the upstream fix, on which `lxd sql` still works.
+ */
+function getReadableTable(daemon: DaemonState, build: Build, table: NodesTable | null): NodesTable | null {
   if (table === null || table.source === 'disk') return table;
   return daemon === 'serving' || (daemon === 'waiting' && !build.hasFix) ? table : null;
 }
 
-function apiOf(build: Build, serverName: string, index: number): MemberFacts['api'] {
+function buildApiFacts(build: Build, serverName: string, index: number): MemberFacts['api'] {
   const version = build.version.split('-')[0] ?? null;
-  return { version, extensions: build.names, serverName, clustered: true, clusterAddress: addressOf(index) };
+  return { version, extensions: build.names, serverName, clustered: true, clusterAddress: memberAddressAt(index) };
 }
 
-const BEHIND =
+const VERSION_BEHIND_LINE =
   'level=error msg="Failed to start the daemon" err="Failed to initialize global database: failed to ensure schema: this node\'s version is behind, please upgrade"';
 
-function logOf(daemon: DaemonState, build: Build, now: number): readonly LogFact[] {
+function buildLogFacts(daemon: DaemonState, build: Build, now: number): readonly LogFact[] {
   const line = (pattern: string, severity: string, text: string): LogFact => {
     return { pattern, severity, at: now - 3_000, text, said: extractLogMessage(text), captures: [], source: 'lxd.log' };
   };
   if (daemon === 'crash-looping' || daemon === 'failed') {
-    return [line('behind_fatal', 'fatal', BEHIND), line('daemon_start_failed', 'fatal', BEHIND)];
+    return [
+      line('behind_fatal', 'fatal', VERSION_BEHIND_LINE),
+      line('daemon_start_failed', 'fatal', VERSION_BEHIND_LINE),
+    ];
   }
   if (daemon !== 'waiting') return [];
   return build.hasFix

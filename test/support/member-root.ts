@@ -1,6 +1,7 @@
 /**
- * A member as a directory: what a step text or the probe finds under LOCKSTEP_ROOT, with stand-ins first in PATH that answer from
- * files in `answers/` and write down how they were called. The texts run under a real `sh`; nothing outside the directory is touched.
+ * A fake member in a temporary directory, which step scripts and the probe access through LOCKSTEP_ROOT. Fake commands
+ * come first in PATH, respond from files in `answers/` and log their arguments. Scripts run in a real `sh` and touch
+ * nothing outside the directory.
  */
 import { spawnSync } from 'node:child_process';
 import {
@@ -17,18 +18,21 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
-export interface Ran {
+export interface ShellRunResult {
   readonly code: number | null;
   readonly stdout: Buffer;
   readonly stderr: string;
   readonly ms: number;
 }
 
-export const COMMON = 'var/snap/lxd/common';
-export const DATABASE = `${COMMON}/lxd/database`;
+export const SNAP_COMMON_DIR = 'var/snap/lxd/common';
+export const LXD_DATABASE_DIR = `${SNAP_COMMON_DIR}/lxd/database`;
 
-/** Each stand-in notes its arguments; what it prints and its exit code come from files, so that a test can change them. */
-const ANSWER = `#!/bin/sh
+/**
+ * The generic fake command. It logs its arguments and reads its output and exit code from files, so that tests can
+ * change them.
+ */
+const FAKE_COMMAND = `#!/bin/sh
 name=\${0##*/}
 printf '%s %s\\n' "$name" "$*" >>"$LOCKSTEP_ROOT/calls"
 key="$LOCKSTEP_ROOT/answers/$name"
@@ -40,10 +44,11 @@ exit 0
 `;
 
 /**
- * curl's part: per transfer the file of \`-o\`, the words of \`-w\`, an HTTP code from answers/curl.NAME.code (200; 000 times out). With \`ipv4\` in the
- * user's \`.curlrc\` it refuses a unix socket, as curl 7.88 does, unless it is told to leave that file out.
+ * The fake curl. For each transfer it writes the `-o` file and prints the `-w` format, with the HTTP code from
+ * answers/curl.NAME.code (default 200; 000 simulates a timeout). Like curl 7.88, it refuses a Unix socket if the user's
+ * `.curlrc` contains `ipv4`, unless `-q` disables that file.
  */
-const CURL = `#!/bin/sh
+const FAKE_CURL = `#!/bin/sh
 PATH=/usr/bin:/bin
 printf 'curl %s\\n' "$*" >>"$LOCKSTEP_ROOT/calls"
 if [ "\${1-}" != -q ] && grep -qsx ipv4 "$HOME/.curlrc"; then exit 7; fi
@@ -70,15 +75,15 @@ done
 finish_one
 `;
 
-export class MemberRoot {
+export class FakeMemberRoot {
   readonly path = mkdtempSync(join(tmpdir(), 'lockstep-member-'));
 
-  /** Where commands are beside the stand-ins. */
+  /** The PATH entries that follow the directory of fake commands. */
   #places = '/usr/bin:/bin';
 
   constructor() {
-    for (const name of ['snap', 'systemctl', 'lxd', 'lxc', 'journalctl', 'kill']) this.standIn(name, ANSWER);
-    this.standIn('curl', CURL);
+    for (const name of ['snap', 'systemctl', 'lxd', 'lxc', 'journalctl', 'kill']) this.standIn(name, FAKE_COMMAND);
+    this.standIn('curl', FAKE_CURL);
   }
 
   at(name: string): string {
@@ -87,7 +92,7 @@ export class MemberRoot {
 
   put(name: string, content: string | Uint8Array, mode = 0o644): void {
     mkdirSync(dirname(this.at(name)), { recursive: true });
-    // It may be a file of other members, too.
+    // Remove the file first, because it may be a hard link shared with other members.
     rmSync(this.at(name), { force: true });
     writeFileSync(this.at(name), content);
     chmodSync(this.at(name), mode);
@@ -99,7 +104,7 @@ export class MemberRoot {
     linkSync(binary, this.at(name));
   }
 
-  /** When these processes started, in ticks of the kernel. */
+  /** Sets the start time of each PID, in kernel clock ticks. */
   started(ticks: Readonly<Record<number, number>>): void {
     for (const [pid, at] of Object.entries(ticks)) {
       this.put(`proc/${pid}/stat`, `${pid} (a (b) c) S 1${' 0'.repeat(17)} ${at} 0\n`);
@@ -128,10 +133,10 @@ export class MemberRoot {
     this.put(`bin/${name}`, script, 0o755);
   }
 
-  /** Nothing beside the stand-ins but these, of this machine. */
+  /** Restricts PATH to the fake commands and the listed commands of the host. */
   keepOnly(commands: readonly string[]): void {
     for (const name of commands) {
-      const found = ['/usr/bin', '/bin'].map((place) => join(place, name)).find((path) => existsSync(path));
+      const found = ['/usr/bin', '/bin'].map((dir) => join(dir, name)).find((path) => existsSync(path));
       if (found !== undefined) this.link(`tools/${name}`, found);
     }
     this.#places = this.at('tools');
@@ -145,15 +150,15 @@ export class MemberRoot {
     return this.has('calls') ? this.read('calls').trim().split('\n') : [];
   }
 
-  /** As sshd does: the text is one argument of \`sh -c\`. */
-  run(text: string, shell = 'sh'): Ran {
+  /** Runs a script as the single argument of `sh -c`, as sshd does. */
+  run(text: string, shell = 'sh'): ShellRunResult {
     const started = process.hrtime.bigint();
-    const done = spawnSync(shell, ['-c', text], {
+    const result = spawnSync(shell, ['-c', text], {
       env: { PATH: `${this.at('bin')}:${this.#places}`, LOCKSTEP_ROOT: this.path, HOME: this.path },
       maxBuffer: 64 * 1024 * 1024,
     });
     const ms = Number(process.hrtime.bigint() - started) / 1e6;
-    return { code: done.status, stdout: done.stdout, stderr: done.stderr.toString('utf8'), ms };
+    return { code: result.status, stdout: result.stdout, stderr: result.stderr.toString('utf8'), ms };
   }
 
   dispose(): void {
@@ -161,12 +166,15 @@ export class MemberRoot {
   }
 }
 
-/** Its bytes, or the path of a file that several members share. */
+/** The content of a binary, or the path of a file that several members share. */
 type Binary = Uint8Array | string;
 
-/** Revision 30131 serves: 387 extensions, schema 73, as 5.21.2 does; 33110 (402) is kept beside it. */
-export function servingMember(binaries: { readonly current: Binary; readonly kept: Binary }): MemberRoot {
-  const root = new MemberRoot();
+/**
+ * Creates an online member that runs revision 30131 (LXD 5.21.2: 387 API extensions, schema 73). Revision 33110 (402
+ * API extensions) is also kept on disk.
+ */
+export function createOnlineMember(binaries: { readonly current: Binary; readonly kept: Binary }): FakeMemberRoot {
+  const root = new FakeMemberRoot();
   root.install('snap/lxd/30131/bin/lxd', binaries.current);
   root.install('snap/lxd/33110/sbin/lxd', binaries.kept);
   root.link('snap/lxd/current', '30131');
@@ -174,16 +182,16 @@ export function servingMember(binaries: { readonly current: Binary; readonly kep
     'snap/lxd/30131/commands/daemon.stop',
     'if [ "$(cat "${SNAP_COMMON}/state")" = "crashed" ]; then exit 0; fi\n',
   );
-  root.put(`${DATABASE}/global/db.bin`, '');
-  root.put(`${DATABASE}/local.db`, 'local');
+  root.put(`${LXD_DATABASE_DIR}/global/db.bin`, '');
+  root.put(`${LXD_DATABASE_DIR}/local.db`, 'local');
   root.put(
-    `${COMMON}/lxd/logs/lxd.log`,
+    `${SNAP_COMMON_DIR}/lxd/logs/lxd.log`,
     'time="2026-11-23T04:35:58Z" level=warning msg="Time skew detected between leader and local"\n',
   );
-  root.put(`${COMMON}/state`, '');
+  root.put(`${SNAP_COMMON_DIR}/state`, '');
   root.put('.curlrc', 'ipv4\n');
-  root.put(`${COMMON}/lxd.pid`, '4242\n');
-  root.put(`${COMMON}/lxcfs.pid`, '4100');
+  root.put(`${SNAP_COMMON_DIR}/lxd.pid`, '4242\n');
+  root.put(`${SNAP_COMMON_DIR}/lxcfs.pid`, '4100');
   root.link('proc/4242/exe', root.at('snap/lxd/30131/bin/lxd'));
   root.put('proc/4242/cmdline', 'lxd\0--logfile\0/var/snap/lxd/common/lxd/logs/lxd.log\0--group\0lxd\0');
   root.put('proc/4242/environ', 'A=b\0LXD_DIR=/x\0');

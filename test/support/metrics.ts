@@ -1,16 +1,16 @@
-/** A registry that has seen one of everything, and what it says then. */
+/** Sample data for every metric, and helpers that parse the Prometheus text output. */
 import { createRegistry, type ScrapeData } from '../../src/adapters/metrics/registry.ts';
 import { requireClusterName, requireMemberName } from '../../src/domain/common/ids.ts';
 import type { ProbeMetrics } from '../../src/ports/metrics.ts';
 
-/** ms UTC. */
-export const LOOKED_AT = 1_700_000_000_000;
+/** When the sample probe ended, in epoch milliseconds. */
+export const PROBED_AT = 1_700_000_000_000;
 
-export function aLook(changes: Partial<ProbeMetrics> = {}): ProbeMetrics {
+export function aProbeSample(overrides: Partial<ProbeMetrics> = {}): ProbeMetrics {
   return {
     cluster: requireClusterName('prod'),
-    startedAt: LOOKED_AT - 1500,
-    endedAt: LOOKED_AT,
+    startedAt: PROBED_AT - 1500,
+    endedAt: PROBED_AT,
     isComplete: true,
     isInStep: false,
     members: [
@@ -18,11 +18,11 @@ export function aLook(changes: Partial<ProbeMetrics> = {}): ProbeMetrics {
       { member: requireMemberName('m2'), state: 'waiting' },
     ],
     findings: [{ kind: 'stale-counter', severity: 'critical' }],
-    ...changes,
+    ...overrides,
   };
 }
 
-export const FIGURES: ScrapeData = {
+export const SAMPLE_METRICS: ScrapeData = {
   clusters: [{ name: 'prod', members: ['m1', 'm2'], watchEveryMs: 60_000 }],
   runs: [
     { strategy: 'patch-in-place', state: 'succeeded', count: 3 },
@@ -33,20 +33,20 @@ export const FIGURES: ScrapeData = {
   chats: [{ platform: 'slack', isUp: true }],
 };
 
-export async function fullReading(): Promise<string> {
+export async function renderSampleMetrics(): Promise<string> {
   const registry = createRegistry('1.2.3');
-  registry.recordProbe(aLook());
+  registry.recordProbe(aProbeSample());
   registry.recordStep({ kind: 'back-up', state: 'done', tookMs: 2000 });
-  return registry.read(FIGURES);
+  return registry.read(SAMPLE_METRICS);
 }
 
-/** Name → type, as the text declares them. */
-export function typesIn(text: string): ReadonlyMap<string, string> {
+/** Maps each metric name to the type declared in its `# TYPE` line. */
+export function parseMetricTypes(text: string): ReadonlyMap<string, string> {
   return new Map([...text.matchAll(/^# TYPE (\S+) (\S+)$/gm)].map(([, name = '', type = '']) => [name, type]));
 }
 
-/** The samples that begin like that, without what stands before their labels. */
-export function samplesOf(text: string, name: string): readonly string[] {
+/** Returns the samples of a metric, each without the metric name. */
+export function listMetricSamples(text: string, name: string): readonly string[] {
   return text
     .split('\n')
     .flatMap((line) => (new RegExp(`^${name}[{ ]`).test(line) ? [line.slice(name.length).trim()] : []));

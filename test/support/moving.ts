@@ -1,49 +1,60 @@
-/** Members that are to be brought to one build: the clusters, and the two strategies that do it. */
+/**
+ * Cluster observations and planner shortcuts for the `align-revision` and `planned-downgrade` strategies, which bring
+ * all members to one build.
+ */
 import type { BinaryFacts, ClusterObservation, SnapFacts } from '../../src/domain/observation/observation.ts';
 import type { PlanResult } from '../../src/domain/plan/plan.ts';
 import type { PlanInput } from '../../src/domain/planner/index.ts';
 import { BUILDS, type BuildName } from './builds.ts';
-import { observationOf, three } from './observation.ts';
-import { binaryOf, type MemberSpec, type ObservationSpec } from './observation-spec.ts';
-import { plan } from './planning.ts';
+import { buildObservation, threeMemberSpecs } from './observation.ts';
+import { buildBinaryFacts, type MemberSpec, type ObservationSpec } from './observation-spec.ts';
+import { planAndFormat } from './planning.ts';
 import { aSnap } from './member-facts.ts';
 
-export type Each = Readonly<Record<string, Omit<MemberSpec, 'name'>>>;
+export type MemberOverrides = Readonly<Record<string, Omit<MemberSpec, 'name'>>>;
 
-export function snapOf(build: BuildName, changes: Partial<SnapFacts> = {}): SnapFacts {
+export function buildSnapFacts(build: BuildName, overrides: Partial<SnapFacts> = {}): SnapFacts {
   const { version, revision, tracking } = BUILDS[build];
-  return aSnap({ version, revision, tracking, ...changes });
+  return aSnap({ version, revision, tracking, ...overrides });
 }
 
-export function binaryLike(build: BuildName, changes: Partial<BinaryFacts> = {}): BinaryFacts {
-  return { ...binaryOf(build), ...changes };
+export function binaryFactsWith(build: BuildName, overrides: Partial<BinaryFacts> = {}): BinaryFacts {
+  return { ...buildBinaryFacts(build), ...overrides };
 }
 
-export function clusterOf(
+export function buildThreeMemberCluster(
   all: Omit<MemberSpec, 'name'>,
-  each: Each = {},
+  perMember: MemberOverrides = {},
   spec: Partial<ObservationSpec> = {},
 ): ClusterObservation {
-  return observationOf({ members: three(all, each), ...spec });
+  return buildObservation({ members: threeMemberSpecs(all, perMember), ...spec });
 }
 
-/** In step on 5.21.3, and every member keeps 5.21.2. */
-export function upgraded(each: Each = {}, spec: Partial<ObservationSpec> = {}): ClusterObservation {
-  return clusterOf({ build: '5.21.3', kept: ['5.21.2'] }, each, spec);
+/** A healthy cluster on 5.21.3 in which every member still has 5.21.2 on disk. */
+export function upgradedCluster(
+  perMember: MemberOverrides = {},
+  spec: Partial<ObservationSpec> = {},
+): ClusterObservation {
+  return buildThreeMemberCluster({ build: '5.21.3', kept: ['5.21.2'] }, perMember, spec);
 }
 
-/** As every member reads the table, with another schema of the database. */
+/** Overrides the database schema version in every member's copy of the nodes table. */
 export function withDatabaseSchema(observation: ClusterObservation, databaseSchema: number | null): ClusterObservation {
-  const members = observation.members.map((one) =>
-    one.facts?.nodes ? { ...one, facts: { ...one.facts, nodes: { ...one.facts.nodes, databaseSchema } } } : one,
+  const members = observation.members.map((member) =>
+    member.facts?.nodes
+      ? { ...member, facts: { ...member.facts, nodes: { ...member.facts.nodes, databaseSchema } } }
+      : member,
   );
   return { ...observation, members };
 }
 
-export function align(make: () => ClusterObservation, options: Partial<PlanInput> = {}): () => PlanResult {
-  return () => plan(make(), { strategy: 'align-revision', ...options });
+export function alignRevisionCase(
+  observe: () => ClusterObservation,
+  options: Partial<PlanInput> = {},
+): () => PlanResult {
+  return () => planAndFormat(observe(), { strategy: 'align-revision', ...options });
 }
 
-export function lower(make: () => ClusterObservation, to: string | null): () => PlanResult {
-  return () => plan(make(), { strategy: 'planned-downgrade', to });
+export function plannedDowngradeCase(observe: () => ClusterObservation, to: string | null): () => PlanResult {
+  return () => planAndFormat(observe(), { strategy: 'planned-downgrade', to });
 }

@@ -1,4 +1,4 @@
-/** What a test says of a cluster; `observationOf` makes the observation of it. */
+/** A compact description of a cluster, which `buildObservation` expands into a full observation. */
 import type { BinaryFacts, MemberFacts, NodeRow, Reachability } from '../../src/domain/observation/observation.ts';
 import { BUILDS, type BuildName } from './builds.ts';
 
@@ -6,15 +6,15 @@ export type DaemonState = 'serving' | 'waiting' | 'crash-looping' | 'stopped' | 
 
 export interface MemberSpec {
   readonly name: string;
-  /** Installed build; `5.0.2` unless said. */
+  /** The installed build. Defaults to `5.0.2`. */
   readonly build?: BuildName;
-  /** Other kept revisions. */
+  /** Other builds whose revisions are still on disk. */
   readonly kept?: readonly BuildName[];
-  /** Build of the running process, when it is not the installed one. */
+  /** The build of the running process, if it differs from the installed build. */
   readonly runs?: BuildName;
-  /** `serving` unless said. */
+  /** Defaults to `serving` (online). */
   readonly daemon?: DaemonState;
-  /** Not reached: no facts. */
+  /** The connection result. A member that did not answer has no facts. */
   readonly reach?: Reachability;
   readonly facts?: Partial<MemberFacts>;
 }
@@ -22,21 +22,27 @@ export interface MemberSpec {
 export interface ObservationSpec {
   readonly cluster?: string;
   readonly members: readonly MemberSpec[];
-  /** Count of every row, or of single rows by name; a row that is not named holds its member's installed count. `null`: no table. */
+  /**
+   * The recorded API extension count, for all members or by member name. Defaults to the count of each member's
+   * installed build. Null means that there is no nodes table.
+   */
   readonly rows?: number | Readonly<Record<string, number>> | null;
-  /** Overrides of single rows by name; `null` removes the row. */
+  /** Overrides for individual rows of the nodes table, by member name. Null removes the row. */
   readonly row?: Readonly<Record<string, Partial<NodeRow> | null>>;
   readonly databaseSchema?: number;
-  /** `live` when somebody serves (or waits, before the fix), else `disk` an hour old; unless said. */
+  /**
+   * Where the nodes table was read from. Defaults to `live` if a reachable member is online, and otherwise to a `disk`
+   * copy that is one hour old.
+   */
   readonly source?: 'live' | 'disk';
 }
 
-export function addressOf(index: number): string {
+export function memberAddressAt(index: number): string {
   return `10.0.0.${index + 1}:8443`;
 }
 
-/** The facts of one build's binary, as kept under `/snap/lxd/REV`. */
-export function binaryOf(build: BuildName): BinaryFacts {
+/** Builds the facts of a build's binary under `/snap/lxd/REV`. */
+export function buildBinaryFacts(build: BuildName): BinaryFacts {
   const { revision, extensions, schema, localSchema, names } = BUILDS[build];
   return { revision, path: `/snap/lxd/${revision}/bin/lxd`, extensions, schema, localSchema, names };
 }

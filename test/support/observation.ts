@@ -1,7 +1,7 @@
 /**
- * Observations for tests of diagnosis and planner: say what differs, the rest is a healthy member. `observationOf({members: […]})`
- * gives each member a build, a state of its daemon and a row; facts that follow from those (ready answer, log, table) are derived
- * here as LXD behaves (lxd-facts §3), and `facts` overrides any of them.
+ * Builds cluster observations for diagnosis and planner tests. A test specifies only what differs from a healthy
+ * member. `buildObservation({members: […]})` gives each member a build, a daemon state and a row in the nodes table,
+ * and derives the dependent facts (readiness, log, table) as LXD would produce them. `facts` overrides any of these.
  */
 import { extractLogMessage } from '../../src/lxd/parse/raw-output.ts';
 import { type ClusterName, requireClusterName, requireMemberName } from '../../src/domain/common/ids.ts';
@@ -14,24 +14,24 @@ import type {
   Reachability,
 } from '../../src/domain/observation/observation.ts';
 import { BUILDS } from './builds.ts';
-import { factsOf } from './member-facts.ts';
-import { addressOf, type MemberSpec, type ObservationSpec } from './observation-spec.ts';
+import { buildMemberFacts } from './member-facts.ts';
+import { memberAddressAt, type MemberSpec, type ObservationSpec } from './observation-spec.ts';
 
-/** The moment of every test observation: 2026-11-23T04:40:00Z. */
+/** The timestamp of every test observation: 2026-11-23T04:40:00Z. */
 export const NOW = Date.UTC(2026, 10, 23, 4, 40, 0);
 
-/** Three members m1, m2, m3 with the given specs laid over `all`. */
-export function three(
+/** Returns specs for m1, m2 and m3, with per-member overrides applied on top of `all`. */
+export function threeMemberSpecs(
   all: Omit<MemberSpec, 'name'>,
-  each: Readonly<Record<string, Omit<MemberSpec, 'name'>>> = {},
+  perMember: Readonly<Record<string, Omit<MemberSpec, 'name'>>> = {},
 ): readonly MemberSpec[] {
-  return ['m1', 'm2', 'm3'].map((name) => ({ ...all, ...each[name], name }));
+  return ['m1', 'm2', 'm3'].map((name) => ({ ...all, ...perMember[name], name }));
 }
 
-export function observationOf(spec: ObservationSpec): ClusterObservation {
+export function buildObservation(spec: ObservationSpec): ClusterObservation {
   const cluster: ClusterName = requireClusterName(spec.cluster ?? 'prod');
-  const table = tableOf(spec);
-  const members = spec.members.map((member, index) => memberOf(spec, member, index, table));
+  const table = buildNodesTable(spec);
+  const members = spec.members.map((member, index) => buildMemberObservation(spec, member, index, table));
   return {
     cluster,
     configured: members.map(({ member, host, port }) => ({ name: member, host, port })),
@@ -41,14 +41,14 @@ export function observationOf(spec: ObservationSpec): ClusterObservation {
   };
 }
 
-/** A recognised log line `ago` ms before the observation. */
+/** Builds a recognized log line written `ago` milliseconds before the observation. */
 export function logLine(pattern: string, severity: string, text: string, ago = 3_000): LogFact {
   return { pattern, severity, at: NOW - ago, text, said: extractLogMessage(text), captures: [], source: 'lxd.log' };
 }
 
 export const UNREACHABLE: Reachability = { kind: 'unreachable', text: 'connect EHOSTUNREACH' };
 
-function memberOf(
+function buildMemberObservation(
   spec: ObservationSpec,
   member: MemberSpec,
   index: number,
@@ -61,15 +61,15 @@ function memberOf(
     port: 22,
     reach,
     at: NOW,
-    facts: reach.kind === 'answered' ? factsOf(spec, member, index, NOW, table) : null,
+    facts: reach.kind === 'answered' ? buildMemberFacts(spec, member, index, NOW, table) : null,
   };
 }
 
-function tableOf(spec: ObservationSpec): NodesTable | null {
+function buildNodesTable(spec: ObservationSpec): NodesTable | null {
   if (spec.rows === null) return null;
   const rows = spec.members.flatMap((member, index) => {
     const override = spec.row?.[member.name];
-    return override === null ? [] : [{ ...plainRow(spec, member, index), ...override }];
+    return override === null ? [] : [{ ...buildDefaultRow(spec, member, index), ...override }];
   });
   const live = spec.members.some(({ daemon, reach }) => reach === undefined && (daemon ?? 'serving') === 'serving');
   const source = spec.source ?? (live ? 'live' : 'disk');
@@ -77,13 +77,13 @@ function tableOf(spec: ObservationSpec): NodesTable | null {
   return { source, at: source === 'live' ? NOW : NOW - 3_600_000, rows, databaseSchema };
 }
 
-function plainRow(spec: ObservationSpec, member: MemberSpec, index: number): NodeRow {
+function buildDefaultRow(spec: ObservationSpec, member: MemberSpec, index: number): NodeRow {
   const build = BUILDS[member.build ?? '5.0.2'];
   const count = typeof spec.rows === 'number' ? spec.rows : spec.rows?.[member.name];
   return {
     id: index + 1,
     name: member.name,
-    address: addressOf(index),
+    address: memberAddressAt(index),
     schema: build.schema,
     apiExtensions: count ?? build.extensions,
     heartbeatMs: NOW - 4_000,
@@ -91,8 +91,8 @@ function plainRow(spec: ObservationSpec, member: MemberSpec, index: number): Nod
   };
 }
 
-/** The marker of another installation that works on the cluster until noon. */
-export const THEIR_MARKER = {
+/** The lock of another installation, valid until 12:00 UTC on the day of the observation. */
+export const FOREIGN_LOCK = {
   kind: 'held',
   installation: 'ops2-bb',
   run: 'r999zzz',

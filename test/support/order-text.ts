@@ -1,26 +1,32 @@
-/** The texts of the fake cluster's catalogue: a verb, and the whole call, so that the members do what this very step says. */
+/**
+ * The scripts that the fake cluster executes. Each is `do` (run) or `look` (postcondition check), followed by the step
+ * params as JSON, so the fake member does exactly what the step specifies.
+ */
 import type { StepParams } from '../../src/domain/plan/step.ts';
 
-/** What stands for the compiled text of a step. */
-export function orderText(call: StepParams): string {
+/** Builds the fake equivalent of a step's compiled script. */
+export function buildFakeStepScript(call: StepParams): string {
   return `do ${JSON.stringify(call)}`;
 }
 
-export function lookText(call: StepParams): string {
+export function buildFakeCheckScript(call: StepParams): string {
   return `look ${JSON.stringify(call)}`;
 }
 
-/** Goes before a text for a member that is not the run's any more: nothing of it runs there. */
-export const LOST = 'not yours\n';
+/**
+ * A prefix for scripts sent to a member on which the run has lost its lock. The fake cluster does not execute such
+ * scripts.
+ */
+export const LOCK_LOST_PREFIX = 'not yours\n';
 
-export interface Order {
+export interface FakeScript {
   readonly verb: 'do' | 'look';
   readonly call: StepParams;
 }
 
-export function requireOrder(text: string): Order {
+export function requireFakeScript(text: string): FakeScript {
   const [, verb, json] = /^(do|look) (\{.*\})$/s.exec(text) ?? [];
-  if (json === undefined) throw new Error(`not a text of this catalogue: ${text}`);
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- written by the two functions above alone
+  if (json === undefined) throw new Error(`not a fake step script: ${text}`);
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- only the two builders above produce this JSON
   return { verb: verb === 'do' ? 'do' : 'look', call: JSON.parse(json) as StepParams };
 }

@@ -1,4 +1,7 @@
-/** Observation → diagnosis → plan in one call, with the scenarios that several suites share. */
+/**
+ * Helpers that diagnose an observation and plan its recovery in one call, and the cluster scenarios that several suites
+ * share.
+ */
 import { diagnose } from '../../src/domain/diagnosis/index.ts';
 import { requireRunId } from '../../src/domain/common/ids.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
@@ -11,14 +14,14 @@ import { formatPlannerResult } from '../../src/messages/planned.ts';
 import { formatExcludedFollowUp, formatPlan, type PlanText } from '../../src/messages/plans/index.ts';
 import { formatStageTitle } from '../../src/messages/plans/stages.ts';
 import { aCluster } from './cluster.ts';
-import { NOW, observationOf, three, UNREACHABLE } from './observation.ts';
+import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from './observation.ts';
 import type { MemberSpec, ObservationSpec } from './observation-spec.ts';
 import { RELEASES } from './releases.ts';
 import { richTextToString } from '../../src/domain/common/rich-text.ts';
 
 export const RUN = requireRunId('rtest01');
 
-export function inputOf(observation: ClusterObservation, options: Partial<PlanInput> = {}): PlanInput {
+export function aPlanInput(observation: ClusterObservation, options: Partial<PlanInput> = {}): PlanInput {
   return {
     observation,
     diagnosis: diagnose(observation, RELEASES),
@@ -32,79 +35,94 @@ export function inputOf(observation: ClusterObservation, options: Partial<PlanIn
   };
 }
 
-/** A plan with every text that a person reads of it. */
-export type ToldPlan = Omit<Plan, keyof PlanText> & PlanText;
-export type Told = { readonly raw: PlannerResult } & (
+/** A plan together with all of its user-facing text. */
+export type FormattedPlan = Omit<Plan, keyof PlanText> & PlanText;
+export type FormattedAnswer = { readonly raw: PlannerResult } & (
   | Extract<PlanResult, { kind: 'refusal' }>
-  | (Omit<Extract<PlanResult, { kind: 'plan' }>, 'plan'> & { plan: ToldPlan })
+  | (Omit<Extract<PlanResult, { kind: 'plan' }>, 'plan'> & { plan: FormattedPlan })
 );
 
-export function plan(observation: ClusterObservation, options: Partial<PlanInput> = {}): Told {
-  const raw = planRecovery(inputOf(observation, options), STEP_TYPES);
+export function planAndFormat(observation: ClusterObservation, options: Partial<PlanInput> = {}): FormattedAnswer {
+  const raw = planRecovery(aPlanInput(observation, options), STEP_TYPES);
   const planned = { ...formatPlannerResult(raw), raw };
   return planned.kind === 'plan'
-    ? { ...planned, plan: told(planned.plan) }
+    ? { ...planned, plan: withPlanText(planned.plan) }
     : { ...planned, refusal: { ...planned.refusal, next: richTextToString(planned.refusal.next) } };
 }
 
-function told(made: Plan): ToldPlan {
-  const { givenUp } = made;
+function withPlanText(rawPlan: Plan): FormattedPlan {
+  const { givenUp } = rawPlan;
   return {
-    ...made,
-    ...formatPlan(made),
+    ...rawPlan,
+    ...formatPlan(rawPlan),
     ...(givenUp === undefined ? {} : { givenUp: { ...givenUp, followUp: formatExcludedFollowUp(givenUp) } }),
-    stages: made.stages.map((stage) => ({ ...stage, title: formatStageTitle(made, stage) })),
+    stages: rawPlan.stages.map((stage) => ({ ...stage, title: formatStageTitle(rawPlan, stage) })),
   };
 }
 
-export function requirePlan<Made>(planned: { kind: 'plan'; plan: Made } | { kind: 'refusal' }): Made {
+export function requirePlan<PlanType>(planned: { kind: 'plan'; plan: PlanType } | { kind: 'refusal' }): PlanType {
   if (planned.kind !== 'plan') throw new Error(`refused: ${JSON.stringify(planned)}`);
   return planned.plan;
 }
 
-export function codesOf(planned: PlanResult): readonly RefusalCode[] {
+export function getPlannedRefusalCodes(planned: PlanResult): readonly RefusalCode[] {
   return planned.kind === 'refusal' ? planned.refusal.reasons.map(({ code }) => code) : [];
 }
 
-type Changes = Readonly<Record<string, Omit<MemberSpec, 'name'>>>;
+type MemberOverrides = Readonly<Record<string, Omit<MemberSpec, 'name'>>>;
 
-/** 5.21.3 → 5.21.2 on every member; all crash-loop, rows at 402. */
-export function downgradedAll(each: Changes = {}, spec: Partial<ObservationSpec> = {}): ClusterObservation {
-  const members = three({ build: '5.21.2', kept: ['5.21.3'], daemon: 'crash-looping' }, each);
-  return observationOf({ members, rows: 402, ...spec });
+/**
+ * All members were downgraded from 5.21.3 to 5.21.2 and are crash-looping. The database still records 402 API
+ * extensions.
+ */
+export function downgradedAll(
+  perMember: MemberOverrides = {},
+  spec: Partial<ObservationSpec> = {},
+): ClusterObservation {
+  const members = threeMemberSpecs({ build: '5.21.2', kept: ['5.21.3'], daemon: 'crash-looping' }, perMember);
+  return buildObservation({ members, rows: 402, ...spec });
 }
 
-/** Stopped everywhere, then downgraded: nothing runs. */
-export function stoppedAll(each: Changes = {}, spec: Partial<ObservationSpec> = {}): ClusterObservation {
-  const members = three({ build: '5.21.2', kept: ['5.21.3'], daemon: 'stopped' }, each);
-  return observationOf({ members, rows: 402, ...spec });
+/** All members were stopped and then downgraded from 5.21.3 to 5.21.2. No daemon is running. */
+export function stoppedAll(perMember: MemberOverrides = {}, spec: Partial<ObservationSpec> = {}): ClusterObservation {
+  const members = threeMemberSpecs({ build: '5.21.2', kept: ['5.21.3'], daemon: 'stopped' }, perMember);
+  return buildObservation({ members, rows: 402, ...spec });
 }
 
-/** m3 alone went lower; m1 and m2 serve the higher version. */
-export function downgradedOne(each: Changes = {}): ClusterObservation {
-  const members = three(
+/** Only m3 was downgraded. m1 and m2 are online with the newer version. */
+export function downgradedOne(perMember: MemberOverrides = {}): ClusterObservation {
+  const members = threeMemberSpecs(
     { build: '5.21.3' },
-    { ...each, m3: { build: '5.21.2', kept: ['5.21.3'], daemon: 'crash-looping', ...each['m3'] } },
+    { ...perMember, m3: { build: '5.21.2', kept: ['5.21.3'], daemon: 'crash-looping', ...perMember['m3'] } },
   );
-  return observationOf({ members, rows: 402 });
+  return buildObservation({ members, rows: 402 });
 }
 
-/** m1 serves the lower version; m2 and m3 went higher, waited, and were put back: their rows stayed. */
-export function putBackWhileServing(each: Changes = {}): ClusterObservation {
+/**
+ * m1 is online with the older version. m2 and m3 were upgraded and then reverted, but their rows still record the newer
+ * API extension count.
+ */
+export function revertedWhileOnline(perMember: MemberOverrides = {}): ClusterObservation {
   const looping: Omit<MemberSpec, 'name'> = { build: '5.21.2', daemon: 'crash-looping' };
-  const members = three(
+  const members = threeMemberSpecs(
     { build: '5.21.2' },
-    { ...each, m2: { ...looping, ...each['m2'] }, m3: { ...looping, ...each['m3'] } },
+    { ...perMember, m2: { ...looping, ...perMember['m2'] }, m3: { ...looping, ...perMember['m3'] } },
   );
-  return observationOf({ members, rows: { m2: 402, m3: 402 } });
+  return buildObservation({ members, rows: { m2: 402, m3: 402 } });
 }
 
-/** m3 went ahead to 402 and died an hour ago; m1 and m2 were restarted with 387, and their own rows say so. */
-export function deadRow(each: Changes = {}, spec: Partial<ObservationSpec> = {}): ClusterObservation {
-  const members = three(
+/**
+ * m3 was upgraded to 402 API extensions and died an hour ago. m1 and m2 were restarted with 387, which their own rows
+ * record.
+ */
+export function deadMemberAhead(
+  perMember: MemberOverrides = {},
+  spec: Partial<ObservationSpec> = {},
+): ClusterObservation {
+  const members = threeMemberSpecs(
     { build: '5.21.2', daemon: 'crash-looping' },
-    { ...each, m3: { build: '5.21.3', reach: UNREACHABLE, ...each['m3'] } },
+    { ...perMember, m3: { build: '5.21.3', reach: UNREACHABLE, ...perMember['m3'] } },
   );
-  const silent = { heartbeatMs: NOW - 3_600_000 };
-  return observationOf({ members, ...spec, row: { ...spec.row, m3: { ...silent, ...spec.row?.['m3'] } } });
+  const staleHeartbeat = { heartbeatMs: NOW - 3_600_000 };
+  return buildObservation({ members, ...spec, row: { ...spec.row, m3: { ...staleHeartbeat, ...spec.row?.['m3'] } } });
 }

@@ -1,8 +1,11 @@
-/** Programs of the host that some tests are about. Where one is missing its tests are skipped, and the end of the suite says so. */
+/**
+ * Host programs that some tests require. If a program is missing, its tests are skipped and the suite's summary says
+ * so.
+ */
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
 
-/** Program → the package of Debian that has it. */
+/** Maps each program to the Debian package that provides it. */
 const PROGRAMS = { 'systemd-analyze': 'systemd', promtool: 'prometheus' } as const;
 
 export function hasProgram(name: keyof typeof PROGRAMS): boolean {
@@ -16,7 +19,7 @@ export function hasProgram(name: keyof typeof PROGRAMS): boolean {
   });
 }
 
-export function describeMissingPrograms(): readonly string[] {
+export function formatMissingPrograms(): readonly string[] {
   return (Object.keys(PROGRAMS) as (keyof typeof PROGRAMS)[])
     .filter((name) => !hasProgram(name))
     .map((name) => `Skipped: the checks of deploy/ that need ${name} (Debian package ${PROGRAMS[name]}).`);

@@ -1,4 +1,7 @@
-/** Text in a source that somebody would read as a sentence: three words or more. Log lines, errors for bugs and SQL don't count. */
+/**
+ * Finds string literals in source code that read as sentences, meaning three or more words. Log messages, `Error`
+ * messages and SQL are ignored.
+ */
 import { parseAst } from 'vitest/node';
 
 interface Node {
@@ -6,27 +9,27 @@ interface Node {
   readonly [field: string]: unknown;
 }
 
-export function proseIn(source: string): readonly string[] {
-  const found: string[] = [];
-  visit(parseAst(source, { lang: 'ts' }), found);
-  return found;
+export function findProse(source: string): readonly string[] {
+  const sentences: string[] = [];
+  visit(parseAst(source, { lang: 'ts' }), sentences);
+  return sentences;
 }
 
 const SQL = /\b(?:SELECT|INSERT|UPDATE|DELETE|FROM|WHERE|VALUES|ORDER BY|ALTER TABLE|CREATE|PRAGMA)\b/;
 
-function visit(value: unknown, found: string[]): void {
-  if (Array.isArray(value)) for (const each of value) visit(each, found);
+function visit(value: unknown, sentences: string[]): void {
+  if (Array.isArray(value)) for (const element of value) visit(element, sentences);
   if (!isNode(value) || isForDevelopers(value)) return;
-  const text = textOf(value);
-  if (text !== null && wordsIn(withoutTags(text)) >= 3 && !SQL.test(text)) found.push(text);
-  for (const field of Object.values(value)) visit(field, found);
+  const text = getLiteralText(value);
+  if (text !== null && countWords(withoutTags(text)) >= 3 && !SQL.test(text)) sentences.push(text);
+  for (const field of Object.values(value)) visit(field, sentences);
 }
 
 function isNode(value: unknown): value is Node {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** `log.warn('…')`, `new Error('…')`. */
+/** Whether the node is a log call or an error constructor, such as `log.warn('…')` or `new Error('…')`. */
 function isForDevelopers({ type, callee }: Node): boolean {
   if (!isNode(callee)) return false;
   if (type === 'NewExpression') return String(callee['name']).endsWith('Error');
@@ -35,19 +38,19 @@ function isForDevelopers({ type, callee }: Node): boolean {
   return type === 'CallExpression' && owner === 'log' && /^(?:debug|info|warn|error)$/.test(String(property?.['name']));
 }
 
-/** With `…` for what is filled in. */
-function textOf(node: Node): string | null {
+/** Returns the text of a string or template literal, with `…` for each interpolation. */
+function getLiteralText(node: Node): string | null {
   if (node.type === 'Literal' && typeof node['value'] === 'string') return node['value'];
   if (node.type !== 'TemplateLiteral') return null;
   const parts = node['quasis'] as readonly { readonly value: { readonly cooked: string } }[];
   return parts.map(({ value }) => value.cooked).join('…');
 }
 
-function wordsIn(text: string): number {
+function countWords(text: string): number {
   return [...text.matchAll(/(?<![^\s("“‘[])[A-Za-z][a-z’']*(?:-[a-z]+)*(?=[\s,.:;!?)\]"”]|$)/g)].length;
 }
 
-/** Of a tag of HTML or SVG people get only its label. */
+/** Replaces each HTML or SVG tag that has attributes with its `aria-label`, the only part that users read. */
 function withoutTags(text: string): string {
   return text.replaceAll(/<\w+ [^<>]*="[^<>]*>/g, (tag) => ` ${/aria-label="([^"]*)"/.exec(tag)?.[1] ?? ''} `);
 }

@@ -1,6 +1,6 @@
 /**
- * Global setup: puts the suite's temporary files into memory where the machine allows it. Hundreds of tests create a database, and
- * on a disk they spend much of their time in `fsync`. No test depends on what survives a power cut.
+ * Global setup that moves the suite's temporary files to a RAM disk if the host allows it. Hundreds of tests create a
+ * database, and on disk they spend much of their time in `fsync`. No test depends on data surviving a power failure.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
@@ -17,7 +17,7 @@ export function setup(): () => void {
   return remove;
 }
 
-/** Null where there is none, or only the few megabytes of a container. */
+/** Returns null if shared memory is unavailable or too small, as it often is in a container. */
 function createRamDirectory(): string | null {
   try {
     const { bavail, bsize } = statfsSync(SHARED_MEMORY);
@@ -27,7 +27,7 @@ function createRamDirectory(): string | null {
   }
 }
 
-/** Stand-ins for a member's commands are executable files, and hardened hosts mount it with `noexec`. */
+/** Fake member commands are executable files, but hardened hosts mount shared memory with `noexec`. */
 function canExecuteIn(dir: string): boolean {
   const script = join(dir, 'can-execute');
   writeFileSync(script, '#!/bin/sh\n', { mode: 0o700 });

@@ -1,4 +1,7 @@
-/** The parts of the manual that come from the code: commands, the command line, JSON lines, exports and the closed unions. */
+/**
+ * Generates the parts of the documentation that are derived from code: chat commands, CLI usage, JSON output, the
+ * export schema and the values of union types.
+ */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { COMMANDS } from '../../commands/index.ts';
@@ -18,9 +21,9 @@ import { REPORT_SCHEMA } from '../../src/report/schema.ts';
 import { findMissingCommandEffect } from '../../src/messages/answers/doctor.ts';
 import { schemaRows } from './schema-rows.ts';
 
-const DATA = fileURLToPath(new URL('../../src/domain/json-output.ts', import.meta.url));
+const JSON_OUTPUT_PATH = fileURLToPath(new URL('../../src/domain/json-output.ts', import.meta.url));
 
-function codes(values: readonly string[]): string {
+function formatCodeList(values: readonly string[]): string {
   return values.map((value) => `\`${value}\``).join(' ');
 }
 
@@ -34,20 +37,20 @@ function fenced(language: string, text: string): string {
   return `\`\`\`${language}\n${text.trim()}\n\`\`\``;
 }
 
-const FOR: Readonly<Record<string, string>> = {
+const AUDIENCE_NOTES: Readonly<Record<string, string>> = {
   anyone: 'For everybody.',
   viewer: 'For viewers.',
   operator: 'For operators.',
   approver: 'For approvers.',
 };
 
-/** Each command as its own `help COMMAND` shows it. */
-function commandsInFull(): string {
+/** Formats the reference for each command, matching its `help COMMAND` output. */
+function formatCommandReference(): string {
   const parts = buildCommandDocs(COMMANDS).map(({ name, usage, summary, who, params, examples }) => {
     const rows = params.map(({ shown, help }) => [`\`${shown}\``, help]);
     return [
       `### ${name}`,
-      `${summary} ${FOR[who] ?? ''}`,
+      `${summary} ${AUDIENCE_NOTES[who] ?? ''}`,
       fenced('text', `/lxd ${usage}`),
       ...(rows.length === 0 ? [] : [table(['part', 'what it means'], rows)]),
       `For example: ${examples.map((example) => `\`/lxd ${example}\``).join(', ')}`,
@@ -56,9 +59,9 @@ function commandsInFull(): string {
   return parts.join('\n\n');
 }
 
-/** The interfaces of `src/domain/json-output.ts` as they stand there, without the words that only a compiler needs. */
+/** Returns the type declarations of `src/domain/json-output.ts` without the `export` and `readonly` keywords. */
 function dataInterfaces(): string {
-  const source = readFileSync(DATA, 'utf8');
+  const source = readFileSync(JSON_OUTPUT_PATH, 'utf8');
   const from = source.indexOf('export type DaemonStateData');
   return source
     .slice(from)
@@ -66,12 +69,14 @@ function dataInterfaces(): string {
     .replaceAll('readonly ', '');
 }
 
-/** One row for each series, its releases in their order; releases with the same numbers stand together. */
+/**
+ * Builds one table row per release series. Releases with the same API extension count and schema version are grouped.
+ */
 function releaseRows(): readonly (readonly string[])[] {
   const { releases } = releaseTable;
   return [...new Set(releases.map(({ series }) => series))].map((series) => {
-    const own = releases.filter((release) => release.series === series);
-    const numbers = own.map(({ version, extensions, schema, hasFix }) => ({
+    const entries = releases.filter((release) => release.series === series);
+    const numbers = entries.map(({ version, extensions, schema, hasFix }) => ({
       version: hasFix ? `**${version}**` : version,
       counts: `${extensions}/${schema}`,
     }));
@@ -79,19 +84,19 @@ function releaseRows(): readonly (readonly string[])[] {
       const versions = numbers.filter((one) => one.counts === counts).map(({ version }) => version);
       return `${versions.join(', ')}: ${counts}`;
     });
-    return [series, own.some(({ lts }) => lts) ? 'LTS' : '', groups.join(' · ')];
+    return [series, entries.some(({ lts }) => lts) ? 'LTS' : '', groups.join(' · ')];
   });
 }
 
-/** What the texts for a member call, by package. */
+/** Builds table rows for the commands that scripts run on a member, grouped by package. */
 function memberRows() {
   const packages = [...new Set(MEMBER_COMMANDS.map((one) => one.package))];
   return packages.map((name) => {
-    const own = MEMBER_COMMANDS.filter((one) => one.package === name);
+    const entries = MEMBER_COMMANDS.filter((one) => one.package === name);
     return [
       `\`${name}\``,
-      codes(own.map((one) => one.name)),
-      findMissingCommandEffect(own[0]?.name ?? '') ?? 'nothing works',
+      formatCodeList(entries.map((one) => one.name)),
+      findMissingCommandEffect(entries[0]?.name ?? '') ?? 'nothing works',
     ];
   });
 }
@@ -101,7 +106,7 @@ export const GENERATED_PARTS: Readonly<Record<string, string>> = {
     ['command', 'who', 'what it does'],
     buildCommandDocs(COMMANDS).map(({ name, who, summary }) => [`[\`${name}\`](#${name})`, who, summary]),
   ),
-  details: commandsInFull(),
+  details: formatCommandReference(),
   cli: fenced('text', usageText()),
   scenarios: table(
     ['scenario', 'what it shows'],
@@ -117,30 +122,30 @@ export const GENERATED_PARTS: Readonly<Record<string, string>> = {
   unions: table(
     ['type', 'what', 'values'],
     [
-      ['`Strategy`', 'strategy', codes(STRATEGIES)],
-      ['`RunState`', 'state of a run', codes(RUN_STATES)],
-      ['`StepState`', 'state of a step', codes(STEP_STATES)],
-      ['`FindingKind`', 'kind of a finding', codes(FINDING_KINDS)],
-      ['`RefusalCode`', 'code of a refusal', codes(REFUSAL_CODES)],
-      ['`ProblemCode`', 'code of a problem', codes(PROBLEM_CODES)],
-      ['`IncidentState`', 'state of an incident', codes(INCIDENT_STATES)],
-      ['`IncidentSeverity`', 'severity of an incident', codes(INCIDENT_SEVERITIES)],
-      ['`IncidentOrigin`', 'who opened an incident', codes(INCIDENT_ORIGINS)],
-      ['`MemberState`', 'what a member does', codes(MEMBER_STATES)],
-      ['`TimelineKind`', 'kind of an entry', codes(TIMELINE_KINDS)],
+      ['`Strategy`', 'strategy', formatCodeList(STRATEGIES)],
+      ['`RunState`', 'state of a run', formatCodeList(RUN_STATES)],
+      ['`StepState`', 'state of a step', formatCodeList(STEP_STATES)],
+      ['`FindingKind`', 'kind of a finding', formatCodeList(FINDING_KINDS)],
+      ['`RefusalCode`', 'code of a refusal', formatCodeList(REFUSAL_CODES)],
+      ['`ProblemCode`', 'code of a problem', formatCodeList(PROBLEM_CODES)],
+      ['`IncidentState`', 'state of an incident', formatCodeList(INCIDENT_STATES)],
+      ['`IncidentSeverity`', 'severity of an incident', formatCodeList(INCIDENT_SEVERITIES)],
+      ['`IncidentOrigin`', 'who opened an incident', formatCodeList(INCIDENT_ORIGINS)],
+      ['`MemberState`', 'what a member does', formatCodeList(MEMBER_STATES)],
+      ['`TimelineKind`', 'kind of an entry', formatCodeList(TIMELINE_KINDS)],
     ],
   ),
 };
 
-const PART = /(<!-- part: ([a-z]+) -->\n)(?:[\s\S]*?\n)??(<!-- end -->)/g;
+const PART_PATTERN = /(<!-- part: ([a-z]+) -->\n)(?:[\s\S]*?\n)??(<!-- end -->)/g;
 
 export function withGeneratedParts(page: string): string {
   return page.replaceAll(
-    PART,
+    PART_PATTERN,
     (_, open: string, name: string, close: string) => `${open}${GENERATED_PARTS[name] ?? ''}\n${close}`,
   );
 }
 
 export function partNames(page: string): readonly string[] {
-  return [...page.matchAll(PART)].map((match) => match[2] ?? '');
+  return [...page.matchAll(PART_PATTERN)].map((match) => match[2] ?? '');
 }

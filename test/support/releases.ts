@@ -1,12 +1,13 @@
 /**
- * A release table for tests: the counts, schemas and fix flags of real LXD releases (read from LXD's tags, August 2026), with
- * made-up extension names that keep what matters: append-only inside an LTS series, another lineage outside it.
+ * A release table for tests. API extension counts, schema versions and fix flags are those of real LXD releases (read
+ * from LXD's tags, August 2026). Extension names are made up but keep the properties that matter: the list is
+ * append-only within an LTS series and diverges between series.
  */
 import type { Release, ReleaseTable } from '../../src/domain/observation/release.ts';
 
-type Line = readonly [version: string, series: string, extensions: number, schema: number, hasFix: boolean];
+type ReleaseRow = readonly [version: string, series: string, extensions: number, schema: number, hasFix: boolean];
 
-const LINES: readonly Line[] = [
+const RELEASE_ROWS: readonly ReleaseRow[] = [
   ['5.0.0', '5.0', 306, 60, false],
   ['5.0.1', '5.0', 313, 60, false],
   ['5.0.2', '5.0', 318, 60, false],
@@ -27,30 +28,33 @@ const LINES: readonly Line[] = [
   ['6.6', '6', 448, 78, true],
 ];
 
-const SHARED = Array.from({ length: 300 }, (_, index) => `ext_${index + 1}`);
+const SHARED_NAMES = Array.from({ length: 300 }, (_, index) => `ext_${index + 1}`);
 const LTS = new Set(['5.0', '5.21']);
 
-function releaseOfLine([version, series, extensions, schema, hasFix]: Line): Release {
+function toRelease([version, series, extensions, schema, hasFix]: ReleaseRow): Release {
   const localSchema = schema === 60 ? 42 : 43;
   return { version, series, lts: LTS.has(series), extensions, schema, localSchema, hasFix };
 }
 
-/** Every diagnosis asks for them again. */
-const NAMES = new Map<string, readonly string[]>();
+/** Caches the extension names, because every diagnosis requests them. */
+const NAME_CACHE = new Map<string, readonly string[]>();
 
-/** Names shared by all lineages up to 300, then the series' own: `ext_300`, `5.21_301`. */
-export function extensionNamesOf(series: string, count: number): readonly string[] {
+/**
+ * Returns the extension names of a release. The first 300 are shared by all series (`ext_300`), and the rest are
+ * specific to the series (`5.21_301`).
+ */
+export function listFakeExtensionNames(series: string, count: number): readonly string[] {
   const key = `${series} ${count}`;
   const names =
-    NAMES.get(key) ?? Array.from({ length: count }, (_, index) => SHARED[index] ?? `${series}_${index + 1}`);
-  NAMES.set(key, names);
+    NAME_CACHE.get(key) ?? Array.from({ length: count }, (_, index) => SHARED_NAMES[index] ?? `${series}_${index + 1}`);
+  NAME_CACHE.set(key, names);
   return names;
 }
 
 export const RELEASES: ReleaseTable = {
-  releases: LINES.map(releaseOfLine),
+  releases: RELEASE_ROWS.map(toRelease),
   extensionNames(version) {
-    const release = LINES.find(([name]) => name === version);
-    return release === undefined ? [] : extensionNamesOf(release[1], release[2]);
+    const release = RELEASE_ROWS.find(([name]) => name === version);
+    return release === undefined ? [] : listFakeExtensionNames(release[1], release[2]);
   },
 };

@@ -1,6 +1,7 @@
 /**
- * A process that has a data directory as the service has it, and reloads as the service does, but connects to nothing. Arguments: the
- * data directory, `clusters.yaml`, and `old` for one that knows no reloading.
+ * A child process that opens a data directory and reloads its configuration as the service does, but connects to
+ * nothing. Arguments: the data directory, the path of `clusters.yaml`, and optionally `old` to simulate a version that
+ * does not support reloading.
  */
 import { openStore } from '../../src/adapters/sqlite/open-store.ts';
 import { createReloadQueue } from '../../src/cli/reloading.ts';
@@ -8,8 +9,8 @@ import { createShutdownSignal } from '../../src/cli/signals.ts';
 import { loadConfig } from '../../src/config/load.ts';
 import { createMemoryLog } from './ssh/system.ts';
 
-const [dataDir = '', clustersPath = '', age] = process.argv.slice(2);
-const say = (line: string): void => void process.stdout.write(`${line}\n`);
+const [dataDir = '', clustersPath = '', mode] = process.argv.slice(2);
+const printLine = (line: string): void => void process.stdout.write(`${line}\n`);
 const read = () => loadConfig({ cwd: dataDir, env: {}, clusters: 'required', clustersPath });
 
 const opened = openStore({ dataDir, command: 'lockstep start', clock: { nowMs: () => Date.now() } });
@@ -24,19 +25,19 @@ const reloading = createReloadQueue({
   dataDir,
   read,
   log,
-  print: say,
+  print: printLine,
   onReload: () => undefined,
 });
 const stop = createShutdownSignal({ interrupts: true, onHangup: () => reloading.request() });
 // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the part of the service that is used
-if (age !== 'old')
+if (mode !== 'old')
   reloading.begin({
     lockstep: { store, reviewScheduled: async () => [] },
-    reconfigured: () => say('reconfigured'),
+    reconfigured: () => printLine('reconfigured'),
   } as never);
-const alive = setInterval(() => undefined, 1000);
+const keepAlive = setInterval(() => undefined, 1000);
 stop.addEventListener('abort', () => {
-  clearInterval(alive);
-  say('ended');
+  clearInterval(keepAlive);
+  printLine('ended');
 });
-say('ready');
+printLine('ready');

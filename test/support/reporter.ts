@@ -1,17 +1,17 @@
 /**
- * The output of every vitest suite: progress, vitest's own report of each failure, a bounded failure report, and one line of counts,
- * which `.ci/lib.sh` reads. `--reporter=default` lists every file instead.
+ * The reporter for all vitest suites. It prints progress, vitest's own report of each failure, a bounded failure
+ * report, and a line of counts that `.ci/lib.sh` parses. Use `--reporter=default` to list every file instead.
  */
 import { relative } from 'node:path';
 import { DefaultReporter, type TestCase, type TestModule, type TestSuite } from 'vitest/node';
 import { type Failure, formatFailures } from './failure-report.ts';
 
 export interface ReporterOptions {
-  /** For suites of few slow tests: a line for each, and whatever they log. */
+  /** Prints a line for each test, and everything that the tests log. Intended for suites with a few slow tests. */
   readonly listsTests?: boolean;
-  /** Tests that belong to another suite by their tags. They do not count as skipped. */
+  /** Identifies tests whose tags assign them to another suite. They are not counted as skipped. */
   readonly isExcluded?: (test: TestCase) => boolean;
-  /** What the suite did not run, so that a green result is not read as more than it is. */
+  /** Notes on what the suite did not run, so that a passing result is not mistaken for full coverage. */
   readonly notes?: readonly string[];
 }
 
@@ -40,9 +40,9 @@ export class SummaryReporter extends DefaultReporter {
   override onTestCaseResult(test: TestCase): void {
     super.onTestCaseResult(test);
     const { state } = test.result();
-    if (state === 'failed') this.log(`FAIL ${nameOf(test)}`);
+    if (state === 'failed') this.log(`FAIL ${formatTestName(test)}`);
     if (state === 'passed' && this.#options.listsTests === true) {
-      this.log(`ok   ${nameOf(test)} (${formatSeconds(test.diagnostic()?.duration ?? 0)})`);
+      this.log(`ok   ${formatTestName(test)} (${formatSeconds(test.diagnostic()?.duration ?? 0)})`);
     }
   }
 
@@ -53,7 +53,7 @@ export class SummaryReporter extends DefaultReporter {
     this.log(`${this.#filesDone} of ${this.#files} test files done`);
   }
 
-  /** Vitest's summary counts the tests of the other suite as skipped. */
+  /** Suppresses vitest's summary, which counts the other suite's tests as skipped. */
   override reportTestSummary(): void {}
 
   override onTestRunEnd(...[modules, unhandled, reason]: RunEnd): void {
@@ -73,30 +73,30 @@ export class SummaryReporter extends DefaultReporter {
     this.log(`tests: ${count('passed')} passed, ${failures.length} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`);
   }
 
-  /** A file or a suite has errors of its own when it could not be loaded or a hook failed. */
+  /** Lists the failed tests, and the errors of files or suites that failed to load or had a failing hook. */
   #failuresIn(module: TestModule): readonly Failure[] {
     const broken = [module, ...module.children.allSuites()].filter((suite) => suite.errors().length > 0);
     return [
       ...[...module.children.allTests('failed')].map((test) =>
-        this.#failureOf(nameOf(test), test.result().errors ?? [], test.meta().timeline),
+        this.#failureOf(formatTestName(test), test.result().errors ?? [], test.meta().timeline),
       ),
-      ...broken.map((suite) => this.#failureOf(`${nameOf(suite)} (setup or teardown)`, suite.errors())),
+      ...broken.map((suite) => this.#failureOf(`${formatTestName(suite)} (setup or teardown)`, suite.errors())),
     ];
   }
 
   #failureOf(name: string, [error]: readonly TestError[], timeline: readonly string[] = []): Failure {
     const frames = (error?.stacks ?? []).filter(({ file }) => !file.includes('node_modules')).slice(0, 3);
-    const places = frames.map(({ file, line }) => `${relative(this.ctx.config.root, file)}:${line}`);
+    const locations = frames.map(({ file, line }) => `${relative(this.ctx.config.root, file)}:${line}`);
     return {
       name,
       message: `${error?.name ?? 'Error'}: ${error?.message ?? 'no message'}\n${error?.diff ?? ''}`,
-      where: places.length === 0 ? null : `at ${places.join(', from ')}`,
+      where: locations.length === 0 ? null : `at ${locations.join(', from ')}`,
       timeline,
     };
   }
 }
 
-function nameOf(entity: TestCase | TestSuite | TestModule): string {
+function formatTestName(entity: TestCase | TestSuite | TestModule): string {
   return entity.type === 'module' ? entity.relativeModuleId : `${entity.module.relativeModuleId} > ${entity.fullName}`;
 }
 

@@ -1,4 +1,4 @@
-/** A JSON Schema as rows of a table: one for each field, in the order of the schema. */
+/** Converts a JSON Schema to table rows, one per field, in schema order. */
 import { z } from 'zod';
 
 interface Node {
@@ -25,29 +25,29 @@ const NODE: z.ZodType<Node> = z.lazy(() =>
   }),
 );
 
-/** More values than this are in the table of the unions. */
-const FEW = 5;
+/** Enums with more values than this are listed in the table of union types instead of inline. */
+const MAX_INLINE_VALUES = 5;
 
-/** Path, type and meaning of every field below the root. */
+/** Returns the path, type and description of every field below the root. */
 export function schemaRows(schema: unknown): readonly (readonly [string, string, string])[] {
-  return rowsOf(NODE.parse(schema), '');
+  return buildRows(NODE.parse(schema), '');
 }
 
-function rowsOf(node: Node, path: string): readonly (readonly [string, string, string])[] {
+function buildRows(node: Node, path: string): readonly (readonly [string, string, string])[] {
   const inner = node.anyOf?.find(({ type }) => type !== 'null') ?? node.items;
-  if (inner !== undefined) return rowsOf(inner, node.items === undefined ? path : `${path}[]`);
+  if (inner !== undefined) return buildRows(inner, node.items === undefined ? path : `${path}[]`);
   return Object.entries(node.properties ?? {}).flatMap(([name, field]) => {
-    const here = path === '' ? name : `${path}.${name}`;
+    const fieldPath = path === '' ? name : `${path}.${name}`;
     const absent = node.required?.includes(name) === false ? ', or absent' : '';
-    return [[here, typeOf(field) + absent, field.description ?? ''] as const, ...rowsOf(field, here)];
+    return [[fieldPath, formatType(field) + absent, field.description ?? ''] as const, ...buildRows(field, fieldPath)];
   });
 }
 
-function typeOf(node: Node): string {
+function formatType(node: Node): string {
   if (node.const !== undefined) return `\`${node.const}\``;
-  if (node.anyOf !== undefined) return node.anyOf.map(typeOf).join(' or ');
+  if (node.anyOf !== undefined) return node.anyOf.map(formatType).join(' or ');
   if (node.enum !== undefined) {
-    return node.enum.length > FEW ? 'code' : node.enum.map((value) => `\`${value}\``).join(', ');
+    return node.enum.length > MAX_INLINE_VALUES ? 'code' : node.enum.map((value) => `\`${value}\``).join(', ');
   }
   return node.type === 'array' ? 'list' : (node.type ?? 'any');
 }

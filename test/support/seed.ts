@@ -1,6 +1,7 @@
 /**
- * Runs before each file. Properties get the same values each time, so that one commit has one verdict on every machine;
- * `npm run test:properties` searches with new ones. A failure prints its seed, which `PROPERTY_SEED` takes.
+ * Runs before each test file and fixes the seed of the property tests, so that a commit gets the same result on every
+ * machine. `npm run test:properties` uses new seeds instead. A failure prints its seed; set `PROPERTY_SEED` to
+ * reproduce it.
  */
 import { configureGlobal } from 'fast-check';
 

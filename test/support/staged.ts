@@ -1,10 +1,13 @@
-/** A member on which a build lies ready for an upgrade. */
+/** Builds the part of a member spec that describes a build staged for an upgrade. */
 import type { StagedFacts } from '../../src/domain/observation/observation.ts';
 import { BUILDS, type BuildName } from './builds.ts';
 import { NOW } from './observation.ts';
 import type { MemberSpec } from './observation-spec.ts';
 
-export function staged(build: BuildName, other: Partial<StagedFacts> = {}): Pick<MemberSpec, 'kept' | 'facts'> {
+export function stagedMemberSpec(
+  build: BuildName,
+  overrides: Partial<StagedFacts> = {},
+): Pick<MemberSpec, 'kept' | 'facts'> {
   const { revision, version } = BUILDS[build];
   return {
     kept: [build],
@@ -26,7 +29,7 @@ export function staged(build: BuildName, other: Partial<StagedFacts> = {}): Pick
         zfs: { tools: ['2.1', '2.2'], module: null, pools: 0, isExternal: false },
         nvidiaRuntimeUses: 0,
         companions: [],
-        ...other,
+        ...overrides,
       },
     },
   };

@@ -1,4 +1,4 @@
-/** Steps on a member that is a directory: run a step's text or its look, and read what it said. */
+/** Runs a step's script or postcondition check against a `FakeMemberRoot` directory and parses the result. */
 import { requireRunId } from '../../src/domain/common/ids.ts';
 import type { PatchParams, StepParams } from '../../src/domain/plan/step.ts';
 import { compileStepCheck, compileStep } from '../../src/lxd/compile.ts';
@@ -8,30 +8,30 @@ import {
   type StepResult,
   type PostconditionResult,
 } from '../../src/lxd/step-result.ts';
-import { servingMember, type MemberRoot } from './member-root.ts';
+import { createOnlineMember, type FakeMemberRoot } from './member-root.ts';
 
 export const RUN = requireRunId('r123abc');
 export const PATCH: PatchParams = { target: 387, schema: 73, rowIds: [1, 2, 3], oldCounts: [402, 433], lifetimeS: 600 };
-export const WRITE: StepParams = { kind: 'write-patch', run: RUN, patch: PATCH };
-export const REMOVE: StepParams = { kind: 'remove-patch', run: RUN };
-export const BACK_UP: Extract<StepParams, { kind: 'back-up' }> = { kind: 'back-up', run: RUN, consistent: true };
+export const WRITE_PATCH_STEP: StepParams = { kind: 'write-patch', run: RUN, patch: PATCH };
+export const REMOVE_PATCH_STEP: StepParams = { kind: 'remove-patch', run: RUN };
+export const BACKUP_STEP: Extract<StepParams, { kind: 'back-up' }> = { kind: 'back-up', run: RUN, consistent: true };
 
-/** Between two looks of a step nothing has to pass here but a moment; how long it waits in all, `date` says. */
-const SLEEP = '#!/bin/sh\nPATH=/usr/bin:/bin exec sleep 0.02\n';
+/** A fake `sleep` that shortens the polling interval of steps to 20 ms. A step measures its total wait with `date`. */
+const FAKE_SLEEP = '#!/bin/sh\nPATH=/usr/bin:/bin exec sleep 0.02\n';
 
 export interface StepMembers {
-  /** A member that serves. */
-  serving(): MemberRoot;
-  /** A member whose unit is inactive and whose daemon is gone. */
-  stopped(): MemberRoot;
+  /** Creates a member that is online. */
+  serving(): FakeMemberRoot;
+  /** Creates a member whose systemd unit is inactive and whose daemon is not running. */
+  stopped(): FakeMemberRoot;
   dispose(): void;
 }
 
 export function createStepMembers(): StepMembers {
-  const roots: MemberRoot[] = [];
-  const serving = (): MemberRoot => {
-    const root = servingMember({ current: new TextEncoder().encode('lxd'), kept: new Uint8Array() });
-    root.standIn('sleep', SLEEP);
+  const roots: FakeMemberRoot[] = [];
+  const serving = (): FakeMemberRoot => {
+    const root = createOnlineMember({ current: new TextEncoder().encode('lxd'), kept: new Uint8Array() });
+    root.standIn('sleep', FAKE_SLEEP);
     roots.push(root);
     return root;
   };
@@ -49,12 +49,12 @@ export function createStepMembers(): StepMembers {
   };
 }
 
-export function runStep(root: MemberRoot, call: StepParams): StepResult {
-  const ran = root.run(compileStep({ call, timeoutMs: 60_000 }));
-  return parseStepResult(call.kind, ran.stdout, ran.code ?? -1);
+export function runStep(root: FakeMemberRoot, params: StepParams): StepResult {
+  const result = root.run(compileStep({ call: params, timeoutMs: 60_000 }));
+  return parseStepResult(params.kind, result.stdout, result.code ?? -1);
 }
 
-export function lookAt(root: MemberRoot, call: StepParams): PostconditionResult {
-  const ran = root.run(compileStepCheck({ call }));
-  return parseStepCheck(call.kind, ran.stdout, ran.code ?? -1);
+export function runPostconditionCheck(root: FakeMemberRoot, params: StepParams): PostconditionResult {
+  const result = root.run(compileStepCheck({ call: params }));
+  return parseStepCheck(params.kind, result.stdout, result.code ?? -1);
 }

@@ -1,4 +1,4 @@
-/** A directory of its own for one test, removed afterwards. */
+/** A temporary directory for a single test. */
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,7 +13,7 @@ export function makeTemporaryDirectory(prefix = 'lockstep-test-'): TemporaryDire
   return {
     path,
     remove() {
-      // A test may have taken the right to write away.
+      // Restore write permission, which the test may have removed.
       chmodSync(path, 0o700);
       rmSync(path, { recursive: true, force: true });
     },

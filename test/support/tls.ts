@@ -1,4 +1,4 @@
-/** A key and a certificate for 127.0.0.1, made for the tests: they open nothing anywhere. */
+/** A key and certificate for 127.0.0.1, generated for the tests. They grant no access to anything. */
 export const TLS = {
   key: `-----BEGIN PRIVATE KEY-----
 MIGHAgEAMBMGByqGSM49AgEGCCqGSM49AwEHBG0wawIBAQQge4GpCBrrtf7MCFMd

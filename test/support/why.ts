@@ -1,13 +1,13 @@
-/** Why a run stands where it does: as a person reads it, and made of a text. */
+/** Helpers that format and build a run's explanation, which is the reason for its current state. */
 import type { Run } from '../../src/domain/run/run.ts';
 import type { RunEvent } from '../../src/domain/message-params/run.ts';
 import { formatRunExplanation } from '../../src/messages/runs/run.ts';
 
-/** Empty where there is nothing to say. */
-export function whyOf(run: Pick<Run, 'explanation'> | null | undefined): string {
+/** Returns an empty string if there is no run or no explanation. */
+export function formatExplanation(run: Pick<Run, 'explanation'> | null | undefined): string {
   return run == null ? '' : (formatRunExplanation(run) ?? '');
 }
 
-export function because(text: string): readonly RunEvent[] {
+export function textExplanation(text: string): readonly RunEvent[] {
   return [{ code: 'text', text }];
 }

@@ -1,9 +1,9 @@
-/** `npm run readme`: renews the generated parts of the README and of the pages under docs/. */
+/** Implements `npm run readme`, which regenerates the generated parts of the README and the pages under docs/. */
 import { writeFileSync } from 'node:fs';
 import { PAGES } from '../docs/pages.ts';
 import { withGeneratedParts } from './readme.ts';
 
 for (const { path, text } of PAGES) {
-  const renewed = withGeneratedParts(text);
-  if (renewed !== text) writeFileSync(path, renewed);
+  const updated = withGeneratedParts(text);
+  if (updated !== text) writeFileSync(path, updated);
 }

@@ -74,7 +74,7 @@ export interface SnapFacts {
 
 export interface SnapChange {
   readonly id: string;
-  /** `Done`, `Doing`, `Do`, `Error`, `Undoing`, `BlockingRunState`, … */
+  /** `ResultHandler`, `Doing`, `Do`, `Error`, `Undoing`, `BlockingRunState`, … */
   readonly status: string;
   readonly summary: string;
   /** The start time as snapd prints it. */

@@ -1,4 +1,7 @@
-/** What a phone shows before anybody opens it, and signs and bars of a card: the same on both platforms. */
+/**
+ * Slack and Discord show the same notification text for a card, and both preserve the icons and the progress bar in its
+ * body.
+ */
 import { describe, expect, test } from 'vitest';
 import { renderPayload } from '../../../src/adapters/discord/render.ts';
 import { renderMessage } from '../../../src/adapters/slack/render.ts';
@@ -6,7 +9,7 @@ import { heading, message, text } from '../../../src/chat/build.ts';
 
 const BODY = '▓▓▓▓▓▓░░░░  8 s · approved by Ben; 🔴 m1 🟠 m2 🔵 m3 🟢 m4, 387 ≠ 402';
 
-function shown(tone, line) {
+function renderOnBothPlatforms(tone, line) {
   const card = message(line, tone, [heading(line), text(BODY)]);
   const slack = renderMessage(card);
   const discord = renderPayload({ message: card, data: null });
@@ -21,19 +24,19 @@ describe.each([
   ['warning', '🟠', 'prod: a recovery waits for an approval, until 04:55Z (15 min)'],
   ['info', '🔵', 'prod: recovering, step 3 of 5'],
   ['good', '🟢', 'prod: in step again'],
-])('a card that is %s', (tone, sign, line) => {
-  test('begins with its sign and its first line on the lock screen', () => {
-    const { notices } = shown(tone, line);
-    for (const notice of notices) expect(notice).toBe(`${sign} ${line}`);
+])('a card with the tone %s', (tone, icon, line) => {
+  test('uses the tone icon and the first line as its notification text', () => {
+    const { notices } = renderOnBothPlatforms(tone, line);
+    for (const notification of notices) expect(notification).toBe(`${icon} ${line}`);
   });
 
-  test('keeps the sign that its line brings along, once', () => {
-    const { notices } = shown(tone, `${sign} ${line}`);
-    for (const notice of notices) expect(notice).toBe(`${sign} ${line}`);
+  test('does not repeat an icon that the first line already starts with', () => {
+    const { notices } = renderOnBothPlatforms(tone, `${icon} ${line}`);
+    for (const notification of notices) expect(notification).toBe(`${icon} ${line}`);
   });
 
-  test('keeps the signs and the bar of its body', () => {
-    const { cards } = shown(tone, line);
+  test('preserves the icons and the progress bar in its body', () => {
+    const { cards } = renderOnBothPlatforms(tone, line);
     for (const card of cards) expect(card).toContain(BODY);
   });
 });

@@ -1,4 +1,7 @@
-/** Both platforms from a host whose only way out is an HTTP proxy: the real SDKs, by TLS, over a small proxy of the test's own. */
+/**
+ * Tests Slack and Discord on a host that can only reach the internet through an HTTP proxy. The real SDKs connect over
+ * TLS through a small local proxy.
+ */
 import { createServer } from 'node:http';
 import { connect, type AddressInfo, type Socket } from 'node:net';
 import tls from 'node:tls';
@@ -6,23 +9,24 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { installProxy, matchesNoProxy } from '../../../src/adapters/chat-common/proxy.ts';
 import { message } from '../../../src/chat/build.ts';
 import { TLS } from '../../support/tls.ts';
-import { closeAll, OPS, ADA, startLive } from '../discord/support/live.ts';
-import { startTalk } from '../slack/support.ts';
+import { closeAll, OPS, ADA, startDiscordFixture } from '../discord/support/live.ts';
+import { startSlackFixture } from '../slack/support.ts';
 
 const cleanup: (() => Promise<void>)[] = [];
-/** Where TLS went without the proxy. */
-let directly: unknown[] = [];
+/** The destinations of TLS connections that bypassed the proxy. */
+let directConnections: unknown[] = [];
 
 beforeEach(() => {
-  const before = tls.connect;
-  directly = [];
-  // The test servers' certificate is trusted here alone.
-  const trusting = (options: tls.ConnectionOptions, heard?: () => void): tls.TLSSocket => {
-    if (options.socket === undefined || options.socket === null) directly.push(`${options.host}:${options.port}`);
-    return before({ ...options, ca: TLS.cert }, heard);
+  const originalConnect = tls.connect;
+  directConnections = [];
+  // Trust the certificate of the test servers only for the duration of the test.
+  const connectWithTestCa = (options: tls.ConnectionOptions, onSecureConnect?: () => void): tls.TLSSocket => {
+    if (options.socket === undefined || options.socket === null)
+      directConnections.push(`${options.host}:${options.port}`);
+    return originalConnect({ ...options, ca: TLS.cert }, onSecureConnect);
   };
-  Object.assign(tls, { connect: trusting });
-  cleanup.push(() => Promise.resolve(void Object.assign(tls, { connect: before })));
+  Object.assign(tls, { connect: connectWithTestCa });
+  cleanup.push(() => Promise.resolve(void Object.assign(tls, { connect: originalConnect })));
 });
 
 afterEach(async () => {
@@ -32,13 +36,13 @@ afterEach(async () => {
 
 interface Proxy {
   readonly url: string;
-  /** Each connection that it was asked for, with the login. */
-  readonly asked: { readonly target: string; readonly login: string }[];
+  /** The target and the credentials of each CONNECT request that the proxy received. */
+  readonly requests: { readonly target: string; readonly login: string }[];
 }
 
-/** Leads to this machine alone, whatever it is asked for. */
+/** Starts a proxy that tunnels to the requested port on 127.0.0.1, regardless of the requested host. */
 async function startProxy(status = 200): Promise<Proxy> {
-  const asked: Proxy['asked'] = [];
+  const requests: Proxy['requests'] = [];
   const open = new Set<Socket>();
   const server = createServer();
   server.on('connect', (request, client: Socket, head: Buffer) => {
@@ -46,19 +50,19 @@ async function startProxy(status = 200): Promise<Proxy> {
       (request.headers['proxy-authorization'] ?? '').replace('Basic ', ''),
       'base64',
     ).toString();
-    asked.push({ target: request.url ?? '', login });
+    requests.push({ target: request.url ?? '', login });
     if (status !== 200) {
       client.end(`HTTP/1.1 ${status} No\r\n\r\n`);
       return;
     }
-    const line = connect(Number(request.url?.split(':')[1]), '127.0.0.1', () => {
+    const upstream = connect(Number(request.url?.split(':')[1]), '127.0.0.1', () => {
       client.write('HTTP/1.1 200 Connection established\r\n\r\n');
-      line.write(head);
-      line.pipe(client).pipe(line);
+      upstream.write(head);
+      upstream.pipe(client).pipe(upstream);
     });
-    for (const socket of [client, line]) {
+    for (const socket of [client, upstream]) {
       open.add(socket);
-      socket.on('error', () => line.destroy());
+      socket.on('error', () => upstream.destroy());
     }
   });
   await new Promise<void>((resolve) => {
@@ -70,54 +74,54 @@ async function startProxy(status = 200): Promise<Proxy> {
       server.close(() => resolve());
     });
   });
-  return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, asked };
+  return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, requests };
 }
 
-function use(proxy: Proxy, except: readonly string[] = []): void {
-  const end = installProxy({ url: proxy.url, login: 'bot:p@ss', except });
-  cleanup.push(() => Promise.resolve(end()));
+function useProxy(proxy: Proxy, except: readonly string[] = []): void {
+  const uninstall = installProxy({ url: proxy.url, login: 'bot:p@ss', except });
+  cleanup.push(() => Promise.resolve(uninstall()));
 }
 
 const FILE = { name: 'timeline.md', mime: 'text/markdown', bytes: new Uint8Array(300_000).fill(65) };
 
-test('Slack: socket, messages and files', async () => {
+test('sends Slack socket traffic, messages and files through the proxy', async () => {
   const proxy = await startProxy();
-  use(proxy);
-  const { server, chat, inbounds } = await startTalk(cleanup, { server: { tls: TLS } });
+  useProxy(proxy);
+  const { server, chat, inbounds } = await startSlackFixture(cleanup, { server: { tls: TLS } });
   expect(await server.command('U1', 'C1', 'status prod').ack).toMatchObject({ kind: 'acked' });
   await server.until(() => inbounds.length === 1);
   const address = { platform: 'slack', channel: 'C1', user: null, thread: null } as const;
   const card = { message: message('prod', 'good', []), data: null, files: [FILE] };
   expect(await chat.post(address, card, 'n1')).toMatchObject({ kind: 'delivered' });
   expect([...server.world.files.values()].map(({ bytes }) => bytes?.length)).toEqual([FILE.bytes.length]);
-  expect(proxy.asked[0]).toEqual({ target: new URL(server.apiUrl).host, login: 'bot:p@ss' });
-  expect(directly).toEqual([]);
+  expect(proxy.requests[0]).toEqual({ target: new URL(server.apiUrl).host, login: 'bot:p@ss' });
+  expect(directConnections).toEqual([]);
 });
 
-test('Discord: gateway, messages and files', async () => {
+test('sends Discord gateway traffic, messages and files through the proxy', async () => {
   const proxy = await startProxy();
-  use(proxy);
-  const { server, chat, handed } = await startLive({ server: { tls: TLS } });
+  useProxy(proxy);
+  const { server, chat, waitForInbound } = await startDiscordFixture({ server: { tls: TLS } });
   server.slash(ADA, OPS, 'status', { cluster: 'prod' });
-  await handed(1);
+  await waitForInbound(1);
   const address = { platform: 'discord', channel: OPS, user: null, thread: null } as const;
   const card = { message: message('prod', 'good', []), data: null, files: [FILE] };
   expect(await chat.post(address, card, 'n1')).toMatchObject({ kind: 'delivered' });
-  expect(proxy.asked[0]).toEqual({ target: new URL(server.apiUrl).host, login: 'bot:p@ss' });
-  expect(directly).toEqual([]);
+  expect(proxy.requests[0]).toEqual({ target: new URL(server.apiUrl).host, login: 'bot:p@ss' });
+  expect(directConnections).toEqual([]);
 });
 
-test('what NO_PROXY names is reached directly', async () => {
+test('connects directly to a host that is listed in NO_PROXY', async () => {
   const proxy = await startProxy();
-  use(proxy, ['127.0.0.1']);
-  const { chat } = await startTalk(cleanup, { server: { tls: TLS } });
+  useProxy(proxy, ['127.0.0.1']);
+  const { chat } = await startSlackFixture(cleanup, { server: { tls: TLS } });
   expect((await chat.check()).find(({ id }) => id === 'slack-socket')?.state).toBe('ok');
-  expect(proxy.asked).toEqual([]);
+  expect(proxy.requests).toEqual([]);
 });
 
-test('a proxy that refuses is named, with its answer', async () => {
-  use(await startProxy(407));
-  const { chat } = await startTalk(cleanup, { server: { tls: TLS }, readinessMs: 300 });
+test('reports the address and the HTTP status of a proxy that rejects the connection', async () => {
+  useProxy(await startProxy(407));
+  const { chat } = await startSlackFixture(cleanup, { server: { tls: TLS }, readinessMs: 300 });
   const [token] = await chat.check();
   expect(token).toMatchObject({ state: 'fail', next: expect.stringMatching(/proxy 127\.0\.0\.1:\d+ .*answered 407/) });
 });
@@ -132,6 +136,6 @@ test.each([
   ['slack.com:443', 'slack.com', true],
   ['*', 'discord.com', true],
   ['', 'discord.com', false],
-])('NO_PROXY=%s: %s is reached directly: %s', (rule, host, is) => {
-  expect(matchesNoProxy([rule], { host, port: 443 })).toBe(is);
+])('with NO_PROXY=%s, %s bypasses the proxy: %s', (rule, host, expected) => {
+  expect(matchesNoProxy([rule], { host, port: 443 })).toBe(expected);
 });

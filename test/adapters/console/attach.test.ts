@@ -1,4 +1,7 @@
-/** A console and the service on both ends of a real socket, and what a console says where the other end is not as it should be. */
+/**
+ * Tests a console client and the service over a real Unix socket, including the errors that the client reports when the
+ * other end misbehaves.
+ */
 import { existsSync, mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { createConnection, createServer, type Server, type Socket } from 'node:net';
 import { once } from 'node:events';
@@ -15,33 +18,34 @@ import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
 
 const VERSION = '1.2.3';
 let dataDir = '';
-let place: ReturnType<typeof getConsoleSocketPaths>;
+let paths: ReturnType<typeof getConsoleSocketPaths>;
 
 beforeEach(() => {
   const folder = makeTemporaryDirectory();
   onTestFinished(() => folder.remove());
   dataDir = folder.path;
-  place = getConsoleSocketPaths(dataDir);
+  paths = getConsoleSocketPaths(dataDir);
 });
 
-const find = (patienceMs = 10_000) => connectToService({ dataDir, version: VERSION, handshakeTimeoutMs: patienceMs });
+const tryConnect = (timeoutMs = 10_000) =>
+  connectToService({ dataDir, version: VERSION, handshakeTimeoutMs: timeoutMs });
 
 async function attach(): Promise<AttachedService> {
-  const found = await find();
-  if (found.kind !== 'attached') throw new Error(JSON.stringify(found));
-  onTestFinished(() => found.service.disconnect());
-  return found.service;
+  const result = await tryConnect();
+  if (result.kind !== 'attached') throw new Error(JSON.stringify(result));
+  onTestFinished(() => result.service.disconnect());
+  return result.service;
 }
 
-/** A service whose commands are answered by `handle`. */
-async function openReception(
+/** Starts a console server that passes each command to `handle`. */
+async function startConsoleServer(
   handle: (inbound: Inbound, chat: ConsoleServer) => Promise<unknown>,
 ): Promise<ConsoleServer> {
   const log = createMemoryLog();
-  const reception = createConsoleServer({ dataDir, version: VERSION, osUser: 'lockstep', ids: createIds(), log });
+  const consoleServer = createConsoleServer({ dataDir, version: VERSION, osUser: 'lockstep', ids: createIds(), log });
   const host: ConsoleHost = {
     async handle(inbound) {
-      await handle(inbound, reception);
+      await handle(inbound, consoleServer);
       return { kind: 'handled', runs: [], background: false };
     },
     settled: () => Promise.resolve(null),
@@ -49,24 +53,24 @@ async function openReception(
     outboxIdle: () => Promise.resolve(),
     clusterNames: () => ['prod'],
   };
-  reception.open(host);
+  consoleServer.open(host);
   onTestFinished(() => {
-    reception.stopAccepting();
-    reception.close();
+    consoleServer.stopAccepting();
+    consoleServer.close();
   });
-  while (!existsSync(place.socket)) await new Promise(setImmediate);
-  return reception;
+  while (!existsSync(paths.socket)) await new Promise(setImmediate);
+  return consoleServer;
 }
 
-/** Something else behind the socket. */
+/** Listens on the console socket with a custom server in place of Lockstep. */
 async function listen(onConnection: (socket: Socket) => void): Promise<Server> {
-  mkdirSync(place.directory);
+  mkdirSync(paths.directory);
   const sockets: Socket[] = [];
   const server = createServer((socket) => {
     sockets.push(socket.on('error', () => undefined));
     onConnection(socket);
   });
-  server.listen(place.socket);
+  server.listen(paths.socket);
   await once(server, 'listening');
   onTestFinished(() => {
     for (const socket of sockets) socket.destroy();
@@ -75,9 +79,9 @@ async function listen(onConnection: (socket: Socket) => void): Promise<Server> {
   return server;
 }
 
-const typed = (text: string, detached = new AbortController().signal): Inbound => ({
+const buildInbound = (text: string, detached = new AbortController().signal): Inbound => ({
   deliveryId: 'd',
-  // Who one is on the machine is not for the console to say.
+  // The server must ignore the OS user that the client claims to be.
   person: { platform: 'console', id: 'alice', displayName: 'alice', groups: [], osUser: 'somebody else' },
   address: CONSOLE_ADDRESS,
   body: { kind: 'line', text },
@@ -89,20 +93,20 @@ const card = (text: string) => ({
   data: null,
 });
 
-test('only the owner of the data directory gets in, and the service finds out who that is', async () => {
-  const heard: Inbound[] = [];
-  await openReception((inbound) => Promise.resolve(heard.push(inbound)));
-  expect(statSync(place.directory).mode & 0o777).toBe(0o700);
+test('admits only the owner of the data directory and determines the OS user on the server side', async () => {
+  const received: Inbound[] = [];
+  await startConsoleServer((inbound) => Promise.resolve(received.push(inbound)));
+  expect(statSync(paths.directory).mode & 0o777).toBe(0o700);
   const service = await attach();
-  expect(statSync(place.socket).mode & 0o777).toBe(0o600);
+  expect(statSync(paths.socket).mode & 0o777).toBe(0o600);
   expect(service).toMatchObject({ osUser: 'lockstep', clusters: ['prod'], pid: process.pid });
-  await service.backend.handle(typed('status'));
-  expect(heard[0]).toMatchObject({ person: { id: 'alice', osUser: 'lockstep' }, body: { text: 'status' } });
-  expect(readdirSync(place.directory)).toEqual(['socket']);
+  await service.backend.handle(buildInbound('status'));
+  expect(received[0]).toMatchObject({ person: { id: 'alice', osUser: 'lockstep' }, body: { text: 'status' } });
+  expect(readdirSync(paths.directory)).toEqual(['socket']);
 });
 
-test('each console gets the answers to what was typed there, and they are out before the line is complete', async () => {
-  await openReception((inbound, chat) =>
+test('delivers replies to the console that sent the command before the command completes', async () => {
+  await startConsoleServer((inbound, chat) =>
     chat.post(inbound.address, card(inbound.body.kind === 'line' ? inbound.body.text : ''), 'm'),
   );
   const shown: string[][] = [[], []];
@@ -114,13 +118,13 @@ test('each console gets the answers to what was typed there, and they are out be
     };
     service.forwardTo({ platform: 'console', post, edit: post } as never);
   }
-  await Promise.all(consoles.map(({ backend }, index) => backend.handle(typed(`from ${index}`))));
+  await Promise.all(consoles.map(({ backend }, index) => backend.handle(buildInbound(`from ${index}`))));
   expect(shown).toEqual([['from 0'], ['from 1']]);
 });
 
-test('whoever leaves or no longer waits is not waited for, and what is said there is said', async () => {
+test('stops waiting when a console detaches or disconnects, and reports messages to a disconnected console as delivered', async () => {
   const waiting: AbortSignal[] = [];
-  const reception = await openReception(
+  const consoleServer = await startConsoleServer(
     ({ detached }) =>
       new Promise<void>((resolve) => {
         waiting.push(detached);
@@ -128,68 +132,71 @@ test('whoever leaves or no longer waits is not waited for, and what is said ther
       }),
   );
   const service = await attach();
-  const enough = new AbortController();
-  const answered = service.backend.handle(typed('wait', enough.signal));
+  const detach = new AbortController();
+  const pending = service.backend.handle(buildInbound('wait', detach.signal));
   while (waiting.length === 0) await new Promise(setImmediate);
-  enough.abort();
-  expect((await answered).kind).toBe('handled');
-  const second = service.backend.handle(typed('wait'));
+  detach.abort();
+  expect((await pending).kind).toBe('handled');
+  const second = service.backend.handle(buildInbound('wait'));
   while (waiting.length === 1) await new Promise(setImmediate);
   service.disconnect();
   await second;
   while (!waiting[1]?.aborted) await new Promise(setImmediate);
   const address = { ...CONSOLE_ADDRESS, channel: 'console-of-yesterday' };
-  expect(await reception.post(address, card('late'), 'm1')).toEqual({ kind: 'delivered', externalId: 'm1' });
+  expect(await consoleServer.post(address, card('late'), 'm1')).toEqual({ kind: 'delivered', externalId: 'm1' });
 });
 
-test('a service that ends takes nothing new, says so, and sends everybody away', async () => {
+test('rejects new commands with a notice during shutdown, then disconnects all consoles', async () => {
   let count = 0;
-  const reception = await openReception(() => Promise.resolve((count += 1)));
+  const consoleServer = await startConsoleServer(() => Promise.resolve((count += 1)));
   const service = await attach();
   const shown: string[] = [];
   const post = async (_address: unknown, { message }: ReturnType<typeof card>) => shown.push(JSON.stringify(message));
   service.forwardTo({ platform: 'console', post, edit: post } as never);
-  reception.stopAccepting();
-  await service.backend.handle(typed('status'));
+  consoleServer.stopAccepting();
+  await service.backend.handle(buildInbound('status'));
   expect([count, shown.join()]).toEqual([0, expect.stringContaining('Lockstep is ending')]);
-  reception.close();
+  consoleServer.close();
   await service.backend.runsIdle();
-  expect(await service.backend.handle(typed('status'))).toMatchObject({ kind: 'threw' });
+  expect(await service.backend.handle(buildInbound('status'))).toMatchObject({ kind: 'threw' });
   expect(service.gone.aborted).toBe(true);
 });
 
 test.each([
-  ['no JSON', 'hello\n'],
-  ['a command before it said who it is', '{"kind":"typed","ask":1,"name":"a","body":{"kind":"line","text":"runs"}}\n'],
+  ['invalid JSON', 'hello\n'],
+  ['a command before the handshake', '{"kind":"typed","ask":1,"name":"a","body":{"kind":"line","text":"runs"}}\n'],
   [
-    'a name that is none',
+    'an invalid user name',
     '{"kind":"here"}\n{"kind":"typed","ask":1,"name":"a b","body":{"kind":"line","text":"runs"}}\n',
   ],
-  ['an event of another platform', '{"kind":"here"}\n{"kind":"typed","ask":1,"name":"a","body":{"kind":"note"}}\n'],
-  ['a line without an end', 'x'.repeat(600_000)],
-])('%s ends the connection and nothing else', async (_what, sent) => {
+  [
+    'an event type that the console does not support',
+    '{"kind":"here"}\n{"kind":"typed","ask":1,"name":"a","body":{"kind":"note"}}\n',
+  ],
+  ['an oversized line without a newline', 'x'.repeat(600_000)],
+])('closes only the offending connection when it receives %s', async (_what, payload) => {
   let count = 0;
-  await openReception(() => Promise.resolve((count += 1)));
-  const socket = createConnection(place.socket).on('error', () => undefined);
+  await startConsoleServer(() => Promise.resolve((count += 1)));
+  const socket = createConnection(paths.socket).on('error', () => undefined);
   const closed = new Promise((resolve) => socket.on('close', resolve));
-  socket.resume().write(sent);
+  socket.resume().write(payload);
   await closed;
   expect(count).toBe(0);
   expect((await attach()).osUser).toBe('lockstep');
 });
 
-test('where nothing listens there is no service, whatever a killed one left', async () => {
-  expect(await find()).toEqual({ kind: 'none' });
-  mkdirSync(place.directory);
-  writeFileSync(place.socket, '');
-  expect(await find()).toEqual({ kind: 'none' });
-  // The next service takes the place.
-  await openReception(() => Promise.resolve());
-  while ((await find()).kind === 'none') await new Promise(setImmediate);
+test('finds no service when nothing listens, even if a killed service left its socket file behind', async () => {
+  expect(await tryConnect()).toEqual({ kind: 'none' });
+  mkdirSync(paths.directory);
+  writeFileSync(paths.socket, '');
+  expect(await tryConnect()).toEqual({ kind: 'none' });
+  // A new service replaces the stale socket file.
+  await startConsoleServer(() => Promise.resolve());
+  while ((await tryConnect()).kind === 'none') await new Promise(setImmediate);
   expect((await attach()).osUser).toBe('lockstep');
 });
 
-test('in a directory with a very long name the service runs on without consoles, and says why', () => {
+test('keeps running without console access and logs a warning when the socket path is too long', () => {
   const log = createMemoryLog();
   const long = join(dataDir, 'x'.repeat(100));
   mkdirSync(long);
@@ -200,19 +207,19 @@ test('in a directory with a very long name the service runs on without consoles,
   expect(readdirSync(long)).toEqual([]);
 });
 
-test('a service that stands still is told from one that is not there', async () => {
+test('distinguishes an unresponsive service from one that is not running', async () => {
   await listen(() => undefined);
-  const found = await find(50);
-  expect(found).toMatchObject({ kind: 'problem', problem: { text: expect.stringContaining('does not answer') } });
+  const result = await tryConnect(50);
+  expect(result).toMatchObject({ kind: 'problem', problem: { text: expect.stringContaining('does not answer') } });
 });
 
-test('a service of another version is named with both versions', async () => {
+test('reports both versions when the service runs a different Lockstep version', async () => {
   await listen((socket) => socket.write('{"kind":"hello","lockstep":"1.2.2","pid":1,"proof":"m1"}\n'));
-  const found = await find();
-  expect(JSON.stringify(found)).toMatch(/is Lockstep 1\.2\.2, and this is 1\.2\.3/);
+  const result = await tryConnect();
+  expect(JSON.stringify(result)).toMatch(/is Lockstep 1\.2\.2, and this is 1\.2\.3/);
 });
 
-test('what is no Lockstep does not answer either', async () => {
+test('reports an error when a program other than Lockstep listens on the socket', async () => {
   await listen((socket) => socket.write('220 mail.example.com ESMTP\r\n'));
-  expect(await find()).toMatchObject({ kind: 'problem' });
+  expect(await tryConnect()).toMatchObject({ kind: 'problem' });
 });

@@ -1,15 +1,15 @@
-/** Writing answers: what a terminal gets, and what becomes of answers that nobody can take. */
+/** Tests how the console handles errors while it writes replies to its output stream. */
 import { Writable } from 'node:stream';
 import { describe, expect, test } from 'vitest';
 import { createOutput } from '../../../src/adapters/console/output.ts';
 
-function failing(code: string): Writable {
+function createFailingStream(code: string): Writable {
   return new Writable({
     write: (_chunk, _encoding, done) => done(Object.assign(new Error(code), { code })),
   });
 }
 
-async function failureOf(stream: Writable): Promise<string | null> {
+async function captureWriteFailure(stream: Writable): Promise<string | null> {
   const output = createOutput(stream, false);
   const closed = new Promise((resolve) => stream.once('close', resolve));
   output.print('one');
@@ -18,12 +18,12 @@ async function failureOf(stream: Writable): Promise<string | null> {
   return output.failure();
 }
 
-describe('answers that can’t be written', () => {
-  test('for want of room are remembered as lost', async () => {
-    expect(await failureOf(failing('ENOSPC'))).toBe('ENOSPC');
+describe('a failed write to the output stream', () => {
+  test('is recorded as a failure when the disk is full', async () => {
+    expect(await captureWriteFailure(createFailingStream('ENOSPC'))).toBe('ENOSPC');
   });
 
-  test('because the reader left are nobody’s loss', async () => {
-    expect(await failureOf(failing('EPIPE'))).toBeNull();
+  test('is ignored when the reader has closed the pipe', async () => {
+    expect(await captureWriteFailure(createFailingStream('EPIPE'))).toBeNull();
   });
 });

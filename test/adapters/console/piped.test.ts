@@ -1,11 +1,11 @@
-/** Standard input as lines, and the session's own words. */
+/** Tests line splitting of standard input, tab completion, and the input that the console session handles itself. */
 import { Readable } from 'node:stream';
 import { afterEach, describe, expect, test } from 'vitest';
 import { readInputLines } from '../../../src/adapters/console/piped.ts';
 import { complete } from '../../../src/adapters/console/complete.ts';
 import { COMMANDS } from '../../../commands/index.ts';
 import { createWorld, only, type World } from '../../app/world.ts';
-import { observationOf, three } from '../../support/observation.ts';
+import { buildObservation, threeMemberSpecs } from '../../support/observation.ts';
 import { downgradedAll } from '../../support/planning.ts';
 
 async function split(...chunks: readonly (string | Buffer)[]): Promise<readonly string[]> {
@@ -14,7 +14,7 @@ async function split(...chunks: readonly (string | Buffer)[]): Promise<readonly 
   return lines;
 }
 
-describe('lines of a pipe', () => {
+describe('reading lines from a pipe', () => {
   test.each([
     [['a\nb\n'], ['a', 'b']],
     [['a\r\nb'], ['a', 'b']],
@@ -24,22 +24,22 @@ describe('lines of a pipe', () => {
     ],
     [['\n\n'], ['', '']],
     [[''], []],
-  ])('%j', async (chunks, lines) => {
+  ])('splits the chunks %j into lines', async (chunks, lines) => {
     expect(await split(...chunks)).toEqual(lines);
   });
 
-  test('a character that is cut between two chunks is whole', async () => {
+  test('reassembles a multibyte character that is split across two chunks', async () => {
     const bytes = Buffer.from('ü\n');
     expect(await split(bytes.subarray(0, 1), bytes.subarray(1))).toEqual(['ü']);
   });
 
-  test('a line without an end is cut, not kept in memory', async () => {
+  test('truncates an endless line instead of buffering all of it', async () => {
     const [line] = await split(...Array.from({ length: 100 }, () => 'x'.repeat(10_000)));
     expect(line?.length).toBeLessThan(100_000);
   });
 });
 
-describe('completion', () => {
+describe('tab completion', () => {
   const source = { commands: COMMANDS, clusters: ['prod', 'lab'] };
   test.each([
     ['st', ['status ']],
@@ -53,23 +53,23 @@ describe('completion', () => {
     ],
     ['help wa', ['wait ', 'watch ']],
     ['nonsense x', []],
-  ])('%j', (line, found) => {
-    expect(complete(line, source)[0]).toEqual(found);
+  ])('completes %j', (line, expected) => {
+    expect(complete(line, source)[0]).toEqual(expected);
   });
 });
 
-describe('a session', () => {
+describe('a console session', () => {
   let world: World;
   afterEach(() => world.close());
 
-  test('refuses a name that is none, and stays who it was', async () => {
-    world = createWorld({ observation: observationOf({ members: three({ build: '5.21.2' }) }) });
+  test('rejects an invalid user name and keeps the current user', async () => {
+    world = createWorld({ observation: buildObservation({ members: threeMemberSpecs({ build: '5.21.2' }) }) });
     const lines = await world.type('alice', '/as', '/as ../x', '/as a b');
     expect(lines.map((line) => line.data?.kind)).toEqual(['problem', 'problem', 'problem']);
     expect(world.session.name).toBe('alice');
   });
 
-  test('presses the button of the last card that has any', async () => {
+  test('applies a button number to the most recent card that has buttons', async () => {
     world = createWorld({ observation: downgradedAll() });
     await world.type('alice', 'recover prod', 'help');
     const lines = await world.type('bob', '4', '2');
@@ -77,13 +77,13 @@ describe('a session', () => {
     expect(only(lines, 'run').state).toBe('rejected');
   });
 
-  test.each(['0', '-1', '+2', '007', '99999999999999999999'])('%s is a button that there is not', async (typed) => {
+  test.each(['0', '-1', '+2', '007', '99999999999999999999'])('rejects %s as a button number', async (input) => {
     world = createWorld({ observation: downgradedAll() });
     await world.type('alice', 'recover prod');
-    expect(only(await world.type('bob', typed), 'problem')).toMatchObject({ code: 'bad-argument' });
+    expect(only(await world.type('bob', input), 'problem')).toMatchObject({ code: 'bad-argument' });
   });
 
-  test('prints only what is new in a run, as text', async () => {
+  test('prints only the changes to a run in text mode', async () => {
     const printed: string[] = [];
     world = createWorld({ observation: downgradedAll(), text: (text) => printed.push(text) });
     await world.type('alice', 'recover prod');

@@ -1,4 +1,4 @@
-/** Messages as a terminal shows them. */
+/** Tests how messages are rendered for a terminal. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { displayWidth } from '../../../src/chat/columns.ts';
@@ -38,7 +38,7 @@ const CARD: Message = message(
 );
 
 describe('a card', () => {
-  test('is laid out in the width', () => {
+  test('is laid out to fit the terminal width', () => {
     expect(`\n${renderMessage(CARD, PLAIN_60).join('\n')}\n`).toMatchInlineSnapshot(`
       "
       ● prod: needs attention
@@ -64,33 +64,33 @@ describe('a card', () => {
     `);
   });
 
-  test('shows no token', () => {
+  test('does not show button tokens', () => {
     expect(renderMessage(CARD, PLAIN_60).join('\n')).not.toContain('token');
   });
 
-  test('says the same with colours as without', () => {
-    const coloured = renderMessage(CARD, { width: 60, style: COLORED }).join('\n');
-    // oxlint-disable-next-line no-control-regex -- the colours that are taken off
-    expect(coloured.replace(/\u001b\[[0-9;]*m/g, '')).toBe(renderMessage(CARD, PLAIN_60).join('\n'));
-    expect(coloured).not.toContain('\u001b[2J');
+  test('has the same text with and without colors', () => {
+    const colored = renderMessage(CARD, { width: 60, style: COLORED }).join('\n');
+    // oxlint-disable-next-line no-control-regex -- strips ANSI color codes
+    expect(colored.replace(/\u001b\[[0-9;]*m/g, '')).toBe(renderMessage(CARD, PLAIN_60).join('\n'));
+    expect(colored).not.toContain('\u001b[2J');
   });
 
-  test('without blocks is its summary', () => {
+  test('is rendered as its summary if it has no blocks', () => {
     expect(renderMessage(message('asking…', 'neutral', []), PLAIN_60)).toEqual(['asking…']);
   });
 
-  test('folds a long block and says how much is missing', () => {
+  test('collapses a long code block and shows the number of hidden lines', () => {
     const long = Array.from({ length: 40 }, (_, index) => `line ${index}`).join('\n');
     const lines = renderMessage(message('m', 'neutral', [foldedCode(long, 'script')]), PLAIN_60);
     expect(lines).toEqual(['  script', '  │ line 0', '  ┊ … 39 more lines']);
   });
 });
 
-describe('what a person copies or compares', () => {
+describe('text that users copy or compare', () => {
   const NARROW = { width: 40, style: PLAIN };
   const NEXT = text('Lower the recorded number, after an approval: ', mono('/lxd recover prod --dry-run'), '.');
 
-  test('a command stays on one line, and in its colour', () => {
+  test('keeps a command on one line and in its color', () => {
     const card = message('m', 'info', [NEXT]);
     expect(renderMessage(card, NARROW)).toEqual([
       '  Lower the recorded number, after an',
@@ -101,12 +101,12 @@ describe('what a person copies or compares', () => {
     );
   });
 
-  test('a command that is wider than a line is broken at its blanks', () => {
+  test('wraps a command at spaces if it is wider than the line', () => {
     const card = message('m', 'info', [text(mono('/lxd recover prod --strategy planned-downgrade --to 5.21.2'))]);
     expect(renderMessage(card, NARROW)).toEqual(['  /lxd recover prod --strategy', '  planned-downgrade --to 5.21.2']);
   });
 
-  test('a number stays with its unit', () => {
+  test('keeps a number on the same line as its unit', () => {
     expect(wrap('It ran 22 s. Then 3 min 20 s, and 5 more', 9)).toEqual([
       'It ran',
       '22 s.',
@@ -117,24 +117,24 @@ describe('what a person copies or compares', () => {
     ]);
   });
 
-  test('a heading has one sign, and its lines stand below each other', () => {
-    const titled = (words: string): readonly string[] =>
-      renderMessage(message('m', 'danger', [heading(words)]), NARROW);
-    expect(titled('✗ Every member runs 5.21.2, but the database records 402')).toEqual([
+  test('gives a heading a single icon and aligns its wrapped lines', () => {
+    const renderHeading = (input: string): readonly string[] =>
+      renderMessage(message('m', 'danger', [heading(input)]), NARROW);
+    expect(renderHeading('✗ Every member runs 5.21.2, but the database records 402')).toEqual([
       '✗ Every member runs 5.21.2, but the',
       '  database records 402',
     ]);
-    expect(titled('prod: in step')).toEqual(['● prod: in step']);
+    expect(renderHeading('prod: in step')).toEqual(['● prod: in step']);
   });
 });
 
-describe('wrapping', () => {
-  test('never exceeds the width and loses no character but blanks', () => {
+describe('word wrapping', () => {
+  test('never exceeds the width and drops only spaces', () => {
     fc.assert(
-      fc.property(fc.string({ maxLength: 120 }), fc.integer({ min: 2, max: 40 }), (words, width) => {
-        const lines = wrap(words, width);
+      fc.property(fc.string({ maxLength: 120 }), fc.integer({ min: 2, max: 40 }), (input, width) => {
+        const lines = wrap(input, width);
         expect(lines.every((line) => displayWidth(line) <= width)).toBe(true);
-        expect(lines.join('').replaceAll(' ', '')).toBe(words.replaceAll(' ', ''));
+        expect(lines.join('').replaceAll(' ', '')).toBe(input.replaceAll(' ', ''));
       }),
     );
   });
@@ -149,11 +149,11 @@ describe('wrapping', () => {
     ['👩‍🚒', 2],
     ['🇩🇪', 2],
     ['✗ ▓░ ≠', 6],
-  ])('%s takes %i columns', (signs, width) => {
-    expect(displayWidth(signs)).toBe(width);
+  ])('measures %s as %i columns wide', (characters, width) => {
+    expect(displayWidth(characters)).toBe(width);
   });
 
-  test('never cuts through a sign', () => {
+  test('never splits a grapheme cluster', () => {
     expect(wrap('👩‍🚒👩‍🚒👩‍🚒', 4)).toEqual(['👩‍🚒👩‍🚒', '👩‍🚒']);
   });
 });

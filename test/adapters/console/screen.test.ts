@@ -1,4 +1,4 @@
-/** What stands on the screen while cards change, a person types, and the window changes its size. */
+/** Tests the screen contents while cards are updated, the user types, and the terminal is resized. */
 import { Writable } from 'node:stream';
 import { describe, expect, test, vi } from 'vitest';
 import { createConsoleChat, type ConsoleChat } from '../../../src/adapters/console/chat.ts';
@@ -36,7 +36,7 @@ function openWindow(columns: number, rows: number): Window {
   };
 }
 
-/** A prompt with what was typed behind it, drawn as readline does it. */
+/** Draws a prompt with the user's pending input, the way readline does. */
 function typeOn({ stream, terminal }: Window, screen: Screen, line: string): void {
   const rowsAbove = (): number => Math.floor(line.length / terminal.columns);
   screen.typing({ rowsAbove, draw: () => stream.write(line) });
@@ -47,8 +47,8 @@ const card =
   () =>
     lines;
 
-describe('a card that still changes', () => {
-  test('is drawn where it stands, below what was said and above what is typed', () => {
+describe('a live card', () => {
+  test('is redrawn in place, below the printed output and above the prompt', () => {
     const window = openWindow(44, 10);
     const screen = createScreen(window.stream);
     typeOn(window, screen, 'bob> sta');
@@ -62,7 +62,7 @@ describe('a card that still changes', () => {
     expect(window.terminal.everything).toBe('said before\nsaid meanwhile\n🟢 prod: done\nbob> sta');
   });
 
-  test('leaves a typed line whole that takes several rows', () => {
+  test('preserves an input line that spans several rows', () => {
     const window = openWindow(20, 10);
     const screen = createScreen(window.stream);
     typeOn(window, screen, `bob> ${'x'.repeat(40)}`);
@@ -70,19 +70,19 @@ describe('a card that still changes', () => {
     expect(window.terminal.everything).toBe(`three\nbob> ${'x'.repeat(15)}\n${'x'.repeat(20)}\n${'x'.repeat(5)}`);
   });
 
-  test('that is taller than the window is cut, and what was said stays in the history once', () => {
+  test('is truncated if it is taller than the window, without duplicating output in the scrollback', () => {
     const window = openWindow(44, 6);
     const screen = createScreen(window.stream);
     typeOn(window, screen, 'bob> ');
     screen.print('said before');
     const tall = Array.from({ length: 20 }, (_, index) => `line ${index}`);
-    for (const turn of ['first', 'second', 'third']) screen.live('run', card(turn, ...tall));
+    for (const label of ['first', 'second', 'third']) screen.live('run', card(label, ...tall));
     expect(window.terminal.everything).toBe('said before\nthird\nline 0\n┊ … 18 more lines\nline 19\nbob>');
     screen.print(['the end', ...tall].join('\n'), 'run');
     expect(window.terminal.everything).toBe(['said before', 'the end', ...tall, 'bob>'].join('\n'));
   });
 
-  test('stays whole when the window gets smaller and larger', () => {
+  test('stays intact when the window is resized', () => {
     const window = openWindow(80, 12);
     const screen = createScreen(window.stream);
     typeOn(window, screen, 'bob> ');
@@ -98,7 +98,7 @@ describe('a card that still changes', () => {
       screen.live('run', card(`${columns} columns`, long));
       expect(window.terminal.everything).toBe(`said before\n${columns} columns\n${long}\nbob>`);
     }
-    // Too narrow for what stood there: it was broken into more rows, so it is left alone.
+    // The window is now too narrow for the previous card. The terminal has rewrapped that card, so it is not erased.
     window.resize(30, 12);
     screen.live('run', card('step 5'));
     expect(window.terminal.everything).toBe(
@@ -106,7 +106,7 @@ describe('a card that still changes', () => {
     );
   });
 
-  test('is out of the way while something else breaks the line', () => {
+  test('is hidden while other code writes a newline', () => {
     const window = openWindow(44, 10);
     const screen = createScreen(window.stream);
     typeOn(window, screen, 'bob> status');
@@ -131,16 +131,16 @@ const PLAN: PlanData = {
   starts: null,
 };
 
-describe('cards of a run on a screen', () => {
-  function runCard(state: RunState, words: string): RenderedMessage {
-    const about = { kind: 'run', run: 'r1', cluster: 'prod', strategy: 'sql-live' } as const;
-    const data = { ...about, state, startsAt: null, steps: [] } as const;
+describe('run cards on a terminal', () => {
+  function runCard(state: RunState, title: string): RenderedMessage {
+    const runFields = { kind: 'run', run: 'r1', cluster: 'prod', strategy: 'sql-live' } as const;
+    const data = { ...runFields, state, startsAt: null, steps: [] } as const;
     const interim = state === 'running' ? ({ interim: true } as const) : {};
-    return { message: message(words, 'info', [heading(words)]), data, ...interim };
+    return { message: message(title, 'info', [heading(title)]), data, ...interim };
   }
 
-  const incident = (words: string): RenderedMessage => ({
-    message: message(words, 'danger', [heading(words)]),
+  const incident = (title: string): RenderedMessage => ({
+    message: message(title, 'danger', [heading(title)]),
     data: null,
   });
   const PLANNED: RenderedMessage = { message: message('a plan', 'info', [heading('a plan')]), data: PLAN };
@@ -153,7 +153,7 @@ describe('cards of a run on a screen', () => {
     return { window, chat: createConsoleChat({ output, clock, json: false, layout }) };
   }
 
-  test('an edit takes no new line, milestones neither, and the end stays', async () => {
+  test('updates a card in place, omits milestones and leaves the final state on the screen', async () => {
     const { window, chat } = openChat(80, 24);
     await chat.post(CONSOLE_ADDRESS, incident('an incident'), 'incident');
     await chat.post({ ...CONSOLE_ADDRESS, thread: 'incident' }, PLANNED, 'card');
@@ -175,7 +175,7 @@ describe('cards of a run on a screen', () => {
     expect(window.terminal.everything).toBe('\n● a plan\n\n● in step again');
   });
 
-  test('an incident gives way to its plan, and stays when something else is said', async () => {
+  test('replaces an incident card with its plan, but keeps it when an unrelated message follows', async () => {
     const { window, chat } = openChat(80, 24);
     await chat.post(CONSOLE_ADDRESS, incident('first'), 'i1');
     await chat.post(CONSOLE_ADDRESS, incident('second'), 'i2');
@@ -184,7 +184,7 @@ describe('cards of a run on a screen', () => {
     expect(window.terminal.everything).toBe('\n● first\n\n● a plan');
   });
 
-  test('an incident stands there once when the window has become narrower than its card', async () => {
+  test('does not duplicate an incident card after the window becomes narrower than the card', async () => {
     const { window, chat } = openChat(80, 24);
     await chat.post(CONSOLE_ADDRESS, incident('a trouble with a long name'), 'i1');
     window.resize(20, 24);
@@ -192,7 +192,7 @@ describe('cards of a run on a screen', () => {
     expect(window.terminal.everything).toBe('\n● a trouble with a l\nong name\n\n● next');
   });
 
-  test('the time of a run counts on while nothing is said', async () => {
+  test('keeps updating the elapsed time of a run between messages', async () => {
     vi.useFakeTimers();
     try {
       const { window, chat } = openChat(80, 24);

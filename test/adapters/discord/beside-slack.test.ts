@@ -4,16 +4,16 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { startDiscordServer } from '../../support/discord/server.ts';
-import { bundled } from '../../support/bundled.ts';
+import { bundleScript } from '../../support/bundled.ts';
 
 const SENDER = fileURLToPath(new URL('../../support/discord/send-beside-slack.ts', import.meta.url));
 const CHANNEL = '860000000000000001';
 
-test('files arrive in a process that has loaded the library of Slack before that of Discord', async () => {
+test('uploads files in a process that loaded the Slack SDK before discord.js', async () => {
   const server = await startDiscordServer();
   server.addChannel(CHANNEL, 'ops');
   try {
-    await promisify(execFile)(process.execPath, [bundled(SENDER), server.apiUrl, server.token, CHANNEL]);
+    await promisify(execFile)(process.execPath, [bundleScript(SENDER), server.apiUrl, server.token, CHANNEL]);
   } finally {
     await server.close();
   }

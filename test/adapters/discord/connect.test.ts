@@ -4,9 +4,9 @@ import { describe, expect, test } from 'vitest';
 import { createConnection } from '../../../src/adapters/discord/connect.ts';
 import { createTimers } from '../../../src/adapters/system/timers.ts';
 import type { Timers } from '../../../src/ports/system.ts';
-import { createListeningLog, httpError } from './support/stand-ins.ts';
+import { createRecordingLog, httpError } from './support/stand-ins.ts';
 
-/** A client of the library as far as the connection knows it. */
+/** A fake of the parts of the discord.js client that the connection uses. */
 class FakeClient extends EventEmitter {
   readonly options: ClientOptions;
   readonly #login: (client: FakeClient) => Promise<string>;
@@ -34,8 +34,11 @@ const ready = (client: FakeClient): Promise<string> => {
 };
 const never = (): Promise<string> => new Promise(() => {});
 
-/** Pauses are over at once; only the readiness limit never comes, unless it is asked for. */
-function timersOf(sleeps: number[], limitMs: number | null): Timers {
+/**
+ * Returns timers that record each sleep and finish it immediately. The exception is the 10 s readiness timeout, which
+ * only fires if `limitMs` is set.
+ */
+function createRecordingTimers(sleeps: number[], limitMs: number | null): Timers {
   return {
     sleep: (ms, signal) => {
       sleeps.push(ms);
@@ -49,14 +52,14 @@ function timersOf(sleeps: number[], limitMs: number | null): Timers {
 }
 
 function setUp(logins: ((client: FakeClient) => Promise<string>)[], limitMs: number | null = null) {
-  const { log, told } = createListeningLog();
+  const { log, logs } = createRecordingLog();
   const clients: FakeClient[] = [];
   const sleeps: number[] = [];
   const connection = createConnection({
     token: 't',
     rest: {},
     log,
-    timers: timersOf(sleeps, limitMs),
+    timers: createRecordingTimers(sleeps, limitMs),
     readyLimitMs: 10_000,
     createClient: (options) => {
       const client = new FakeClient(options, logins[clients.length] ?? never);
@@ -65,11 +68,11 @@ function setUp(logins: ((client: FakeClient) => Promise<string>)[], limitMs: num
       return client as unknown as Client;
     },
   });
-  return { connection, told, clients, sleeps };
+  return { connection, told: logs, clients, sleeps };
 }
 
-describe('the connection', () => {
-  test('asks for the intent Guilds alone, and for no pings', async () => {
+describe('the Discord connection', () => {
+  test('requests only the Guilds intent and disables mentions by default', async () => {
     const { connection, clients } = setUp([ready]);
     expect(await connection.start(() => {})).toEqual({ kind: 'ready', as: 'lockstep#1' });
     expect(clients[0]?.options).toMatchObject({ intents: [1], allowedMentions: { parse: [] } });
@@ -77,7 +80,7 @@ describe('the connection', () => {
     expect(clients[0]?.destroyed).toBe(1);
   });
 
-  test('always listens for errors, so that none ends the process', async () => {
+  test('logs client errors instead of letting them crash the process', async () => {
     const { connection, clients, told } = setUp([ready]);
     await connection.start(() => {});
     clients[0]?.emit(Events.Error, new Error('a listener threw'));
@@ -85,7 +88,7 @@ describe('the connection', () => {
     await connection.stop();
   });
 
-  test('Discord out of reach is not yet there, and is tried again with a new client', async () => {
+  test('retries with a new client when Discord is unreachable', async () => {
     const { connection, clients, sleeps } = setUp([() => Promise.reject(httpError(503)), ready]);
     expect(await connection.start(() => {})).toMatchObject({ kind: 'ready' });
     expect(clients.map(({ destroyed }) => destroyed)).toEqual([1, 0]);
@@ -93,10 +96,10 @@ describe('the connection', () => {
     await connection.stop();
   });
 
-  test('a token that is refused says so in words, and is asked about rarely', async () => {
-    const refused = (): Promise<string> =>
+  test('logs which token was rejected and waits 5 minutes before retrying', async () => {
+    const rejectToken = (): Promise<string> =>
       Promise.reject(Object.assign(new Error('invalid'), { code: 'TokenInvalid' }));
-    const { connection, told, sleeps } = setUp([refused, ready]);
+    const { connection, told, sleeps } = setUp([rejectToken, ready]);
     await connection.start(() => {});
     expect(told[0]).toMatchObject({
       level: 'warn',
@@ -106,13 +109,13 @@ describe('the connection', () => {
     await connection.stop();
   });
 
-  test('silence is not yet, within the limit', async () => {
+  test('reports not-yet when Discord does not respond within the readiness timeout', async () => {
     const { connection } = setUp([never], 1);
     expect(await connection.start(() => {})).toEqual({ kind: 'not-yet', reason: 'Discord has not answered yet.' });
     await connection.stop();
   });
 
-  test('a connection that Discord closed for good gets a new client', async () => {
+  test('creates a new client after Discord closes the connection permanently', async () => {
     const { connection, clients, told } = setUp([ready, never]);
     await connection.start(() => {});
     clients[0]?.emit(Events.ShardDisconnect, { code: 4014 }, 0);
@@ -122,7 +125,7 @@ describe('the connection', () => {
     expect(clients.map(({ destroyed }) => destroyed)).toEqual([1, 1]);
   });
 
-  test('a client whose library broke is given up, and another one made, ever more slowly', async () => {
+  test('replaces a crashed client with exponential backoff', async () => {
     const { connection, clients, sleeps } = setUp([ready, ready, ready]);
     await connection.start(() => {});
     for (const count of [2, 3]) {
@@ -134,7 +137,7 @@ describe('the connection', () => {
     expect(sleeps).toEqual([10_000, 15_000, 30_000]);
   });
 
-  test('stopping twice, or before anything began, is fine', async () => {
+  test('can be stopped twice, and before it was started', async () => {
     const { connection } = setUp([]);
     await connection.stop();
     await connection.stop();

@@ -8,100 +8,109 @@ import { createReplies, type InteractionResponder } from '../../../src/adapters/
 import { heading, message, text } from '../../../src/chat/build.ts';
 import type { Address, RenderedMessage } from '../../../src/ports/chat.ts';
 import { createFakeTime } from '../../support/fake-clock.ts';
-import { apiError, createFakeApi, createListeningLog, httpError, type Asked } from './support/stand-ins.ts';
+import { apiError, createFakeApi, createRecordingLog, httpError, type RecordedApiCall } from './support/stand-ins.ts';
 
-const HERE: Address = { platform: 'discord', channel: '42', user: null, thread: null };
-const UNDER: Address = { ...HERE, thread: '1001' };
+const CHANNEL_ADDRESS: Address = { platform: 'discord', channel: '42', user: null, thread: null };
+const THREAD_ADDRESS: Address = { ...CHANNEL_ADDRESS, thread: '1001' };
 const CARD: RenderedMessage = {
   message: message('prod is in step', 'good', [heading('Status'), text('@everyone')]),
   data: null,
 };
 
 function setUp(answers: Parameters<typeof createFakeApi>[0] = {}) {
-  const { api, asked } = createFakeApi(answers);
-  const { log, told } = createListeningLog();
+  const { api, apiCalls } = createFakeApi(answers);
+  const { log, logs } = createRecordingLog();
   const time = createFakeTime();
   const replies = createReplies(time.clock, log);
   const chat = createMessageSender({ api, replies, log, actions: createBoundedMap(10) });
-  return { api, asked, told, time, replies, chat };
+  return { api, asked: apiCalls, told: logs, time, replies, chat };
 }
 
-const steps = (asked: readonly Asked[]): readonly string[] =>
+const formatCalls = (asked: readonly RecordedApiCall[]): readonly string[] =>
   asked.map(([method, where]) => `${method} ${String(where)}`);
 type Body = Parameters<DiscordApi['createMessage']>[1];
-const bodyOf = (asked: Asked | undefined): Body => (asked?.[0] === 'editMessage' ? asked[3] : asked?.[2]) as Body;
+const getRequestBody = (asked: RecordedApiCall | undefined): Body =>
+  (asked?.[0] === 'editMessage' ? asked[3] : asked?.[2]) as Body;
 
 describe('posting', () => {
-  test('pings nobody and carries a nonce that Discord enforces', async () => {
+  test('mentions no one by default and sends a nonce that Discord enforces', async () => {
     const { chat, asked } = setUp();
-    expect(await chat.post(HERE, CARD, 'm0123456789abcdef01234567')).toEqual({ kind: 'delivered', externalId: '1001' });
-    const body = bodyOf(asked[0]);
+    expect(await chat.post(CHANNEL_ADDRESS, CARD, 'm0123456789abcdef01234567')).toEqual({
+      kind: 'delivered',
+      externalId: '1001',
+    });
+    const body = getRequestBody(asked[0]);
     expect(body).toMatchObject({ content: '🟢 prod is in step', allowed_mentions: { parse: [] }, enforce_nonce: true });
     expect(String(body.nonce).length).toBeLessThanOrEqual(25);
   });
 
-  test('a card calls exactly those that it is told to, once', async () => {
+  test('mentions exactly the requested roles and users, and does not notify them again on an edit', async () => {
     const { chat, asked } = setUp();
     const calls = ['discord:role:7', 'discord:8', 'slack:U1'];
-    await chat.post(HERE, { ...CARD, calls }, 'a');
-    const body = bodyOf(asked[0]);
+    await chat.post(CHANNEL_ADDRESS, { ...CARD, calls }, 'a');
+    const body = getRequestBody(asked[0]);
     expect(body.content).toBe('🟢 prod is in step <@&7> <@8>');
     expect(body.allowed_mentions).toEqual({ parse: [], roles: ['7'], users: ['8'] });
-    await chat.edit(HERE, '1001', { ...CARD, calls });
-    expect(bodyOf(asked[1]).allowed_mentions).toEqual({ parse: [], roles: [], users: [] });
+    await chat.edit(CHANNEL_ADDRESS, '1001', { ...CARD, calls });
+    expect(getRequestBody(asked[1]).allowed_mentions).toEqual({ parse: [], roles: [], users: [] });
   });
 
-  test('the nonce is the same for the same card and another for another', () => {
+  test('derives the same nonce for the same card and different nonces for different cards', () => {
     expect(buildNonceFields('a')).toEqual(buildNonceFields('a'));
     expect(buildNonceFields('a')).not.toEqual(buildNonceFields('b'));
   });
 
-  test('into the thread of a card of ours: the thread is started first, with the card’s words as its name', async () => {
+  test("creates a thread named after the card's summary before the first reply to that card", async () => {
     const { chat, asked } = setUp();
-    await chat.post(HERE, CARD, 'a');
-    await chat.post(UNDER, CARD, 'b');
-    await chat.post(UNDER, CARD, 'c');
-    expect(steps(asked)).toEqual(['createMessage 42', 'startThread 42', 'createMessage 1001', 'createMessage 1001']);
+    await chat.post(CHANNEL_ADDRESS, CARD, 'a');
+    await chat.post(THREAD_ADDRESS, CARD, 'b');
+    await chat.post(THREAD_ADDRESS, CARD, 'c');
+    expect(formatCalls(asked)).toEqual([
+      'createMessage 42',
+      'startThread 42',
+      'createMessage 1001',
+      'createMessage 1001',
+    ]);
     expect(asked[1]).toEqual(['startThread', '42', '1001', 'prod is in step']);
   });
 
-  test('into a thread of an earlier process: missing, it is started with the words of the root message', async () => {
+  test('creates a missing thread for a card from an earlier process and names it after the root message', async () => {
     const { chat, asked } = setUp({ createMessage: [apiError(404, 10_003)] });
-    expect(await chat.post(UNDER, CARD, 'b')).toMatchObject({ kind: 'delivered' });
-    expect(steps(asked)).toEqual(['createMessage 1001', 'getMessage 42', 'startThread 42', 'createMessage 1001']);
+    expect(await chat.post(THREAD_ADDRESS, CARD, 'b')).toMatchObject({ kind: 'delivered' });
+    expect(formatCalls(asked)).toEqual(['createMessage 1001', 'getMessage 42', 'startThread 42', 'createMessage 1001']);
     expect(asked[2]?.[3]).toBe('what the root said');
   });
 
-  test('a thread that somebody else has started meanwhile is used', async () => {
+  test('uses a thread that someone else created in the meantime', async () => {
     const { chat } = setUp({ createMessage: [apiError(404, 10_003)], startThread: [apiError(400, 160_004)] });
-    expect(await chat.post(UNDER, CARD, 'b')).toMatchObject({ kind: 'delivered' });
+    expect(await chat.post(THREAD_ADDRESS, CARD, 'b')).toMatchObject({ kind: 'delivered' });
   });
 
-  test('an archived thread is woken first', async () => {
+  test('unarchives an archived thread before posting in it', async () => {
     const { chat, asked } = setUp({ createMessage: [apiError(400, 50_083)] });
-    expect(await chat.post(UNDER, CARD, 'b')).toMatchObject({ kind: 'delivered' });
-    expect(steps(asked)).toEqual(['createMessage 1001', 'unarchive 1001', 'createMessage 1001']);
+    expect(await chat.post(THREAD_ADDRESS, CARD, 'b')).toMatchObject({ kind: 'delivered' });
+    expect(formatCalls(asked)).toEqual(['createMessage 1001', 'unarchive 1001', 'createMessage 1001']);
   });
 
   test.each([
     ['locked', { createMessage: [apiError(400, 50_083)], unarchive: [apiError(403, 160_005)] }],
-    ['not allowed', { createMessage: [apiError(404, 10_003)], startThread: [apiError(403, 50_013)] }],
-    ['one too many', { createMessage: [apiError(404, 10_003)], startThread: [apiError(400, 160_006)] }],
-  ])(
-    'where a thread is %s the answer goes to the channel, under the root message, and the log says so',
-    async (_, answers) => {
-      const { chat, asked, told } = setUp(answers);
-      expect(await chat.post(UNDER, CARD, 'b')).toMatchObject({ kind: 'delivered' });
-      expect(asked.at(-1)?.slice(0, 2)).toEqual(['createMessage', '42']);
-      expect(bodyOf(asked.at(-1)).message_reference).toEqual({ message_id: '1001', fail_if_not_exists: false });
-      expect(told).toMatchObject([{ level: 'warn', fields: { thread: '1001' } }]);
-    },
-  );
+    ['not permitted', { createMessage: [apiError(404, 10_003)], startThread: [apiError(403, 50_013)] }],
+    [
+      'over the limit of active threads',
+      { createMessage: [apiError(404, 10_003)], startThread: [apiError(400, 160_006)] },
+    ],
+  ])('replies to the root message in the channel and logs a warning when the thread is %s', async (_, answers) => {
+    const { chat, asked, told } = setUp(answers);
+    expect(await chat.post(THREAD_ADDRESS, CARD, 'b')).toMatchObject({ kind: 'delivered' });
+    expect(asked.at(-1)?.slice(0, 2)).toEqual(['createMessage', '42']);
+    expect(getRequestBody(asked.at(-1)).message_reference).toEqual({ message_id: '1001', fail_if_not_exists: false });
+    expect(told).toMatchObject([{ level: 'warn', fields: { thread: '1001' } }]);
+  });
 
   test.each([
-    ['a deleted root message whose thread never began', { startThread: [apiError(404, 10_008)] }],
-    ['a deleted thread, which Discord still counts as made', { startThread: [apiError(400, 160_004)] }],
-  ])('%s: the answer goes to the channel', async (_, answers) => {
+    ['a root message that was deleted before its thread was created', { startThread: [apiError(404, 10_008)] }],
+    ['a deleted thread that Discord still reports as existing', { startThread: [apiError(400, 160_004)] }],
+  ])('falls back to the channel for %s', async (_, answers) => {
     const { chat, asked } = setUp({
       createMessage: [apiError(404, 10_003), apiError(404, 10_003)].slice(
         0,
@@ -109,185 +118,187 @@ describe('posting', () => {
       ),
       ...answers,
     });
-    expect(await chat.post(UNDER, CARD, 'b')).toMatchObject({ kind: 'delivered' });
+    expect(await chat.post(THREAD_ADDRESS, CARD, 'b')).toMatchObject({ kind: 'delivered' });
     expect(asked.at(-1)?.slice(0, 2)).toEqual(['createMessage', '42']);
   });
 
-  test('a repeated post whose card has changed meanwhile is edited: Discord returns what stood there', async () => {
-    const there = { id: '7', channel_id: '42', content: '🟠 prod waits for approval', embeds: [] };
-    const { chat, asked } = setUp({ createMessage: [there] });
-    expect(await chat.post(HERE, CARD, 'a')).toEqual({ kind: 'delivered', externalId: '7' });
-    expect(steps(asked)).toEqual(['createMessage 42', 'editMessage 42']);
-    expect(bodyOf(asked[1]).content).toBe('🟢 prod is in step');
+  test('edits the existing message when a retried post returns outdated content', async () => {
+    const existing = { id: '7', channel_id: '42', content: '🟠 prod waits for approval', embeds: [] };
+    const { chat, asked } = setUp({ createMessage: [existing] });
+    expect(await chat.post(CHANNEL_ADDRESS, CARD, 'a')).toEqual({ kind: 'delivered', externalId: '7' });
+    expect(formatCalls(asked)).toEqual(['createMessage 42', 'editMessage 42']);
+    expect(getRequestBody(asked[1]).content).toBe('🟢 prod is in step');
   });
 
-  test('files that the server does not take are left out, and the message says so', async () => {
+  test('omits files that the server rejects and lists them in the message', async () => {
     const { chat, asked } = setUp({ createMessage: [apiError(413, 40_005)] });
     const files = [{ name: 'timeline.html', mime: 'text/html', bytes: new Uint8Array(9) }];
-    expect(await chat.post(HERE, { ...CARD, files }, 'a')).toMatchObject({ kind: 'delivered' });
+    expect(await chat.post(CHANNEL_ADDRESS, { ...CARD, files }, 'a')).toMatchObject({ kind: 'delivered' });
     expect(asked.map((each) => (each[3] as readonly unknown[]).length)).toEqual([1, 0]);
-    // Ids are texts: https://github.com/discord/discord-api-spec, SnowflakeType.
-    expect(bodyOf(asked[0]).attachments).toEqual([{ id: '0', filename: 'timeline.html' }]);
-    expect(JSON.stringify(bodyOf(asked[1]).embeds)).toContain('timeline.html');
+    // Attachment IDs are strings. See SnowflakeType in https://github.com/discord/discord-api-spec.
+    expect(getRequestBody(asked[0]).attachments).toEqual([{ id: '0', filename: 'timeline.html' }]);
+    expect(JSON.stringify(getRequestBody(asked[1]).embeds)).toContain('timeline.html');
   });
 
   test.each([
     ['Attach Files is missing', apiError(403, 50_013), /Attach Files/],
     ['the server’s uploads are limited', apiError(400, 400_001), /takes no such files/],
-  ])('where %s the words come without the files, and say why', async (_, refusal, why) => {
-    const { chat, asked } = setUp({ createMessage: [refusal] });
+  ])('sends the message without its files and gives the reason when %s', async (_, error, reasonPattern) => {
+    const { chat, asked } = setUp({ createMessage: [error] });
     const files = [{ name: 'timeline.md', mime: 'text/markdown', bytes: new Uint8Array(9) }];
-    expect(await chat.post(HERE, { ...CARD, files }, 'a')).toMatchObject({ kind: 'delivered' });
-    expect(JSON.stringify(bodyOf(asked[1]).embeds)).toMatch(/Left out: timeline/);
-    expect(JSON.stringify(bodyOf(asked[1]).embeds)).toMatch(why);
+    expect(await chat.post(CHANNEL_ADDRESS, { ...CARD, files }, 'a')).toMatchObject({ kind: 'delivered' });
+    expect(JSON.stringify(getRequestBody(asked[1]).embeds)).toMatch(/Left out: timeline/);
+    expect(JSON.stringify(getRequestBody(asked[1]).embeds)).toMatch(reasonPattern);
   });
 
-  test('a form that is refused is sent as one line; refused again it is an error in the log, and no end', async () => {
+  test('resends a rejected message as a single line, then logs an error and reports it as blocked if that is rejected too', async () => {
     const once = setUp({ createMessage: [apiError(400, 50_035)] });
-    expect(await once.chat.post(HERE, CARD, 'a')).toMatchObject({ kind: 'delivered' });
+    expect(await once.chat.post(CHANNEL_ADDRESS, CARD, 'a')).toMatchObject({ kind: 'delivered' });
     const twice = setUp({ createMessage: [apiError(400, 50_035), apiError(400, 50_035)] });
-    expect(await twice.chat.post(HERE, CARD, 'a')).toMatchObject({ kind: 'blocked' });
+    expect(await twice.chat.post(CHANNEL_ADDRESS, CARD, 'a')).toMatchObject({ kind: 'blocked' });
     expect(twice.told.at(-1)).toMatchObject({ level: 'error' });
   });
 
-  test('an outage is tried again later', async () => {
+  test('retries later after a server error', async () => {
     const { chat } = setUp({ createMessage: [httpError(502)] });
-    expect(await chat.post(HERE, CARD, 'a')).toMatchObject({ kind: 'retry' });
+    expect(await chat.post(CHANNEL_ADDRESS, CARD, 'a')).toMatchObject({ kind: 'retry' });
   });
 });
 
 describe('editing', () => {
-  test('goes to the place where the message was posted', async () => {
+  test('targets the channel or thread in which the message was posted', async () => {
     const { chat, asked } = setUp();
-    await chat.post(HERE, CARD, 'a');
-    await chat.post(UNDER, CARD, 'b');
-    await chat.edit(HERE, '1002', CARD);
+    await chat.post(CHANNEL_ADDRESS, CARD, 'a');
+    await chat.post(THREAD_ADDRESS, CARD, 'b');
+    await chat.edit(CHANNEL_ADDRESS, '1002', CARD);
     expect(asked.at(-1)?.slice(0, 3)).toEqual(['editMessage', '1001', '1002']);
   });
 
-  test('after a restart finds what had to be said in the channel', async () => {
+  test('finds a message that fell back to the channel before a restart', async () => {
     const { chat, asked } = setUp({ editMessage: [apiError(404, 10_008)] });
-    expect(await chat.edit(UNDER, '7', CARD)).toEqual({ kind: 'delivered', externalId: '7' });
-    expect(steps(asked)).toEqual(['editMessage 1001', 'editMessage 42']);
+    expect(await chat.edit(THREAD_ADDRESS, '7', CARD)).toEqual({ kind: 'delivered', externalId: '7' });
+    expect(formatCalls(asked)).toEqual(['editMessage 1001', 'editMessage 42']);
   });
 
-  test('wakes an archived thread', async () => {
+  test('unarchives an archived thread', async () => {
     const { chat, asked } = setUp({ editMessage: [apiError(400, 50_083)] });
-    expect(await chat.edit(UNDER, '7', CARD)).toMatchObject({ kind: 'delivered' });
-    expect(steps(asked)).toEqual(['editMessage 1001', 'unarchive 1001', 'editMessage 1001']);
+    expect(await chat.edit(THREAD_ADDRESS, '7', CARD)).toMatchObject({ kind: 'delivered' });
+    expect(formatCalls(asked)).toEqual(['editMessage 1001', 'unarchive 1001', 'editMessage 1001']);
   });
 
   test.each([
     ['locked', apiError(403, 160_005)],
     ['locked, and the bot lacks Manage Threads', apiError(403, 50_013)],
-  ])('in a thread that is %s becomes a new card in the channel, which is edited from then on', async (_, refusal) => {
-    const { chat, asked } = setUp({ editMessage: [refusal] });
-    const moved = await chat.edit(UNDER, '7', CARD);
+  ])('moves the card to the channel and edits it there from then on when the thread is %s', async (_, error) => {
+    const { chat, asked } = setUp({ editMessage: [error] });
+    const moved = await chat.edit(THREAD_ADDRESS, '7', CARD);
     expect(moved).toEqual({ kind: 'delivered', externalId: '1001' });
-    await chat.edit(UNDER, '1001', CARD);
-    expect(steps(asked)).toEqual(['editMessage 1001', 'createMessage 42', 'editMessage 42']);
+    await chat.edit(THREAD_ADDRESS, '1001', CARD);
+    expect(formatCalls(asked)).toEqual(['editMessage 1001', 'createMessage 42', 'editMessage 42']);
   });
 
-  test('of a deleted message is gone', async () => {
+  test('reports a deleted message as gone', async () => {
     const { chat } = setUp({ editMessage: [apiError(404, 10_008)] });
-    expect(await chat.edit(HERE, '7', CARD)).toMatchObject({
+    expect(await chat.edit(CHANNEL_ADDRESS, '7', CARD)).toMatchObject({
       kind: 'gone',
       reason: expect.stringContaining('deleted') as string,
     });
   });
 });
 
-describe('private answers', () => {
-  const PRIVATE: Address = { ...HERE, user: '5' };
+describe('ephemeral replies', () => {
+  const PRIVATE: Address = { ...CHANNEL_ADDRESS, user: '5' };
 
-  function ackWith(said: string[], refuses = false): InteractionResponder {
-    const say = (how: string) => (payload: DiscordPayload) => {
-      said.push(`${how}: ${payload.content}`);
-      return refuses ? Promise.reject(apiError(404, 10_015)) : Promise.resolve(`p${said.length}`);
+  function createFakeResponder(responses: string[], rejects = false): InteractionResponder {
+    const record = (label: string) => (payload: DiscordPayload) => {
+      responses.push(`${label}: ${payload.content}`);
+      return rejects ? Promise.reject(apiError(404, 10_015)) : Promise.resolve(`p${responses.length}`);
     };
     return {
-      editReply: say('first'),
-      followUp: (payload, seenBy) => say(seenBy === 'person' ? 'more' : 'to all')(payload),
-      editMessage: (id, payload) => say(`edit ${id}`)(payload).then(() => undefined),
-      deleteReply: () => Promise.resolve(void said.push('removed')),
+      editReply: record('first'),
+      followUp: (payload, seenBy) => record(seenBy === 'person' ? 'more' : 'to all')(payload),
+      editMessage: (id, payload) => record(`edit ${id}`)(payload).then(() => undefined),
+      deleteReply: () => Promise.resolve(void responses.push('removed')),
     };
   }
 
-  test('the first fills the placeholder, later ones follow, and edits stay private', async () => {
+  test('replaces the placeholder with the first reply, sends later ones as follow-ups and keeps edits ephemeral', async () => {
     const { chat, replies, asked } = setUp();
-    const said: string[] = [];
-    const reply = replies.open({ user: '5', channel: '42' }, ackWith(said), true);
+    const responses: string[] = [];
+    const reply = replies.open({ user: '5', channel: '42' }, createFakeResponder(responses), true);
     const first = await chat.post(PRIVATE, CARD, 'a');
     await chat.post(PRIVATE, CARD, 'b');
     if (first.kind === 'delivered') await chat.edit(PRIVATE, first.externalId, CARD);
     await reply.done();
-    expect(said).toEqual(['first: 🟢 prod is in step', 'more: 🟢 prod is in step', 'edit p1: 🟢 prod is in step']);
+    expect(responses).toEqual(['first: 🟢 prod is in step', 'more: 🟢 prod is in step', 'edit p1: 🟢 prod is in step']);
     expect(asked).toEqual([]);
   });
 
-  test('when the token has died the person is named in the channel, and pinged alone', async () => {
+  test('replies in the channel and mentions only the requester after the interaction token expires', async () => {
     const { chat, replies, asked, time } = setUp();
-    const said: string[] = [];
-    replies.open({ user: '5', channel: '42' }, ackWith(said), true);
+    const responses: string[] = [];
+    replies.open({ user: '5', channel: '42' }, createFakeResponder(responses), true);
     time.advance(15 * 60_000);
     expect(await chat.post(PRIVATE, CARD, 'a')).toMatchObject({ kind: 'delivered' });
-    expect(said).toEqual([]);
-    expect(bodyOf(asked[0])).toMatchObject({
+    expect(responses).toEqual([]);
+    expect(getRequestBody(asked[0])).toMatchObject({
       content: '🟢 prod is in step <@5>',
       allowed_mentions: { parse: [], users: ['5'] },
     });
   });
 
-  test('when Discord refuses the token the answer is given in the channel', async () => {
+  test('replies in the channel when Discord rejects the interaction token', async () => {
     const { chat, replies, asked } = setUp();
-    replies.open({ user: '5', channel: '42' }, ackWith([], true), true);
+    replies.open({ user: '5', channel: '42' }, createFakeResponder([], true), true);
     expect(await chat.post(PRIVATE, CARD, 'a')).toMatchObject({ kind: 'delivered' });
-    expect(bodyOf(asked[0]).content).toContain('<@5>');
+    expect(getRequestBody(asked[0]).content).toContain('<@5>');
   });
 
-  test('where the bot may not write, the command itself is answered: the reason for its person, the answer for all', async () => {
-    const closed = (): Error => apiError(403, 50_013);
-    const { chat, replies, asked, time } = setUp({ createMessage: [closed(), closed(), closed()] });
-    const said: string[] = [];
-    const reply = replies.open({ user: '5', channel: '42' }, ackWith(said), true);
-    const posted = await replies.within(reply, () => chat.post(HERE, CARD, 'a'));
-    expect(said).toEqual(['first: 🟠 Lockstep may not write in this channel.', 'to all: 🟢 prod is in step']);
-    await chat.post(HERE, CARD, 'b');
-    if (posted.kind === 'delivered') await chat.edit(HERE, posted.externalId, CARD);
-    expect(said.slice(2)).toEqual(['to all: 🟢 prod is in step', 'edit p2: 🟢 prod is in step']);
-    // Its token has died: the person is told directly.
+  test('replies through the interaction when the bot cannot post in the channel, and shows the reason only to the requester', async () => {
+    const missingPermission = (): Error => apiError(403, 50_013);
+    const { chat, replies, asked, time } = setUp({
+      createMessage: [missingPermission(), missingPermission(), missingPermission()],
+    });
+    const responses: string[] = [];
+    const reply = replies.open({ user: '5', channel: '42' }, createFakeResponder(responses), true);
+    const posted = await replies.within(reply, () => chat.post(CHANNEL_ADDRESS, CARD, 'a'));
+    expect(responses).toEqual(['first: 🟠 Lockstep may not write in this channel.', 'to all: 🟢 prod is in step']);
+    await chat.post(CHANNEL_ADDRESS, CARD, 'b');
+    if (posted.kind === 'delivered') await chat.edit(CHANNEL_ADDRESS, posted.externalId, CARD);
+    expect(responses.slice(2)).toEqual(['to all: 🟢 prod is in step', 'edit p2: 🟢 prod is in step']);
+    // Once the interaction token has expired, the requester gets a direct message.
     time.advance(15 * 60_000);
-    expect(await chat.post(HERE, CARD, 'c')).toMatchObject({ kind: 'delivered' });
+    expect(await chat.post(CHANNEL_ADDRESS, CARD, 'c')).toMatchObject({ kind: 'delivered' });
     expect(asked.slice(-2).map((each) => each.slice(0, 2))).toEqual([
       ['openDirect', '5'],
       ['createMessage', 'dm-5'],
     ]);
   });
 
-  test('goes to the interaction whose command is being handled, not to the latest one', async () => {
+  test('uses the interaction of the command being handled, not the most recent interaction', async () => {
     const { chat, replies } = setUp();
     const [one, two]: [string[], string[]] = [[], []];
-    const first = replies.open({ user: '5', channel: '42' }, ackWith(one), true);
-    replies.open({ user: '5', channel: '42' }, ackWith(two), true);
+    const first = replies.open({ user: '5', channel: '42' }, createFakeResponder(one), true);
+    replies.open({ user: '5', channel: '42' }, createFakeResponder(two), true);
     await replies.within(first, () => chat.post(PRIVATE, CARD, 'a'));
     expect([one.length, two.length]).toEqual([1, 0]);
   });
 
-  test('nobody else’s interaction is ever used', async () => {
+  test('never uses the interaction of another user', async () => {
     const { chat, replies, asked } = setUp();
-    const said: string[] = [];
-    const other = replies.open({ user: '6', channel: '42' }, ackWith(said), true);
+    const responses: string[] = [];
+    const other = replies.open({ user: '6', channel: '42' }, createFakeResponder(responses), true);
     await replies.within(other, () => chat.post(PRIVATE, CARD, 'a'));
-    expect(said.filter((line) => line !== 'removed')).toEqual([]);
-    expect(bodyOf(asked[0]).content).toContain('<@5>');
+    expect(responses.filter((line) => line !== 'removed')).toEqual([]);
+    expect(getRequestBody(asked[0]).content).toContain('<@5>');
   });
 
-  test('a placeholder goes as soon as the answer stands in the channel', async () => {
+  test('deletes the placeholder once the reply is posted in the channel', async () => {
     const { chat, replies } = setUp();
-    const said: string[] = [];
-    const reply = replies.open({ user: '5', channel: '42' }, ackWith(said), true);
-    await replies.within(reply, () => chat.post(HERE, CARD, 'a'));
+    const responses: string[] = [];
+    const reply = replies.open({ user: '5', channel: '42' }, createFakeResponder(responses), true);
+    await replies.within(reply, () => chat.post(CHANNEL_ADDRESS, CARD, 'a'));
     await reply.done();
-    expect(said).toEqual(['removed']);
+    expect(responses).toEqual(['removed']);
   });
 });

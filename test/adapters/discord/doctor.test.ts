@@ -11,76 +11,79 @@ import {
 import { buildRegistrationJson } from '../../../src/adapters/discord/registration.ts';
 import { apiError, createFakeApi } from './support/stand-ins.ts';
 
-const ALL = REQUIRED_PERMISSIONS.reduce((sum, { flag }) => sum | flag, 0n);
-const STANDING: PermissionContext = {
+const ALL_PERMISSIONS = REQUIRED_PERMISSIONS.reduce((sum, { flag }) => sum | flag, 0n);
+const PERMISSION_CONTEXT: PermissionContext = {
   guildId: '900',
   userId: '1',
   isOwner: false,
   roleIds: ['77'],
   roles: [
     { id: '900', permissions: '0' },
-    { id: '77', permissions: ALL.toString() },
+    { id: '77', permissions: ALL_PERMISSIONS.toString() },
   ],
   overwrites: [],
 };
 const deny = (id: string, flag: bigint) => ({ id, allow: '0', deny: flag.toString() });
 const allow = (id: string, flag: bigint) => ({ id, allow: flag.toString(), deny: '0' });
 
-describe('permissions in a channel', () => {
+describe('channel permissions', () => {
   test.each([
-    ['the role has all', STANDING, []],
-    ['nothing is allowed', { ...STANDING, roles: [] }, REQUIRED_PERMISSIONS.map(({ name }) => name)],
-    ['an administrator needs nothing', { ...STANDING, roles: [{ id: '77', permissions: '8' }] }, []],
-    ['the owner needs nothing', { ...STANDING, roles: [], isOwner: true }, []],
+    ['the role of the bot has all permissions', PERMISSION_CONTEXT, []],
+    ['no role grants anything', { ...PERMISSION_CONTEXT, roles: [] }, REQUIRED_PERMISSIONS.map(({ name }) => name)],
+    ['the bot is an administrator', { ...PERMISSION_CONTEXT, roles: [{ id: '77', permissions: '8' }] }, []],
+    ['the bot owns the server', { ...PERMISSION_CONTEXT, roles: [], isOwner: true }, []],
     [
-      'a role of somebody else helps nobody',
-      { ...STANDING, roleIds: [] },
+      'only a role that the bot lacks has them',
+      { ...PERMISSION_CONTEXT, roleIds: [] },
       REQUIRED_PERMISSIONS.map(({ name }) => name),
     ],
     [
-      'the channel denies it to everyone',
-      { ...STANDING, overwrites: [deny('900', PermissionFlagsBits.AttachFiles)] },
+      'the channel denies one to everyone',
+      { ...PERMISSION_CONTEXT, overwrites: [deny('900', PermissionFlagsBits.AttachFiles)] },
       ['Attach Files'],
     ],
     [
-      'the channel allows it to the role again',
+      'a role overwrite allows what the channel denies to everyone',
       {
-        ...STANDING,
+        ...PERMISSION_CONTEXT,
         overwrites: [deny('900', PermissionFlagsBits.AttachFiles), allow('77', PermissionFlagsBits.AttachFiles)],
       },
       [],
     ],
     [
-      'the bot itself is denied',
-      { ...STANDING, overwrites: [allow('77', ALL), deny('1', PermissionFlagsBits.SendMessages)] },
+      'the channel denies one to the bot user',
+      {
+        ...PERMISSION_CONTEXT,
+        overwrites: [allow('77', ALL_PERMISSIONS), deny('1', PermissionFlagsBits.SendMessages)],
+      },
       ['Send Messages'],
     ],
     [
-      'what can’t be seen can’t be used',
-      { ...STANDING, overwrites: [deny('900', PermissionFlagsBits.ViewChannel)] },
+      'the bot cannot view the channel',
+      { ...PERMISSION_CONTEXT, overwrites: [deny('900', PermissionFlagsBits.ViewChannel)] },
       REQUIRED_PERMISSIONS.map(({ name }) => name),
     ],
-  ])('%s', (_, standing, missing) => {
-    expect(listMissingPermissions(standing)).toEqual(missing);
+  ])('lists the missing permissions when %s', (_, context, missing) => {
+    expect(listMissingPermissions(context)).toEqual(missing);
   });
 
-  test('the invite link asks for exactly these', () => {
+  test('requests exactly the required permissions in the invite link', () => {
     const url = new URL(buildInviteUrl('123'));
-    expect(BigInt(url.searchParams.get('permissions') ?? '0')).toBe(ALL);
+    expect(BigInt(url.searchParams.get('permissions') ?? '0')).toBe(ALL_PERMISSIONS);
     expect(url.searchParams.get('scope')).toBe('bot applications.commands');
     expect(url.searchParams.get('client_id')).toBe('123');
   });
 });
 
-describe('the doctor of Discord', () => {
+describe('the Discord doctor checks', () => {
   const commands = buildRegistrationJson(COMMANDS);
   const channels = [{ cluster: 'prod', channel: '42' }];
   const run = (answers: Parameters<typeof createFakeApi>[0], guildId: string | null = '900') =>
     checkDiscord({ api: createFakeApi(answers).api, guildId, channels, commands });
-  const healthy = () => ({ roles: [STANDING.roles], commands: [commands] });
+  const healthy = () => ({ roles: [PERMISSION_CONTEXT.roles], commands: [commands] });
   const find = async (checks: ReturnType<typeof run>, id: string) => (await checks).find((check) => check.id === id);
 
-  test('with everything in place every check is fine', async () => {
+  test('passes every check when the setup is complete', async () => {
     const checks = await run(healthy());
     expect(checks.map(({ id, state }) => `${id} ${state}`)).toEqual([
       'discord-token ok',
@@ -92,19 +95,19 @@ describe('the doctor of Discord', () => {
     expect(checks.every(({ next }) => next === null)).toBe(true);
   });
 
-  test('a refused token says where a new one comes from', async () => {
+  test('explains how to reset a rejected token', async () => {
     expect(await run({ me: [apiError(401, 0)] })).toMatchObject([
       { id: 'discord-token', state: 'fail', next: expect.stringContaining('reset it') as string },
     ]);
   });
 
-  test('without a network nothing else is asked', async () => {
+  test('skips the remaining checks when Discord is unreachable', async () => {
     expect(await run({ me: [new TypeError('fetch failed')] })).toMatchObject([
       { id: 'discord-reachable', state: 'fail' },
     ]);
   });
 
-  test('a bot outside the server gets the invite link', async () => {
+  test('shows the invite link when the bot is not in the server', async () => {
     const check = await find(
       run({ ...healthy(), guild: [apiError(404, 10_004)], getChannel: [apiError(403, 50_001)] }),
       'discord-server',
@@ -115,7 +118,7 @@ describe('the doctor of Discord', () => {
     });
   });
 
-  test('a missing permission is named with the place where it is given', async () => {
+  test('names a missing permission and where to grant it', async () => {
     const channel = {
       id: '42',
       type: 0,
@@ -132,22 +135,27 @@ describe('the doctor of Discord', () => {
 
   test.each([
     ['unknown', apiError(404, 10_003), /Copy Channel ID/],
-    ['not to be seen', apiError(403, 50_001), /allow View Channel/],
+    ['not visible to the bot', apiError(403, 50_001), /allow View Channel/],
     ['in another server', { id: '42', type: 0, guild_id: '901' }, /another server/],
-    ['a private conversation', { id: '42', type: 1 }, /no channel of a server/],
+    ['a direct message channel', { id: '42', type: 1 }, /no channel of a server/],
     ...[2, 4, 11, 13, 15, 16].map(
       (type) => [`of type ${type}`, { id: '42', type, guild_id: '900' }, /no text channel/] as const,
     ),
-  ])('a channel that is %s fails with what to do', async (_, answer, next) => {
-    const check = await find(run({ ...healthy(), getChannel: [answer] }), 'discord-channel');
+  ])('fails with a next step when the channel is %s', async (_, response, next) => {
+    const check = await find(run({ ...healthy(), getChannel: [response] }), 'discord-channel');
     expect(check).toMatchObject({ state: 'fail', next: expect.stringMatching(next) as string });
   });
 
   test.each([
-    ['is mentionable', true, ALL, 'ok'],
-    ['is not mentionable', false, ALL, 'warn'],
-    ['is not mentionable, but the bot may mention every role', false, ALL | PermissionFlagsBits.MentionEveryone, 'ok'],
-  ])('a role that cards mention %s', async (_, mentionable, permissions, state) => {
+    ['is mentionable', true, ALL_PERMISSIONS, 'ok'],
+    ['is not mentionable', false, ALL_PERMISSIONS, 'warn'],
+    [
+      'is not mentionable, but the bot may mention every role',
+      false,
+      ALL_PERMISSIONS | PermissionFlagsBits.MentionEveryone,
+      'ok',
+    ],
+  ])('checks whether mentions will notify a role that %s', async (_, mentionable, permissions, state) => {
     const roles = [
       { id: '77', name: 'bot', mentionable: false, permissions: permissions.toString() },
       { id: '55', name: 'on-call', mentionable, permissions: '0' },
@@ -164,7 +172,7 @@ describe('the doctor of Discord', () => {
 
   const stored = () => commands.map((command, at) => ({ ...command, id: String(at) }));
 
-  test('commands that stand for one server and for every server are seen twice, and it says what to type', async () => {
+  test('warns about commands that are registered both globally and for the server, and shows how to remove the duplicates', async () => {
     const answers = { ...healthy(), commands: [stored(), stored(), stored()] };
     expect(await find(run(answers), 'discord-commands-twice')).toEqual({
       id: 'discord-commands-twice',
@@ -174,7 +182,7 @@ describe('the doctor of Discord', () => {
     });
   });
 
-  test('registered for every server, the servers of the channels are looked at', async () => {
+  test('checks the servers of the configured channels for duplicates when the commands are registered globally', async () => {
     const answers = { ...healthy(), commands: [stored(), stored(), stored()] };
     const check = await find(run(answers, null), 'discord-commands-twice');
     expect(check?.next).toContain('Run "lockstep register --clear 900".');
@@ -182,13 +190,13 @@ describe('the doctor of Discord', () => {
 
   test.each([
     ['another program’s', [{ name: 'other', id: '9' }]],
-    ['none', []],
-  ])('%s commands beside ours are nobody’s trouble', async (_, everywhere) => {
-    const checks = await run({ ...healthy(), commands: [stored(), everywhere, stored()] });
+    ['no', []],
+  ])('does not warn when the global scope contains %s commands', async (_, globalCommands) => {
+    const checks = await run({ ...healthy(), commands: [stored(), globalCommands, stored()] });
     expect(checks.filter(({ state }) => state !== 'ok')).toEqual([]);
   });
 
-  test('commands that are not current are a warning with the command to type', async () => {
+  test('warns about outdated commands and shows the command that registers them', async () => {
     const check = await find(run({ ...healthy(), commands: [[]] }), 'discord-commands');
     expect(check).toMatchObject({ state: 'warn', next: expect.stringContaining('lockstep register') as string });
   });

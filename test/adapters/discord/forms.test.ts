@@ -53,12 +53,12 @@ describe('buttons', () => {
       { ...ACTION, confirm: { title: 'x', text: 'y' }, ask: { title: 'x', label: 'y', required: true } },
       { kind: 'confirm', asks: 'required', token: 'T' },
     ],
-  ])('what a click asks first survives a restart, in the id itself', (action, step) => {
+  ])('encodes the confirmation or prompt in the custom ID so that it survives a restart', (action, step) => {
     expect(getFirstStep(action)).toEqual(step);
     expect(parseCustomId(toCustomId(getFirstStep(action)))).toEqual(step);
   });
 
-  test('the second click carries the person that was asked, and what comes next', () => {
+  test('encodes the user and the next step in the confirmation button', () => {
     const row = buildConfirmRow('123456789012345678', { kind: 'confirm', asks: 'required', token: 'T' }, 'Stop');
     const [button] = row.components;
     const id = button !== undefined && 'custom_id' in button ? button.custom_id : '';
@@ -69,7 +69,7 @@ describe('buttons', () => {
     expect(parseConfirmation('T')).toBeNull();
   });
 
-  test('a button that Discord would refuse is left out and named', () => {
+  test('omits and reports buttons that Discord would reject', () => {
     const { rows, omitted } = renderButtons([ACTION, ACTION, { ...ACTION, label: 'Long', token: 'x'.repeat(101) }]);
     expect(rows[0]?.components).toHaveLength(1);
     expect(omitted).toEqual(['the button “Reject”', 'the button “Long”']);
@@ -77,13 +77,13 @@ describe('buttons', () => {
 });
 
 describe('forms', () => {
-  test('a command asks by its form only when nothing was typed', () => {
+  test('opens a form only if the command has one and was given no arguments', () => {
     expect(shouldOpenForm(recover, {})).toBe(true);
     expect(shouldOpenForm(recover, { cluster: 'prod' })).toBe(false);
     expect(shouldOpenForm({ ...recover, form: [] }, {})).toBe(false);
   });
 
-  test('lists what is known and lets the rest be written', () => {
+  test('shows a select menu for known values and a text input otherwise', () => {
     const modal = buildCommandForm(recover, { cluster: [{ label: 'prod (Rack A)', value: 'prod' }] }).toJSON();
     expect(modal).toMatchObject({
       custom_id: 'form:recover',
@@ -108,7 +108,7 @@ describe('forms', () => {
     });
   });
 
-  test('what was written comes field by field, as it was written', () => {
+  test('returns each submitted field unchanged, without parsing its text as options', () => {
     const fields = new Map<string, string | readonly string[]>([
       ['cluster', ['prod']],
       ['strategy', []],
@@ -123,7 +123,7 @@ describe('forms', () => {
     expect(parseFormSubmission('form:recover')).toEqual({ kind: 'command', name: 'recover' });
   });
 
-  test('the words of a button fit whatever the card says', () => {
+  test('builds a valid prompt form for any title and label', () => {
     fc.assert(
       fc.property(anyText(), anyText(), fc.boolean(), (title, label, required) => {
         const step = { kind: 'ask', required, token: 'T' } as const;
@@ -138,8 +138,8 @@ describe('forms', () => {
   });
 });
 
-describe('people and places', () => {
-  test('roles are groups, and everyone’s role is none', () => {
+describe('users and addresses', () => {
+  test('maps roles to groups, except for the everyone role', () => {
     const actor = { userId: '5', displayName: 'alice', guildId: '900' };
     const groups = ['discord:role:42', 'discord:role:43'];
     expect(toPerson({ ...actor, roles: ['42', '43'] })).toMatchObject({
@@ -156,7 +156,7 @@ describe('people and places', () => {
     expect(toPerson({ ...actor, roles: { cache } }).groups).toEqual(groups);
   });
 
-  test('a thread is its channel plus the thread', () => {
+  test('addresses a thread by its parent channel and its own ID', () => {
     expect(toAddress({ id: '42', parentId: null })).toEqual({
       platform: 'discord',
       channel: '42',

@@ -27,12 +27,12 @@ interface Option {
   readonly max_value?: number;
 }
 
-const optionsOf = (commands: readonly Command[]): readonly Option[] => {
+const listSubcommands = (commands: readonly Command[]): readonly Option[] => {
   const [slash] = buildRegistrationJson(commands) as readonly { readonly options?: readonly Option[] }[];
   return slash?.options ?? [];
 };
 
-const shape = (params: Command['params'], more: Partial<Command> = {}): Command => ({
+const buildCommand = (params: Command['params'], overrides: Partial<Command> = {}): Command => ({
   ...defineCommand({
     name: 'sample',
     summary: 'A sample.',
@@ -41,19 +41,19 @@ const shape = (params: Command['params'], more: Partial<Command> = {}): Command 
     examples: [],
     handle: () => Promise.resolve(),
   }),
-  ...more,
+  ...overrides,
 });
 
-describe('registration', () => {
-  test('is one slash command with one sub-command per command, and the message command', () => {
+describe('command registration', () => {
+  test('defines one slash command with a subcommand per Lockstep command, plus the message command', () => {
     const [slash, note] = buildRegistrationJson(COMMANDS);
     expect(slash).toMatchObject({ name: SLASH_COMMAND_NAME, type: 1, contexts: [0], integration_types: [0] });
-    expect(optionsOf(COMMANDS).map(({ name }) => name)).toEqual(COMMANDS.map(({ name }) => name));
+    expect(listSubcommands(COMMANDS).map(({ name }) => name)).toEqual(COMMANDS.map(({ name }) => name));
     expect(note).toMatchObject({ name: NOTE_COMMAND_NAME, type: 3 });
   });
 
-  test('keeps the limits of names, descriptions, options and choices', () => {
-    const subs = optionsOf(COMMANDS);
+  test("stays within Discord's limits for names, descriptions, options and choices", () => {
+    const subs = listSubcommands(COMMANDS);
     expect(subs.length).toBeLessThanOrEqual(25);
     for (const each of subs.flatMap((sub) => [sub, ...(sub.options ?? [])])) {
       expect(each.name).toMatch(/^[-_a-z0-9]{1,32}$/);
@@ -65,9 +65,9 @@ describe('registration', () => {
     }
   });
 
-  test('types every option by its parameter, required ones first', () => {
-    const [sub] = optionsOf([
-      shape({
+  test('derives each option type from its parameter and lists required options first', () => {
+    const [sub] = listSubcommands([
+      buildCommand({
         run: argument({ kind: 'run' }, 'Which run.'),
         cluster: requiredArgument({ kind: 'cluster' }, 'Which cluster.'),
         count: option({ kind: 'int', min: 1, max: 9 }, 'How many.'),
@@ -95,26 +95,31 @@ describe('registration', () => {
     ]);
   });
 
-  test('does not insist on options where a form can ask for them', () => {
-    const command = shape({ cluster: requiredArgument({ kind: 'cluster' }, 'Which.') }, { form: ['cluster'] });
-    expect(optionsOf([command])[0]?.options?.[0]?.required).toBe(false);
+  test('makes required options optional if the command has a form that asks for them', () => {
+    const command = buildCommand({ cluster: requiredArgument({ kind: 'cluster' }, 'Which.') }, { form: ['cluster'] });
+    expect(listSubcommands([command])[0]?.options?.[0]?.required).toBe(false);
   });
 
-  test('more values than Discord lists are suggested instead', () => {
+  test('uses autocomplete for an enum with more values than Discord allows as choices', () => {
     const values = Array.from({ length: 26 }, (_, at) => `v${at}`);
-    const [sub] = optionsOf([shape({ which: option({ kind: 'enum', values }, 'Which.') })]);
+    const [sub] = listSubcommands([buildCommand({ which: option({ kind: 'enum', values }, 'Which.') })]);
     expect(sub?.options?.[0]).toMatchObject({ autocomplete: true });
   });
 
-  test('a definition that Discord would not take throws here and not there', () => {
-    expect(() => buildRegistrationJson([shape({}, { name: 'Not Lower' })])).toThrow();
-    expect(() => buildRegistrationJson(Array.from({ length: 26 }, (_, at) => shape({}, { name: `c${at}` })))).toThrow();
+  test('throws locally for a definition that Discord would reject', () => {
+    expect(() => buildRegistrationJson([buildCommand({}, { name: 'Not Lower' })])).toThrow();
+    expect(() =>
+      buildRegistrationJson(Array.from({ length: 26 }, (_, at) => buildCommand({}, { name: `c${at}` }))),
+    ).toThrow();
   });
 });
 
-describe('comparison with what is registered', () => {
-  /** What the API answers: ids, versions, defaults, and false flags left out. */
-  const asAnswered = (json: readonly object[]): readonly object[] =>
+describe('comparison with the registered commands', () => {
+  /**
+   * Converts command definitions to what the Discord API returns: IDs, versions and defaults are added, and false flags
+   * are omitted.
+   */
+  const toApiResponse = (json: readonly object[]): readonly object[] =>
     (JSON.parse(JSON.stringify(json), (key, value: unknown) => (value === false ? undefined : value)) as object[]).map(
       (each, at) => ({
         ...each,
@@ -129,43 +134,43 @@ describe('comparison with what is registered', () => {
       }),
     );
 
-  test('what the API adds and leaves out is no difference', () => {
-    const wanted = buildRegistrationJson(COMMANDS);
-    expect(listOutdatedCommands(asAnswered(wanted), wanted)).toEqual([]);
+  test('ignores fields that the API adds or omits', () => {
+    const definitions = buildRegistrationJson(COMMANDS);
+    expect(listOutdatedCommands(toApiResponse(definitions), definitions)).toEqual([]);
   });
 
   const names = (differing: readonly { readonly name: string }[]): readonly string[] =>
     differing.map(({ name }) => name);
 
-  test('a changed help text and a missing command are differences; what another program registered is none', () => {
-    const wanted = buildRegistrationJson(COMMANDS);
+  test('detects a changed description and a missing command, but ignores commands of other programs', () => {
+    const definitions = buildRegistrationJson(COMMANDS);
     const other = new SlashCommandBuilder().setName('old').setDescription('Old').toJSON();
     const changed = buildRegistrationJson(
       COMMANDS.map((each, at) => (at === 0 ? { ...each, summary: 'Other words' } : each)),
     );
-    expect(names(listOutdatedCommands(asAnswered(changed), wanted))).toEqual([SLASH_COMMAND_NAME]);
-    expect(listOutdatedCommands([...asAnswered(wanted), other], wanted)).toEqual([]);
-    expect(names(listOutdatedCommands([], wanted))).toEqual([SLASH_COMMAND_NAME, NOTE_COMMAND_NAME]);
+    expect(names(listOutdatedCommands(toApiResponse(changed), definitions))).toEqual([SLASH_COMMAND_NAME]);
+    expect(listOutdatedCommands([...toApiResponse(definitions), other], definitions)).toEqual([]);
+    expect(names(listOutdatedCommands([], definitions))).toEqual([SLASH_COMMAND_NAME, NOTE_COMMAND_NAME]);
   });
 
-  test('puts only when something differs', async () => {
-    const wanted = buildRegistrationJson(COMMANDS);
+  test('registers commands only when they differ', async () => {
+    const definitions = buildRegistrationJson(COMMANDS);
     const puts: unknown[] = [];
-    let there: readonly object[] = [];
+    let registered: readonly object[] = [];
     const api = {
-      commands: () => Promise.resolve(there as never),
+      commands: () => Promise.resolve(registered as never),
       putCommand: (...args: unknown[]) => {
         puts.push(args);
-        there = asAnswered(wanted);
+        registered = toApiResponse(definitions);
         return Promise.resolve();
       },
     };
-    expect(await syncCommands(api, '1', '2', wanted)).toEqual({
+    expect(await syncCommands(api, '1', '2', definitions)).toEqual({
       kind: 'changed',
       names: [SLASH_COMMAND_NAME, NOTE_COMMAND_NAME],
       commands: 2,
     });
-    expect(await syncCommands(api, '1', '2', wanted)).toEqual({ kind: 'unchanged', commands: 2 });
-    expect(puts).toEqual(wanted.map((command) => ['1', '2', command]));
+    expect(await syncCommands(api, '1', '2', definitions)).toEqual({ kind: 'unchanged', commands: 2 });
+    expect(puts).toEqual(definitions.map((command) => ['1', '2', command]));
   });
 });

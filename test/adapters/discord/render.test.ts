@@ -16,18 +16,18 @@ import {
   time,
 } from '../../../src/chat/build.ts';
 import type { Message } from '../../../src/chat/message.ts';
-import { anyBytes, anyRendered, anyText, NASTY } from './support/any-message.ts';
-import { findActing, readMarkdown } from './support/read-markdown.ts';
+import { anyBytes, anyRendered, anyText, HOSTILE_STRINGS } from './support/any-message.ts';
+import { findActiveMarkup, readMarkdown } from './support/read-markdown.ts';
 import { findViolations } from './support/validate.ts';
 
-const payloadOf = (content: Message) => renderPayload({ message: content, data: null });
-const bodyOf = (content: Message): string =>
-  payloadOf(content)
+const toPayload = (content: Message) => renderPayload({ message: content, data: null });
+const renderBodyText = (content: Message): string =>
+  toPayload(content)
     .embeds.map(({ description }) => description ?? '')
     .join('\n');
 
 describe('rendering for Discord', () => {
-  test('any message fits every limit, and what fell off stands in the message', () => {
+  test("fits any message within Discord's limits and adds a notice if content was omitted", () => {
     fc.assert(
       fc.property(anyRendered, (rendered) => {
         const payload = renderPayload(rendered);
@@ -39,32 +39,32 @@ describe('rendering for Discord', () => {
     );
   });
 
-  test('no text of anybody formats, mentions, links, quotes or hides anything', () => {
+  test('never lets input text trigger formatting, mentions, links, quotes or spoilers', () => {
     fc.assert(
       fc.property(anyRendered, (rendered) => {
         const payload = renderPayload(rendered);
-        for (const words of [
+        for (const fieldText of [
           payload.content,
           ...payload.embeds.flatMap(({ title, description }) => [title, description]),
         ]) {
-          if (words === undefined) continue;
-          const { bare } = readMarkdown(words);
-          expect(findActing(bare.replace(/^-# /gm, ''))).toEqual([]);
+          if (fieldText === undefined) continue;
+          const { outsideCode } = readMarkdown(fieldText);
+          expect(findActiveMarkup(outsideCode.replace(/^-# /gm, ''))).toEqual([]);
         }
       }),
       { numRuns: 150 },
     );
   });
 
-  test('whatever a member prints stays inside its fence', () => {
+  test('keeps any output from a member inside its code fence', () => {
     fc.assert(
       fc.property(fc.oneof(anyBytes, anyText(2000)), (output) => {
-        const payload = payloadOf(
+        const payload = toPayload(
           message('Output', 'info', [heading('Output of m1'), code(output, 'journal'), text('after')]),
         );
-        const whole = payload.embeds.map(({ description }) => description ?? '').join('\n');
-        expect(whole.split('```')).toHaveLength(3);
-        expect(readMarkdown(whole).bare.split('\n').slice(-1)).toEqual(
+        const embedText = payload.embeds.map(({ description }) => description ?? '').join('\n');
+        expect(embedText.split('```')).toHaveLength(3);
+        expect(readMarkdown(embedText).outsideCode.split('\n').slice(-1)).toEqual(
           payload.omitted.length === 0 ? ['after'] : [expect.stringContaining('Not shown')],
         );
       }),
@@ -73,24 +73,24 @@ describe('rendering for Discord', () => {
   });
 
   test.each(['1. item\\', '- item\\', '# item'])(
-    'a long row that begins with %j is cut and acts on nothing',
+    'truncates a long table row that starts with %j without activating markup',
     (head) => {
       const cells = Array<string>(12).fill('x*_`'.repeat(75));
-      const payload = payloadOf(
+      const payload = toPayload(
         message('Members', 'info', [table(['name', ...cells.map(() => 'a')], [[head, ...cells]])]),
       );
       const shown = payload.embeds.map(({ description }) => description ?? '').join('\n');
       expect(payload.omitted).not.toEqual([]);
-      expect(findActing(readMarkdown(shown).bare.replace(/^-# /gm, ''))).toEqual([]);
+      expect(findActiveMarkup(readMarkdown(shown).outsideCode.replace(/^-# /gm, ''))).toEqual([]);
     },
   );
 
-  test.each(NASTY)('a summary of %j acts on nothing', (nasty) => {
-    const { content } = payloadOf(message(nasty, 'info', []));
-    expect(findActing(readMarkdown(content).bare)).toEqual([]);
+  test.each(HOSTILE_STRINGS)('escapes the summary %j', (hostile) => {
+    const { content } = toPayload(message(hostile, 'info', []));
+    expect(findActiveMarkup(readMarkdown(content).outsideCode)).toEqual([]);
   });
 
-  test('a cut output says how many lines are missing and which command shows them', () => {
+  test('shows the number of lines omitted from truncated output and the command that displays them', () => {
     const lines = Array.from({ length: 900 }, (_, at) => `line ${at} of the journal`).join('\n');
     const payload = renderPayload({
       message: message('Run r4k2x9a failed', 'danger', [code(lines, 'journal of m1:'), nextCommand('runs r4k2x9a')]),
@@ -100,26 +100,26 @@ describe('rendering for Discord', () => {
     const shown = payload.embeds.map(({ description }) => description).join('\n');
     expect(shown).toContain('`/lxd runs r4k2x9a`');
     expect(shown).toContain('Next: ');
-    const kept = shown.split('\n').filter((line) => line.startsWith('line ')).length;
-    expect(payload.omitted[0]).toBe(`${900 - kept} lines of “journal of m1”`);
+    const shownLineCount = shown.split('\n').filter((line) => line.startsWith('line ')).length;
+    expect(payload.omitted[0]).toBe(`${900 - shownLineCount} lines of “journal of m1”`);
   });
 
-  test('a folded text is one line of small print that says how much it hides', () => {
-    const payload = payloadOf(
+  test('renders a collapsed code block as one line of subtext with its line count', () => {
+    const payload = toPayload(
       message('Plan', 'info', [foldedCode(Array.from({ length: 20 }, () => 'echo').join('\n'), '1-back-up, exactly:')]),
     );
     expect(payload.omitted).toEqual(['20 lines of “1-back-up, exactly”']);
     expect(payload.embeds[0]?.description).toMatch(/^-# 1-back-up, exactly: 20 lines, folded\n/);
   });
 
-  test('a heading that the summary says already is not said twice', () => {
-    const payload = payloadOf(message('prod is in step', 'good', [heading('prod is in step'), text('Nothing to do.')]));
+  test('omits a heading that repeats the summary', () => {
+    const payload = toPayload(message('prod is in step', 'good', [heading('prod is in step'), text('Nothing to do.')]));
     expect(payload).toMatchObject({ content: '🟢 prod is in step', embeds: [{ description: 'Nothing to do.' }] });
     expect(payload.embeds[0]?.title).toBeUndefined();
   });
 
-  test('a message without a body is one line and no card', () => {
-    expect(payloadOf(message('Reading 3 members…', 'neutral', []))).toEqual({
+  test('renders a message without a body as a single line with no embed', () => {
+    expect(toPayload(message('Reading 3 members…', 'neutral', []))).toEqual({
       content: '⚪ Reading 3 members…',
       embeds: [],
       components: [],
@@ -128,7 +128,7 @@ describe('rendering for Discord', () => {
     });
   });
 
-  test('files that are too large or too many fall off and are named', () => {
+  test('omits and reports files that exceed the size or count limit', () => {
     const large = { name: 'big.html', mime: 'text/html', bytes: new Uint8Array(10 * 1024 * 1024 + 1) };
     const small = Array.from({ length: 11 }, (_, at) => ({
       name: `${at}.md`,
@@ -143,21 +143,21 @@ describe('rendering for Discord', () => {
     ]);
   });
 
-  test('a picture stands in the card, and where it is missing its words do', () => {
-    const picture = { name: 'timeline.png', mime: 'image/png', bytes: new Uint8Array(3) };
+  test('embeds an attached image, and shows the alt text if the file is missing', () => {
+    const image = { name: 'timeline.png', mime: 'image/png', bytes: new Uint8Array(3) };
     const content = message('Timeline', 'info', [
       text('All of it'),
       { kind: 'image', alt: 'timeline', file: 'timeline.png' },
     ]);
-    expect(renderPayload({ message: content, data: null, files: [picture] }).embeds).toEqual([
+    expect(renderPayload({ message: content, data: null, files: [image] }).embeds).toEqual([
       { color: 0x3b82f6, description: 'All of it', image: { url: 'attachment://timeline.png' } },
     ]);
-    expect(bodyOf(content)).toBe('All of it\n\\[picture: timeline\\]');
+    expect(renderBodyText(content)).toBe('All of it\n\\[picture: timeline\\]');
   });
 });
 
-describe('cards as Discord gets them', () => {
-  test('a status card', () => {
+describe('Discord payloads', () => {
+  test('renders a status card', () => {
     const card = message('prod: needs attention (1 critical)', 'danger', [
       heading('prod: needs attention (1 critical)'),
       text('✗ Every member runs ', strong('5.21.2'), ', the database records 402'),
@@ -181,7 +181,7 @@ describe('cards as Discord gets them', () => {
       note('Records from a copy on the disk of ', mono('m2')),
       nextCommand('explain prod'),
     ]);
-    expect(payloadOf(card)).toMatchInlineSnapshot(`
+    expect(toPayload(card)).toMatchInlineSnapshot(`
       {
         "components": [],
         "content": "🔴 prod: needs attention (1 critical)",
@@ -208,7 +208,7 @@ describe('cards as Discord gets them', () => {
     `);
   });
 
-  test('an approval card with its buttons', () => {
+  test('renders the buttons of an approval card', () => {
     const card = message(
       'Recovery of prod: r4k2x9a waits for approval',
       'info',
@@ -225,7 +225,7 @@ describe('cards as Discord gets them', () => {
         },
       ],
     );
-    expect(payloadOf(card).components).toMatchInlineSnapshot(`
+    expect(toPayload(card).components).toMatchInlineSnapshot(`
       [
         {
           "components": [

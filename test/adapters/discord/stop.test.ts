@@ -1,56 +1,56 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { message } from '../../../src/chat/build.ts';
-import { ADA, closeAll, OPS, startLive } from './support/live.ts';
+import { ADA, closeAll, OPS, startDiscordFixture } from './support/live.ts';
 
 afterEach(closeAll);
 
-const HERE = { platform: 'discord', channel: OPS, user: null, thread: null } as const;
+const CHANNEL_ADDRESS = { platform: 'discord', channel: OPS, user: null, thread: null } as const;
 const LINE = { message: message('Draining', 'info', []), data: null };
 
-describe('at the stop', () => {
-  test('what was acknowledged is handed over, and whoever waits is let go', async () => {
-    const { server, chat, inbound } = await startLive();
+describe('stopping the Discord adapter', () => {
+  test('passes acknowledged commands to the app and aborts their detached signal', async () => {
+    const { server, chat, inbound } = await startDiscordFixture();
     await server.slash(ADA, OPS, 'status', { cluster: 'prod' }).response;
     await chat.stop();
     expect(inbound).toHaveLength(1);
     expect(inbound[0]?.detached.aborted).toBe(true);
   });
 
-  test('nothing new is taken, and what is left to say still gets out', async () => {
-    const { server, chat, inbound } = await startLive();
+  test('accepts no new commands but still delivers outgoing messages', async () => {
+    const { server, chat, inbound } = await startDiscordFixture();
     await chat.stop();
     await chat.stop();
     await server.until(() => server.gateway.count() === 0);
     server.slash(ADA, OPS, 'status', { cluster: 'prod' });
-    expect(await chat.post(HERE, LINE, 'm1')).toMatchObject({ kind: 'delivered' });
+    expect(await chat.post(CHANNEL_ADDRESS, LINE, 'm1')).toMatchObject({ kind: 'delivered' });
     expect(inbound).toEqual([]);
   });
 
-  test('an answer to a command that was under way still reaches the person', async () => {
+  test('still delivers the reply to a command that was in progress', async () => {
     let release: () => void = () => undefined;
     const wait = new Promise<void>((resolve) => {
       release = resolve;
     });
-    const { server, chat, handed } = await startLive({
+    const { server, chat, waitForInbound } = await startDiscordFixture({
       handle: async ({ address }, discord) => {
         await wait;
         await discord.post({ ...address, user: ADA }, LINE, 'm1');
       },
     });
     server.slash(ADA, OPS, 'status', { cluster: 'prod' });
-    await handed(1);
+    await waitForInbound(1);
     await chat.stop();
     release();
     await server.until(() => server.messages(OPS, { user: ADA }).some(({ content }) => content.endsWith('Draining')));
   });
 
-  test('a stop while Discord can not be reached is at once', async () => {
-    const { chat, server } = await startLive({
+  test('stops without waiting when Discord is unreachable', async () => {
+    const { chat, server } = await startDiscordFixture({
       start: false,
       discord: { readyLimitMs: 50, rest: { api: 'http://127.0.0.1:9/api' } },
     });
     expect(await chat.start({} as never)).toMatchObject({ kind: 'not-yet' });
-    expect(await chat.post(HERE, LINE, 'm1')).toMatchObject({
+    expect(await chat.post(CHANNEL_ADDRESS, LINE, 'm1')).toMatchObject({
       kind: 'retry',
       reason: expect.stringContaining("can't be reached") as string,
     });

@@ -1,4 +1,7 @@
-/** SVG → PNG: with its own fonts, off the main thread, and never a throw. */
+/**
+ * Tests SVG to PNG rendering, which uses bundled fonts, runs off the main thread and returns errors instead of
+ * throwing.
+ */
 import { inflateSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { createImageRenderer } from '../../../src/adapters/image/resvg.ts';
@@ -7,50 +10,51 @@ import { renderSample } from '../../support/incident-sample.ts';
 const SVG = (inner: string): string =>
   `<svg xmlns="http://www.w3.org/2000/svg" width="200" height="40"><style>.ink{fill:#ff0000}</style>${inner}</svg>`;
 
-describe('a picture', () => {
-  test('has one and a half times the size of its drawing, for sharp screens', async () => {
-    const drawn = await createImageRenderer().png(SVG('<rect width="10" height="10" class="ink"/>'));
-    expect(drawn.ok && sizeOf(drawn.value)).toEqual({ width: 300, height: 60 });
+describe('the image renderer', () => {
+  test('renders at 1.5 times the SVG size for high-density screens', async () => {
+    const result = await createImageRenderer().png(SVG('<rect width="10" height="10" class="ink"/>'));
+    expect(result.ok && readPngSize(result.value)).toEqual({ width: 300, height: 60 });
   });
 
-  test('shows words on a machine without fonts', async () => {
-    const picture = createImageRenderer();
-    const [blank, words] = await Promise.all([
-      picture.png(SVG('')),
-      picture.png(SVG('<text x="4" y="20" class="ink" font-family="DejaVu Sans">waiting</text>')),
+  test('renders text without system fonts', async () => {
+    const renderer = createImageRenderer();
+    const [blank, withText] = await Promise.all([
+      renderer.png(SVG('')),
+      renderer.png(SVG('<text x="4" y="20" class="ink" font-family="DejaVu Sans">waiting</text>')),
     ]);
-    if (!blank.ok || !words.ok) throw new Error('not drawn');
-    expect(inkIn(blank.value)).toBe(0);
-    expect(inkIn(words.value)).toBeGreaterThan(200);
+    if (!blank.ok || !withText.ok) throw new Error('rendering failed');
+    expect(countNonBlankBytes(blank.value)).toBe(0);
+    expect(countNonBlankBytes(withText.value)).toBeGreaterThan(200);
   });
 
-  test('of a long incident is there in light and in dark', async () => {
+  test('renders a long incident in both the light and the dark theme', async () => {
     const { light, dark } = await renderSample();
-    expect(sizeOf(light)).toEqual(sizeOf(dark));
-    expect(sizeOf(light).width).toBe(1920);
+    expect(readPngSize(light)).toEqual(readPngSize(dark));
+    expect(readPngSize(light).width).toBe(1920);
     expect(Buffer.from(light).equals(Buffer.from(dark))).toBe(false);
   });
 
-  test('that can not be drawn is said in words', async () => {
-    const drawn = await createImageRenderer().png('<svg');
-    expect(drawn.ok).toBe(false);
-    expect(drawn.ok ? '' : drawn.error).not.toBe('');
+  test('returns an error message for an invalid SVG', async () => {
+    const result = await createImageRenderer().png('<svg');
+    expect(result.ok).toBe(false);
+    expect(result.ok ? '' : result.error).not.toBe('');
   });
 });
 
-function sizeOf(png: Uint8Array): { readonly width: number; readonly height: number } {
+function readPngSize(png: Uint8Array): { readonly width: number; readonly height: number } {
   const bytes = Buffer.from(png);
   return { width: bytes.readUInt32BE(16), height: bytes.readUInt32BE(20) };
 }
 
-/** Bytes of pixel data that are not nothing; good enough to tell an empty picture. */
-function inkIn(png: Uint8Array): number {
+/** Counts the bytes of PNG pixel data with a value above 4, which is enough to detect a blank image. */
+function countNonBlankBytes(png: Uint8Array): number {
   const bytes = Buffer.from(png);
   const data: Buffer[] = [];
-  for (let at = 8; at < bytes.length; ) {
-    const length = bytes.readUInt32BE(at);
-    if (bytes.toString('latin1', at + 4, at + 8) === 'IDAT') data.push(bytes.subarray(at + 8, at + 8 + length));
-    at += length + 12;
+  for (let offset = 8; offset < bytes.length; ) {
+    const length = bytes.readUInt32BE(offset);
+    if (bytes.toString('latin1', offset + 4, offset + 8) === 'IDAT')
+      data.push(bytes.subarray(offset + 8, offset + 8 + length));
+    offset += length + 12;
   }
   return inflateSync(Buffer.concat(data)).filter((byte) => byte > 4).length;
 }

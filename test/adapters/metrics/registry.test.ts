@@ -1,15 +1,22 @@
 import { beforeEach, describe, expect, test } from 'vitest';
 import { createRegistry } from '../../../src/adapters/metrics/registry.ts';
-import { aLook, FIGURES, fullReading, LOOKED_AT, samplesOf, typesIn } from '../../support/metrics.ts';
+import {
+  aProbeSample,
+  SAMPLE_METRICS,
+  renderSampleMetrics,
+  PROBED_AT,
+  listMetricSamples,
+  parseMetricTypes,
+} from '../../support/metrics.ts';
 
-describe('what is read', () => {
+describe('a metrics scrape', () => {
   let text = '';
   beforeEach(async () => {
-    text = await fullReading();
+    text = await renderSampleMetrics();
   });
 
-  test('each name begins with lockstep_, and counts and times have their unit in it', () => {
-    const types = [...typesIn(text)];
+  test('prefixes every name with lockstep_ and uses the standard suffixes for counters and durations', () => {
+    const types = [...parseMetricTypes(text)];
     expect(types.length).toBeGreaterThan(30);
     expect(types.filter(([name]) => !name.startsWith('lockstep_'))).toEqual([]);
     expect(types.filter(([name, type]) => type === 'counter' && !name.endsWith('_total'))).toEqual([]);
@@ -17,59 +24,65 @@ describe('what is read', () => {
     expect(types.filter(([name]) => /_(?:ms|minutes|kilobytes)(?:_|$)/.test(name))).toEqual([]);
   });
 
-  test('a member is in one of all states', () => {
-    const states = samplesOf(text, 'lockstep_member_state').filter((line) => line.includes('member="m2"'));
+  test('exports every state for a member and sets exactly one of them to 1', () => {
+    const states = listMetricSamples(text, 'lockstep_member_state').filter((line) => line.includes('member="m2"'));
     expect(states).toHaveLength(7);
     expect(states.filter((line) => line.endsWith(' 1'))).toEqual(['{cluster="prod",member="m2",state="waiting"} 1']);
   });
 
-  test('runs are counted by strategy and outcome, also those that never were', () => {
-    const ended = samplesOf(text, 'lockstep_runs_ended_total');
+  test('counts runs by strategy and outcome, including combinations with a count of zero', () => {
+    const ended = listMetricSamples(text, 'lockstep_runs_ended_total');
     expect(ended).toContain('{strategy="patch-in-place",outcome="succeeded"} 3');
     expect(ended).toContain('{strategy="patch-in-place",outcome="failed"} 0');
-    expect(samplesOf(text, 'lockstep_approvals_pending')).toEqual(['1']);
-    expect(samplesOf(text, 'lockstep_runs_open')).toContain('{strategy="align-revision",state="paused"} 1');
+    expect(listMetricSamples(text, 'lockstep_approvals_pending')).toEqual(['1']);
+    expect(listMetricSamples(text, 'lockstep_runs_open')).toContain('{strategy="align-revision",state="paused"} 1');
   });
 
-  test('times are in seconds', () => {
-    expect(samplesOf(text, 'lockstep_last_look_timestamp_seconds')).toEqual([`{cluster="prod"} ${LOOKED_AT / 1000}`]);
-    expect(samplesOf(text, 'lockstep_last_look_duration_seconds')).toEqual(['{cluster="prod"} 1.5']);
-    expect(samplesOf(text, 'lockstep_step_duration_seconds_sum')).toEqual(['{step="back-up",state="done"} 2']);
-    expect(samplesOf(text, 'lockstep_oldest_waiting_card_seconds')).toEqual(['{platform="slack"} 90']);
+  test('reports timestamps and durations in seconds', () => {
+    expect(listMetricSamples(text, 'lockstep_last_look_timestamp_seconds')).toEqual([
+      `{cluster="prod"} ${PROBED_AT / 1000}`,
+    ]);
+    expect(listMetricSamples(text, 'lockstep_last_look_duration_seconds')).toEqual(['{cluster="prod"} 1.5']);
+    expect(listMetricSamples(text, 'lockstep_step_duration_seconds_sum')).toEqual(['{step="back-up",state="done"} 2']);
+    expect(listMetricSamples(text, 'lockstep_oldest_waiting_card_seconds')).toEqual(['{platform="slack"} 90']);
   });
 });
 
-describe('over time', () => {
+describe('metrics across several scrapes', () => {
   const registry = () => createRegistry('1.2.3');
 
-  test('a finding that is gone and a member that is no longer configured have no sample', async () => {
+  test('drops the samples of resolved findings and of members that are no longer configured', async () => {
     const metrics = registry();
-    metrics.recordProbe(aLook());
-    await metrics.read(FIGURES);
-    metrics.recordProbe(aLook({ endedAt: LOOKED_AT + 60_000, findings: [], isInStep: true }));
-    const [cluster] = FIGURES.clusters;
-    const text = await metrics.read({ ...FIGURES, clusters: [{ ...cluster, members: ['m1'] }] });
-    expect(samplesOf(text, 'lockstep_findings')).toEqual([]);
-    expect(samplesOf(text, 'lockstep_cluster_in_step')).toEqual(['{cluster="prod"} 1']);
+    metrics.recordProbe(aProbeSample());
+    await metrics.read(SAMPLE_METRICS);
+    metrics.recordProbe(aProbeSample({ endedAt: PROBED_AT + 60_000, findings: [], isInStep: true }));
+    const [cluster] = SAMPLE_METRICS.clusters;
+    const text = await metrics.read({ ...SAMPLE_METRICS, clusters: [{ ...cluster, members: ['m1'] }] });
+    expect(listMetricSamples(text, 'lockstep_findings')).toEqual([]);
+    expect(listMetricSamples(text, 'lockstep_cluster_in_step')).toEqual(['{cluster="prod"} 1']);
     expect(text).not.toContain('member="m2"');
-    expect(await metrics.read({ ...FIGURES, clusters: [] })).not.toContain('cluster="prod"');
+    expect(await metrics.read({ ...SAMPLE_METRICS, clusters: [] })).not.toContain('cluster="prod"');
   });
 
-  test('one look that answers several is counted once, and the last whole one is remembered', async () => {
+  test('counts a shared probe once and keeps the timestamp of the last complete probe', async () => {
     const metrics = registry();
-    for (const look of [aLook(), aLook(), aLook({ endedAt: LOOKED_AT + 1000, isComplete: false })])
-      metrics.recordProbe(look);
-    const text = await metrics.read(FIGURES);
-    expect(samplesOf(text, 'lockstep_look_duration_seconds_count')).toEqual(['2']);
-    expect(samplesOf(text, 'lockstep_last_complete_look_timestamp_seconds')).toEqual([
-      `{cluster="prod"} ${LOOKED_AT / 1000}`,
+    for (const probe of [
+      aProbeSample(),
+      aProbeSample(),
+      aProbeSample({ endedAt: PROBED_AT + 1000, isComplete: false }),
+    ])
+      metrics.recordProbe(probe);
+    const text = await metrics.read(SAMPLE_METRICS);
+    expect(listMetricSamples(text, 'lockstep_look_duration_seconds_count')).toEqual(['2']);
+    expect(listMetricSamples(text, 'lockstep_last_complete_look_timestamp_seconds')).toEqual([
+      `{cluster="prod"} ${PROBED_AT / 1000}`,
     ]);
   });
 
-  test('totals are those of the store, however often they are read', async () => {
+  test('takes totals from the database, so repeated scrapes do not increase them', async () => {
     const metrics = registry();
-    await metrics.read(FIGURES);
-    expect(samplesOf(await metrics.read(FIGURES), 'lockstep_runs_ended_total')).toContain(
+    await metrics.read(SAMPLE_METRICS);
+    expect(listMetricSamples(await metrics.read(SAMPLE_METRICS), 'lockstep_runs_ended_total')).toContain(
       '{strategy="patch-in-place",outcome="succeeded"} 3',
     );
   });

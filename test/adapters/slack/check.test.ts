@@ -1,24 +1,24 @@
-/** `doctor` for Slack: what is missing, and what to click. */
+/** Tests the `doctor` checks for Slack, which report what is missing and how to fix it. */
 import { afterEach, expect, test } from 'vitest';
 import { SCOPES } from '../../../src/adapters/slack/registration.ts';
 import type { ClusterConfig } from '../../../src/domain/observation/cluster.ts';
 import { aCluster } from '../../support/cluster.ts';
-import { freePort, startTalk, type TalkOptions } from './support.ts';
+import { freePort, startSlackFixture, type SlackFixtureOptions } from './support.ts';
 
 const cleanup: (() => Promise<void>)[] = [];
 afterEach(async () => {
   for (const close of cleanup.splice(0).toReversed()) await close();
 });
 
-async function checks(
-  options: TalkOptions,
-  before: (server: Awaited<ReturnType<typeof startTalk>>['server']) => void = () => undefined,
+async function runChecks(
+  options: SlackFixtureOptions,
+  prepare: (server: Awaited<ReturnType<typeof startSlackFixture>>['server']) => void = () => undefined,
 ) {
-  const talk = await startTalk(cleanup, options);
-  talk.server.addGroup('S1', 'oncall', ['U1', 'U2']);
-  before(talk.server);
-  const all = await talk.chat.check();
-  return all;
+  const fixture = await startSlackFixture(cleanup, options);
+  fixture.server.addGroup('S1', 'oncall', ['U1', 'U2']);
+  prepare(fixture.server);
+  const results = await fixture.chat.check();
+  return results;
 }
 
 const PROD: ClusterConfig = {
@@ -26,48 +26,55 @@ const PROD: ClusterConfig = {
   channels: { slack: 'C1', discord: null },
 };
 
-test('a complete app is in order', async () => {
-  const all = await checks({ clusters: [PROD] });
-  expect(all.filter(({ state }) => state !== 'ok')).toEqual([]);
-  expect(all.map(({ id }) => id)).toContain('slack-socket');
-  expect(all.map(({ id }) => id)).toContain('slack-channel');
+test('passes every check for a fully configured app', async () => {
+  const results = await runChecks({ clusters: [PROD] });
+  expect(results.filter(({ state }) => state !== 'ok')).toEqual([]);
+  expect(results.map(({ id }) => id)).toContain('slack-socket');
+  expect(results.map(({ id }) => id)).toContain('slack-channel');
 });
 
-test('a missing scope is named with what to click and what it costs', async () => {
-  const all = await checks({ clusters: [PROD], server: { scopes: ['commands', 'chat:write', 'channels:read'] } });
-  const groups = all.find(({ id }) => id === 'slack-scope-usergroups:read');
+test('explains how to add a missing scope, and only warns if the scope is optional', async () => {
+  const results = await runChecks({
+    clusters: [PROD],
+    server: { scopes: ['commands', 'chat:write', 'channels:read'] },
+  });
+  const groups = results.find(({ id }) => id === 'slack-scope-usergroups:read');
   expect(groups).toMatchObject({ state: 'fail', next: expect.stringContaining('add usergroups:read') });
-  expect(all.find(({ id }) => id === 'slack-scope-files:write')?.state).toBe('warn');
+  expect(results.find(({ id }) => id === 'slack-scope-files:write')?.state).toBe('warn');
 });
 
-test('a channel without the bot says how to invite it', async () => {
-  const all = await checks({ clusters: [PROD] }, (server) => server.removeBot('C1'));
-  expect(all.find(({ id }) => id === 'slack-channel')).toMatchObject({
+test('explains how to invite the bot to a channel that it is not in', async () => {
+  const results = await runChecks({ clusters: [PROD] }, (server) => server.removeBot('C1'));
+  expect(results.find(({ id }) => id === 'slack-channel')).toMatchObject({
     state: 'fail',
     next: expect.stringContaining('/invite @lockstep'),
   });
 });
 
-test('without the scopes that look at channels, it is said what was not looked at', async () => {
+test('warns that a channel was not checked when the scopes to read channels are missing', async () => {
   const scopes = SCOPES.map(({ name }) => name).filter((name) => name !== 'channels:read' && name !== 'groups:read');
-  const all = await checks({ clusters: [PROD], server: { scopes } });
-  const wrong = all.filter(({ state }) => state !== 'ok').map(({ id, state }) => `${id} ${state}`);
-  expect(wrong).toEqual(['slack-scope-channels:read warn', 'slack-scope-groups:read warn', 'slack-channel warn']);
+  const results = await runChecks({ clusters: [PROD], server: { scopes } });
+  const failing = results.filter(({ state }) => state !== 'ok').map(({ id, state }) => `${id} ${state}`);
+  expect(failing).toEqual(['slack-scope-channels:read warn', 'slack-scope-groups:read warn', 'slack-channel warn']);
 });
 
-test('with exactly the scopes of the manifest everything is looked at', async () => {
-  const all = await checks({ clusters: [PROD], server: { scopes: SCOPES.map(({ name }) => name) } });
-  expect(all.filter(({ state }) => state !== 'ok')).toEqual([]);
+test('passes every check with exactly the scopes of the manifest', async () => {
+  const results = await runChecks({ clusters: [PROD], server: { scopes: SCOPES.map(({ name }) => name) } });
+  expect(results.filter(({ state }) => state !== 'ok')).toEqual([]);
 });
 
-test('a revoked token fails first and names the place of a new one', async () => {
-  const all = await checks({ clusters: [PROD] }, (server) => server.revokeToken());
-  expect(all[0]).toMatchObject({ id: 'slack-token', state: 'fail', next: expect.stringContaining('SLACK_BOT_TOKEN') });
+test('reports a revoked token first and names the variable to update', async () => {
+  const results = await runChecks({ clusters: [PROD] }, (server) => server.revokeToken());
+  expect(results[0]).toMatchObject({
+    id: 'slack-token',
+    state: 'fail',
+    next: expect.stringContaining('SLACK_BOT_TOKEN'),
+  });
 });
 
-test('a group that has rights is asked for, and says how many people have them', async () => {
-  const all = await checks({ clusters: [PROD] });
-  expect(all.find(({ id }) => id === 'slack-group')).toMatchObject({ state: 'ok', target: 'S1, 2 members' });
+test('looks up a user group that has a role and reports its member count', async () => {
+  const results = await runChecks({ clusters: [PROD] });
+  expect(results.find(({ id }) => id === 'slack-group')).toMatchObject({ state: 'ok', target: 'S1, 2 members' });
 });
 
 test.each([
@@ -78,11 +85,11 @@ test.each([
     (server) => server.fail('usergroups.users.list', { kind: 'error', error: 'plan_upgrade_required' }, 100),
     /paid plan/,
   ],
-])('%s in a role is a failure: nobody could approve', async (_, before, words) => {
-  const all = await checks({ clusters: [PROD] }, before);
-  expect(all.find(({ id }) => id === 'slack-group')).toMatchObject({
+])('fails the user group check for %s, because no one could approve', async (_, prepare, pattern) => {
+  const results = await runChecks({ clusters: [PROD] }, prepare);
+  expect(results.find(({ id }) => id === 'slack-group')).toMatchObject({
     state: 'fail',
-    next: expect.stringMatching(words),
+    next: expect.stringMatching(pattern),
   });
 });
 
@@ -92,17 +99,17 @@ test.each([
   ['socket', -20 * 60_000, 'warn'],
   ['http', 6 * 60_000, 'fail'],
   ['http', -20 * 60_000, 'warn'],
-])('by %s, with a clock that is %i ms ahead, the clock is: %s', async (mode, ahead, state) => {
+])('in %s mode, rates a clock that is %i ms ahead as %s', async (mode, ahead, state) => {
   const port = mode === 'http' ? await freePort() : 0;
-  const all = await checks({ clusters: [PROD], mode, port, ahead });
-  const clock = all.find(({ id }) => id === 'slack-clock');
+  const results = await runChecks({ clusters: [PROD], mode, port, ahead });
+  const clock = results.find(({ id }) => id === 'slack-clock');
   expect(clock?.state).toBe(state);
   if (state === 'fail') expect(clock?.next).toMatch(/36\d s ahead of Slack’s.*refused.*timedatectl/);
 });
 
-test('however many scopes are missing, the app is installed anew once', async () => {
-  const all = await checks({ clusters: [PROD], server: { scopes: ['commands'] } });
-  const missing = all.filter(({ id, state }) => id.startsWith('slack-scope-') && state !== 'ok');
+test('asks to reinstall the app only once when several scopes are missing', async () => {
+  const results = await runChecks({ clusters: [PROD], server: { scopes: ['commands'] } });
+  const missing = results.filter(({ id, state }) => id.startsWith('slack-scope-') && state !== 'ok');
   expect(missing).toHaveLength(6);
   expect(missing.filter(({ next }) => next?.includes('Reinstall'))).toEqual(missing.slice(-1));
 });

@@ -1,4 +1,4 @@
-/** The connection: what happens while Slack is away, and that nothing of it ends the process. */
+/** Tests how the connection behaves while Slack is unavailable, and that no connection failure crashes the process. */
 import { getEventListeners } from 'node:events';
 import { createServer, type Server } from 'node:net';
 import { afterEach, expect, test } from 'vitest';
@@ -8,26 +8,29 @@ import { createTimers } from '../../../src/adapters/system/timers.ts';
 import type { ChatApi } from '../../../src/app/inbound/chat-api.ts';
 import type { Timers } from '../../../src/ports/system.ts';
 import { startSlackServer, type SlackServer } from '../../support/slack/server.ts';
-import { createMemoryLog, HOME, RECOVER, startTalk, type Logged } from './support.ts';
+import { createMemoryLog, HOME, RECOVER, startSlackFixture, type LoggedLine } from './support.ts';
 
 const cleanup: (() => Promise<void>)[] = [];
 afterEach(async () => {
   for (const close of cleanup.splice(0).toReversed()) await close();
 });
 
-const SURFACE: ChatApi = {
+const CHAT_API: ChatApi = {
   commands: [RECOVER],
   handle: () => Promise.resolve({ kind: 'handled', runs: [], background: false }),
   suggest: () => Promise.resolve([]),
   home: () => Promise.resolve(HOME),
 };
 
-interface Other extends Partial<SlackChatOptions> {
-  readonly lines?: Logged[];
+interface AdapterOverrides extends Partial<SlackChatOptions> {
+  readonly lines?: LoggedLine[];
 }
 
-/** One more chat for that server, not started yet. */
-function chatFor(server: Pick<SlackServer, 'botToken' | 'appToken' | 'apiUrl'>, { lines = [], ...other }: Other = {}) {
+/** Creates an additional Slack adapter for the server, without starting it. */
+function createAdapter(
+  server: Pick<SlackServer, 'botToken' | 'appToken' | 'apiUrl'>,
+  { lines = [], ...overrides }: AdapterOverrides = {},
+) {
   const chat = createSlackChat({
     botToken: server.botToken,
     receive: { kind: 'socket', appToken: server.appToken },
@@ -36,27 +39,33 @@ function chatFor(server: Pick<SlackServer, 'botToken' | 'appToken' | 'apiUrl'>, 
     timers: createTimers(),
     log: createMemoryLog(lines),
     apiUrl: server.apiUrl,
-    ...other,
+    ...overrides,
   });
   cleanup.push(() => chat.stop());
   return chat;
 }
 
-/** The real timers, whose pauses between two connections last as long as `lastMs` says; each is handed over with its signal. */
-function pausing(lines: readonly Logged[], lastMs: (asked: number, signal: AbortSignal | undefined) => number): Timers {
+/**
+ * Returns real timers, except that each reconnect delay lasts as long as the callback returns. The callback receives
+ * the requested delay and its abort signal.
+ */
+function createBackoffTimers(
+  lines: readonly LoggedLine[],
+  getDelayMs: (requestedMs: number, signal: AbortSignal | undefined) => number,
+): Timers {
   const timers = createTimers();
   let pauses = 0;
   return {
     sleep(ms, signal) {
-      const isPause = lines.filter(({ message }) => message === 'Slack is not connected').length > pauses;
-      if (isPause) pauses += 1;
-      return timers.sleep(isPause ? lastMs(ms, signal) : ms, signal);
+      const isBackoff = lines.filter(({ message }) => message === 'Slack is not connected').length > pauses;
+      if (isBackoff) pauses += 1;
+      return timers.sleep(isBackoff ? getDelayMs(ms, signal) : ms, signal);
     },
   };
 }
 
-/** Takes connections and never answers. */
-async function blackHole(): Promise<{ readonly port: number; readonly server: Server }> {
+/** Starts a TCP server that accepts connections and never responds. */
+async function startSilentServer(): Promise<{ readonly port: number; readonly server: Server }> {
   const server = createServer();
   await new Promise<void>((resolve) => {
     server.listen(0, '127.0.0.1', resolve);
@@ -71,13 +80,13 @@ async function blackHole(): Promise<{ readonly port: number; readonly server: Se
   return { server, port: typeof address === 'object' && address !== null ? address.port : 0 };
 }
 
-test('with Slack out of reach, start answers within its limit and says why', async () => {
-  const { server, port } = await blackHole();
+test('returns from start within the readiness timeout and gives the reason when Slack is unreachable', async () => {
+  const { server, port } = await startSilentServer();
   server.on('connection', (socket) => socket.destroy());
-  const lines: Logged[] = [];
+  const lines: LoggedLine[] = [];
   const silent = { botToken: 'xoxb-test', appToken: 'xapp-test', apiUrl: `http://127.0.0.1:${port}/api/` };
-  const chat = chatFor(silent, { lines, readinessMs: 300 });
-  const started = await chat.start(SURFACE);
+  const chat = createAdapter(silent, { lines, readinessMs: 300 });
+  const started = await chat.start(CHAT_API);
   expect(started).toMatchObject({ kind: 'not-yet', reason: expect.stringContaining('can’t be reached') });
   expect(chat.isUp()).toBe(false);
   await chat.stop();
@@ -85,57 +94,57 @@ test('with Slack out of reach, start answers within its limit and says why', asy
   expect(lines.some(({ message }) => message === 'Slack is not connected')).toBe(true);
 });
 
-test('a start that fails at first comes about by itself', { tags: 'long' }, async () => {
-  const talk = await startTalk(cleanup, {});
-  await talk.chat.stop();
-  const lines: Logged[] = [];
-  const chat = chatFor(talk.server, { lines, readinessMs: 5_000 });
-  talk.server.fail('apps.connections.open', { kind: 'status', status: 500 });
-  expect(await chat.start(SURFACE)).toMatchObject({ kind: 'ready' });
+test('retries automatically when the first connection attempt fails', { tags: 'long' }, async () => {
+  const fixture = await startSlackFixture(cleanup, {});
+  await fixture.chat.stop();
+  const lines: LoggedLine[] = [];
+  const chat = createAdapter(fixture.server, { lines, readinessMs: 5_000 });
+  fixture.server.fail('apps.connections.open', { kind: 'status', status: 500 });
+  expect(await chat.start(CHAT_API)).toMatchObject({ kind: 'ready' });
   expect(lines.filter(({ message }) => message === 'Slack is not connected')).toHaveLength(1);
   expect(chat.isUp()).toBe(true);
 });
 
-test('a token that is revoked while a socket falls leaves a log line, not an unhandled rejection', async () => {
+test('logs an error instead of causing an unhandled rejection when the token is rejected on reconnect', async () => {
   const unhandled: unknown[] = [];
-  const note = (reason: unknown): void => void unhandled.push(reason);
-  process.on('unhandledRejection', note);
-  cleanup.push(() => Promise.resolve(void process.off('unhandledRejection', note)));
-  const talk = await startTalk(cleanup, {});
-  talk.server.fail('apps.connections.open', { kind: 'error', error: 'invalid_auth' }, 2);
+  const onUnhandled = (reason: unknown): void => void unhandled.push(reason);
+  process.on('unhandledRejection', onUnhandled);
+  cleanup.push(() => Promise.resolve(void process.off('unhandledRejection', onUnhandled)));
+  const fixture = await startSlackFixture(cleanup, {});
+  fixture.server.fail('apps.connections.open', { kind: 'error', error: 'invalid_auth' }, 2);
   const failed = new Promise<void>((resolve) => {
-    const seen = talk.lines.push.bind(talk.lines);
-    talk.lines.push = (...lines: Logged[]) => {
+    const originalPush = fixture.lines.push.bind(fixture.lines);
+    fixture.lines.push = (...lines: LoggedLine[]) => {
       if (lines.some(({ message }) => message === 'Slack is not connected')) resolve();
-      return seen(...lines);
+      return originalPush(...lines);
     };
   });
-  talk.server.sockets.drop();
+  fixture.server.sockets.drop();
   await failed;
-  await talk.chat.stop();
+  await fixture.chat.stop();
   expect(unhandled).toEqual([]);
 });
 
-test('a port that is taken is named', async () => {
-  const { port } = await blackHole();
-  const talk = await startTalk(cleanup, {});
-  const receive = { kind: 'http', signingSecret: talk.server.signingSecret, port } as const;
-  const chat = chatFor(talk.server, { receive, readinessMs: 500 });
-  expect(await chat.start(SURFACE)).toMatchObject({ kind: 'not-yet', reason: expect.stringContaining('SLACK_PORT') });
+test('names the port setting when the HTTP port is already in use', async () => {
+  const { port } = await startSilentServer();
+  const fixture = await startSlackFixture(cleanup, {});
+  const receive = { kind: 'http', signingSecret: fixture.server.signingSecret, port } as const;
+  const chat = createAdapter(fixture.server, { receive, readinessMs: 500 });
+  expect(await chat.start(CHAT_API)).toMatchObject({ kind: 'not-yet', reason: expect.stringContaining('SLACK_PORT') });
 });
 
-test('sockets that fall leave no listener behind, however often', async () => {
+test('does not leak abort listeners across repeated reconnects', async () => {
   const server = await startSlackServer();
   cleanup.push(() => server.close());
-  /** At each pause between two connections. */
+  /** The number of abort listeners at the start of each reconnect delay. */
   const listeners: number[] = [];
-  const lines: Logged[] = [];
-  const timers = pausing(lines, (_, signal) => {
+  const lines: LoggedLine[] = [];
+  const timers = createBackoffTimers(lines, (_, signal) => {
     listeners.push(getEventListeners(signal, 'abort').length);
     return 1;
   });
-  const chat = chatFor(server, { lines, timers });
-  await chat.start(SURFACE);
+  const chat = createAdapter(server, { lines, timers });
+  await chat.start(CHAT_API);
   for (let drop = 1; drop <= 4; drop += 1) {
     await server.sockets.connected(1);
     server.sockets.drop();
@@ -144,8 +153,8 @@ test('sockets that fall leave no listener behind, however often', async () => {
   expect(listeners).toEqual([0, 0, 0, 0]);
 });
 
-test('a socket that Slack replaces hears until the next one is there', async () => {
-  const { server, inbounds } = await startTalk(cleanup);
+test('keeps receiving on a socket that Slack is replacing until the new socket is open', async () => {
+  const { server, inbounds } = await startSlackFixture(cleanup);
   for (const reason of ['warning', 'refresh_requested'] as const) {
     const before = server.sockets.total();
     server.sockets.recycle(reason);
@@ -160,43 +169,43 @@ test.each([
   ['link_disabled', 'Socket Mode is off'],
   ['too_many_websockets', 'as many sockets as Slack allows'],
 ] as const)(
-  'a socket that ends at once (%s) is opened ever more rarely, and log and doctor name the reason',
-  async (reason, words) => {
+  'backs off exponentially when Slack closes the socket immediately (%s), and reports the reason in the log and in doctor',
+  async (reason, expectedText) => {
     const server = await startSlackServer();
     cleanup.push(() => server.close());
     server.sockets.refuse(reason);
     const pauses: number[] = [];
-    const lines: Logged[] = [];
-    let tell: () => void = () => undefined;
-    const enough = new Promise<void>((resolve) => {
-      tell = resolve;
+    const lines: LoggedLine[] = [];
+    let resolveSixthDelay: () => void = () => undefined;
+    const sixthDelay = new Promise<void>((resolve) => {
+      resolveSixthDelay = resolve;
     });
-    const timers = pausing(lines, (ms) => {
+    const timers = createBackoffTimers(lines, (ms) => {
       pauses.push(ms);
-      if (pauses.length === 6) tell();
+      if (pauses.length === 6) resolveSixthDelay();
       return pauses.length < 6 ? 0 : ms;
     });
-    const chat = chatFor(server, { lines, timers });
-    await chat.start(SURFACE);
-    await enough;
+    const chat = createAdapter(server, { lines, timers });
+    await chat.start(CHAT_API);
+    await sixthDelay;
     expect(pauses).toEqual([250, 500, 1000, 2000, 4000, 8000]);
     expect(lines.at(-1)).toMatchObject({
       message: 'Slack is not connected',
-      fields: { reason: expect.stringContaining(words) },
+      fields: { reason: expect.stringContaining(expectedText) },
     });
     const checks = await chat.check();
     expect(checks.find(({ id }) => id === 'slack-socket')).toMatchObject({
       state: 'fail',
-      next: expect.stringContaining(words),
+      next: expect.stringContaining(expectedText),
     });
   },
 );
 
-test('another program with the same app is named in log and doctor: it takes every other command', async () => {
-  const { server, chat, lines } = await startTalk(cleanup);
+test('warns in the log and in doctor when another process uses the same app and would receive some of the commands', async () => {
+  const { server, chat, lines } = await startSlackFixture(cleanup);
   expect((await chat.check()).find(({ id }) => id === 'slack-socket')?.state).toBe('ok');
-  const second = chatFor(server, { lines });
-  await second.start(SURFACE);
+  const second = createAdapter(server, { lines });
+  await second.start(CHAT_API);
   expect(lines.filter(({ message }) => message.includes('each needs an app of its own'))).toHaveLength(1);
   expect((await second.check()).find(({ id }) => id === 'slack-socket')).toMatchObject({
     state: 'warn',
@@ -204,8 +213,8 @@ test('another program with the same app is named in log and doctor: it takes eve
   });
 });
 
-test('an error out of the library costs the connection alone: another one is made', async () => {
-  const { server, chat } = await startTalk(cleanup);
+test('reconnects after an uncaught error from the Slack SDK', async () => {
+  const { server, chat } = await startSlackFixture(cleanup);
   const error = new TypeError('Cannot read properties of undefined');
   expect(chat.crashed?.(error)).toBe(false);
   error.stack = `${error.message}\n    at SocketModeClient.onWebSocketMessage (/x/node_modules/@slack/socket-mode/dist/src/SocketModeClient.js:1:1)`;

@@ -1,11 +1,11 @@
-/** Posting, editing and every other way to tell people, over the strict server. */
+/** Tests posting, editing and the delivery fallbacks against the strict fake Slack server. */
 import { webApi } from '@slack/bolt';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { toDeliveryFailure } from '../../../src/adapters/slack/errors.ts';
 import { ERROR_RULES } from '../../../src/adapters/slack/refusals.ts';
 import type { Address, RenderedMessage } from '../../../src/ports/chat.ts';
 import { SLACK_CODES } from '../../support/slack/codes.ts';
-import { say, startTalk, type Talk, type TalkOptions } from './support.ts';
+import { headingMessage, startSlackFixture, type SlackFixture, type SlackFixtureOptions } from './support.ts';
 
 const cleanup: (() => Promise<void>)[] = [];
 afterEach(async () => {
@@ -13,254 +13,258 @@ afterEach(async () => {
 });
 
 const CHANNEL: Address = { platform: 'slack', channel: 'C1', user: null, thread: null };
-const CARD: RenderedMessage = { message: say('prod: in step', { tone: 'good' }), data: null };
+const CARD: RenderedMessage = { message: headingMessage('prod: in step', { tone: 'good' }), data: null };
 
-function start(options: TalkOptions = {}): Promise<Talk> {
-  return startTalk(cleanup, options);
+function start(options: SlackFixtureOptions = {}): Promise<SlackFixture> {
+  return startSlackFixture(cleanup, options);
 }
 
-async function post(talk: Talk, address = CHANNEL, rendered = CARD, nonce = 'n1'): Promise<string> {
-  const delivery = await talk.chat.post(address, rendered, nonce);
+async function post(fixture: SlackFixture, address = CHANNEL, rendered = CARD, nonce = 'n1'): Promise<string> {
+  const delivery = await fixture.chat.post(address, rendered, nonce);
   if (delivery.kind !== 'delivered') throw new Error(`${delivery.kind}: ${delivery.reason}`);
   return delivery.externalId;
 }
 
-/** Types a command, so that there is a response_url to answer to. */
-async function typed(talk: Talk, user: string): Promise<void> {
+/** Sends a slash command so that the adapter has a `response_url` to reply to. */
+async function sendCommand(fixture: SlackFixture, user: string): Promise<void> {
   const next = new Promise<void>((resolve) => {
-    talk.onInbound = () => {
+    fixture.onInbound = () => {
       resolve();
       return Promise.resolve();
     };
   });
-  talk.server.command(user, 'C1', 'status prod');
+  fixture.server.command(user, 'C1', 'status prod');
   await next;
 }
 
-test('a card is posted, edited in place, and posted once for a nonce', async () => {
-  const talk = await start();
-  const ts = await post(talk);
-  expect(await talk.chat.edit(CHANNEL, ts, { message: say('prod: recovering'), data: null })).toEqual({
+test('posts a card, edits it in place and does not post it again for the same nonce', async () => {
+  const fixture = await start();
+  const ts = await post(fixture);
+  expect(await fixture.chat.edit(CHANNEL, ts, { message: headingMessage('prod: recovering'), data: null })).toEqual({
     kind: 'delivered',
     externalId: ts,
   });
-  expect(await post(talk)).toBe(ts);
-  expect(talk.server.messages('C1')).toHaveLength(1);
-  expect(talk.server.violations).toEqual([]);
+  expect(await post(fixture)).toBe(ts);
+  expect(fixture.server.messages('C1')).toHaveLength(1);
+  expect(fixture.server.violations).toEqual([]);
 });
 
-test('a card whose answer was lost on the way is posted once, and says what it says by then', async () => {
-  const talk = await start();
-  talk.server.fail('chat.postMessage', { kind: 'lost-answer' });
-  const waiting: RenderedMessage = { message: say('prod waits for approval'), data: null };
-  expect(await talk.chat.post(CHANNEL, waiting, 'n1')).toMatchObject({ kind: 'retry' });
-  const ts = await post(talk, CHANNEL, CARD, 'n1');
-  expect(talk.server.messages('C1')).toMatchObject([{ ts, text: '🟢 prod: in step' }]);
-  const edits = () => talk.server.world.calls.filter(({ method }) => method === 'chat.update').length;
+test('posts a card once and updates its content when the response to the first attempt is lost', async () => {
+  const fixture = await start();
+  fixture.server.fail('chat.postMessage', { kind: 'lost-answer' });
+  const waiting: RenderedMessage = { message: headingMessage('prod waits for approval'), data: null };
+  expect(await fixture.chat.post(CHANNEL, waiting, 'n1')).toMatchObject({ kind: 'retry' });
+  const ts = await post(fixture, CHANNEL, CARD, 'n1');
+  expect(fixture.server.messages('C1')).toMatchObject([{ ts, text: '🟢 prod: in step' }]);
+  const edits = () => fixture.server.world.calls.filter(({ method }) => method === 'chat.update').length;
   expect(edits()).toBe(1);
-  await post(talk, CHANNEL, CARD, 'n2');
-  expect([talk.server.messages('C1').length, edits()]).toEqual([2, 1]);
+  await post(fixture, CHANNEL, CARD, 'n2');
+  expect([fixture.server.messages('C1').length, edits()]).toEqual([2, 1]);
 });
 
-test('a card that somebody deleted before its post was tried again is posted anew', async () => {
-  const talk = await start();
-  talk.server.fail('chat.postMessage', { kind: 'lost-answer' });
-  await talk.chat.post(CHANNEL, CARD, 'n1');
-  talk.server.deleteMessage({ channel: 'C1', ts: talk.server.messages('C1')[0]?.ts ?? '' });
-  const ts = await post(talk);
-  expect(talk.server.messages('C1')).toMatchObject([{ ts }]);
+test('posts a card again if it was deleted before the retry', async () => {
+  const fixture = await start();
+  fixture.server.fail('chat.postMessage', { kind: 'lost-answer' });
+  await fixture.chat.post(CHANNEL, CARD, 'n1');
+  fixture.server.deleteMessage({ channel: 'C1', ts: fixture.server.messages('C1')[0]?.ts ?? '' });
+  const ts = await post(fixture);
+  expect(fixture.server.messages('C1')).toMatchObject([{ ts }]);
 });
 
-test('a card calls exactly those that it is told to, and an edit calls nobody', async () => {
-  const talk = await start();
+test('mentions exactly the requested groups and users, and drops the mentions on an edit', async () => {
+  const fixture = await start();
   const rendered = { ...CARD, calls: ['slack:group:S1', 'slack:U2', 'discord:8'] };
-  const ts = await post(talk, CHANNEL, rendered);
-  const shown = () => JSON.stringify(talk.server.messages('C1')[0]?.blocks);
+  const ts = await post(fixture, CHANNEL, rendered);
+  const shown = () => JSON.stringify(fixture.server.messages('C1')[0]?.blocks);
   expect(shown()).toContain('"<!subteam^S1> <@U2>"');
-  await talk.chat.edit(CHANNEL, ts, rendered);
+  await fixture.chat.edit(CHANNEL, ts, rendered);
   expect(shown()).not.toContain('<!subteam');
 });
 
-test('an answer for one person is seen by that person alone', async () => {
-  const talk = await start();
-  await post(talk, { ...CHANNEL, user: 'U1' });
-  expect(talk.server.messages('C1', { user: 'U2' })).toEqual([]);
-  expect(talk.server.messages('C1', { user: 'U1' })).toHaveLength(1);
+test('shows an ephemeral reply only to its recipient', async () => {
+  const fixture = await start();
+  await post(fixture, { ...CHANNEL, user: 'U1' });
+  expect(fixture.server.messages('C1', { user: 'U2' })).toEqual([]);
+  expect(fixture.server.messages('C1', { user: 'U1' })).toHaveLength(1);
 });
 
-test('an answer for one person stands in a thread only where the person was seen in it, since Slack shows it nowhere else', async () => {
-  const talk = await start();
-  const root = await post(talk);
-  const privately = { ...CHANNEL, user: 'U1', thread: root };
-  const places = (): unknown => talk.server.messages('C1', { user: 'U1' }).map(({ thread }) => thread);
-  await post(talk, privately, CARD, 'n2');
-  talk.server.say('U2', 'C1', 'look here', root);
-  const heard = new Promise<void>((resolve) => {
-    talk.onInbound = () => Promise.resolve(resolve());
+test('puts an ephemeral reply in a thread only if the user was active there, because Slack shows it nowhere else', async () => {
+  const fixture = await start();
+  const root = await post(fixture);
+  const ephemeralAddress = { ...CHANNEL, user: 'U1', thread: root };
+  const listThreads = (): unknown => fixture.server.messages('C1', { user: 'U1' }).map(({ thread }) => thread);
+  await post(fixture, ephemeralAddress, CARD, 'n2');
+  fixture.server.say('U2', 'C1', 'look here', root);
+  const received = new Promise<void>((resolve) => {
+    fixture.onInbound = () => Promise.resolve(resolve());
   });
-  talk.server.mention('U1', 'C1', 'approve', root);
-  await heard;
-  await post(talk, privately, CARD, 'n3');
-  expect(places()).toEqual([null, null, root, root, root]);
-  expect(talk.server.violations).toEqual([]);
+  fixture.server.mention('U1', 'C1', 'approve', root);
+  await received;
+  await post(fixture, ephemeralAddress, CARD, 'n3');
+  expect(listThreads()).toEqual([null, null, root, root, root]);
+  expect(fixture.server.violations).toEqual([]);
 });
 
-test('where the bot is not a member, the command itself is answered, and says how to invite the bot', async () => {
-  const talk = await start();
-  talk.server.removeBot('C1');
-  await typed(talk, 'U1');
-  await post(talk);
-  const [message] = talk.server.messages('C1');
+test('replies through the response URL and explains how to invite the bot when it is not in the channel', async () => {
+  const fixture = await start();
+  fixture.server.removeBot('C1');
+  await sendCommand(fixture, 'U1');
+  await post(fixture);
+  const [message] = fixture.server.messages('C1');
   expect(JSON.stringify(message)).toContain('/invite @lockstep');
-  expect(talk.server.violations).toEqual([]);
+  expect(fixture.server.violations).toEqual([]);
 });
 
-test('a private answer reaches its person where the bot is not a member', async () => {
-  const talk = await start();
-  talk.server.removeBot('C1');
-  await typed(talk, 'U1');
-  await post(talk, { ...CHANNEL, user: 'U1' });
-  expect(talk.server.messages('C1', { user: 'U1' })).toHaveLength(1);
-  expect(talk.server.messages('C1', { user: 'U2' })).toHaveLength(0);
+test('delivers an ephemeral reply when the bot is not in the channel', async () => {
+  const fixture = await start();
+  fixture.server.removeBot('C1');
+  await sendCommand(fixture, 'U1');
+  await post(fixture, { ...CHANNEL, user: 'U1' });
+  expect(fixture.server.messages('C1', { user: 'U1' })).toHaveLength(1);
+  expect(fixture.server.messages('C1', { user: 'U2' })).toHaveLength(0);
 });
 
-test('without another way, a channel where the bot may not write waits for an invitation, and says so', async () => {
-  const talk = await start();
-  talk.server.removeBot('C1');
-  const delivery = await talk.chat.post(CHANNEL, CARD, 'n1');
+test('reports a post as blocked until the bot is invited if no fallback is available', async () => {
+  const fixture = await start();
+  fixture.server.removeBot('C1');
+  const delivery = await fixture.chat.post(CHANNEL, CARD, 'n1');
   expect(delivery).toMatchObject({ kind: 'blocked', reason: expect.stringContaining('/invite') });
-  talk.server.invite('C1');
-  expect(await talk.chat.post(CHANNEL, CARD, 'n1')).toMatchObject({ kind: 'delivered' });
+  fixture.server.invite('C1');
+  expect(await fixture.chat.post(CHANNEL, CARD, 'n1')).toMatchObject({ kind: 'delivered' });
 });
 
-test('where the bot is not a member no use of the command’s own answer goes to progress, and the last words come directly', async () => {
-  const talk = await start();
-  talk.server.allowMentions('<#C1>');
-  talk.server.removeBot('C1');
-  await typed(talk, 'U1');
-  const progress: RenderedMessage = { message: say('prod: asking 8 members…'), data: null, interim: true };
+test('does not spend the response URL on progress updates, and sends a direct message once the URL is used up', async () => {
+  const fixture = await start();
+  fixture.server.allowMentions('<#C1>');
+  fixture.server.removeBot('C1');
+  await sendCommand(fixture, 'U1');
+  const progress: RenderedMessage = { message: headingMessage('prod: asking 8 members…'), data: null, interim: true };
   for (const nonce of ['p1', 'p2'])
-    expect(await talk.chat.post(CHANNEL, progress, nonce)).toMatchObject({ kind: 'blocked' });
-  for (let at = 1; at <= 6; at += 1) await post(talk, CHANNEL, { message: say(`answer ${at}`), data: null }, `a${at}`);
-  expect(talk.server.messages('C1').map(({ text }) => text)).toEqual([1, 2, 3, 4, 5].map((at) => `🔵 answer ${at}`));
-  const [direct] = [...talk.server.world.channels.values()].filter(({ im }) => im);
-  expect(JSON.stringify(talk.server.messages(direct?.id ?? ''))).toMatch(/answer 6.*can’t write in <#C1>/);
-  expect(talk.server.violations).toEqual([]);
+    expect(await fixture.chat.post(CHANNEL, progress, nonce)).toMatchObject({ kind: 'blocked' });
+  for (let at = 1; at <= 6; at += 1)
+    await post(fixture, CHANNEL, { message: headingMessage(`answer ${at}`), data: null }, `a${at}`);
+  expect(fixture.server.messages('C1').map(({ text }) => text)).toEqual([1, 2, 3, 4, 5].map((at) => `🔵 answer ${at}`));
+  const [direct] = [...fixture.server.world.channels.values()].filter(({ im }) => im);
+  expect(JSON.stringify(fixture.server.messages(direct?.id ?? ''))).toMatch(/answer 6.*can’t write in <#C1>/);
+  expect(fixture.server.violations).toEqual([]);
 });
 
-test('an answer that came through the command becomes a card of the channel once the bot is invited', async () => {
-  const talk = await start();
-  talk.server.removeBot('C1');
-  await typed(talk, 'U1');
-  const once = await post(talk);
+test('turns a reply sent through the response URL into an editable card once the bot is invited', async () => {
+  const fixture = await start();
+  fixture.server.removeBot('C1');
+  await sendCommand(fixture, 'U1');
+  const uneditableId = await post(fixture);
   const running: RenderedMessage = { ...CARD, interim: true };
-  expect(await talk.chat.edit(CHANNEL, once, running)).toMatchObject({ kind: 'blocked' });
-  talk.server.invite('C1');
-  const edited = await talk.chat.edit(CHANNEL, once, running);
+  expect(await fixture.chat.edit(CHANNEL, uneditableId, running)).toMatchObject({ kind: 'blocked' });
+  fixture.server.invite('C1');
+  const edited = await fixture.chat.edit(CHANNEL, uneditableId, running);
   const ts = edited.kind === 'delivered' ? edited.externalId : '';
-  expect(await talk.chat.edit(CHANNEL, ts, CARD)).toEqual(edited);
-  expect(talk.server.messages('C1')).toHaveLength(2);
+  expect(await fixture.chat.edit(CHANNEL, ts, CARD)).toEqual(edited);
+  expect(fixture.server.messages('C1')).toHaveLength(2);
 });
 
-test('an answer through the command stands in the thread that it was asked in', async () => {
-  const talk = await start();
-  const root = await post(talk);
-  talk.server.removeBot('C1');
-  await typed(talk, 'U1');
-  await post(talk, { ...CHANNEL, thread: root }, CARD, 'n2');
-  expect(talk.server.messages('C1', { thread: root })).toHaveLength(1);
+test('sends a reply through the response URL to the requested thread', async () => {
+  const fixture = await start();
+  const root = await post(fixture);
+  fixture.server.removeBot('C1');
+  await sendCommand(fixture, 'U1');
+  await post(fixture, { ...CHANNEL, thread: root }, CARD, 'n2');
+  expect(fixture.server.messages('C1', { thread: root })).toHaveLength(1);
 });
 
 test.each(['thread_not_found', 'restricted_action_non_threadable_channel', 'restricted_action_thread_locked'])(
-  'a card whose thread takes nothing (%s) goes to the channel',
+  'posts in the channel when the thread rejects the card (%s)',
   async (error) => {
-    const talk = await start();
-    talk.server.fail('chat.postMessage', { kind: 'error', error });
-    const ts = await post(talk, { ...CHANNEL, thread: '1.1' });
-    expect(talk.server.message({ channel: 'C1', ts })?.thread ?? null).toBeNull();
+    const fixture = await start();
+    fixture.server.fail('chat.postMessage', { kind: 'error', error });
+    const ts = await post(fixture, { ...CHANNEL, thread: '1.1' });
+    expect(fixture.server.message({ channel: 'C1', ts })?.thread ?? null).toBeNull();
   },
 );
 
-test('a reply to a deleted message stands in the channel, and its files below it', async () => {
-  const talk = await start();
-  const root = await post(talk);
-  talk.server.deleteMessage({ channel: 'C1', ts: root });
+test('posts a reply to a deleted message in the channel and shares its files in the new thread', async () => {
+  const fixture = await start();
+  const root = await post(fixture);
+  fixture.server.deleteMessage({ channel: 'C1', ts: root });
   const files = [{ name: 'timeline.md', mime: 'text/markdown', bytes: new Uint8Array(3) }];
-  const ts = await post(talk, { ...CHANNEL, thread: root }, { ...CARD, files }, 'n2');
-  expect([...talk.server.world.files.values()]).toMatchObject([{ shared: { channel: 'C1', thread: ts } }]);
-  expect(talk.lines.map(({ message }) => message)).toContain('a thread is gone; its message stands in the channel');
+  const ts = await post(fixture, { ...CHANNEL, thread: root }, { ...CARD, files }, 'n2');
+  expect([...fixture.server.world.files.values()]).toMatchObject([{ shared: { channel: 'C1', thread: ts } }]);
+  expect(fixture.lines.map(({ message }) => message)).toContain('a thread is gone; its message stands in the channel');
 });
 
-test('a card has an address for browsers', async () => {
-  const talk = await start();
-  expect(await talk.chat.linkTo?.(CHANNEL, await post(talk))).toMatch(/^https:.*\/archives\/C1\/p\d+$/);
+test('returns a permalink for a card', async () => {
+  const fixture = await start();
+  expect(await fixture.chat.linkTo?.(CHANNEL, await post(fixture))).toMatch(/^https:.*\/archives\/C1\/p\d+$/);
 });
 
-test('an edit of a deleted message is gone', async () => {
-  const talk = await start();
-  const ts = await post(talk);
-  talk.server.deleteMessage({ channel: 'C1', ts });
-  expect(await talk.chat.edit(CHANNEL, ts, CARD)).toMatchObject({ kind: 'gone', reason: 'The message was deleted.' });
+test('reports a deleted message as gone on an edit', async () => {
+  const fixture = await start();
+  const ts = await post(fixture);
+  fixture.server.deleteMessage({ channel: 'C1', ts });
+  expect(await fixture.chat.edit(CHANNEL, ts, CARD)).toMatchObject({
+    kind: 'gone',
+    reason: 'The message was deleted.',
+  });
 });
 
-test('whatever Slack refuses in a channel, whoever asked there is told, with the reason', async () => {
-  const talk = await start();
+test('gives the requester the reply and the reason for any Slack error that is not transient', async () => {
+  const fixture = await start();
   const codes = [...new Set([...(SLACK_CODES['chat.postMessage'] ?? []), 'a_new_word'])];
   for (const [at, error] of codes.entries()) {
     const { reason } = toDeliveryFailure(new webApi.WebAPIPlatformError({ ok: false, error }));
-    await typed(talk, 'U1');
-    talk.server.fail('chat.postMessage', { kind: 'error', error }, 3);
-    const before = talk.server.messages('C1').length;
-    const delivery = await talk.chat.post(CHANNEL, CARD, `n${at}`);
-    talk.server.fail('chat.postMessage', { kind: 'error', error }, 0);
+    await sendCommand(fixture, 'U1');
+    fixture.server.fail('chat.postMessage', { kind: 'error', error }, 3);
+    const before = fixture.server.messages('C1').length;
+    const delivery = await fixture.chat.post(CHANNEL, CARD, `n${at}`);
+    fixture.server.fail('chat.postMessage', { kind: 'error', error }, 0);
     if (ERROR_RULES.get(error)?.kind === 'retry') {
       expect(delivery, error).toMatchObject({ kind: 'retry' });
     } else {
       expect(delivery, error).toMatchObject({ kind: 'delivered' });
-      const [told] = talk.server.messages('C1').slice(before);
-      const words = JSON.stringify(told?.blocks);
+      const [reply] = fixture.server.messages('C1').slice(before);
+      const replyText = JSON.stringify(reply?.blocks);
       const isAbsent = error === 'not_in_channel' || error === 'channel_not_found';
-      expect(words, error).toContain(isAbsent ? '/invite @lockstep' : reason.slice(0, 15));
+      expect(replyText, error).toContain(isAbsent ? '/invite @lockstep' : reason.slice(0, 15));
     }
   }
 });
 
-describe('what Slack answers', () => {
-  test('a refused form is sent smaller', async () => {
-    const talk = await start();
-    talk.server.fail('chat.postMessage', { kind: 'error', error: 'invalid_blocks' }, 2);
-    await post(talk);
-    expect(JSON.stringify(talk.server.messages('C1'))).toContain('everything but this line');
+describe('error responses from Slack', () => {
+  test('resends a smaller message when Slack rejects the blocks', async () => {
+    const fixture = await start();
+    fixture.server.fail('chat.postMessage', { kind: 'error', error: 'invalid_blocks' }, 2);
+    await post(fixture);
+    expect(JSON.stringify(fixture.server.messages('C1'))).toContain('everything but this line');
   });
 
-  test('a rate limit is tried again when Slack says', async () => {
-    const talk = await start();
-    talk.server.fail('chat.postMessage', { kind: 'rate-limited', retryAfterSeconds: 7 });
-    expect(await talk.chat.post(CHANNEL, CARD, 'n1')).toMatchObject({ kind: 'retry', afterMs: 7000 });
+  test('retries after the delay that a rate limit specifies', async () => {
+    const fixture = await start();
+    fixture.server.fail('chat.postMessage', { kind: 'rate-limited', retryAfterSeconds: 7 });
+    expect(await fixture.chat.post(CHANNEL, CARD, 'n1')).toMatchObject({ kind: 'retry', afterMs: 7000 });
   });
 
-  test('a method that Slack wants left alone is not called meanwhile, for whatever card', async () => {
-    const talk = await start();
-    const ts = await post(talk);
-    talk.server.fail('chat.postMessage', { kind: 'rate-limited', retryAfterSeconds: 30 });
-    const calls = talk.server.world.calls.length;
+  test('does not call a rate-limited method for any card until the delay has passed', async () => {
+    const fixture = await start();
+    const ts = await post(fixture);
+    fixture.server.fail('chat.postMessage', { kind: 'rate-limited', retryAfterSeconds: 30 });
+    const calls = fixture.server.world.calls.length;
     for (let card = 0; card < 8; card += 1) {
-      expect(await talk.chat.post(CHANNEL, CARD, `c${card}`)).toMatchObject({ kind: 'retry', afterMs: 30_000 });
+      expect(await fixture.chat.post(CHANNEL, CARD, `c${card}`)).toMatchObject({ kind: 'retry', afterMs: 30_000 });
     }
-    expect(talk.server.world.calls).toHaveLength(calls);
-    expect(await talk.chat.edit(CHANNEL, ts, CARD)).toMatchObject({ kind: 'delivered' });
+    expect(fixture.server.world.calls).toHaveLength(calls);
+    expect(await fixture.chat.edit(CHANNEL, ts, CARD)).toMatchObject({ kind: 'delivered' });
   });
 
-  test('a server error is tried again', async () => {
-    const talk = await start();
-    talk.server.fail('chat.postMessage', { kind: 'status', status: 503 });
-    expect(await talk.chat.post(CHANNEL, CARD, 'n1')).toMatchObject({ kind: 'retry' });
+  test('retries after a server error', async () => {
+    const fixture = await start();
+    fixture.server.fail('chat.postMessage', { kind: 'status', status: 503 });
+    expect(await fixture.chat.post(CHANNEL, CARD, 'n1')).toMatchObject({ kind: 'retry' });
   });
 
-  test('a refused token waits for another one, and names where to get it', async () => {
-    const talk = await start();
-    talk.server.revokeToken();
-    expect(await talk.chat.post(CHANNEL, CARD, 'n1')).toMatchObject({
+  test('reports a post as blocked and names the variable to update when the token is rejected', async () => {
+    const fixture = await start();
+    fixture.server.revokeToken();
+    expect(await fixture.chat.post(CHANNEL, CARD, 'n1')).toMatchObject({
       kind: 'blocked',
       reason: expect.stringContaining('SLACK_BOT_TOKEN'),
     });
@@ -270,81 +274,87 @@ describe('what Slack answers', () => {
 describe('files', () => {
   const file = { name: 'timeline.md', mime: 'text/markdown', bytes: new TextEncoder().encode('# prod') };
 
-  test('go into the thread of their card', async () => {
-    const talk = await start();
-    await post(talk, CHANNEL, { ...CARD, files: [file] });
-    expect(JSON.stringify([...talk.server.world.files.values()])).toContain('timeline.md');
-    expect(talk.server.violations).toEqual([]);
+  test('are uploaded to the thread of their card', async () => {
+    const fixture = await start();
+    await post(fixture, CHANNEL, { ...CARD, files: [file] });
+    expect(JSON.stringify([...fixture.server.world.files.values()])).toContain('timeline.md');
+    expect(fixture.server.violations).toEqual([]);
   });
 
-  test('have time by their size: one request brings all of it', async () => {
-    const limits = vi.spyOn(AbortSignal, 'timeout');
+  test('get an upload timeout that scales with their size, because each is sent in a single request', async () => {
+    const timeoutSpy = vi.spyOn(AbortSignal, 'timeout');
     try {
-      const talk = await start();
-      limits.mockClear();
-      await post(talk, CHANNEL, { ...CARD, files: [{ ...file, bytes: new Uint8Array(4_000_000) }] });
-      expect(Math.max(...limits.mock.calls.map(([ms]) => ms))).toBeGreaterThan(60_000);
+      const fixture = await start();
+      timeoutSpy.mockClear();
+      await post(fixture, CHANNEL, { ...CARD, files: [{ ...file, bytes: new Uint8Array(4_000_000) }] });
+      expect(Math.max(...timeoutSpy.mock.calls.map(([ms]) => ms))).toBeGreaterThan(60_000);
     } finally {
-      limits.mockRestore();
+      timeoutSpy.mockRestore();
     }
   });
 
-  test('that can’t be sent are named in the thread, with the scope', async () => {
-    const talk = await start({ server: { scopes: ['commands', 'chat:write', 'app_mentions:read'] } });
-    const ts = await post(talk, CHANNEL, { ...CARD, files: [file] });
-    const said = talk.server.messages('C1', { thread: ts });
-    expect(JSON.stringify(said)).toContain('files:write');
+  test('are reported in the thread, with the missing scope, if they cannot be uploaded', async () => {
+    const fixture = await start({ server: { scopes: ['commands', 'chat:write', 'app_mentions:read'] } });
+    const ts = await post(fixture, CHANNEL, { ...CARD, files: [file] });
+    const visibleText = fixture.server.messages('C1', { thread: ts });
+    expect(JSON.stringify(visibleText)).toContain('files:write');
   });
 
-  const said = (talk: Talk, user: string, channel = 'C1'): string =>
-    JSON.stringify(talk.server.messages(channel, { user }));
-  const given = (talk: Talk) => [...talk.server.world.files.values()].map(({ name, shared }) => ({ name, shared }));
-  const direct = (talk: Talk): string => [...talk.server.world.channels.values()].find(({ im }) => im)?.id ?? 'none';
+  const visibleText = (fixture: SlackFixture, user: string, channel = 'C1'): string =>
+    JSON.stringify(fixture.server.messages(channel, { user }));
+  const listUploads = (fixture: SlackFixture) =>
+    [...fixture.server.world.files.values()].map(({ name, shared }) => ({ name, shared }));
+  const direct = (fixture: SlackFixture): string =>
+    [...fixture.server.world.channels.values()].find(({ im }) => im)?.id ?? 'none';
 
-  test('of an answer for one person come as a direct message, and the answer says so', async () => {
-    const talk = await start();
-    await post(talk, { ...CHANNEL, user: 'U1' }, { ...CARD, files: [file] });
-    expect(given(talk)).toMatchObject([{ name: 'timeline.md', shared: { channel: direct(talk) } }]);
-    expect(said(talk, 'U1')).toContain('`timeline.md` comes as a direct message, since only you see this answer.');
-    expect(said(talk, 'U2')).not.toContain('timeline.md');
-    expect(talk.server.violations).toEqual([]);
+  test('are sent as a direct message, with a note in the reply, if the reply is ephemeral', async () => {
+    const fixture = await start();
+    await post(fixture, { ...CHANNEL, user: 'U1' }, { ...CARD, files: [file] });
+    expect(listUploads(fixture)).toMatchObject([{ name: 'timeline.md', shared: { channel: direct(fixture) } }]);
+    expect(visibleText(fixture, 'U1')).toContain(
+      '`timeline.md` comes as a direct message, since only you see this answer.',
+    );
+    expect(visibleText(fixture, 'U2')).not.toContain('timeline.md');
+    expect(fixture.server.violations).toEqual([]);
   });
 
-  test('where the bot is not a member come to whoever asked, once, and the answer says to whom', async () => {
-    const talk = await start();
-    talk.server.allowMentions('<@U1>');
-    talk.server.removeBot('C1');
-    await typed(talk, 'U1');
-    const picture = { kind: 'image', alt: 'The timeline', file: 'timeline.md' } as const;
-    await post(talk, CHANNEL, { ...CARD, message: say('prod', { blocks: [picture] }), files: [file] });
-    expect(given(talk)).toMatchObject([{ name: 'timeline.md', shared: { channel: direct(talk) } }]);
-    expect(said(talk, 'U2')).toContain(
+  test('are sent once to the requester, who is named in the reply, if the bot is not in the channel', async () => {
+    const fixture = await start();
+    fixture.server.allowMentions('<@U1>');
+    fixture.server.removeBot('C1');
+    await sendCommand(fixture, 'U1');
+    const image = { kind: 'image', alt: 'The timeline', file: 'timeline.md' } as const;
+    await post(fixture, CHANNEL, { ...CARD, message: headingMessage('prod', { blocks: [image] }), files: [file] });
+    expect(listUploads(fixture)).toMatchObject([{ name: 'timeline.md', shared: { channel: direct(fixture) } }]);
+    expect(visibleText(fixture, 'U2')).toContain(
       '`timeline.md` comes as a direct message to <@U1>, since the bot is not in this channel.',
     );
-    expect(said(talk, 'U2')).not.toContain('in the thread');
-    expect(talk.server.violations).toEqual([]);
+    expect(visibleText(fixture, 'U2')).not.toContain('in the thread');
+    expect(fixture.server.violations).toEqual([]);
   });
 
-  test('that can’t come as a direct message are said to be missing, with the reason and the next step', async () => {
-    const talk = await start();
-    talk.server.allowMentions('<@U1>');
-    talk.server.removeBot('C1');
-    await typed(talk, 'U1');
-    talk.server.fail('chat.postMessage', { kind: 'error', error: 'not_in_channel' });
-    talk.server.fail('chat.postMessage', { kind: 'error', error: 'messages_tab_disabled' });
-    await post(talk, CHANNEL, { ...CARD, files: [file] });
-    expect(given(talk)).toEqual([]);
-    expect(said(talk, 'U1')).toContain('Could not send `timeline.md` directly: Direct messages to the app are off');
-    expect(said(talk, 'U1')).toContain('/invite @lockstep');
-    expect(said(talk, 'U1')).toContain('console on Lockstep’s own host');
-    expect(said(talk, 'U2')).not.toContain('Could not send');
+  test('are reported as undelivered, with the reason and the next step, if the direct message fails', async () => {
+    const fixture = await start();
+    fixture.server.allowMentions('<@U1>');
+    fixture.server.removeBot('C1');
+    await sendCommand(fixture, 'U1');
+    fixture.server.fail('chat.postMessage', { kind: 'error', error: 'not_in_channel' });
+    fixture.server.fail('chat.postMessage', { kind: 'error', error: 'messages_tab_disabled' });
+    await post(fixture, CHANNEL, { ...CARD, files: [file] });
+    expect(listUploads(fixture)).toEqual([]);
+    expect(visibleText(fixture, 'U1')).toContain(
+      'Could not send `timeline.md` directly: Direct messages to the app are off',
+    );
+    expect(visibleText(fixture, 'U1')).toContain('/invite @lockstep');
+    expect(visibleText(fixture, 'U1')).toContain('console on Lockstep’s own host');
+    expect(visibleText(fixture, 'U2')).not.toContain('Could not send');
   });
 
-  test('of an answer that reaches its person in no other way than directly stand below it', async () => {
-    const talk = await start();
-    talk.server.removeBot('C1');
-    await post(talk, { ...CHANNEL, user: 'U1' }, { ...CARD, files: [file] });
-    expect(given(talk)).toMatchObject([{ shared: { channel: direct(talk), thread: expect.any(String) } }]);
-    expect(said(talk, 'U1', direct(talk))).toContain('prod: in step');
+  test('are shared in the thread of a reply that fell back to a direct message', async () => {
+    const fixture = await start();
+    fixture.server.removeBot('C1');
+    await post(fixture, { ...CHANNEL, user: 'U1' }, { ...CARD, files: [file] });
+    expect(listUploads(fixture)).toMatchObject([{ shared: { channel: direct(fixture), thread: expect.any(String) } }]);
+    expect(visibleText(fixture, 'U1', direct(fixture))).toContain('prod: in step');
   });
 });

@@ -1,11 +1,11 @@
-/** What Slack answers, and what becomes of the card. */
+/** Tests how errors from Slack are mapped to delivery outcomes. */
 import { webApi } from '@slack/bolt';
 import { expect, test } from 'vitest';
 import { toDeliveryFailure } from '../../../src/adapters/slack/errors.ts';
 import { SLACK_CODES } from '../../support/slack/codes.ts';
 
-const refused = (error: string, more: object = {}): unknown =>
-  new webApi.WebAPIPlatformError({ ok: false, error, ...more });
+const platformError = (error: string, extra: object = {}): unknown =>
+  new webApi.WebAPIPlatformError({ ok: false, error, ...extra });
 
 test.each([
   ['blocked', 'channel_not_found', /invite/],
@@ -24,15 +24,15 @@ test.each([
   ['retry', 'internal_error', /tried again/],
   ['retry', 'ratelimited', /tried again/],
   ['retry', 'some_new_word', /some_new_word.*tried again/],
-])('%s: %s, with a reason', (kind, code, reason) => {
-  expect(toDeliveryFailure(refused(code))).toMatchObject({ kind, reason: expect.stringMatching(reason) });
+])('returns %s for %s, with a reason', (kind, code, reason) => {
+  expect(toDeliveryFailure(platformError(code))).toMatchObject({ kind, reason: expect.stringMatching(reason) });
 });
 
-test('no word of Slack’s own lists is final but for what was deleted or can’t be changed, and each has its sentence', () => {
+test('treats only deleted, expired or unchangeable targets as permanent failures, and has a message for every documented error code', () => {
   const codes = [...new Set(Object.values(SLACK_CODES).flat())];
-  const failures = codes.map((code) => [code, toDeliveryFailure(refused(code))] as const);
-  const final = failures.filter(([, { kind }]) => kind === 'gone').map(([code]) => code);
-  expect(final.toSorted()).toEqual([
+  const failures = codes.map((code) => [code, toDeliveryFailure(platformError(code))] as const);
+  const permanent = failures.filter(([, { kind }]) => kind === 'gone').map(([code]) => code);
+  expect(permanent.toSorted()).toEqual([
     'block_mismatch',
     'cannot_reply_to_message',
     'cant_update_message',
@@ -49,34 +49,36 @@ test('no word of Slack’s own lists is final but for what was deleted or can’
   for (const [code, { reason }] of failures) expect(reason, code).toMatch(/^[A-Z][^{}]{15,}/);
 });
 
-test('a missing scope is named, with what to click', () => {
-  const { kind, reason } = toDeliveryFailure(refused('missing_scope', { needed: 'files:write', provided: 'commands' }));
+test('names a missing scope and where to add it', () => {
+  const { kind, reason } = toDeliveryFailure(
+    platformError('missing_scope', { needed: 'files:write', provided: 'commands' }),
+  );
   expect(kind).toBe('blocked');
   expect(reason).toContain('the scope files:write. At "OAuth & Permissions"');
 });
 
-test('a rate limit waits as long as Slack says, and at least a second', () => {
+test('waits as long as a rate limit specifies, but at least one second', () => {
   expect(toDeliveryFailure(new webApi.WebAPIRateLimitedError(30))).toMatchObject({ kind: 'retry', afterMs: 30_000 });
   expect(toDeliveryFailure(new webApi.WebAPIRateLimitedError(0))).toMatchObject({ kind: 'retry', afterMs: 1_000 });
 });
 
-test.each([503, 403, 404, 407, 408])('HTTP status %i is not Slack’s last word: it is tried again', (status) => {
+test.each([503, 403, 404, 407, 408])('retries after HTTP status %i', (status) => {
   const { kind, reason } = toDeliveryFailure(new webApi.WebAPIHTTPError(status, 'no', {}));
   expect(kind).toBe('retry');
   expect(reason).toContain(status < 500 ? 'a proxy perhaps' : '503');
 });
 
-test('a web page in place of an answer is not Slack’s word either', () => {
-  const failure = toDeliveryFailure(refused('<!doctype html><title>Sign in</title>'));
+test('retries and suggests a proxy as the cause when the response is an HTML page', () => {
+  const failure = toDeliveryFailure(platformError('<!doctype html><title>Sign in</title>'));
   expect(failure).toMatchObject({ kind: 'retry', reason: expect.stringContaining('not Slack, a proxy perhaps') });
 });
 
-test('an unreachable Slack names the innermost cause', () => {
+test('reports the innermost cause when Slack is unreachable', () => {
   const cause = Object.assign(new Error('connect'), { code: 'ECONNREFUSED' });
   const error = new webApi.WebAPIRequestError(new Error('fetch failed', { cause }));
   expect(toDeliveryFailure(error)).toMatchObject({ kind: 'retry', reason: 'Slack can’t be reached: ECONNREFUSED.' });
 });
 
-test('words of Slack’s are shown, not acted on', () => {
-  expect(toDeliveryFailure(refused('\u001b[31m\u202e')).reason).toMatch(/It said: ␛\[31m<U\+202E>$/);
+test('escapes control characters in an error from Slack', () => {
+  expect(toDeliveryFailure(platformError('\u001b[31m\u202e')).reason).toMatch(/It said: ␛\[31m<U\+202E>$/);
 });

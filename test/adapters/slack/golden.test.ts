@@ -1,4 +1,4 @@
-/** What a card is in Block Kit, as a whole: the one place where a rendered payload is kept. */
+/** Snapshot tests of complete Block Kit payloads. No other Slack test stores a rendered payload. */
 import { expect, test } from 'vitest';
 import { renderMessage } from '../../../src/adapters/slack/render.ts';
 import { checkMessage } from '../../support/slack/check-message.ts';
@@ -15,9 +15,9 @@ import {
   time,
 } from '../../../src/chat/build.ts';
 
-const NOTHING = { allowsMention: (): boolean => false, allowsLink: (): boolean => false };
+const NO_MENTIONS_OR_LINKS = { allowsMention: (): boolean => false, allowsLink: (): boolean => false };
 
-test('a status card', () => {
+test('renders a status card', () => {
   const card = message('prod: needs attention', 'danger', [
     heading('prod: needs attention (1 critical)'),
     text('✗ ', strong('The database records 402 API extensions, LXD knows 387')),
@@ -34,7 +34,7 @@ test('a status card', () => {
   expect(renderMessage(card)).toMatchSnapshot();
 });
 
-test('an approval card', () => {
+test('renders an approval card', () => {
   const card = message(
     'Recovery of prod: r4k2x9a waits for approval',
     'info',
@@ -76,5 +76,5 @@ test('an approval card', () => {
     steps: [],
   });
   expect(payload).toMatchSnapshot();
-  expect(checkMessage({ ...payload }, NOTHING)).toEqual([]);
+  expect(checkMessage({ ...payload }, NO_MENTIONS_OR_LINKS)).toEqual([]);
 });

@@ -1,4 +1,7 @@
-/** What is kept of a message in the timeline: bodies as Alertmanager, PagerDuty, GitHub and people send them, names changed. */
+/**
+ * Tests which text is extracted from a Slack message for the timeline. The payloads have the form that Alertmanager,
+ * PagerDuty, GitHub and users send, with names changed.
+ */
 import { expect, test } from 'vitest';
 import { extractMessageText } from '../../../src/adapters/slack/note.ts';
 
@@ -7,7 +10,7 @@ const richText = (...elements: readonly object[]) => ({
   elements: [{ type: 'rich_text_section', elements }],
 });
 
-test('an alert whose words are all in its attachment', () => {
+test('extracts an alert whose text is entirely in an attachment', () => {
   const attachment = {
     id: 1,
     color: 'a30200',
@@ -27,11 +30,11 @@ test('an alert whose words are all in its attachment', () => {
   );
 });
 
-test('an attachment that has a fallback alone', () => {
+test('uses the fallback text of an attachment that has nothing else', () => {
   expect(extractMessageText({ text: '', attachments: [{ fallback: 'Build 12 failed' }] })).toBe('Build 12 failed');
 });
 
-test('blocks, with a text that is a mere notice for phones', () => {
+test('extracts the blocks when the top-level text is only the notification', () => {
   const blocks = [
     { type: 'header', text: { type: 'plain_text', text: 'Triggered #4711' } },
     {
@@ -47,13 +50,13 @@ test('blocks, with a text that is a mere notice for phones', () => {
   );
 });
 
-test('what a person wrote stands there once, though Slack sends it twice', () => {
+test("keeps a user's text once, although Slack sends it both as text and as blocks", () => {
   const blocks = [richText({ type: 'text', text: 'it is ', style: { bold: true } }, { type: 'text', text: 'slow' })];
   expect(extractMessageText({ text: '*it is* slow', blocks })).toBe('*it is* slow');
   expect(extractMessageText({ text: '', blocks })).toBe('it is slow');
 });
 
-test('an address behind words, and one alone', () => {
+test('preserves the URLs of labeled and unlabeled links', () => {
   const link = { type: 'link', url: 'https://x.example/a', text: 'runbook' };
   expect(extractMessageText({ blocks: [richText(link)] })).toBe('runbook (https://x.example/a)');
   expect(
@@ -63,13 +66,13 @@ test('an address behind words, and one alone', () => {
   ).toBe('see runbook (https://x.example/a), https://y.example, prod.example');
 });
 
-test('a shared message, and names of files', () => {
+test('extracts a shared message and the names of attached files', () => {
   const shared = { from_url: 'https://example.slack.com/archives/C1/p1', text: 'the original words' };
   expect(extractMessageText({ text: '', attachments: [shared], files: [{ name: 'lxd.log' }] })).toBe(
     'the original words\n[file lxd.log]',
   );
 });
 
-test('a message without any words has none', () => {
+test('returns an empty string for a message without text', () => {
   expect(extractMessageText({ text: '', blocks: [{ type: 'divider' }] })).toBe('');
 });

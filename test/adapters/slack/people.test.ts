@@ -1,23 +1,26 @@
-/** User groups as roles: asked for once in a minute, closed when they can't be read. */
+/**
+ * Tests Slack user groups as roles. Membership is cached for a minute, and a group that cannot be read grants no
+ * access.
+ */
 import { webApi } from '@slack/bolt';
 import { expect, test } from 'vitest';
 import { createPeople, extractGroupIds } from '../../../src/adapters/slack/people.ts';
 import { mayView } from '../../../src/domain/policy/policy.ts';
 import { aCluster } from '../../support/cluster.ts';
 import { createFakeTime } from '../../support/fake-clock.ts';
-import { createMemoryLog, type Logged } from './support.ts';
+import { createMemoryLog, type LoggedLine } from './support.ts';
 
 const ADA = { id: 'U1', name: 'ada', team: 'T1' };
 
-function setUp(answer: () => Promise<Readonly<Record<string, unknown>>>, groups: readonly string[] = ['S1']) {
+function setUp(respond: () => Promise<Readonly<Record<string, unknown>>>, groups: readonly string[] = ['S1']) {
   const time = createFakeTime();
-  const lines: Logged[] = [];
+  const lines: LoggedLine[] = [];
   const calls: string[] = [];
   const people = createPeople({
     api: {
       call: (method) => {
         calls.push(method);
-        return answer();
+        return respond();
       },
     },
     clock: time.clock,
@@ -28,10 +31,10 @@ function setUp(answer: () => Promise<Readonly<Record<string, unknown>>>, groups:
   return { time, lines, calls, people };
 }
 
-test('a member has the group; many at once ask once, and a minute later again', async () => {
+test('shares one group lookup between concurrent requests and caches it for a minute', async () => {
   const { time, calls, people } = setUp(() => Promise.resolve({ ok: true, users: ['U1'] }));
-  const found = await Promise.all(Array.from({ length: 20 }, () => people.find(ADA)));
-  expect(found.every(({ groups }) => groups.join() === 'slack:group:S1')).toBe(true);
+  const users = await Promise.all(Array.from({ length: 20 }, () => people.find(ADA)));
+  expect(users.every(({ groups }) => groups.join() === 'slack:group:S1')).toBe(true);
   expect(calls).toEqual(['usergroups.users.list']);
   time.advance(59_000);
   await people.find(ADA);
@@ -41,7 +44,7 @@ test('a member has the group; many at once ask once, and a minute later again', 
   expect(calls).toHaveLength(2);
 });
 
-test('without the scope nobody is in a group, and the log says why', async () => {
+test('assigns no groups and logs the reason when the scope is missing', async () => {
   const { lines, people } = setUp(() =>
     Promise.reject(new webApi.WebAPIPlatformError({ ok: false, error: 'missing_scope' })),
   );
@@ -49,51 +52,56 @@ test('without the scope nobody is in a group, and the log says why', async () =>
   expect(lines[0]?.message).toBe('the members of a Slack user group can not be read');
 });
 
-test('a name that was seen once is known for events that carry none', async () => {
+test('reuses a known display name for events that have none', async () => {
   const { people } = setUp(() => Promise.resolve({ users: [] }));
   expect((await people.find({ id: 'U1', name: null, team: null })).displayName).toBe('U1');
   await people.find(ADA);
   expect((await people.find({ id: 'U1', name: null, team: null })).displayName).toBe('ada');
 });
 
-test('who comes with an id alone is asked for once; without the scope nobody is, for an hour', async () => {
-  const known = setUp(() => Promise.resolve({ users: [], user: { id: 'U2', name: 'ben' } }));
+test('looks up the name for a user ID once, and suspends lookups for an hour if the scope is missing', async () => {
+  const withScope = setUp(() => Promise.resolve({ users: [], user: { id: 'U2', name: 'ben' } }));
   const ben = { id: 'U2', name: null, team: null };
-  expect((await known.people.find(ben)).displayName).toBe('ben');
-  expect(await known.people.resolveName('U2')).toBe('ben');
-  expect(await known.people.resolveName('Alertmanager')).toBe('Alertmanager');
-  expect(known.calls.filter((method) => method === 'users.info')).toHaveLength(1);
-  const refused = setUp(() => Promise.reject(new webApi.WebAPIPlatformError({ ok: false, error: 'missing_scope' })));
-  expect([await refused.people.resolveName('U2'), await refused.people.resolveName('U3')]).toEqual(['U2', 'U3']);
-  expect(refused.calls).toEqual(['users.info']);
-  refused.time.advance(60 * 60_000);
-  await refused.people.resolveName('U3');
-  expect(refused.calls).toHaveLength(2);
+  expect((await withScope.people.find(ben)).displayName).toBe('ben');
+  expect(await withScope.people.resolveName('U2')).toBe('ben');
+  expect(await withScope.people.resolveName('Alertmanager')).toBe('Alertmanager');
+  expect(withScope.calls.filter((method) => method === 'users.info')).toHaveLength(1);
+  const withoutScope = setUp(() =>
+    Promise.reject(new webApi.WebAPIPlatformError({ ok: false, error: 'missing_scope' })),
+  );
+  expect([await withoutScope.people.resolveName('U2'), await withoutScope.people.resolveName('U3')]).toEqual([
+    'U2',
+    'U3',
+  ]);
+  expect(withoutScope.calls).toEqual(['users.info']);
+  withoutScope.time.advance(60 * 60_000);
+  await withoutScope.people.resolveName('U3');
+  expect(withoutScope.calls).toHaveLength(2);
 });
 
-test('only user groups of Slack are asked for, each once', () => {
+test('extracts only Slack user groups from the principals, without duplicates', () => {
   expect(extractGroupIds(['*', 'slack:U1', 'slack:group:S01', 'discord:role:4', 'slack:group:S01'])).toEqual(['S01']);
 });
 
-test('what Slack would not say is asked again, and members count on meanwhile, but not for ever', async () => {
-  let refuses = false;
+test('retries a failed group lookup and uses the stale membership for a limited time', async () => {
+  let isRateLimited = false;
   const { time, calls, people } = setUp(() =>
-    refuses ? Promise.reject(new webApi.WebAPIRateLimitedError(30)) : Promise.resolve({ users: ['U1'] }),
+    isRateLimited ? Promise.reject(new webApi.WebAPIRateLimitedError(30)) : Promise.resolve({ users: ['U1'] }),
   );
   expect((await people.find(ADA)).groups).toEqual(['slack:group:S1']);
-  refuses = true;
+  isRateLimited = true;
   time.advance(60_000);
-  for (let asked = 2; asked <= 4; asked += 1) {
+  for (let expectedCalls = 2; expectedCalls <= 4; expectedCalls += 1) {
     expect((await people.find(ADA)).groups).toEqual(['slack:group:S1']);
-    expect(calls).toHaveLength(asked);
+    expect(calls).toHaveLength(expectedCalls);
   }
   time.advance(11 * 60_000);
   expect((await people.find(ADA)).groups).toEqual([]);
-  refuses = false;
+  isRateLimited = false;
   expect((await people.find(ADA)).groups).toEqual(['slack:group:S1']);
 });
 
-test('who comes from another workspace through a shared channel is a guest, whom "*" does not mean', async () => {
+test('treats a user from another workspace as a guest, whom "*" does not match', async () => {
   const { people } = setUp(() => Promise.resolve({ users: [] }));
   const cluster = aCluster({ roles: { viewers: ['*'] } });
   const guest = await people.find({ id: 'U9', name: 'mallory', team: 'T9' });
@@ -106,7 +114,7 @@ test('who comes from another workspace through a shared channel is a guest, whom
   }
 });
 
-test('a group that roles name only since a reload counts', async () => {
+test('looks up a group that was added by a configuration reload', async () => {
   const groups = ['S1'];
   const { people } = setUp(() => Promise.resolve({ users: ['U1'] }), groups);
   await people.find(ADA);

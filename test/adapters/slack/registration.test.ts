@@ -1,4 +1,4 @@
-/** The manifests in deploy/ are what the definition says, in both modes. */
+/** Checks that the Slack manifests in deploy/ match the command definitions in both Socket Mode and HTTP mode. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
@@ -8,18 +8,18 @@ import { buildManifest, SCOPES } from '../../../src/adapters/slack/registration.
 test.each([
   ['socket', 'slack-manifest.yaml'],
   ['http', 'slack-manifest-http.yaml'],
-] as const)('the manifest for %s is the definition', (mode, file) => {
+] as const)('ships a manifest for %s mode that matches the command definitions', (mode, file) => {
   const text = readFileSync(new URL(`../../../deploy/${file}`, import.meta.url), 'utf8');
   expect(parse(text)).toEqual(buildManifest(COMMANDS, mode));
 });
 
-test('no scope reads what people write', () => {
+test('requests no scope that reads message history', () => {
   expect(SCOPES.map(({ name }) => name).filter((name) => name.includes('history'))).toEqual([]);
 });
 
-test('the page about Slack names every scope, and no other', () => {
+test('lists exactly the requested scopes in docs/slack.md', () => {
   const page = readFileSync(new URL('../../../docs/slack.md', import.meta.url), 'utf8');
-  const named = [...page.matchAll(/`([a-z_]+:[a-z]+|commands)`/g)].map(([, name]) => name);
-  const ours = new Set([...SCOPES.map(({ name }) => name), 'connections:write']);
-  expect(new Set(named)).toEqual(ours);
+  const documented = [...page.matchAll(/`([a-z_]+:[a-z]+|commands)`/g)].map(([, name]) => name);
+  const requested = new Set([...SCOPES.map(({ name }) => name), 'connections:write']);
+  expect(new Set(documented)).toEqual(requested);
 });

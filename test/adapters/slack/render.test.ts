@@ -1,4 +1,7 @@
-/** Any message renders within Slack's limits and says what was cut; any remote text is shown and does nothing. */
+/**
+ * Checks that any message renders within Slack's limits and reports what was truncated, and that untrusted text is
+ * displayed without triggering markup.
+ */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { wrapInFence } from '../../../src/adapters/chat-common/fenced.ts';
@@ -25,7 +28,7 @@ const HOSTILE = [
   '\u202e',
   '\n',
 ];
-const words = fc.oneof(
+const anyText = fc.oneof(
   fc.string({ unit: 'binary', maxLength: 40 }),
   fc
     .array(fc.oneof(fc.constantFrom(...HOSTILE), fc.string({ maxLength: 6 })), { maxLength: 12 })
@@ -34,43 +37,43 @@ const words = fc.oneof(
 );
 
 const inline: fc.Arbitrary<Inline> = fc.oneof(
-  fc.record({ kind: fc.constantFrom('plain', 'strong', 'mono'), text: words }),
+  fc.record({ kind: fc.constantFrom('plain', 'strong', 'mono'), text: anyText }),
   fc.record({ kind: fc.constant('time'), at: fc.integer({ min: 0, max: 4e12 }) }),
-  fc.record({ kind: fc.constant('user'), principal: words, name: words }),
-  fc.record({ kind: fc.constant('link'), text: words, url: words }),
+  fc.record({ kind: fc.constant('user'), principal: anyText, name: anyText }),
+  fc.record({ kind: fc.constant('link'), text: anyText, url: anyText }),
 );
 const inlines = fc.array(inline, { maxLength: 6 });
 
 const block: fc.Arbitrary<Block> = fc.oneof(
-  fc.record({ kind: fc.constant('heading'), text: words }),
+  fc.record({ kind: fc.constant('heading'), text: anyText }),
   fc.record({ kind: fc.constantFrom('text', 'note'), parts: inlines }),
   fc.record({
     kind: fc.constant('fields'),
-    fields: fc.array(fc.record({ label: words, value: inlines }), { maxLength: 14 }),
+    fields: fc.array(fc.record({ label: anyText, value: inlines }), { maxLength: 14 }),
   }),
   fc.record({
     kind: fc.constant('table'),
-    columns: fc.array(words, { maxLength: 9 }),
-    rows: fc.array(fc.array(words, { maxLength: 9 }), { maxLength: 30 }),
+    columns: fc.array(anyText, { maxLength: 9 }),
+    rows: fc.array(fc.array(anyText, { maxLength: 9 }), { maxLength: 30 }),
   }),
-  fc.record({ kind: fc.constant('code'), text: words, title: fc.option(words) }),
-  fc.record({ kind: fc.constant('code'), text: words, title: fc.option(words), fold: fc.constant(true) }),
+  fc.record({ kind: fc.constant('code'), text: anyText, title: fc.option(anyText) }),
+  fc.record({ kind: fc.constant('code'), text: anyText, title: fc.option(anyText), fold: fc.constant(true) }),
   fc.constant({ kind: 'divider' }),
-  fc.record({ kind: fc.constant('image'), alt: words, file: words }),
+  fc.record({ kind: fc.constant('image'), alt: anyText, file: anyText }),
 );
 
 const action: fc.Arbitrary<Action> = fc
   .record({
-    label: words,
+    label: anyText,
     style: fc.constantFrom('primary', 'danger', 'plain'),
     token: fc.oneof(fc.string({ minLength: 1, maxLength: 300 }), fc.constant('same')),
-    confirm: fc.option(fc.record({ title: words, text: words })),
-    ask: fc.option(fc.record({ title: words, label: words, required: fc.boolean() })),
+    confirm: fc.option(fc.record({ title: anyText, text: anyText })),
+    ask: fc.option(fc.record({ title: anyText, label: anyText, required: fc.boolean() })),
   })
   .map(({ ask, ...rest }) => (ask === null ? rest : { ...rest, ask }));
 
 const message: fc.Arbitrary<Message> = fc.record({
-  summary: words,
+  summary: anyText,
   tone: fc.constantFrom('good', 'info', 'warning', 'danger', 'neutral'),
   blocks: fc.array(block, { maxLength: 70 }),
   actions: fc.array(action, { maxLength: 40 }),
@@ -78,30 +81,30 @@ const message: fc.Arbitrary<Message> = fc.record({
 
 const POLICY = { allowsMention: (): boolean => false, allowsLink: (): boolean => false };
 
-/** Persons and links that we mean are no findings. */
-function withoutMeant(each: Message): Message {
-  const kept = (parts: readonly Inline[]): readonly Inline[] =>
+/** Removes HTTP links from text and note blocks. These links are intentional, so the validator must not report them. */
+function withoutIntendedLinks(input: Message): Message {
+  const dropLinks = (parts: readonly Inline[]): readonly Inline[] =>
     parts.filter((part) => part.kind !== 'link' || !/^https?:/i.test(part.url));
   return {
-    ...each,
-    blocks: each.blocks.map((one) =>
-      one.kind === 'text' || one.kind === 'note' ? { ...one, parts: kept(one.parts) } : one,
+    ...input,
+    blocks: input.blocks.map((item) =>
+      item.kind === 'text' || item.kind === 'note' ? { ...item, parts: dropLinks(item.parts) } : item,
     ),
   };
 }
 
-describe('a message', () => {
-  test('whatever it says renders within every limit, mentions nobody and links nowhere', () => {
+describe('rendering for Slack', () => {
+  test("fits any message within Slack's limits, without unintended mentions or links", () => {
     fc.assert(
-      fc.property(message, (each) => {
-        const { text, blocks } = renderMessage(withoutMeant(each));
+      fc.property(message, (input) => {
+        const { text, blocks } = renderMessage(withoutIntendedLinks(input));
         expect(checkMessage({ text, blocks }, POLICY)).toEqual([]);
       }),
       { numRuns: 150 },
     );
   }, 60_000);
 
-  test('that is too long says what is missing and which command shows it', () => {
+  test('reports what was omitted from a long message and the command that displays it', () => {
     const code: Block = { kind: 'code', title: 'probe on m1', text: 'a line of output\n'.repeat(2000) };
     const data = {
       kind: 'run',
@@ -118,7 +121,7 @@ describe('a message', () => {
     expect(shown).toContain('`/lxd runs r4k2x9a --text`');
   });
 
-  test('of more blocks than Slack takes keeps the last one', () => {
+  test('keeps the last block when a message has more blocks than Slack allows', () => {
     const blocks = Array.from({ length: 120 }, (_, at): Block => ({ kind: 'code', title: null, text: `block ${at}` }));
     const next: Block = { kind: 'text', parts: [{ kind: 'plain', text: 'Next: this' }] };
     const shown = renderMessage({ summary: 'x', tone: 'info', blocks: [...blocks, next], actions: [] }).blocks;
@@ -128,37 +131,40 @@ describe('a message', () => {
   });
 });
 
-/** As a reader sees it: entities resolved, look-alikes taken for what they stand for. */
-function seen(mrkdwn: string): string {
-  return fold(readMrkdwn(mrkdwn));
+/**
+ * Returns the text as a reader would see it, with entities decoded and lookalike characters mapped back to the
+ * originals.
+ */
+function toDisplayedText(mrkdwn: string): string {
+  return normalizeLookalikes(readMrkdwn(mrkdwn));
 }
 
-function fold(text: string): string {
-  let folded = text;
-  for (const [mark, alike] of Object.entries(LOOKALIKES)) folded = folded.replaceAll(alike, mark);
-  return folded;
+function normalizeLookalikes(text: string): string {
+  let normalized = text;
+  for (const [mark, lookalike] of Object.entries(LOOKALIKES)) normalized = normalized.replaceAll(lookalike, mark);
+  return normalized;
 }
 
-describe('remote text', () => {
-  test('of any bytes reads as it is, in a text', () => {
+describe('untrusted text', () => {
+  test('displays arbitrary bytes faithfully in a text block', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
         const text = new TextDecoder().decode(bytes);
-        expect(seen(escapeText(text))).toBe(fold(toVisibleLine(text)));
+        expect(toDisplayedText(escapeText(text))).toBe(normalizeLookalikes(toVisibleLine(text)));
       }),
     );
   });
 
-  test('of any bytes reads as it is in a fence, which ends where it should', () => {
+  test('displays arbitrary bytes faithfully in a code block, without closing the fence early', () => {
     fc.assert(
       fc.property(
         fc.oneof(
-          words,
+          anyText,
           fc.uint8Array({ maxLength: 200 }).map((bytes) => new TextDecoder().decode(bytes)),
         ),
         (text) => {
           const lines = toFenceLines(text);
-          expect(seen(lines.join('\n'))).toBe(fold(toVisibleLines(text).join('\n')));
+          expect(toDisplayedText(lines.join('\n'))).toBe(normalizeLookalikes(toVisibleLines(text).join('\n')));
           expect(wrapInFence(lines).split('```')).toHaveLength(3);
           expect(lines.join('')).not.toMatch(/[<>]/);
         },
@@ -167,20 +173,20 @@ describe('remote text', () => {
   });
 
   test.each(['*bold*', '~gone~', '`code`', '_slanted_', '<!here>', '<@U1>', ':rotating_light:'])(
-    '%s does nothing',
+    'escapes %s',
     (text) => {
       const shown = escapeText(`a ${text} b`);
       expect(shown).not.toMatch(/[*~`<>]|:rotating_light:|\b_|_\b(?!\w)/);
-      expect(seen(shown)).toBe(`a ${text} b`);
+      expect(toDisplayedText(shown)).toBe(`a ${text} b`);
     },
   );
 
-  test('underscores and colons inside of words stay as they are', () => {
+  test('leaves underscores and colons inside words unchanged', () => {
     expect(escapeText('api_extensions 01:02:03 fd00::3 m1:8443')).toBe('api_extensions 01:02:03 fd00::3 m1:8443');
   });
 });
 
-test('what Slack hands over of a typed text is what was meant', () => {
+test('restores what the user typed from the entities and links that Slack adds', () => {
   expect(unescapeInput('a &lt;b&gt; &amp; <https://x.example/y> <https://x.example|x.example> <@U1|ada>')).toBe(
     'a <b> & https://x.example/y x.example ada',
   );

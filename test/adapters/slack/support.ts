@@ -1,4 +1,7 @@
-/** A Slack chat over the strict test server, and an app whose answers a test gives. */
+/**
+ * A test fixture that runs the Slack adapter against the strict fake Slack server. Each test supplies the app's
+ * behavior.
+ */
 import { createServer } from 'node:net';
 import { createSlackChat } from '../../../src/adapters/slack/index.ts';
 import type { ReceiveMode } from '../../../src/adapters/slack/connect.ts';
@@ -26,44 +29,53 @@ export const RECOVER = defineCommand({
   handle: () => Promise.resolve(),
 });
 
-export interface Logged {
+export interface LoggedLine {
   readonly level: string;
   readonly message: string;
   readonly fields: LogFields;
 }
 
-export function createMemoryLog(lines: Logged[] = []): Log {
-  const at =
+export function createMemoryLog(lines: LoggedLine[] = []): Log {
+  const logAt =
     (level: string) =>
     (message: string, fields: LogFields = {}) =>
       void lines.push({ level, message, fields });
-  const log: Log = { debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error'), child: () => log };
+  const log: Log = {
+    debug: logAt('debug'),
+    info: logAt('info'),
+    warn: logAt('warn'),
+    error: logAt('error'),
+    child: () => log,
+  };
   return log;
 }
 
-export interface Talk {
+export interface SlackFixture {
   readonly server: SlackServer;
   readonly chat: ChatAdapter;
   readonly inbounds: Inbound[];
-  readonly lines: Logged[];
-  /** What the app does with the next deliveries. */
+  readonly lines: LoggedLine[];
+  /** The app's handler for inbound events. Tests replace it as needed. */
   onInbound: (inbound: Inbound) => Promise<void>;
 }
 
-export interface TalkOptions {
+export interface SlackFixtureOptions {
   readonly server?: SlackServerOptions;
   readonly mode?: 'socket' | 'http';
   readonly clusters?: readonly ClusterConfig[];
   readonly port?: number;
   readonly home?: Message;
-  /** How far the host's clock is ahead, in ms. */
+  /** How far the host's clock is ahead of real time, in milliseconds. */
   readonly ahead?: number;
   readonly readinessMs?: number;
 }
 
 export const HOME: Message = { summary: 'prod: in step', tone: 'good', blocks: [], actions: [] };
 
-export async function startTalk(cleanup: (() => Promise<void>)[], options: TalkOptions = {}): Promise<Talk> {
+export async function startSlackFixture(
+  cleanup: (() => Promise<void>)[],
+  options: SlackFixtureOptions = {},
+): Promise<SlackFixture> {
   const server = await startSlackServer(options.server ?? {});
   cleanup.push(() => server.close());
   server.addUser('U1', 'ada');
@@ -75,7 +87,7 @@ export async function startTalk(cleanup: (() => Promise<void>)[], options: TalkO
       ? { kind: 'http', signingSecret: server.signingSecret, port }
       : { kind: 'socket', appToken: server.appToken };
   if (options.mode === 'http') server.use({ kind: 'http', url: `http://127.0.0.1:${port}/slack/events` });
-  const lines: Logged[] = [];
+  const lines: LoggedLine[] = [];
   const clock = createClock();
   const chat = createSlackChat({
     botToken: server.botToken,
@@ -89,21 +101,22 @@ export async function startTalk(cleanup: (() => Promise<void>)[], options: TalkO
   });
   cleanup.push(async () => {
     const stopped = chat.stop();
-    // Slack leaves a closed socket open, and the adapter would wait half a second for it after each test.
+    // Slack leaves the connection open after a close request. Drop it, or the adapter would wait half a second after
+    // each test.
     server.sockets.drop();
     await stopped;
   });
-  const talk: Talk = { server, chat, inbounds: [], lines, onInbound: () => Promise.resolve() };
-  await chat.start(surfaceOf(talk, options.home ?? HOME));
-  return talk;
+  const fixture: SlackFixture = { server, chat, inbounds: [], lines, onInbound: () => Promise.resolve() };
+  await chat.start(createFakeApp(fixture, options.home ?? HOME));
+  return fixture;
 }
 
-function surfaceOf(talk: Talk, home: Message): ChatApi {
+function createFakeApp(fixture: SlackFixture, home: Message): ChatApi {
   return {
     commands: [RECOVER],
     async handle(inbound) {
-      talk.inbounds.push(inbound);
-      await talk.onInbound(inbound);
+      fixture.inbounds.push(inbound);
+      await fixture.onInbound(inbound);
       return { kind: 'handled', runs: [], background: false };
     },
     suggest: () => Promise.resolve([{ label: 'prod (Rack A)', value: 'prod' }]),
@@ -111,8 +124,8 @@ function surfaceOf(talk: Talk, home: Message): ChatApi {
   };
 }
 
-export function say(summary: string, more: Partial<Message> = {}): Message {
-  return { summary, tone: 'info', blocks: [{ kind: 'heading', text: summary }], actions: [], ...more };
+export function headingMessage(summary: string, overrides: Partial<Message> = {}): Message {
+  return { summary, tone: 'info', blocks: [{ kind: 'heading', text: summary }], actions: [], ...overrides };
 }
 
 export async function freePort(): Promise<number> {

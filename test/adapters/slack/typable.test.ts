@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { withMentionCommands } from '../../../src/adapters/slack/typable.ts';
 import { fields, message, mono, nextCommand, text } from '../../../src/chat/build.ts';
 
-test('a command reads as it can be typed in a thread, and nothing else is changed', () => {
+test('rewrites slash commands as mentions, which work in threads, and leaves other text unchanged', () => {
   const card = message('prod: down', 'danger', [
     text('Someone wrote /lxd status prod'),
     fields([['Then', [mono('/lxd recover prod'), ' on ', mono('/lxdx')]]]),

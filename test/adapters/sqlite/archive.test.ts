@@ -1,4 +1,7 @@
-/** The beginning of a timeline in a file of its own: what goes, what stays, and that both are proven as one was. */
+/**
+ * Tests archiving the oldest timeline entries to a file: what is moved, what stays, and that the hash chain verifies
+ * across the archive and the database.
+ */
 import { copyFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -21,36 +24,36 @@ const DAY = 86_400_000;
 const LATE = T0 + 500 * DAY;
 
 let folder: TemporaryDirectory;
-let isOpen: SqliteStore[];
+let openStores: SqliteStore[];
 const file = (name: string): string => join(folder.path, name);
 const archives = (): readonly string[] => (existsSync(file('archive')) ? readdirSync(file('archive')).toSorted() : []);
 
 beforeEach(() => {
   folder = makeTemporaryDirectory();
-  isOpen = [];
+  openStores = [];
 });
 afterEach(async () => {
-  for (const store of isOpen) await store.close();
+  for (const store of openStores) await store.close();
   folder.remove();
 });
 
 function open(): SqliteStore {
   const opened = openStore({ dataDir: folder.path, command: 'test', clock: { nowMs: () => LATE }, lockWaitMs: 0 });
   if (!opened.ok) throw new Error(opened.error.text);
-  isOpen.push(opened.value);
+  openStores.push(opened.value);
   return opened.value;
 }
 
-/** All that is older than that moment. */
+/** Archives everything that is older than the `before` timestamp. */
 const archive = (store: SqliteStore, before: number) => store.archive({ before, due: before, now: before });
 
-async function requireWhole(name: string): Promise<Archive> {
+async function requireValidArchive(name: string): Promise<Archive> {
   const read = await readArchive(file(`archive/${name}`));
   if (read.kind !== 'whole') throw new Error(JSON.stringify(read));
   return read.archive;
 }
 
-async function judge(expected?: string) {
+async function verifyAllArchives(expected?: string) {
   const reader = openAudit(folder.path).value;
   try {
     return await verifyArchives(file('archive'), reader, expected);
@@ -64,13 +67,13 @@ async function endRun(store: SqliteStore, id: typeof RUN_A, at: number): Promise
   await store.changeState({ run: id, from: ['awaiting-approval'], to: 'aborted', at, explanation: null, entries });
 }
 
-describe('a recovery of long ago', () => {
+describe('an old recovery', () => {
   beforeEach(() => {
     writeFileSync(file('lockstep.db'), gunzipSync(readFileSync(join(FIXTURE, 'lockstep.db.gz'))));
     copyFileSync(join(FIXTURE, 'timeline-head.json'), file('timeline-head.json'));
   });
 
-  test('goes into a file with all that belongs to it, and the chain is proven over both', async () => {
+  test('is archived with its run and incident, and the hash chain verifies across the archive and the database', async () => {
     const store = open();
     const entries = await store.listTimeline({});
     const [run] = await store.listRuns({});
@@ -82,16 +85,16 @@ describe('a recovery of long ago', () => {
       moment: { at: T0, by: 'a' },
     });
     const [resolved] = await store.listIncidents({});
-    const far = Date.parse('2100-01-01');
-    const outcome = await store.archive({ before: far, due: far, now: far });
+    const farFuture = Date.parse('2100-01-01');
+    const outcome = await store.archive({ before: farFuture, due: farFuture, now: farFuture });
     const last = entries.length + 1;
     expect(outcome).toMatchObject({ kind: 'archived', archived: { first: 1, last } });
     const name = `timeline-1-${last}.jsonl.gz`;
     expect(archives()).toEqual([name]);
-    const archived = await requireWhole(name);
+    const archived = await requireValidArchive(name);
     expect(archived.entries.slice(0, -1)).toEqual(entries);
     expect(archived).toMatchObject({ runs: [run], incidents: [resolved] });
-    // What is left tells where the rest is.
+    // The only remaining entry names the archive file.
     const [note, ...others] = await store.listTimeline({});
     expect([note?.sequence, others]).toEqual([last + 1, []]);
     expect(note?.text).toContain(name);
@@ -99,15 +102,15 @@ describe('a recovery of long ago', () => {
     expect(store.countRuns()).toEqual(counts);
     await store.close();
     const db = openDatabase(file('lockstep.db'));
-    const facts = db.prepare<[], string>('SELECT key FROM meta').pluck().all();
+    const metaKeys = db.prepare<[], string>('SELECT key FROM meta').pluck().all();
     db.close();
-    expect(facts.filter((key) => key.includes(run!.id))).toEqual([]);
+    expect(metaKeys.filter((key) => key.includes(run!.id))).toEqual([]);
 
-    const again = open();
-    expect(again.checkHead()).toEqual({ ok: true });
-    expect(again.auditVerify()).toMatchObject({ ok: true, head: { sequence: last + 1 } });
+    const reopened = open();
+    expect(reopened.checkHead()).toEqual({ ok: true });
+    expect(reopened.auditVerify()).toMatchObject({ ok: true, head: { sequence: last + 1 } });
     const expected = entries[3]!.hash;
-    expect(await judge(expected)).toEqual({
+    expect(await verifyAllArchives(expected)).toEqual({
       kind: 'whole',
       files: 1,
       hasExpected: true,
@@ -115,7 +118,7 @@ describe('a recovery of long ago', () => {
   });
 });
 
-test('of what is open nothing goes, nor anything that came after it began', async () => {
+test('archives neither an active run nor any entry recorded after it began', async () => {
   const store = open();
   await store.appendTimeline([anEntry('one'), anEntry('two')], T0);
   await store.draftRun(aDraft());
@@ -125,41 +128,41 @@ test('of what is open nothing goes, nor anything that came after it began', asyn
   expect(await store.findRun(RUN_A)).toEqual(aRun());
   await endRun(store, RUN_A, T0 + DAY);
   expect(await archive(store, T0 + DAY - 1)).toEqual({ kind: 'nothing' });
-  // Its end was recorded a day later than the rest.
+  // The end of the run was recorded a day after its other entries.
   expect(await archive(store, T0 + 2 * DAY)).toMatchObject({ kind: 'archived', archived: { first: 3, last: 6 } });
   expect(await store.findRun(RUN_A)).toBeNull();
   expect(store.auditVerify()).toMatchObject({ ok: true });
-  expect(await judge()).toMatchObject({ kind: 'whole', files: 2 });
+  expect(await verifyAllArchives()).toMatchObject({ kind: 'whole', files: 2 });
 });
 
-test('not before it is due', async () => {
+test('archives nothing before archiving is due', async () => {
   const store = open();
   await store.appendTimeline([anEntry('one')], T0);
   expect(await store.archive({ before: LATE, due: T0 - 1, now: LATE })).toEqual({ kind: 'nothing' });
   expect(archives()).toEqual([]);
 });
 
-/** Two clusters whose runs, incidents and notes come in any order, each a day after the other. */
-test('whatever happened in between, each run and incident is in one place, and both places are whole', async () => {
+/** Generates runs, incidents and notes for two clusters in random order, one event per day. */
+test('never splits a run or an incident between the archive and the database, and keeps both valid', async () => {
   const step = fc.constantFrom('note', 'open', 'resolve', 'draft', 'end', 'correct');
   const day = fc.record({ step, cluster: fc.constantFrom('prod', 'other') });
   await fc.assert(
     fc.asyncProperty(fc.array(day, { minLength: 1, maxLength: 25 }), fc.nat(30), async (days, cutoff) => {
       for (const name of readdirSync(folder.path)) rmSync(file(name), { recursive: true });
       const store = open();
-      for (const [index, { step: what, cluster: named }] of days.entries()) {
-        const cluster = requireClusterName(named);
+      for (const [index, { step: eventKind, cluster: clusterName }] of days.entries()) {
+        const cluster = requireClusterName(clusterName);
         const at = T0 + index * DAY;
         const active = await store.findActiveRun(cluster);
         const incident = await store.findOpenIncident(cluster);
-        if (what === 'draft' && active === null) {
+        if (eventKind === 'draft' && active === null) {
           const id = requireRunId(`r${String(index).padStart(6, '0')}`);
           await store.draftRun(
             aDraft(aRun({ id, cluster, createdAt: at }), { entries: [anEntry(id, { run: id, cluster })] }),
           );
-        } else if (what === 'end' && active !== null) {
+        } else if (eventKind === 'end' && active !== null) {
           await endRun(store, active.id, at);
-        } else if (what === 'open' && incident === null) {
+        } else if (eventKind === 'open' && incident === null) {
           const id = requireIncidentId(`i${String(index).padStart(6, '0')}`);
           const place = { platform: 'console', channel: 'here', thread: null } as const;
           const opened = { at, by: 'alice' };
@@ -168,11 +171,11 @@ test('whatever happened in between, each run and incident is in one place, and b
             graceMs: 0,
             card: { id: `card-${id}`, address: ADDRESS },
           });
-        } else if (what === 'resolve' && incident !== null) {
+        } else if (eventKind === 'resolve' && incident !== null) {
           const moment = { at, by: 'alice' };
           await store.changeIncident({ incident: incident.id, change: { kind: 'resolve', summary: null }, moment });
         } else {
-          const corrects = what === 'correct' && index > 3 ? { corrects: 2 } : {};
+          const corrects = eventKind === 'correct' && index > 3 ? { corrects: 2 } : {};
           await store.appendTimeline([anEntry(`day ${index}`, { cluster, ...corrects })], at);
         }
       }
@@ -184,32 +187,33 @@ test('whatever happened in between, each run and incident is in one place, and b
       const outcome = await archive(store, T0 + cutoff * DAY);
       expect(store.auditVerify()).toMatchObject({ ok: true });
       expect(store.checkHead()).toEqual({ ok: true });
-      const left = {
+      const remaining = {
         entries: await store.listTimeline({}),
         runs: await store.listRuns({}),
         incidents: await store.listIncidents({}),
       };
       if (outcome.kind !== 'archived') {
-        expect(left).toEqual(before);
+        expect(remaining).toEqual(before);
         await store.close();
         return;
       }
-      const gone = await requireWhole(archives()[0]!);
-      expect([...gone.entries, ...left.entries.slice(0, -1)]).toEqual(before.entries);
-      expect(new Set([...gone.runs, ...left.runs])).toEqual(new Set(before.runs));
-      expect(new Set([...gone.incidents, ...left.incidents])).toEqual(new Set(before.incidents));
-      const ids = (entries: typeof left.entries) => new Set(entries.flatMap(({ run, incident }) => [run, incident]));
-      const torn = [...ids(gone.entries)].filter((id) => id !== null && ids(left.entries).has(id));
-      expect(torn).toEqual([]);
-      expect(gone.runs.every(({ endedAt }) => endedAt !== null && endedAt <= T0 + cutoff * DAY)).toBe(true);
-      expect(gone.incidents.every(({ resolved }) => resolved !== null)).toBe(true);
+      const archivedData = await requireValidArchive(archives()[0]!);
+      expect([...archivedData.entries, ...remaining.entries.slice(0, -1)]).toEqual(before.entries);
+      expect(new Set([...archivedData.runs, ...remaining.runs])).toEqual(new Set(before.runs));
+      expect(new Set([...archivedData.incidents, ...remaining.incidents])).toEqual(new Set(before.incidents));
+      const ids = (entries: typeof remaining.entries) =>
+        new Set(entries.flatMap(({ run, incident }) => [run, incident]));
+      const splitIds = [...ids(archivedData.entries)].filter((id) => id !== null && ids(remaining.entries).has(id));
+      expect(splitIds).toEqual([]);
+      expect(archivedData.runs.every(({ endedAt }) => endedAt !== null && endedAt <= T0 + cutoff * DAY)).toBe(true);
+      expect(archivedData.incidents.every(({ resolved }) => resolved !== null)).toBe(true);
       await store.close();
     }),
     { numRuns: 40 },
   );
 });
 
-describe('what somebody changed', () => {
+describe('tampering with the timeline', () => {
   async function archived(): Promise<SqliteStore> {
     const store = open();
     await store.appendTimeline(
@@ -221,19 +225,19 @@ describe('what somebody changed', () => {
     return store;
   }
 
-  test('in the timeline before is not archived', async () => {
+  test('refuses to archive a timeline with a modified entry', async () => {
     await open().appendTimeline(
       ['one', 'two', 'three'].map((text) => anEntry(text)),
       T0,
     );
-    await isOpen.pop()?.close();
+    await openStores.pop()?.close();
     tamper(`UPDATE timeline SET text = 'changed' WHERE sequence = 2`);
     const store = open();
     expect(await archive(store, LATE)).toEqual({ kind: 'broken', sequence: 2 });
     expect([archives(), await store.countTimeline({})]).toEqual([[], 3]);
   });
 
-  test('in the file shows', async () => {
+  test('detects a modified, truncated or missing archive file', async () => {
     await archived();
     const path = file('archive/timeline-1-3.jsonl.gz');
     const text = gunzipSync(readFileSync(path)).toString();
@@ -249,7 +253,7 @@ describe('what somebody changed', () => {
     expect(await readArchive(path)).toMatchObject({ kind: 'unreadable' });
   });
 
-  test('by cutting more off the beginning shows, whatever the database says of it', async () => {
+  test('detects entries deleted after the archived range, even if the archive metadata was adjusted to match', async () => {
     await (await archived()).close();
     const audit = openAudit(folder.path);
     if (!audit.ok) throw new Error(audit.error.text);
@@ -260,7 +264,7 @@ describe('what somebody changed', () => {
     expect(open().auditVerify()).toEqual({ ok: false, sequence: 5, reason: 'gap' });
   });
 
-  test('can still not be deleted through the database of a running Lockstep', async () => {
+  test('keeps the timeline table append-only after archiving', async () => {
     await archived();
     const db = openDatabase(file('lockstep.db'));
     expect(() => db.exec('DELETE FROM timeline WHERE sequence = 4')).toThrow('append-only');
@@ -274,13 +278,16 @@ describe('what somebody changed', () => {
   }
 });
 
-describe('an archive that was changed', () => {
+describe('a modified archive', () => {
   beforeEach(() => {
     for (const stream of [process.stdout, process.stderr]) vi.spyOn(stream, 'write').mockReturnValue(true);
   });
   afterEach(() => vi.restoreAllMocks());
 
-  /** Two archives. The hash of the older one, which holds a run, is recorded in the newer one. */
+  /**
+   * Creates two archives and returns the path of the older one, which contains a run. The newer archive records the
+   * hash of the older one.
+   */
   async function archiveTwice() {
     const store = open();
     await store.draftRun(aDraft());
@@ -303,7 +310,7 @@ describe('an archive that was changed', () => {
       (lines) => lines.map((line) => (line.startsWith('{"run"') ? line.replaceAll('alice', 'eve') : line)),
     ],
     ['a run was removed', (lines) => lines.filter((line) => !line.startsWith('{"run"'))],
-  ])('fails the audit and is not exported when %s', async (_what, change) => {
+  ])('fails the audit and cannot be exported when %s', async (_what, change) => {
     const path = await archiveTwice();
     const verify = () => auditCommand(['verify', '--data', folder.path]);
     expect([await verify(), await archiveCommand([path, 'everything'])]).toEqual([0, 0]);
@@ -317,13 +324,13 @@ describe('an archive that was changed', () => {
     '{"entry":null}',
     'null',
     '{"format":"lockstep-archive","version":1}',
-  ])('is refused for the incomplete record %s', async (line) => {
+  ])('is rejected if it contains the incomplete record %s', async (line) => {
     const path = await archiveTwice();
     rewrite(path, (lines) => [...lines, line]);
     expect(await readArchive(path)).toEqual({ kind: 'unreadable', reason: 'malformed' });
   });
 
-  test('is refused at the limit of a line, without reading the rest', async () => {
+  test('is rejected as soon as a line exceeds the length limit, without reading the rest', async () => {
     const megabyte = gzipSync(Buffer.alloc(1 << 20, 'x'));
     writeFileSync(file('long.gz'), Buffer.concat(Array(4096).fill(megabyte)));
     expect(await readArchive(file('long.gz'))).toEqual({ kind: 'unreadable', reason: 'long-line' });

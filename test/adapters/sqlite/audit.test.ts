@@ -9,12 +9,12 @@ import { anEntry, T0 } from '../../contract/store-fixtures.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/temporary-directory.ts';
 
 let folder: TemporaryDirectory;
-let isOpen: SqliteStore[];
+let openStores: SqliteStore[];
 const file = (name: string): string => join(folder.path, name);
 
 beforeEach(async () => {
   folder = makeTemporaryDirectory();
-  isOpen = [];
+  openStores = [];
   await withStore((store) =>
     store.appendTimeline(
       ['one', 'two', 'three', 'four'].map((text) => anEntry(text)),
@@ -23,14 +23,14 @@ beforeEach(async () => {
   );
 });
 afterEach(async () => {
-  for (const store of isOpen) await store.close();
+  for (const store of openStores) await store.close();
   folder.remove();
 });
 
 function open(): SqliteStore {
   const opened = openStore({ dataDir: folder.path, command: 'test', clock: { nowMs: () => T0 } });
   if (!opened.ok) throw new Error(opened.error.text);
-  isOpen.push(opened.value);
+  openStores.push(opened.value);
   return opened.value;
 }
 
@@ -41,17 +41,17 @@ async function withStore<T>(work: (store: SqliteStore) => T | Promise<T>): Promi
   return value;
 }
 
-/** What somebody with the file and sqlite3 could do, the triggers notwithstanding. */
+/** Runs SQL as anyone with the database file and sqlite3 could, after dropping the append-only triggers. */
 function tamper(sql: string): void {
   const db = openDatabase(file('lockstep.db'));
   db.exec(`DROP TRIGGER timeline_no_update; DROP TRIGGER timeline_no_delete; ${sql}`);
   db.close();
 }
 
-const verdict = () => withStore((store) => ({ audit: store.auditVerify(), head: store.checkHead() }));
+const runAudit = () => withStore((store) => ({ audit: store.auditVerify(), head: store.checkHead() }));
 
-describe('the chain', () => {
-  test('is whole after ordinary use, and contains each of its hashes', async () => {
+describe('the hash chain', () => {
+  test('verifies after normal use and accepts any of its own hashes as the expected hash', async () => {
     await withStore(async (store) => {
       const entries = await store.listTimeline({});
       for (const { hash } of entries) {
@@ -61,7 +61,7 @@ describe('the chain', () => {
     });
   });
 
-  test('can neither be changed nor shortened through the database of a running Lockstep', () => {
+  test('is protected by triggers against updates and deletes', () => {
     const db = openDatabase(file('lockstep.db'));
     expect(() => db.exec(`UPDATE timeline SET text = 'x' WHERE sequence = 1`)).toThrow('append-only');
     expect(() => db.exec('DELETE FROM timeline WHERE sequence = 4')).toThrow('append-only');
@@ -72,21 +72,21 @@ describe('the chain', () => {
     ['a changed text', `UPDATE timeline SET text = 'changed' WHERE sequence = 2`, 2, 'hash'],
     ['a changed time', 'UPDATE timeline SET happened_at = happened_at + 1 WHERE sequence = 3', 3, 'hash'],
     ['a removed entry', 'DELETE FROM timeline WHERE sequence = 2', 2, 'gap'],
-    ['a removed beginning', 'DELETE FROM timeline WHERE sequence = 1', 1, 'gap'],
+    ['a removed first entry', 'DELETE FROM timeline WHERE sequence = 1', 1, 'gap'],
     [
-      'a hash that was made to fit itself alone',
+      'a changed link to the previous entry',
       `UPDATE timeline SET previous_hash = '${GENESIS_HASH}' WHERE sequence = 3`,
       3,
       'previous-hash',
     ],
-  ])('shows %s at its entry', async (_what, sql, sequence, reason) => {
+  ])('detects %s and reports the affected entry', async (_what, sql, sequence, reason) => {
     tamper(sql);
-    expect((await verdict()).audit).toEqual({ ok: false, sequence, reason });
+    expect((await runAudit()).audit).toEqual({ ok: false, sequence, reason });
   });
 
-  test('that was forged to its end is whole, but not the one whose head was noted', async () => {
+  test('passes verification if it was rewritten consistently, but does not match the recorded head', async () => {
     const entries = await withStore((store) => store.listTimeline({}));
-    const noted = entries.at(-1)!.hash;
+    const recordedHash = entries.at(-1)!.hash;
     let previous = GENESIS_HASH;
     const sql = entries.map((entry) => {
       const forged = { ...entry, text: `forged ${entry.text}` };
@@ -96,10 +96,10 @@ describe('the chain', () => {
       return `UPDATE timeline SET ${set} WHERE sequence = ${entry.sequence};`;
     });
     tamper(sql.join('\n'));
-    const { audit, head } = await verdict();
+    const { audit, head } = await runAudit();
     expect(audit.ok).toBe(true);
     expect(head).toMatchObject({ ok: false, problem: { code: 'data-corrupt' } });
-    expect(await withStore((store) => store.auditVerify({ expect: noted }))).toEqual({
+    expect(await withStore((store) => store.auditVerify({ expect: recordedHash }))).toEqual({
       ok: false,
       sequence: 0,
       reason: 'head',
@@ -107,8 +107,8 @@ describe('the chain', () => {
   });
 });
 
-describe('the head beside the database', () => {
-  test('is the last entry after each append', async () => {
+describe('the head file', () => {
+  test('records the last entry after each append', async () => {
     await withStore(async (store) => {
       for (const text of ['a', 'b']) {
         await store.appendTimeline([anEntry(text)], T0);
@@ -117,9 +117,9 @@ describe('the head beside the database', () => {
     });
   });
 
-  test('shows a cut tail, and goes on showing it until a person has removed the note', async () => {
+  test('detects a truncated timeline and keeps reporting it until the mismatch file is removed', async () => {
     tamper('DELETE FROM timeline WHERE sequence >= 3');
-    const first = await verdict();
+    const first = await runAudit();
     expect(first.audit.ok).toBe(true);
     expect(first.head).toMatchObject({ ok: false });
     expect(first.head.ok ? '' : first.head.problem.text).toContain(
@@ -131,20 +131,20 @@ describe('the head beside the database', () => {
         T0,
       ),
     );
-    expect((await verdict()).head.ok).toBe(false);
+    expect((await runAudit()).head.ok).toBe(false);
     rmSync(file('timeline-head-lost.json'));
-    expect((await verdict()).head.ok).toBe(true);
+    expect((await runAudit()).head.ok).toBe(true);
   });
 
-  test('shows an older copy of the database', async () => {
+  test('detects that the database was replaced with an older copy', async () => {
     copyFileSync(file('lockstep.db'), file('older'));
     await withStore((store) => store.appendTimeline([anEntry('five')], T0));
     copyFileSync(file('older'), file('lockstep.db'));
-    const { head } = await verdict();
+    const { head } = await runAudit();
     expect(head.ok ? '' : head.problem.text).toContain('ends at entry 4');
   });
 
-  test('shows another history that is longer', async () => {
+  test('detects that the database was replaced with a different, longer timeline', async () => {
     const other = makeTemporaryDirectory();
     const opened = openStore({ dataDir: other.path, command: 'test', clock: { nowMs: () => T0 } });
     if (!opened.ok) throw new Error(opened.error.text);
@@ -155,36 +155,36 @@ describe('the head beside the database', () => {
     await opened.value.close();
     copyFileSync(join(other.path, 'lockstep.db'), file('lockstep.db'));
     other.remove();
-    const { head } = await verdict();
+    const { head } = await runAudit();
     expect(head.ok ? '' : head.problem.text).toContain('entry 4 has another hash');
   });
 
-  test('shows a database that was removed', async () => {
+  test('detects a deleted database', async () => {
     rmSync(file('lockstep.db'));
-    const { head } = await verdict();
+    const { head } = await runAudit();
     expect(head.ok ? '' : head.problem.text).toContain('ends at entry 0');
   });
 
   test.each([
     ['missing', () => rmSync(file('timeline-head.json')), 'was missing while the database held 4 entries'],
     ['unreadable', () => writeFileSync(file('timeline-head.json'), '{"seq'), 'could not be read'],
-  ])('that is %s is noticed', async (_what, spoil, text) => {
-    spoil();
-    const { head } = await verdict();
+  ])('is reported if it is %s', async (_what, corrupt, text) => {
+    corrupt();
+    const { head } = await runAudit();
     expect(head.ok ? '' : head.problem.text).toContain(text);
   });
 
-  test('that lags by a commit, as after a kill between the two, is fine', async () => {
+  test('may lag by one commit, as it does after a crash between the commit and the file write', async () => {
     const lagging = readFileSync(file('timeline-head.json'));
     await withStore((store) => store.appendTimeline([anEntry('five')], T0));
     writeFileSync(file('timeline-head.json'), lagging);
-    expect((await verdict()).head).toEqual({ ok: true });
+    expect((await runAudit()).head).toEqual({ ok: true });
     expect(existsSync(file('timeline-head-lost.json'))).toBe(false);
   });
 });
 
-describe('reading beside a running process', () => {
-  test('sees what is committed, and writes nothing', async () => {
+describe('a read-only audit', () => {
+  test('sees the entries that a running process commits', async () => {
     const store = open();
     await store.appendTimeline([anEntry('five')], T0);
     const audit = openAudit(folder.path);
@@ -198,12 +198,12 @@ describe('reading beside a running process', () => {
   });
 
   test.each([
-    ['a cut tail', () => tamper('DELETE FROM timeline WHERE sequence = 4'), 'the database ends at entry 3'],
+    ['a truncated timeline', () => tamper('DELETE FROM timeline WHERE sequence = 4'), 'the database ends at entry 3'],
     ['an empty database', () => tamper('DELETE FROM timeline'), 'the database ends at entry 0'],
-    ['a missing head', () => rmSync(file('timeline-head.json')), 'timeline-head.json was missing'],
-    ['a spoilt head', () => writeFileSync(file('timeline-head.json'), 'x'), 'could not be read'],
-  ])('shows %s before any process has opened the directory, and notes nothing down', (_what, spoil, text) => {
-    spoil();
+    ['a missing head file', () => rmSync(file('timeline-head.json')), 'timeline-head.json was missing'],
+    ['a corrupt head file', () => writeFileSync(file('timeline-head.json'), 'x'), 'could not be read'],
+  ])('detects %s before any process opens the store, without writing a mismatch file', (_what, corrupt, text) => {
+    corrupt();
     const audit = openAudit(folder.path);
     if (!audit.ok) throw new Error(audit.error.text);
     const head = audit.value.checkHead();
@@ -212,7 +212,7 @@ describe('reading beside a running process', () => {
     expect(existsSync(file('timeline-head-lost.json'))).toBe(false);
   });
 
-  test('takes a head that lags by a commit for what it is', async () => {
+  test('accepts a head file that lags by one commit', async () => {
     const lagging = readFileSync(file('timeline-head.json'));
     await withStore((store) => store.appendTimeline([anEntry('five')], T0));
     writeFileSync(file('timeline-head.json'), lagging);
@@ -222,7 +222,7 @@ describe('reading beside a running process', () => {
     audit.value.close();
   });
 
-  test('a directory without a database is a problem', () => {
+  test('returns an error for a directory without a database', () => {
     expect(openAudit(file('none'))).toMatchObject({ ok: false, error: { code: 'bad-argument' } });
   });
 });

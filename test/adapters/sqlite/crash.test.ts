@@ -32,40 +32,40 @@ function reopen(): SqliteStore {
 
 function last<T>(values: readonly T[]): T {
   const value = values.at(-1);
-  if (value === undefined) throw new Error('nothing there');
+  if (value === undefined) throw new Error('the list is empty');
   return value;
 }
 
-// Each starts Node processes one after the other: on a machine with more work than cores that alone takes half a minute.
-describe('a process that is killed', { timeout: 90_000 }, () => {
-  test('while it appends loses nothing that it had told, and the chain holds', async () => {
-    for (const enough of [3, 40, 150]) {
+// Each test starts several Node.js processes in sequence, which alone can take 30 seconds on an overloaded machine.
+describe('a killed process', { timeout: 90_000 }, () => {
+  test('loses no entry that it reported as committed, and leaves the hash chain valid', async () => {
+    for (const minEvents of [3, 40, 150]) {
       const process = start('race');
-      await process.until((event) => event.kind === 'committed' && process.events.length > enough);
+      await process.until((event) => event.kind === 'committed' && process.events.length > minEvents);
       await process.kill();
-      const told = last(process.events.filter((event) => event.kind === 'committed')).sequence ?? 0;
+      const reported = last(process.events.filter((event) => event.kind === 'committed')).sequence ?? 0;
       const store = reopen();
       const head = await store.timelineHead();
-      expect(head?.sequence).toBeGreaterThanOrEqual(told);
-      // At most the one entry whose commit was done and not yet told.
-      expect(head?.sequence).toBeLessThanOrEqual(told + 1);
+      expect(head?.sequence).toBeGreaterThanOrEqual(reported);
+      // At most one entry can have been committed but not yet reported.
+      expect(head?.sequence).toBeLessThanOrEqual(reported + 1);
       expect(store.auditVerify()).toEqual({ ok: true, head });
       expect(store.checkHead()).toEqual({ ok: true });
       await store.close();
     }
   });
 
-  test('between the commits of runs leaves every run in a whole state, with the entries of each change', {
+  test('leaves every run in a consistent state, with the timeline entries of each change', {
     tags: 'long',
   }, async () => {
-    for (const enough of [4, 33, 101]) {
+    for (const minEvents of [4, 33, 101]) {
       const process = start('runs');
-      await process.until((event) => event.kind === 'stage' && process.events.length > enough);
+      await process.until((event) => event.kind === 'stage' && process.events.length > minEvents);
       await process.kill();
-      const told = process.events.filter((event) => event.kind === 'stage');
+      const reported = process.events.filter((event) => event.kind === 'stage');
       const store = reopen();
-      for (const run of await store.listRuns({})) await expectWhole(store, run, told);
-      expect((await store.findRun(requireRunId(last(told).run ?? '')))?.id).toBe(last(told).run);
+      for (const run of await store.listRuns({})) await expectConsistentRun(store, run, reported);
+      expect((await store.findRun(requireRunId(last(reported).run ?? '')))?.id).toBe(last(reported).run);
       expect(store.auditVerify().ok).toBe(true);
       expect(store.checkHead()).toEqual({ ok: true });
       await store.close();
@@ -74,7 +74,7 @@ describe('a process that is killed', { timeout: 90_000 }, () => {
     }
   });
 
-  test('inside a transaction leaves nothing of it', async () => {
+  test('leaves no trace of an unfinished transaction', async () => {
     await reopen().close();
     const process = start('tear');
     expect(await process.ended()).toEqual({ code: null, signal: 'SIGKILL' });
@@ -86,18 +86,21 @@ describe('a process that is killed', { timeout: 90_000 }, () => {
   });
 });
 
-/** The number of changes that the run has seen, read from its own row, its step, its approvals and its action: all of them have to agree. */
-async function expectWhole(store: SqliteStore, run: Run, told: readonly StoreEvent[]): Promise<void> {
-  const stage = stageOf(run);
-  const toldStages = told.filter((event) => event.run === run.id).length;
-  expect([toldStages, toldStages + 1]).toContain(stage);
+/**
+ * Asserts that the run's row, step, timeline entries, approvals, button token and card all reflect the same number of
+ * committed changes.
+ */
+async function expectConsistentRun(store: SqliteStore, run: Run, reported: readonly StoreEvent[]): Promise<void> {
+  const stage = countCommittedChanges(run);
+  const reportedStages = reported.filter((event) => event.run === run.id).length;
+  expect([reportedStages, reportedStages + 1]).toContain(stage);
   expect(await store.listTimeline({ run: run.id })).toHaveLength(2 * stage);
   expect((await store.findAction(`token-of-${run.id}`))?.consumedAt === null).toBe(stage < 2);
   expect(run.approvals).toHaveLength(stage < 2 ? 0 : 1);
   expect((await store.findCard(`card-of-${run.id}`))?.revision).toBe(stage);
 }
 
-function stageOf(run: Run): number {
+function countCommittedChanges(run: Run): number {
   if (run.state === 'awaiting-approval') return 1;
   if (run.state === 'approved') return 2;
   const step = run.steps[0]?.state;

@@ -19,9 +19,9 @@ afterEach(async () => {
 
 function start(
   word: string,
-  more: { readonly lockWaitMs?: number; readonly unprivileged?: boolean } = {},
+  options: { readonly lockWaitMs?: number; readonly unprivileged?: boolean } = {},
 ): StoreProcess {
-  const process = startStoreProcess({ word, dataDir: folder.path, ...more });
+  const process = startStoreProcess({ word, dataDir: folder.path, ...options });
   started.push(process);
   return process;
 }
@@ -36,9 +36,9 @@ function requireOpen(changes: Partial<OpenStoreOptions> = {}): SqliteStore {
   return opened.value;
 }
 
-// Each starts Node processes one after the other: on a machine with more work than cores that alone takes half a minute.
-describe('one process per data directory', { timeout: 90_000 }, () => {
-  test('a second process is told who holds it and what to do', async () => {
+// Each test starts several Node.js processes in sequence, which alone can take 30 seconds on an overloaded machine.
+describe('the data directory lock', { timeout: 90_000 }, () => {
+  test('tells a second process which process holds the lock and what to do', async () => {
     const holder = start('hold');
     const { pid } = await holder.until((event) => event.kind === 'opened');
     const refused = await start('touch').until((event) => event.kind === 'refused');
@@ -50,7 +50,7 @@ describe('one process per data directory', { timeout: 90_000 }, () => {
     expect(refused.problem?.next).toContain('--data');
   });
 
-  test('the lock of a killed process is gone at once', async () => {
+  test('is released immediately when its owner is killed', async () => {
     const holder = start('hold');
     await holder.until((event) => event.kind === 'opened');
     expect(open().ok).toBe(false);
@@ -60,7 +60,7 @@ describe('one process per data directory', { timeout: 90_000 }, () => {
     expect(existsSync(join(folder.path, 'holder.json'))).toBe(false);
   });
 
-  test('processes that alternate go on where the other stopped', { tags: 'long' }, async () => {
+  test('lets processes take turns, each continuing the timeline of the previous one', { tags: 'long' }, async () => {
     for (let turn = 1; turn <= 3; turn += 1) {
       expect(await start('touch').ended()).toEqual({ code: 0, signal: null });
       const store = requireOpen();
@@ -69,17 +69,17 @@ describe('one process per data directory', { timeout: 90_000 }, () => {
     }
   });
 
-  test('of several that start at the same moment, each waits for its turn', { tags: 'long' }, async () => {
+  test('serializes processes that start at the same time', { tags: 'long' }, async () => {
     const all = [1, 2, 3, 4].map(() => start('touch', { lockWaitMs: 20_000 }));
-    const ends = await Promise.all(all.map((process) => process.ended()));
-    expect(ends.map((end) => end.code)).toEqual([0, 0, 0, 0]);
+    const exits = await Promise.all(all.map((process) => process.ended()));
+    expect(exits.map((end) => end.code)).toEqual([0, 0, 0, 0]);
     const store = requireOpen();
     expect((await store.timelineHead())?.sequence).toBe(4);
     expect(store.auditVerify().ok).toBe(true);
     await store.close();
   });
 
-  test('a second opening in the same process is refused, and does not free the first', async () => {
+  test('refuses a second open in the same process without releasing the lock', async () => {
     const store = requireOpen();
     expect(open()).toMatchObject({ ok: false, error: { code: 'data-in-use' } });
     const refused = await start('touch').until((event) => event.kind === 'refused');
@@ -88,12 +88,12 @@ describe('one process per data directory', { timeout: 90_000 }, () => {
     await store.close();
   });
 
-  test('the lock is held as long as the process lives, whether or not it still refers to its store', async () => {
+  test('is held for the life of the process, even after the store is garbage collected', async () => {
     await start('hold').until((event) => event.kind === 'collected');
     expect(open()).toMatchObject({ ok: false, error: { code: 'data-in-use' } });
   });
 
-  test('a holder note that cannot be read does not matter', async () => {
+  test('still refuses a second process when the owner file is unreadable', async () => {
     const holder = start('hold');
     await holder.until((event) => event.kind === 'opened');
     writeFileSync(join(folder.path, 'holder.json'), '{"pid":');
@@ -101,15 +101,15 @@ describe('one process per data directory', { timeout: 90_000 }, () => {
     expect(opened.ok ? '' : opened.error.text).toContain('in use by another process');
   });
 
-  test('an opening that failed lets go of the lock', async () => {
+  test('is released when opening the store fails', async () => {
     writeFileSync(join(folder.path, 'lockstep.db'), 'no database at all, but long enough to look like one'.repeat(20));
     expect(open()).toMatchObject({ ok: false, error: { code: 'data-corrupt' } });
     expect(open()).toMatchObject({ ok: false, error: { code: 'data-corrupt' } });
   });
 });
 
-describe('files', () => {
-  test('a new directory is 0700 and every file in it 0600', async () => {
+describe('file permissions', () => {
+  test('creates a new directory with mode 0700 and its files with mode 0600', async () => {
     const dataDir = join(folder.path, 'new', 'data');
     const store = requireOpen({ dataDir });
     await store.appendTimeline([anEntry('x')], T0);
@@ -122,7 +122,7 @@ describe('files', () => {
     await store.close();
   });
 
-  test('an empty directory is closed to others; one that holds other things keeps its mode', async () => {
+  test('restricts an empty directory to its owner, but keeps the mode of a directory that contains other files', async () => {
     const empty = join(folder.path, 'empty');
     mkdirSync(empty);
     chmodSync(empty, 0o755);
@@ -136,14 +136,14 @@ describe('files', () => {
     expect(statSync(shared).mode & 0o777).toBe(0o755);
   });
 
-  test('a database that others could read is closed to them', async () => {
+  test('restricts a world-readable database to its owner', async () => {
     await requireOpen().close();
     chmodSync(join(folder.path, 'lockstep.db'), 0o644);
     await requireOpen().close();
     expect(statSync(join(folder.path, 'lockstep.db')).mode & 0o777).toBe(0o600);
   });
 
-  test('a directory that may not be written is a problem that says so, for an ordinary user', async () => {
+  test('reports an unwritable directory to an unprivileged user', async () => {
     chmodSync(folder.path, 0o555);
     const refused = await start('touch', { unprivileged: true }).until((event) => event.kind !== 'opened');
     expect(refused.problem?.code).toBe('data-unwritable');
@@ -151,7 +151,7 @@ describe('files', () => {
     expect(refused.problem?.next).toContain('--data');
   });
 
-  test('a database file that may not be written is a problem that says so, for an ordinary user', async () => {
+  test('reports an unwritable database file to an unprivileged user', async () => {
     await requireOpen().close();
     for (const name of readdirSync(folder.path)) chmodSync(join(folder.path, name), 0o444);
     chmodSync(folder.path, 0o555);
@@ -159,7 +159,7 @@ describe('files', () => {
     expect(refused.problem?.code).toBe('data-unwritable');
   });
 
-  test('a data directory that is a file is a problem', () => {
+  test('returns an error when the data directory is a file', () => {
     const dataDir = join(folder.path, 'file');
     writeFileSync(dataDir, '');
     expect(open({ dataDir })).toMatchObject({ ok: false, error: { code: 'data-unwritable' } });

@@ -10,15 +10,15 @@ import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/t
 
 let folder: TemporaryDirectory;
 let database: string;
-let isOpen: SqliteStore[];
+let openStores: SqliteStore[];
 
 beforeEach(() => {
   folder = makeTemporaryDirectory();
   database = join(folder.path, 'lockstep.db');
-  isOpen = [];
+  openStores = [];
 });
 afterEach(async () => {
-  for (const store of isOpen) await store.close();
+  for (const store of openStores) await store.close();
   folder.remove();
 });
 
@@ -29,17 +29,17 @@ function open(changes: Partial<OpenStoreOptions> = {}): ReturnType<typeof openSt
 function requireOpen(changes: Partial<OpenStoreOptions> = {}): SqliteStore {
   const opened = open(changes);
   if (!opened.ok) throw new Error(opened.error.text);
-  isOpen.push(opened.value);
+  openStores.push(opened.value);
   return opened.value;
 }
 
 function requireProblem(): Problem {
   const opened = open();
-  if (opened.ok) throw new Error('it opened');
+  if (opened.ok) throw new Error('expected the store to fail to open');
   return opened.error;
 }
 
-function raw<T>(work: (db: Database) => T): T {
+function withRawDatabase<T>(work: (db: Database) => T): T {
   const db = openDatabase(database);
   try {
     return work(db);
@@ -48,7 +48,7 @@ function raw<T>(work: (db: Database) => T): T {
   }
 }
 
-/** Enough pages that damage in the middle is in somebody's table. */
+/** Writes enough pages that corruption in the middle of the file hits table data. */
 async function fill(store: SqliteStore): Promise<void> {
   await store.appendTimeline(
     Array.from({ length: 200 }, (_, n) => anEntry(`${n} ${'x'.repeat(500)}`)),
@@ -56,12 +56,12 @@ async function fill(store: SqliteStore): Promise<void> {
   );
 }
 
-describe('the format of the database', () => {
-  test('a new database is STRICT, in WAL mode, checks foreign keys and carries its version', async () => {
+describe('the database format', () => {
+  test('creates a database with STRICT tables, WAL mode and a recorded version', async () => {
     const store = requireOpen({ codeVersion: '1.2.3' });
     expect(await store.getMeta('lockstep-version')).toBe('1.2.3');
     await store.close();
-    raw((db) => {
+    withRawDatabase((db) => {
       expect(db.pragma('user_version', { simple: true })).toBe(7);
       expect(db.pragma('journal_mode', { simple: true })).toBe('wal');
       const tables = db.prepare(
@@ -72,7 +72,7 @@ describe('the format of the database', () => {
     });
   });
 
-  test('opening again changes nothing and keeps everything', async () => {
+  test('preserves the data when the database is reopened', async () => {
     const first = requireOpen();
     await first.draftRun(aDraft());
     await first.close();
@@ -80,9 +80,9 @@ describe('the format of the database', () => {
     expect(await second.findRun(RUN_A)).toEqual(aRun());
   });
 
-  test('a database of a newer Lockstep is refused with both versions, and left as it is', async () => {
+  test('refuses a database from a newer Lockstep, names both formats and leaves the file unchanged', async () => {
     await requireOpen({ codeVersion: '9.8.7' }).close();
-    raw((db) => db.pragma('user_version = 8'));
+    withRawDatabase((db) => db.pragma('user_version = 8'));
     const before = readFileSync(database);
     const problem = requireProblem();
     expect(problem.code).toBe('data-newer');
@@ -93,21 +93,21 @@ describe('the format of the database', () => {
     expect(readFileSync(database).equals(before)).toBe(true);
   });
 
-  test('a database of another program is refused and left as it is', () => {
-    raw((db) => db.exec('CREATE TABLE theirs (a)'));
+  test('refuses a database from another program and leaves the file unchanged', () => {
+    withRawDatabase((db) => db.exec('CREATE TABLE theirs (a)'));
     const before = readFileSync(database);
     expect(requireProblem()).toMatchObject({ code: 'data-corrupt' });
     expect(readFileSync(database).equals(before)).toBe(true);
   });
 });
 
-describe('a damaged database', () => {
+describe('a corrupt database', () => {
   test.each([
     ['text in place of a database', () => writeFileSync(database, 'not a database '.repeat(500))],
     ['the header overwritten', () => overwrite(0, 100)],
     ['pages overwritten in the middle', () => overwrite(4096 * 6, 4096 * 12)],
     ['the second half cut off', () => truncateSync(database, 4096 * 9)],
-  ])('%s is refused, saying what to keep and what to do', async (_what, damage) => {
+  ])('is refused with a hint about backups: %s', async (_what, damage) => {
     const store = requireOpen();
     await fill(store);
     await store.close();
@@ -125,12 +125,12 @@ describe('a damaged database', () => {
 });
 
 describe('a full disk', () => {
-  test('at the first opening is a problem', () => {
+  test('returns an error when the database cannot be created', () => {
     const opened = open({ maxPageCount: 3 });
     expect(opened).toMatchObject({ ok: false, error: { code: 'data-full' } });
   });
 
-  test('fails the change whole, keeps what was there, and goes on when there is room again', async () => {
+  test('rolls back the failed change, keeps existing data and works again once space is available', async () => {
     const before = requireOpen();
     await before.draftRun(aDraft());
     await before.close();
@@ -145,21 +145,21 @@ describe('a full disk', () => {
     expect(await store.timelineHead()).toEqual(head);
     expect(await store.findRun(RUN_A)).toEqual(aRun());
     await store.close();
-    const roomy = requireOpen();
-    expect((await roomy.draftRun(huge)).ok).toBe(true);
-    expect(roomy.auditVerify().ok).toBe(true);
-    expect(roomy.checkHead()).toEqual({ ok: true });
+    const withSpace = requireOpen();
+    expect((await withSpace.draftRun(huge)).ok).toBe(true);
+    expect(withSpace.auditVerify().ok).toBe(true);
+    expect(withSpace.checkHead()).toEqual({ ok: true });
   });
 });
 
-describe('a store that was closed', () => {
-  test('rejects, and does not pretend', async () => {
+describe('a closed store', () => {
+  test('rejects writes', async () => {
     const store = requireOpen();
     await store.close();
     await expect(store.appendTimeline([anEntry('x')], T0)).rejects.toThrow();
   });
 
-  test('leaves one file that can be copied', async () => {
+  test('leaves a single database file that can be copied', async () => {
     const store = requireOpen();
     await store.draftRun(aDraft());
     await store.close();

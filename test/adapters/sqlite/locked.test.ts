@@ -1,4 +1,7 @@
-/** Another process holds the database's write lock, as a backup does: commits wait, and nothing else in this process does. */
+/**
+ * Tests the store while another connection holds the database's write lock, as a backup tool does. Commits must wait
+ * without blocking the event loop.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -25,8 +28,8 @@ afterEach(async () => {
   directory.remove();
 });
 
-test('a commit waits for the lock without standing still', async () => {
-  // Standing still inside of SQLite, it would be refused before this process comes to give the lock back.
+test('waits for the write lock without blocking the event loop', async () => {
+  // If the commit blocked inside SQLite, it would time out before this process could release the lock.
   const waiting = store.setMeta('a', '1');
   await sleep(200);
   expect(await store.getMeta('a')).toBeNull();
@@ -35,12 +38,12 @@ test('a commit waits for the lock without standing still', async () => {
   expect(await store.getMeta('a')).toBe('1');
 });
 
-test('it is refused in words when the lock lasts', { tags: 'long' }, async () => {
-  let turns = 0;
-  const beat = setInterval(() => (turns += 1), 20);
+test('fails with data-busy when the lock is held for too long', { tags: 'long' }, async () => {
+  let ticks = 0;
+  const ticker = setInterval(() => (ticks += 1), 20);
   await expect(store.setMeta('a', '2')).rejects.toMatchObject({ problem: { code: 'data-busy' } });
-  clearInterval(beat);
+  clearInterval(ticker);
   other.exec('ROLLBACK');
-  expect(turns).toBeGreaterThan(20);
+  expect(ticks).toBeGreaterThan(20);
   expect(await store.getMeta('a')).toBeNull();
 });

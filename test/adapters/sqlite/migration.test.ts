@@ -1,6 +1,9 @@
 /**
- * Data directories of each format, as the Lockstep of that time left them after a recovery on a rehearsal cluster, are taken along
- * whole. A new format needs the one before it here: a directory in which `lockstep console` ran a recovery, `lockstep.db` packed.
+ * Checks that a data directory of each database format is migrated without loss. Each fixture was written by a Lockstep
+ * version with that format, after a recovery on a simulated cluster.
+ *
+ * When you add a format, add a fixture for the previous one: a data directory in which `lockstep console` ran a
+ * recovery, with `lockstep.db` gzipped.
  */
 import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -33,7 +36,9 @@ beforeEach(() => {
 });
 afterEach(() => folder.remove());
 
-/** The head that was noted beside the database. */
+/**
+ * Unpacks the fixture for a database format into the test directory and returns the timeline head from its head file.
+ */
 function unpack(format: number): Head {
   const from = join(FIXTURES, `format-${format}`);
   writeFileSync(join(folder.path, 'lockstep.db'), gunzipSync(readFileSync(join(from, 'lockstep.db.gz'))));
@@ -47,22 +52,23 @@ function open(): SqliteStore {
   return opened.value;
 }
 
-/** Every value of the columns that the table had then. */
-function contentOf(table: string, columns: readonly string[] | null): { columns: readonly string[]; rows: unknown } {
+/** Reads every row of a table. If `columns` is null, all columns that the table currently has are read. */
+function readTable(table: string, columns: readonly string[] | null): { columns: readonly string[]; rows: unknown } {
   const db = openDatabase(join(folder.path, 'lockstep.db'));
-  const known = columns ?? db.prepare<[string], string>('SELECT name FROM pragma_table_info(?)').pluck().all(table);
-  const rows = db.prepare(`SELECT ${known.join(', ')} FROM ${table} ORDER BY 1, 2`).all();
+  const columnNames =
+    columns ?? db.prepare<[string], string>('SELECT name FROM pragma_table_info(?)').pluck().all(table);
+  const rows = db.prepare(`SELECT ${columnNames.join(', ')} FROM ${table} ORDER BY 1, 2`).all();
   db.close();
-  return { columns: known, rows };
+  return { columns: columnNames, rows };
 }
 
-test('every format up to the one before this has a directory', () => {
+test('has a fixture for every previous format', () => {
   const formats = readdirSync(FIXTURES).map((name) => Number(name.replace('format-', '')));
   for (let format = 1; format < MIGRATIONS.length; format += 1) expect(formats).toContain(format);
 });
 
 describe.each(readdirSync(FIXTURES).map((name) => Number(name.replace('format-', ''))))('format %i', (format) => {
-  test('is what its name says, and is proven as it is, before any process has brought it up to date', () => {
+  test('has the expected version and passes the audit before it is migrated', () => {
     const { sequence, hash } = unpack(format);
     const db = openDatabase(join(folder.path, 'lockstep.db'), { readonly: true });
     expect(db.pragma('user_version', { simple: true })).toBe(format);
@@ -73,29 +79,32 @@ describe.each(readdirSync(FIXTURES).map((name) => Number(name.replace('format-',
     audit.value.close();
   });
 
-  test('keeps every value of every row', async () => {
+  test('preserves every value in every row', async () => {
     unpack(format);
     const tables = ['run', 'step', 'approval', 'action', 'timeline', 'card', 'delivery', 'meta'];
-    const before = tables.map((table) => contentOf(table, null));
+    const before = tables.map((table) => readTable(table, null));
     await open().close();
-    expect(tables.map((table, at) => contentOf(table, before[at]?.columns ?? null))).toEqual(before);
+    expect(tables.map((table, at) => readTable(table, before[at]?.columns ?? null))).toEqual(before);
     expect(before.filter(({ rows }) => Array.isArray(rows) && rows.length > 0).length).toBeGreaterThan(6);
   });
 
-  test('says of each step what it said then, and where the back-ups are', async () => {
+  test('preserves the note of each step and lists the backups', async () => {
     unpack(format);
     const columns = ['run', 'id', 'member', 'note', ...(format < 6 ? [] : ['says'])];
-    const stored = contentOf('step', columns).rows as { note: string | null; says?: string | null }[];
-    // From the sixth format on, what it says is kept as values.
+    const stored = readTable('step', columns).rows as { note: string | null; says?: string | null }[];
+    // From format 6 on, a step's note is stored as structured message params in the `says` column.
     const before = stored.map(({ says, ...step }) =>
       says == null ? step : { ...step, note: formatStepNote(JSON.parse(says)) },
     );
     const store = open();
     const runs = await store.listRuns({});
     const notes = runs.flatMap((run) => run.steps.map(({ id, member, note }) => ({ run: run.id, id, member, note })));
-    const words = notes.map(({ note, ...step }) => ({ ...step, note: note === null ? null : formatStepNote(note) }));
-    expect(words).toHaveLength(before.length);
-    expect(words).toEqual(expect.arrayContaining(before));
+    const formatted = notes.map(({ note, ...step }) => ({
+      ...step,
+      note: note === null ? null : formatStepNote(note),
+    }));
+    expect(formatted).toHaveLength(before.length);
+    expect(formatted).toEqual(expect.arrayContaining(before));
     expect(listBackups(runs[0]!, null).map(({ member, restorable }) => [member, restorable])).toEqual([
       ['m1', false],
       ['m2', false],
@@ -104,10 +113,10 @@ describe.each(readdirSync(FIXTURES).map((name) => Number(name.replace('format-',
     await store.close();
   });
 
-  test('says of its plan what it said then, and an approval of it counts as before', async () => {
+  test('preserves the text of the plan and its digest, so that existing approvals stay valid', async () => {
     unpack(format);
-    const [stored] = contentOf('run', ['id', 'plan']).rows as readonly { plan: string }[];
-    const then = JSON.parse(stored!.plan) as Omit<PlanText, 'around'> & {
+    const [stored] = readTable('run', ['id', 'plan']).rows as readonly { plan: string }[];
+    const storedPlan = JSON.parse(stored!.plan) as Omit<PlanText, 'around'> & {
       around?: readonly string[];
       stages: readonly { title: string }[];
     };
@@ -115,17 +124,17 @@ describe.each(readdirSync(FIXTURES).map((name) => Number(name.replace('format-',
     const [run] = await store.listRuns({ limit: 1 });
     const { plan, compiled } = run!;
     expect(computePlanDigest(plan, compiled)).toBe(run!.digest);
-    const words = formatPlan(plan);
+    const formatted = formatPlan(plan);
     const titles = plan.stages.map((stage) => formatStageTitle(plan, stage));
-    const { outage, instances, irreversible, rollback, warnings, around = [] } = format < 6 ? then : words;
-    expect(words).toEqual({ outage, instances, irreversible, rollback, warnings, around });
+    const { outage, instances, irreversible, rollback, warnings, around = [] } = format < 6 ? storedPlan : formatted;
+    expect(formatted).toEqual({ outage, instances, irreversible, rollback, warnings, around });
     const texts = [outage, instances, rollback, ...warnings, ...titles];
     expect(texts.filter((text) => typeof text !== 'string' || text === '' || text.includes('undefined'))).toEqual([]);
-    if (format < 6) expect(titles).toEqual(then.stages.map(({ title }) => title));
+    if (format < 6) expect(titles).toEqual(storedPlan.stages.map(({ title }) => title));
     await store.close();
   });
 
-  test('shows its recovery, goes on with its chain, and keeps its cards in their threads', async () => {
+  test('loads the recovery run, continues the hash chain and can add cards to existing threads', async () => {
     const { sequence, hash } = unpack(format);
     const store = open();
     expect(store.checkHead()).toEqual({ ok: true });
@@ -141,7 +150,7 @@ describe.each(readdirSync(FIXTURES).map((name) => Number(name.replace('format-',
   });
 });
 
-test('cards that the third format gave up have their chance where there is still something to say', async () => {
+test('retries cards that format 3 had abandoned if they are still relevant', async () => {
   const path = join(folder.path, 'lockstep.db');
   const db = openDatabase(path);
   for (const step of MIGRATIONS.slice(0, 3)) db.exec(step);
@@ -180,15 +189,15 @@ test('cards that the third format gave up have their chance where there is still
   await opened.value.close();
 });
 
-test('a run that an older format left paused or rejected says why, and what to do next', async () => {
+test('preserves the reason and the next step of a run that an older format left paused or rejected', async () => {
   unpack(5);
   const db = openDatabase(join(folder.path, 'lockstep.db'));
-  const why = 'Writing failed on m1: exit code 7. Next: /lxd abort r1';
-  db.prepare(`UPDATE run SET state = 'paused', explanation = ? WHERE state = 'succeeded'`).run(why);
+  const explanationText = 'Writing failed on m1: exit code 7. Next: /lxd abort r1';
+  db.prepare(`UPDATE run SET state = 'paused', explanation = ? WHERE state = 'succeeded'`).run(explanationText);
   db.close();
   const store = open();
   const [paused, rejected] = await store.listRuns({});
-  expect([paused!.state, formatRunExplanation(paused!)]).toEqual(['paused', why]);
+  expect([paused!.state, formatRunExplanation(paused!)]).toEqual(['paused', explanationText]);
   expect(paused!.explanation?.at(-1)).toEqual({ code: 'way-text', text: '/lxd abort r1' });
   expect(rejected).toMatchObject({
     state: 'rejected',
@@ -197,7 +206,7 @@ test('a run that an older format left paused or rejected says why, and what to d
   await store.close();
 });
 
-test('what the fourth format took as done on a person’s word still says on whose', async () => {
+test('preserves who manually marked a step as done in format 4', async () => {
   unpack(4);
   const db = openDatabase(join(folder.path, 'lockstep.db'));
   const { run, id } = db.prepare<[], { run: string; id: string }>('SELECT run, id FROM step LIMIT 1').get()!;

@@ -20,7 +20,7 @@ storeContract('SQLite', async () => {
   };
 });
 
-test('members come back by whatever name LXD lets them have, and the chain still fits', async () => {
+test('round-trips any member name that LXD allows and keeps the hash chain valid', async () => {
   const directory = makeTemporaryDirectory();
   const opened = openStore({ dataDir: directory.path, command: 'test', clock: { nowMs: () => T0 } });
   if (!opened.ok) throw new Error(opened.error.text);

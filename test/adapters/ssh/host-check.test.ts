@@ -9,17 +9,17 @@ const harness = useSshHarness();
 const request = { text: 'true', timeoutMs: 7000 };
 const other = generateTestKey();
 
-function line(server: SshTestServer, keyText: string, marker = ''): string {
+function knownHostsLine(server: SshTestServer, keyText: string, marker = ''): string {
   return `${marker}[127.0.0.1]:${server.port} ${keyText}\n`;
 }
 
-describe('a host key', () => {
-  test('that is known lets the command through', async () => {
+describe('host key verification', () => {
+  test('runs the command when the key is known', async () => {
     const server = await harness.serve();
     expect(await harness.transport().exec(harness.world().target(server), request)).toMatchObject({ kind: 'exited' });
   });
 
-  test('that is unknown is refused with its fingerprint, and nothing is sent, not even a login', async () => {
+  test('refuses an unknown key with its fingerprint, before logging in or sending anything', async () => {
     const logins: string[] = [];
     const server = await harness.serve({ beforeLogin: async () => void logins.push('login') });
     harness.world().writeKnownHosts('');
@@ -33,9 +33,9 @@ describe('a host key', () => {
     expect([server.commands, logins]).toEqual([[], []]);
   });
 
-  test('that changed is refused, and the text names the line and ssh-keygen -R', async () => {
+  test('refuses a changed key, names the known_hosts line and suggests ssh-keygen -R', async () => {
     const server = await harness.serve();
-    harness.world().writeKnownHosts(`# comment\n${line(server, other.publicText)}`);
+    harness.world().writeKnownHosts(`# comment\n${knownHostsLine(server, other.publicText)}`);
     const outcome = await harness.transport().exec(harness.world().target(server), request);
     expect(outcome).toMatchObject({ kind: 'host-key-refused', reason: 'changed' });
     expect(outcome.kind === 'host-key-refused' && outcome.text).toMatch(
@@ -44,7 +44,7 @@ describe('a host key', () => {
     expect(server.commands).toEqual([]);
   });
 
-  test('is not trusted from a file that everybody may change, and the login is refused with the chmod to type', async () => {
+  test('refuses to log in when known_hosts is world-writable and shows the chmod command', async () => {
     const server = await harness.serve();
     const { knownHostsPath } = harness.world();
     chmodSync(knownHostsPath, 0o606);
@@ -56,7 +56,7 @@ describe('a host key', () => {
     expect(await transport.exec(target, request)).toMatchObject({ kind: 'exited' });
   });
 
-  test('of a server that only signs with SHA-1 is outdated, and not changed', async () => {
+  test('reports a server that only signs with SHA-1 as outdated, not as a changed key', async () => {
     const server = await harness.serve({
       hostKeys: [generateTestKey('rsa')],
       serverConfig: { algorithms: { serverHostKey: ['ssh-rsa'] } },
@@ -68,7 +68,7 @@ describe('a host key', () => {
     });
   });
 
-  test('that stands in the file without the port is unknown, and the line is named', async () => {
+  test('treats a key that is listed without the port as unknown and names its line', async () => {
     const server = await harness.serve();
     harness.world().writeKnownHosts(`# mine\n127.0.0.1 ${server.hostKeys[0]!.publicText}\n`);
     const outcome = await harness.transport().exec(harness.world().target(server), request);
@@ -78,63 +78,63 @@ describe('a host key', () => {
     );
   });
 
-  test('whose entry a mail program broke is unknown, not changed, and the line is named', async () => {
+  test('treats a line-wrapped entry as unknown, not as changed, and names its line', async () => {
     const server = await harness.serve();
-    const entry = line(server, server.hostKeys[0]!.publicText);
+    const entry = knownHostsLine(server, server.hostKeys[0]!.publicText);
     harness.world().writeKnownHosts(`# mine\n${entry.trimEnd().slice(0, -20)}\n${entry.trimEnd().slice(-20)}\n`);
     const outcome = await harness.transport().exec(harness.world().target(server), request);
     expect(outcome).toMatchObject({ kind: 'host-key-refused', reason: 'unknown' });
     expect(outcome.kind === 'host-key-refused' && outcome.text).toMatch(/known_hosts:2: that line is cut or damaged/);
   });
 
-  test('that is revoked is refused even where another line knows it', async () => {
+  test('refuses a revoked key even if another line trusts it', async () => {
     const server = await harness.serve();
     const key = server.hostKeys[0]!.publicText;
-    harness.world().writeKnownHosts(line(server, key) + line(server, key, '@revoked '));
+    harness.world().writeKnownHosts(knownHostsLine(server, key) + knownHostsLine(server, key, '@revoked '));
     const outcome = await harness.transport().exec(harness.world().target(server), request);
     expect(outcome).toMatchObject({ kind: 'host-key-refused', reason: 'revoked' });
   });
 
-  test('that only a certificate authority vouches for is unknown', async () => {
+  test('treats a key that is only listed as a certificate authority as unknown', async () => {
     const server = await harness.serve();
-    harness.world().writeKnownHosts(line(server, server.hostKeys[0]!.publicText, '@cert-authority '));
+    harness.world().writeKnownHosts(knownHostsLine(server, server.hostKeys[0]!.publicText, '@cert-authority '));
     const outcome = await harness.transport().exec(harness.world().target(server), request);
     expect(outcome).toMatchObject({ kind: 'host-key-refused', reason: 'unknown' });
   });
 
-  test('of the known type is asked for when the host has several', async () => {
+  test('negotiates the known key type when the host has several keys', async () => {
     const keys = [generateTestKey('ed25519'), generateTestKey('ecdsa'), generateTestKey('rsa')];
     const server = await harness.serve({ hostKeys: keys });
     for (const key of keys) {
-      harness.world().writeKnownHosts(line(server, key.publicText));
+      harness.world().writeKnownHosts(knownHostsLine(server, key.publicText));
       const outcome = await harness.transport().exec(harness.world().target(server), request);
       expect(outcome).toMatchObject({ kind: 'exited', code: 0 });
     }
   });
 
-  test('of a type that is not known does not stand in for the known one', async () => {
+  test('does not accept a key of another type in place of the known key', async () => {
     const server = await harness.serve({ hostKeys: [generateTestKey('ecdsa')] });
-    harness.world().writeKnownHosts(line(server, other.publicText));
+    harness.world().writeKnownHosts(knownHostsLine(server, other.publicText));
     const outcome = await harness.transport().exec(harness.world().target(server), request);
     expect(outcome).toMatchObject({ kind: 'host-key-refused', reason: 'changed', fingerprint: null });
     expect(outcome.kind === 'host-key-refused' && outcome.text).toContain('ssh-ed25519');
   });
 
-  test('that is filed under the bare name does not count for another port', async () => {
+  test('does not apply an entry without a port to a nonstandard port', async () => {
     const server = await harness.serve();
     harness.world().writeKnownHosts(`127.0.0.1 ${server.hostKeys[0]!.publicText}\n`);
     const outcome = await harness.transport().exec(harness.world().target(server), request);
     expect(outcome).toMatchObject({ kind: 'host-key-refused', reason: 'unknown' });
   });
 
-  test('is checked again after new session keys were exchanged', async () => {
+  test('still runs the command after an SSH rekey', async () => {
     const server = await harness.serve({ onExec: (exec) => void exec.connection.flushed().then(() => exec.exit(0)) });
     expect(await harness.transport().exec(harness.world().target(server), request)).toMatchObject({ kind: 'exited' });
   });
 });
 
-describe('a known_hosts file', () => {
-  test('that does not exist is refused before anything connects', async () => {
+describe('the known_hosts file', () => {
+  test('causes a refusal before connecting if it does not exist', async () => {
     const server = await harness.serve();
     rmSync(harness.world().knownHostsPath);
     const outcome = await harness.transport().exec(harness.world().target(server), request);
@@ -142,7 +142,7 @@ describe('a known_hosts file', () => {
     expect(server.acceptedSockets()).toBe(0);
   });
 
-  test('that is a directory is refused', async () => {
+  test('causes a refusal if it is a directory', async () => {
     const server = await harness.serve();
     const outcome = await harness
       .transport()
@@ -150,14 +150,14 @@ describe('a known_hosts file', () => {
     expect(outcome).toMatchObject({ kind: 'host-key-refused', reason: 'known-hosts-unreadable' });
   });
 
-  test.skipIf(process.getuid?.() === 0)('that this user may not read is refused', async () => {
+  test.skipIf(process.getuid?.() === 0)('causes a refusal if the current user cannot read it', async () => {
     const server = await harness.serve();
     chmodSync(harness.world().knownHostsPath, 0);
     const outcome = await harness.transport().exec(harness.world().target(server), request);
     expect(outcome).toMatchObject({ kind: 'host-key-refused', reason: 'known-hosts-unreadable' });
   });
 
-  test('is read again once it was changed', async () => {
+  test('is reloaded after it changes', async () => {
     const server = await harness.serve();
     const transport = harness.transport();
     harness.world().writeKnownHosts('');

@@ -7,8 +7,8 @@ import { createManualTimers } from '../../support/ssh/system.ts';
 const harness = useSshHarness();
 const request = { text: 'echo through', timeoutMs: 20_000 };
 
-describe('a jump host', () => {
-  test('carries many members over one connection of its own', async () => {
+describe('connecting through a jump host', () => {
+  test('shares one jump host connection between several members', async () => {
     const bastion = await harness.serve({ allowForwarding: true });
     const member = await harness.serve();
     const transport = harness.transport();
@@ -24,7 +24,7 @@ describe('a jump host', () => {
     expect(bastion.commands).toEqual([]);
   });
 
-  test('whose key is unknown is refused by its own name, and the member sees nothing', async () => {
+  test('names the jump host when its key is unknown, and does not contact the member', async () => {
     const member = await harness.serve();
     const bastion = await harness.serve({ allowForwarding: true });
     harness.world().writeKnownHosts(member.knownHostsText());
@@ -35,7 +35,7 @@ describe('a jump host', () => {
     expect([bastion.forwarded, member.acceptedSockets()]).toEqual([[], 0]);
   });
 
-  test('does not stand in for the member: the member behind it is checked too', async () => {
+  test('also verifies the host key of the member', async () => {
     const bastion = await harness.serve({ allowForwarding: true });
     const member = await harness.serve();
     harness.world().writeKnownHosts(bastion.knownHostsText());
@@ -45,7 +45,7 @@ describe('a jump host', () => {
     expect(member.commands).toEqual([]);
   });
 
-  test('that refuses our key is auth-failed by its own name', async () => {
+  test('names the jump host when it rejects the login key', async () => {
     const bastion = await harness.serve({ allowForwarding: true, authorizedKeys: [generateTestKey()] });
     const member = await harness.serve();
     const target = harness.world().target(member, { jump: `127.0.0.1:${bastion.port}` });
@@ -53,7 +53,7 @@ describe('a jump host', () => {
     expect(outcome.kind === 'auth-failed' && outcome.text).toContain('the jump host');
   });
 
-  test('that may not forward makes the member unreachable', async () => {
+  test('reports the member as unreachable when the jump host does not allow forwarding', async () => {
     const bastion = await harness.serve();
     const member = await harness.serve();
     const target = harness.world().target(member, { jump: `127.0.0.1:${bastion.port}` });
@@ -61,7 +61,7 @@ describe('a jump host', () => {
     expect(outcome.kind === 'unreachable' && outcome.reason).toMatch(/jump host 127\.0\.0\.1 can't reach/);
   });
 
-  test('that says nothing is named in the reason, and not the member behind it', async () => {
+  test('names the jump host, not the member, when the jump host does not respond', async () => {
     const timers = createManualTimers();
     const bastion = await harness.serve({ onSocket: () => false });
     const member = await harness.serve();
@@ -74,7 +74,7 @@ describe('a jump host', () => {
     expect(member.acceptedSockets()).toBe(0);
   });
 
-  test('that is reset while a member runs a command makes that lost, and the next exec goes over a new one', async () => {
+  test('reports a running command as lost when the jump host connection is reset, and reconnects for the next command', async () => {
     const bastion = await harness.serve({ allowForwarding: true });
     const member = await harness.serve({ onExec: (exec) => exec.index > 0 && exec.exit(0) });
     const transport = harness.transport();
@@ -88,19 +88,19 @@ describe('a jump host', () => {
   });
 });
 
-describe('the address of a jump host', () => {
+describe('parsing a jump host address', () => {
   test.each([
     ['bastion', { user: 'ubuntu', host: 'bastion', port: 22 }],
     ['me@bastion.example.net', { user: 'me', host: 'bastion.example.net', port: 22 }],
     ['bastion:2222', { user: 'ubuntu', host: 'bastion', port: 2222 }],
     ['me@[fd42::1]:2222', { user: 'me', host: 'fd42::1', port: 2222 }],
     ['[fd42::1]', { user: 'ubuntu', host: 'fd42::1', port: 22 }],
-  ])('%s is understood', (text, value) => {
+  ])('accepts %s', (text, value) => {
     expect(parseJump(text, 'ubuntu')).toEqual({ ok: true, value });
   });
 
   test.each(['', '@', 'a@', '@b', 'a b', 'host:', 'host:0', 'host:65536', 'host:x', 'fd42::1', 'a@b@c', '[fd42::1'])(
-    '%j is refused',
+    'rejects %j',
     (text) => {
       expect(parseJump(text, 'ubuntu').ok).toBe(false);
     },

@@ -14,8 +14,8 @@ async function loginWith(keyPath: string) {
   return { server, outcome, text: outcome.kind === 'auth-failed' ? outcome.text : '' };
 }
 
-describe('a key', () => {
-  test('that the member does not accept is auth-failed and names the user and the next step', async () => {
+describe('logging in with a key file', () => {
+  test('fails with the user name and the next step when the member rejects the key', async () => {
     const { outcome, text, server } = await loginWith(
       harness.world().writeFile('wrong', generateTestKey().privateText),
     );
@@ -24,7 +24,7 @@ describe('a key', () => {
     expect(server.commands).toEqual([]);
   });
 
-  test('that is right where a second factor is wanted is not called refused', async () => {
+  test('reports a required second factor instead of a rejected key', async () => {
     const server = await harness.serve({ secondFactor: 'keyboard-interactive' });
     const outcome = await harness.transport().exec(harness.world().target(server), request);
     const text = outcome.kind === 'auth-failed' ? outcome.text : '';
@@ -32,14 +32,14 @@ describe('a key', () => {
     expect(text).not.toContain('refused');
   });
 
-  test('that does not exist is auth-failed, and nothing connects', async () => {
+  test('fails without connecting when the file does not exist', async () => {
     const { text, server } = await loginWith(join(harness.world().directory, 'absent'));
     expect(text).toMatch(/absent does not exist.*ssh-keygen/);
     expect(server.acceptedSockets()).toBe(0);
   });
 
   test.each([0o640, 0o604, 0o660, 0o666])(
-    'with mode %o is refused as OpenSSH does, and the text says chmod',
+    'refuses a file with mode %o, as OpenSSH does, and suggests chmod',
     async (mode) => {
       const path = harness.world().writeFile('open', harness.world().clientKey.privateText);
       chmodSync(path, mode);
@@ -49,24 +49,24 @@ describe('a key', () => {
     },
   );
 
-  test('with a passphrase is auth-failed and names the agent', async () => {
+  test('fails and suggests ssh-agent when the key has a passphrase', async () => {
     const { text } = await loginWith(
       harness.world().writeFile('locked', generateTestKey('ed25519', 'secret').privateText),
     );
     expect(text).toMatch(/has a passphrase.*ssh-add.*agent: true/);
   });
 
-  test('that is none is auth-failed', async () => {
+  test('fails when the file does not contain a key', async () => {
     const { text } = await loginWith(harness.world().writeFile('junk', 'not a key\n'));
     expect(text).toMatch(/not a usable private key/);
   });
 
-  test('that is only the public half is auth-failed', async () => {
+  test('fails when the file contains only a public key', async () => {
     const { text } = await loginWith(harness.world().writeFile('id.pub', `${generateTestKey().publicText}\n`));
     expect(text).toMatch(/holds no private key/);
   });
 
-  test.each(['ecdsa', 'rsa'] as const)('of type %s logs in', async (type) => {
+  test.each(['ecdsa', 'rsa'] as const)('succeeds with a key of type %s', async (type) => {
     const key = generateTestKey(type);
     const server = await harness.serve({ authorizedKeys: [key] });
     const keyPath = harness.world().writeFile('key', key.privateText);
@@ -75,7 +75,7 @@ describe('a key', () => {
     });
   });
 
-  test('is read again once its file was changed', async () => {
+  test('reloads the key after the file changes', async () => {
     const server = await harness.serve();
     const transport = harness.transport();
     const keyPath = harness.world().writeFile('key', generateTestKey().privateText);
@@ -87,10 +87,10 @@ describe('a key', () => {
   });
 });
 
-describe('the agent', () => {
+describe('logging in with ssh-agent', () => {
   const agentOnly = { keyPath: null, agent: true };
 
-  test('logs in with the key that the member accepts, though it is not the first', async () => {
+  test("succeeds when the accepted key is not the agent's first key", async () => {
     const server = await harness.serve();
     const socket = join(harness.world().directory, 'agent');
     const agent = await startAgent(socket, [generateTestKey(), harness.world().clientKey]);
@@ -101,7 +101,7 @@ describe('the agent', () => {
     expect(outcome).toMatchObject({ kind: 'exited' });
   });
 
-  test('that holds no accepted key is auth-failed', async () => {
+  test('fails when the agent has no key that the member accepts', async () => {
     const server = await harness.serve();
     const socket = join(harness.world().directory, 'agent');
     const agent = await startAgent(socket, [generateTestKey()]);
@@ -113,7 +113,7 @@ describe('the agent', () => {
     expect(outcome.kind === 'auth-failed' && outcome.text).toContain('ssh-add');
   });
 
-  test('that is not there is auth-failed', async () => {
+  test('fails when the agent socket does not exist', async () => {
     const server = await harness.serve();
     const outcome = await harness
       .transport({ agentSocket: join(harness.world().directory, 'gone') })
@@ -122,7 +122,7 @@ describe('the agent', () => {
     expect(outcome.kind === 'auth-failed' && outcome.text).toMatch(/agent can't be used/);
   });
 
-  test('without SSH_AUTH_SOCK is auth-failed, and nothing connects', async () => {
+  test('fails without connecting when SSH_AUTH_SOCK is not set', async () => {
     const server = await harness.serve();
     const outcome = await harness.transport().exec(harness.world().target(server, agentOnly), request);
     expect(outcome.kind === 'auth-failed' && outcome.text).toContain('SSH_AUTH_SOCK');

@@ -1,18 +1,18 @@
 import { describe, expect, test } from 'vitest';
-import { stdoutOf, useSshHarness } from '../../support/ssh/harness.ts';
+import { requireStdout, useSshHarness } from '../../support/ssh/harness.ts';
 import type { ScriptedExec } from '../../support/ssh/ssh-server.ts';
 import { createManualTimers } from '../../support/ssh/system.ts';
 
 const harness = useSshHarness();
 const request = { text: 'true', timeoutMs: 7000 };
 
-/** The first exec is in the test's hands, every further one ends at once. */
+/** Leaves the first command running for the test to control. Every later command exits immediately. */
 function firstHangs(exec: ScriptedExec): void {
   if (exec.index > 0) exec.exit(0);
 }
 
-describe('a connection that ends while a command runs', () => {
-  test('in order (FIN) is lost, and the next exec connects again', async () => {
+describe('losing the connection while a command runs', () => {
+  test('reports the command as lost after a FIN, and reconnects for the next command', async () => {
     const server = await harness.serve({ onExec: firstHangs });
     const transport = harness.transport();
     const target = harness.world().target(server);
@@ -22,12 +22,12 @@ describe('a connection that ends while a command runs', () => {
     exec.connection.fin();
     const outcome = await pending;
     expect(outcome).toMatchObject({ kind: 'lost', reason: 'the server ended the connection', truncated: true });
-    expect(stdoutOf(outcome)).toBe('so far');
+    expect(requireStdout(outcome)).toBe('so far');
     expect(await transport.exec(target, request)).toMatchObject({ kind: 'exited', code: 0 });
     expect(server.connections).toHaveLength(2);
   });
 
-  test('by a TCP reset is lost, and the process survives', async () => {
+  test('reports the command as lost after a TCP reset, without crashing the process', async () => {
     const server = await harness.serve({ onExec: firstHangs });
     const transport = harness.transport();
     const target = harness.world().target(server);
@@ -37,7 +37,7 @@ describe('a connection that ends while a command runs', () => {
     expect(await transport.exec(target, request)).toMatchObject({ kind: 'exited' });
   });
 
-  test('by silence is lost after three unanswered keepalives', async () => {
+  test('reports the command as lost after three unanswered keepalives', async () => {
     const server = await harness.serve({ onExec: firstHangs });
     const transport = harness.transport({ keepaliveMs: 10 });
     const pending = transport.exec(harness.world().target(server), { text: 'true', timeoutMs: 20_000 });
@@ -45,15 +45,15 @@ describe('a connection that ends while a command runs', () => {
     expect(await pending).toMatchObject({ kind: 'lost', reason: 'the server stopped answering (keepalive)' });
   });
 
-  test('a channel that is closed without an exit status is lost', async () => {
+  test('reports the command as lost when the channel closes without an exit status', async () => {
     const server = await harness.serve({ onExec: (exec) => exec.closeSilently() });
     const outcome = await harness.transport().exec(harness.world().target(server), request);
     expect(outcome).toMatchObject({ kind: 'lost', reason: 'the channel was closed without an exit status' });
   });
 });
 
-describe('a connection that ends while idle', () => {
-  test('by a TCP reset is replaced by the next exec, and the process survives', async () => {
+describe('an idle connection', () => {
+  test('is replaced on the next command after a TCP reset, without crashing the process', async () => {
     const server = await harness.serve();
     const transport = harness.transport();
     const target = harness.world().target(server);
@@ -64,7 +64,7 @@ describe('a connection that ends while idle', () => {
     expect(server.connections).toHaveLength(2);
   });
 
-  test('in order is replaced by the next exec', async () => {
+  test('is replaced on the next command after a FIN', async () => {
     const server = await harness.serve();
     const transport = harness.transport();
     const target = harness.world().target(server);
@@ -74,7 +74,7 @@ describe('a connection that ends while idle', () => {
     expect(await transport.exec(target, request)).toMatchObject({ kind: 'exited', code: 0 });
   });
 
-  test('by a silent peer is timed-out, and the exec after that connects again', async () => {
+  test('times out the next command if the peer is unresponsive, and is replaced for the command after that', async () => {
     const timers = createManualTimers();
     const server = await harness.serve();
     const transport = harness.transport({ timers });
@@ -89,7 +89,7 @@ describe('a connection that ends while idle', () => {
     expect(server.connections).toHaveLength(2);
   });
 
-  test('is kept when nothing happens: two execs, one connection', async () => {
+  test('is reused for the next command', async () => {
     const server = await harness.serve();
     const transport = harness.transport();
     const target = harness.world().target(server);
@@ -99,8 +99,8 @@ describe('a connection that ends while idle', () => {
   });
 });
 
-describe('a connection that ends before the command was sent', () => {
-  test('is replaced within the same exec when it was a kept one', async () => {
+describe('losing the connection before the command is sent', () => {
+  test('reconnects and sends the command if the connection was a reused one', async () => {
     const server = await harness.serve({
       onSession: (index, connection) => {
         if (index !== 1) return 'accept';
@@ -115,7 +115,7 @@ describe('a connection that ends before the command was sent', () => {
     expect([server.connections.length, server.commands.length]).toEqual([2, 2]);
   });
 
-  test('is unreachable when it was a new one: no second attempt', async () => {
+  test('reports the member as unreachable, without a retry, if the connection was new', async () => {
     const server = await harness.serve({
       onSession: (_, connection) => {
         connection.reset();
@@ -130,7 +130,7 @@ describe('a connection that ends before the command was sent', () => {
     expect([server.connections.length, server.commands.length]).toEqual([1, 0]);
   });
 
-  test('is not replaced when the member refused the session: that was an answer', async () => {
+  test('does not reconnect when the member explicitly refuses the session', async () => {
     const server = await harness.serve({ onSession: (index) => (index === 1 ? 'refuse' : 'accept') });
     const transport = harness.transport();
     const target = harness.world().target(server);
@@ -140,8 +140,8 @@ describe('a connection that ends before the command was sent', () => {
   });
 });
 
-describe('a command that does not end in time', () => {
-  test('is timed-out with what it said so far, its connection is closed, and the next exec works', async () => {
+describe('the command timeout', () => {
+  test('returns the partial output, closes the connection and lets the next command run', async () => {
     const timers = createManualTimers();
     const server = await harness.serve({ onExec: firstHangs });
     const transport = harness.transport({ timers });
@@ -153,12 +153,12 @@ describe('a command that does not end in time', () => {
     timers.elapse(7000);
     const outcome = await pending;
     expect(outcome).toMatchObject({ kind: 'timed-out', truncated: true });
-    expect(stdoutOf(outcome)).toBe('started');
+    expect(requireStdout(outcome)).toBe('started');
     await exec.connection.closed;
     expect(await transport.exec(target, request)).toMatchObject({ kind: 'exited' });
   });
 
-  test('leaves no timer behind when it ends in time', async () => {
+  test('leaves no timer behind when the command finishes in time', async () => {
     const timers = createManualTimers();
     const server = await harness.serve();
     await harness.transport({ timers }).exec(harness.world().target(server), request);
@@ -166,8 +166,8 @@ describe('a command that does not end in time', () => {
   });
 });
 
-describe('close', () => {
-  test('makes the exec in flight lost, queued and later ones unreachable, and can be called twice', async () => {
+describe('closing the transport', () => {
+  test('reports the running command as lost and queued or later ones as unreachable, and can be called twice', async () => {
     const server = await harness.serve({ onExec: () => undefined });
     const transport = harness.transport();
     const target = harness.world().target(server);
@@ -183,7 +183,7 @@ describe('close', () => {
     expect(server.commands).toHaveLength(1);
   });
 
-  test('ends an attempt to connect: nothing was sent, so it is unreachable', async () => {
+  test('aborts a connection attempt and reports it as unreachable, because nothing was sent', async () => {
     const server = await harness.serve({ onSocket: () => false });
     const transport = harness.transport();
     const pending = transport.exec(harness.world().target(server), request);

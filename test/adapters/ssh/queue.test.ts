@@ -5,11 +5,11 @@ import { createManualTimers } from '../../support/ssh/system.ts';
 
 const harness = useSshHarness();
 const request = { text: 'true', timeoutMs: 20_000 };
-/** For 128 handshakes on a machine that has other work. */
-const PATIENT = { timeoutMs: 120_000 };
+/** A timeout that is long enough for 128 handshakes on a busy machine. */
+const LONG_TIMEOUT = { timeoutMs: 120_000 };
 
-describe('execs on one member', () => {
-  test('never overlap, and run in the order of their requests', async () => {
+describe('commands on one member', () => {
+  test('run one at a time, in the order in which they were requested', async () => {
     const held: ScriptedExec[] = [];
     const server = await harness.serve({ onExec: (exec) => void held.push(exec) });
     const transport = harness.transport();
@@ -28,7 +28,7 @@ describe('execs on one member', () => {
     expect([order, server.commands.length, server.peakExecs()]).toEqual([['a', 'b', 'c'], 3, 1]);
   });
 
-  test('let steps go before looks that came earlier', async () => {
+  test('give run steps priority over probes that were queued earlier', async () => {
     const server = await harness.serve({ onExec: (exec) => exec.exit(0) });
     const transport = harness.transport();
     const target = harness.world().target(server);
@@ -38,16 +38,16 @@ describe('execs on one member', () => {
       order.push(name);
     };
     await Promise.all([
-      send('look under way', true),
-      send('look 1', true),
-      send('look 2', true),
+      send('running probe', true),
+      send('probe 1', true),
+      send('probe 2', true),
       send('step 1', false),
       send('step 2', false),
     ]);
-    expect([order, server.peakExecs()]).toEqual([['look under way', 'step 1', 'step 2', 'look 1', 'look 2'], 1]);
+    expect([order, server.peakExecs()]).toEqual([['running probe', 'step 1', 'step 2', 'probe 1', 'probe 2'], 1]);
   });
 
-  test('count their time in the queue toward their limit, and are then not sent', async () => {
+  test('count time in the queue toward their timeout, and are not sent once it expires', async () => {
     const timers = createManualTimers();
     const server = await harness.serve({ onExec: () => undefined });
     const transport = harness.transport({ timers });
@@ -61,7 +61,7 @@ describe('execs on one member', () => {
     expect([(await first).kind, server.commands.length]).toEqual(['exited', 1]);
   });
 
-  test('do not send a step so late that it could outlast its limit', async () => {
+  test('skip a step that could not start within its start deadline', async () => {
     let now = 0;
     const server = await harness.serve({ onExec: () => undefined });
     const transport = harness.transport({
@@ -77,7 +77,7 @@ describe('execs on one member', () => {
     expect([(await first).kind, (await step).kind, server.commands.length]).toEqual(['exited', 'unreachable', 1]);
   });
 
-  test('interrupt a slow probe for a step, and repeat the probe afterwards', async () => {
+  test('interrupt a slow probe to run a step, then repeat the probe', async () => {
     const timers = createManualTimers();
     const server = await harness.serve({ onExec: (exec) => exec.index > 0 && exec.exit(exec.index) });
     const transport = harness.transport({ timers });
@@ -89,7 +89,7 @@ describe('execs on one member', () => {
     expect([await step, await probe]).toMatchObject([{ code: 1 }, { code: 2 }]);
   });
 
-  test('go on after one that threw because its text holds a NUL', async () => {
+  test('continue after a command throws because its script contains a NUL byte', async () => {
     const server = await harness.serve();
     const transport = harness.transport();
     const target = harness.world().target(server);
@@ -97,7 +97,7 @@ describe('execs on one member', () => {
     expect(await transport.exec(target, request)).toMatchObject({ kind: 'exited' });
   });
 
-  test('use a new connection once the configuration names another user', async () => {
+  test('use a new connection when the configured user changes', async () => {
     const server = await harness.serve();
     const transport = harness.transport();
     await transport.exec(harness.world().target(server, { user: 'one' }), request);
@@ -106,8 +106,8 @@ describe('execs on one member', () => {
   });
 });
 
-describe('execs on many members', () => {
-  test('run side by side, with no more handshakes at a time than asked for', async () => {
+describe('commands on many members', () => {
+  test('run in parallel without exceeding the limit on concurrent handshakes', async () => {
     let open: () => void = () => undefined;
     const gate = new Promise<void>((resolve) => {
       open = resolve;
@@ -124,14 +124,14 @@ describe('execs on many members', () => {
     expect([server.peakLogins(), server.connections.length]).toEqual([4, 20]);
   });
 
-  test('work for 128 members at once', { tags: 'long' }, async () => {
+  test('succeed on 128 members at once', { tags: 'long' }, async () => {
     const server = await harness.serve({ onExec: (exec) => exec.exit(0) });
     const transport = harness.transport();
     const outcomes = await Promise.all(
       Array.from({ length: 128 }, (_, index) =>
-        transport.exec(harness.world().target({ port: server.port, name: `m${index}` }, PATIENT), {
+        transport.exec(harness.world().target({ port: server.port, name: `m${index}` }, LONG_TIMEOUT), {
           ...request,
-          ...PATIENT,
+          ...LONG_TIMEOUT,
         }),
       ),
     );

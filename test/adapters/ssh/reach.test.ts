@@ -15,20 +15,20 @@ async function unusedPort(): Promise<number> {
   return port;
 }
 
-describe('a member that cannot be reached', () => {
-  test('because nothing listens is unreachable', async () => {
+describe('connection failures', () => {
+  test('reports a member as unreachable when nothing listens on its port', async () => {
     const target = harness.world().target({ port: await unusedPort() });
     const outcome = await harness.transport().exec(target, request);
     expect(outcome.kind === 'unreachable' && outcome.reason).toMatch(/refused: nothing listens there/);
   });
 
-  test('because its name does not resolve is unreachable', async () => {
+  test('reports a member as unreachable when its host name does not resolve', async () => {
     const target = harness.world().target({ host: 'member.invalid', port: 22 });
     const outcome = await harness.transport().exec(target, { text: 'true', timeoutMs: 25_000 });
     expect(outcome.kind === 'unreachable' && outcome.reason).toMatch(/member\.invalid can't be resolved/);
   });
 
-  test('because it accepts and says nothing is unreachable after the time for connecting', async () => {
+  test('reports a member as unreachable after the connect timeout when it accepts the connection but never responds', async () => {
     const timers = createManualTimers();
     const server = await harness.serve({ onSocket: () => false });
     const target = harness.world().target(server, { timeoutMs: 3000 });
@@ -39,7 +39,7 @@ describe('a member that cannot be reached', () => {
     expect(outcome.kind === 'unreachable' && outcome.reason).toMatch(/no answer.*m1 .* within 3000 ms/);
   });
 
-  test('is given up at once when the attempt is stopped', async () => {
+  test('stops connecting immediately when the attempt is aborted', async () => {
     const stop = new AbortController();
     const pending = openSocket('127.0.0.1', await unusedPort(), stop.signal);
     stop.abort();
@@ -47,7 +47,7 @@ describe('a member that cannot be reached', () => {
     expect(await openSocket('127.0.0.1', 1, stop.signal)).toEqual({ ok: false, error: 'stopped' });
   });
 
-  test('within the time of the exec is timed-out, as that bound includes connecting', async () => {
+  test('reports a timeout when the command timeout expires while connecting', async () => {
     const timers = createManualTimers();
     const server = await harness.serve({ onSocket: () => false });
     const pending = harness.transport({ timers }).exec(harness.world().target(server), request);
@@ -56,7 +56,7 @@ describe('a member that cannot be reached', () => {
     expect(await pending).toMatchObject({ kind: 'timed-out' });
   });
 
-  test('because it hangs up before a word is unreachable', async () => {
+  test('reports a member as unreachable when it closes the connection before the SSH banner', async () => {
     const server = await harness.serve({
       onSocket: (socket) => {
         socket.end();
@@ -67,7 +67,7 @@ describe('a member that cannot be reached', () => {
     expect(outcome).toMatchObject({ kind: 'unreachable' });
   });
 
-  test('because it resets the connection at once is unreachable', async () => {
+  test('reports a member as unreachable when it resets the connection immediately', async () => {
     const server = await harness.serve({
       onSocket: (socket) => {
         socket.resetAndDestroy();
@@ -78,7 +78,7 @@ describe('a member that cannot be reached', () => {
     expect(outcome).toMatchObject({ kind: 'unreachable' });
   });
 
-  test('because it speaks another protocol is unreachable, with its words made harmless', async () => {
+  test('reports a member as unreachable when it speaks another protocol, without passing on control characters', async () => {
     const server = await harness.serve({
       onSocket: (socket) => {
         socket.end('HTTP/1.1 400 Bad\u001b[31m Request\r\n\r\n');
@@ -90,18 +90,18 @@ describe('a member that cannot be reached', () => {
     expect(JSON.stringify(outcome)).not.toContain('\\u001b');
   });
 
-  test('because it refuses every session (MaxSessions) is unreachable: nothing was sent', async () => {
+  test('reports a member as unreachable when it refuses every session (MaxSessions), because nothing was sent', async () => {
     const server = await harness.serve({ refuseSessions: true });
     const outcome = await harness.transport().exec(harness.world().target(server), request);
     expect(outcome.kind === 'unreachable' && outcome.reason).toMatch(/open failure/);
   });
 
-  test('because it refuses to start the command is lost: refusal and loss look the same here', async () => {
+  test('reports a refused exec request as lost, because it cannot be distinguished from a lost connection', async () => {
     const server = await harness.serve({ refuseExec: true });
     expect(await harness.transport().exec(harness.world().target(server), request)).toMatchObject({ kind: 'lost' });
   });
 
-  test('does not hold up a healthy one: a slow handshake gives its slot up', async () => {
+  test('releases the slot of a slow handshake so that it does not delay a healthy member', async () => {
     const timers = createManualTimers();
     const silent = await harness.serve({ onSocket: () => false });
     const healthy = await harness.serve();

@@ -6,14 +6,14 @@ import { trustCluster } from '../../../src/adapters/ssh/trust.ts';
 import type { ClusterConfig } from '../../../src/domain/observation/cluster.ts';
 import { requireClusterName } from '../../../src/domain/common/ids.ts';
 import { useSshHarness } from '../../support/ssh/harness.ts';
-import { generateTestKey, anyRsaKey } from '../../support/ssh/keys.ts';
+import { generateTestKey, getSharedRsaKey } from '../../support/ssh/keys.ts';
 import type { SshTestServer } from '../../support/ssh/ssh-server.ts';
 import { realTimers } from '../../support/ssh/system.ts';
 
 const harness = useSshHarness();
 const scan = (target: Parameters<typeof scanHostKeys>[0]) => scanHostKeys(target, { timers: realTimers });
 
-function clusterOf(servers: readonly SshTestServer[], jump: string | null = null): ClusterConfig {
+function buildCluster(servers: readonly SshTestServer[], jump: string | null = null): ClusterConfig {
   const targets = servers.map((server, index) =>
     harness.world().target({ port: server.port, name: `m${index + 1}` }, { jump }),
   );
@@ -47,8 +47,8 @@ function readKnownHosts(): string {
 }
 
 describe('scanning host keys', () => {
-  test('gives every key of the host with its fingerprint, and does not log in', async () => {
-    const hostKeys = [generateTestKey('ed25519'), generateTestKey('ecdsa'), anyRsaKey()];
+  test('returns every key of the host with its fingerprint, without logging in', async () => {
+    const hostKeys = [generateTestKey('ed25519'), generateTestKey('ecdsa'), getSharedRsaKey()];
     const server = await harness.serve({ hostKeys });
     const result = await scan({
       label: 'm1',
@@ -67,7 +67,7 @@ describe('scanning host keys', () => {
     expect(server.connections).toEqual([]);
   });
 
-  test('of a host that hangs up is failed', async () => {
+  test('fails when the host closes the connection', async () => {
     const server = await harness.serve({
       onSocket: (socket) => {
         socket.end();
@@ -81,8 +81,8 @@ describe('scanning host keys', () => {
     });
   });
 
-  test('makes one connection for each key that the host has, one after the other, and none after a known one', async () => {
-    const hostKeys = [generateTestKey('ed25519'), generateTestKey('ecdsa'), anyRsaKey()];
+  test('opens one connection per host key and stops at the first known key', async () => {
+    const hostKeys = [generateTestKey('ed25519'), generateTestKey('ecdsa'), getSharedRsaKey()];
     const server = await harness.serve({ hostKeys });
     const target = { label: 'm1', host: server.host, port: server.port, ssh: harness.world().target(server).ssh };
     const scanner = createHostKeyScanner({ timers: realTimers });
@@ -94,25 +94,25 @@ describe('scanning host keys', () => {
     expect(server.acceptedSockets()).toBe(4);
   });
 
-  test('asks thirty hosts behind a bastion over one connection to it', async () => {
+  test('scans 30 hosts behind a jump host over a single connection to it', async () => {
     const bastion = await harness.serve({ allowForwarding: true });
     const member = await harness.serve();
     const { ssh } = harness.world().target(member, { jump: `127.0.0.1:${bastion.port}` });
     const scanner = createHostKeyScanner({ timers: realTimers });
-    const warned = vi.fn();
-    process.on('warning', warned);
-    onTestFinished(() => void process.off('warning', warned));
+    const onWarning = vi.fn();
+    process.on('warning', onWarning);
+    onTestFinished(() => void process.off('warning', onWarning));
     const results = await Promise.all(
       Array.from({ length: 30 }, () => scanner.scan({ label: 'm', host: member.host, port: member.port, ssh })),
     );
     scanner.close();
     expect(results.map(({ kind }) => kind)).toEqual(Array.from({ length: 30 }, () => 'scanned'));
     expect(bastion.acceptedSockets()).toBe(1);
-    // Node.js prints them between the questions of "lockstep trust".
-    expect(warned.mock.calls).toEqual([]);
+    // Node.js would print process warnings between the prompts of `lockstep trust`.
+    expect(onWarning.mock.calls).toEqual([]);
   });
 
-  test('of a host that says nothing is failed after the time for connecting', async () => {
+  test('fails after the connect timeout when the host does not respond', async () => {
     const server = await harness.serve({ onSocket: () => false });
     const { ssh } = harness.world().target(server, { timeoutMs: 50 });
     const result = await scan({ label: 'm1', host: server.host, port: server.port, ssh });
@@ -120,11 +120,11 @@ describe('scanning host keys', () => {
   });
 });
 
-describe('trust', () => {
-  test('shows the fingerprints, asks once, writes, and the transport then connects', async () => {
+describe('lockstep trust', () => {
+  test('shows the fingerprints, prompts once and writes keys that the transport then accepts', async () => {
     const servers = [await harness.serve(), await harness.serve()];
     harness.world().writeKnownHosts('# mine\n');
-    const { summary, asked, text, file } = await trust(clusterOf(servers), true);
+    const { summary, asked, text, file } = await trust(buildCluster(servers), true);
     expect(summary).toEqual({ added: 2, alreadyKnown: 0, problems: 0, declined: false });
     expect(asked).toHaveLength(1);
     for (const server of servers) expect(text).toContain(computeFingerprint(server.hostKeys[0]!.publicBlob));
@@ -135,63 +135,63 @@ describe('trust', () => {
     expect(outcome).toMatchObject({ kind: 'exited' });
   });
 
-  test('writes nothing without a yes', async () => {
+  test('writes nothing if the user declines', async () => {
     const server = await harness.serve();
     harness.world().writeKnownHosts('');
-    const { summary, file } = await trust(clusterOf([server]), false);
+    const { summary, file } = await trust(buildCluster([server]), false);
     expect(summary).toMatchObject({ added: 0, declined: true });
     expect(file).toBe('');
   });
 
-  test('creates a known_hosts that does not exist', async () => {
+  test('creates known_hosts if it does not exist', async () => {
     const server = await harness.serve();
     rmSync(harness.world().knownHostsPath);
-    expect((await trust(clusterOf([server]), true)).file).toBe(server.knownHostsText());
+    expect((await trust(buildCluster([server]), true)).file).toBe(server.knownHostsText());
   });
 
-  test('asks nothing when every key is known', async () => {
+  test('does not prompt when every key is already known', async () => {
     const server = await harness.serve();
-    const { summary, asked } = await trust(clusterOf([server]), true);
+    const { summary, asked } = await trust(buildCluster([server]), true);
     expect(summary).toEqual({ added: 0, alreadyKnown: 1, problems: 0, declined: false });
     expect(asked).toEqual([]);
   });
 
-  test('never adds a key of a host that contradicts the file, not even of another type', async () => {
+  test('adds no key of any type for a host whose key has changed', async () => {
     const server = await harness.serve({ hostKeys: [generateTestKey('ed25519'), generateTestKey('ecdsa')] });
     const before = `[127.0.0.1]:${server.port} ${generateTestKey().publicText}\n`;
     harness.world().writeKnownHosts(before);
-    const { summary, asked, text, file } = await trust(clusterOf([server]), true);
+    const { summary, asked, text, file } = await trust(buildCluster([server]), true);
     expect(summary).toMatchObject({ added: 0, problems: 1 });
     expect([asked, file]).toEqual([[], before]);
     expect(text).toMatch(/CHANGED[\s\S]*ssh-keygen -R/);
   });
 
-  test('goes on past a member that does not answer, and counts it', async () => {
+  test('continues past an unreachable member and counts it as a problem', async () => {
     const up = await harness.serve();
     const down = await harness.serve();
     await down.close();
     harness.world().writeKnownHosts('');
-    const { summary, text, file } = await trust(clusterOf([up, down]), true);
+    const { summary, text, file } = await trust(buildCluster([up, down]), true);
     expect(summary).toEqual({ added: 1, alreadyKnown: 0, problems: 1, declined: false });
     expect(text).toContain('not asked');
     expect(file).toBe(up.knownHostsText());
   });
 
-  test('asks for the jump host first, then for the members behind it', async () => {
+  test('prompts for the jump host first, then for the members behind it', async () => {
     const bastion = await harness.serve({ allowForwarding: true });
     const member = await harness.serve();
     harness.world().writeKnownHosts('');
-    const { summary, asked, file } = await trust(clusterOf([member], `127.0.0.1:${bastion.port}`), true);
+    const { summary, asked, file } = await trust(buildCluster([member], `127.0.0.1:${bastion.port}`), true);
     expect(summary).toMatchObject({ added: 2, problems: 0 });
     expect(asked).toHaveLength(2);
     expect(file).toBe(bastion.knownHostsText() + member.knownHostsText());
   });
 
-  test('does not touch the members when the jump host is not trusted', async () => {
+  test('does not contact the members if the jump host is not trusted', async () => {
     const bastion = await harness.serve({ allowForwarding: true });
     const member = await harness.serve();
     harness.world().writeKnownHosts('');
-    const { summary } = await trust(clusterOf([member], `127.0.0.1:${bastion.port}`), false);
+    const { summary } = await trust(buildCluster([member], `127.0.0.1:${bastion.port}`), false);
     expect(summary).toMatchObject({ added: 0, declined: true });
     expect([member.acceptedSockets(), bastion.forwarded]).toEqual([0, []]);
   });

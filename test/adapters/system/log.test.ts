@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { createLog, type LogLevel, type RedactingLog } from '../../../src/adapters/system/log.ts';
 
-function collect(level: LogLevel = 'debug'): { readonly log: RedactingLog; readonly lines: string[] } {
+function createCapturingLog(level: LogLevel = 'debug'): { readonly log: RedactingLog; readonly lines: string[] } {
   const lines: string[] = [];
   return { log: createLog({ level, write: (line) => lines.push(line) }), lines };
 }
@@ -18,9 +18,9 @@ function isRecord(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null;
 }
 
-describe('log', () => {
-  test('each message is one line of JSON with its level, time and fields', () => {
-    const { log, lines } = collect();
+describe('the log', () => {
+  test('writes each message as one JSON line with its level, time and fields', () => {
+    const { log, lines } = createCapturingLog();
     log.info('probe finished', { cluster: 'prod', members: 3, ok: true });
     expect(lines).toHaveLength(1);
     expect(parse(lines[0])).toMatchObject({
@@ -33,36 +33,36 @@ describe('log', () => {
     expect(parse(lines[0])['time']).toMatch(/^\d{4}-\d\d-\d\dT[\d:.]+Z$/);
   });
 
-  test('a newline in a field does not start a second line', () => {
-    const { log, lines } = collect();
+  test('keeps an entry on one line when a field contains a newline', () => {
+    const { log, lines } = createCapturingLog();
     log.warn('odd', { text: 'a\nb' });
     expect(lines[0]?.trimEnd()).not.toContain('\n');
   });
 
-  test('a level below the chosen one is not written', () => {
-    const { log, lines } = collect('warn');
+  test('omits messages below the configured level', () => {
+    const { log, lines } = createCapturingLog('warn');
     log.debug('no');
     log.info('no');
     log.warn('yes');
     expect(lines.map((line) => parse(line)['msg'])).toEqual(['yes']);
   });
 
-  test('a child carries its fields on every line', () => {
-    const { log, lines } = collect();
+  test('adds the fields of a child logger to every line', () => {
+    const { log, lines } = createCapturingLog();
     log.child({ run: 'raaaaaa' }).child({ step: 's' }).error('failed');
     expect(parse(lines[0])).toMatchObject({ run: 'raaaaaa', step: 's', level: 'error' });
   });
 
-  test('an error is kept with its causes', () => {
-    const { log, lines } = collect();
+  test('records an error with its chain of causes', () => {
+    const { log, lines } = createCapturingLog();
     log.error('broken', {}, new Error('outer', { cause: new TypeError('inner') }));
     expect(parse(lines[0])['error']).toBe('Error: outer <- TypeError: inner');
     log.error('broken', {}, 'a word');
     expect(parse(lines[1])['error']).toBe('a word');
   });
 
-  test('no value is longer than 2 kB', () => {
-    const { log, lines } = collect();
+  test('truncates values to about 2 kB', () => {
+    const { log, lines } = createCapturingLog();
     log.info('long', { output: 'x'.repeat(5000) });
     expect(String(parse(lines[0])['output']).length).toBeLessThan(2100);
   });
@@ -71,37 +71,37 @@ describe('log', () => {
     ['in a field', (log: RedactingLog, secret: string) => log.info('x', { token: secret })],
     ['in a message', (log: RedactingLog, secret: string) => log.info(`bad ${secret}`)],
     ['in an error', (log: RedactingLog, secret: string) => log.error('x', {}, new Error(`at ${secret}`))],
-    ['in a child', (log: RedactingLog, secret: string) => log.child({ token: secret }).warn('x')],
+    ['in a child logger', (log: RedactingLog, secret: string) => log.child({ token: secret }).warn('x')],
     [
       'in a URL',
       (log: RedactingLog, secret: string) => log.warn('x', { url: `http://h/?t=${encodeURIComponent(secret)}` }),
     ],
-  ])('a registered secret %s is scrubbed', (_where, act) => {
-    const { log, lines } = collect();
+  ])('redacts a registered secret %s', (_where, logSecret) => {
+    const { log, lines } = createCapturingLog();
     const secret = 'xoxb-"quoted"\\and/slash';
     log.registerSecret(secret);
-    act(log, secret);
+    logSecret(log, secret);
     expect(lines).toHaveLength(1);
     expect(lines[0]).toContain('[secret]');
     expect(JSON.stringify(parse(lines[0]))).not.toContain('quoted');
   });
 
-  test('a secret within a longer secret leaves no rest', () => {
-    const { log, lines } = collect();
+  test('fully redacts a secret that contains a shorter secret', () => {
+    const { log, lines } = createCapturingLog();
     log.registerSecret('abcd');
     log.registerSecret('abcd-efgh');
     log.info('x', { token: 'abcd-efgh' });
     expect(parse(lines[0])['token']).toBe('[secret]');
   });
 
-  test('an empty secret is ignored', () => {
-    const { log, lines } = collect();
+  test('ignores an empty secret', () => {
+    const { log, lines } = createCapturingLog();
     log.registerSecret('');
     log.info('fine');
     expect(parse(lines[0])['msg']).toBe('fine');
   });
 
-  test('lines go to standard error, and a closed one does not end the process', () => {
+  test('writes to stderr and does not crash the process if stderr is closed', () => {
     const path = fileURLToPath(new URL('../../../dist/src/adapters/system/log.js', import.meta.url));
     const script = `import { createLog } from ${JSON.stringify(path)};
       const log = createLog({ level: 'info' });

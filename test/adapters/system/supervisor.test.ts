@@ -1,70 +1,77 @@
-/** What reaches systemd, with a program in the place of `systemd-notify` that writes down what it was given. */
+/** Tests the notifications sent to systemd, using a fake `systemd-notify` that records its arguments. */
 import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, onTestFinished, test } from 'vitest';
 import { createSystemdNotifier } from '../../../src/adapters/system/supervisor.ts';
 import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
 
-let home;
+let folder;
 let now;
 let warnings;
 
 beforeEach(() => {
-  home = makeTemporaryDirectory();
-  onTestFinished(() => home.remove());
+  folder = makeTemporaryDirectory();
+  onTestFinished(() => folder.remove());
   now = 0;
   warnings = [];
 });
 
-function lineWith(program, watchdogMs = 120_000) {
-  const path = join(home.path, 'systemd-notify');
+function createNotifierWithScript(program, watchdogMs = 120_000) {
+  const path = join(folder.path, 'systemd-notify');
   writeFileSync(path, `#!/bin/sh\n${program}\n`);
   chmodSync(path, 0o755);
   return createSystemdNotifier({
-    environment: { NOTIFY_SOCKET: join(home.path, 'notify'), PATH: `${home.path}:/usr/bin:/bin` },
+    environment: { NOTIFY_SOCKET: join(folder.path, 'notify'), PATH: `${folder.path}:/usr/bin:/bin` },
     watchdogMs,
     clock: { monotonicMs: () => now },
     log: { warn: (message, fields) => warnings.push({ message, ...fields }) },
   });
 }
 
-const WRITES = 'for word; do printf "%s\\n" "$word"; done >> "${0%/*}/said"';
-const said = () => readFileSync(join(home.path, 'said'), 'utf8').trimEnd().split('\n');
+const RECORD_ARGUMENTS = 'for word; do printf "%s\\n" "$word"; done >> "${0%/*}/said"';
+const readNotifications = () => readFileSync(join(folder.path, 'said'), 'utf8').trimEnd().split('\n');
 
-test('what is told arrives whole and in order', async () => {
-  const line = lineWith(`sleep 0.0$(($$ % 5)); ${WRITES}`);
+test('delivers notifications complete and in order', async () => {
+  const notifier = createNotifierWithScript(`sleep 0.0$(($$ % 5)); ${RECORD_ARGUMENTS}`);
   await Promise.all([
-    line.send('READY=1', 'STATUS=1 run at work.'),
-    line.send('A=1'),
-    line.send('A=2'),
-    line.send('A=3'),
+    notifier.send('READY=1', 'STATUS=1 run at work.'),
+    notifier.send('A=1'),
+    notifier.send('A=2'),
+    notifier.send('A=3'),
   ]);
-  expect(said()).toEqual(['READY=1', 'STATUS=1 run at work.', 'A=1', 'A=2', 'A=3']);
+  expect(readNotifications()).toEqual(['READY=1', 'STATUS=1 run at work.', 'A=1', 'A=2', 'A=3']);
 });
 
-test('a sign of life goes out when it is due or says something new', async () => {
-  const line = lineWith(WRITES);
-  await line.heartbeat('idle');
+test('sends a watchdog ping when one is due or the status has changed', async () => {
+  const notifier = createNotifierWithScript(RECORD_ARGUMENTS);
+  await notifier.heartbeat('idle');
   now = 29_000;
-  await line.heartbeat('idle');
-  await line.heartbeat('busy');
+  await notifier.heartbeat('idle');
+  await notifier.heartbeat('busy');
   now = 59_000;
-  await line.heartbeat('busy');
-  expect(said()).toEqual(['STATUS=idle', 'WATCHDOG=1', 'STATUS=busy', 'WATCHDOG=1', 'STATUS=busy', 'WATCHDOG=1']);
+  await notifier.heartbeat('busy');
+  expect(readNotifications()).toEqual([
+    'STATUS=idle',
+    'WATCHDOG=1',
+    'STATUS=busy',
+    'WATCHDOG=1',
+    'STATUS=busy',
+    'WATCHDOG=1',
+  ]);
 });
 
-test('without a watchdog only news is told', async () => {
-  const line = lineWith(WRITES, null);
-  await line.heartbeat('idle');
+test('sends only status changes when the watchdog is disabled', async () => {
+  const notifier = createNotifierWithScript(RECORD_ARGUMENTS, null);
+  await notifier.heartbeat('idle');
   now = 1e9;
-  await line.heartbeat('idle');
-  expect(said()).toEqual(['STATUS=idle']);
+  await notifier.heartbeat('idle');
+  expect(readNotifications()).toEqual(['STATUS=idle']);
 });
 
-test('a systemd that can not be told is a warning, once, and no error', async () => {
-  const line = lineWith('echo "Failed to notify: no such socket" >&2; exit 1');
-  await line.send('READY=1');
-  await line.send('STOPPING=1');
+test('logs a single warning and does not throw when systemd-notify fails', async () => {
+  const notifier = createNotifierWithScript('echo "Failed to notify: no such socket" >&2; exit 1');
+  await notifier.send('READY=1');
+  await notifier.send('STOPPING=1');
   expect(warnings).toEqual([
     { message: 'systemd could not be told how this service is', reason: 'Failed to notify: no such socket' },
   ]);

@@ -7,17 +7,17 @@ import { getOsUser } from '../../../src/adapters/system/os-user.ts';
 import { createTimers } from '../../../src/adapters/system/timers.ts';
 import { INCIDENT_ID_PATTERN, RUN_ID_PATTERN } from '../../../src/domain/common/ids.ts';
 
-describe('ids', () => {
+describe('the ID generator', () => {
   const ids = createIds();
 
-  test('run and incident ids have the form that people type', () => {
+  test('creates run and incident IDs in the format that commands accept', () => {
     for (let n = 0; n < 200; n += 1) {
       expect(ids.runId()).toMatch(RUN_ID_PATTERN);
       expect(ids.incidentId()).toMatch(INCIDENT_ID_PATTERN);
     }
   });
 
-  test('tokens are URL-safe, carry at least 128 bits and never repeat', () => {
+  test('creates unique, URL-safe tokens of at least 128 bits', () => {
     const tokens = Array.from({ length: 1000 }, () => ids.token());
     expect(new Set(tokens).size).toBe(1000);
     for (const token of tokens) {
@@ -26,13 +26,13 @@ describe('ids', () => {
     }
   });
 
-  test('message ids never repeat', () => {
+  test('creates unique message IDs', () => {
     expect(new Set(Array.from({ length: 1000 }, () => ids.messageId())).size).toBe(1000);
   });
 });
 
-describe('clock', () => {
-  test('wall clock and monotonic clock go on', () => {
+describe('the clock', () => {
+  test('returns the current time and a monotonic time that does not decrease', () => {
     const clock = createClock();
     const [wall, monotonic] = [clock.nowMs(), clock.monotonicMs()];
     expect(Math.abs(wall - Date.now())).toBeLessThan(5000);
@@ -43,13 +43,13 @@ describe('clock', () => {
 describe('timers', () => {
   const timers = createTimers();
 
-  test('a sleep elapses, and a negative one at once', async () => {
+  test('completes a sleep, including one with a negative or NaN duration', async () => {
     expect(await timers.sleep(1)).toBe('elapsed');
     expect(await timers.sleep(-5)).toBe('elapsed');
     expect(await timers.sleep(Number.NaN)).toBe('elapsed');
   });
 
-  test('an aborted sleep ends at once and leaves no listener', async () => {
+  test('ends an aborted sleep immediately and removes its abort listener', async () => {
     const controller = new AbortController();
     const sleeping = timers.sleep(60_000, controller.signal);
     controller.abort();
@@ -58,13 +58,13 @@ describe('timers', () => {
     expect(getEventListeners(controller.signal, 'abort')).toHaveLength(0);
   });
 
-  test('a sleep that elapses leaves no listener', async () => {
+  test('removes the abort listener when a sleep completes', async () => {
     const controller = new AbortController();
     await timers.sleep(1, controller.signal);
     expect(getEventListeners(controller.signal, 'abort')).toHaveLength(0);
   });
 
-  test('a sleep longer than Node can count does not fire at once', async () => {
+  test('does not fire early when the duration exceeds the Node.js timer limit', async () => {
     const controller = new AbortController();
     const sleeping = timers.sleep(2 ** 40, controller.signal);
     const first = await Promise.race([sleeping, timers.sleep(20).then(() => 'still asleep')]);
@@ -74,6 +74,6 @@ describe('timers', () => {
   });
 });
 
-test('the OS user is the one who runs this process', () => {
+test('returns the user that runs this process as the OS user', () => {
   expect(getOsUser()).toBe(userInfo().username);
 });

@@ -1,4 +1,7 @@
-/** The watch and the channel: who is asked between the looks, that no look waits for it, and that one warning comes of it. */
+/**
+ * Update checks during monitoring: which member queries the snap store, that probes never wait for the check, and that
+ * each update is announced once.
+ */
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { type UpdateChecker, createUpdateChecker } from '../../../src/app/watch/ask-channel.ts';
 import { startWatch } from '../../../src/app/watch/start-watch.ts';
@@ -11,12 +14,12 @@ import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/state.ts';
 import { aCluster } from '../../support/cluster.ts';
 import { createFakeTime } from '../../support/fake-clock.ts';
 import { createMemoryStore } from '../../support/memory-store.ts';
-import { observationOf, three } from '../../support/observation.ts';
+import { buildObservation, threeMemberSpecs } from '../../support/observation.ts';
 import { createWorld, type World } from '../world.ts';
 
 const CLUSTER = { ...aCluster(), watchEveryMs: 60_000 };
-const HEALTHY = observationOf({ members: three({ build: '5.21.3' }) });
-const SAID: WatchSetting = { on: true, mutedUntil: null, by: null };
+const HEALTHY = buildObservation({ members: threeMemberSpecs({ build: '5.21.3' }) });
+const SETTING: WatchSetting = { on: true, mutedUntil: null, by: null };
 const UP_TO_DATE: UpdateCheckResult = { kind: 'up-to-date' };
 const NEXT: UpdateCheckResult = { kind: 'offered', version: '5.21.4-aee7e08', revision: '38767' };
 const HOUR = 3_600_000;
@@ -25,16 +28,16 @@ let world: World;
 let stopping: AbortController;
 let channel: UpdateChecker;
 let watched: CachedWatchState;
-/** Names of the members that were asked, in order. */
-let asked: string[];
+/** The members that were asked for available updates, in order. */
+let checkedMembers: string[];
 let answer: () => UpdateCheckResult | Promise<UpdateCheckResult>;
 
 beforeEach(() => {
   world = createWorld({ observation: HEALTHY, clusters: [CLUSTER] });
   watched = { state: INITIAL_WATCH_STATE, writtenAt: null };
-  asked = [];
+  checkedMembers = [];
   answer = () => UP_TO_DATE;
-  begin();
+  startChecker();
 });
 
 afterEach(async () => {
@@ -42,12 +45,12 @@ afterEach(async () => {
   await world.close();
 });
 
-/** A process of the watch, with what its predecessor left in the store. */
-function begin(): void {
+/** Starts a new update checker on the existing database, as a new process would. */
+function startChecker(): void {
   stopping = new AbortController();
   const offers = {
     read: async (_cluster: unknown, { name }: { readonly name: string }) => {
-      asked.push(name);
+      checkedMembers.push(name);
       return answer();
     },
   };
@@ -58,18 +61,18 @@ async function restart(): Promise<void> {
   stopping.abort();
   await channel.idle();
   watched = { state: await findWatchState(world.store, CLUSTER.name), writtenAt: null };
-  begin();
+  startChecker();
 }
 
-/** One look, and the end of what it asked. */
-async function look(seen: ClusterObservation = HEALTHY, setting = SAID): Promise<void> {
-  await lookOnly(seen, setting);
+/** Runs one probe and waits for any update check that it started. */
+async function probeAndWait(observation: ClusterObservation = HEALTHY, setting = SETTING): Promise<void> {
+  await probe(observation, setting);
   await channel.idle();
 }
 
-async function lookOnly(seen: ClusterObservation = HEALTHY, setting = SAID): Promise<void> {
+async function probe(observation: ClusterObservation = HEALTHY, setting = SETTING): Promise<void> {
   world.clock.now += 15_000;
-  world.observation = { ...seen, startedAt: world.clock.now, endedAt: world.clock.now };
+  world.observation = { ...observation, startedAt: world.clock.now, endedAt: world.clock.now };
   watched = await watchOnce(world.deps, CLUSTER, setting, watched, { updateChecker: channel });
 }
 
@@ -80,115 +83,118 @@ async function warnings(): Promise<readonly string[]> {
   );
 }
 
-test('a newer revision is said once, with what it is, as a message of its own and not as an incident', async () => {
+test('a newer revision is announced once with its details, as a message and not as an incident', async () => {
   answer = () => NEXT;
-  for (let times = 0; times < 6; times += 1) await look();
-  const said = await warnings();
-  expect(said).toHaveLength(1);
-  expect(said[0]).toMatch(
+  for (let times = 0; times < 6; times += 1) await probeAndWait();
+  const announcements = await warnings();
+  expect(announcements).toHaveLength(1);
+  expect(announcements[0]).toMatch(
     /^prod: LXD 5\.21\.4 is in the channel 5\.21\/stable: safe, schema unchanged\. It is revision 38767, .* upgrade prod$/,
   );
-  expect(asked).toEqual(['m1']);
+  expect(checkedMembers).toEqual(['m1']);
   expect(await world.store.listIncidents({})).toEqual([]);
   const printed = await world.type('alice', 'incident list');
   expect(printed.filter(({ message }) => JSON.stringify(message).includes('LXD 5.21.4 is in'))).toHaveLength(1);
 });
 
-test('its message has a button that types the command', async () => {
+test('the announcement has a button that runs the upgrade command', async () => {
   answer = () => NEXT;
-  for (let times = 0; times < 3; times += 1) await look();
+  for (let times = 0; times < 3; times += 1) await probeAndWait();
   const [entry] = await world.store.listTimeline({ cluster: CLUSTER.name, kind: 'watch-said' });
   const shown = await createCardRenderer(world.deps).render({ kind: 'timeline-entry', sequence: entry!.sequence });
   expect(shown?.message.actions).toMatchObject([{ label: 'Plan upgrade', command: 'upgrade prod' }]);
 });
 
-test('a restart asks nobody and says nothing again, and the next revision is said', async () => {
+test('a restart repeats neither the check nor the announcement, and the next revision is announced', async () => {
   answer = () => NEXT;
   for (let times = 0; times < 4; times += 1) {
-    await look();
+    await probeAndWait();
     await restart();
   }
-  expect(asked).toEqual(['m1']);
+  expect(checkedMembers).toEqual(['m1']);
   expect(await warnings()).toHaveLength(1);
   answer = () => ({ kind: 'offered', version: '5.21.5-c5ae129', revision: '38800' });
   world.clock.now += 6 * HOUR;
-  for (let times = 0; times < 4; times += 1) await look();
-  expect(asked).toEqual(['m1', 'm2']);
+  for (let times = 0; times < 4; times += 1) await probeAndWait();
+  expect(checkedMembers).toEqual(['m1', 'm2']);
   expect((await warnings()).map((text) => /revision \d+/.exec(text)?.[0])).toEqual([
     'revision 38767',
     'revision 38800',
   ]);
 });
 
-test('a store that can’t be reached is tried again by the hour, and forgets nothing', async () => {
+test('an unreachable snap store is retried hourly, and an earlier announcement is not repeated', async () => {
   answer = () => ({ kind: 'unknown', text: 'no route to the store' });
-  for (let times = 0; times < 4; times += 1) await look();
-  expect(asked).toEqual(['m1']);
+  for (let times = 0; times < 4; times += 1) await probeAndWait();
+  expect(checkedMembers).toEqual(['m1']);
   expect(await warnings()).toEqual([]);
   world.clock.now += HOUR;
   answer = () => NEXT;
-  for (let times = 0; times < 3; times += 1) await look();
-  expect(asked).toEqual(['m1', 'm2']);
+  for (let times = 0; times < 3; times += 1) await probeAndWait();
+  expect(checkedMembers).toEqual(['m1', 'm2']);
   expect(await warnings()).toHaveLength(1);
   answer = () => ({ kind: 'unknown', text: 'no route to the store' });
   for (let day = 0; day < 4; day += 1) {
     world.clock.now += 24 * HOUR;
-    await look();
-    await look();
+    await probeAndWait();
+    await probeAndWait();
   }
   expect(await warnings()).toHaveLength(1);
 });
 
-test('a member that has another revision than at its question is asked at once', async () => {
-  await look();
-  await look();
-  expect(asked).toEqual(['m1']);
-  await look(
-    observationOf({ members: three({ build: '5.21.3' }, { m1: { build: '5.21.4', runs: '5.21.3' } }), rows: 402 }),
+test('a member is checked again immediately if its revision changed since the last check', async () => {
+  await probeAndWait();
+  await probeAndWait();
+  expect(checkedMembers).toEqual(['m1']);
+  await probeAndWait(
+    buildObservation({
+      members: threeMemberSpecs({ build: '5.21.3' }, { m1: { build: '5.21.4', runs: '5.21.3' } }),
+      rows: 402,
+    }),
   );
-  expect(asked).toEqual(['m1', 'm1']);
+  expect(checkedMembers).toEqual(['m1', 'm1']);
 });
 
-test('nothing is said while muted, and it is said after that', async () => {
+test('an update is not announced while monitoring is muted, but is announced afterward', async () => {
   answer = () => NEXT;
-  const muted = { ...SAID, mutedUntil: world.clock.now + HOUR };
-  for (let times = 0; times < 4; times += 1) await look(HEALTHY, muted);
-  expect(asked).toEqual(['m1']);
+  const muted = { ...SETTING, mutedUntil: world.clock.now + HOUR };
+  for (let times = 0; times < 4; times += 1) await probeAndWait(HEALTHY, muted);
+  expect(checkedMembers).toEqual(['m1']);
   expect(await warnings()).toEqual([]);
   world.clock.now += HOUR;
-  for (let times = 0; times < 2; times += 1) await look(HEALTHY, muted);
+  for (let times = 0; times < 2; times += 1) await probeAndWait(HEALTHY, muted);
   expect(await warnings()).toHaveLength(1);
 });
 
-test('no look waits for an answer, and a question that hangs is the only one', async () => {
-  let give: (offer: UpdateCheckResult) => void = () => undefined;
-  answer = () => new Promise((resolve) => (give = resolve));
-  for (let times = 0; times < 5; times += 1) await lookOnly();
-  expect(asked).toEqual(['m1']);
+test('probes do not wait for an update check, and no second check starts while one hangs', async () => {
+  let resolveCheck: (update: UpdateCheckResult) => void = () => undefined;
+  answer = () => new Promise((resolve) => (resolveCheck = resolve));
+  for (let times = 0; times < 5; times += 1) await probe();
+  expect(checkedMembers).toEqual(['m1']);
   expect(await warnings()).toEqual([]);
-  give(NEXT);
+  resolveCheck(NEXT);
   await channel.idle();
-  for (let times = 0; times < 2; times += 1) await look();
+  for (let times = 0; times < 2; times += 1) await probeAndWait();
   expect(await warnings()).toHaveLength(1);
 });
 
-test('an answer that comes when the watch was stopped is nobody’s', async () => {
-  let give: (offer: UpdateCheckResult) => void = () => undefined;
-  answer = () => new Promise((resolve) => (give = resolve));
-  await lookOnly();
-  while (asked.length === 0) await new Promise((resolve) => setImmediate(resolve));
+test('a result that arrives after monitoring has stopped is discarded', async () => {
+  let resolveCheck: (update: UpdateCheckResult) => void = () => undefined;
+  answer = () => new Promise((resolve) => (resolveCheck = resolve));
+  await probe();
+  while (checkedMembers.length === 0) await new Promise((resolve) => setImmediate(resolve));
   stopping.abort();
-  give(NEXT);
+  resolveCheck(NEXT);
   await channel.idle();
   expect(await world.store.getMeta(`offers:${CLUSTER.name}`)).toBeNull();
 });
 
-test('the background loop asks with its looks, and ends with what it asked', async () => {
+test('the monitoring loop starts update checks and aborts them when it stops', async () => {
   const time = createFakeTime(world.clock.now);
   let aborted = false;
   const offers = {
     read: (_cluster: unknown, { name }: { readonly name: string }, signal: AbortSignal) => {
-      asked.push(name);
+      checkedMembers.push(name);
       return new Promise<UpdateCheckResult>((resolve) => {
         signal.addEventListener('abort', () => {
           aborted = true;
@@ -204,7 +210,7 @@ test('the background loop asks with its looks, and ends with what it asked', asy
     offers,
     chats: new Map([['slack', world.deps.chats.get('console')!]]),
   });
-  while (asked.length === 0) await new Promise((resolve) => setImmediate(resolve));
+  while (checkedMembers.length === 0) await new Promise((resolve) => setImmediate(resolve));
   await watch.stop();
-  expect({ asked, aborted }).toEqual({ asked: ['m1'], aborted: true });
+  expect({ asked: checkedMembers, aborted }).toEqual({ asked: ['m1'], aborted: true });
 });

@@ -1,4 +1,7 @@
-/** What is said before there is trouble, in the words that people read: each once, as a message and not as an incident. */
+/**
+ * The text of the early warnings that monitoring posts before there is downtime. Each warning is posted once, normally
+ * as a message and not as an incident.
+ */
 import { afterEach, describe, expect, test } from 'vitest';
 import { watchOnce, type CachedWatchState } from '../../../src/app/watch/watch-once.ts';
 import type { FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
@@ -6,7 +9,7 @@ import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/state.ts';
 import { aCluster } from '../../support/cluster.ts';
 import { BUILDS } from '../../support/builds.ts';
 import type { ObservationSpec } from '../../support/observation-spec.ts';
-import { observationOf, three } from '../../support/observation.ts';
+import { buildObservation, threeMemberSpecs } from '../../support/observation.ts';
 import { createWorld, type World } from '../world.ts';
 import { aSnap } from '../../support/member-facts.ts';
 
@@ -15,17 +18,20 @@ const CLUSTER = { ...aCluster(), watchEveryMs: 60_000 };
 let world: World;
 afterEach(() => world.close());
 
-interface Told {
+interface Notifications {
   readonly warnings: readonly string[];
   readonly incidents: readonly string[];
 }
 
-/** Four looks at the same. */
-async function watch(spec: ObservationSpec, kind: FindingKind): Promise<Told> {
-  const observation = observationOf(spec);
+/**
+ * Probes the same cluster state four times. Returns the warnings for findings of `kind` and the titles of all
+ * incidents.
+ */
+async function watch(spec: ObservationSpec, kind: FindingKind): Promise<Notifications> {
+  const observation = buildObservation(spec);
   world = createWorld({ observation, clusters: [CLUSTER] });
   let watched: CachedWatchState = { state: INITIAL_WATCH_STATE, writtenAt: null };
-  for (let look = 0; look < 4; look += 1) {
+  for (let probe = 0; probe < 4; probe += 1) {
     world.clock.now += 15_000;
     world.observation = { ...observation, startedAt: world.clock.now, endedAt: world.clock.now };
     watched = await watchOnce(world.deps, CLUSTER, { on: true, mutedUntil: null, by: null }, watched);
@@ -38,73 +44,76 @@ async function watch(spec: ObservationSpec, kind: FindingKind): Promise<Told> {
 }
 
 describe('members on different revisions', () => {
-  test('of one release, which nothing of LXD’s own notices', async () => {
+  test('cause a warning for different builds of one release, which LXD itself does not detect', async () => {
     const { version, tracking } = BUILDS['5.0.2'];
     const snap = aSnap({ version, revision: '503', tracking });
     const binary = { ...BUILDS['5.0.2'], path: '/snap/lxd/503/bin/lxd', revision: '503' };
-    const told = await watch(
-      { members: three({}, { m3: { facts: { snap, binaries: [binary], process: null } } }) },
+    const result = await watch(
+      { members: threeMemberSpecs({}, { m3: { facts: { snap, binaries: [binary], process: null } } }) },
       'same-count-different-version',
     );
-    expect(told.incidents).toEqual([]);
-    expect(told.warnings).toHaveLength(1);
-    expect(told.warnings[0]).toMatch(/^prod, before it becomes trouble: .*different builds of one release: m3 differs/);
-    expect(told.warnings[0]).toContain('one revision on all members avoids that');
+    expect(result.incidents).toEqual([]);
+    expect(result.warnings).toHaveLength(1);
+    expect(result.warnings[0]).toMatch(
+      /^prod, before it becomes trouble: .*different builds of one release: m3 differs/,
+    );
+    expect(result.warnings[0]).toContain('one revision on all members avoids that');
   });
 
-  test('of releases that count alike', async () => {
-    const told = await watch(
-      { members: three({ build: '5.0.4' }, { m2: { build: '5.0.5' } }) },
+  test('cause a warning for releases with the same API extension count', async () => {
+    const result = await watch(
+      { members: threeMemberSpecs({ build: '5.0.4' }, { m2: { build: '5.0.5' } }) },
       'same-count-different-version',
     );
-    expect(told.incidents).toEqual([]);
-    expect(told.warnings).toHaveLength(1);
-    expect(told.warnings[0]).toContain(
+    expect(result.incidents).toEqual([]);
+    expect(result.warnings).toHaveLength(1);
+    expect(result.warnings[0]).toContain(
       'Members run different releases that all count 340 API extensions: m1 and m3 have 5.0.4 (340 API extensions), m2 has 5.0.5',
     );
   });
 
-  test('of releases that count differently, while all still serve', async () => {
-    const told = await watch(
-      { members: three({}, { m3: { build: '5.0.1', runs: '5.0.2' } }), rows: 318 },
+  test('cause a warning for releases with different API extension counts while all members are still online', async () => {
+    const result = await watch(
+      { members: threeMemberSpecs({}, { m3: { build: '5.0.1', runs: '5.0.2' } }), rows: 318 },
       'mixed-binaries',
     );
-    expect(told.incidents).toEqual([]);
-    expect(told.warnings).toHaveLength(1);
-    expect(told.warnings[0]).toMatch(
+    expect(result.incidents).toEqual([]);
+    expect(result.warnings).toHaveLength(1);
+    expect(result.warnings[0]).toMatch(
       /^prod, before it becomes trouble: Members run different LXDs: .* m3 has 5\.0\.1 \(313 API extensions\), still running 318\. /,
     );
-    expect(told.warnings[0]).toContain(
+    expect(result.warnings[0]).toContain(
       'the next restart of m3 brings up the installed LXD, and then the numbers differ',
     );
-    // A recovery is refused while a daemon is older than its binary; a refresh forward by hand is not.
-    expect(told.warnings[0]).toMatch(
+    // The warning suggests a manual refresh, because a recovery is refused while a daemon started before its binary was
+    // installed.
+    expect(result.warnings[0]).toMatch(
       /on m3: sudo snap refresh lxd --no-wait --revision=502\. Then read it again: status prod$/,
     );
   });
 });
 
-test('refreshes that nobody holds: which members, what comes of it, and the command that holds them', async () => {
+test('the warning about automatic refreshes names the members, the risk and the command that holds refreshes', async () => {
   const { version, revision, tracking } = BUILDS['5.0.2'];
   const snap = aSnap({ version, revision, tracking, held: false });
-  const told = await watch(
-    { members: three({}, { m1: { facts: { snap } }, m2: { facts: { snap } } }) },
+  const result = await watch(
+    { members: threeMemberSpecs({}, { m1: { facts: { snap } }, m2: { facts: { snap } } }) },
     'auto-refresh-not-held',
   );
-  expect(told.incidents).toEqual([]);
-  expect(told.warnings).toHaveLength(1);
-  expect(told.warnings[0]).toContain('Refreshes of LXD are not held on m1 and m2: snapd may change it at any time');
-  expect(told.warnings[0]).toContain(
+  expect(result.incidents).toEqual([]);
+  expect(result.warnings).toHaveLength(1);
+  expect(result.warnings[0]).toContain('Refreshes of LXD are not held on m1 and m2: snapd may change it at any time');
+  expect(result.warnings[0]).toContain(
     'Hold them on m1 and m2 (sudo snap refresh --hold lxd), and before the next refresh',
   );
-  expect(told.warnings[0]).toMatch(/check prod --to 5\.0\.5$/);
+  expect(result.warnings[0]).toMatch(/check prod --to 5\.0\.5$/);
 });
 
-test('skew that does not show yet is an incident while all is green: nothing may restart before it is settled', async () => {
-  const told = await watch({ members: three({}), rows: 313 }, 'latent-skew');
-  expect(told.incidents).toHaveLength(1);
-  expect(told.incidents[0]).toMatch(/^All looks well, but the database does not record what m1, m2 and m3 run/);
-  expect(told.warnings).toHaveLength(1);
-  expect(told.warnings[0]).toContain('Restart nothing before the rows and the binaries agree');
-  expect(told.warnings[0]).toMatch(/recover prod$/);
+test('latent version skew opens an incident while all members are online, and warns against restarts', async () => {
+  const result = await watch({ members: threeMemberSpecs({}), rows: 313 }, 'latent-skew');
+  expect(result.incidents).toHaveLength(1);
+  expect(result.incidents[0]).toMatch(/^All looks well, but the database does not record what m1, m2 and m3 run/);
+  expect(result.warnings).toHaveLength(1);
+  expect(result.warnings[0]).toContain('Restart nothing before the rows and the binaries agree');
+  expect(result.warnings[0]).toMatch(/recover prod$/);
 });

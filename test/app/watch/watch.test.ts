@@ -1,4 +1,4 @@
-/** The watch over a cluster that is whatever the test says: what gets into the store, and what is said there, look after look. */
+/** Monitoring a fake cluster over a series of probes: what is stored and which notifications are posted. */
 import { expect, test } from 'vitest';
 import type { AppDeps } from '../../../src/app/context/deps.ts';
 import { createCardRenderer } from '../../../src/app/run/present.ts';
@@ -15,32 +15,32 @@ import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/state.ts';
 import type { ChatPort } from '../../../src/ports/chat.ts';
 import type { Store } from '../../../src/ports/store.ts';
 import { aCluster } from '../../support/cluster.ts';
-import { SILENT } from '../../support/silent-log.ts';
+import { SILENT_LOG } from '../../support/silent-log.ts';
 import { createManualTimers } from '../../support/ssh/system.ts';
 import { createFakeTime } from '../../support/fake-clock.ts';
 import { createMemoryStore } from '../../support/memory-store.ts';
-import { observationOf, three, UNREACHABLE } from '../../support/observation.ts';
+import { buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
 import { downgradedAll, downgradedOne } from '../../support/planning.ts';
 import { RELEASES } from '../../support/releases.ts';
 import { aRun } from '../../contract/store-fixtures.ts';
 
 const CLUSTER = { ...aCluster(), watchEveryMs: 60_000, channels: { slack: 'C1', discord: null } };
-const HEALTHY = observationOf({ members: three({}) });
-const SAID: WatchSetting = { on: null, mutedUntil: null, by: null };
+const HEALTHY = buildObservation({ members: threeMemberSpecs({}) });
+const SETTING: WatchSetting = { on: null, mutedUntil: null, by: null };
 
-interface Bench {
+interface Fixture {
   readonly deps: WatchDeps;
   readonly store: Store;
   readonly writes: string[];
-  seen: ClusterObservation;
+  observation: ClusterObservation;
   probes: number;
-  look(setting?: WatchSetting): Promise<void>;
-  /** Forgets what a process forgets when it ends. */
+  probe(setting?: WatchSetting): Promise<void>;
+  /** Discards the in-memory state and reloads it from the database, as a restart would. */
   restart(): Promise<void>;
-  later(ms: number): void;
+  advance(ms: number): void;
 }
 
-function createBench(chats: readonly ChatPort['platform'][] = ['slack']): Bench {
+function createFixture(chats: readonly ChatPort['platform'][] = ['slack']): Fixture {
   const time = createFakeTime();
   const writes: string[] = [];
   const memory = createMemoryStore();
@@ -64,123 +64,125 @@ function createBench(chats: readonly ChatPort['platform'][] = ['slack']): Bench 
     store,
     ...time,
     ids: { runId: () => `r${next()}`, incidentId: () => `i${next()}`, token: next, messageId: () => `m${next()}` },
-    log: SILENT,
+    log: SILENT_LOG,
     prober: {
       async probe() {
-        bench.probes += 1;
+        fixture.probes += 1;
         const now = time.clock.nowMs();
-        return { ...bench.seen, startedAt: now, endedAt: now };
+        return { ...fixture.observation, startedAt: now, endedAt: now };
       },
     },
     releases: RELEASES,
     outbox: { kick: () => undefined },
     chats: new Map(chats.map((platform) => [platform, chat(platform)])),
   };
-  const bench: Bench = {
+  const fixture: Fixture = {
     deps,
     store,
     writes,
-    seen: HEALTHY,
+    observation: HEALTHY,
     probes: 0,
-    async look(setting = SAID) {
+    async probe(setting = SETTING) {
       watched = await watchOnce(deps, CLUSTER, setting, watched);
       time.advance(30_000);
     },
     async restart() {
       watched = { state: await findWatchState(store, CLUSTER.name), writtenAt: null };
     },
-    later: (ms) => time.advance(ms),
+    advance: (ms) => time.advance(ms),
   };
-  return bench;
+  return fixture;
 }
 
-async function kinds(store: Store): Promise<readonly string[]> {
+async function timelineKinds(store: Store): Promise<readonly string[]> {
   return (await store.listTimeline({})).map(({ kind }) => kind);
 }
 
-test('one incident at the second look, its explanation in the thread, resolved at the second look that is well', async () => {
-  const bench = createBench();
-  const { store } = bench;
-  await bench.look();
-  bench.seen = downgradedAll();
-  await bench.look();
+test('opens one incident at the second failed probe, explains it in the thread and resolves it at the second healthy probe', async () => {
+  const fixture = createFixture();
+  const { store } = fixture;
+  await fixture.probe();
+  fixture.observation = downgradedAll();
+  await fixture.probe();
   expect(await store.findOpenIncident(CLUSTER.name)).toBeNull();
-  await bench.look();
+  await fixture.probe();
   const incident = await store.findOpenIncident(CLUSTER.name);
   expect(incident).toMatchObject({
     origin: 'watch',
     severity: 'critical',
     place: { platform: 'slack', channel: 'C1' },
   });
-  const said = (await store.listTimeline({ incident: incident!.id })).filter(({ kind }) => kind === 'watch-said');
-  expect(said[0]).toMatchObject({ finding: 'stale-counter', members: ['m1', 'm2', 'm3'] });
+  const notifications = (await store.listTimeline({ incident: incident!.id })).filter(
+    ({ kind }) => kind === 'watch-said',
+  );
+  expect(notifications[0]).toMatchObject({ finding: 'stale-counter', members: ['m1', 'm2', 'm3'] });
   const [card] = await store.listCards({ kind: 'incident', incident: incident!.id });
-  const thread = await store.listCards({ kind: 'timeline-entry', sequence: said[0]!.sequence });
+  const thread = await store.listCards({ kind: 'timeline-entry', sequence: notifications[0]!.sequence });
   expect(thread.map(({ parent }) => parent)).toEqual([card?.id]);
-  await bench.look();
-  bench.seen = HEALTHY;
-  await bench.look();
+  await fixture.probe();
+  fixture.observation = HEALTHY;
+  await fixture.probe();
   expect(await store.findOpenIncident(CLUSTER.name)).not.toBeNull();
-  await bench.look();
+  await fixture.probe();
   expect(await store.findIncident(incident!.id)).toMatchObject({ state: 'resolved', resolved: { by: 'lockstep' } });
   expect(await store.listIncidents({})).toHaveLength(1);
 });
 
-test('an incident that gets worse says so once, and calls whom it called', async () => {
-  const bench = createBench();
-  const { store } = bench;
+test('announces once that an incident got worse, and mentions the configured users again', async () => {
+  const fixture = createFixture();
+  const { store } = fixture;
   const downgraded = downgradedOne();
-  bench.seen = downgraded;
-  await bench.look();
-  await bench.look();
+  fixture.observation = downgraded;
+  await fixture.probe();
+  await fixture.probe();
   const incident = await store.findOpenIncident(CLUSTER.name);
   expect(incident?.severity).toBe('major');
-  bench.seen = downgradedAll();
-  for (let look = 0; look < 4; look += 1) await bench.look();
+  fixture.observation = downgradedAll();
+  for (let probeIndex = 0; probeIndex < 4; probeIndex += 1) await fixture.probe();
   expect(await store.findIncident(incident!.id)).toMatchObject({ state: 'open', severity: 'critical' });
   const worse = await store.listTimeline({ kind: 'incident-worsened' });
   expect(worse.map(({ text }) => text)).toEqual([expect.stringMatching(/^i\w+ is critical now: Every member runs/)]);
   const clusters = [{ ...CLUSTER, notify: ['slack:group:S1'] }];
-  const present = createCardRenderer({ ...bench.deps, clusters, tokenKey: 'key' });
-  const rendered = await present.render({ kind: 'timeline-entry', sequence: worse[0]!.sequence });
+  const presenter = createCardRenderer({ ...fixture.deps, clusters, tokenKey: 'key' });
+  const rendered = await presenter.render({ kind: 'timeline-entry', sequence: worse[0]!.sequence });
   expect(rendered?.calls).toEqual(['slack:group:S1']);
 });
 
-test('a restart at any look repeats nothing and forgets nothing', async () => {
-  const bench = createBench();
-  bench.seen = downgradedAll();
-  for (let look = 0; look < 4; look += 1) {
-    await bench.look();
-    await bench.restart();
+test('neither repeats nor loses a notification when restarted after any probe', async () => {
+  const fixture = createFixture();
+  fixture.observation = downgradedAll();
+  for (let probeIndex = 0; probeIndex < 4; probeIndex += 1) {
+    await fixture.probe();
+    await fixture.restart();
   }
-  expect(await bench.store.listIncidents({})).toHaveLength(1);
-  const said = (await kinds(bench.store)).filter((kind) => kind === 'watch-said');
-  bench.seen = HEALTHY;
-  await bench.look();
-  await bench.restart();
-  await bench.look();
-  expect((await bench.store.listIncidents({}))[0]?.state).toBe('resolved');
-  expect((await kinds(bench.store)).filter((kind) => kind === 'watch-said')).toEqual(said);
+  expect(await fixture.store.listIncidents({})).toHaveLength(1);
+  const notifications = (await timelineKinds(fixture.store)).filter((kind) => kind === 'watch-said');
+  fixture.observation = HEALTHY;
+  await fixture.probe();
+  await fixture.restart();
+  await fixture.probe();
+  expect((await fixture.store.listIncidents({}))[0]?.state).toBe('resolved');
+  expect((await timelineKinds(fixture.store)).filter((kind) => kind === 'watch-said')).toEqual(notifications);
 });
 
-test('a process that dies after the word and before the memory of it says it once', async () => {
-  const bench = createBench();
-  bench.seen = downgradedAll();
-  await bench.look();
-  const before = await findWatchState(bench.store, CLUSTER.name);
-  await bench.look();
-  const said = (await kinds(bench.store)).filter((kind) => kind === 'watch-said').length;
-  await watchOnce(bench.deps, CLUSTER, SAID, { state: before, writtenAt: null });
-  expect((await kinds(bench.store)).filter((kind) => kind === 'watch-said')).toHaveLength(said);
-  expect(await bench.store.listIncidents({})).toHaveLength(1);
+test('does not repeat a notification if the process dies before saving its state', async () => {
+  const fixture = createFixture();
+  fixture.observation = downgradedAll();
+  await fixture.probe();
+  const before = await findWatchState(fixture.store, CLUSTER.name);
+  await fixture.probe();
+  const notifications = (await timelineKinds(fixture.store)).filter((kind) => kind === 'watch-said').length;
+  await watchOnce(fixture.deps, CLUSTER, SETTING, { state: before, writtenAt: null });
+  expect((await timelineKinds(fixture.store)).filter((kind) => kind === 'watch-said')).toHaveLength(notifications);
+  expect(await fixture.store.listIncidents({})).toHaveLength(1);
 });
 
-test('a person’s own incident gets a note when the cluster is in step again, and stays theirs', async () => {
-  const bench = createBench();
-  bench.seen = downgradedAll();
-  await bench.look();
-  const at = bench.deps.clock.nowMs();
-  const { incident } = await bench.store.openIncident({
+test('adds a note to an incident opened by a user when the cluster is healthy again, but does not resolve it', async () => {
+  const fixture = createFixture();
+  fixture.observation = downgradedAll();
+  await fixture.probe();
+  const at = fixture.deps.clock.nowMs();
+  const { incident } = await fixture.store.openIncident({
     incident: {
       id: 'i0000aa' as never,
       cluster: CLUSTER.name,
@@ -193,50 +195,56 @@ test('a person’s own incident gets a note when the cluster is in step again, a
     graceMs: 0,
     card: null,
   });
-  await bench.look();
-  bench.seen = HEALTHY;
-  await bench.look();
-  await bench.look();
-  expect(await bench.store.findIncident(incident.id)).toMatchObject({ state: 'open' });
-  const last = (await bench.store.listTimeline({ incident: incident.id })).at(-1);
+  await fixture.probe();
+  fixture.observation = HEALTHY;
+  await fixture.probe();
+  await fixture.probe();
+  expect(await fixture.store.findIncident(incident.id)).toMatchObject({ state: 'open' });
+  const last = (await fixture.store.listTimeline({ incident: incident.id })).at(-1);
   expect(last).toMatchObject({ kind: 'watch-said' });
   expect(last?.text).toContain('in step again');
 });
 
-test('nothing is said while muted, and everything is on record', async () => {
-  const bench = createBench();
-  const muted = { ...SAID, mutedUntil: bench.deps.clock.nowMs() + 3_600_000 };
-  bench.seen = downgradedAll();
-  for (let look = 0; look < 4; look += 1) await bench.look(muted);
-  expect(await bench.store.listIncidents({})).toEqual([]);
-  expect(await kinds(bench.store)).toContain('finding-appeared');
-  bench.later(3_600_000);
-  await bench.look(muted);
-  expect(await bench.store.listIncidents({})).toHaveLength(1);
+test('records findings but opens no incident while muted', async () => {
+  const fixture = createFixture();
+  const muted = { ...SETTING, mutedUntil: fixture.deps.clock.nowMs() + 3_600_000 };
+  fixture.observation = downgradedAll();
+  for (let probeIndex = 0; probeIndex < 4; probeIndex += 1) await fixture.probe(muted);
+  expect(await fixture.store.listIncidents({})).toEqual([]);
+  expect(await timelineKinds(fixture.store)).toContain('finding-appeared');
+  fixture.advance(3_600_000);
+  await fixture.probe(muted);
+  expect(await fixture.store.listIncidents({})).toHaveLength(1);
 });
 
-test('looks that see the same write nothing for minutes, and the last one is remembered all the same', async () => {
-  const bench = createBench();
-  await bench.look();
-  await bench.look();
-  bench.writes.length = 0;
-  for (let look = 0; look < 6; look += 1) await bench.look();
-  expect(bench.writes).toEqual([]);
-  const memory = await loadMemberStates(bench.store, CLUSTER.name);
-  expect(memory?.at).toBe(bench.deps.clock.nowMs() - 30_000);
-  for (let look = 0; look < 6; look += 1) await bench.look();
-  expect(new Set(bench.writes)).toEqual(new Set(['watch:prod', 'members:prod']));
+test('writes nothing for minutes while probe results are unchanged, but still tracks the time of the last probe', async () => {
+  const fixture = createFixture();
+  await fixture.probe();
+  await fixture.probe();
+  fixture.writes.length = 0;
+  for (let probeIndex = 0; probeIndex < 6; probeIndex += 1) await fixture.probe();
+  expect(fixture.writes).toEqual([]);
+  const memory = await loadMemberStates(fixture.store, CLUSTER.name);
+  expect(memory?.at).toBe(fixture.deps.clock.nowMs() - 30_000);
+  for (let probeIndex = 0; probeIndex < 6; probeIndex += 1) await fixture.probe();
+  expect(new Set(fixture.writes)).toEqual(new Set(['watch:prod', 'members:prod']));
 });
 
-test('a member that has another revision, and a time when nobody looked, are entries of their own', async () => {
-  const bench = createBench();
-  const record = (seen: ClusterObservation): Promise<void> =>
-    recordProbe(bench.deps, CLUSTER, diagnose(seen, RELEASES), seen);
+test('records revision changes and gaps in monitoring as separate timeline entries', async () => {
+  const fixture = createFixture();
+  const record = (observation: ClusterObservation): Promise<void> =>
+    recordProbe(fixture.deps, CLUSTER, diagnose(observation, RELEASES), observation);
   await record({ ...HEALTHY, endedAt: 1_000_000 });
-  await record({ ...observationOf({ members: three({}, { m1: { reach: UNREACHABLE } }) }), endedAt: 1_060_000 });
-  await record({ ...observationOf({ members: three({}, { m1: { build: '5.21.2' } }) }), endedAt: 1_120_000 });
+  await record({
+    ...buildObservation({ members: threeMemberSpecs({}, { m1: { reach: UNREACHABLE } }) }),
+    endedAt: 1_060_000,
+  });
+  await record({
+    ...buildObservation({ members: threeMemberSpecs({}, { m1: { build: '5.21.2' } }) }),
+    endedAt: 1_120_000,
+  });
   await record({ ...HEALTHY, endedAt: 1_120_000 + 3_600_000 });
-  const entries = await bench.store.listTimeline({});
+  const entries = await fixture.store.listTimeline({});
   const changed = entries.filter(({ kind }) => kind === 'revision-changed');
   expect(changed.map(({ member, since, happenedAt }) => [member, since, happenedAt])).toEqual([
     ['m1', 1_060_000, 1_120_000],
@@ -247,37 +255,37 @@ test('a member that has another revision, and a time when nobody looked, are ent
   ]);
 });
 
-test('only what is on is looked at; a person’s word counts for more than the configuration', async () => {
-  const bench = createBench();
-  await saveWatchSetting(bench.store, CLUSTER.name, { ...SAID, on: false });
-  const off = startWatch(bench.deps);
+test("probes a cluster only while monitoring is on, and lets the user's setting override the configuration", async () => {
+  const fixture = createFixture();
+  await saveWatchSetting(fixture.store, CLUSTER.name, { ...SETTING, on: false });
+  const monitor = startWatch(fixture.deps);
   for (let turn = 0; turn < 20; turn += 1) await new Promise((resolve) => setImmediate(resolve));
-  expect(bench.probes).toBe(0);
-  await saveWatchSetting(bench.store, CLUSTER.name, { ...SAID, on: true });
-  for (let turn = 0; turn < 200 && bench.probes < 3; turn += 1) await new Promise((resolve) => setImmediate(resolve));
-  await off.stop();
-  const done = bench.probes;
-  expect(done).toBeGreaterThanOrEqual(3);
+  expect(fixture.probes).toBe(0);
+  await saveWatchSetting(fixture.store, CLUSTER.name, { ...SETTING, on: true });
+  for (let turn = 0; turn < 200 && fixture.probes < 3; turn += 1) await new Promise((resolve) => setImmediate(resolve));
+  await monitor.stop();
+  const probesAtStop = fixture.probes;
+  expect(probesAtStop).toBeGreaterThanOrEqual(3);
   for (let turn = 0; turn < 20; turn += 1) await new Promise((resolve) => setImmediate(resolve));
-  expect(bench.probes).toBe(done);
+  expect(fixture.probes).toBe(probesAtStop);
 });
 
-test('a cluster that is new is watched, one that is gone is not, and another period counts at once', async () => {
+test('applies added clusters, removed clusters and changed intervals immediately after a reload', async () => {
   const timers = createManualTimers();
-  const bench = createBench();
+  const fixture = createFixture();
   const named = (name: string, everyS: number) => ({
     ...CLUSTER,
     name: requireClusterName(name),
     watchEveryMs: everyS * 1000,
   });
   const clusters = [named('a', 3600), named('b', 3600)];
-  const watch = startWatch({ ...bench.deps, clusters, timers });
+  const watch = startWatch({ ...fixture.deps, clusters, timers });
   const sleeping = (count: number) => expect.poll(() => timers.waiting()).toHaveLength(count);
   await sleeping(2);
   clusters.splice(0, 2, named('b', 10), named('c', 10), named('d', 10));
   watch.reconfigured();
   await sleeping(3);
-  // The first look comes within a period.
+  // The first probe is scheduled within one interval.
   expect(Math.max(...timers.waiting())).toBeLessThanOrEqual(10_000);
   clusters.splice(0, 3);
   watch.reconfigured();
@@ -294,40 +302,43 @@ test.each([
   [60, 16],
   [600, 100],
 ])(
-  'of %i clusters that all hang, %i are asked at a time: many take no longer to come round than few',
-  async (all, most) => {
-    const bench = createBench();
-    const clusters = Array.from({ length: all }, (_, n) => ({ ...CLUSTER, name: requireClusterName(`c${n}`) }));
-    let asked = 0;
+  'with %i hanging clusters, runs %i probes concurrently, so that a round takes no longer with many clusters',
+  async (clusterCount, maxConcurrent) => {
+    const fixture = createFixture();
+    const clusters = Array.from({ length: clusterCount }, (_, n) => ({
+      ...CLUSTER,
+      name: requireClusterName(`c${n}`),
+    }));
+    let probesStarted = 0;
     const probe = (): Promise<ClusterObservation> => {
-      asked += 1;
+      probesStarted += 1;
       return new Promise(() => undefined);
     };
-    const watch = startWatch({ ...bench.deps, clusters, prober: { probe } });
-    await expect.poll(() => asked).toBe(most);
+    const watch = startWatch({ ...fixture.deps, clusters, prober: { probe } });
+    await expect.poll(() => probesStarted).toBe(maxConcurrent);
     for (let turn = 0; turn < 20; turn += 1) await new Promise((resolve) => setImmediate(resolve));
-    expect(asked).toBe(most);
+    expect(probesStarted).toBe(maxConcurrent);
     await watch.stop();
   },
 );
 
 test.each(['mitigate', 'resolve'])(
-  'the same trouble right after a recovery and "%s" is said again, once',
+  'reopens the incident once if the problem recurs right after a recovery and "%s"',
   async (kind) => {
-    const bench = createBench();
-    const { store, deps } = bench;
-    bench.seen = downgradedAll();
-    await bench.look();
-    await bench.look();
+    const fixture = createFixture();
+    const { store, deps } = fixture;
+    fixture.observation = downgradedAll();
+    await fixture.probe();
+    await fixture.probe();
     const { id } = (await store.findOpenIncident(CLUSTER.name))!;
     const moment = { at: deps.clock.nowMs(), by: 'lockstep' };
     await store.changeIncident({ incident: id, change: { kind, summary: null }, moment });
-    // On a person's word alone it is the trouble that they know of.
-    for (let look = 0; look < 3; look += 1) await bench.look();
+    // A manual state change without a recovery does not reopen the incident, because the problem is already known.
+    for (let probeIndex = 0; probeIndex < 3; probeIndex += 1) await fixture.probe();
     expect(await store.findIncident(id)).toMatchObject({ reopens: 0 });
     const run = { ...aRun(), state: 'succeeded', endedAt: deps.clock.nowMs(), steps: [] };
     store.listRuns = async () => [run];
-    for (let look = 0; look < 5; look += 1) await bench.look();
+    for (let probeIndex = 0; probeIndex < 5; probeIndex += 1) await fixture.probe();
     expect(await store.findIncident(id)).toMatchObject({ state: 'open', reopens: 1 });
   },
 );

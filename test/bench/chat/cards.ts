@@ -1,4 +1,4 @@
-/** Every card of the store against what stands on its platform: it is there, and shows what the store says now. */
+/** Checks that every card in the database exists on its chat platform and shows the current state. */
 import { renderPayload } from '../../../src/adapters/discord/render.ts';
 import { renderMessage } from '../../../src/adapters/slack/render.ts';
 import { openStore, type SqliteStore } from '../../../src/adapters/sqlite/open-store.ts';
@@ -6,17 +6,17 @@ import { createCardRenderer } from '../../../src/app/run/present.ts';
 import type { RenderedMessage } from '../../../src/ports/chat.ts';
 import type { Card } from '../../../src/ports/store.ts';
 import { realClock } from '../../support/ssh/system.ts';
-import type { Stage } from './stage.ts';
+import type { ChatFixture } from './stage.ts';
 
-export interface Kept {
+export interface CardCheckResult {
   readonly cards: number;
   readonly runs: readonly string[];
   readonly approvals: number;
   readonly wrong: readonly string[];
 }
 
-/** Once Lockstep has ended. */
-export async function judgeCards(stage: Stage): Promise<Kept> {
+/** Call this only after Lockstep has stopped. */
+export async function checkCards(stage: ChatFixture): Promise<CardCheckResult> {
   const opened = openStore({ dataDir: stage.dataDir, command: 'bench', clock: realClock });
   if (!opened.ok) throw new Error(opened.error.text);
   const store = opened.value;
@@ -28,8 +28,8 @@ export async function judgeCards(stage: Stage): Promise<Kept> {
     const wrong: string[] = [];
     for (const card of cards) {
       const rendered = await present.render(card.subject);
-      const why = rendered === null ? 'shows nothing any more' : differs(stage, card, rendered);
-      if (why !== null) wrong.push(`a ${card.subject.kind} card on ${card.address.platform} ${why}`);
+      const mismatch = rendered === null ? 'can no longer be rendered' : findMismatch(stage, card, rendered);
+      if (mismatch !== null) wrong.push(`a ${card.subject.kind} card on ${card.address.platform} ${mismatch}`);
     }
     const runs = await store.listRuns({});
     const approvals = runs.flatMap((run) => run.approvals).length;
@@ -53,28 +53,28 @@ async function allCards(store: SqliteStore): Promise<readonly Card[]> {
   return (await Promise.all(subjects.map((subject) => store.listCards(subject)))).flat();
 }
 
-/** Null when the message shows exactly that. */
-function differs({ slack, discord }: Stage, card: Card, rendered: RenderedMessage): string | null {
+/** Describes how the posted message differs from the rendered card. Returns null if they match. */
+function findMismatch({ slack, discord }: ChatFixture, card: Card, rendered: RenderedMessage): string | null {
   const { address, externalId } = card;
   if (externalId === null) return 'was never posted';
-  if (card.deliveredRevision < card.revision) return 'is behind the store';
+  if (card.deliveredRevision < card.revision) return 'has an undelivered update';
   if (address.platform === 'slack') {
     const { text, blocks } = renderMessage(rendered.message, rendered.data);
     const shown = slack.message({ channel: address.channel, ts: externalId });
-    return shown === undefined ? 'is gone' : same([shown.text, shown.blocks], [text, blocks]);
+    return shown === undefined ? 'is missing' : compareContent([shown.text, shown.blocks], [text, blocks]);
   }
   const { content, embeds } = renderPayload(rendered);
   const shown = discord.world.messages.find(({ id, deleted }) => id === externalId && !deleted);
-  return shown === undefined ? 'is gone' : same([shown.content, shown.embeds], [content, embeds]);
+  return shown === undefined ? 'is missing' : compareContent([shown.content, shown.embeds], [content, embeds]);
 }
 
-/** Slack gives a block an id that had none. */
-function asSent(key: string, value: unknown): unknown {
+/** JSON replacer that omits `block_id`, which Slack adds to blocks that were sent without one. */
+function omitBlockId(key: string, value: unknown): unknown {
   return key === 'block_id' ? undefined : value;
 }
 
-function same(shown: unknown, expected: unknown): string | null {
-  return JSON.stringify(shown, asSent) === JSON.stringify(expected, asSent)
+function compareContent(shown: unknown, expected: unknown): string | null {
+  return JSON.stringify(shown, omitBlockId) === JSON.stringify(expected, omitBlockId)
     ? null
-    : 'shows another state than the store has';
+    : 'does not match the database';
 }

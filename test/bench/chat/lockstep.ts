@@ -1,25 +1,31 @@
-/** Lockstep as a process of its own, with the real SDKs: told over the parent's channel where its servers are; tells what it handled. */
+/**
+ * Runs Lockstep with the real chat SDKs in a child process. The parent sends the server addresses over IPC, and the
+ * child reports each event that it handled.
+ */
 import { COMMANDS } from '../../../commands/index.ts';
 import { createLog } from '../../../src/adapters/system/log.ts';
 import type { ChatAdapter } from '../../../src/app/inbound/chat-api.ts';
 import { startService, type Service } from '../../../src/cli/service.ts';
 import type { FromLockstep, Setup, ToLockstep } from './messages.ts';
 
-function tell(message: FromLockstep): void {
-  // A benchmark that was ended listens no more.
+function sendToParent(message: FromLockstep): void {
+  // The IPC channel is closed if the benchmark was terminated.
   if (process.connected) process.send?.(message);
 }
 
-/** Each event with what became of it: a second delivery is a `duplicate`, or never comes here. */
-function counted(chat: ChatAdapter): ChatAdapter {
+/**
+ * Wraps an adapter to report the outcome of each event. A second delivery is either reported as `duplicate` or filtered
+ * out earlier.
+ */
+function withEventReports(chat: ChatAdapter): ChatAdapter {
   return {
     ...chat,
-    start: (surface) =>
+    start: (chatApi) =>
       chat.start({
-        ...surface,
+        ...chatApi,
         async handle(inbound) {
-          const outcome = await surface.handle(inbound);
-          tell({ kind: 'handled', platform: inbound.person.platform, outcome: outcome.kind });
+          const outcome = await chatApi.handle(inbound);
+          sendToParent({ kind: 'handled', platform: inbound.person.platform, outcome: outcome.kind });
           return outcome;
         },
       }),
@@ -40,9 +46,9 @@ async function start({ clusters, dataDir, slack, discord, level }: Setup): Promi
     log: createLog({ level }),
     helpNotes: [],
     localChecks: () => Promise.resolve([]),
-    print: (line) => tell({ kind: 'said', line }),
+    print: (line) => sendToParent({ kind: 'said', line }),
     endpoints: { slackApiUrl: slack.apiUrl, discordRest: { api: discord.apiUrl, version: '10' } },
-    wrapChat: counted,
+    wrapChat: withEventReports,
   });
   if (!started.ok) throw new Error(started.error.text);
   await started.value.chatsStarted;
@@ -51,14 +57,14 @@ async function start({ clusters, dataDir, slack, discord, level }: Setup): Promi
 
 let service: Service | null = null;
 
-async function obey(message: ToLockstep): Promise<void> {
+async function handleMessage(message: ToLockstep): Promise<void> {
   if (message.kind === 'start') {
     service = await start(message.setup);
-    tell({ kind: 'ready', commands: COMMANDS.map(({ name }) => name) });
+    sendToParent({ kind: 'ready', commands: COMMANDS.map(({ name }) => name) });
   } else if (message.kind === 'settle') {
     await service?.lockstep.runsIdle();
     await service?.lockstep.outboxIdle();
-    tell({ kind: 'settled' });
+    sendToParent({ kind: 'settled' });
   } else {
     await service?.stop();
     process.disconnect();
@@ -67,7 +73,7 @@ async function obey(message: ToLockstep): Promise<void> {
 
 process.on('message', (message) => {
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the parent is this benchmark
-  obey(message as ToLockstep).catch((cause: unknown) => {
+  handleMessage(message as ToLockstep).catch((cause: unknown) => {
     process.stderr.write(`bench: ${String(cause)}\n`);
     process.exit(1);
   });

@@ -1,4 +1,4 @@
-/** What the benchmark and the Lockstep that it measures say to each other. Types alone. */
+/** Types of the IPC messages between the benchmark and the Lockstep process under test. */
 import type { LogLevel } from '../../../src/adapters/system/log.ts';
 import type { HandleInbound } from '../../../src/app/inbound/inbound.ts';
 import type { ClusterConfig } from '../../../src/domain/observation/cluster.ts';
@@ -12,7 +12,7 @@ export interface Setup {
   readonly level: LogLevel;
 }
 
-/** `settle`: answers once no run is under way and every card is out. */
+/** `settle` is answered once no run is in progress and every card has been delivered. */
 export type ToLockstep =
   | { readonly kind: 'start'; readonly setup: Setup }
   | { readonly kind: 'settle' }

@@ -1,26 +1,27 @@
 /**
- * Both strict test servers, a rehearsal, and a cluster whose three members are black holes: TCP is accepted and nothing is ever said.
- * Ten channels on each platform, so that what a command left behind can be told apart by its channel.
+ * Fixture for the chat benchmarks: both strict test servers, a simulated cluster, and a cluster whose three members
+ * accept TCP connections but never respond. Each platform has ten channels, so that replies can be attributed to
+ * commands by channel.
  */
 import { join } from 'node:path';
 import { requireClusterName, requireMemberName } from '../../../src/domain/common/ids.ts';
 import type { ClusterConfig } from '../../../src/domain/observation/cluster.ts';
 import { openBlackHole } from '../../../src/simulator/host/ssh-server.ts';
 import { runSimulator } from '../../../src/simulator/run.ts';
-import { clustersFor, openDiscord, openSlack, type Cleanup } from '../../e2e/support/chat-world.ts';
+import { loadChatClusters, openDiscord, openSlack, type Cleanup } from '../../e2e/support/chat-world.ts';
 import type { DiscordServer } from '../../support/discord/server.ts';
 import type { SlackServer } from '../../support/slack/server.ts';
 import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { startLockstep, type LockstepProcess } from './process.ts';
 
 export const CHANNELS = 10;
-/** Nobody's role: may look, and nothing else. One for each channel, since a person gets ten commands a minute. */
+/** A user with read-only access. Each channel has its own, because a user is limited to ten commands per minute. */
 export function viewer(n: number): { readonly slack: string; readonly discord: string } {
   return { slack: `U01VIEW${String(n)}`, discord: `8500000000000001${String(n).padStart(2, '0')}` };
 }
 
-/** One platform as both parts of the benchmark see it. */
-export interface Stage {
+/** The test servers and the Lockstep process that both phases of the benchmark use. */
+export interface ChatFixture {
   readonly slack: SlackServer;
   readonly discord: DiscordServer;
   readonly lockstep: LockstepProcess;
@@ -38,8 +39,8 @@ export function discordChannel(n: number): string {
 
 const BLACK_HOLES = 3;
 
-/** `deliveries`: how often each event comes. */
-export async function openStage(cleanup: Cleanup, { deliveries = 2 } = {}): Promise<Stage> {
+/** `deliveries` is the number of times that each event is delivered. */
+export async function openChatFixture(cleanup: Cleanup, { deliveries = 2 } = {}): Promise<ChatFixture> {
   const slack = await openSlack(cleanup, 'enforce');
   const discord = await openDiscord(cleanup);
   const viewers = Array.from({ length: CHANNELS }, (_, n) => viewer(n));
@@ -55,11 +56,11 @@ export async function openStage(cleanup: Cleanup, { deliveries = 2 } = {}): Prom
   }
   const folder = makeTemporaryDirectory('lockstep-bench-chat-');
   cleanup.push(async () => folder.remove());
-  const rehearsal = await runSimulator({ scenario: 'downgraded-all', dir: join(folder.path, 'rehearsal'), idleMs: 0 });
-  cleanup.push(() => rehearsal.close());
-  const [real] = clustersFor(rehearsal.config, { slack: true, discord: true });
-  if (real === undefined) throw new Error('the rehearsal has no cluster');
-  const clusters = [real, await darken(cleanup, real)];
+  const simulator = await runSimulator({ scenario: 'downgraded-all', dir: join(folder.path, 'rehearsal'), idleMs: 0 });
+  cleanup.push(() => simulator.close());
+  const [real] = loadChatClusters(simulator.config, { slack: true, discord: true });
+  if (real === undefined) throw new Error('the simulator configuration has no cluster');
+  const clusters = [real, await createUnresponsiveCluster(cleanup, real)];
   slack.deliverTimes(deliveries);
   discord.deliverTimes(deliveries);
   const dataDir = join(folder.path, 'data');
@@ -76,7 +77,7 @@ export async function openStage(cleanup: Cleanup, { deliveries = 2 } = {}): Prom
   return { slack, discord, lockstep, clusters, dataDir };
 }
 
-async function darken(cleanup: Cleanup, real: ClusterConfig): Promise<ClusterConfig> {
+async function createUnresponsiveCluster(cleanup: Cleanup, real: ClusterConfig): Promise<ClusterConfig> {
   const holes = [];
   for (let n = 1; n <= BLACK_HOLES; n += 1) {
     const hole = await openBlackHole('127.0.0.1', 0);

@@ -1,8 +1,15 @@
-/** One recovery by Lockstep, as two people ask for it, and its times as its own timeline has them. */
+/** Runs one recovery through Lockstep, with a requester and an approver, and reads its timing from the timeline. */
 import { newDirectory } from '../../lab/support/cluster.ts';
-import { type ConsoleEnd, dataOf, describeEnd, holdConsole, lastOf, runConsole } from '../../lab/support/console.ts';
+import {
+  type ConsoleResult,
+  listData,
+  formatConsoleResult,
+  holdConsole,
+  requireLastData,
+  runConsole,
+} from '../../lab/support/console.ts';
 import type { Lab } from '../../lab/lab.ts';
-import { startWatch, type Watched } from './watch.ts';
+import { startSampler, type ClusterSamples } from './watch.ts';
 
 interface StageTime {
   readonly title: string;
@@ -10,41 +17,48 @@ interface StageTime {
   readonly to: number;
 }
 
-export interface Recovered {
+export interface RecoveryResult {
   readonly run: string;
   readonly approvedAt: number;
   readonly startedAt: number;
   readonly endedAt: number;
-  /** When the card that says so was shown. */
+  /** When the card that reports success was shown. */
   readonly shownAt: number;
   readonly stages: readonly StageTime[];
-  readonly watched: Watched;
+  readonly watched: ClusterSamples;
 }
 
-/** The plan first, so that connections are there as they are in a bot that was just asked; then the other person's word. */
-export async function recover(lab: Lab, strategy: string): Promise<Recovered> {
-  const place = { config: lab.configPath, data: newDirectory() };
+/**
+ * Plans and approves in one process, so that the SSH connections are already open at approval, as they are in a running
+ * service.
+ */
+export async function recover(lab: Lab, strategy: string): Promise<RecoveryResult> {
+  const paths = { config: lab.configPath, data: newDirectory() };
   const commands = [`recover lab --strategy ${strategy}`, '/as bob', 'approve'];
   const held = await holdConsole(
-    { ...place, as: 'alice', commands },
+    { ...paths, as: 'alice', commands },
     { failpoint: 'after-intent', step: 'await-patch-consumed' },
   );
-  const watch = startWatch(lab);
+  const watch = startSampler(lab);
   const end = await held.release();
   const watched = await watch.stop();
-  const { state, run } = lastOf(end, 'run');
-  if (state !== 'succeeded') throw new Error(`${run} ended ${state}: ${describeEnd(end).slice(-3000)}`);
-  const asked = await runConsole({ ...place, as: 'alice', commands: [`timeline ${run}`] });
-  return { run, ...timesOf(asked, run), shownAt: shownAt(end), watched };
+  const { state, run } = requireLastData(end, 'run');
+  if (state !== 'succeeded')
+    throw new Error(`${run} ended in state ${state}: ${formatConsoleResult(end).slice(-3000)}`);
+  const timelineOutput = await runConsole({ ...paths, as: 'alice', commands: [`timeline ${run}`] });
+  return { run, ...extractTimes(timelineOutput, run), shownAt: shownAt(end), watched };
 }
 
-function shownAt({ lines }: ConsoleEnd): number {
+function shownAt({ lines }: ConsoleResult): number {
   const card = lines.find(({ data }) => data?.kind === 'run' && data.state === 'succeeded');
   return Date.parse(card?.at ?? '');
 }
 
-function timesOf(end: ConsoleEnd, run: string): Pick<Recovered, 'approvedAt' | 'startedAt' | 'endedAt' | 'stages'> {
-  const entries = dataOf(end, 'timeline').flatMap((one) => one.entries.filter((entry) => entry.run === run));
+function extractTimes(
+  end: ConsoleResult,
+  run: string,
+): Pick<RecoveryResult, 'approvedAt' | 'startedAt' | 'endedAt' | 'stages'> {
+  const entries = listData(end, 'timeline').flatMap((one) => one.entries.filter((entry) => entry.run === run));
   const timeOf = (kind: string): number => {
     const found = entries.find((entry) => entry.kind === kind);
     if (found === undefined) throw new Error(`the timeline of ${run} has no entry ${kind}`);
@@ -55,8 +69,8 @@ function timesOf(end: ConsoleEnd, run: string): Pick<Recovered, 'approvedAt' | '
     if (member === null || (kind !== 'step-started' && kind !== 'step-done')) continue;
     const id = text.split(' ')[0] ?? text;
     const at = Date.parse(happenedAt);
-    const known = stages.get(id);
-    stages.set(id, { from: Math.min(known?.from ?? at, at), to: Math.max(known?.to ?? at, at) });
+    const previous = stages.get(id);
+    stages.set(id, { from: Math.min(previous?.from ?? at, at), to: Math.max(previous?.to ?? at, at) });
   }
   return {
     approvedAt: timeOf('approval-given'),

@@ -1,22 +1,22 @@
 /**
- * What members themselves have on record of a recovery, by their own clocks: what was asked of systemd, when files came into being.
- * All members of a lab share this machine's clock.
+ * Reads the timing of a recovery from the members' own records: systemd calls and file timestamps. All lab members
+ * share this machine's clock.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Lab } from '../../lab/lab.ts';
 
-const PLACE = '/var/snap/lxd/common/lockstep';
+const LOCKSTEP_DIR = '/var/snap/lxd/common/lockstep';
 
-/** One changing call of `systemctl` on a member. */
+/** A `systemctl` call that changed a unit on a member. */
 export interface UnitCall {
-  /** ms. */
+  /** Epoch ms. */
   readonly at: number;
   readonly verb: string;
   readonly unit: string;
 }
 
-export function unitCalls(lab: Lab, from: number): readonly UnitCall[] {
+export function readUnitCalls(lab: Lab, from: number): readonly UnitCall[] {
   return lab.members
     .flatMap(({ name }) => readFileSync(join(lab.place.dir, name, 'state', 'calls'), 'utf8').split('\n'))
     .filter((line) => line !== '')
@@ -28,44 +28,46 @@ export function unitCalls(lab: Lab, from: number): readonly UnitCall[] {
     .sort((a, b) => a.at - b.at);
 }
 
-/** From the first stop to the last start call, in ms; throws when one of the two is missing. */
+/** Returns the time from the first stop call to the last start call, in ms. Throws if either is missing. */
 export function stopToStart(calls: readonly UnitCall[]): number {
   const first = calls.find(({ verb }) => verb === 'stop');
   const last = calls.findLast(({ verb, unit }) => verb === 'start' && unit === 'snap.lxd.daemon.service');
-  if (first === undefined || last === undefined) throw new Error('nothing was stopped, or nothing started');
+  if (first === undefined || last === undefined) throw new Error('no stop call or no start call was recorded');
   return last.at - first.at;
 }
 
 export interface FileTimes {
-  /** When Lockstep's own folder was made on the last member: its marker is placed next. Null when there is none. */
+  /** When Lockstep's directory was created on the last member. The lock file is written immediately afterward. */
   readonly markedAt: number;
-  /** When the patch lay ready on the first member that got it. */
+  /** When the patch was written on the first member that received it. */
   readonly patchedAt: number;
-  /** The longest `tar` of any member, from the birth of its file to its last byte. */
+  /** The longest `tar` duration on any member, from the creation of the archive to its last write. */
   readonly tarMs: number;
 }
 
-export async function fileTimes(lab: Lab, run: string): Promise<FileTimes> {
-  const each = await Promise.all(lab.members.map(({ name }) => timesOn(lab, name, run)));
-  const patched = each.flatMap(({ patchedAt }) => (patchedAt === null ? [] : [patchedAt]));
+export async function readFileTimes(lab: Lab, run: string): Promise<FileTimes> {
+  const perMember = await Promise.all(lab.members.map(({ name }) => readMemberFileTimes(lab, name, run)));
+  const patched = perMember.flatMap(({ patchedAt }) => (patchedAt === null ? [] : [patchedAt]));
   return {
-    markedAt: Math.max(...each.map(({ markedAt }) => markedAt)),
+    markedAt: Math.max(...perMember.map(({ markedAt }) => markedAt)),
     patchedAt: Math.min(...patched),
-    tarMs: Math.max(...each.map(({ tarMs }) => tarMs)),
+    tarMs: Math.max(...perMember.map(({ tarMs }) => tarMs)),
   };
 }
 
-interface OnMember {
+interface MemberFileTimes {
   readonly markedAt: number;
   readonly patchedAt: number | null;
   readonly tarMs: number;
 }
 
-async function timesOn(lab: Lab, member: string, run: string): Promise<OnMember> {
+async function readMemberFileTimes(lab: Lab, member: string, run: string): Promise<MemberFileTimes> {
   const [folder, tar, patch] = await Promise.all(
-    [PLACE, `${PLACE}/${run}/database.tgz`, `${PLACE}/${run}/patch.sql`].map((path) => stat(lab, member, path)),
+    [LOCKSTEP_DIR, `${LOCKSTEP_DIR}/${run}/database.tgz`, `${LOCKSTEP_DIR}/${run}/patch.sql`].map((path) =>
+      stat(lab, member, path),
+    ),
   );
-  if (!folder || !tar) throw new Error(`${member} has no back-up of ${run}`);
+  if (!folder || !tar) throw new Error(`${member} has no backup of ${run}`);
   return { markedAt: folder.born, patchedAt: patch?.written ?? null, tarMs: tar.written - tar.born };
 }
 

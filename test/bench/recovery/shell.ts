@@ -1,7 +1,7 @@
 /**
- * The classical runbook as a good operator would put it into a script: one kept connection per host, every stage on all hosts side by
- * side, each stage checked before the next begins. The same stop of a daemon that is not ready, the same archive with its hash, the
- * same guarded patch that never overwrites, the same start.
+ * The manual recovery runbook as a well-written shell script: one persistent connection per host, each stage run on all
+ * hosts in parallel and checked before the next. Like Lockstep, it stops a daemon that is not ready, creates a
+ * checksummed backup, writes a guarded patch without overwriting a file, and starts LXD.
  */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -45,7 +45,10 @@ sha256sum database.tgz >database.tgz.sha256
 sync database.tgz
 sha256sum -c database.tgz.sha256`;
 
-/** Rows of the lab: schema 60, three members, counts of 5.0.2 to those of 5.0.1. */
+/**
+ * Hard-coded for the lab: schema 60 and three members. Lowers the API extension count from that of 5.0.2 to that of
+ * 5.0.1.
+ */
 const PATCH = `set -e
 umask 077
 cd /var/snap/lxd/common/lxd/database
@@ -64,7 +67,7 @@ const STAGES = [
   ['start', START],
 ] as const;
 
-/** `on STAGE` runs that stage's text on every host at once, and fails when it failed on one. */
+/** The `on` function runs the script of the current stage on all hosts in parallel, and fails if any host fails. */
 const SCRIPT = `#!/bin/bash
 here=$1; shift
 on() {
@@ -81,25 +84,25 @@ for stage in stop backup patch start; do on "$@"; done
 `;
 
 interface ScriptRun {
-  /** With its connections open, ms UTC. */
+  /** When the script started, in epoch ms. Its connections were already open. */
   readonly begunAt: number;
-  /** Name and ms of each stage, in order. */
+  /** Name and duration in ms of each stage, in order. */
   readonly stages: readonly (readonly [stage: string, ms: number])[];
 }
 
 export interface Operator {
-  /** From all crash-looping to all told to start. */
+  /** Runs the script on a crash-looping cluster. Resolves once the start was requested on every member. */
   runbook(): Promise<ScriptRun>;
   close(): Promise<void>;
 }
 
-/** A client in the background that others go through. It keeps what it was given, so it is given nothing. */
+/** Starts a background SSH control master. Its stdio is ignored, because it would keep inherited pipes open. */
 async function connect(config: string, name: string): Promise<void> {
   const [code] = await once(spawn('ssh', ['-F', config, '-f', '-N', '-M', name], { stdio: 'ignore' }), 'exit');
-  if (code !== 0) throw new Error(`no connection to ${name}`);
+  if (code !== 0) throw new Error(`cannot connect to ${name}`);
 }
 
-/** Connections are made before every runbook, since members lose theirs with their power in between. */
+/** The operator reconnects before every runbook, because the lab reset between rounds power-cycles the members. */
 export async function createOperator(lab: Lab): Promise<Operator> {
   const dir = mkdtempSync(join(tmpdir(), 'lockstep-bench-'));
   const names = lab.members.map(({ name }) => name);

@@ -1,7 +1,7 @@
 /**
- * What the cluster itself shows while it heals, asked on the members' own sockets from outside: when each is ready, and every
- * heartbeat as it reaches the database. Owns the looking; what may be concluded is in `judge.ts`. It asks only daemons that run, since
- * a question to a stopped one would start it.
+ * Samples the cluster during a recovery through the members' Unix sockets: when each member becomes ready, and each
+ * heartbeat that reaches the database. `recovery-times.ts` interprets the samples. Use it only on running daemons,
+ * because a request would start a stopped one.
  */
 import { readFileSync } from 'node:fs';
 import { request } from 'node:http';
@@ -10,25 +10,25 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { z } from 'zod';
 import type { Lab } from '../../lab/lab.ts';
 
-interface Sighting {
+interface HeartbeatSample {
   readonly at: number;
   readonly heartbeats: Readonly<Record<string, number>>;
 }
 
-export interface Watched {
-  /** Per member, ms; absent while it is not ready. */
+export interface ClusterSamples {
+  /** When each member became ready, in epoch ms. Members that are not ready yet are absent. */
   readonly readyAt: Readonly<Record<string, number>>;
-  /** In order of time, one whenever a heartbeat in the database changed. */
-  readonly sightings: readonly Sighting[];
+  /** One sample for each change of a heartbeat in the database, in chronological order. */
+  readonly sightings: readonly HeartbeatSample[];
 }
 
-export interface Watch {
+export interface Sampler {
   isAllReady(): boolean;
-  stop(): Promise<Watched>;
+  stop(): Promise<ClusterSamples>;
 }
 
-const EVERY_MS = 150;
-const ANSWER_MS = 2_000;
+const INTERVAL_MS = 150;
+const TIMEOUT_MS = 2_000;
 const QUERY = JSON.stringify({ database: 'global', query: 'SELECT name, heartbeat FROM nodes' });
 const ROWS = z.object({
   metadata: z.object({
@@ -36,63 +36,65 @@ const ROWS = z.object({
   }),
 });
 
-export function startWatch(lab: Lab): Watch {
+export function startSampler(lab: Lab): Sampler {
   const names = lab.members.map(({ name }) => name);
-  const sockets = new Map(names.map((name) => [name, socketOf(lab, name)]));
+  const sockets = new Map(names.map((name) => [name, readSocketPath(lab, name)]));
   const readyAt: Record<string, number> = {};
-  const sightings: Sighting[] = [];
-  const ending = new AbortController();
+  const sightings: HeartbeatSample[] = [];
+  const controller = new AbortController();
 
-  async function look(): Promise<void> {
+  async function sample(): Promise<void> {
     for (const name of names) {
       if (readyAt[name] !== undefined) continue;
-      if ((await ask(sockets.get(name) ?? '', '/internal/ready', null))?.status === 200) readyAt[name] = Date.now();
+      if ((await query(sockets.get(name) ?? '', '/internal/ready', null))?.status === 200) readyAt[name] = Date.now();
     }
     const first = names.find((name) => readyAt[name] !== undefined);
     if (first === undefined) return;
-    const answer = await ask(sockets.get(first) ?? '', '/internal/sql', QUERY);
+    const answer = await query(sockets.get(first) ?? '', '/internal/sql', QUERY);
     const rows = ROWS.safeParse(answer === null ? null : parseJson(answer.text));
     if (!rows.success) return;
-    const seen = rows.data.metadata.Results[0].rows.map(([name, at]) => [name, Date.parse(at)] as const);
+    const current = rows.data.metadata.Results[0].rows.map(([name, at]) => [name, Date.parse(at)] as const);
     const before = sightings.at(-1)?.heartbeats;
-    if (seen.some(([name, at]) => before?.[name] !== at)) {
-      sightings.push({ at: Date.now(), heartbeats: Object.fromEntries(seen) });
+    if (current.some(([name, at]) => before?.[name] !== at)) {
+      sightings.push({ at: Date.now(), heartbeats: Object.fromEntries(current) });
     }
   }
 
-  async function lookOn(): Promise<void> {
-    while (!ending.signal.aborted) {
-      await look();
-      await pause(EVERY_MS);
+  async function sampleUntilStopped(): Promise<void> {
+    while (!controller.signal.aborted) {
+      await sample();
+      await pause(INTERVAL_MS);
     }
   }
-  const looking = lookOn();
+  const sampling = sampleUntilStopped();
   return {
     isAllReady: () => names.every((name) => readyAt[name] !== undefined),
     async stop() {
-      ending.abort();
-      await looking;
+      controller.abort();
+      await sampling;
       return { readyAt, sightings };
     },
   };
 }
 
-/** Through the member's own root directory: its socket lies on a file system of its own. */
-function socketOf(lab: Lab, member: string): string {
+/**
+ * Returns the socket path through the member's root directory in /proc, because the socket is on a private file system.
+ */
+function readSocketPath(lab: Lab, member: string): string {
   const pid = readFileSync(join(lab.place.dir, member, 'init.pid'), 'utf8').split(' ')[0] ?? '';
   return `/proc/${pid}/root/var/snap/lxd/common/lxd/unix.socket`;
 }
 
-interface Answer {
+interface HttpResponse {
   readonly status: number;
   readonly text: string;
 }
 
-/** Null when nobody answers in time. */
-function ask(socketPath: string, path: string, body: string | null): Promise<Answer | null> {
+/** Resolves to null on an error or a timeout. */
+function query(socketPath: string, path: string, body: string | null): Promise<HttpResponse | null> {
   return new Promise((resolve) => {
     const method = body === null ? 'GET' : 'POST';
-    const asked = request({ socketPath, path, method, agent: false, timeout: ANSWER_MS }, (response) => {
+    const pending = request({ socketPath, path, method, agent: false, timeout: TIMEOUT_MS }, (response) => {
       let text = '';
       response.setEncoding('utf8').on('data', (piece: string) => {
         text += piece;
@@ -100,9 +102,9 @@ function ask(socketPath: string, path: string, body: string | null): Promise<Ans
       response.on('end', () => resolve({ status: response.statusCode ?? 0, text }));
       response.on('error', () => resolve(null));
     });
-    asked.on('timeout', () => asked.destroy());
-    asked.on('error', () => resolve(null));
-    asked.end(body ?? undefined);
+    pending.on('timeout', () => pending.destroy());
+    pending.on('error', () => resolve(null));
+    pending.end(body ?? undefined);
   });
 }
 

@@ -3,23 +3,23 @@ import { hasDowngradeFix } from '../../../src/domain/diagnosis/fix.ts';
 import { getInstalledCount, getRunningCount, runsInstalledBinary } from '../../../src/domain/diagnosis/binary.ts';
 import type { InstalledCount } from '../../../src/domain/diagnosis/types.ts';
 import type { MemberFacts } from '../../../src/domain/observation/observation.ts';
-import { extensionNamesOf, RELEASES } from '../../support/releases.ts';
+import { listFakeExtensionNames, RELEASES } from '../../support/releases.ts';
 import type { MemberSpec } from '../../support/observation-spec.ts';
-import { observationOf } from '../../support/observation.ts';
+import { buildObservation } from '../../support/observation.ts';
 
 function countOf(...members: readonly Omit<MemberSpec, 'name'>[]): InstalledCount | null {
-  const all = observationOf({ members: members.map((one, index) => ({ ...one, name: `m${index + 1}` })) }).members;
+  const all = buildObservation({ members: members.map((one, index) => ({ ...one, name: `m${index + 1}` })) }).members;
   return getInstalledCount(all[0]!, all, RELEASES);
 }
 
-function factsOf(spec: Omit<MemberSpec, 'name'>): MemberFacts {
-  return observationOf({ members: [{ ...spec, name: 'm1' }] }).members[0]!.facts!;
+function buildFacts(spec: Omit<MemberSpec, 'name'>): MemberFacts {
+  return buildObservation({ members: [{ ...spec, name: 'm1' }] }).members[0]!.facts!;
 }
 
-const UNREAD = { binaries: [] } as const;
+const NO_BINARIES = { binaries: [] } as const;
 
-describe('installedCount', () => {
-  test('the binary itself comes first', () => {
+describe('installed API extension count', () => {
+  test('prefers the count read from the binary', () => {
     expect(countOf({ build: '5.0.1' })).toMatchObject({
       extensions: 313,
       schema: 60,
@@ -28,36 +28,36 @@ describe('installedCount', () => {
     });
   });
 
-  test('its own daemon speaks for it only while it runs that very binary', () => {
+  test("uses the daemon's API only if the daemon runs the installed binary", () => {
     const exe = { pid: 1, exe: '/snap/lxd/502/sbin/lxd', extensions: null };
-    expect(countOf({ facts: { ...UNREAD, process: exe } })).toMatchObject({ extensions: 318, source: 'api' });
+    expect(countOf({ facts: { ...NO_BINARIES, process: exe } })).toMatchObject({ extensions: 318, source: 'api' });
     const old = { pid: 1, exe: '/snap/lxd/501/sbin/lxd', extensions: null };
-    expect(countOf({ runs: '5.0.1', facts: { ...UNREAD, process: old } })).toMatchObject({
+    expect(countOf({ runs: '5.0.1', facts: { ...NO_BINARIES, process: old } })).toMatchObject({
       extensions: 318,
       source: 'table',
     });
   });
 
-  test('a member on the same revision and architecture speaks for it', () => {
-    const silent = { daemon: 'stopped', facts: UNREAD } as const;
-    expect(countOf(silent, {})).toMatchObject({ extensions: 318, source: 'peer' });
-    expect(countOf(silent, { facts: { architecture: 'aarch64' } })).toMatchObject({ source: 'table' });
-    expect(countOf(silent, { build: '5.0.1' })).toMatchObject({ source: 'table' });
+  test('uses a peer with the same revision and architecture', () => {
+    const unreadable = { daemon: 'stopped', facts: NO_BINARIES } as const;
+    expect(countOf(unreadable, {})).toMatchObject({ extensions: 318, source: 'peer' });
+    expect(countOf(unreadable, { facts: { architecture: 'aarch64' } })).toMatchObject({ source: 'table' });
+    expect(countOf(unreadable, { build: '5.0.1' })).toMatchObject({ source: 'table' });
   });
 
-  test('the release table is the last resort, and an unknown release gives nothing', () => {
-    const snap = { ...factsOf({}).snap!, version: 'git-1a2b3c4', revision: 'x1' };
-    expect(countOf({ daemon: 'stopped', facts: UNREAD })).toMatchObject({
+  test('falls back to the release table, and is null for an unknown release', () => {
+    const snap = { ...buildFacts({}).snap!, version: 'git-1a2b3c4', revision: 'x1' };
+    expect(countOf({ daemon: 'stopped', facts: NO_BINARIES })).toMatchObject({
       extensions: 318,
       schema: 60,
       source: 'table',
     });
-    expect(countOf({ daemon: 'stopped', facts: { ...UNREAD, snap } })).toBeNull();
+    expect(countOf({ daemon: 'stopped', facts: { ...NO_BINARIES, snap } })).toBeNull();
   });
 
-  test('sources that disagree are named, and the best one is believed', () => {
-    const names = extensionNamesOf('5.0', 340);
-    const binary = { ...factsOf({}).binaries[0]!, extensions: 340, names };
+  test('uses the best source and lists the sources that disagree', () => {
+    const names = listFakeExtensionNames('5.0', 340);
+    const binary = { ...buildFacts({}).binaries[0]!, extensions: 340, names };
     expect(countOf({ daemon: 'stopped', facts: { binaries: [binary] } })).toMatchObject({
       extensions: 340,
       source: 'binary',
@@ -65,43 +65,43 @@ describe('installedCount', () => {
     });
   });
 
-  test('a kept revision is not the installed one', () => {
-    const [, kept] = factsOf({ kept: ['5.0.1'] }).binaries;
-    expect(countOf({ daemon: 'stopped', facts: { binaries: [kept!] } })).toMatchObject({
+  test('does not mistake a retained revision for the installed one', () => {
+    const [, retained] = buildFacts({ kept: ['5.0.1'] }).binaries;
+    expect(countOf({ daemon: 'stopped', facts: { binaries: [retained!] } })).toMatchObject({
       extensions: 318,
       source: 'table',
     });
   });
 });
 
-describe('the running daemon', () => {
-  test('says its own count while it serves', () => {
-    expect(getRunningCount(factsOf({ runs: '5.0.1' }))).toEqual({ extensions: 313, schema: null, source: 'api' });
-    expect(getRunningCount(factsOf({}))).toEqual({ extensions: 318, schema: 60, source: 'api' });
+describe('running daemon', () => {
+  test('takes the count from the API while the daemon is online', () => {
+    expect(getRunningCount(buildFacts({ runs: '5.0.1' }))).toEqual({ extensions: 313, schema: null, source: 'api' });
+    expect(getRunningCount(buildFacts({}))).toEqual({ extensions: 318, schema: 60, source: 'api' });
   });
 
-  test('is counted from its executable while it does not', () => {
-    expect(getRunningCount(factsOf({ daemon: 'waiting' }))).toMatchObject({ extensions: 318, source: 'process' });
-    expect(getRunningCount(factsOf({ daemon: 'stopped' }))).toBeNull();
+  test('takes the count from the executable while the daemon is not online', () => {
+    expect(getRunningCount(buildFacts({ daemon: 'waiting' }))).toMatchObject({ extensions: 318, source: 'process' });
+    expect(getRunningCount(buildFacts({ daemon: 'stopped' }))).toBeNull();
   });
 
-  test('runs the installed binary, another one, or it can not be told', () => {
-    expect(runsInstalledBinary(factsOf({}))).toBe(true);
-    expect(runsInstalledBinary(factsOf({ runs: '5.0.1' }))).toBe(false);
+  test('reports whether the daemon runs the installed binary, or null if that is unknown', () => {
+    expect(runsInstalledBinary(buildFacts({}))).toBe(true);
+    expect(runsInstalledBinary(buildFacts({ runs: '5.0.1' }))).toBe(false);
     expect(
-      runsInstalledBinary(factsOf({ facts: { process: { pid: 1, exe: '/opt/lxd', extensions: null } } })),
+      runsInstalledBinary(buildFacts({ facts: { process: { pid: 1, exe: '/opt/lxd', extensions: null } } })),
     ).toBeNull();
   });
 });
 
-describe('hasFix', () => {
-  test('follows the release when label and count agree', () => {
-    expect(hasDowngradeFix(factsOf({ build: '5.21.4' }), countOf({ build: '5.21.4' }), RELEASES)).toBe(true);
-    expect(hasDowngradeFix(factsOf({ build: '5.21.3' }), countOf({ build: '5.21.3' }), RELEASES)).toBe(false);
+describe('upstream fix detection', () => {
+  test('follows the release if the version label and the count agree', () => {
+    expect(hasDowngradeFix(buildFacts({ build: '5.21.4' }), countOf({ build: '5.21.4' }), RELEASES)).toBe(true);
+    expect(hasDowngradeFix(buildFacts({ build: '5.21.3' }), countOf({ build: '5.21.3' }), RELEASES)).toBe(false);
   });
 
-  test('follows the count when a candidate build carries an older label', () => {
-    const facts = factsOf({ build: '5.21.3' });
+  test('follows the count if a candidate build has an older version label', () => {
+    const facts = buildFacts({ build: '5.21.3' });
     const counted = (extensions: number): InstalledCount => ({
       extensions,
       schema: 73,

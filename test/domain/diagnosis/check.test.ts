@@ -1,21 +1,21 @@
 import { describe, expect, test } from 'vitest';
 import { checkVersionChange } from '../../../src/domain/diagnosis/check-move.ts';
 import { diagnose } from '../../../src/domain/diagnosis/index.ts';
-import { observationOf, three, UNREACHABLE } from '../../support/observation.ts';
+import { buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
 import type { ObservationSpec } from '../../support/observation-spec.ts';
 import { RELEASES } from '../../support/releases.ts';
 import { formatCheckReason } from '../../../src/messages/move-verdicts.ts';
 
 function check(spec: ObservationSpec, to: string) {
-  const observation = observationOf(spec);
-  const answer = checkVersionChange(observation, diagnose(observation, RELEASES), RELEASES, to);
-  return { ...answer, reasons: answer.reasons.map(formatCheckReason) };
+  const observation = buildObservation(spec);
+  const result = checkVersionChange(observation, diagnose(observation, RELEASES), RELEASES, to);
+  return { ...result, reasons: result.reasons.map(formatCheckReason) };
 }
 
-const HEALTHY: ObservationSpec = { members: three({ kept: ['5.0.1'] }) };
+const HEALTHY: ObservationSpec = { members: threeMemberSpecs({ kept: ['5.0.1'] }) };
 
-describe('checkMove', () => {
-  test('an upgrade within the series is safe, all members side by side', () => {
+describe('version change check', () => {
+  test('rates an upgrade within the series as safe, with all members in parallel', () => {
     expect(check(HEALTHY, '5.0.4')).toMatchObject({
       to: '5.0.4',
       verdict: 'safe',
@@ -26,92 +26,95 @@ describe('checkMove', () => {
     });
   });
 
-  test('a downgrade to a version without the fix strands the cluster, and the way is named', () => {
-    const answer = check({ members: three({ build: '5.21.4' }) }, '5.21.3');
-    expect(answer).toMatchObject({ verdict: 'unsafe', count: 402, schema: 73, fixedIn: '5.21.4', order: [] });
-    expect(answer.reasons.join(' ')).toContain('recover prod --strategy planned-downgrade');
+  test('rates a downgrade to a version without the upstream fix as unsafe, and suggests a planned downgrade', () => {
+    const result = check({ members: threeMemberSpecs({ build: '5.21.4' }) }, '5.21.3');
+    expect(result).toMatchObject({ verdict: 'unsafe', count: 402, schema: 73, fixedIn: '5.21.4', order: [] });
+    expect(result.reasons.join(' ')).toContain('recover prod --strategy planned-downgrade');
   });
 
-  test('the planned way is not offered across tracks or below the schema', () => {
-    const across = check({ members: three({ build: '5.21.3' }) }, '6.1');
+  test('does not suggest a planned downgrade across tracks or to an older schema', () => {
+    const across = check({ members: threeMemberSpecs({ build: '5.21.3' }) }, '6.1');
     expect(across.reasons.join(' ')).not.toContain('planned-downgrade');
-    const below = check({ members: three({}), databaseSchema: 61 }, '5.0.1');
+    const below = check({ members: threeMemberSpecs({}), databaseSchema: 61 }, '5.0.1');
     expect(below.reasons.join(' ')).not.toContain('planned-downgrade');
   });
 
-  test('a downgrade to a version with the fix is safe', () => {
-    const answer = check({ members: three({ build: '5.21.5' }) }, '5.21.4');
-    expect(answer).toMatchObject({ verdict: 'safe', fixedIn: '5.21.4' });
-    expect(answer.reasons.join(' ')).toContain('Clients lose 9 API extensions');
+  test('rates a downgrade to a version with the upstream fix as safe', () => {
+    const result = check({ members: threeMemberSpecs({ build: '5.21.5' }) }, '5.21.4');
+    expect(result).toMatchObject({ verdict: 'safe', fixedIn: '5.21.4' });
+    expect(result.reasons.join(' ')).toContain('Clients lose 9 API extensions');
   });
 
-  test('the recorded count decides, not the installed one: back to what is recorded is safe', () => {
-    const spec = { members: three({ build: '5.0.1', daemon: 'crash-looping' }), rows: 318 } as const;
+  test('compares the target with the recorded count, not the installed one', () => {
+    const spec = { members: threeMemberSpecs({ build: '5.0.1', daemon: 'crash-looping' }), rows: 318 } as const;
     expect(check(spec, '5.0.2').verdict).toBe('safe');
     expect(check(spec, '5.0.1').verdict).toBe('unsafe');
   });
 
-  test('a lower schema is never safe', () => {
-    const answer = check({ members: three({ build: '6.6' }) }, '6.5');
-    expect(answer.verdict).toBe('unsafe');
-    expect(answer.reasons[0]).toContain('schema 78');
+  test('rates a target with an older schema as unsafe', () => {
+    const result = check({ members: threeMemberSpecs({ build: '6.6' }) }, '6.5');
+    expect(result.verdict).toBe('unsafe');
+    expect(result.reasons[0]).toContain('schema 78');
   });
 
-  test('a raised database schema counts, also above the rows', () => {
-    expect(check({ members: three({}), databaseSchema: 61 }, '5.0.4').verdict).toBe('unsafe');
+  test('uses the database schema version when it is newer than those in the nodes table', () => {
+    expect(check({ members: threeMemberSpecs({}), databaseSchema: 61 }, '5.0.4').verdict).toBe('unsafe');
   });
 
-  test('a downgrade across tracks is unsafe, an upgrade across them is not judged', () => {
-    expect(check({ members: three({ build: '5.21.3' }) }, '6.1')).toMatchObject({ verdict: 'unsafe' });
+  test('rates a downgrade across tracks as unsafe and an upgrade across tracks as unknown', () => {
+    expect(check({ members: threeMemberSpecs({ build: '5.21.3' }) }, '6.1')).toMatchObject({ verdict: 'unsafe' });
     expect(check(HEALTHY, '5.21.3')).toMatchObject({ verdict: 'unknown', count: 402, schema: 73, fixedIn: '5.21.4' });
   });
 
-  test('newer schema with fewer extensions is inconsistent', () => {
+  test('reports a newer schema with fewer extensions as inconsistent', () => {
     expect(check(HEALTHY, '5.4').reasons.join(' ')).toContain('inconsistent');
   });
 
-  test('a kept revision is known from its binary', () => {
+  test('reads the facts of a retained revision from its binary', () => {
     expect(check(HEALTHY, '501')).toMatchObject({ to: '501', verdict: 'unsafe', count: 313, schema: 60 });
-    const back = { members: three({ build: '5.0.1', kept: ['5.0.2'], daemon: 'crash-looping' }), rows: 318 } as const;
+    const back = {
+      members: threeMemberSpecs({ build: '5.0.1', kept: ['5.0.2'], daemon: 'crash-looping' }),
+      rows: 318,
+    } as const;
     expect(check(back, '502')).toMatchObject({ verdict: 'safe', count: 318 });
   });
 
-  test('a revision that nobody keeps, a version that nobody knows, and nonsense are unknown', () => {
+  test('gives an unknown verdict for a revision that is not retained, an unlisted version or invalid input', () => {
     for (const to of ['999', '5.0.99', 'latest; rm -rf /', '']) {
       expect(check(HEALTHY, to)).toMatchObject({ to, verdict: 'unknown', count: null, schema: null, order: [] });
     }
   });
 
-  test('a revision in a cluster of two architectures is unknown', () => {
-    const members = three({ kept: ['5.0.1'] }, { m3: { facts: { architecture: 'aarch64' } } });
+  test('gives an unknown verdict for a revision in a cluster with two architectures', () => {
+    const members = threeMemberSpecs({ kept: ['5.0.1'] }, { m3: { facts: { architecture: 'aarch64' } } });
     expect(check({ members }, '501')).toMatchObject({ verdict: 'unknown', count: null });
   });
 
-  test('an unreachable member, an unreadable table and other trouble leave it unknown', () => {
-    expect(check({ members: three({}, { m3: { reach: UNREACHABLE } }) }, '5.0.4').verdict).toBe('unknown');
-    expect(check({ members: three({}), rows: null }, '5.0.4').verdict).toBe('unknown');
+  test('gives an unknown verdict for an unreachable member, an unreadable nodes table or a leftover patch file', () => {
+    expect(check({ members: threeMemberSpecs({}, { m3: { reach: UNREACHABLE } }) }, '5.0.4').verdict).toBe('unknown');
+    expect(check({ members: threeMemberSpecs({}), rows: null }, '5.0.4').verdict).toBe('unknown');
     const leftovers = { patchGlobal: 'x', patchLocal: false, recoveryTarball: false, lxdDebug: false };
-    expect(check({ members: three({}, { m1: { facts: { leftovers } } }) }, '5.0.4').verdict).toBe('unknown');
-    expect(check({ members: three({ reach: UNREACHABLE }) }, '5.0.4').verdict).toBe('unknown');
+    expect(check({ members: threeMemberSpecs({}, { m1: { facts: { leftovers } } }) }, '5.0.4').verdict).toBe('unknown');
+    expect(check({ members: threeMemberSpecs({ reach: UNREACHABLE }) }, '5.0.4').verdict).toBe('unknown');
   });
 
-  test('unsafe outweighs unknown', () => {
-    expect(check({ members: three({}, { m3: { reach: UNREACHABLE } }) }, '5.0.1').verdict).toBe('unsafe');
+  test('ranks unsafe above unknown', () => {
+    expect(check({ members: threeMemberSpecs({}, { m3: { reach: UNREACHABLE } }) }, '5.0.1').verdict).toBe('unsafe');
   });
 
-  test('to the version that runs already is safe', () => {
+  test('rates the installed version as safe', () => {
     expect(check(HEALTHY, '5.0.2')).toMatchObject({ verdict: 'safe', count: 318 });
   });
 
-  test('a measured build is believed before the table', () => {
-    const observation = observationOf({ members: three({}) });
+  test('prefers the count read from a binary to the release table', () => {
+    const observation = buildObservation({ members: threeMemberSpecs({}) });
     const members = observation.members.map((one) => {
       const binary = { ...one.facts!.binaries[0]!, extensions: 340 };
       return { ...one, facts: { ...one.facts!, binaries: [binary] } };
     });
-    const seen = { ...observation, members };
-    const answer = checkVersionChange(seen, diagnose(seen, RELEASES), RELEASES, '5.0.2');
-    expect(answer.count).toBe(340);
-    expect(answer.reasons.map(formatCheckReason).join(' ')).toContain('not the 318 of the release');
+    const modified = { ...observation, members };
+    const result = checkVersionChange(modified, diagnose(modified, RELEASES), RELEASES, '5.0.2');
+    expect(result.count).toBe(340);
+    expect(result.reasons.map(formatCheckReason).join(' ')).toContain('not the 318 of the release');
   });
 });

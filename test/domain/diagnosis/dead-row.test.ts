@@ -1,33 +1,38 @@
-/** The row of a member that does not answer: when it is what holds the others, and what a person may then do. */
+/**
+ * Tests when an unreachable member's row in the nodes table blocks the other members, and which remediation is
+ * suggested.
+ */
 import { describe, expect, test } from 'vitest';
 import type { SnapFacts } from '../../../src/domain/observation/observation.ts';
-import { findingOf, kindsOf } from '../../support/diagnosing.ts';
+import { requireSingleFinding, listFindingKinds } from '../../support/diagnosing.ts';
 import type { MemberSpec, ObservationSpec } from '../../support/observation-spec.ts';
-import { NOW, three, UNREACHABLE } from '../../support/observation.ts';
+import { NOW, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
 
-const GONE = { reach: UNREACHABLE } as const;
+const UNREACHABLE_MEMBER = { reach: UNREACHABLE } as const;
 
-/** Crash-looping members of one build; the last of them does not answer. */
-function loop(
+/** Returns three members of one build, crash-looping by default. m3 is unreachable. */
+function withUnreachableM3(
   build: MemberSpec['build'] = '5.0.1',
   daemon: MemberSpec['daemon'] = 'crash-looping',
 ): readonly MemberSpec[] {
-  return three({ ...(build === undefined ? {} : { build }), daemon }, { m3: GONE });
+  return threeMemberSpecs({ ...(build === undefined ? {} : { build }), daemon }, { m3: UNREACHABLE_MEMBER });
 }
 
-describe('the row of a member that is gone', () => {
-  test('that is higher makes the others exit, and break-glass is named', () => {
-    const higher: ObservationSpec = { members: loop(), rows: { m1: 313, m2: 313, m3: 318 } };
+describe('nodes table row of an unreachable member', () => {
+  test('reports that a higher count makes the others exit, and suggests break-glass', () => {
+    const higher: ObservationSpec = { members: withUnreachableM3(), rows: { m1: 313, m2: 313, m3: 318 } };
     const spec = { ...higher, row: { m3: { heartbeatMs: NOW - 3_600_000 } } };
-    const finding = findingOf(spec, 'dead-row-blocks');
+    const finding = requireSingleFinding(spec, 'dead-row-blocks');
     expect(finding).toMatchObject({
       severity: 'critical',
       members: ['m3'],
       title: 'The row of m3, which did not answer, records 318 API extensions; all members that answered have 313',
       next: 'Bring m3 back, then look again. Only if that will never be, by break-glass: recover prod --strategy unblock-dead-row',
     });
-    // Heard of within the last minute: then break-glass is refused, and no way to it.
-    expect(findingOf(higher, 'dead-row-blocks').next).toBe('Check the hosts and the network, then: status prod');
+    // Break-glass is refused, and so not suggested, if the member sent a heartbeat within the last minute.
+    expect(requireSingleFinding(higher, 'dead-row-blocks').next).toBe(
+      'Check the hosts and the network, then: status prod',
+    );
     expect(finding.cause).toBe(
       'LXD compares itself with every row when it starts, also with that of a member that is gone. ' +
         "m1 and m2 meet that row and can't serve: each thinks it is outdated and exits. " +
@@ -39,36 +44,48 @@ describe('the row of a member that is gone', () => {
     ]);
   });
 
-  test('that is lower makes the others wait', () => {
-    const spec: ObservationSpec = { members: loop('5.0.2', 'waiting'), rows: { m3: 313 }, source: 'live' };
-    expect(findingOf(spec, 'dead-row-blocks').cause).toContain('each waits for that member.');
+  test('reports that a lower count makes the others wait', () => {
+    const spec: ObservationSpec = { members: withUnreachableM3('5.0.2', 'waiting'), rows: { m3: 313 }, source: 'live' };
+    expect(requireSingleFinding(spec, 'dead-row-blocks').cause).toContain('each waits for that member.');
   });
 
-  test('holds up only who restarts, while the others serve', () => {
-    const finding = findingOf({ members: three({}, { m3: GONE }), rows: { m3: 336 } }, 'dead-row-blocks');
+  test('warns that only restarting members are blocked while the others are online', () => {
+    const finding = requireSingleFinding(
+      { members: threeMemberSpecs({}, { m3: UNREACHABLE_MEMBER }), rows: { m3: 336 } },
+      'dead-row-blocks',
+    );
     expect(finding).toMatchObject({ severity: 'warning', next: 'Bring m3 back, then: status prod' });
     expect(finding.cause).toContain('Any member that restarts now meets that row and thinks it is outdated and exits.');
-    const one = three({}, { m2: { daemon: 'crash-looping' }, m3: GONE });
-    expect(findingOf({ members: one, rows: { m3: 336 } }, 'dead-row-blocks').cause).toContain(
+    const oneCrashing = threeMemberSpecs({}, { m2: { daemon: 'crash-looping' }, m3: UNREACHABLE_MEMBER });
+    expect(requireSingleFinding({ members: oneCrashing, rows: { m3: 336 } }, 'dead-row-blocks').cause).toContain(
       "m2 meets that row and can't serve: it thinks it is outdated and exits.",
     );
   });
 
-  test('that is higher lets builds with the fix wait, also one whose label says nothing', () => {
-    const fixed: ObservationSpec = { members: loop('5.21.4', 'waiting'), rows: { m3: 442 }, source: 'disk' };
-    expect(findingOf(fixed, 'dead-row-blocks').cause).toContain('each waits for that member.');
-    const plain = { tracking: null, held: true, inCohort: false, disabled: false, broken: false };
-    const snap: SnapFacts = { version: 'git-1', revision: '38767', ...plain };
-    const members = three(
+  test('reports that a higher count makes builds with the upstream fix wait, even with an unrecognized version label', () => {
+    const fixed: ObservationSpec = {
+      members: withUnreachableM3('5.21.4', 'waiting'),
+      rows: { m3: 442 },
+      source: 'disk',
+    };
+    expect(requireSingleFinding(fixed, 'dead-row-blocks').cause).toContain('each waits for that member.');
+    const defaults = { tracking: null, held: true, inCohort: false, disabled: false, broken: false };
+    const snap: SnapFacts = { version: 'git-1', revision: '38767', ...defaults };
+    const members = threeMemberSpecs(
       { build: '5.21.4', daemon: 'waiting' },
-      { m2: { build: '5.21.4', daemon: 'waiting', facts: { snap } }, m3: GONE },
+      { m2: { build: '5.21.4', daemon: 'waiting', facts: { snap } }, m3: UNREACHABLE_MEMBER },
     );
-    expect(findingOf({ members, rows: { m3: 442 }, source: 'disk' }, 'dead-row-blocks').cause).toContain('each waits');
+    expect(requireSingleFinding({ members, rows: { m3: 442 }, source: 'disk' }, 'dead-row-blocks').cause).toContain(
+      'each waits',
+    );
   });
 
-  test('of two members is told for both, and no break-glass for one row', () => {
-    const members = three({ build: '5.0.1', daemon: 'crash-looping' }, { m2: GONE, m3: GONE });
-    const finding = findingOf({ members, rows: { m1: 313, m2: 306, m3: 318 } }, 'dead-row-blocks');
+  test('reports two unreachable members together and does not suggest break-glass', () => {
+    const members = threeMemberSpecs(
+      { build: '5.0.1', daemon: 'crash-looping' },
+      { m2: UNREACHABLE_MEMBER, m3: UNREACHABLE_MEMBER },
+    );
+    const finding = requireSingleFinding({ members, rows: { m1: 313, m2: 306, m3: 318 } }, 'dead-row-blocks');
     expect(finding.title).toBe(
       'The row of m2 and m3, which did not answer, records 306 and 318 API extensions; all members that answered have 313',
     );
@@ -78,27 +95,36 @@ describe('the row of a member that is gone', () => {
   });
 
   test.each<readonly [string, ObservationSpec]>([
-    ['every member answered', { members: three({ build: '5.0.1', daemon: 'crash-looping' }), rows: { m3: 318 } }],
-    ['the row is like the others', { members: loop(), rows: 313 }],
-    ['the row of one that answered differs too', { members: loop(), rows: { m2: 306, m3: 318 } }],
     [
-      'the count of one that answered is not known',
+      'every member responded',
+      { members: threeMemberSpecs({ build: '5.0.1', daemon: 'crash-looping' }), rows: { m3: 318 } },
+    ],
+    ['the row matches the others', { members: withUnreachableM3(), rows: 313 }],
+    ['the row of a reachable member also differs', { members: withUnreachableM3(), rows: { m2: 306, m3: 318 } }],
+    [
+      'the count of a reachable member is unknown',
       {
-        members: three({}, { m2: { facts: { binaries: [], api: null, process: null, snap: null } }, m3: GONE }),
+        members: threeMemberSpecs(
+          {},
+          { m2: { facts: { binaries: [], api: null, process: null, snap: null } }, m3: UNREACHABLE_MEMBER },
+        ),
         rows: { m3: 336 },
       },
     ],
     [
-      'those that answered have different builds',
-      { members: three({}, { m2: { build: '5.0.1' }, m3: GONE }), rows: { m3: 336 } },
+      'the reachable members have different builds',
+      { members: threeMemberSpecs({}, { m2: { build: '5.0.1' }, m3: UNREACHABLE_MEMBER }), rows: { m3: 336 } },
     ],
-    ['one still runs another build', { members: three({}, { m2: { runs: '5.0.1' }, m3: GONE }), rows: { m3: 336 } }],
+    [
+      'a member still runs a different build',
+      { members: threeMemberSpecs({}, { m2: { runs: '5.0.1' }, m3: UNREACHABLE_MEMBER }), rows: { m3: 336 } },
+    ],
     [
       'the row is evacuated',
-      { members: loop(), rows: { m1: 313, m2: 313, m3: 318 }, row: { m3: { state: 'evacuated' } } },
+      { members: withUnreachableM3(), rows: { m1: 313, m2: 313, m3: 318 }, row: { m3: { state: 'evacuated' } } },
     ],
-    ['there is no table', { members: loop(), rows: null }],
-  ])('is not blamed when %s', (_, spec) => {
-    expect(kindsOf(spec)).not.toContain('dead-row-blocks');
+    ['the nodes table could not be read', { members: withUnreachableM3(), rows: null }],
+  ])('is not reported when %s', (_, spec) => {
+    expect(listFindingKinds(spec)).not.toContain('dead-row-blocks');
   });
 });

@@ -1,13 +1,13 @@
-/** The names of what a lower build lacks, and where the list of the higher one is found. */
+/** Tests how the API extensions missing from an older build are listed, and where the newer build's list comes from. */
 import { describe, expect, test } from 'vitest';
 import { listMissingExtensions } from '../../../src/domain/diagnosis/extensions.ts';
 import { buildDiagnosisContext } from '../../../src/domain/diagnosis/situation.ts';
 import type { BinaryFacts, MemberFacts, SnapFacts } from '../../../src/domain/observation/observation.ts';
 import type { Release, ReleaseTable } from '../../../src/domain/observation/release.ts';
-import { binaryOf } from '../../support/observation-spec.ts';
-import { observationOf } from '../../support/observation.ts';
+import { buildBinaryFacts } from '../../support/observation-spec.ts';
+import { buildObservation } from '../../support/observation.ts';
 
-/** A series of which each release has one more letter: the table that is asked last. */
+/** A fake release table, which is the source of last resort. Each extension name is a single character. */
 const TABLE: ReleaseTable = {
   releases: [
     release('1.1', '1', 2, 60),
@@ -22,59 +22,61 @@ function release(version: string, series: string, extensions: number, schema: nu
   return { version, series, lts: true, extensions, schema, localSchema: 42, hasFix: false };
 }
 
-function facts(version: string | null, names: string | null, parts: Partial<BinaryFacts> = {}): Partial<MemberFacts> {
+function facts(
+  version: string | null,
+  names: string | null,
+  overrides: Partial<BinaryFacts> = {},
+): Partial<MemberFacts> {
   const binary = {
-    ...binaryOf('5.0.2'),
+    ...buildBinaryFacts('5.0.2'),
     revision: '1',
     extensions: names?.length ?? 2,
     names: names === null ? null : names.split(''),
   };
   const rest = { revision: '1', tracking: null, held: true, inCohort: false, disabled: false, broken: false };
   const snap: SnapFacts | null = version === null ? null : { version, ...rest };
-  return { binaries: [{ ...binary, ...parts }], snap, process: null, api: null };
+  return { binaries: [{ ...binary, ...overrides }], snap, process: null, api: null };
 }
 
-/** What the first member lacks of the three of the higher build. */
-function missing(...each: readonly Partial<MemberFacts>[]): readonly string[] {
-  const members = each.map((one, index) => ({ name: `m${index + 1}`, facts: one }));
-  const situation = buildDiagnosisContext(observationOf({ members, rows: null }), TABLE);
-  return listMissingExtensions(situation, situation.reached[0]!, 3);
+/** Returns the extension names that the first member lacks compared with a newer build that has three extensions. */
+function missing(...memberFacts: readonly Partial<MemberFacts>[]): readonly string[] {
+  const members = memberFacts.map((one, index) => ({ name: `m${index + 1}`, facts: one }));
+  const context = buildDiagnosisContext(buildObservation({ members, rows: null }), TABLE);
+  return listMissingExtensions(context, context.reached[0]!, 3);
 }
 
-const LOWER = (): Partial<MemberFacts> => facts('1.1', 'ab');
-const served = (names: string): Partial<MemberFacts> => ({
+const olderBuild = (): Partial<MemberFacts> => facts('1.1', 'ab');
+const withApiExtensions = (names: string): Partial<MemberFacts> => ({
   api: { version: null, extensions: names.split(''), serverName: null, clustered: true, clusterAddress: null },
 });
 
-describe('the names that a lower build lacks', () => {
-  test('are a difference of sets, in the order of the higher list', () => {
-    expect(missing(LOWER(), facts('1.2', 'xby'))).toEqual(['x', 'y']);
+describe('API extensions missing from an older build', () => {
+  test("computes a set difference, in the order of the newer build's list", () => {
+    expect(missing(olderBuild(), facts('1.2', 'xby'))).toEqual(['x', 'y']);
   });
 
-  test('are none when its own names are not known', () => {
+  test("returns none if the older build's own names are unknown", () => {
     expect(missing(facts('git', null), facts('1.2', 'xyz'))).toEqual([]);
     expect(missing(facts('git', ''), facts('1.2', 'xyz'))).toEqual([]);
     expect(missing(facts('git', null, { extensions: null }), facts('1.2', 'xyz'))).toEqual([]);
   });
 
-  test('come from the first member that has the higher build', () => {
-    expect(missing(LOWER(), facts('1.2', 'pqr'), facts('1.2', 'xyz'))).toEqual(['p', 'q', 'r']);
-    expect(missing(LOWER(), facts('git', null, { extensions: 3 }), facts('1.2', 'xyz'))).toEqual(['x', 'y', 'z']);
+  test('uses the first member that has the newer build', () => {
+    expect(missing(olderBuild(), facts('1.2', 'pqr'), facts('1.2', 'xyz'))).toEqual(['p', 'q', 'r']);
+    expect(missing(olderBuild(), facts('git', null, { extensions: 3 }), facts('1.2', 'xyz'))).toEqual(['x', 'y', 'z']);
   });
 
-  test('or from a daemon that still counts so many', () => {
-    expect(missing(LOWER(), { ...facts('1.1', 'ab'), ...served('xyz') })).toEqual(['x', 'y', 'z']);
-    expect(missing(LOWER(), { ...facts('1.1', 'ab'), ...served('wxyz') }, facts('1.2', 'pqr'))).toEqual([
-      'p',
-      'q',
-      'r',
-    ]);
+  test('uses a running daemon that reports the higher count', () => {
+    expect(missing(olderBuild(), { ...facts('1.1', 'ab'), ...withApiExtensions('xyz') })).toEqual(['x', 'y', 'z']);
+    expect(missing(olderBuild(), { ...facts('1.1', 'ab'), ...withApiExtensions('wxyz') }, facts('1.2', 'pqr'))).toEqual(
+      ['p', 'q', 'r'],
+    );
   });
 
-  test('or from a binary that somebody keeps, when its list is whole', () => {
-    const keeping = (...kept: readonly (readonly [number, string | null])[]): Partial<MemberFacts> => {
-      const binaries = kept.map(([extensions, names], index) => ({
-        ...binaryOf('5.0.2'),
+  test('uses a retained binary if its list is complete', () => {
+    const withRetainedBinaries = (...retained: readonly (readonly [number, string | null])[]): Partial<MemberFacts> => {
+      const binaries = retained.map(([extensions, names], index) => ({
+        ...buildBinaryFacts('5.0.2'),
         revision: `${index + 5}`,
         extensions,
         names: names === null ? null : names.split(''),
@@ -82,25 +84,23 @@ describe('the names that a lower build lacks', () => {
       const own = facts('1.1', 'ab');
       return { ...own, binaries: [...(own.binaries ?? []), ...binaries] };
     };
-    expect(missing(LOWER(), keeping([3, 'xyz']))).toEqual(['x', 'y', 'z']);
-    expect(missing(LOWER(), keeping([4, 'wxyz'], [3, null], [3, 'xy'], [4, 'pqr'], [3, 'stu']))).toEqual([
-      's',
-      't',
-      'u',
-    ]);
-    expect(missing(keeping([3, 'xyz']))).toEqual(['x', 'y', 'z']);
+    expect(missing(olderBuild(), withRetainedBinaries([3, 'xyz']))).toEqual(['x', 'y', 'z']);
+    expect(
+      missing(olderBuild(), withRetainedBinaries([4, 'wxyz'], [3, null], [3, 'xy'], [4, 'pqr'], [3, 'stu'])),
+    ).toEqual(['s', 't', 'u']);
+    expect(missing(withRetainedBinaries([3, 'xyz']))).toEqual(['x', 'y', 'z']);
   });
 
-  test('or from the table, of the release of its own series that has the number, and the schema where that is known', () => {
-    expect(missing(LOWER())).toEqual(['1', '.', '2']);
+  test('falls back to the release of the same series with a matching count and, if known, schema version', () => {
+    expect(missing(olderBuild())).toEqual(['1', '.', '2']);
     expect(missing(facts('1.1', 'ab', { schema: 61 }))).toEqual(['1', '.', '3']);
     expect(missing(facts('1.1', 'ab', { schema: 99 }))).toEqual([]);
     expect(missing(facts('2.0', 'ab'))).toEqual(['2', '.', '0']);
-    // Without a count that any release has, no source tells the schema.
+    // No release has this count, so no source can supply the schema version.
     expect(missing(facts('1.1', 'a', { schema: null }))).toEqual(['b', '1', '.', '2']);
   });
 
-  test('or are not known, for a build of no series', () => {
+  test('returns none for a build of an unknown series', () => {
     expect(missing(facts('git', 'ab'))).toEqual([]);
     expect(missing(facts('9.9', 'ab'))).toEqual([]);
     expect(missing(facts(null, 'ab'))).toEqual([]);

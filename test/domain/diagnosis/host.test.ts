@@ -1,43 +1,43 @@
-/** Findings about hosts, snapd, left-overs and gaps of the probe: each kind with what makes it, and with what must not. */
+/** Positive and negative cases for findings about hosts, snapd, leftover files and incomplete probes. */
 import { describe, expect, test } from 'vitest';
 import type { MemberFacts, SnapChange } from '../../../src/domain/observation/observation.ts';
-import { findingOf, kindsOf, summaryOf } from '../../support/diagnosing.ts';
-import { logLine, three, UNREACHABLE } from '../../support/observation.ts';
+import { requireSingleFinding, listFindingKinds, summarizeSpecFindings } from '../../support/diagnosing.ts';
+import { logLine, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
 import type { DaemonState } from '../../support/observation-spec.ts';
 import { aSnap, NO_LEFTOVERS } from '../../support/member-facts.ts';
 
 function withFacts(facts: Partial<MemberFacts>, daemon: DaemonState = 'serving') {
-  return { members: three({}, { m2: { facts, daemon } }) };
+  return { members: threeMemberSpecs({}, { m2: { facts, daemon } }) };
 }
 
-describe('host', () => {
-  test('clock-skew between members', () => {
-    expect(summaryOf(withFacts({ clockOffsetMs: 9_000 }))).toEqual(['warning clock-skew m2']);
-    expect(findingOf(withFacts({ clockOffsetMs: -9_000 }), 'clock-skew').title).toContain('m2 9.0 s behind');
+describe('host findings', () => {
+  test('reports clock-skew between members', () => {
+    expect(summarizeSpecFindings(withFacts({ clockOffsetMs: 9_000 }))).toEqual(['warning clock-skew m2']);
+    expect(requireSingleFinding(withFacts({ clockOffsetMs: -9_000 }), 'clock-skew').title).toContain('m2 9.0 s behind');
   });
 
-  test('clock-skew: two members each within 5 s of us, but not of each other', () => {
+  test('reports clock-skew for two members that are within 5 s of the Lockstep host but not of each other', () => {
     const members = [
       { name: 'm1', facts: { clockOffsetMs: 4_000 } },
       { name: 'm2', facts: { clockOffsetMs: -4_000 } },
     ];
-    expect(summaryOf({ members })).toEqual(['warning clock-skew m1,m2']);
+    expect(summarizeSpecFindings({ members })).toEqual(['warning clock-skew m1,m2']);
   });
 
-  test('clock-skew of all against this machine', () => {
-    const spec = { members: three({ facts: { clockOffsetMs: 8_000 } }) };
-    expect(findingOf(spec, 'clock-skew').title).toContain('the machine that runs Lockstep');
+  test('reports clock-skew when all members differ from the Lockstep host', () => {
+    const spec = { members: threeMemberSpecs({ facts: { clockOffsetMs: 8_000 } }) };
+    expect(requireSingleFinding(spec, 'clock-skew').title).toContain('the machine that runs Lockstep');
   });
 
-  test('five seconds and less, or an unknown clock, are no skew', () => {
-    expect(kindsOf(withFacts({ clockOffsetMs: 5_000 }))).toEqual(['in-step']);
-    expect(kindsOf(withFacts({ clockOffsetMs: null }))).toEqual(['in-step']);
+  test('does not report an offset of up to 5 s, or an unknown offset unless LXD logged skew', () => {
+    expect(listFindingKinds(withFacts({ clockOffsetMs: 5_000 }))).toEqual(['in-step']);
+    expect(listFindingKinds(withFacts({ clockOffsetMs: null }))).toEqual(['in-step']);
     expect(
-      kindsOf(withFacts({ clockOffsetMs: null, log: [logLine('time_skew', 'warn', 'Time skew detected')] })),
+      listFindingKinds(withFacts({ clockOffsetMs: null, log: [logLine('time_skew', 'warn', 'Time skew detected')] })),
     ).toEqual(['clock-skew']);
   });
 
-  test('another installation at work is named with its run and deadline; ours and an expired one are no news', () => {
+  test("reports another installation's lock with its run and expiry, but not our own or an expired lock", () => {
     const held = {
       kind: 'held',
       installation: 'ops2-bb',
@@ -46,126 +46,150 @@ describe('host', () => {
       isOurs: false,
       isOver: false,
     } as const;
-    const marker = { ...held, until: Date.UTC(2026, 10, 23, 12) };
-    expect(summaryOf(withFacts({ marker }))).toEqual(['warning held-elsewhere m2']);
-    expect(findingOf(withFacts({ marker }), 'held-elsewhere').title).toContain(
+    const lock = { ...held, until: Date.UTC(2026, 10, 23, 12) };
+    expect(summarizeSpecFindings(withFacts({ marker: lock }))).toEqual(['warning held-elsewhere m2']);
+    expect(requireSingleFinding(withFacts({ marker: lock }), 'held-elsewhere').title).toContain(
       'installation ops2-bb for its run r999zzz (asked for by bob) until 2026-11-23 12:00:00Z',
     );
-    expect(kindsOf(withFacts({ marker: { ...marker, isOurs: true } }))).toEqual(['in-step']);
-    expect(kindsOf(withFacts({ marker: { ...marker, isOver: true } }))).toEqual(['in-step']);
-    expect(summaryOf(withFacts({ marker: { kind: 'unreadable' } }))).toEqual(['warning marker-unreadable m2']);
+    expect(listFindingKinds(withFacts({ marker: { ...lock, isOurs: true } }))).toEqual(['in-step']);
+    expect(listFindingKinds(withFacts({ marker: { ...lock, isOver: true } }))).toEqual(['in-step']);
+    expect(summarizeSpecFindings(withFacts({ marker: { kind: 'unreadable' } }))).toEqual([
+      'warning marker-unreadable m2',
+    ]);
   });
 
-  test('a snap that is not mounted is broken, and no other release', () => {
+  test('reports an unmounted snap as broken, not as a different version', () => {
     const snap = { tracking: '5.0/stable', held: true, inCohort: false, disabled: false, broken: true };
-    const unread = (revision: string) => withFacts({ snap: { ...snap, version: '-', revision } }, 'stopped');
+    const unmounted = (revision: string) => withFacts({ snap: { ...snap, version: '-', revision } }, 'stopped');
     for (const revision of ['502', '30131']) {
-      expect(kindsOf(unread(revision)), revision).not.toContain('same-count-different-version');
-      expect(findingOf(unread(revision), 'unit-failed-or-disabled')).toMatchObject({
+      expect(listFindingKinds(unmounted(revision)), revision).not.toContain('same-count-different-version');
+      expect(requireSingleFinding(unmounted(revision), 'unit-failed-or-disabled')).toMatchObject({
         title: 'snapd calls the LXD snap on m2 broken',
         way: { act: expect.stringContaining(`snap-lxd-${revision}.mount`) as string },
       });
     }
   });
 
-  test('disk-low below three databases, critical when LXD itself would stop', () => {
-    expect(summaryOf(withFacts({ disk: { databaseBytes: 50_000_000, freeBytes: 149_000_000 } }))).toEqual([
+  test('reports disk-low below three times the database size, and as critical where LXD would stop', () => {
+    expect(summarizeSpecFindings(withFacts({ disk: { databaseBytes: 50_000_000, freeBytes: 149_000_000 } }))).toEqual([
       'warning disk-low m2',
     ]);
-    expect(summaryOf(withFacts({ disk: { databaseBytes: 1_000_000, freeBytes: 4_000_000 } }))).toEqual([
+    expect(summarizeSpecFindings(withFacts({ disk: { databaseBytes: 1_000_000, freeBytes: 4_000_000 } }))).toEqual([
       'critical disk-low m2',
     ]);
-    expect(kindsOf(withFacts({ disk: { databaseBytes: 50_000_000, freeBytes: 151_000_000 } }))).toEqual(['in-step']);
+    expect(listFindingKinds(withFacts({ disk: { databaseBytes: 50_000_000, freeBytes: 151_000_000 } }))).toEqual([
+      'in-step',
+    ]);
   });
 
-  test('lxcfs-dead only under running instances', () => {
+  test('reports lxcfs-dead only if instances are running', () => {
     const running = [{ pid: 4, name: 'default_web' }];
-    expect(summaryOf(withFacts({ lxcfsPid: null, instances: { running } }))).toEqual(['warning lxcfs-dead m2']);
-    expect(kindsOf(withFacts({ lxcfsPid: null }))).toEqual(['in-step']);
-    expect(kindsOf(withFacts({ lxcfsPid: null, instances: null }))).toEqual(['in-step']);
+    expect(summarizeSpecFindings(withFacts({ lxcfsPid: null, instances: { running } }))).toEqual([
+      'warning lxcfs-dead m2',
+    ]);
+    expect(listFindingKinds(withFacts({ lxcfsPid: null }))).toEqual(['in-step']);
+    expect(listFindingKinds(withFacts({ lxcfsPid: null, instances: null }))).toEqual(['in-step']);
   });
 
-  test('healing-on is told when somebody does not serve', () => {
+  test('reports healing-on only if a member is not online', () => {
     const settings = { offlineThresholdS: null, healingThresholdS: 30, shutdownTimeoutMin: null };
-    const members = three({ facts: { settings } }, { m3: { reach: UNREACHABLE } });
-    expect(summaryOf({ members })).toEqual(['warning member-unreachable m3', 'warning healing-on m3']);
-    expect(kindsOf({ members: three({ facts: { settings } }) })).toEqual(['in-step']);
+    const members = threeMemberSpecs({ facts: { settings } }, { m3: { reach: UNREACHABLE } });
+    expect(summarizeSpecFindings({ members })).toEqual(['warning member-unreachable m3', 'warning healing-on m3']);
+    expect(listFindingKinds({ members: threeMemberSpecs({ facts: { settings } }) })).toEqual(['in-step']);
   });
 });
 
-describe('snapd', () => {
+describe('snapd findings', () => {
   const change = (status: string, summary = 'Refresh "lxd" snap from "5.0/stable" channel'): SnapChange => {
     return { id: '42', status, summary, spawn: null };
   };
 
-  test('refresh-in-progress for a change of lxd under way, not for a finished one or another snap', () => {
-    expect(summaryOf(withFacts({ changes: [change('Doing')] }))).toEqual(['warning refresh-in-progress m2']);
+  test('reports refresh-in-progress for an active LXD change, but not for a finished change or another snap', () => {
+    expect(summarizeSpecFindings(withFacts({ changes: [change('Doing')] }))).toEqual([
+      'warning refresh-in-progress m2',
+    ]);
     expect(
-      kindsOf(withFacts({ changes: [change('Done'), change('Error'), change('Doing', 'Refresh "core22" snap')] })),
+      listFindingKinds(
+        withFacts({ changes: [change('Done'), change('Error'), change('Doing', 'Refresh "core22" snap')] }),
+      ),
     ).toEqual(['in-step']);
   });
 
-  test('a general refresh that names no snap may be one of lxd', () => {
-    expect(kindsOf(withFacts({ changes: [change('Do', 'Auto-refresh 3 snaps')] }))).toEqual(['refresh-in-progress']);
+  test('assumes that a refresh of unnamed snaps may include LXD', () => {
+    expect(listFindingKinds(withFacts({ changes: [change('Do', 'Auto-refresh 3 snaps')] }))).toEqual([
+      'refresh-in-progress',
+    ]);
   });
 
-  test('refresh-blocked-by-lxd: the change is a symptom of a daemon that waits', () => {
-    const members = three(
+  test('reports refresh-blocked-by-lxd when a waiting daemon holds up the change', () => {
+    const members = threeMemberSpecs(
       { build: '5.0.1' },
       { m1: { build: '5.0.2', daemon: 'waiting', facts: { changes: [change('Doing')] } } },
     );
-    expect(kindsOf({ members })).toEqual(['upgrade-waiting', 'refresh-blocked-by-lxd']);
+    expect(listFindingKinds({ members })).toEqual(['upgrade-waiting', 'refresh-blocked-by-lxd']);
   });
 
-  test('auto-refresh-not-held beside trouble does not speak of being in step', () => {
+  test('does not call the cluster healthy in auto-refresh-not-held when there is a critical finding', () => {
     const snap = aSnap({ version: '5.0.1-9dcf35b', revision: '501', tracking: null, held: false });
-    const spec = { members: three({ build: '5.0.1', daemon: 'crash-looping', facts: { snap } }), rows: 318 } as const;
-    expect(kindsOf(spec)).toEqual(['stale-counter', 'auto-refresh-not-held']);
-    expect(findingOf(spec, 'auto-refresh-not-held').title).not.toContain('In step');
+    const spec = {
+      members: threeMemberSpecs({ build: '5.0.1', daemon: 'crash-looping', facts: { snap } }),
+      rows: 318,
+    } as const;
+    expect(listFindingKinds(spec)).toEqual(['stale-counter', 'auto-refresh-not-held']);
+    expect(requireSingleFinding(spec, 'auto-refresh-not-held').title).not.toContain('In step');
   });
 });
 
-describe('left-overs', () => {
-  test('patch-left-over shows the statement', () => {
+describe('leftover files', () => {
+  test('includes the SQL statement in patch-left-over', () => {
     const spec = withFacts({ leftovers: { ...NO_LEFTOVERS, patchGlobal: 'UPDATE nodes SET api_extensions=313;' } });
-    expect(summaryOf(spec)).toEqual(['warning patch-left-over m2']);
-    expect(findingOf(spec, 'patch-left-over').evidence[0]?.text).toContain('UPDATE nodes');
-    expect(summaryOf(withFacts({ leftovers: { ...NO_LEFTOVERS, patchLocal: true } }))).toEqual([
+    expect(summarizeSpecFindings(spec)).toEqual(['warning patch-left-over m2']);
+    expect(requireSingleFinding(spec, 'patch-left-over').evidence[0]?.text).toContain('UPDATE nodes');
+    expect(summarizeSpecFindings(withFacts({ leftovers: { ...NO_LEFTOVERS, patchLocal: true } }))).toEqual([
       'warning patch-left-over m2',
     ]);
   });
 
-  test('an empty patch file is one too', () => {
-    expect(kindsOf(withFacts({ leftovers: { ...NO_LEFTOVERS, patchGlobal: '' } }))).toEqual(['patch-left-over']);
+  test('reports an empty patch file', () => {
+    expect(listFindingKinds(withFacts({ leftovers: { ...NO_LEFTOVERS, patchGlobal: '' } }))).toEqual([
+      'patch-left-over',
+    ]);
   });
 
-  test('recovery-tarball, lxd-debug, extension-bump-env', () => {
-    expect(summaryOf(withFacts({ leftovers: { ...NO_LEFTOVERS, recoveryTarball: true } }))).toEqual([
+  test('reports recovery-tarball and lxd-debug, and ignores an extension bump of 0', () => {
+    expect(summarizeSpecFindings(withFacts({ leftovers: { ...NO_LEFTOVERS, recoveryTarball: true } }))).toEqual([
       'warning recovery-tarball m2',
     ]);
-    expect(summaryOf(withFacts({ leftovers: { ...NO_LEFTOVERS, lxdDebug: true } }))).toEqual(['warning lxd-debug m2']);
-    expect(kindsOf(withFacts({ extensionBump: 0 }))).toEqual(['in-step']);
+    expect(summarizeSpecFindings(withFacts({ leftovers: { ...NO_LEFTOVERS, lxdDebug: true } }))).toEqual([
+      'warning lxd-debug m2',
+    ]);
+    expect(listFindingKinds(withFacts({ extensionBump: 0 }))).toEqual(['in-step']);
   });
 
-  test('left-overs that could not be looked for are a gap, not an absence', () => {
-    expect(summaryOf(withFacts({ leftovers: null }))).toEqual(['warning probe-incomplete m2']);
+  test('reports probe-incomplete if leftover files could not be checked', () => {
+    expect(summarizeSpecFindings(withFacts({ leftovers: null }))).toEqual(['warning probe-incomplete m2']);
   });
 });
 
 describe('probe-incomplete', () => {
-  test('a serving member whose table was not to be had live', () => {
-    expect(summaryOf({ members: three({}), source: 'disk' })).toEqual(['warning probe-incomplete m1,m2,m3']);
+  test('is reported when members are online but the live nodes table could not be read', () => {
+    expect(summarizeSpecFindings({ members: threeMemberSpecs({}), source: 'disk' })).toEqual([
+      'warning probe-incomplete m1,m2,m3',
+    ]);
   });
 
-  test('parts that fail by the nature of the situation are no gap', () => {
+  test("is not reported for probe parts that are expected to fail in the member's state", () => {
     const failedParts = [{ part: 'api', reason: 'timed-out', text: '' }] as const;
-    const members = three({ build: '5.0.1' }, { m1: { build: '5.0.2', daemon: 'waiting', facts: { failedParts } } });
-    expect(kindsOf({ members })).toEqual(['upgrade-waiting']);
+    const members = threeMemberSpecs(
+      { build: '5.0.1' },
+      { m1: { build: '5.0.2', daemon: 'waiting', facts: { failedParts } } },
+    );
+    expect(listFindingKinds({ members })).toEqual(['upgrade-waiting']);
   });
 
-  test('members that read different tables', () => {
-    const other = kindsOf({ members: three({}), rows: 318 });
-    expect(other).toEqual(['in-step']);
+  test('is reported when members return different nodes tables', () => {
+    const kinds = listFindingKinds({ members: threeMemberSpecs({}), rows: 318 });
+    expect(kinds).toEqual(['in-step']);
     const nodes = { source: 'live', at: 0, rows: [], databaseSchema: 60 } as const;
     const row = {
       id: 1,
@@ -176,11 +200,13 @@ describe('probe-incomplete', () => {
       heartbeatMs: null,
       state: 'created',
     } as const;
-    expect(kindsOf(withFacts({ nodes: { ...nodes, rows: [row] } }))).toEqual(['probe-incomplete']);
+    expect(listFindingKinds(withFacts({ nodes: { ...nodes, rows: [row] } }))).toEqual(['probe-incomplete']);
   });
 
-  test('an answer without facts', () => {
-    const spec = { members: three({}, { m2: { daemon: 'stopped', facts: { unit: null, process: null } } }) } as const;
-    expect(findingOf(spec, 'probe-incomplete').title).toContain('the service');
+  test('is reported when a response has no systemd unit facts', () => {
+    const spec = {
+      members: threeMemberSpecs({}, { m2: { daemon: 'stopped', facts: { unit: null, process: null } } }),
+    } as const;
+    expect(requireSingleFinding(spec, 'probe-incomplete').title).toContain('the service');
   });
 });

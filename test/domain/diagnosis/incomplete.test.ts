@@ -1,22 +1,27 @@
-/** What could not be read, and where that leaves a question open. */
+/** Tests the findings for facts that a probe could not read. */
 import { describe, expect, test } from 'vitest';
 import type { Finding } from '../../../src/domain/finding/finding.ts';
 import type { MemberFacts, SnapFacts } from '../../../src/domain/observation/observation.ts';
-import { diagnoseInWords, findingOf, kindsOf, summaryOf } from '../../support/diagnosing.ts';
+import {
+  diagnoseWithText,
+  requireSingleFinding,
+  listFindingKinds,
+  summarizeSpecFindings,
+} from '../../support/diagnosing.ts';
 import type { ObservationSpec } from '../../support/observation-spec.ts';
-import { NOW, observationOf, three } from '../../support/observation.ts';
+import { NOW, buildObservation, threeMemberSpecs } from '../../support/observation.ts';
 
-const SILENT = { part: 'nodes', reason: 'timed-out', text: 'no\nanswer' } as const;
+const NODES_TIMEOUT = { part: 'nodes', reason: 'timed-out', text: 'no\nanswer' } as const;
 
-function texts({ evidence }: Finding): readonly string[] {
+function evidenceTexts({ evidence }: Finding): readonly string[] {
   return evidence.map(({ member, text }) => `${member} ${text}`);
 }
 
-describe('an answer', () => {
-  test('without facts is no answer of a probe', () => {
-    const observation = observationOf({ members: three({}) });
+describe('incomplete member response', () => {
+  test('reports a response without facts as invalid', () => {
+    const observation = buildObservation({ members: threeMemberSpecs({}) });
     const members = observation.members.map((one, index) => (index === 1 ? { ...one, facts: null } : one));
-    const { findings } = diagnoseInWords({ ...observation, members });
+    const { findings } = diagnoseWithText({ ...observation, members });
     expect(findings).toMatchObject([
       {
         kind: 'probe-incomplete',
@@ -33,103 +38,109 @@ describe('an answer', () => {
     ['the service', { unit: null }],
     ['files in the database directory', { leftovers: null }],
     ['the snap, the service, files in the database directory', { snap: null, unit: null, leftovers: null }],
-  ])('with gaps says what is missing: %s', (what, facts) => {
-    const members = three({}, { m2: { facts: { ...facts, failedParts: [SILENT] } } });
-    const finding = findingOf({ members }, 'probe-incomplete');
+  ])('names the missing facts: %s', (what, facts) => {
+    const members = threeMemberSpecs({}, { m2: { facts: { ...facts, failedParts: [NODES_TIMEOUT] } } });
+    const finding = requireSingleFinding({ members }, 'probe-incomplete');
     expect(finding.title).toBe(`m2 did not tell everything: no facts about ${what}`);
-    expect(texts(finding)).toEqual(['m2 nodes: timed-out: no answer']);
+    expect(evidenceTexts(finding)).toEqual(['m2 nodes: timed-out: no answer']);
   });
 
-  test('with gaps on several members names each gap once', () => {
+  test('names each missing fact once across several members', () => {
     const facts = { unit: null, leftovers: null };
-    const members = three({}, { m1: { facts: { unit: null } }, m2: { facts } });
-    const { title } = findingOf({ members }, 'probe-incomplete');
+    const members = threeMemberSpecs({}, { m1: { facts: { unit: null } }, m2: { facts } });
+    const { title } = requireSingleFinding({ members }, 'probe-incomplete');
     expect(title).toBe(
       'm1 and m2 did not tell everything: no facts about the service, files in the database directory',
     );
   });
 
-  test('of a member whose LXD is no snap has no gaps', () => {
-    const members = three({}, { m2: { facts: { install: 'not-a-snap', snap: null, leftovers: null } } });
-    expect(kindsOf({ members })).not.toContain('probe-incomplete');
+  test('does not report missing snap facts if LXD is not installed as a snap', () => {
+    const members = threeMemberSpecs({}, { m2: { facts: { install: 'not-a-snap', snap: null, leftovers: null } } });
+    expect(listFindingKinds({ members })).not.toContain('probe-incomplete');
   });
 });
 
-describe('the table of members', () => {
-  test('that nobody gave is told of those that serve, and of all when nobody does', () => {
-    const mixed: ObservationSpec = { members: three({}, { m3: { daemon: 'stopped' } }), rows: null };
-    expect(findingOf(mixed, 'probe-incomplete')).toMatchObject({
+describe('nodes table', () => {
+  test('attributes an unreadable table to the online members, or to all members if none is online', () => {
+    const mixed: ObservationSpec = { members: threeMemberSpecs({}, { m3: { daemon: 'stopped' } }), rows: null };
+    expect(requireSingleFinding(mixed, 'probe-incomplete')).toMatchObject({
       severity: 'warning',
       title: 'The table of members could not be read from m1 and m2',
       cause:
         'Which versions the cluster has recorded is not known. ' +
         'Without that, nobody can say what a restart of a member would do, so nothing is guessed and nothing is changed.',
     });
-    const down: ObservationSpec = { members: three({ daemon: 'stopped' }), rows: null };
-    expect(findingOf(down, 'probe-incomplete')).toMatchObject({
+    const down: ObservationSpec = { members: threeMemberSpecs({ daemon: 'stopped' }), rows: null };
+    expect(requireSingleFinding(down, 'probe-incomplete')).toMatchObject({
       severity: 'critical',
       title: 'The table of members could not be read from m1, m2 and m3',
     });
   });
 
-  test('that is a copy although somebody serves is told, with why', () => {
-    const members = three({}, { m3: { facts: { failedParts: [SILENT] } } });
-    const finding = findingOf({ members, source: 'disk' }, 'probe-incomplete');
+  test('reports why only a dump on disk was available although members are online', () => {
+    const members = threeMemberSpecs({}, { m3: { facts: { failedParts: [NODES_TIMEOUT] } } });
+    const finding = requireSingleFinding({ members, source: 'disk' }, 'probe-incomplete');
     expect(finding.title).toBe('m1, m2 and m3 serve, but the live table of members could not be read');
     expect(finding.cause).toContain('is not known for certain: there is only an older copy on disk. Without that');
-    expect(texts(finding)).toEqual(['m3 nodes: timed-out: no answer']);
-    const one = findingOf({ members: [{ name: 'm1' }], source: 'disk' }, 'probe-incomplete');
+    expect(evidenceTexts(finding)).toEqual(['m3 nodes: timed-out: no answer']);
+    const one = requireSingleFinding({ members: [{ name: 'm1' }], source: 'disk' }, 'probe-incomplete');
     expect(one.title).toBe('m1 serves, but the live table of members could not be read');
   });
 
-  test('that is a copy while nobody serves is as good as it gets', () => {
-    expect(kindsOf({ members: three({ daemon: 'stopped' }), source: 'disk' })).not.toContain('probe-incomplete');
+  test('accepts a dump on disk when no member is online', () => {
+    expect(listFindingKinds({ members: threeMemberSpecs({ daemon: 'stopped' }), source: 'disk' })).not.toContain(
+      'probe-incomplete',
+    );
   });
 
-  test('is not missed where there is no cluster', () => {
+  test('is not required on servers that are not clustered', () => {
     const facts = { clustered: false, nodes: null, clusterAddress: null, raft: [] };
-    expect(kindsOf({ members: three({ facts }), rows: null })).toEqual(['not-clustered']);
+    expect(listFindingKinds({ members: threeMemberSpecs({ facts }), rows: null })).toEqual(['not-clustered']);
   });
 
-  test('that members read differently names them all, with what each saw', () => {
-    const other = (count: number) => observationOf({ members: three({}), rows: count }).members[0]!.facts!.nodes;
-    const members = three({}, { m2: { facts: { nodes: other(313) } }, m3: { facts: { nodes: other(306) } } });
-    const finding = findingOf({ members }, 'probe-incomplete');
+  test("lists each member's rows when members return different tables", () => {
+    const tableWithCount = (count: number) =>
+      buildObservation({ members: threeMemberSpecs({}), rows: count }).members[0]!.facts!.nodes;
+    const members = threeMemberSpecs(
+      {},
+      { m2: { facts: { nodes: tableWithCount(313) } }, m3: { facts: { nodes: tableWithCount(306) } } },
+    );
+    const finding = requireSingleFinding({ members }, 'probe-incomplete');
     expect(finding).toMatchObject({ severity: 'warning', members: ['m1', 'm2', 'm3'] });
     expect(finding.title).toBe('m1, m2 and m3 gave different tables of members');
-    expect(texts(finding)).toEqual([
+    expect(evidenceTexts(finding)).toEqual([
       ...['m1', 'm2', 'm3'].map((name) => `${name} ${name}: schema 60, api_extensions 318`),
       ...['m1', 'm2', 'm3'].map((name) => `m2 ${name}: schema 60, api_extensions 313`),
       ...['m1', 'm2', 'm3'].map((name) => `m3 ${name}: schema 60, api_extensions 306`),
     ]);
-    const two = three({}, { m2: { facts: { nodes: other(313) } } });
-    expect(findingOf({ members: two }, 'probe-incomplete').members).toEqual(['m1', 'm2']);
+    const two = threeMemberSpecs({}, { m2: { facts: { nodes: tableWithCount(313) } } });
+    expect(requireSingleFinding({ members: two }, 'probe-incomplete').members).toEqual(['m1', 'm2']);
   });
 });
 
-describe('a count that no source tells', () => {
-  const plain = { tracking: null, held: true, inCohort: false, disabled: false, broken: false };
-  const snap: SnapFacts = { version: 'git-1', revision: 'x1', ...plain };
-  const unread: Partial<MemberFacts> = { snap, binaries: [], process: null };
+describe('unknown API extension count', () => {
+  const defaults = { tracking: null, held: true, inCohort: false, disabled: false, broken: false };
+  const snap: SnapFacts = { version: 'git-1', revision: 'x1', ...defaults };
+  const unreadable: Partial<MemberFacts> = { snap, binaries: [], process: null };
 
-  test('is told with what the running daemon says', () => {
+  test('includes what the running daemon reports as evidence', () => {
     const members = (version: string | null): ObservationSpec['members'] => {
       const api = { version, extensions: ['a', 'b'], serverName: 'm2', clustered: true, clusterAddress: null };
-      return three({}, { m2: { facts: { ...unread, api } } });
+      return threeMemberSpecs({}, { m2: { facts: { ...unreadable, api } } });
     };
-    expect(texts(findingOf({ members: members('5.0.9') }, 'unknown-version'))).toEqual([
+    expect(evidenceTexts(requireSingleFinding({ members: members('5.0.9') }, 'unknown-version'))).toEqual([
       'm2 git-1 (rev x1): number of extensions unknown',
       'm2 running daemon: 5.0.9, 2 extensions',
     ]);
-    expect(texts(findingOf({ members: members(null) }, 'unknown-version'))[1]).toBe(
+    expect(evidenceTexts(requireSingleFinding({ members: members(null) }, 'unknown-version'))[1]).toBe(
       'm2 running daemon: unknown version, 2 extensions',
     );
-    const silent = three({}, { m2: { facts: { ...unread, api: null } } });
-    expect(texts(findingOf({ members: silent }, 'unknown-version'))).toHaveLength(1);
+    const withoutApi = threeMemberSpecs({}, { m2: { facts: { ...unreadable, api: null } } });
+    expect(evidenceTexts(requireSingleFinding({ members: withoutApi }, 'unknown-version'))).toHaveLength(1);
   });
 
-  test('is not missed of what is no snap', () => {
-    const members = three({}, { m2: { facts: { ...unread, api: null, install: 'not-a-snap' } } });
-    expect(summaryOf({ members })).toEqual(['warning not-a-snap m2']);
+  test('is not reported if LXD is not installed as a snap', () => {
+    const members = threeMemberSpecs({}, { m2: { facts: { ...unreadable, api: null, install: 'not-a-snap' } } });
+    expect(summarizeSpecFindings({ members })).toEqual(['warning not-a-snap m2']);
   });
 });

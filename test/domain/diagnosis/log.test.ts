@@ -1,4 +1,4 @@
-/** Which lines of a log tell of now, which of them says most, and which of two is the later one. */
+/** Tests how log lines are ordered, which lines are still current, and which line best explains a failed start. */
 import { describe, expect, test } from 'vitest';
 import {
   isLoggedAfter,
@@ -11,13 +11,13 @@ import {
   getWaitReason,
 } from '../../../src/domain/diagnosis/log.ts';
 import type { LogFact, MemberFacts } from '../../../src/domain/observation/observation.ts';
-import { logLine, NOW, observationOf } from '../../support/observation.ts';
+import { logLine, NOW, buildObservation } from '../../support/observation.ts';
 
 function withLog(...log: readonly LogFact[]): MemberFacts {
-  return observationOf({ members: [{ name: 'm1', facts: { log } }] }).members[0]!.facts!;
+  return buildObservation({ members: [{ name: 'm1', facts: { log } }] }).members[0]!.facts!;
 }
 
-/** `text` tells lines of one pattern apart. */
+/** Builds a fatal log line. Use `text` to distinguish lines that have the same pattern. */
 function fatal(pattern: string, ago: number | null, text = pattern): LogFact {
   const line = { ...logLine(pattern, 'fatal', text, ago ?? 0), said: null };
   return ago === null ? { ...line, at: null } : line;
@@ -27,8 +27,8 @@ function undated(line: LogFact): LogFact {
   return { ...line, at: null };
 }
 
-describe('the newest line', () => {
-  test('is the one with the latest time, wherever it stands', () => {
+describe('newest log line', () => {
+  test('is the line with the latest timestamp, regardless of position', () => {
     const facts = withLog(fatal('no_leader', 10, 'late'), fatal('no_leader', 90, 'early'));
     expect(findNewestLine(facts, ['no_leader'])?.text).toBe('late');
     expect(findNewestLine(withLog(fatal('no_leader', 90), fatal('no_leader', 10, 'late')), ['no_leader'])?.text).toBe(
@@ -36,31 +36,31 @@ describe('the newest line', () => {
     );
   });
 
-  test('of equal times, and where a time is missing, is the last one', () => {
+  test('is the last line if timestamps are equal or missing', () => {
     expect(findNewestLine(withLog(fatal('cli_tx', 10, 'a'), fatal('cli_tx', 10, 'b')), ['cli_tx'])?.text).toBe('b');
     expect(findNewestLine(withLog(fatal('cli_tx', 10, 'a'), fatal('cli_tx', null, 'b')), ['cli_tx'])?.text).toBe('b');
     expect(findNewestLine(withLog(fatal('cli_tx', null, 'a'), fatal('cli_tx', 10, 'b')), ['cli_tx'])?.text).toBe('b');
   });
 
-  test('is of the patterns that are asked for', () => {
+  test('is chosen only from the requested patterns', () => {
     expect(findNewestLine(withLog(fatal('no_leader', 10)), ['cli_tx'])).toBeNull();
   });
 
   test.each(['notify_failed', 'out_of_date', 'auto_update'])(
-    'of before "%s" is history: the daemon has come up',
-    (up) => {
-      const facts = withLog(fatal('no_leader', 90), logLine(up, 'info', 'up', 50));
+    'ignores lines before "%s", which shows that the daemon started',
+    (startedPattern) => {
+      const facts = withLog(fatal('no_leader', 90), logLine(startedPattern, 'info', 'up', 50));
       expect(findNewestLine(facts, ['no_leader'])).toBeNull();
-      expect(findNewestFatal(withLog(fatal('behind_fatal', 90), logLine(up, 'info', 'up', 50)))).toBeNull();
+      expect(findNewestFatal(withLog(fatal('behind_fatal', 90), logLine(startedPattern, 'info', 'up', 50)))).toBeNull();
       expect(
-        findNewestLine(withLog(logLine(up, 'info', 'up', 90), fatal('no_leader', 50)), ['no_leader']),
+        findNewestLine(withLog(logLine(startedPattern, 'info', 'up', 90), fatal('no_leader', 50)), ['no_leader']),
       ).not.toBeNull();
     },
   );
 });
 
-describe('why the last start failed', () => {
-  test('is said by a fatal line, not by a warning or by another command than the start', () => {
+describe('cause of the last failed start', () => {
+  test("comes from a fatal startup line, not from a warning or another command's error", () => {
     expect(findNewestFatal(withLog())).toBeNull();
     expect(findNewestFatal(withLog(logLine('ahead_wait_old', 'blocked', 'waits')))).toBeNull();
     expect(findNewestFatal(withLog(fatal('join_mismatch', 10)))).toBeNull();
@@ -68,7 +68,7 @@ describe('why the last start failed', () => {
   });
 
   test.each(['daemon_start_failed', 'global_db_failed', 'snap_failed'])(
-    'is said by the line beside "%s", which says only that it failed',
+    'prefers a specific error to the generic line "%s"',
     (wrapper) => {
       expect(isWrapperError(fatal(wrapper, 10))).toBe(true);
       expect(findNewestFatal(withLog(fatal('behind_fatal', 12), fatal(wrapper, 10)))?.pattern).toBe('behind_fatal');
@@ -76,13 +76,13 @@ describe('why the last start failed', () => {
     },
   );
 
-  test('is said by the newest cause of several', () => {
+  test('is the newest of several specific errors', () => {
     expect(isWrapperError(fatal('behind_fatal', 10))).toBe(false);
     const facts = withLog(fatal('behind_fatal', 14), fatal('inconsistent', 12), fatal('snap_failed', 10));
     expect(findNewestFatal(facts)?.pattern).toBe('inconsistent');
   });
 
-  test('is the local schema before all else: the line about it reads like one about the global schema', () => {
+  test('prefers the local schema error, whose line also matches the global schema pattern', () => {
     const facts = withLog(fatal('schema_too_new_local', 12), fatal('schema_too_new', 10));
     expect(findNewestFatal(facts)?.pattern).toBe('schema_too_new_local');
     expect(findNewestFatal(withLog(fatal('behind_fatal', 12), fatal('schema_too_new', 10)))?.pattern).toBe(
@@ -93,20 +93,20 @@ describe('why the last start failed', () => {
   test.each([
     [5_000, 'behind_fatal'],
     [5_001, 'snap_failed'],
-  ])('is looked for within five seconds of the newest line: %i ms before it', (earlier, expected) => {
+  ])('must be within 5 s of the newest line: %i ms earlier', (earlier, expected) => {
     const facts = withLog(fatal('behind_fatal', 10 + earlier), fatal('snap_failed', 10));
     expect(findNewestFatal(facts)?.pattern).toBe(expected);
   });
 
-  test('is looked for in every line when the times are missing', () => {
+  test('may be any line if timestamps are missing', () => {
     const old = fatal('behind_fatal', 90_000);
     expect(findNewestFatal(withLog(undated(old), fatal('snap_failed', 10)))?.pattern).toBe('behind_fatal');
     expect(findNewestFatal(withLog(old, fatal('snap_failed', null)))?.pattern).toBe('behind_fatal');
   });
 });
 
-describe('what a daemon waits for', () => {
-  test('is a leader or the versions of others', () => {
+describe('what a daemon is waiting for', () => {
+  test('has patterns for waiting on versions and on a leader', () => {
     expect([...WAITING_FOR_VERSIONS]).toEqual(['ahead_wait_old', 'misaligned_wait_new']);
     expect([...WAITING_FOR_LEADER]).toEqual(['no_leader', 'connecting_global_db', 'dqlite_attempt', 'cli_tx']);
   });
@@ -119,36 +119,36 @@ describe('what a daemon waits for', () => {
     ['dqlite_attempt', 'leader'],
     ['cli_tx', 'leader'],
     ['behind_fatal', null],
-  ])('is told by its newest line: after %s it is %s', (pattern, expected) => {
+  ])('classifies %s as %s', (pattern, expected) => {
     expect(getWaitReason(withLog(logLine(pattern, 'blocked', 'x')))).toBe(expected);
   });
 
-  test('is what its newest line says', () => {
+  test('follows the newest line', () => {
     const log = [logLine('ahead_wait_old', 'blocked', 'x', 90), logLine('no_leader', 'blocked', 'x', 10)];
     expect(getWaitReason(withLog(...log))).toBe('leader');
     expect(getWaitReason(withLog(...log.toReversed()))).toBe('leader');
   });
 });
 
-describe('a failed start', () => {
-  const QUARTER = 15 * 60_000;
+describe('failed start', () => {
+  const FIFTEEN_MINUTES_MS = 15 * 60_000;
 
-  test('belongs to the present for a quarter of an hour', () => {
-    expect(isRecentLine(fatal('behind_fatal', QUARTER), NOW)).toBe(true);
-    expect(isRecentLine(fatal('behind_fatal', QUARTER + 1), NOW)).toBe(false);
+  test('counts as recent for 15 minutes', () => {
+    expect(isRecentLine(fatal('behind_fatal', FIFTEEN_MINUTES_MS), NOW)).toBe(true);
+    expect(isRecentLine(fatal('behind_fatal', FIFTEEN_MINUTES_MS + 1), NOW)).toBe(false);
   });
 
-  test('belongs to the present when a time is not known', () => {
+  test('counts as recent if a timestamp is unknown', () => {
     expect(isRecentLine(fatal('behind_fatal', null), NOW)).toBe(true);
-    expect(isRecentLine(fatal('behind_fatal', QUARTER + 1), null)).toBe(true);
+    expect(isRecentLine(fatal('behind_fatal', FIFTEEN_MINUTES_MS + 1), null)).toBe(true);
   });
 });
 
-describe('of two lines the later one', () => {
+describe('order of two log lines', () => {
   const before = (): LogFact => fatal('a', 90);
   const later = (): LogFact => fatal('b', 10);
 
-  test('is told by their times, whatever their places', () => {
+  test('follows their timestamps, regardless of position', () => {
     const [a, b] = [before(), later()];
     for (const facts of [withLog(a, b), withLog(b, a)]) {
       expect([isLoggedAfter(facts, b, a), isLoggedAfter(facts, a, b)]).toEqual([true, false]);
@@ -156,17 +156,17 @@ describe('of two lines the later one', () => {
   });
 
   test.each([
-    ['with equal times', () => [fatal('a', 10), fatal('b', 10)]],
-    ['when the first has no time', () => [undated(before()), later()]],
-    ['when the second has no time', () => [before(), undated(later())]],
-    ['when neither has one', () => [undated(before()), undated(later())]],
-  ] as const)('is told by their places %s', (_, lines) => {
+    ['when the timestamps are equal', () => [fatal('a', 10), fatal('b', 10)]],
+    ['when the first has no timestamp', () => [undated(before()), later()]],
+    ['when the second has no timestamp', () => [before(), undated(later())]],
+    ['when neither has a timestamp', () => [undated(before()), undated(later())]],
+  ] as const)('follows their position %s', (_, lines) => {
     const [a, b] = lines();
     expect([isLoggedAfter(withLog(a!, b!), b!, a!), isLoggedAfter(withLog(a!, b!), a!, b!)]).toEqual([true, false]);
     expect([isLoggedAfter(withLog(b!, a!), b!, a!), isLoggedAfter(withLog(b!, a!), a!, b!)]).toEqual([false, true]);
   });
 
-  test('is neither when it is one and the same', () => {
+  test('does not place a line after itself', () => {
     const line = undated(before());
     expect(isLoggedAfter(withLog(line), line, line)).toBe(false);
   });

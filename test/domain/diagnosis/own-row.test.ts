@@ -1,50 +1,55 @@
-/** A member whose cluster address stands in no row: what proves it, and what is no proof. */
+/** Tests the detection of a member whose cluster address is in no row of the nodes table. */
 import { describe, expect, test } from 'vitest';
 import type { MemberFacts } from '../../../src/domain/observation/observation.ts';
-import { findingOf, summaryOf } from '../../support/diagnosing.ts';
+import { requireSingleFinding, summarizeSpecFindings } from '../../support/diagnosing.ts';
 import type { ObservationSpec } from '../../support/observation-spec.ts';
-import { logLine, three } from '../../support/observation.ts';
+import { logLine, threeMemberSpecs } from '../../support/observation.ts';
 
-describe('a member without its own row', () => {
+describe('own-row-missing', () => {
   const MISMATCH = logLine('address_mismatch', 'fatal_refuse', 'updated 0 rows instead of 1');
 
-  test('is told for one and for several, with its address and the line', () => {
-    const members = three(
+  test('is reported for one or several members, with the address and the log line', () => {
+    const members = threeMemberSpecs(
       {},
       { m2: { daemon: 'crash-looping', facts: { log: [MISMATCH], clusterAddress: '10.9.9.9' } } },
     );
-    const finding = findingOf({ members }, 'own-row-missing');
+    const finding = requireSingleFinding({ members }, 'own-row-missing');
     expect(finding.title).toBe("m2 does not find its own row in the cluster's table");
     expect(finding.evidence.map(({ text }) => text)).toEqual([
       'own cluster address 10.9.9.9',
       'updated 0 rows instead of 1',
     ]);
-    const two = three({ facts: { clusterAddress: null } }, { m1: {} });
-    const gone = two.map((one, index) =>
+    const two = threeMemberSpecs({ facts: { clusterAddress: null } }, { m1: {} });
+    const readdressed = two.map((one, index) =>
       index === 0 ? one : { ...one, facts: { clusterAddress: `10.9.9.${index}`, raft: null } },
     );
-    expect(findingOf({ members: gone }, 'own-row-missing').title).toBe(
+    expect(requireSingleFinding({ members: readdressed }, 'own-row-missing').title).toBe(
       "m2 and m3 do not find their own row in the cluster's table",
     );
   });
 
-  test('is shown without what is not known, and without a line about something else', () => {
-    const texts = (facts: Partial<MemberFacts>): readonly string[] =>
-      findingOf({ members: three({}, { m2: { daemon: 'crash-looping', facts } }) }, 'own-row-missing').evidence.map(
-        ({ text }) => text,
-      );
-    expect(texts({ log: [MISMATCH], clusterAddress: null })).toEqual(['updated 0 rows instead of 1']);
+  test('omits an unknown address and unrelated log lines from the evidence', () => {
+    const evidenceTexts = (facts: Partial<MemberFacts>): readonly string[] =>
+      requireSingleFinding(
+        { members: threeMemberSpecs({}, { m2: { daemon: 'crash-looping', facts } }) },
+        'own-row-missing',
+      ).evidence.map(({ text }) => text);
+    expect(evidenceTexts({ log: [MISMATCH], clusterAddress: null })).toEqual(['updated 0 rows instead of 1']);
     const behind = logLine('behind_fatal', 'fatal', 'version is behind');
-    expect(texts({ log: [behind], clusterAddress: '10.9.9.9', raft: null })).toEqual(['own cluster address 10.9.9.9']);
+    expect(evidenceTexts({ log: [behind], clusterAddress: '10.9.9.9', raft: null })).toEqual([
+      'own cluster address 10.9.9.9',
+    ]);
   });
 
   test.each<readonly [string, Partial<MemberFacts>, Partial<ObservationSpec>]>([
-    ['its address is not known', { clusterAddress: null }, {}],
-    ['the table is a copy', { clusterAddress: '10.9.9.9' }, { source: 'disk' }],
-    ['there is no table', { clusterAddress: '10.9.9.9' }, { rows: null }],
-    ['it is in no cluster', { clusterAddress: '10.9.9.9', clustered: false }, {}],
-    ['it serves in spite of an old line', { log: [MISMATCH] }, {}],
-  ])('is not told when %s', (_, facts, spec) => {
-    expect(summaryOf({ members: three({}, { m2: { facts } }), ...spec }).join()).not.toContain('own-row-missing');
+    ['the address is unknown', { clusterAddress: null }, {}],
+    ['the nodes table comes from a dump on disk', { clusterAddress: '10.9.9.9' }, { source: 'disk' }],
+    ['the nodes table could not be read', { clusterAddress: '10.9.9.9' }, { rows: null }],
+    ['the server is not clustered', { clusterAddress: '10.9.9.9', clustered: false }, {}],
+    ['the member is online despite an old log line', { log: [MISMATCH] }, {}],
+  ])('is not reported when %s', (_, facts, spec) => {
+    expect(summarizeSpecFindings({ members: threeMemberSpecs({}, { m2: { facts } }), ...spec }).join()).not.toContain(
+      'own-row-missing',
+    );
   });
 });

@@ -1,25 +1,28 @@
-/** What a daemon is taken for at the edges: half-known counters, lines without times, and minutes that just are or are not over. */
+/**
+ * Tests edge cases of daemon phase detection: partly known restart counters, log lines without timestamps, and time
+ * boundaries.
+ */
 import { expect, test } from 'vitest';
 import { getDaemonPhase } from '../../../src/domain/diagnosis/phase.ts';
 import type { LogFact, MemberFacts, UnitFacts } from '../../../src/domain/observation/observation.ts';
 import type { DaemonState } from '../../support/observation-spec.ts';
-import { logLine, NOW, observationOf } from '../../support/observation.ts';
+import { logLine, NOW, buildObservation } from '../../support/observation.ts';
 
-interface Looks {
+interface FactOverrides {
   readonly unit?: Partial<UnitFacts>;
   readonly log?: readonly LogFact[];
   readonly facts?: Partial<MemberFacts>;
 }
 
-function facts(daemon: DaemonState, { unit = {}, log = [], facts: more = {} }: Looks = {}): MemberFacts {
-  const plain = observationOf({ members: [{ name: 'm1', daemon }] }).members[0]!.facts!;
-  return { ...plain, unit: { ...plain.unit!, ...unit }, log, ...more };
+function facts(daemon: DaemonState, { unit = {}, log = [], facts: more = {} }: FactOverrides = {}): MemberFacts {
+  const defaults = buildObservation({ members: [{ name: 'm1', daemon }] }).members[0]!.facts!;
+  return { ...defaults, unit: { ...defaults.unit!, ...unit }, log, ...more };
 }
 
 const behind = (ago: number): LogFact => logLine('behind_fatal', 'fatal', 'version is behind', ago);
 const leader = (ago: number): LogFact => logLine('no_leader', 'blocked', 'no known leader', ago);
 
-test.each(['auto-restart', 'auto-restart-queued'])('systemd in %s will start it again: a crash loop', (subState) => {
+test.each(['auto-restart', 'auto-restart-queued'])('treats the unit substate %s as a crash loop', (subState) => {
   expect(getDaemonPhase(facts('waiting', { unit: { subState } }), NOW)).toBe('crash-looping');
 });
 
@@ -32,13 +35,13 @@ test.each<readonly [number | null, number | null, string]>([
   [0, 0, 'waiting'],
   [null, null, 'waiting'],
 ])(
-  'a counter that read %j and then %j makes a silent daemon that is not ready %s',
+  'classifies a non-ready daemon with no log lines and restart counts %j then %j as %s',
   (restarts, restartsLater, phase) => {
     expect(getDaemonPhase(facts('waiting', { unit: { restarts, restartsLater } }), NOW)).toBe(phase);
   },
 );
 
-test('a fresh fatal line is a crash loop after a restart, also where the counter was read once', () => {
+test('treats a recent fatal line after a restart as a crash loop, even if the counter was read only once', () => {
   const log = [behind(5_000)];
   expect(getDaemonPhase(facts('waiting', { unit: { restarts: 3, restartsLater: null }, log }), NOW)).toBe(
     'crash-looping',
@@ -47,7 +50,7 @@ test('a fresh fatal line is a crash loop after a restart, also where the counter
   expect(getDaemonPhase(facts('waiting', { unit: { restarts: null, restartsLater: null }, log }), NOW)).toBe('waiting');
 });
 
-test('a fatal line of an hour ago is over, although it was restarted since', () => {
+test('ignores an hour-old fatal line, even if the daemon has restarted', () => {
   const unit = { restarts: 3, restartsLater: 3 };
   const log = [behind(3_600_000), logLine('ahead_wait_old', 'blocked', 'waits', 3_500_000)];
   expect(getDaemonPhase(facts('waiting', { unit, log }), NOW)).toBe('waiting');
@@ -57,12 +60,12 @@ test('a fatal line of an hour ago is over, although it was restarted since', () 
 test.each([
   [60_000, 'crash-looping'],
   [60_001, 'waiting'],
-])('who looks for a leader %i ms after a failure is %s', (ago, phase) => {
+])('classifies a daemon that is searching for a leader %i ms after a failure as %s', (ago, phase) => {
   const unit = { restarts: 3, restartsLater: 3 };
   expect(getDaemonPhase(facts('waiting', { unit, log: [behind(ago), leader(1_000)] }), NOW)).toBe(phase);
 });
 
-test('who does not look for a leader, or did so before the failure, has not got past it', () => {
+test('still reports a crash loop if the daemon has not searched for a leader since the failure', () => {
   const unit = { restarts: 3, restartsLater: 3 };
   expect(getDaemonPhase(facts('waiting', { unit, log: [behind(90_000)] }), NOW)).toBe('crash-looping');
   expect(getDaemonPhase(facts('waiting', { unit, log: [leader(95_000), behind(90_000)] }), NOW)).toBe('crash-looping');
@@ -70,7 +73,7 @@ test('who does not look for a leader, or did so before the failure, has not got 
   expect(getDaemonPhase(facts('waiting', { unit, log: [versions, behind(90_000)] }), NOW)).toBe('crash-looping');
 });
 
-test('without a time, on the clock or in the line, a leader that is looked for is what holds it up', () => {
+test("treats a leader search as waiting if the current time or the failure's timestamp is unknown", () => {
   const unit = { restarts: 3, restartsLater: 3 };
   const log = [behind(5_000), leader(1_000)];
   expect(getDaemonPhase(facts('waiting', { unit, log }))).toBe('waiting');
@@ -79,19 +82,19 @@ test('without a time, on the clock or in the line, a leader that is looked for i
   );
 });
 
-test('a unit that is being stopped is not known, whatever its daemon still says', () => {
+test("reports a deactivating unit as unknown, regardless of the daemon's state", () => {
   const unit = { activeState: 'deactivating' };
   expect(getDaemonPhase(facts('waiting', { unit }), NOW)).toBe('unknown');
   expect(getDaemonPhase(facts('waiting', { unit, facts: { stateFile: 'crashed' } }), NOW)).toBe('unknown');
 });
 
-test.each(['failed', 'inactive'])('a unit that is %s is stopped, unless a process lives beside it', (activeState) => {
+test.each(['failed', 'inactive'])('treats a unit that is %s as stopped unless an LXD process exists', (activeState) => {
   const process = { pid: 7, exe: null, extensions: null };
   expect(getDaemonPhase(facts('stopped', { unit: { activeState } }), NOW)).toBe('stopped');
   expect(getDaemonPhase(facts('stopped', { unit: { activeState }, facts: { process } }), NOW)).toBe('unknown');
 });
 
-test('without the unit a daemon that is not ready is waiting, or between two crashes when the state file says so', () => {
+test('classifies a non-ready daemon without unit facts as waiting, or as crash-looping if the state file says crashed', () => {
   const unknown = { unit: null } as const;
   expect(getDaemonPhase(facts('waiting', { facts: unknown }), NOW)).toBe('waiting');
   expect(getDaemonPhase(facts('waiting', { facts: { ...unknown, stateFile: 'crashed' } }), NOW)).toBe('crash-looping');

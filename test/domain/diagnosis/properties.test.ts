@@ -1,5 +1,5 @@
 /**
- * What holds for every observation, also for one that contradicts itself.
+ * Invariants of the diagnosis that hold for every observation, including self-contradictory ones.
  *
  * @module-tag sampled
  */
@@ -10,16 +10,19 @@ import type { FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
 import { sortFindings } from '../../../src/domain/finding/finding.ts';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
 import { STRATEGIES } from '../../../src/domain/strategies/index.ts';
-import { diagnoseInWords } from '../../support/diagnosing.ts';
-import { anySpec } from '../../support/any-observation.ts';
-import { livedSpec } from '../../support/lived-observation.ts';
-import { observationOf } from '../../support/observation.ts';
-import { codesOf, plan } from '../../support/planning.ts';
+import { diagnoseWithText } from '../../support/diagnosing.ts';
+import { arbitraryObservationSpec } from '../../support/any-observation.ts';
+import { realisticObservationSpec } from '../../support/lived-observation.ts';
+import { buildObservation } from '../../support/observation.ts';
+import { getPlannedRefusalCodes, planAndFormat } from '../../support/planning.ts';
 import { RELEASES } from '../../support/releases.ts';
-import { tries } from '../../support/long.ts';
+import { propertyRuns } from '../../support/long.ts';
 
-/** Kinds that may name a member that did not answer: about its reach, or about its row in somebody else's table. */
-const WITHOUT_ANSWER: ReadonlySet<FindingKind> = new Set([
+/**
+ * Finding kinds that may name an unreachable member, because they concern connectivity or the member's row as read from
+ * another member.
+ */
+const KINDS_FOR_UNREACHABLE: ReadonlySet<FindingKind> = new Set([
   'member-unreachable',
   'auth-failed',
   'host-key-changed',
@@ -32,22 +35,22 @@ const WITHOUT_ANSWER: ReadonlySet<FindingKind> = new Set([
   'healing-on',
 ]);
 
-/** Fewer where every change of the domain is judged anew (`npm run mutate`). */
-const runs = { numRuns: Number(process.env['LOCKSTEP_PROPERTY_RUNS'] ?? tries(400)) };
+/** Mutation testing (`npm run mutate`) repeats these tests for every mutant, so it lowers the number of runs. */
+const runs = { numRuns: Number(process.env['LOCKSTEP_PROPERTY_RUNS'] ?? propertyRuns(400)) };
 
-function withoutAnswer(observation: ClusterObservation, index: number): ClusterObservation {
+function makeUnreachable(observation: ClusterObservation, index: number): ClusterObservation {
   const members = observation.members.map((member, at) =>
     at === index ? { ...member, reach: { kind: 'unreachable' as const, text: 'gone' }, facts: null } : member,
   );
   return { ...observation, members };
 }
 
-describe('diagnose, for any observation', () => {
-  test('there is at least one finding, in-step only alone, sorted, one per kind and cause', () => {
+describe('diagnosis of any observation', () => {
+  test('returns at least one finding, sorted and unique by kind and cause, with in-step only on its own', () => {
     fc.assert(
-      fc.property(anySpec, (spec) => {
-        const observation = observationOf(spec);
-        const { findings, members } = diagnoseInWords(observation);
+      fc.property(arbitraryObservationSpec, (spec) => {
+        const observation = buildObservation(spec);
+        const { findings, members } = diagnoseWithText(observation);
         expect(findings.length).toBeGreaterThan(0);
         if (findings.some(({ kind }) => kind === 'in-step')) expect(findings).toHaveLength(1);
         expect(findings).toEqual(sortFindings(findings));
@@ -58,15 +61,16 @@ describe('diagnose, for any observation', () => {
     );
   });
 
-  test('texts are there, on one line, and end in a command', () => {
+  test('produces complete messages with a one-line title and a next step that ends in a command', () => {
     fc.assert(
-      fc.property(anySpec, (spec) => {
-        const observation = observationOf(spec);
-        for (const { title, cause, next, evidence } of diagnoseInWords(observation).findings) {
+      fc.property(arbitraryObservationSpec, (spec) => {
+        const observation = buildObservation(spec);
+        for (const { title, cause, next, evidence } of diagnoseWithText(observation).findings) {
           expect(title).toMatch(/^\S[^\n]*\S$/);
           expect(cause.length).toBeGreaterThan(40);
           expect(`${title} ${cause} ${next}`).not.toMatch(/undefined|NaN|null|\[object/);
-          // `snap start lxd.daemon` only opens the socket, and `snap revert` stops the instances.
+          // Never suggest these commands: `snap start lxd.daemon` only opens the socket, and `snap revert` stops the
+          // instances.
           expect(next).not.toMatch(/snap (?:start|revert)/);
           expect(next).toMatch(/(?:: |^)(?:doctor|(?:status|recover|explain|check) prod(?: --\S+(?: \S+)?)?)$/);
           for (const { text } of evidence) expect(text.length).toBeLessThanOrEqual(500);
@@ -76,41 +80,45 @@ describe('diagnose, for any observation', () => {
     );
   });
 
-  test('no way leads to a recovery that is refused, and no refusal back to what was just typed', () => {
+  test('never suggests a recovery that would be refused, and no refusal suggests the same command again', () => {
     fc.assert(
-      fc.property(fc.oneof(anySpec, livedSpec), (spec) => {
-        const observation = observationOf(spec);
-        for (const { way, next } of diagnoseInWords(observation).findings) {
+      fc.property(fc.oneof(arbitraryObservationSpec, realisticObservationSpec), (spec) => {
+        const observation = buildObservation(spec);
+        for (const { way, next } of diagnoseWithText(observation).findings) {
           if (way.command?.name !== 'recover') continue;
           const { strategy } = way.command.options;
           const named = STRATEGIES.find((one) => one === strategy) ?? null;
-          expect(codesOf(plan(observation, { strategy: named })), next).toEqual([]);
+          expect(getPlannedRefusalCodes(planAndFormat(observation, { strategy: named })), next).toEqual([]);
         }
-        const planned = plan(observation);
+        const planned = planAndFormat(observation);
         if (planned.kind === 'refusal') expect(planned.refusal.next).not.toMatch(/\/lxd recover prod$/);
       }),
       runs,
     );
   });
 
-  test('beside a plan every critical finding leads to one', () => {
+  test('suggests recover in every critical finding when a plan exists', () => {
     fc.assert(
-      fc.property(livedSpec, (spec) => {
-        const observation = observationOf(spec);
-        if (plan(observation).kind === 'refusal') return;
-        const grave = diagnoseInWords(observation).findings.filter(({ severity }) => severity === 'critical');
-        expect(grave.filter(({ way }) => way.command?.name !== 'recover').map(({ title }) => title)).toEqual([]);
+      fc.property(realisticObservationSpec, (spec) => {
+        const observation = buildObservation(spec);
+        if (planAndFormat(observation).kind === 'refusal') return;
+        const criticalFindings = diagnoseWithText(observation).findings.filter(
+          ({ severity }) => severity === 'critical',
+        );
+        expect(criticalFindings.filter(({ way }) => way.command?.name !== 'recover').map(({ title }) => title)).toEqual(
+          [],
+        );
       }),
       runs,
     );
   });
 
-  test('members of a finding are configured members in configuration order', () => {
+  test('lists only configured members in a finding, in configuration order', () => {
     fc.assert(
-      fc.property(anySpec, (spec) => {
-        const observation = observationOf(spec);
+      fc.property(arbitraryObservationSpec, (spec) => {
+        const observation = buildObservation(spec);
         const order = observation.members.map(({ member }) => member);
-        for (const finding of diagnoseInWords(observation).findings) {
+        for (const finding of diagnoseWithText(observation).findings) {
           expect(finding.members).toEqual(order.filter((one) => finding.members.includes(one)));
           for (const { member } of finding.evidence) expect(order).toContain(member);
         }
@@ -119,14 +127,15 @@ describe('diagnose, for any observation', () => {
     );
   });
 
-  test('a member that did not answer is named by findings about reach and rows alone', () => {
+  test('names an unreachable member only in findings about connectivity and rows', () => {
     fc.assert(
-      fc.property(anySpec, fc.nat({ max: 2 }), (spec, index) => {
-        const observation = observationOf(spec);
-        const seen = withoutAnswer(observation, index);
-        const gone = seen.members[index]?.member;
-        const claims = diagnoseInWords(seen).findings.filter(
-          ({ kind, members }) => !WITHOUT_ANSWER.has(kind) && gone !== undefined && members.includes(gone),
+      fc.property(arbitraryObservationSpec, fc.nat({ max: 2 }), (spec, index) => {
+        const observation = buildObservation(spec);
+        const modified = makeUnreachable(observation, index);
+        const unreachableName = modified.members[index]?.member;
+        const claims = diagnoseWithText(modified).findings.filter(
+          ({ kind, members }) =>
+            !KINDS_FOR_UNREACHABLE.has(kind) && unreachableName !== undefined && members.includes(unreachableName),
         );
         expect(claims).toEqual([]);
       }),
@@ -134,25 +143,25 @@ describe('diagnose, for any observation', () => {
     );
   });
 
-  test('every member that answered and does not serve is named somewhere', () => {
+  test('mentions every reachable member that is not online', () => {
     fc.assert(
-      fc.property(anySpec, (spec) => {
-        const observation = observationOf(spec);
-        const { findings, members } = diagnoseInWords(observation);
-        const words = findings.map((one) => `${one.title} ${one.cause} ${one.members.join(' ')}`).join(' ');
+      fc.property(arbitraryObservationSpec, (spec) => {
+        const observation = buildObservation(spec);
+        const { findings, members } = diagnoseWithText(observation);
+        const allText = findings.map((one) => `${one.title} ${one.cause} ${one.members.join(' ')}`).join(' ');
         for (const one of members) {
-          if (one.reachable && one.phase !== 'serving') expect(words).toContain(one.member);
+          if (one.reachable && one.phase !== 'serving') expect(allText).toContain(one.member);
         }
       }),
       runs,
     );
   });
 
-  test('in-step means that every member serves with the count and schema that a live table records', () => {
+  test('reports in-step only if every member is online with the count recorded in the live nodes table', () => {
     fc.assert(
-      fc.property(anySpec, (spec) => {
-        const observation = observationOf(spec);
-        const { findings, members, rows } = diagnoseInWords(observation);
+      fc.property(arbitraryObservationSpec, (spec) => {
+        const observation = buildObservation(spec);
+        const { findings, members, rows } = diagnoseWithText(observation);
         if (findings[0]?.kind !== 'in-step') return;
         expect(rows?.source).toBe('live');
         for (const one of members) {
@@ -163,11 +172,11 @@ describe('diagnose, for any observation', () => {
     );
   });
 
-  test('a patch story is told only when every member answered, with one count', () => {
+  test('reports stale-counter only if all members are reachable, not online and have the same count', () => {
     fc.assert(
-      fc.property(anySpec, (spec) => {
-        const observation = observationOf(spec);
-        const { findings, members } = diagnoseInWords(observation);
+      fc.property(arbitraryObservationSpec, (spec) => {
+        const observation = buildObservation(spec);
+        const { findings, members } = diagnoseWithText(observation);
         if (!findings.some(({ kind }) => kind === 'stale-counter')) return;
         expect(members.every(({ reachable, phase }) => reachable && phase !== 'serving')).toBe(true);
         expect(new Set(members.map(({ installed }) => installed?.extensions)).size).toBe(1);
@@ -176,20 +185,24 @@ describe('diagnose, for any observation', () => {
     );
   });
 
-  test('a check never throws, and is safe only with every member known', () => {
+  test('never throws in a version change check, and rates a change as safe only if all members are reachable', () => {
     fc.assert(
-      fc.property(anySpec, fc.constantFrom('5.0.1', '5.0.4', '501', '5.21.4', 'x', '6.6'), (spec, to) => {
-        const observation = observationOf(spec);
-        const diagnosis = diagnoseInWords(observation);
-        const answer = checkVersionChange(observation, diagnosis, RELEASES, to);
-        if (answer.verdict !== 'safe') {
-          expect(answer.order).toEqual([]);
-          expect(answer.reasons.length).toBeGreaterThan(0);
-          return;
-        }
-        expect(diagnosis.members.every(({ reachable }) => reachable)).toBe(true);
-        expect(answer.order).toEqual(diagnosis.members.map(({ member }) => member));
-      }),
+      fc.property(
+        arbitraryObservationSpec,
+        fc.constantFrom('5.0.1', '5.0.4', '501', '5.21.4', 'x', '6.6'),
+        (spec, to) => {
+          const observation = buildObservation(spec);
+          const diagnosis = diagnoseWithText(observation);
+          const result = checkVersionChange(observation, diagnosis, RELEASES, to);
+          if (result.verdict !== 'safe') {
+            expect(result.order).toEqual([]);
+            expect(result.reasons.length).toBeGreaterThan(0);
+            return;
+          }
+          expect(diagnosis.members.every(({ reachable }) => reachable)).toBe(true);
+          expect(result.order).toEqual(diagnosis.members.map(({ member }) => member));
+        },
+      ),
       runs,
     );
   });

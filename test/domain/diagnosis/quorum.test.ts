@@ -1,16 +1,16 @@
-/** A lost majority and old heartbeats: what proves them, what does not, and in which words they are told. */
+/** Tests the detection and the messages of quorum loss and stale heartbeats. */
 import { describe, expect, test } from 'vitest';
 import type { LogFact, MemberFacts, RaftNode, UnitFacts } from '../../../src/domain/observation/observation.ts';
-import { findingOf, kindsOf, summaryOf } from '../../support/diagnosing.ts';
-import { addressOf, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
-import { logLine, NOW, three, UNREACHABLE } from '../../support/observation.ts';
+import { requireSingleFinding, listFindingKinds, summarizeSpecFindings } from '../../support/diagnosing.ts';
+import { memberAddressAt, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
+import { logLine, NOW, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
 
 type Spec = Omit<MemberSpec, 'name'>;
 
-function voters(count: number, of = count): readonly RaftNode[] {
-  return Array.from({ length: of }, (_, index) => ({
+function voters(count: number, nodeCount = count): readonly RaftNode[] {
+  return Array.from({ length: nodeCount }, (_, index) => ({
     id: index + 1,
-    address: addressOf(index),
+    address: memberAddressAt(index),
     name: `m${index + 1}`,
     role: index < count ? 'voter' : 'spare',
   }));
@@ -26,10 +26,10 @@ const UNIT: UnitFacts = {
   restartsLater: 0,
 };
 
-describe('a lost majority of voters', () => {
-  test('is told with who is stopped, who finds nothing, and what must not be done', () => {
-    const members = three({ daemon: 'stopped' }, { m1: { daemon: 'serving' } });
-    expect(findingOf({ members, source: 'disk' }, 'quorum-lost')).toMatchObject({
+describe('quorum loss', () => {
+  test('names the stopped voters and the members left without a database', () => {
+    const members = threeMemberSpecs({ daemon: 'stopped' }, { m1: { daemon: 'serving' } });
+    expect(requireSingleFinding({ members, source: 'disk' }, 'quorum-lost')).toMatchObject({
       severity: 'critical',
       members: ['m1'],
       title: 'The cluster has no majority: 2 of 3 voters are stopped',
@@ -41,18 +41,20 @@ describe('a lost majority of voters', () => {
       next: 'Start LXD on m2 and m3, then: status prod',
     });
     expect(
-      findingOf({ members, source: 'disk' }, 'quorum-lost').evidence.map(({ member, text }) => `${member} ${text}`),
+      requireSingleFinding({ members, source: 'disk' }, 'quorum-lost').evidence.map(
+        ({ member, text }) => `${member} ${text}`,
+      ),
     ).toEqual(['m2 unit inactive, a voter', 'm3 unit inactive, a voter']);
   });
 
-  test('of two is told in the singular', () => {
+  test('uses the singular for one stopped voter of two', () => {
     const members = [{ name: 'm1' }, { name: 'm2', daemon: 'stopped' as const }];
-    expect(findingOf({ members, source: 'disk' }, 'quorum-lost').cause).toContain(
+    expect(requireSingleFinding({ members, source: 'disk' }, 'quorum-lost').cause).toContain(
       'that is not so now. m2 is stopped. m1 can',
     );
   });
 
-  test('names those that nobody saw: what they do is not known', () => {
+  test('names unreachable members as being in an unknown state', () => {
     const members = ['serving', 'stopped', 'stopped', 'stopped', 'stopped', null, null].map(
       (daemon, index): MemberSpec => {
         const name = `m${index + 1}`;
@@ -61,10 +63,10 @@ describe('a lost majority of voters', () => {
           : { name, daemon: daemon === 'serving' ? 'serving' : 'stopped', facts: { raft: voters(7) } };
       },
     );
-    const finding = findingOf({ members, source: 'disk' }, 'quorum-lost');
+    const finding = requireSingleFinding({ members, source: 'disk' }, 'quorum-lost');
     expect(finding.title).toBe('The cluster has no majority: 4 of 7 voters are stopped');
     expect(finding.cause).toContain('m2, m3, m4 and m5 are stopped. What m6 and m7 do is not known. m1 can read');
-    const one = findingOf({ members: members.slice(0, 6), source: 'disk' }, 'quorum-lost');
+    const one = requireSingleFinding({ members: members.slice(0, 6), source: 'disk' }, 'quorum-lost');
     expect(one.cause).toContain('What m6 does is not known.');
   });
 
@@ -75,43 +77,43 @@ describe('a lost majority of voters', () => {
     [4, 2, true],
     [5, 2, false],
     [5, 3, true],
-  ])('of %i voters with %i stopped is %j', (total, stopped, isLost) => {
+  ])('decides whether %i voters with %i stopped have lost quorum: %j', (total, stopped, isLost) => {
     const members = Array.from({ length: total }, (_, index) => ({
       name: `m${index + 1}`,
       daemon: index < total - stopped ? ('serving' as const) : ('stopped' as const),
       facts: { raft: voters(total) },
     }));
-    expect(kindsOf({ members, source: 'disk' }).includes('quorum-lost')).toBe(isLost);
+    expect(listFindingKinds({ members, source: 'disk' }).includes('quorum-lost')).toBe(isLost);
   });
 
-  test('is not told while nobody is alive to miss it, or when the table was read live', () => {
-    expect(kindsOf({ members: three({ daemon: 'stopped' }) })).not.toContain('quorum-lost');
-    expect(kindsOf({ members: three({ daemon: 'crash-looping' }) })).not.toContain('quorum-lost');
-    expect(kindsOf({ members: three({ daemon: 'stopped' }, { m1: { daemon: 'serving' } }) })).not.toContain(
-      'quorum-lost',
-    );
+  test('is not reported if no daemon is running or the nodes table was read live', () => {
+    expect(listFindingKinds({ members: threeMemberSpecs({ daemon: 'stopped' }) })).not.toContain('quorum-lost');
+    expect(listFindingKinds({ members: threeMemberSpecs({ daemon: 'crash-looping' }) })).not.toContain('quorum-lost');
+    expect(
+      listFindingKinds({ members: threeMemberSpecs({ daemon: 'stopped' }, { m1: { daemon: 'serving' } }) }),
+    ).not.toContain('quorum-lost');
   });
 
-  test('is seen by a daemon that waits, too', () => {
-    const members = three({ daemon: 'stopped' }, { m1: { daemon: 'waiting' } });
-    expect(findingOf({ members, source: 'disk' }, 'quorum-lost').members).toEqual(['m1']);
+  test('is also reported for a waiting daemon', () => {
+    const members = threeMemberSpecs({ daemon: 'stopped' }, { m1: { daemon: 'waiting' } });
+    expect(requireSingleFinding({ members, source: 'disk' }, 'quorum-lost').members).toEqual(['m1']);
   });
 
-  test('counts voters as a serving member lists them, and as another one does only without it', () => {
+  test('prefers the voter list of an online member', () => {
     const onlyM3 = voters(3).slice(2);
     const isLost = (daemon: 'serving' | 'waiting'): boolean => {
-      const each = { m1: { facts: { raft: onlyM3 } }, m2: { daemon, facts: { raft: voters(3) } } };
-      const members = three({ daemon: 'waiting' }, { ...each, m3: { daemon: 'stopped' } });
-      return kindsOf({ members, source: 'disk' }).includes('quorum-lost');
+      const overrides = { m1: { facts: { raft: onlyM3 } }, m2: { daemon, facts: { raft: voters(3) } } };
+      const members = threeMemberSpecs({ daemon: 'waiting' }, { ...overrides, m3: { daemon: 'stopped' } });
+      return listFindingKinds({ members, source: 'disk' }).includes('quorum-lost');
     };
     expect([isLost('serving'), isLost('waiting')]).toEqual([false, true]);
   });
 
-  test('knows a voter by its own address, else by that of its row, else by its name', () => {
+  test("matches a voter by its own address, then by its row's address, then by name", () => {
     const lost = (facts: Partial<MemberFacts>, spec: Partial<ObservationSpec> = {}, raft = voters(3)): boolean => {
       const stopped: Spec = { daemon: 'stopped', facts: { clusterAddress: null, ...facts } };
-      const members = three(stopped, { m1: { daemon: 'serving', facts: { raft } } });
-      return kindsOf({ members, source: 'disk', ...spec }).includes('quorum-lost');
+      const members = threeMemberSpecs(stopped, { m1: { daemon: 'serving', facts: { raft } } });
+      return listFindingKinds({ members, source: 'disk', ...spec }).includes('quorum-lost');
     };
     expect(lost({})).toBe(true);
     expect(lost({ clusterAddress: '10.9.9.9:8443' })).toBe(false);
@@ -124,12 +126,12 @@ describe('a lost majority of voters', () => {
   });
 });
 
-describe('a daemon that says that it finds no leader', () => {
-  const silent = { nodes: null, raft: null } as const;
-  const said = (text: string) => [{ part: 'nodes', reason: 'failed', text }] as const;
+describe('daemon that finds no leader', () => {
+  const noDatabase = { nodes: null, raft: null } as const;
+  const queryFailure = (text: string) => [{ part: 'nodes', reason: 'failed', text }] as const;
   const lost = (daemon: 'serving' | 'waiting', facts: Partial<MemberFacts>) => {
-    const spec: ObservationSpec = { members: [{ name: 'm1', daemon, facts: { ...silent, ...facts } }], rows: null };
-    return kindsOf(spec).includes('quorum-lost') ? [findingOf(spec, 'quorum-lost')] : [];
+    const spec: ObservationSpec = { members: [{ name: 'm1', daemon, facts: { ...noDatabase, ...facts } }], rows: null };
+    return listFindingKinds(spec).includes('quorum-lost') ? [requireSingleFinding(spec, 'quorum-lost')] : [];
   };
 
   test.each([
@@ -137,29 +139,29 @@ describe('a daemon that says that it finds no leader', () => {
     ['Error: No known leader', true],
     ['Failed to begin transaction: context deadline exceeded', true],
     ['permission denied', false],
-  ])('in an answer that failed: "%s" is %j', (text, isLost) => {
-    expect(lost('serving', { failedParts: said(text) }).length > 0).toBe(isLost);
+  ])('decides whether the query error "%s" means quorum loss: %j', (text, isLost) => {
+    expect(lost('serving', { failedParts: queryFailure(text) }).length > 0).toBe(isLost);
   });
 
-  test('is quoted, and what it says beside that is not', () => {
-    const failedParts = [...said('permission denied'), ...said('sql:\nno known leader')];
+  test('quotes only the leader error as evidence', () => {
+    const failedParts = [...queryFailure('permission denied'), ...queryFailure('sql:\nno known leader')];
     const [finding] = lost('serving', { failedParts });
     expect(finding?.evidence).toEqual([{ member: 'm1', source: 'api', at: NOW, text: 'sql: no known leader' }]);
     expect(finding?.title).toBe('m1 runs, but has found no leader of the database');
     expect(finding?.cause).not.toMatch(/stopped|is not known/);
   });
 
-  test('is told of several', () => {
-    const facts = { ...silent, failedParts: said('no known leader') };
-    const { title } = findingOf({ members: three({ facts }), rows: null }, 'quorum-lost');
+  test('is reported for several members', () => {
+    const facts = { ...noDatabase, failedParts: queryFailure('no known leader') };
+    const { title } = requireSingleFinding({ members: threeMemberSpecs({ facts }), rows: null }, 'quorum-lost');
     expect(title).toBe('m1, m2 and m3 run, but have found no leader of the database');
   });
 
   test.each<readonly [string, LogFact, boolean]>([
-    ['two minutes ago, less a moment', logLine('no_leader', 'blocked', 'x', 119_999), true],
+    ['just under two minutes ago', logLine('no_leader', 'blocked', 'x', 119_999), true],
     ['two minutes ago', logLine('no_leader', 'blocked', 'x', 120_000), false],
-    ['at no known time', { ...logLine('no_leader', 'blocked', 'x'), at: null }, false],
-  ])('in the log of one that serves, %s', (_, line, isLost) => {
+    ['at an unknown time', { ...logLine('no_leader', 'blocked', 'x'), at: null }, false],
+  ])('handles a log line on an online member written %s', (_, line, isLost) => {
     expect(lost('serving', { log: [line] }).length > 0).toBe(isLost);
   });
 
@@ -167,20 +169,20 @@ describe('a daemon that says that it finds no leader', () => {
     ['ten minutes ago', [logLine('no_leader', 'blocked', 'x', 600_000)], true],
     ['sixteen minutes ago', [logLine('no_leader', 'blocked', 'x', 960_000)], false],
     [
-      'before it came to wait for versions',
+      'before it began waiting for versions',
       [logLine('no_leader', 'blocked', 'x', 9_000), logLine('ahead_wait_old', 'blocked', 'y', 5_000)],
       false,
     ],
-  ])('in the log of one that waits, %s', (_, log, isLost) => {
+  ])('handles a log line on a waiting member written %s', (_, log, isLost) => {
     expect(lost('waiting', { log }).length > 0).toBe(isLost);
   });
 });
 
-describe('an old heartbeat', () => {
+describe('stale heartbeat', () => {
   const old = { heartbeatMs: NOW - 35_000 };
 
-  test('of one member is told with the ages and the limit', () => {
-    const finding = findingOf({ members: three({}), row: { m3: old } }, 'heartbeat-stale');
+  test("reports the heartbeat's age and the threshold", () => {
+    const finding = requireSingleFinding({ members: threeMemberSpecs({}), row: { m3: old } }, 'heartbeat-stale');
     expect(finding).toMatchObject({
       severity: 'warning',
       title: "m3 serves, but the cluster's last heartbeat of it is old: m3 35 s",
@@ -194,41 +196,47 @@ describe('an old heartbeat', () => {
     });
   });
 
-  test('is older than the threshold, not as old', () => {
-    const at = (ago: number): ObservationSpec => ({ members: three({}), row: { m3: { heartbeatMs: NOW - ago } } });
-    expect(kindsOf(at(20_000))).toEqual(['in-step']);
-    expect(kindsOf(at(20_001))).toEqual(['heartbeat-stale']);
+  test('requires an age strictly above the threshold', () => {
+    const at = (ago: number): ObservationSpec => ({
+      members: threeMemberSpecs({}),
+      row: { m3: { heartbeatMs: NOW - ago } },
+    });
+    expect(listFindingKinds(at(20_000))).toEqual(['in-step']);
+    expect(listFindingKinds(at(20_001))).toEqual(['heartbeat-stale']);
   });
 
-  test('of all that serve is information: there is nobody to compare them with', () => {
-    const members = three({}, { m3: { daemon: 'stopped' } });
-    const { severity, cause } = findingOf({ members, row: { m1: old, m2: old } }, 'heartbeat-stale');
+  test('is informational if no online member has a fresh heartbeat to compare with', () => {
+    const members = threeMemberSpecs({}, { m3: { daemon: 'stopped' } });
+    const { severity, cause } = requireSingleFinding({ members, row: { m1: old, m2: old } }, 'heartbeat-stale');
     expect([severity, cause]).toEqual(['info', expect.stringContaining("No member's heartbeat is fresh")]);
-    const unread = { m1: old, m2: { heartbeatMs: null }, m3: { heartbeatMs: null } };
-    expect(summaryOf({ members: three({}), row: unread })).toEqual(['info heartbeat-stale m1']);
+    const missingHeartbeats = { m1: old, m2: { heartbeatMs: null }, m3: { heartbeatMs: null } };
+    expect(summarizeSpecFindings({ members: threeMemberSpecs({}), row: missingHeartbeats })).toEqual([
+      'info heartbeat-stale m1',
+    ]);
   });
 
   const severityWith = (facts: Partial<MemberFacts>, both = false): string => {
-    const members = three({}, { m3: { facts } });
-    return findingOf({ members, row: both ? { m2: old, m3: old } : { m3: old } }, 'heartbeat-stale').severity;
+    const members = threeMemberSpecs({}, { m3: { facts } });
+    return requireSingleFinding({ members, row: both ? { m2: old, m3: old } : { m3: old } }, 'heartbeat-stale')
+      .severity;
   };
 
   test.each<readonly [string, Partial<MemberFacts>, 'info' | 'warning']>([
-    ['a start that failed a moment ago', { log: [logLine('behind_fatal', 'fatal', 'x', 59_999)] }, 'info'],
+    ['a start that failed just under a minute ago', { log: [logLine('behind_fatal', 'fatal', 'x', 59_999)] }, 'info'],
     ['a start that failed a minute ago', { log: [logLine('behind_fatal', 'fatal', 'x', 60_000)] }, 'warning'],
     ['a start that was refused', { log: [logLine('inconsistent', 'fatal_refuse', 'x', 5_000)] }, 'info'],
     ['a start that waited', { log: [logLine('ahead_wait_old', 'blocked', 'x', 5_000)] }, 'info'],
     ['a warning', { log: [logLine('time_skew', 'warn', 'x', 5_000)] }, 'warning'],
-    ['a line without a time', { log: [{ ...logLine('behind_fatal', 'fatal', 'x'), at: null }] }, 'warning'],
-    ['a restart while we looked', { unit: { ...UNIT, restarts: 1, restartsLater: 2 } }, 'info'],
-    ['restarts of before', { unit: { ...UNIT, restarts: 2, restartsLater: 2 } }, 'warning'],
-    ['a counter that was read once', { unit: { ...UNIT, restarts: 2, restartsLater: null } }, 'warning'],
-    ['a unit that could not be read', { unit: null }, 'warning'],
-  ])('after %s', (_, facts, severity) => {
+    ['a log line without a timestamp', { log: [{ ...logLine('behind_fatal', 'fatal', 'x'), at: null }] }, 'warning'],
+    ['a restart during the probe', { unit: { ...UNIT, restarts: 1, restartsLater: 2 } }, 'info'],
+    ['restarts before the probe', { unit: { ...UNIT, restarts: 2, restartsLater: 2 } }, 'warning'],
+    ['a single reading of the restart counter', { unit: { ...UNIT, restarts: 2, restartsLater: null } }, 'warning'],
+    ['a failure to read the unit', { unit: null }, 'warning'],
+  ])('sets the severity after %s', (_, facts, severity) => {
     expect(severityWith(facts)).toBe(severity);
   });
 
-  test('of several is information only when every one of them was started lately', () => {
+  test('is informational for several members only if all of them started recently', () => {
     expect(severityWith({ log: [logLine('behind_fatal', 'fatal', 'x', 5_000)] }, true)).toBe('warning');
   });
 });

@@ -1,31 +1,28 @@
 import { describe, expect, test } from 'vitest';
 import { chooseNodesTable, listConflictingReads } from '../../../src/domain/diagnosis/rows.ts';
 import type { ClusterObservation, MemberFacts, NodesTable } from '../../../src/domain/observation/observation.ts';
-import { NOW, observationOf } from '../../support/observation.ts';
+import { NOW, buildObservation } from '../../support/observation.ts';
 
 function table(override: Partial<NodesTable> = {}, count = 318): NodesTable {
-  const base = observationOf({ members: [{ name: 'm1' }, { name: 'm2' }], rows: count }).members[0]!.facts!.nodes!;
+  const base = buildObservation({ members: [{ name: 'm1' }, { name: 'm2' }], rows: count }).members[0]!.facts!.nodes!;
   return { ...base, ...override };
 }
 
-function observed(...facts: readonly Partial<MemberFacts>[]): ClusterObservation {
-  return observationOf({ members: facts.map((one, index) => ({ name: `m${index + 1}`, facts: one })) });
+function observe(...facts: readonly Partial<MemberFacts>[]): ClusterObservation {
+  return buildObservation({ members: facts.map((one, index) => ({ name: `m${index + 1}`, facts: one })) });
 }
 
-describe('chooseRows', () => {
-  test('a live read of a serving member beats a newer live read of a waiting one', () => {
+describe('choice of nodes table', () => {
+  test('prefers a live read from an online member to a newer one from a waiting member', () => {
     const chosen = chooseNodesTable(
-      observed(
-        { ready: 'not-ready', nodes: table({ at: NOW }) },
-        { ready: 'ready', nodes: table({ at: NOW - 5_000 }) },
-      ),
+      observe({ ready: 'not-ready', nodes: table({ at: NOW }) }, { ready: 'ready', nodes: table({ at: NOW - 5_000 }) }),
     );
     expect(chosen?.member).toBe('m2');
   });
 
-  test('any live read beats every dump', () => {
+  test('prefers any live read to a dump on disk', () => {
     const chosen = chooseNodesTable(
-      observed(
+      observe(
         { ready: 'no-answer', nodes: table({ source: 'disk', at: NOW }) },
         { ready: 'not-ready', nodes: table({ at: NOW - 9_000 }) },
       ),
@@ -33,9 +30,9 @@ describe('chooseRows', () => {
     expect([chosen?.member, chosen?.source]).toEqual(['m2', 'live']);
   });
 
-  test('of dumps the newest wins, after each clock is set right', () => {
+  test('picks the newest dump after correcting for clock offsets', () => {
     const chosen = chooseNodesTable(
-      observed(
+      observe(
         { ready: 'not-asked', clockOffsetMs: 3_600_000, nodes: table({ source: 'disk', at: NOW }) },
         { ready: 'not-asked', clockOffsetMs: 0, nodes: table({ source: 'disk', at: NOW - 60_000 }) },
       ),
@@ -43,15 +40,17 @@ describe('chooseRows', () => {
     expect([chosen?.member, chosen?.at]).toEqual(['m2', NOW - 60_000]);
   });
 
-  test('an empty dump, and the table of a server on its own, are no tables', () => {
-    const alone = table();
-    const row = { ...alone.rows[0]!, address: '0.0.0.0' };
-    expect(chooseNodesTable(observed({ nodes: table({ rows: [] }) }, { nodes: { ...alone, rows: [row] } }))).toBeNull();
-    expect(chooseNodesTable(observed({ clustered: false, nodes: table() }))).toBeNull();
+  test('ignores an empty dump and the table of a standalone server', () => {
+    const standalone = table();
+    const row = { ...standalone.rows[0]!, address: '0.0.0.0' };
+    expect(
+      chooseNodesTable(observe({ nodes: table({ rows: [] }) }, { nodes: { ...standalone, rows: [row] } })),
+    ).toBeNull();
+    expect(chooseNodesTable(observe({ clustered: false, nodes: table() }))).toBeNull();
   });
 
-  test('live reads with other counts are told, equal ones are not', () => {
-    const observation = observed(
+  test('reports only live reads with different counts as disagreeing', () => {
+    const observation = observe(
       { nodes: table() },
       { nodes: table({ at: NOW - 10 }, 313) },
       { nodes: table({ at: NOW - 20 }) },
@@ -59,21 +58,21 @@ describe('chooseRows', () => {
     expect(listConflictingReads(observation, chooseNodesTable(observation)).map((one) => one.member)).toEqual(['m2']);
   });
 
-  test('heartbeats move between two reads: that is no disagreement', () => {
+  test('ignores heartbeat differences between reads', () => {
     const later = table();
-    const beaten = { ...later, rows: later.rows.map((row) => ({ ...row, heartbeatMs: NOW })) };
-    const observation = observed({ nodes: table() }, { nodes: beaten });
+    const withNewHeartbeats = { ...later, rows: later.rows.map((row) => ({ ...row, heartbeatMs: NOW })) };
+    const observation = observe({ nodes: table() }, { nodes: withNewHeartbeats });
     expect(listConflictingReads(observation, chooseNodesTable(observation))).toEqual([]);
   });
 
-  test('a copy on disk disagrees with nobody, and neither does another order of rows', () => {
+  test('ignores dumps on disk and row order when comparing reads', () => {
     const other = table();
-    const observation = observed(
+    const observation = observe(
       { nodes: table() },
       { ready: 'no-answer', nodes: table({ source: 'disk' }, 313) },
       { nodes: { ...other, rows: other.rows.toReversed() } },
     );
     expect(listConflictingReads(observation, chooseNodesTable(observation))).toEqual([]);
-    expect(listConflictingReads(observed({ nodes: null }), null)).toEqual([]);
+    expect(listConflictingReads(observe({ nodes: null }), null)).toEqual([]);
   });
 });

@@ -1,9 +1,12 @@
-/** Schemas at their edges: what raises one, who is below, and which way numbers must point to contradict each other. */
+/**
+ * Tests edge cases of schema findings: where a newer schema version comes from, which members are affected, and when
+ * schema version and API extension count contradict each other.
+ */
 import { describe, expect, test } from 'vitest';
 import type { LogFact, MemberFacts } from '../../../src/domain/observation/observation.ts';
-import { findingOf, kindsOf, summaryOf } from '../../support/diagnosing.ts';
-import { binaryOf, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
-import { logLine, NOW, observationOf, three } from '../../support/observation.ts';
+import { requireSingleFinding, listFindingKinds, summarizeSpecFindings } from '../../support/diagnosing.ts';
+import { buildBinaryFacts, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
+import { logLine, NOW, buildObservation, threeMemberSpecs } from '../../support/observation.ts';
 
 type Spec = Omit<MemberSpec, 'name'>;
 
@@ -11,12 +14,12 @@ function tooNew(...captures: readonly string[]): LogFact {
   return { ...logLine('schema_too_new', 'fatal_refuse', 'schema version is more recent than expected'), captures };
 }
 
-/** A build of no known release with these numbers. */
-function own(extensions: number, schema: number | null, daemon: MemberSpec['daemon'] = 'stopped'): Spec {
-  const binary = { ...binaryOf('5.0.2'), revision: 'x1', extensions, schema, names: null };
-  const plain = { tracking: null, held: true, inCohort: false, disabled: false, broken: false };
+/** Returns the spec of a member with a custom build that has the given extension count and schema version. */
+function customBuild(extensions: number, schema: number | null, daemon: MemberSpec['daemon'] = 'stopped'): Spec {
+  const binary = { ...buildBinaryFacts('5.0.2'), revision: 'x1', extensions, schema, names: null };
+  const defaults = { tracking: null, held: true, inCohort: false, disabled: false, broken: false };
   const facts: Partial<MemberFacts> = {
-    snap: { version: 'git', revision: 'x1', ...plain },
+    snap: { version: 'git', revision: 'x1', ...defaults },
     binaries: [binary],
     process: null,
     api: null,
@@ -24,10 +27,10 @@ function own(extensions: number, schema: number | null, daemon: MemberSpec['daem
   return { ...(daemon === undefined ? {} : { daemon }), facts };
 }
 
-describe('a newer schema', () => {
-  test('is told of each member below it, for one and for several, with where it stands', () => {
-    const one = findingOf(
-      { members: three({ build: '5.4' }, { m3: { build: '5.0.2' } }), databaseSchema: 62 },
+describe('schema-newer', () => {
+  test('names each member with an older binary, and shows the source of the schema version', () => {
+    const one = requireSingleFinding(
+      { members: threeMemberSpecs({ build: '5.4' }, { m3: { build: '5.0.2' } }), databaseSchema: 62 },
       'schema-newer',
     );
     expect(one.members).toEqual(['m3']);
@@ -36,75 +39,78 @@ describe('a newer schema', () => {
     expect(one.evidence.map(({ member, source, text }) => `${member} ${source} ${text}`)).toContain(
       'm1 row database schema 62',
     );
-    const two = findingOf({ members: three({}), databaseSchema: 61 }, 'schema-newer');
+    const two = requireSingleFinding({ members: threeMemberSpecs({}), databaseSchema: 61 }, 'schema-newer');
     expect(two.cause).toContain('m1, m2 and m3 fail at their next restart, or fail already.');
   });
 
-  test('may stand in a row that is above what its own member has installed', () => {
-    expect(summaryOf({ members: three({}), row: { m2: { schema: 61 } }, databaseSchema: 60 })).toContain(
-      'critical schema-newer m1,m2,m3',
-    );
-    const upgrade = three({}, { m2: { build: '5.21.2', daemon: 'waiting' } });
-    expect(kindsOf({ members: upgrade, databaseSchema: 60 })).not.toContain('schema-newer');
+  test("is detected from a row whose schema version exceeds that of its own member's binary", () => {
+    expect(
+      summarizeSpecFindings({ members: threeMemberSpecs({}), row: { m2: { schema: 61 } }, databaseSchema: 60 }),
+    ).toContain('critical schema-newer m1,m2,m3');
+    const upgrade = threeMemberSpecs({}, { m2: { build: '5.21.2', daemon: 'waiting' } });
+    expect(listFindingKinds({ members: upgrade, databaseSchema: 60 })).not.toContain('schema-newer');
   });
 
-  test('is not told of a binary whose schema is not known, or is that one', () => {
-    const members = three(own(318, null), { m1: { facts: {} } });
-    expect(findingOf({ members, databaseSchema: 61, source: 'disk' }, 'schema-newer').members).toEqual(['m1']);
-    expect(kindsOf({ members: three({}), databaseSchema: 60 })).toEqual(['in-step']);
+  test('is not reported for a binary whose schema version is unknown or equal', () => {
+    const members = threeMemberSpecs(customBuild(318, null), { m1: { facts: {} } });
+    expect(requireSingleFinding({ members, databaseSchema: 61, source: 'disk' }, 'schema-newer').members).toEqual([
+      'm1',
+    ]);
+    expect(listFindingKinds({ members: threeMemberSpecs({}), databaseSchema: 60 })).toEqual(['in-step']);
   });
 
-  test('is taken from the newest fatal line where it has the number', () => {
-    const said = (...captures: readonly string[]): string => {
-      const members = three({ daemon: 'crash-looping', facts: { log: [tooNew(...captures)] } });
-      return findingOf({ members, rows: null }, 'schema-newer').title;
+  test('takes the schema version from the newest fatal line if the line has a valid one', () => {
+    const fromLog = (...captures: readonly string[]): string => {
+      const members = threeMemberSpecs({ daemon: 'crash-looping', facts: { log: [tooNew(...captures)] } });
+      return requireSingleFinding({ members, rows: null }, 'schema-newer').title;
     };
     const newer = 'The database has a newer schema, which the LXD on m1, m2 and m3 does not know';
-    expect(said('73', '60')).toBe('The database has schema 73, which the LXD on m1, m2 and m3 does not know');
-    expect(said('9999')).toContain('schema 9999');
-    for (const captures of [[], [''], ['12345'], ['7x'], ['x7'], ['60']]) expect(said(...captures)).toBe(newer);
+    expect(fromLog('73', '60')).toBe('The database has schema 73, which the LXD on m1, m2 and m3 does not know');
+    expect(fromLog('9999')).toContain('schema 9999');
+    for (const captures of [[], [''], ['12345'], ['7x'], ['x7'], ['60']]) expect(fromLog(...captures)).toBe(newer);
   });
 
-  test('of a fatal line about something else has no number', () => {
+  test('ignores a number captured from an unrelated fatal line', () => {
     const line = { ...logLine('behind_fatal', 'fatal', 'version is behind'), captures: ['73'] };
-    const members = three({ daemon: 'crash-looping', facts: { log: [line] } });
-    expect(kindsOf({ members, rows: null })).not.toContain('schema-newer');
+    const members = threeMemberSpecs({ daemon: 'crash-looping', facts: { log: [line] } });
+    expect(listFindingKinds({ members, rows: null })).not.toContain('schema-newer');
   });
 
-  test('of one member that says so and one that is below is told of both', () => {
-    const said = { daemon: 'crash-looping', facts: { log: [tooNew()] } } as const;
-    const members = three({ build: '5.4' }, { m2: said, m3: { ...said, build: '5.0.2' } });
-    const finding = findingOf({ members, databaseSchema: 62 }, 'schema-newer');
+  test('includes both a member that logs the error and one with an older binary', () => {
+    const fromLog = { daemon: 'crash-looping', facts: { log: [tooNew()] } } as const;
+    const members = threeMemberSpecs({ build: '5.4' }, { m2: fromLog, m3: { ...fromLog, build: '5.0.2' } });
+    const finding = requireSingleFinding({ members, databaseSchema: 62 }, 'schema-newer');
     expect(finding.members).toEqual(['m2', 'm3']);
     expect(finding.title).toContain('a newer schema');
     expect(finding.evidence.filter(({ source }) => source === 'log').map(({ member }) => member)).toEqual(['m2', 'm3']);
   });
 
-  test('is shown with the time of the table that holds it, and without one when it is not known', () => {
-    const texts = (spec: ObservationSpec): readonly unknown[] =>
-      findingOf(spec, 'schema-newer').evidence.filter(({ text }) => text.startsWith('database schema'));
-    expect(texts({ members: three({}), databaseSchema: 61 })).toEqual([
+  test('shows the database schema version with the time of the read, and omits it if unknown', () => {
+    const schemaEvidence = (spec: ObservationSpec): readonly unknown[] =>
+      requireSingleFinding(spec, 'schema-newer').evidence.filter(({ text }) => text.startsWith('database schema'));
+    expect(schemaEvidence({ members: threeMemberSpecs({}), databaseSchema: 61 })).toEqual([
       { member: 'm1', source: 'row', at: NOW, text: 'database schema 61' },
     ]);
-    const members = three({ daemon: 'crash-looping', facts: { log: [tooNew('73')] } });
-    expect(texts({ members, rows: null })).toEqual([]);
-    const table = observationOf({ members: three({}), row: { m2: { schema: 61 } } }).members[0]!.facts!.nodes!;
-    const unread = three({ facts: { nodes: { ...table, databaseSchema: null } } });
-    expect(texts({ members: unread, row: { m2: { schema: 61 } } })).toEqual([]);
+    const members = threeMemberSpecs({ daemon: 'crash-looping', facts: { log: [tooNew('73')] } });
+    expect(schemaEvidence({ members, rows: null })).toEqual([]);
+    const table = buildObservation({ members: threeMemberSpecs({}), row: { m2: { schema: 61 } } }).members[0]!.facts!
+      .nodes!;
+    const withoutSchema = threeMemberSpecs({ facts: { nodes: { ...table, databaseSchema: null } } });
+    expect(schemaEvidence({ members: withoutSchema, row: { m2: { schema: 61 } } })).toEqual([]);
   });
 });
 
-describe('schema and count that contradict each other', () => {
-  const says = (
-    mine: Spec,
+describe('schema-inconsistent', () => {
+  const isInconsistent = (
+    m1Spec: Spec,
     row: { readonly schema: number; readonly apiExtensions: number },
-    more: Partial<ObservationSpec> = {},
+    overrides: Partial<ObservationSpec> = {},
   ): boolean => {
     const members = [
-      { ...mine, name: 'm1' },
+      { ...m1Spec, name: 'm1' },
       { name: 'm2', daemon: 'stopped' as const },
     ];
-    return kindsOf({ members, row: { m2: row }, databaseSchema: 60, source: 'disk', ...more }).includes(
+    return listFindingKinds({ members, row: { m2: row }, databaseSchema: 60, source: 'disk', ...overrides }).includes(
       'schema-inconsistent',
     );
   };
@@ -117,39 +123,45 @@ describe('schema and count that contradict each other', () => {
     [318, 60, 318, 61, false],
     [318, 60, 317, 60, false],
     [318, 60, 318, 60, false],
-  ])('%i at schema %i, and a row of %i at schema %i: %j', (extensions, schema, apiExtensions, rowSchema, expected) => {
-    expect(says(own(extensions, schema), { apiExtensions, schema: rowSchema })).toBe(expected);
-  });
+  ])(
+    'compares %i extensions at schema %i with a row of %i at schema %i: %j',
+    (extensions, schema, apiExtensions, rowSchema, expected) => {
+      expect(isInconsistent(customBuild(extensions, schema), { apiExtensions, schema: rowSchema })).toBe(expected);
+    },
+  );
 
-  test('need both numbers of the binary, and a row that counts', () => {
-    expect(says(own(318, null), { apiExtensions: 317, schema: 61 })).toBe(false);
+  test("requires the binary's schema version and a row that is not evacuated", () => {
+    expect(isInconsistent(customBuild(318, null), { apiExtensions: 317, schema: 61 })).toBe(false);
     const row = { m2: { apiExtensions: 317, schema: 61, state: 'evacuated' } } as const;
-    expect(says(own(318, 60), { apiExtensions: 317, schema: 61 }, { row })).toBe(false);
+    expect(isInconsistent(customBuild(318, 60), { apiExtensions: 317, schema: 61 }, { row })).toBe(false);
   });
 
-  test('are not seen between a member and its own row', () => {
-    const members = [{ ...own(318, 60), name: 'm1' }];
-    expect(kindsOf({ members, row: { m1: { apiExtensions: 317, schema: 61 } }, source: 'disk' })).not.toContain(
-      'schema-inconsistent',
-    );
+  test('does not compare a member with its own row', () => {
+    const members = [{ ...customBuild(318, 60), name: 'm1' }];
+    expect(
+      listFindingKinds({ members, row: { m1: { apiExtensions: 317, schema: 61 } }, source: 'disk' }),
+    ).not.toContain('schema-inconsistent');
   });
 
-  test('are told for one and for several, with the line of those that failed on it', () => {
+  test('is reported for one or several members, with the log line of the failure', () => {
     const log = [logLine('inconsistent', 'fatal_refuse', 'inconsistent versions')];
-    const said = { daemon: 'crash-looping', facts: { log } } as const;
-    const one = findingOf({ members: three({}, { m2: said }) }, 'schema-inconsistent');
+    const fromLog = { daemon: 'crash-looping', facts: { log } } as const;
+    const one = requireSingleFinding({ members: threeMemberSpecs({}, { m2: fromLog }) }, 'schema-inconsistent');
     expect(one.title).toBe('Schema and number of API extensions contradict each other on m2: tracks were mixed');
     expect(one.cause).toContain('On a restart m2 fails. ');
     expect(one.evidence.at(-1)).toMatchObject({ member: 'm2', source: 'log', text: 'inconsistent versions' });
-    const two = findingOf({ members: three(said, { m1: { daemon: 'serving', facts: {} } }) }, 'schema-inconsistent');
+    const two = requireSingleFinding(
+      { members: threeMemberSpecs(fromLog, { m1: { daemon: 'serving', facts: {} } }) },
+      'schema-inconsistent',
+    );
     expect(two.cause).toContain('On a restart m2 and m3 fail. ');
   });
 });
 
-test('a local schema that is too new is told with its binary and the line', () => {
+test('reports local-schema-newer with the binary and the log line', () => {
   const log = [logLine('schema_too_new_local', 'fatal_refuse', 'local schema')];
-  const finding = findingOf(
-    { members: three({}, { m2: { daemon: 'crash-looping', facts: { log } } }) },
+  const finding = requireSingleFinding(
+    { members: threeMemberSpecs({}, { m2: { daemon: 'crash-looping', facts: { log } } }) },
     'local-schema-newer',
   );
   expect(finding.title).toBe('The local database of m2 is newer than its LXD');

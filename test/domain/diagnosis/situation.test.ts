@@ -1,4 +1,7 @@
-/** What the first look makes of an observation: whose facts count, by which clock, and which failure is the present one. */
+/**
+ * Tests how the diagnosis context is built from an observation: whose facts are used, each member's clock, and which
+ * failure is current.
+ */
 import { describe, expect, test } from 'vitest';
 import {
   findCurrentFatal,
@@ -8,33 +11,38 @@ import {
 } from '../../../src/domain/diagnosis/situation.ts';
 import type { LogFact, MemberFacts, MemberObservation } from '../../../src/domain/observation/observation.ts';
 import type { DaemonState } from '../../support/observation-spec.ts';
-import { logLine, NOW, observationOf, three, UNREACHABLE } from '../../support/observation.ts';
+import { logLine, NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
 import { RELEASES } from '../../support/releases.ts';
 
-function viewOf(daemon: DaemonState, facts: Partial<MemberFacts> = {}): DiagnosisContext['reached'][number] {
-  return buildDiagnosisContext(observationOf({ members: [{ name: 'm1', daemon, facts }] }), RELEASES).reached[0]!;
+function buildMember(daemon: DaemonState, facts: Partial<MemberFacts> = {}): DiagnosisContext['reached'][number] {
+  return buildDiagnosisContext(buildObservation({ members: [{ name: 'm1', daemon, facts }] }), RELEASES).reached[0]!;
 }
 
 const behind = (ago: number): LogFact => logLine('behind_fatal', 'fatal', 'version is behind', ago);
 
-describe('an observation', () => {
-  test('counts facts only where they came with an answer', () => {
-    const observation = observationOf({ members: three({}) });
+describe('diagnosis context', () => {
+  test('discards the facts of an unreachable member', () => {
+    const observation = buildObservation({ members: threeMemberSpecs({}) });
     const members = observation.members.map(
       (one, index): MemberObservation => (index === 1 ? { ...one, reach: UNREACHABLE } : one),
     );
-    const { reached, members: views } = buildDiagnosisContext({ ...observation, members }, RELEASES);
+    const { reached, members: memberContexts } = buildDiagnosisContext({ ...observation, members }, RELEASES);
     expect(reached.map(({ member }) => member)).toEqual(['m1', 'm3']);
-    expect(views[1]).toMatchObject({ reachable: false, phase: 'unknown', installed: null, row: { name: 'm2' } });
-    expect(views[1]?.observation.facts).toBeNull();
+    expect(memberContexts[1]).toMatchObject({
+      reachable: false,
+      phase: 'unknown',
+      installed: null,
+      row: { name: 'm2' },
+    });
+    expect(memberContexts[1]?.observation.facts).toBeNull();
   });
 
-  test('is assessed member by member', () => {
+  test('assesses each member', () => {
     const running = [
       { pid: 1, name: 'web' },
       { pid: 2, name: 'db' },
     ];
-    expect(viewOf('serving', { instances: { running } })).toMatchObject({
+    expect(buildMember('serving', { instances: { running } })).toMatchObject({
       member: 'm1',
       reachable: true,
       phase: 'serving',
@@ -47,7 +55,7 @@ describe('an observation', () => {
       hasFix: false,
       instances: 2,
     });
-    expect(viewOf('serving', { instances: null, snap: null, architecture: null })).toMatchObject({
+    expect(buildMember('serving', { instances: null, snap: null, architecture: null })).toMatchObject({
       version: null,
       revision: null,
       architecture: null,
@@ -56,43 +64,48 @@ describe('an observation', () => {
     });
   });
 
-  test('has the rows of its own members, by name', () => {
+  test('matches nodes table rows to members by name', () => {
     const { members } = buildDiagnosisContext(
-      observationOf({ members: three({}), row: { m2: { name: 'x' } } }),
+      buildObservation({ members: threeMemberSpecs({}), row: { m2: { name: 'x' } } }),
       RELEASES,
     );
     expect(members.map(({ row }) => row?.name ?? null)).toEqual(['m1', null, 'm3']);
   });
 });
 
-describe('the clock of a member', () => {
+describe('member clock', () => {
   test.each([
     [7_000, NOW + 7_000],
     [-7_000, NOW - 7_000],
     [null, NOW],
-  ])('that is off by %j ms', (clockOffsetMs, now) => {
-    expect(getMemberTime(viewOf('serving', { clockOffsetMs }).observation)).toBe(now);
+  ])('applies an offset of %j ms', (clockOffsetMs, now) => {
+    expect(getMemberTime(buildMember('serving', { clockOffsetMs }).observation)).toBe(now);
   });
 
-  test('that was not reached is taken for ours', () => {
-    const [one] = observationOf({ members: [{ name: 'm1', reach: UNREACHABLE }] }).members;
+  test('uses the local clock for an unreachable member', () => {
+    const [one] = buildObservation({ members: [{ name: 'm1', reach: UNREACHABLE }] }).members;
     expect(getMemberTime(one!)).toBe(NOW);
   });
 });
 
-describe('the failure that keeps a member down', () => {
+describe('current fatal log line', () => {
   const DAY = 86_400_000;
 
   test.each<readonly [string, DaemonState, Partial<MemberFacts>, boolean]>([
-    ['that serves is none', 'serving', { log: [behind(5_000)] }, false],
-    ['in a crash loop is the one of a moment ago', 'crash-looping', { log: [behind(5_000)] }, true],
-    ['in a crash loop is not the one of yesterday', 'crash-looping', { log: [behind(DAY)] }, false],
-    ['by whose own clock it is fresh', 'crash-looping', { log: [behind(DAY)], clockOffsetMs: -DAY }, true],
-    ['that was stopped in good order is history', 'stopped', { log: [behind(5_000)] }, false],
-    ['that systemd gave up holds however old it is', 'failed', { log: [behind(DAY)], stateFile: '' }, true],
-    ['whose state file says that it crashed holds too', 'stopped', { log: [behind(DAY)], stateFile: 'crashed' }, true],
-    ['without a fatal line is none', 'failed', { log: [] }, false],
+    ['is null for an online member', 'serving', { log: [behind(5_000)] }, false],
+    ['is the recent line in a crash loop', 'crash-looping', { log: [behind(5_000)] }, true],
+    ['ignores a day-old line in a crash loop', 'crash-looping', { log: [behind(DAY)] }, false],
+    [
+      'measures the age of the line by the member clock',
+      'crash-looping',
+      { log: [behind(DAY)], clockOffsetMs: -DAY },
+      true,
+    ],
+    ['is null after a clean shutdown', 'stopped', { log: [behind(5_000)] }, false],
+    ['may have any age if the unit has failed', 'failed', { log: [behind(DAY)], stateFile: '' }, true],
+    ['may have any age if the state file says crashed', 'stopped', { log: [behind(DAY)], stateFile: 'crashed' }, true],
+    ['is null if the log has no fatal line', 'failed', { log: [] }, false],
   ])('%s', (_, daemon, facts, expected) => {
-    expect(findCurrentFatal(viewOf(daemon, facts))?.pattern ?? null).toBe(expected ? 'behind_fatal' : null);
+    expect(findCurrentFatal(buildMember(daemon, facts))?.pattern ?? null).toBe(expected ? 'behind_fatal' : null);
   });
 });

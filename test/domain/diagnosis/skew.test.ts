@@ -1,4 +1,7 @@
-/** The questions about versions that several rules ask, at their edges: unknown schemas, no table, pending and evacuated rows. */
+/**
+ * Tests edge cases of the version helpers that diagnosis rules share: unknown schema versions, a missing nodes table,
+ * and pending or evacuated rows.
+ */
 import { describe, expect, test } from 'vitest';
 import { type DiagnosisContext, buildDiagnosisContext } from '../../../src/domain/diagnosis/situation.ts';
 import {
@@ -14,18 +17,21 @@ import {
   hasNewerSchema,
 } from '../../../src/domain/diagnosis/skew.ts';
 import type { MemberFacts } from '../../../src/domain/observation/observation.ts';
-import { binaryOf, type ObservationSpec } from '../../support/observation-spec.ts';
-import { observationOf, three, UNREACHABLE } from '../../support/observation.ts';
+import { buildBinaryFacts, type ObservationSpec } from '../../support/observation-spec.ts';
+import { buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
 import { RELEASES } from '../../support/releases.ts';
 
-function situation(spec: ObservationSpec): DiagnosisContext {
-  return buildDiagnosisContext(observationOf(spec), RELEASES);
+function buildContext(spec: ObservationSpec): DiagnosisContext {
+  return buildDiagnosisContext(buildObservation(spec), RELEASES);
 }
 
-/** A build of no known release: what its binary says is all that is known of it. */
-function ownBuild(extensions: number, schema: number | null): Partial<MemberFacts> {
+/**
+ * Returns facts for a custom build that matches no release, so the binary is the only source of its count and schema
+ * version.
+ */
+function customBuild(extensions: number, schema: number | null): Partial<MemberFacts> {
   const binary = {
-    ...binaryOf('5.0.2'),
+    ...buildBinaryFacts('5.0.2'),
     revision: 'x1',
     path: '/snap/lxd/x1/bin/lxd',
     extensions,
@@ -36,61 +42,68 @@ function ownBuild(extensions: number, schema: number | null): Partial<MemberFact
   return { binaries: [binary], snap: { ...snap, broken: false }, process: null, api: null };
 }
 
-describe('whether every member is known', () => {
-  test('is so when each answered and its count was read', () => {
-    expect(areAllMeasured(situation({ members: three({}) }))).toBe(true);
-    expect(areAllMeasured(situation({ members: three({}, { m3: { reach: UNREACHABLE } }) }))).toBe(false);
-    expect(areAllMeasured(situation({ members: [] }))).toBe(false);
+describe('whether all members are known', () => {
+  test('is true only if there are members and each responded with a count', () => {
+    expect(areAllMeasured(buildContext({ members: threeMemberSpecs({}) }))).toBe(true);
+    expect(areAllMeasured(buildContext({ members: threeMemberSpecs({}, { m3: { reach: UNREACHABLE } }) }))).toBe(false);
+    expect(areAllMeasured(buildContext({ members: [] }))).toBe(false);
   });
 });
 
-describe('the count that all have in common', () => {
-  const common = (spec: ObservationSpec) => findCommonCount(listMeasuredMembers(situation(spec)));
+describe('common API extension count', () => {
+  const common = (spec: ObservationSpec) => findCommonCount(listMeasuredMembers(buildContext(spec)));
 
-  test('has the schema of those whose schema is known', () => {
-    const members = three({}, { m1: { facts: ownBuild(318, null) } });
+  test('takes the schema version from the members where it is known', () => {
+    const members = threeMemberSpecs({}, { m1: { facts: customBuild(318, null) } });
     expect(common({ members })).toEqual({ extensions: 318, schema: 60 });
-    expect(common({ members: three({ facts: ownBuild(318, null) }) })).toEqual({ extensions: 318, schema: null });
+    expect(common({ members: threeMemberSpecs({ facts: customBuild(318, null) }) })).toEqual({
+      extensions: 318,
+      schema: null,
+    });
   });
 
-  test('is none where counts or schemas differ, and where nobody is known', () => {
-    expect(common({ members: three({}, { m2: { build: '5.0.1' } }) })).toBeNull();
-    expect(common({ members: three({}, { m2: { facts: ownBuild(318, 61) } }) })).toBeNull();
-    expect(common({ members: three({ reach: UNREACHABLE }) })).toBeNull();
+  test('is null if counts or schema versions differ, or no member is known', () => {
+    expect(common({ members: threeMemberSpecs({}, { m2: { build: '5.0.1' } }) })).toBeNull();
+    expect(common({ members: threeMemberSpecs({}, { m2: { facts: customBuild(318, 61) } }) })).toBeNull();
+    expect(common({ members: threeMemberSpecs({ reach: UNREACHABLE }) })).toBeNull();
   });
 });
 
-describe('what a member counts now', () => {
+describe('effective API extension count', () => {
   test.each([
-    ['the daemon that serves', { runs: '5.0.1' }, 313],
-    ['the binary of the next start, of one that waits', { runs: '5.0.1', daemon: 'waiting' }, 318],
-    ['the binary, of one whose daemon says nothing', { facts: { api: null, process: null } }, 318],
-    ['the daemon with its bump', { facts: { extensionBump: 5 } }, 323],
-    ['the binary with its bump', { daemon: 'stopped', facts: { extensionBump: -3 } }, 315],
-  ] as const)('is that of %s', (_, member, expected) => {
-    const [view] = listMeasuredMembers(situation({ members: [{ name: 'm1', ...member }] }));
-    expect(getEffectiveCount(view!)).toBe(expected);
+    ['the daemon of an online member', { runs: '5.0.1' }, 313],
+    ['the installed binary of a waiting member', { runs: '5.0.1', daemon: 'waiting' }, 318],
+    ['the binary if the daemon reports nothing', { facts: { api: null, process: null } }, 318],
+    ['the daemon plus its extension bump', { facts: { extensionBump: 5 } }, 323],
+    ['the binary plus its extension bump', { daemon: 'stopped', facts: { extensionBump: -3 } }, 315],
+  ] as const)('comes from %s', (_, member, expected) => {
+    const [memberContext] = listMeasuredMembers(buildContext({ members: [{ name: 'm1', ...member }] }));
+    expect(getEffectiveCount(memberContext!)).toBe(expected);
   });
 });
 
-describe('rows', () => {
-  const states = (spec: Partial<ObservationSpec> = {}): DiagnosisContext =>
-    situation({
-      members: three({}),
+describe('nodes table rows', () => {
+  const contextWithRowStates = (spec: Partial<ObservationSpec> = {}): DiagnosisContext =>
+    buildContext({
+      members: threeMemberSpecs({}),
       rows: 336,
       row: { m1: { state: 'pending' }, m2: { state: 'evacuated' }, m3: { state: 'unknown' } },
       ...spec,
     });
 
-  test('that a starting daemon compares are neither pending nor evacuated', () => {
-    expect(listComparedRows(states()).map(({ name }) => name)).toEqual(['m3']);
-    expect(listComparedRows(situation({ members: three({}) })).map(({ name }) => name)).toEqual(['m1', 'm2', 'm3']);
-    expect(listComparedRows(states({ rows: null }))).toEqual([]);
+  test('excludes pending and evacuated rows from those that a starting daemon compares', () => {
+    expect(listComparedRows(contextWithRowStates()).map(({ name }) => name)).toEqual(['m3']);
+    expect(listComparedRows(buildContext({ members: threeMemberSpecs({}) })).map(({ name }) => name)).toEqual([
+      'm1',
+      'm2',
+      'm3',
+    ]);
+    expect(listComparedRows(contextWithRowStates({ rows: null }))).toEqual([]);
   });
 
-  test('above a count have the same schema; an evacuated one is among them, a pending one is not', () => {
+  test('finds rows with a higher count and the same schema version, including evacuated but not pending rows', () => {
     const above = (extensions: number, schema: number | null, spec: Partial<ObservationSpec> = {}) =>
-      listRowsAbove(states(spec), { extensions, schema }).map(({ name }) => name);
+      listRowsAbove(contextWithRowStates(spec), { extensions, schema }).map(({ name }) => name);
     expect(above(335, 60)).toEqual(['m2', 'm3']);
     expect(above(336, 60)).toEqual([]);
     expect(above(335, 61)).toEqual([]);
@@ -98,24 +111,28 @@ describe('rows', () => {
     expect(above(335, 60, { rows: null })).toEqual([]);
   });
 
-  test('or the database itself may have the highest schema', () => {
-    const high = situation({ members: three({}), row: { m2: { schema: 61 } }, databaseSchema: 60 });
+  test('takes the highest schema version from the rows or the database', () => {
+    const high = buildContext({ members: threeMemberSpecs({}), row: { m2: { schema: 61 } }, databaseSchema: 60 });
     expect(getHighestSchema(high)).toBe(61);
-    expect(getHighestSchema(situation({ members: three({}), databaseSchema: 62 }))).toBe(62);
-    expect(getHighestSchema(situation({ members: three({}), rows: null }))).toBe(0);
+    expect(getHighestSchema(buildContext({ members: threeMemberSpecs({}), databaseSchema: 62 }))).toBe(62);
+    expect(getHighestSchema(buildContext({ members: threeMemberSpecs({}), rows: null }))).toBe(0);
     expect([60, 61, 62, null].map((schema) => hasNewerSchema(high, schema))).toEqual([true, false, false, false]);
-    expect(hasNewerSchema(situation({ members: three({}), rows: null }), -1)).toBe(false);
+    expect(hasNewerSchema(buildContext({ members: threeMemberSpecs({}), rows: null }), -1)).toBe(false);
   });
 });
 
-describe('a cluster', () => {
-  test('works when somebody serves and the table was read live', () => {
+describe('cluster state', () => {
+  test('counts as working if a member is online and the nodes table was read live', () => {
     expect(
-      isClusterOperational(situation({ members: three({ daemon: 'stopped' }, { m1: { daemon: 'serving' } }) })),
+      isClusterOperational(
+        buildContext({ members: threeMemberSpecs({ daemon: 'stopped' }, { m1: { daemon: 'serving' } }) }),
+      ),
     ).toBe(true);
-    expect(isClusterOperational(situation({ members: three({}), source: 'disk' }))).toBe(false);
-    expect(isClusterOperational(situation({ members: three({}), rows: null }))).toBe(false);
-    expect(isClusterOperational(situation({ members: three({ daemon: 'waiting' }), source: 'live' }))).toBe(false);
+    expect(isClusterOperational(buildContext({ members: threeMemberSpecs({}), source: 'disk' }))).toBe(false);
+    expect(isClusterOperational(buildContext({ members: threeMemberSpecs({}), rows: null }))).toBe(false);
+    expect(
+      isClusterOperational(buildContext({ members: threeMemberSpecs({ daemon: 'waiting' }), source: 'live' })),
+    ).toBe(false);
   });
 
   test.each([
@@ -124,7 +141,7 @@ describe('a cluster', () => {
     ['crash-looping', true],
     ['stopped', true],
     ['failed', true],
-  ] as const)('has a member that is %s: down is %j', (daemon, down) => {
-    expect(situation({ members: [{ name: 'm1', daemon }] }).reached.map(isMemberDown)).toEqual([down]);
+  ] as const)('decides whether a member that is %s is down: %j', (daemon, down) => {
+    expect(buildContext({ members: [{ name: 'm1', daemon }] }).reached.map(isMemberDown)).toEqual([down]);
   });
 });

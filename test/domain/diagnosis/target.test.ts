@@ -1,4 +1,7 @@
-/** What a version or a revision that somebody names comes to in numbers, and which command is offered to ask about a move. */
+/**
+ * Tests how a target version or revision is resolved to an extension count and schema version, and which `check`
+ * command is suggested.
+ */
 import { describe, expect, test } from 'vitest';
 import { type DiagnosisContext, buildDiagnosisContext } from '../../../src/domain/diagnosis/situation.ts';
 import {
@@ -10,42 +13,46 @@ import {
 } from '../../../src/domain/diagnosis/target.ts';
 import type { BinaryFacts, SnapFacts } from '../../../src/domain/observation/observation.ts';
 import { listInstalledSeries, type ReleaseTable } from '../../../src/domain/observation/release.ts';
-import { binaryOf, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
-import { observationOf, three, UNREACHABLE } from '../../support/observation.ts';
-import { extensionNamesOf, RELEASES } from '../../support/releases.ts';
+import { buildBinaryFacts, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
+import { buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
+import { listFakeExtensionNames, RELEASES } from '../../support/releases.ts';
 import { formatNextCommand } from '../../../src/domain/finding/remediation.ts';
 import { aSnap } from '../../support/member-facts.ts';
 
-function situation(members: ObservationSpec['members'], releases: ReleaseTable = RELEASES): DiagnosisContext {
-  return buildDiagnosisContext(observationOf({ members }), releases);
+function buildContext(members: ObservationSpec['members'], releases: ReleaseTable = RELEASES): DiagnosisContext {
+  return buildDiagnosisContext(buildObservation({ members }), releases);
 }
 
-function answer(
+function resolve(
   members: ObservationSpec['members'],
   to: string,
   releases: ReleaseTable = RELEASES,
 ): VersionTargetResult {
-  return resolveVersionTarget(situation(members, releases), to);
+  return resolveVersionTarget(buildContext(members, releases), to);
 }
 
-function known(members: ObservationSpec['members'], to: string, releases: ReleaseTable = RELEASES): VersionTarget {
-  const found = answer(members, to, releases);
-  if (found.kind !== 'known') throw new Error(found.reason.of);
-  return found.target;
+function requireKnownTarget(
+  members: ObservationSpec['members'],
+  to: string,
+  releases: ReleaseTable = RELEASES,
+): VersionTarget {
+  const result = resolve(members, to, releases);
+  if (result.kind !== 'known') throw new Error(result.reason.of);
+  return result.target;
 }
 
 function snap(version: string, revision: string): SnapFacts {
   return aSnap({ version, revision, tracking: null });
 }
 
-/** A member with that binary beside the one it has. */
-function keeps(...parts: readonly Partial<BinaryFacts>[]): Omit<MemberSpec, 'name'> {
-  const kept = parts.map((one) => ({ ...binaryOf('5.0.1'), ...one }));
-  return { facts: { binaries: [binaryOf('5.0.2'), ...kept] } };
+/** Returns the spec of a member that retains the given binaries in addition to the installed one. */
+function withRetainedBinaries(...overrides: readonly Partial<BinaryFacts>[]): Omit<MemberSpec, 'name'> {
+  const retained = overrides.map((one) => ({ ...buildBinaryFacts('5.0.1'), ...one }));
+  return { facts: { binaries: [buildBinaryFacts('5.0.2'), ...retained] } };
 }
 
-describe('a version', () => {
-  test('is looked up, with or without the words that snaps add to it', () => {
+describe('target version', () => {
+  test("is found in the release table, with or without the snap's commit suffix", () => {
     const target = {
       version: '5.0.4',
       series: '5.0',
@@ -54,22 +61,22 @@ describe('a version', () => {
       schema: 60,
       localSchema: 42,
       hasFix: false,
-      names: extensionNamesOf('5.0', 340),
+      names: listFakeExtensionNames('5.0', 340),
       notes: [],
     };
     for (const to of ['5.0.4', ' 5.0.4 ', '5.0.4-a3c1b2d']) {
-      expect(answer(three({}), to)).toEqual({ kind: 'known', target });
+      expect(resolve(threeMemberSpecs({}), to)).toEqual({ kind: 'known', target });
     }
   });
 
-  test('is measured where a member has it, and a number that differs from the table is told', () => {
-    const binary = { ...binaryOf('5.0.2'), extensions: 320, schema: 61, names: ['a'] };
-    expect(known(three({}, { m2: { facts: { binaries: [binary] } } }), '5.0.2')).toMatchObject({
+  test("is measured from a member's binary, with a note if the count differs from the release table", () => {
+    const binary = { ...buildBinaryFacts('5.0.2'), extensions: 320, schema: 61, names: ['a'] };
+    expect(requireKnownTarget(threeMemberSpecs({}, { m2: { facts: { binaries: [binary] } } }), '5.0.2')).toMatchObject({
       extensions: 318,
       notes: [],
     });
-    const all = three({ facts: { binaries: [binary], process: null, api: null } });
-    expect(known(all, '5.0.2')).toMatchObject({
+    const all = threeMemberSpecs({ facts: { binaries: [binary], process: null, api: null } });
+    expect(requireKnownTarget(all, '5.0.2')).toMatchObject({
       extensions: 320,
       schema: 61,
       names: ['a'],
@@ -77,13 +84,16 @@ describe('a version', () => {
     });
   });
 
-  test('is not measured on a member of another version, of no version, or whose number was not read from a binary', () => {
-    const binary = { ...binaryOf('5.0.2'), extensions: 320 };
+  test('is not measured on a member with a different or unknown version, or an unreadable binary', () => {
+    const binary = { ...buildBinaryFacts('5.0.2'), extensions: 320 };
     const other = { facts: { snap: snap('5.0.3-x', '502'), binaries: [binary], process: null, api: null } };
     const none = { facts: { snap: null, binaries: [binary], process: null, api: null } };
-    const unread = { daemon: 'stopped', facts: { binaries: [] } } as const;
-    for (const one of [other, none, unread]) {
-      expect(known(three({}, { m1: one }), '5.0.2')).toMatchObject({ extensions: 318, notes: [] });
+    const unreadable = { daemon: 'stopped', facts: { binaries: [] } } as const;
+    for (const one of [other, none, unreadable]) {
+      expect(requireKnownTarget(threeMemberSpecs({}, { m1: one }), '5.0.2')).toMatchObject({
+        extensions: 318,
+        notes: [],
+      });
     }
   });
 
@@ -92,15 +102,15 @@ describe('a version', () => {
     ['latest', 'no-version'],
     ['x12y', 'no-version'],
     ['502 503', 'no-version'],
-  ])('"%s" is unknown, with the reason', (to, of) => {
-    expect(answer(three({}), to)).toEqual({ kind: 'unknown', reason: { of } });
+  ])('resolves "%s" as unknown and gives the reason', (to, reasonCode) => {
+    expect(resolve(threeMemberSpecs({}), to)).toEqual({ kind: 'unknown', reason: { of: reasonCode } });
   });
 });
 
-describe('a revision', () => {
-  test('is known from the binary that members keep', () => {
+describe('target revision', () => {
+  test('is resolved from the binary that the members retain', () => {
     for (const to of ['501', ' 501 ']) {
-      expect(answer(three({ kept: ['5.0.1'] }), to)).toEqual({
+      expect(resolve(threeMemberSpecs({ kept: ['5.0.1'] }), to)).toEqual({
         kind: 'known',
         target: {
           extensions: 313,
@@ -109,62 +119,88 @@ describe('a revision', () => {
           hasFix: false,
           series: '5.0',
           lts: true,
-          names: extensionNamesOf('5.0', 313),
+          names: listFakeExtensionNames('5.0', 313),
           notes: [],
         },
       });
     }
   });
 
-  test('that only some keep must be downloaded on the others', () => {
-    const some = three({}, { m2: { kept: ['5.0.1'] } });
+  test('adds a download note if only some members retain the revision', () => {
+    const some = threeMemberSpecs({}, { m2: { kept: ['5.0.1'] } });
     const note = { of: 'not-downloaded' };
-    expect(known(some, '501').notes).toEqual([note]);
-    expect(known(three({ kept: ['5.0.1'] }, { m3: { reach: UNREACHABLE } }), '501').notes).toEqual([note]);
+    expect(requireKnownTarget(some, '501').notes).toEqual([note]);
+    expect(
+      requireKnownTarget(threeMemberSpecs({ kept: ['5.0.1'] }, { m3: { reach: UNREACHABLE } }), '501').notes,
+    ).toEqual([note]);
   });
 
   test.each<readonly [string, ObservationSpec['members'], string]>([
-    ['that nobody keeps', three({}), 'no-binary'],
-    ['whose binary could not be read', three(keeps({ extensions: null })), 'no-binary'],
-    ['with two counts', three(keeps({}), { m2: keeps({ extensions: 314 }) }), 'several-binaries'],
-    ['with two schemas', three(keeps({}), { m2: keeps({ schema: 61 }) }), 'several-binaries'],
+    ['that no member retains', threeMemberSpecs({}), 'no-binary'],
+    ['whose binary could not be read', threeMemberSpecs(withRetainedBinaries({ extensions: null })), 'no-binary'],
+    [
+      'with two counts',
+      threeMemberSpecs(withRetainedBinaries({}), { m2: withRetainedBinaries({ extensions: 314 }) }),
+      'several-binaries',
+    ],
+    [
+      'with two schemas',
+      threeMemberSpecs(withRetainedBinaries({}), { m2: withRetainedBinaries({ schema: 61 }) }),
+      'several-binaries',
+    ],
     [
       'in a cluster of two architectures',
-      three(keeps({}), { m3: { facts: { architecture: 'aarch64' } } }),
+      threeMemberSpecs(withRetainedBinaries({}), { m3: { facts: { architecture: 'aarch64' } } }),
       'several-architectures',
     ],
-  ])('%s is unknown', (_, members, of) => {
-    expect(answer(members, '501')).toEqual({ kind: 'unknown', reason: { of } });
+  ])('resolves a revision %s as unknown', (_, members, reasonCode) => {
+    expect(resolve(members, '501')).toEqual({ kind: 'unknown', reason: { of: reasonCode } });
   });
 
-  test('fits the releases with its numbers, of the members’ own series', () => {
-    // 387 extensions are 5.21.2 and 6.1.
-    const kept = keeps({ revision: '900', extensions: 387, schema: 73, names: null });
-    const facts = (version: string) => ({ facts: { ...kept.facts, snap: snap(version, '502') } });
-    expect(known(three(facts('5.21.3-1')), '900')).toMatchObject({
+  test("matches releases of the members' series that have the same count and schema version", () => {
+    // Both 5.21.2 and 6.1 have 387 API extensions.
+    const retained = withRetainedBinaries({ revision: '900', extensions: 387, schema: 73, names: null });
+    const facts = (version: string) => ({ facts: { ...retained.facts, snap: snap(version, '502') } });
+    expect(requireKnownTarget(threeMemberSpecs(facts('5.21.3-1')), '900')).toMatchObject({
       series: '5.21',
       lts: true,
       hasFix: false,
       names: [],
     });
-    expect(known(three(facts('6.3')), '900')).toMatchObject({ series: '6', lts: false });
-    expect(known(three(facts('5.0.2-1')), '900')).toMatchObject({ series: null, lts: false, hasFix: null });
+    expect(requireKnownTarget(threeMemberSpecs(facts('6.3')), '900')).toMatchObject({ series: '6', lts: false });
+    expect(requireKnownTarget(threeMemberSpecs(facts('5.0.2-1')), '900')).toMatchObject({
+      series: null,
+      lts: false,
+      hasFix: null,
+    });
   });
 
-  test('that is installed somewhere fits the releases of the label there', () => {
-    const binary = { ...binaryOf('5.21.2'), revision: '900' };
+  test('uses the version label of a member that has the revision installed', () => {
+    const binary = { ...buildBinaryFacts('5.21.2'), revision: '900' };
     const installed = { facts: { snap: snap('6.1-1', '900'), binaries: [binary], process: null, api: null } };
-    const keeping = { build: '5.21.3', facts: { binaries: [binaryOf('5.21.3'), binary] } } as const;
-    expect(known(three(keeping, { m1: installed }), '900')).toMatchObject({ series: '6', lts: false });
+    const retainingMember = { build: '5.21.3', facts: { binaries: [buildBinaryFacts('5.21.3'), binary] } } as const;
+    expect(requireKnownTarget(threeMemberSpecs(retainingMember, { m1: installed }), '900')).toMatchObject({
+      series: '6',
+      lts: false,
+    });
     const elsewhere = { build: '5.21.3', facts: { binaries: [binary] } } as const;
-    const unlabelled = { ...installed, facts: { ...installed.facts, snap: snap('git-1', '900') } };
-    expect(known(three(elsewhere, { m1: unlabelled }), '900')).toMatchObject({ series: '5.21', lts: true });
+    const unlabeled = { ...installed, facts: { ...installed.facts, snap: snap('git-1', '900') } };
+    expect(requireKnownTarget(threeMemberSpecs(elsewhere, { m1: unlabeled }), '900')).toMatchObject({
+      series: '5.21',
+      lts: true,
+    });
   });
 
-  test('fits by its count alone where its schema could not be read, and never by its schema alone', () => {
-    expect(known(three(keeps({ schema: null })), '501')).toMatchObject({ schema: null, series: '5.0' });
-    expect(known(three(keeps({ schema: 61 })), '501')).toMatchObject({ schema: 61, series: null });
-    expect(known(three(keeps({ extensions: 300 })), '501')).toMatchObject({
+  test('matches by count if the schema version is unknown, but never by schema version alone', () => {
+    expect(requireKnownTarget(threeMemberSpecs(withRetainedBinaries({ schema: null })), '501')).toMatchObject({
+      schema: null,
+      series: '5.0',
+    });
+    expect(requireKnownTarget(threeMemberSpecs(withRetainedBinaries({ schema: 61 })), '501')).toMatchObject({
+      schema: 61,
+      series: null,
+    });
+    expect(requireKnownTarget(threeMemberSpecs(withRetainedBinaries({ extensions: 300 })), '501')).toMatchObject({
       extensions: 300,
       series: null,
       hasFix: null,
@@ -172,16 +208,17 @@ describe('a revision', () => {
   });
 });
 
-describe('the series that are present', () => {
-  const presentOf = (members: ObservationSpec['members']) => listInstalledSeries(RELEASES, situation(members).reached);
+describe('installed series', () => {
+  const listSeries = (members: ObservationSpec['members']) =>
+    listInstalledSeries(RELEASES, buildContext(members).reached);
 
-  test('are those of the members that answered, each once', () => {
-    expect(presentOf(three({}, { m3: { build: '5.4' } }))).toEqual(['5.0', '5']);
-    expect(presentOf(three({ build: '5.4' }, { m3: { reach: UNREACHABLE } }))).toEqual(['5']);
-    expect(presentOf(three({ facts: { snap: null } }))).toEqual([]);
+  test('lists each series of the reachable members once', () => {
+    expect(listSeries(threeMemberSpecs({}, { m3: { build: '5.4' } }))).toEqual(['5.0', '5']);
+    expect(listSeries(threeMemberSpecs({ build: '5.4' }, { m3: { reach: UNREACHABLE } }))).toEqual(['5']);
+    expect(listSeries(threeMemberSpecs({ facts: { snap: null } }))).toEqual([]);
   });
 
-  test('have a first release that waits instead of failing, or none', () => {
+  test('finds the first release with the upstream fix in a series, if any', () => {
     expect(['5.0', '5.21', '6', '7', null].map((series) => findFirstFixedRelease(RELEASES, series))).toEqual([
       null,
       '5.21.4',
@@ -192,23 +229,38 @@ describe('the series that are present', () => {
   });
 });
 
-describe('the command that asks about a move', () => {
-  const unlabelled = (): ObservationSpec['members'] => three({ facts: { snap: snap('git-1', 'x1') } });
+describe('suggested check command', () => {
+  const unlabeled = (): ObservationSpec['members'] => threeMemberSpecs({ facts: { snap: snap('git-1', 'x1') } });
 
   test.each<readonly [string, () => ObservationSpec['members'], number, string]>([
-    ['names the newest release of the members’ own series', () => three({}), 0, 'check prod --to 5.0.5'],
-    ['that knows the schema', () => three({}), 60, 'check prod --to 5.0.5'],
-    ['else the first of all that knows it', () => three({}), 61, 'check prod --to 5.4'],
-    ['also when no member has a known series', unlabelled, 62, 'check prod --to 5.4'],
-    ['or nothing, without a series or a schema to go by', unlabelled, 0, 'explain prod'],
-    ['or nothing, when no release knows the schema', () => three({}), 99, 'explain prod'],
+    ['targets the newest release of the installed series', () => threeMemberSpecs({}), 0, 'check prod --to 5.0.5'],
+    [
+      'stays in the installed series if it supports the schema',
+      () => threeMemberSpecs({}),
+      60,
+      'check prod --to 5.0.5',
+    ],
+    [
+      'otherwise targets the first release that supports the schema',
+      () => threeMemberSpecs({}),
+      61,
+      'check prod --to 5.4',
+    ],
+    ['selects by schema version if no series is known', unlabeled, 62, 'check prod --to 5.4'],
+    ['falls back to explain without a series or schema version', unlabeled, 0, 'explain prod'],
+    ['falls back to explain if no release supports the schema', () => threeMemberSpecs({}), 99, 'explain prod'],
   ])('%s', (_, members, schema, command) => {
-    expect(formatNextCommand(suggestCheckCommand(situation(members()), schema))).toBe(command);
+    expect(formatNextCommand(suggestCheckCommand(buildContext(members()), schema))).toBe(command);
   });
 
-  test('names no candidate of a release', () => {
-    const [plain] = RELEASES.releases.filter(({ version }) => version === '5.0.5');
-    const releases = { ...RELEASES, releases: [...RELEASES.releases, { ...plain!, version: '5.0.6~candidate' }] };
-    expect(formatNextCommand(suggestCheckCommand(situation(three({}), releases)))).toBe('check prod --to 5.0.5');
+  test('does not suggest a release candidate', () => {
+    const [stableRelease] = RELEASES.releases.filter(({ version }) => version === '5.0.5');
+    const releases = {
+      ...RELEASES,
+      releases: [...RELEASES.releases, { ...stableRelease!, version: '5.0.6~candidate' }],
+    };
+    expect(formatNextCommand(suggestCheckCommand(buildContext(threeMemberSpecs({}), releases)))).toBe(
+      'check prod --to 5.0.5',
+    );
   });
 });

@@ -1,185 +1,203 @@
-/** Findings about versions: each kind with what makes it, and with what must not. */
+/** Positive and negative cases for each kind of version finding. */
 import { describe, expect, test } from 'vitest';
-import { findingOf, kindsOf, summaryOf } from '../../support/diagnosing.ts';
-import { logLine, three, UNREACHABLE } from '../../support/observation.ts';
+import { requireSingleFinding, listFindingKinds, summarizeSpecFindings } from '../../support/diagnosing.ts';
+import { logLine, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
 import { aSnap } from '../../support/member-facts.ts';
 
 describe('stale-counter', () => {
-  test('also when the unit has given up, and when only one row is too high', () => {
-    expect(kindsOf({ members: three({ build: '5.0.1', daemon: 'failed' }), rows: 318 })).toEqual([
+  test('is also reported if the unit has failed or only one row is too high', () => {
+    expect(listFindingKinds({ members: threeMemberSpecs({ build: '5.0.1', daemon: 'failed' }), rows: 318 })).toEqual([
       'stale-counter',
       'unit-failed-or-disabled',
     ]);
-    const one = { members: three({ build: '5.0.1', daemon: 'crash-looping' }), rows: { m2: 318 } } as const;
-    expect(kindsOf(one)).toEqual(['stale-counter']);
+    const one = { members: threeMemberSpecs({ build: '5.0.1', daemon: 'crash-looping' }), rows: { m2: 318 } } as const;
+    expect(listFindingKinds(one)).toEqual(['stale-counter']);
   });
 
-  test('names every recorded count', () => {
+  test('lists every recorded count', () => {
     const spec = {
-      members: three({ build: '5.21.2', daemon: 'crash-looping' }),
+      members: threeMemberSpecs({ build: '5.21.2', daemon: 'crash-looping' }),
       rows: { m1: 402, m2: 433, m3: 402 },
     } as const;
-    expect(findingOf(spec, 'stale-counter').title).toContain('402 and 433');
+    expect(requireSingleFinding(spec, 'stale-counter').title).toContain('402 and 433');
   });
 
-  test('is not claimed while a member is unknown: its binary may be the higher one', () => {
-    const members = three({ build: '5.0.1', daemon: 'crash-looping' }, { m3: { reach: UNREACHABLE } });
-    expect(summaryOf({ members, rows: 318 })).toEqual([
+  test('is not reported while a member is unreachable, because that member may have the newer binary', () => {
+    const members = threeMemberSpecs({ build: '5.0.1', daemon: 'crash-looping' }, { m3: { reach: UNREACHABLE } });
+    expect(summarizeSpecFindings({ members, rows: 318 })).toEqual([
       'critical member-unreachable m3',
       'critical probe-incomplete m1,m2',
     ]);
   });
 
-  test('is not claimed of a schema difference, an evacuated row alone, or without a table', () => {
-    const members = three({ build: '5.0.1', daemon: 'crash-looping' });
-    expect(kindsOf({ members, rows: 318, databaseSchema: 61 })).not.toContain('stale-counter');
-    expect(kindsOf({ members, rows: { m3: 318 }, row: { m3: { state: 'evacuated' } } })).not.toContain('stale-counter');
-    expect(summaryOf({ members, rows: null })).toEqual(['critical probe-incomplete m1,m2,m3']);
+  test('is not reported for a schema difference, a lone evacuated row or an unreadable nodes table', () => {
+    const members = threeMemberSpecs({ build: '5.0.1', daemon: 'crash-looping' });
+    expect(listFindingKinds({ members, rows: 318, databaseSchema: 61 })).not.toContain('stale-counter');
+    expect(listFindingKinds({ members, rows: { m3: 318 }, row: { m3: { state: 'evacuated' } } })).not.toContain(
+      'stale-counter',
+    );
+    expect(summarizeSpecFindings({ members, rows: null })).toEqual(['critical probe-incomplete m1,m2,m3']);
   });
 });
 
 describe('stale-counter-while-serving', () => {
-  const members = three({ build: '5.0.1', daemon: 'crash-looping' }, { m1: { daemon: 'serving' } });
+  const members = threeMemberSpecs({ build: '5.0.1', daemon: 'crash-looping' }, { m1: { daemon: 'serving' } });
 
-  test('one serves, the others meet rows that nobody has any more', () => {
+  test('is reported when one member is online and stale rows block the others', () => {
     const spec = { members, rows: { m2: 318, m3: 318 } };
-    expect(summaryOf(spec)).toEqual(['critical stale-counter-while-serving m2,m3']);
-    expect(findingOf(spec, 'stale-counter-while-serving').cause).toContain('m1 would fail in the same way');
+    expect(summarizeSpecFindings(spec)).toEqual(['critical stale-counter-while-serving m2,m3']);
+    expect(requireSingleFinding(spec, 'stale-counter-while-serving').cause).toContain('m1 would fail in the same way');
   });
 
-  test('a serving member that still runs the higher binary keeps its row right', () => {
-    const running = three({ build: '5.0.1', daemon: 'crash-looping' }, { m1: { daemon: 'serving', runs: '5.0.2' } });
-    expect(kindsOf({ members: running, rows: 318 })).not.toContain('stale-counter-while-serving');
-    expect(kindsOf({ members: running, rows: 318 })).toContain('running-differs-from-installed');
+  test('is not reported if the online member still runs the newer binary', () => {
+    const running = threeMemberSpecs(
+      { build: '5.0.1', daemon: 'crash-looping' },
+      { m1: { daemon: 'serving', runs: '5.0.2' } },
+    );
+    expect(listFindingKinds({ members: running, rows: 318 })).not.toContain('stale-counter-while-serving');
+    expect(listFindingKinds({ members: running, rows: 318 })).toContain('running-differs-from-installed');
   });
 
-  test('equal rows are no stale counter: the crash must have another cause', () => {
-    expect(kindsOf({ members, rows: 313 })).not.toContain('stale-counter-while-serving');
+  test('is not reported if the recorded counts match the binaries', () => {
+    expect(listFindingKinds({ members, rows: 313 })).not.toContain('stale-counter-while-serving');
   });
 });
 
 describe('mixed-binaries', () => {
-  test('names the minority, lower or higher, and all serve: a warning', () => {
-    const members = three({ build: '5.0.1' }, { m2: { build: '5.0.2' } });
-    expect(summaryOf({ members })).toEqual(['warning mixed-binaries m2']);
+  test('warns about the minority if all members are online', () => {
+    const members = threeMemberSpecs({ build: '5.0.1' }, { m2: { build: '5.0.2' } });
+    expect(summarizeSpecFindings({ members })).toEqual(['warning mixed-binaries m2']);
   });
 
-  test('all below what is recorded: nobody can start, and equal binaries come first', () => {
-    const members = three(
+  test('reports that no member can start if all binaries are below the recorded count', () => {
+    const members = threeMemberSpecs(
       { build: '5.0.1', daemon: 'crash-looping' },
       { m3: { build: '5.0.0', daemon: 'crash-looping' } },
     );
-    expect(summaryOf({ members, rows: 318 })).toEqual(['critical mixed-binaries m3']);
-    expect(findingOf({ members, rows: 318 }, 'mixed-binaries').cause).toContain("m1 and m2 can't start either");
+    expect(summarizeSpecFindings({ members, rows: 318 })).toEqual(['critical mixed-binaries m3']);
+    expect(requireSingleFinding({ members, rows: 318 }, 'mixed-binaries').cause).toContain(
+      "m1 and m2 can't start either",
+    );
   });
 
-  test('is about what counts now: a serving daemon that was not restarted after its refresh', () => {
-    const members = three({ build: '5.0.1' }, { m1: { runs: '5.0.2' } });
-    expect(kindsOf({ members, rows: { m1: 318 } })).toContain('mixed-binaries');
+  test('considers the running daemon of a member that has not restarted since its refresh', () => {
+    const members = threeMemberSpecs({ build: '5.0.1' }, { m1: { runs: '5.0.2' } });
+    expect(listFindingKinds({ members, rows: { m1: 318 } })).toContain('mixed-binaries');
   });
 
-  test('is not said of different builds with one count', () => {
-    expect(kindsOf({ members: three({ build: '5.0.4' }, { m1: { build: '5.0.5' } }) })).not.toContain('mixed-binaries');
+  test('is not reported for different builds with the same count', () => {
+    expect(
+      listFindingKinds({ members: threeMemberSpecs({ build: '5.0.4' }, { m1: { build: '5.0.5' } }) }),
+    ).not.toContain('mixed-binaries');
   });
 
-  test('an unknown member is not taken for different', () => {
-    expect(kindsOf({ members: three({}, { m3: { reach: UNREACHABLE } }) })).not.toContain('mixed-binaries');
+  test('does not treat an unreachable member as different', () => {
+    expect(listFindingKinds({ members: threeMemberSpecs({}, { m3: { reach: UNREACHABLE } }) })).not.toContain(
+      'mixed-binaries',
+    );
   });
 
-  test('lacking names are a difference of sets, also between lineages', () => {
-    const members = three(
+  test('lists missing extensions as a set difference, even across series', () => {
+    const members = threeMemberSpecs(
       { build: '5.2' },
       { m1: { build: '5.0.2', daemon: 'waiting' }, m2: { daemon: 'crash-looping' } },
     );
-    const { extensionsMissing } = findingOf({ members }, 'mixed-binaries');
+    const { extensionsMissing } = requireSingleFinding({ members }, 'mixed-binaries');
     expect(extensionsMissing).toHaveLength(18);
     expect(extensionsMissing[0]).toBe('5.0_301');
   });
 });
 
 describe('upgrade-waiting', () => {
-  test('the last one is stopped: start it', () => {
-    const members = three({ daemon: 'waiting' }, { m3: { daemon: 'stopped' } });
+  test('is reported with daemon-down when the last member is stopped', () => {
+    const members = threeMemberSpecs({ daemon: 'waiting' }, { m3: { daemon: 'stopped' } });
     const spec = { members, rows: { m3: 313 }, source: 'live' } as const;
-    expect(summaryOf(spec)).toEqual(['critical upgrade-waiting m1,m2', 'critical daemon-down m3']);
+    expect(summarizeSpecFindings(spec)).toEqual(['critical upgrade-waiting m1,m2', 'critical daemon-down m3']);
   });
 
-  test('a lower member that fails besides is mixed as well', () => {
-    const members = three(
+  test('is reported with mixed-binaries when an older member also crashes', () => {
+    const members = threeMemberSpecs(
       { build: '5.0.1' },
       { m1: { build: '5.0.2', daemon: 'waiting' }, m2: { daemon: 'crash-looping' } },
     );
-    expect(kindsOf({ members })).toEqual(['mixed-binaries', 'upgrade-waiting']);
+    expect(listFindingKinds({ members })).toEqual(['mixed-binaries', 'upgrade-waiting']);
   });
 
-  test('a schema that only the higher rows have yet is no converted database', () => {
-    const members = three({ build: '5.21.4' }, { m1: { build: '6.6', daemon: 'waiting' } });
-    expect(kindsOf({ members, databaseSchema: 73, row: { m1: { schema: 78 } } })).not.toContain('schema-newer');
+  test("does not treat a newer schema version in an upgraded member's row as a migrated database", () => {
+    const members = threeMemberSpecs({ build: '5.21.4' }, { m1: { build: '6.6', daemon: 'waiting' } });
+    expect(listFindingKinds({ members, databaseSchema: 73, row: { m1: { schema: 78 } } })).not.toContain(
+      'schema-newer',
+    );
   });
 
-  test('a daemon that waits for a leader is not an upgrade', () => {
+  test('is not reported for a daemon that is waiting for a leader', () => {
     const log = [logLine('connecting_global_db', 'quorum', 'Failed connecting to global database attempt=6')];
-    const members = three({ daemon: 'stopped' }, { m1: { daemon: 'waiting', facts: { log } } });
-    expect(summaryOf({ members })).toEqual(['critical quorum-lost m1', 'critical daemon-down m2,m3']);
+    const members = threeMemberSpecs({ daemon: 'stopped' }, { m1: { daemon: 'waiting', facts: { log } } });
+    expect(summarizeSpecFindings({ members })).toEqual(['critical quorum-lost m1', 'critical daemon-down m2,m3']);
   });
 
-  test('a member that was started just now is only not ready yet', () => {
-    const members = three({}, { m1: { daemon: 'waiting', facts: { log: [] } } });
-    expect(summaryOf({ members })).toEqual(['warning daemon-down m1']);
-    expect(findingOf({ members }, 'daemon-down').title).toBe('LXD on m1 is alive, but not ready yet');
+  test('is not reported for a member that has just started', () => {
+    const members = threeMemberSpecs({}, { m1: { daemon: 'waiting', facts: { log: [] } } });
+    expect(summarizeSpecFindings({ members })).toEqual(['warning daemon-down m1']);
+    expect(requireSingleFinding({ members }, 'daemon-down').title).toBe('LXD on m1 is alive, but not ready yet');
   });
 });
 
 describe('latent-skew', () => {
-  test('a row above what the member runs traps the others', () => {
-    const spec = { members: three({}), rows: { m1: 336 } } as const;
-    expect(findingOf(spec, 'latent-skew').members).toEqual(['m1']);
-    expect(findingOf(spec, 'latent-skew').cause).toContain('thinks it is outdated');
+  test('warns that a recorded count above what its member runs will block the others', () => {
+    const spec = { members: threeMemberSpecs({}), rows: { m1: 336 } } as const;
+    expect(requireSingleFinding(spec, 'latent-skew').members).toEqual(['m1']);
+    expect(requireSingleFinding(spec, 'latent-skew').cause).toContain('thinks it is outdated');
   });
 
-  test('only a live table can say so', () => {
-    expect(kindsOf({ members: three({}), rows: 313, source: 'disk' })).not.toContain('latent-skew');
+  test('requires a live read of the nodes table', () => {
+    expect(listFindingKinds({ members: threeMemberSpecs({}), rows: 313, source: 'disk' })).not.toContain('latent-skew');
   });
 
-  test('the bump for tests counts in the row and is told instead', () => {
-    const members = three({ facts: { extensionBump: 5 } });
-    expect(kindsOf({ members, rows: 323 })).toEqual(['extension-bump-env']);
-    expect(kindsOf({ members, rows: 318 })).toContain('latent-skew');
+  test('accounts for an API extension bump and reports the bump instead', () => {
+    const members = threeMemberSpecs({ facts: { extensionBump: 5 } });
+    expect(listFindingKinds({ members, rows: 323 })).toEqual(['extension-bump-env']);
+    expect(listFindingKinds({ members, rows: 318 })).toContain('latent-skew');
   });
 
-  test('a member that does not serve rewrites its row at its start: nothing is latent', () => {
-    const members = three({ build: '5.0.1' }, { m1: { daemon: 'waiting' } });
-    expect(kindsOf({ members, rows: { m1: 318 } })).not.toContain('latent-skew');
+  test('ignores a member that is not online, because it rewrites its row at startup', () => {
+    const members = threeMemberSpecs({ build: '5.0.1' }, { m1: { daemon: 'waiting' } });
+    expect(listFindingKinds({ members, rows: { m1: 318 } })).not.toContain('latent-skew');
   });
 });
 
 describe('running-differs-from-installed', () => {
-  test('the same count in another revision is told, a restart harms nothing', () => {
-    const members = three({ build: '5.0.5' }, { m1: { runs: '5.0.4' } });
-    expect(summaryOf({ members })).toEqual(['warning running-differs-from-installed m1']);
-    expect(findingOf({ members }, 'running-differs-from-installed').cause).toContain('Nothing is wrong at this moment');
+  test('reports a different revision with the same count as harmless', () => {
+    const members = threeMemberSpecs({ build: '5.0.5' }, { m1: { runs: '5.0.4' } });
+    expect(summarizeSpecFindings({ members })).toEqual(['warning running-differs-from-installed m1']);
+    expect(requireSingleFinding({ members }, 'running-differs-from-installed').cause).toContain(
+      'Nothing is wrong at this moment',
+    );
   });
 
-  test('a process beside an inactive unit is an orphan', () => {
+  test('reports a process with an inactive unit as critical', () => {
     const process = { pid: 77, exe: null, extensions: null };
-    const members = three({}, { m2: { daemon: 'stopped', facts: { process } } });
-    expect(summaryOf({ members })).toEqual(['critical running-differs-from-installed m2']);
+    const members = threeMemberSpecs({}, { m2: { daemon: 'stopped', facts: { process } } });
+    expect(summarizeSpecFindings({ members })).toEqual(['critical running-differs-from-installed m2']);
   });
 
-  test('a path that can not be told apart accuses nobody', () => {
-    const members = three({ facts: { process: { pid: 1, exe: '/usr/bin/lxd', extensions: 318 } } });
-    expect(kindsOf({ members })).toEqual(['in-step']);
+  test('is not reported for an executable path that identifies no revision', () => {
+    const members = threeMemberSpecs({ facts: { process: { pid: 1, exe: '/usr/bin/lxd', extensions: 318 } } });
+    expect(listFindingKinds({ members })).toEqual(['in-step']);
   });
 });
 
 describe('same-count-different-version', () => {
-  test('5.0.1 and 5.2 count the same with different features', () => {
-    const spec = { members: three({ build: '5.0.1' }, { m3: { build: '5.2' } }) };
-    expect(summaryOf(spec)).toEqual(['warning same-count-different-version m3', 'warning channel-differs m3']);
-    expect(findingOf(spec, 'same-count-different-version').cause).toContain('are not the same');
+  test('warns that 5.0.1 and 5.2 have the same count but different extensions', () => {
+    const spec = { members: threeMemberSpecs({ build: '5.0.1' }, { m3: { build: '5.2' } }) };
+    expect(summarizeSpecFindings(spec)).toEqual([
+      'warning same-count-different-version m3',
+      'warning channel-differs m3',
+    ]);
+    expect(requireSingleFinding(spec, 'same-count-different-version').cause).toContain('are not the same');
   });
 
-  test('another build of one release is information', () => {
+  test('is informational for another build of the same release', () => {
     const snap = aSnap({ version: '5.0.2-0000000', revision: '503', tracking: null });
     const binary = {
       revision: '503',
@@ -190,11 +208,11 @@ describe('same-count-different-version', () => {
       names: null,
     };
     const process = { pid: 1, exe: binary.path, extensions: 318 };
-    const spec = { members: three({}, { m1: { facts: { snap, binaries: [binary], process } } }) };
-    expect(summaryOf(spec)).toEqual(['info same-count-different-version m1']);
+    const spec = { members: threeMemberSpecs({}, { m1: { facts: { snap, binaries: [binary], process } } }) };
+    expect(summarizeSpecFindings(spec)).toEqual(['info same-count-different-version m1']);
   });
 
-  test('other revisions on another architecture are the same build', () => {
+  test('treats a different revision on another architecture as the same build', () => {
     const snap = aSnap({ revision: '777', tracking: null });
     const binary = {
       revision: '777',
@@ -206,23 +224,23 @@ describe('same-count-different-version', () => {
     };
     const process = { pid: 1, exe: binary.path, extensions: 318 };
     const facts = { snap, binaries: [binary], process, architecture: 'aarch64' };
-    expect(kindsOf({ members: three({}, { m1: { facts } }) })).toEqual(['in-step']);
+    expect(listFindingKinds({ members: threeMemberSpecs({}, { m1: { facts } }) })).toEqual(['in-step']);
   });
 });
 
 describe('self-healing-version', () => {
-  test('from 5.21.4 on stale rows correct themselves: no stale counter', () => {
-    const spec = { members: three({ build: '5.21.4', daemon: 'waiting' }), rows: 442 } as const;
-    expect(summaryOf(spec)).toEqual(['warning self-healing-version m1,m2,m3']);
+  test('is reported instead of stale-counter from 5.21.4 on', () => {
+    const spec = { members: threeMemberSpecs({ build: '5.21.4', daemon: 'waiting' }), rows: 442 } as const;
+    expect(summarizeSpecFindings(spec)).toEqual(['warning self-healing-version m1,m2,m3']);
   });
 
-  test('the fix must be in the binary that one moves to', () => {
-    const spec = { members: three({ build: '5.21.3', daemon: 'crash-looping' }), rows: 433 } as const;
-    expect(summaryOf(spec)).toEqual(['critical stale-counter m1,m2,m3']);
+  test("requires the upstream fix in the downgrade's target version", () => {
+    const spec = { members: threeMemberSpecs({ build: '5.21.3', daemon: 'crash-looping' }), rows: 433 } as const;
+    expect(summarizeSpecFindings(spec)).toEqual(['critical stale-counter m1,m2,m3']);
   });
 
-  test('a lower member with the fix waits for the alignment of binaries', () => {
-    const spec = { members: three({ build: '5.21.5' }, { m3: { build: '5.21.4', daemon: 'waiting' } }) };
-    expect(summaryOf(spec)).toEqual(['critical mixed-binaries m3', 'info self-healing-version m3']);
+  test('reports that an older member with the upstream fix waits for the binaries to match', () => {
+    const spec = { members: threeMemberSpecs({ build: '5.21.5' }, { m3: { build: '5.21.4', daemon: 'waiting' } }) };
+    expect(summarizeSpecFindings(spec)).toEqual(['critical mixed-binaries m3', 'info self-healing-version m3']);
   });
 });

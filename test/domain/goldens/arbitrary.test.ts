@@ -1,32 +1,32 @@
 /**
- * What sixty arbitrary observations come to, one line each: kinds of findings, and what may be done. The seed is fixed, so a
- * change of a rule shows up as the lines that it changes, also where no scenario was thought of.
+ * Summarizes one generated observation in a line: member phases, findings and the result of each strategy. The seed is
+ * fixed, so a rule change shows up in the golden file even if no scenario covers it.
  */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { checkVersionChange } from '../../../src/domain/diagnosis/check-move.ts';
 import { diagnose } from '../../../src/domain/diagnosis/index.ts';
 import { STRATEGIES } from '../../../src/domain/strategies/index.ts';
-import { anySpec } from '../../support/any-observation.ts';
-import { observationOf } from '../../support/observation.ts';
+import { arbitraryObservationSpec } from '../../support/any-observation.ts';
+import { buildObservation } from '../../support/observation.ts';
 import type { ObservationSpec } from '../../support/observation-spec.ts';
-import { codesOf, plan } from '../../support/planning.ts';
+import { getPlannedRefusalCodes, planAndFormat } from '../../support/planning.ts';
 import { RELEASES } from '../../support/releases.ts';
 
-function lineOf(spec: ObservationSpec, index: number): string {
-  const observation = observationOf(spec);
+function formatSummary(spec: ObservationSpec, index: number): string {
+  const observation = buildObservation(spec);
   const diagnosis = diagnose(observation, RELEASES);
   const findings = diagnosis.findings.map(({ severity, kind, members }) => `${severity} ${kind} ${members.join(',')}`);
   const phases = diagnosis.members.map(({ phase, installed }) => `${phase} ${installed?.extensions ?? '?'}`);
   const plans = STRATEGIES.map((strategy) => {
-    const planned = plan(observation, { strategy });
-    return planned.kind === 'plan' ? `${strategy}!` : `${strategy} ${codesOf(planned).join(',')}`;
+    const planned = planAndFormat(observation, { strategy });
+    return planned.kind === 'plan' ? `${strategy}!` : `${strategy} ${getPlannedRefusalCodes(planned).join(',')}`;
   });
-  const move = checkVersionChange(observation, diagnosis, RELEASES, '5.0.4').verdict;
-  return `${index}: ${phases.join('; ')} | ${findings.join('; ')} | ${plans.join('; ')} | ${move}`;
+  const checkVerdict = checkVersionChange(observation, diagnosis, RELEASES, '5.0.4').verdict;
+  return `${index}: ${phases.join('; ')} | ${findings.join('; ')} | ${plans.join('; ')} | ${checkVerdict}`;
 }
 
-test('what arbitrary observations come to', async () => {
-  const lines = fc.sample(anySpec, { numRuns: 60, seed: 20_261_123 }).map(lineOf);
+test('matches the golden file for 60 generated observations', async () => {
+  const lines = fc.sample(arbitraryObservationSpec, { numRuns: 60, seed: 20_261_123 }).map(formatSummary);
   await expect(`${lines.join('\n')}\n`).toMatchFileSnapshot('arbitrary.txt');
 });

@@ -11,13 +11,16 @@ test('scenario names are unique', () => {
 });
 
 test.each(GOLDENS.map(({ name, about, decisions }) => [name, about, decisions] as const))(
-  'decisions for %s: %s',
+  'matches the decision golden for %s: %s',
   async (name, _about, decisions) => {
     await expect(decisions.join('\n')).toMatchFileSnapshot(`decisions/${name}.txt`);
   },
 );
 
-test.each(['finding', 'evidence', 'refusal', 'alternative', 'plan', 'check'])('wording of each %s', async (topic) => {
-  const messages = GOLDENS.flatMap((golden) => golden.messages).filter(([key]) => key.split(' ')[0] === topic);
-  await expect(formatWording(messages)).toMatchFileSnapshot(`wording/${topic}.txt`);
-});
+test.each(['finding', 'evidence', 'refusal', 'alternative', 'plan', 'check'])(
+  'matches the wording snapshot for %s messages',
+  async (topic) => {
+    const messages = GOLDENS.flatMap((golden) => golden.messages).filter(([key]) => key.split(' ')[0] === topic);
+    await expect(formatWording(messages)).toMatchFileSnapshot(`wording/${topic}.txt`);
+  },
+);

@@ -1,4 +1,4 @@
-/** What keeps Lockstep from giving a member up or from undoing a run, to the word, and what is said where nothing does. */
+/** Golden tests for excluding a dead member and for rolling back a run: the refusals and the plans. */
 import { test } from 'vitest';
 import { requireRunId } from '../../../src/domain/common/ids.ts';
 import type {
@@ -9,27 +9,35 @@ import type {
 } from '../../../src/domain/observation/observation.ts';
 import type { PlanResult } from '../../../src/domain/plan/plan.ts';
 import type { PlanInput } from '../../../src/domain/planner/index.ts';
-import { align, clusterOf, snapOf, upgraded, withDatabaseSchema, type Each } from '../../support/moving.ts';
-import { logLine, NOW, observationOf, three, UNREACHABLE } from '../../support/observation.ts';
+import {
+  alignRevisionCase,
+  buildThreeMemberCluster,
+  buildSnapFacts,
+  upgradedCluster,
+  withDatabaseSchema,
+  type MemberOverrides,
+} from '../../support/moving.ts';
+import { logLine, NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
 import type { ObservationSpec } from '../../support/observation-spec.ts';
-import { deadRow, downgradedAll, plan, requirePlan } from '../../support/planning.ts';
+import { deadMemberAhead, downgradedAll, planAndFormat, requirePlan } from '../../support/planning.ts';
 import { expectPlannerGolden } from '../../support/planner-golden.ts';
 import { NO_LEFTOVERS } from '../../support/member-facts.ts';
 
 const HEALING = { settings: { offlineThresholdS: null, healingThresholdS: 300, shutdownTimeoutMin: null } };
 
 function unblock(make: () => ClusterObservation): () => PlanResult {
-  return () => plan(make(), { strategy: 'unblock-dead-row' });
+  return () => planAndFormat(make(), { strategy: 'unblock-dead-row' });
 }
 
-const dead = (each: Each = {}, spec: Partial<ObservationSpec> = {}) => unblock(() => deadRow(each, spec));
-const deadIs = (row: Partial<NodeRow>) => dead({}, { row: { m3: row } });
+const dead = (overrides: MemberOverrides = {}, spec: Partial<ObservationSpec> = {}) =>
+  unblock(() => deadMemberAhead(overrides, spec));
+const withDeadRow = (row: Partial<NodeRow>) => dead({}, { row: { m3: row } });
 
-/** m3 died before an upgrade: m1 and m2 wait for it. */
-const leftBehind = (facts: Partial<MemberFacts> = {}) =>
+/** Plans for a cluster in which m3 died before an upgrade, so m1 and m2 are waiting for it. */
+const missedUpgrade = (facts: Partial<MemberFacts> = {}) =>
   unblock(() =>
-    observationOf({
-      members: three(
+    buildObservation({
+      members: threeMemberSpecs(
         { build: '5.21.3', daemon: 'waiting' },
         { m2: { facts }, m3: { build: '5.21.2', reach: UNREACHABLE } },
       ),
@@ -40,8 +48,8 @@ const leftBehind = (facts: Partial<MemberFacts> = {}) =>
 
 const WAITS_FOR_LEADER = { log: [logLine('no_leader', 'blocked', 'x')] };
 
-test('what keeps a dead member’s row from being changed', async () => {
-  const reach = (given: Reachability) => dead({ m3: { reach: given } });
+test('matches the golden refusals of unblock-dead-row', async () => {
+  const reach = (failure: Reachability) => dead({ m3: { reach: failure } });
   await expectPlannerGolden('dead-row', {
     'no blockers': dead(),
     'all members are reachable': unblock(() => downgradedAll()),
@@ -52,22 +60,25 @@ test('what keeps a dead member’s row from being changed', async () => {
     'sudo is refused': reach({ kind: 'sudo-refused', text: 'x' }),
     'the connection was lost': reach({ kind: 'lost', text: 'x' }),
     'the dead member has no row': unblock(() =>
-      observationOf({
-        members: three({ build: '5.21.2', daemon: 'crash-looping' }, { m3: { build: '5.21.3', reach: UNREACHABLE } }),
+      buildObservation({
+        members: threeMemberSpecs(
+          { build: '5.21.2', daemon: 'crash-looping' },
+          { m3: { build: '5.21.3', reach: UNREACHABLE } },
+        ),
         row: { m3: null },
       }),
     ),
-    'its last heartbeat is just under a minute old': deadIs({ heartbeatMs: NOW - 59_999 }),
-    'its last heartbeat is a minute old': deadIs({ heartbeatMs: NOW - 60_000 }),
-    'its last heartbeat is unknown': deadIs({ heartbeatMs: null }),
+    'its last heartbeat is just under a minute old': withDeadRow({ heartbeatMs: NOW - 59_999 }),
+    'its last heartbeat is a minute old': withDeadRow({ heartbeatMs: NOW - 60_000 }),
+    'its last heartbeat is unknown': withDeadRow({ heartbeatMs: null }),
     'one member is online': dead({ m1: { daemon: 'serving' } }),
     'two members are online': dead({ m1: { daemon: 'serving' }, m2: { daemon: 'serving' } }),
     'one member is stopped': dead({ m2: { daemon: 'stopped' } }),
     'two members are stopped': dead({ m1: { daemon: 'stopped' }, m2: { daemon: 'stopped' } }),
-    'the database schema is unknown': unblock(() => withDatabaseSchema(deadRow(), null)),
-    'its row has a newer schema': deadIs({ schema: 74 }),
+    'the database schema is unknown': unblock(() => withDatabaseSchema(deadMemberAhead(), null)),
+    'its row has a newer schema': withDeadRow({ schema: 74 }),
     'the database has a newer schema': dead({}, { databaseSchema: 74 }),
-    'its row has an older schema': deadIs({ schema: 72 }),
+    'its row has an older schema': withDeadRow({ schema: 72 }),
     'the database has an older schema': dead({}, { databaseSchema: 72 }),
     'a surviving member also has a wrong recorded count': dead({}, { rows: { m1: 402, m3: 402 } }),
     'all recorded counts are wrong': dead({}, { rows: 402 }),
@@ -77,15 +88,15 @@ test('what keeps a dead member’s row from being changed', async () => {
       m2: { facts: { log: [] } },
     }),
     'its recorded count matches the others': dead({}, { rows: { m3: 387 } }),
-    'the dead member is evacuated': deadIs({ state: 'evacuated' }),
-    'the dead member is pending': deadIs({ state: 'pending' }),
+    'the dead member is evacuated': withDeadRow({ state: 'evacuated' }),
+    'the dead member is pending': withDeadRow({ state: 'pending' }),
     'its recorded count belongs to another track': dead({}, { rows: { m3: 420 } }),
     'the surviving members run different versions': dead({ m2: { build: '5.21.3', daemon: 'waiting' } }),
-    'it missed an upgrade, and the others are waiting': leftBehind(),
-    'it missed an upgrade, and one member is waiting for a leader': leftBehind(WAITS_FOR_LEADER),
+    'it missed an upgrade, and the others are waiting': missedUpgrade(),
+    'it missed an upgrade, and one member is waiting for a leader': missedUpgrade(WAITS_FOR_LEADER),
     'it missed an upgrade, and one member crash-loops': unblock(() =>
-      observationOf({
-        members: three(
+      buildObservation({
+        members: threeMemberSpecs(
           { build: '5.21.3', daemon: 'waiting' },
           { m2: { daemon: 'crash-looping' }, m3: { build: '5.21.2', reach: UNREACHABLE } },
         ),
@@ -99,12 +110,15 @@ test('what keeps a dead member’s row from being changed', async () => {
   });
 });
 
-const DEAD: Readonly<Record<string, () => PlanResult>> = {
+const UNBLOCK_CASES: Readonly<Record<string, () => PlanResult>> = {
   'its recorded count is higher': dead(),
-  'it missed an upgrade': leftBehind(),
+  'it missed an upgrade': missedUpgrade(),
   'its recorded count is higher, on a self-correcting release': unblock(() =>
-    observationOf({
-      members: three({ build: '5.21.4', daemon: 'waiting' }, { m3: { build: '5.21.5', reach: UNREACHABLE } }),
+    buildObservation({
+      members: threeMemberSpecs(
+        { build: '5.21.4', daemon: 'waiting' },
+        { m3: { build: '5.21.5', reach: UNREACHABLE } },
+      ),
       row: { m3: { heartbeatMs: NOW - 3_600_000 } },
     }),
   ),
@@ -114,65 +128,68 @@ const DEAD: Readonly<Record<string, () => PlanResult>> = {
   }),
 };
 
-test('the steps that change a dead member’s row', async () => {
-  await expectPlannerGolden('dead-row-steps', DEAD);
+test('matches the golden plans of unblock-dead-row', async () => {
+  await expectPlannerGolden('dead-row-steps', UNBLOCK_CASES);
 });
 
 const RUN = requireRunId('rfirst1');
 
-/** The patch did its work: all serve the lower version, and keep the one of before. */
-const patched = (each: Each = {}, spec: Partial<ObservationSpec> = {}) =>
-  clusterOf({ build: '5.21.2', kept: ['5.21.3'] }, each, spec);
+/**
+ * Builds a cluster after a successful patch: all members are online on the older version and retain the previous
+ * revision.
+ */
+const patched = (overrides: MemberOverrides = {}, spec: Partial<ObservationSpec> = {}) =>
+  buildThreeMemberCluster({ build: '5.21.2', kept: ['5.21.3'] }, overrides, spec);
 
 function undo(make: () => ClusterObservation, options: Partial<PlanInput> = {}): () => PlanResult {
-  return () => plan(make(), { strategy: 'rollback', undo: { run: RUN, count: 402 }, ...options });
+  return () => planAndFormat(make(), { strategy: 'rollback', undo: { run: RUN, count: 402 }, ...options });
 }
 
-/** Of a run that gave m3 up. */
-function undoGivenUp(make: () => ClusterObservation): () => PlanResult {
+/** Plans the rollback of a run that excluded m3. */
+function undoExclusion(make: () => ClusterObservation): () => PlanResult {
   return () => {
-    const { givenUp } = requirePlan(plan(deadRow(), { strategy: 'unblock-dead-row' }).raw);
-    if (givenUp === undefined) throw new Error('nobody was given up');
-    return plan(make(), { strategy: 'rollback', undo: { run: RUN, count: 402, givenUp } });
+    const { givenUp } = requirePlan(planAndFormat(deadMemberAhead(), { strategy: 'unblock-dead-row' }).raw);
+    if (givenUp === undefined) throw new Error('the plan excludes no member');
+    return planAndFormat(make(), { strategy: 'rollback', undo: { run: RUN, count: 402, givenUp } });
   };
 }
 
-const file = (mark: string) => ({
-  facts: { leftovers: { ...NO_LEFTOVERS, patchGlobal: `${mark}\nUPDATE nodes SET schema=1;\n` } },
+const file = (header: string) => ({
+  facts: { leftovers: { ...NO_LEFTOVERS, patchGlobal: `${header}\nUPDATE nodes SET schema=1;\n` } },
 });
-const OURS = file('-- lockstep rfirst1');
+const OWN_PATCH_FILE = file('-- lockstep rfirst1');
 
-const UNDONE: Readonly<Record<string, () => PlanResult>> = {
-  'the patch file exists on one member': undo(() => downgradedAll({ m1: OURS })),
-  'the patch file exists on two members': undo(() => downgradedAll({ m1: OURS, m3: OURS })),
+const ROLLBACK_CASES: Readonly<Record<string, () => PlanResult>> = {
+  'the patch file exists on one member': undo(() => downgradedAll({ m1: OWN_PATCH_FILE })),
+  'the patch file exists on two members': undo(() => downgradedAll({ m1: OWN_PATCH_FILE, m3: OWN_PATCH_FILE })),
   'the patch was applied': undo(() => patched()),
   'the patch was applied, and refreshes are not held': undo(() =>
-    patched({ m2: { facts: { snap: snapOf('5.21.2', { held: false }) } } }),
+    patched({ m2: { facts: { snap: buildSnapFacts('5.21.2', { held: false }) } } }),
   ),
   'the patch was applied, and one member is on the previous revision': undo(() =>
     patched({ m1: { build: '5.21.3' } }, { rows: 387 }),
   ),
-  'the patch file of a run that excluded a member': undoGivenUp(() => deadRow({ m1: OURS })),
-  'the patch file of a run that excluded a member that is reachable again': undoGivenUp(() =>
-    downgradedAll({ m1: OURS }),
+  'the patch file of a run that excluded a member': undoExclusion(() => deadMemberAhead({ m1: OWN_PATCH_FILE })),
+  'the patch file of a run that excluded a member that is reachable again': undoExclusion(() =>
+    downgradedAll({ m1: OWN_PATCH_FILE }),
   ),
 };
 
-test('what keeps a run from being undone', async () => {
+test('matches the golden refusals of rollback', async () => {
   await expectPlannerGolden('undo', {
-    ...UNDONE,
+    ...ROLLBACK_CASES,
     'no run was specified': undo(() => patched(), { undo: null }),
     'the run wrote no patch': undo(() => patched(), { undo: { run: RUN, count: null } }),
-    'no member retains the previous revision': undo(() => clusterOf({ build: '5.21.2' })),
-    'all members are already on the previous revision': undo(() => upgraded()),
+    'no member retains the previous revision': undo(() => buildThreeMemberCluster({ build: '5.21.2' })),
+    'all members are already on the previous revision': undo(() => upgradedCluster()),
     'all members are on the previous revision, and the recorded counts are higher': undo(() =>
-      upgraded({}, { rows: 433 }),
+      upgradedCluster({}, { rows: 433 }),
     ),
     'two recorded counts are higher than that of the previous revision': undo(() =>
       patched({ m1: { daemon: 'stopped' } }, { rows: { m1: 387, m2: 433, m3: 433 } }),
     ),
     'all recorded counts are higher than that of the previous revision': undo(() =>
-      clusterOf({ build: '5.21.2', kept: ['5.21.3'], daemon: 'crash-looping' }, {}, { rows: 433 }),
+      buildThreeMemberCluster({ build: '5.21.2', kept: ['5.21.3'], daemon: 'crash-looping' }, {}, { rows: 433 }),
     ),
     'the patch file belongs to another run': undo(() => downgradedAll({ m2: file('-- lockstep rother1') })),
     'the patch file has the run header on its second line': undo(() =>
@@ -180,18 +197,18 @@ test('what keeps a run from being undone', async () => {
     ),
     'the check for leftover files failed': undo(() => patched({ m2: { facts: { leftovers: null } } })),
     'the patch file exists, and one member is unreachable': undo(() =>
-      downgradedAll({ m1: OURS, m3: { reach: UNREACHABLE } }),
+      downgradedAll({ m1: OWN_PATCH_FILE, m3: { reach: UNREACHABLE } }),
     ),
     'the patch file exists, and LXD is not a snap on one member': undo(() =>
-      downgradedAll({ m1: OURS, m3: { facts: { install: 'not-a-snap' } } }),
+      downgradedAll({ m1: OWN_PATCH_FILE, m3: { facts: { install: 'not-a-snap' } } }),
     ),
-    'the patch file exists, and the excluded member and one other are unreachable': undoGivenUp(() =>
-      deadRow({ m1: OURS, m2: { reach: UNREACHABLE } }),
+    'the patch file exists, and the excluded member and one other are unreachable': undoExclusion(() =>
+      deadMemberAhead({ m1: OWN_PATCH_FILE, m2: { reach: UNREACHABLE } }),
     ),
-    'the patch file exists, the excluded member is unreachable, and a lock file is invalid': undoGivenUp(() =>
-      deadRow({ m1: OURS, m2: { facts: { marker: { kind: 'unreadable' } } } }),
+    'the patch file exists, the excluded member is unreachable, and a lock file is invalid': undoExclusion(() =>
+      deadMemberAhead({ m1: OWN_PATCH_FILE, m2: { facts: { marker: { kind: 'unreadable' } } } }),
     ),
-    'the patch of a run that excluded a member was applied': undoGivenUp(() => deadRow()),
+    'the patch of a run that excluded a member was applied': undoExclusion(() => deadMemberAhead()),
     'one member is stopped': undo(() => patched({ m3: { daemon: 'stopped' } })),
     'a recorded count does not match the running daemon': undo(() =>
       patched({}, { rows: { m1: 402, m2: 387, m3: 387 } }),
@@ -199,15 +216,15 @@ test('what keeps a run from being undone', async () => {
   });
 });
 
-test('the steps that undo a run', async () => {
-  await expectPlannerGolden('undo-steps', UNDONE);
+test('matches the golden plans of rollback', async () => {
+  await expectPlannerGolden('undo-steps', ROLLBACK_CASES);
 });
 
-test('a version goes with the strategies that take one', async () => {
+test('accepts a target version only with strategies that support one', async () => {
   await expectPlannerGolden('version-asked', {
-    'a version with align-revision': align(() => patched({ m3: { build: '5.21.3' } }), { to: '5.21.3' }),
-    'a version with patch-in-place': () => plan(downgradedAll(), { strategy: 'patch-in-place', to: '5.21.2' }),
-    'a version without a strategy': () => plan(upgraded(), { to: '5.21.2' }),
-    'no version and no strategy': () => plan(upgraded(), { to: null }),
+    'a version with align-revision': alignRevisionCase(() => patched({ m3: { build: '5.21.3' } }), { to: '5.21.3' }),
+    'a version with patch-in-place': () => planAndFormat(downgradedAll(), { strategy: 'patch-in-place', to: '5.21.2' }),
+    'a version without a strategy': () => planAndFormat(upgradedCluster(), { to: '5.21.2' }),
+    'no version and no strategy': () => planAndFormat(upgradedCluster(), { to: null }),
   });
 });

@@ -1,4 +1,4 @@
-/** What is said of everything that keeps Lockstep from changing a cluster, to the word, and at each boundary also what does not. */
+/** Golden tests for the preconditions that block changes to a cluster, with cases on both sides of each limit. */
 import { test } from 'vitest';
 import type {
   ClusterObservation,
@@ -9,18 +9,21 @@ import type {
 } from '../../../src/domain/observation/observation.ts';
 import type { PlanResult } from '../../../src/domain/plan/plan.ts';
 import type { PlanInput } from '../../../src/domain/planner/index.ts';
-import { NOW, observationOf, three, UNREACHABLE } from '../../support/observation.ts';
-import { downgradedAll, plan, putBackWhileServing, stoppedAll } from '../../support/planning.ts';
+import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
+import { downgradedAll, planAndFormat, revertedWhileOnline, stoppedAll } from '../../support/planning.ts';
 import { expectPlannerGolden } from '../../support/planner-golden.ts';
 import { NO_LEFTOVERS } from '../../support/member-facts.ts';
 
-/** The named members with these facts, all crash-looping on 5.21.2 below rows of 402. */
-function on(names: string, facts: Partial<MemberFacts>): () => PlanResult {
+/**
+ * Plans a patch for a cluster that crash-loops on 5.21.2 with a recorded count of 402. The members in `names` get the
+ * given facts.
+ */
+function withFactsOn(names: string, facts: Partial<MemberFacts>): () => PlanResult {
   return () => patch(downgradedAll(Object.fromEntries(names.split(' ').map((name) => [name, { facts }]))));
 }
 
 function patch(observation: ClusterObservation, options: Partial<PlanInput> = {}): PlanResult {
-  return plan(observation, { strategy: 'patch-in-place', ...options });
+  return planAndFormat(observation, { strategy: 'patch-in-place', ...options });
 }
 
 const change = (status: string, summary = 'Refresh "lxd" snap'): SnapChange => ({
@@ -30,45 +33,49 @@ const change = (status: string, summary = 'Refresh "lxd" snap'): SnapChange => (
   spawn: null,
 });
 
-test('left-overs, unclear daemons and full disks', async () => {
+test('checks for leftover files, unknown daemon states and low disk space', async () => {
   const disk = (databaseBytes: number, freeBytes: number) => ({ disk: { databaseBytes, freeBytes } });
   await expectPlannerGolden('guard-leftovers', {
-    'the check for leftover files failed': on('m1 m3', { leftovers: null }),
-    'a patch file': on('m2', { leftovers: { ...NO_LEFTOVERS, patchGlobal: 'x' } }),
-    'a patch file for the local database': on('m1 m2 m3', { leftovers: { ...NO_LEFTOVERS, patchLocal: true } }),
-    'a recovery tarball': on('m1 m3', { leftovers: { ...NO_LEFTOVERS, recoveryTarball: true } }),
-    'lxd.debug': on('m1 m2', { leftovers: { ...NO_LEFTOVERS, lxdDebug: true } }),
-    'the daemon state is unknown': on('m2 m3', { unit: null, ready: 'no-answer' }),
-    'one member crash-loops for another reason': on('m2', { log: [] }),
-    'two members crash-loop for another reason': on('m2 m3', { log: [] }),
-    'free space is exactly three times the database size': on('m1 m2', disk(10, 30)),
-    'free space is one byte more than three times the database size': on('m1', disk(10, 31)),
-    'free space could not be read': on('m3', { disk: null }),
+    'the check for leftover files failed': withFactsOn('m1 m3', { leftovers: null }),
+    'a patch file': withFactsOn('m2', { leftovers: { ...NO_LEFTOVERS, patchGlobal: 'x' } }),
+    'a patch file for the local database': withFactsOn('m1 m2 m3', {
+      leftovers: { ...NO_LEFTOVERS, patchLocal: true },
+    }),
+    'a recovery tarball': withFactsOn('m1 m3', { leftovers: { ...NO_LEFTOVERS, recoveryTarball: true } }),
+    'lxd.debug': withFactsOn('m1 m2', { leftovers: { ...NO_LEFTOVERS, lxdDebug: true } }),
+    'the daemon state is unknown': withFactsOn('m2 m3', { unit: null, ready: 'no-answer' }),
+    'one member crash-loops for another reason': withFactsOn('m2', { log: [] }),
+    'two members crash-loop for another reason': withFactsOn('m2 m3', { log: [] }),
+    'free space is exactly three times the database size': withFactsOn('m1 m2', disk(10, 30)),
+    'free space is one byte more than three times the database size': withFactsOn('m1', disk(10, 31)),
+    'free space could not be read': withFactsOn('m3', { disk: null }),
   });
 });
 
-test('what snapd is doing', async () => {
+test('checks for snapd changes in progress', async () => {
   const stopped = (status: string) => () =>
-    plan(stoppedAll({ m2: { facts: { changes: [change(status)] } } }), { strategy: 'stop-patch-start' });
-  const settled = ['Done', 'Error', 'Hold', 'Undone', 'Do', 'Doing', 'Undo', 'Undoing', 'Wait', 'Abort'];
-  const doing = { facts: { changes: [change('Doing')] } };
+    planAndFormat(stoppedAll({ m2: { facts: { changes: [change(status)] } } }), { strategy: 'stop-patch-start' });
+  const statuses = ['Done', 'Error', 'Hold', 'Undone', 'Do', 'Doing', 'Undo', 'Undoing', 'Wait', 'Abort'];
+  const refreshInProgress = { facts: { changes: [change('Doing')] } };
   await expectPlannerGolden('guard-changes', {
-    ...Object.fromEntries(settled.map((status) => [`a change is in state ${status}`, stopped(status)])),
+    ...Object.fromEntries(statuses.map((status) => [`a change is in state ${status}`, stopped(status)])),
     'snapd changes could not be read': () =>
-      plan(stoppedAll({ m2: { facts: { changes: null } } }), { strategy: 'stop-patch-start' }),
-    'a change is stuck because LXD does not start': on('m1 m2', { changes: [change('Doing')] }),
+      planAndFormat(stoppedAll({ m2: { facts: { changes: null } } }), { strategy: 'stop-patch-start' }),
+    'a change is stuck because LXD does not start': withFactsOn('m1 m2', { changes: [change('Doing')] }),
     'one change is stuck on a crash loop, and another is not': () =>
-      plan(downgradedAll({ m2: doing, m3: { daemon: 'stopped', ...doing } }), { strategy: 'stop-patch-start' }),
-    'a change to another snap': on('m2', { changes: [change('Doing', 'Refresh "core22" snap')] }),
+      planAndFormat(downgradedAll({ m2: refreshInProgress, m3: { daemon: 'stopped', ...refreshInProgress } }), {
+        strategy: 'stop-patch-start',
+      }),
+    'a change to another snap': withFactsOn('m2', { changes: [change('Doing', 'Refresh "core22" snap')] }),
     'a change to another snap on an online member': () =>
-      plan(putBackWhileServing({ m1: { facts: { changes: [change('Doing', 'Refresh "core22" snap')] } } })),
+      planAndFormat(revertedWhileOnline({ m1: { facts: { changes: [change('Doing', 'Refresh "core22" snap')] } } })),
   });
 });
 
-test('the majority of the database', async () => {
+test('checks the database quorum', async () => {
   const raft = (...roles: readonly ('voter' | 'stand-by' | 'spare')[]) =>
     roles.map((role, index) => ({ id: index + 1, address: `10.0.0.${index + 1}:8443`, name: `m${index + 1}`, role }));
-  const away = { reach: UNREACHABLE };
+  const unreachable = { reach: UNREACHABLE };
   const allWith =
     (facts: Partial<MemberFacts>, more: Readonly<Record<string, object>> = {}) =>
     () =>
@@ -77,7 +84,7 @@ test('the majority of the database', async () => {
     (reach: readonly string[], roles = raft('voter', 'voter', 'voter', 'stand-by')) =>
     () =>
       patch(
-        observationOf({
+        buildObservation({
           members: ['m1', 'm2', 'm3', 'm4'].map((name) => ({
             name,
             build: '5.21.2' as const,
@@ -87,40 +94,49 @@ test('the majority of the database', async () => {
           rows: 402,
         }),
       );
-  const resting = (m1: 'serving' | 'stopped' | 'waiting', m2: 'serving' | 'stopped', m3: 'serving' | 'stopped') => () =>
-    plan(
-      observationOf({
-        members: three({ build: '5.21.2' }, { m1: { daemon: m1 }, m2: { daemon: m2 }, m3: { daemon: m3 } }),
-      }),
-    );
+  const withDaemonStates =
+    (m1: 'serving' | 'stopped' | 'waiting', m2: 'serving' | 'stopped', m3: 'serving' | 'stopped') => () =>
+      planAndFormat(
+        buildObservation({
+          members: threeMemberSpecs(
+            { build: '5.21.2' },
+            { m1: { daemon: m1 }, m2: { daemon: m2 }, m3: { daemon: m3 } },
+          ),
+        }),
+      );
   const voters = { raft: raft('voter', 'voter', 'stand-by') };
   await expectPlannerGolden('guard-quorum', {
-    'two of three members are unreachable': () => patch(downgradedAll({ m1: away, m2: away })),
-    'one of three members is unreachable': () => patch(downgradedAll({ m1: away })),
-    'one of two voters is unreachable': allWith(voters, { m1: away }),
-    'the stand-by member is unreachable': allWith(voters, { m3: away }),
-    'the voters are unknown, and one member is unreachable': allWith({ raft: null }, { m3: away }),
-    'the voters are unknown, and two members are unreachable': allWith({ raft: null }, { m2: away, m3: away }),
+    'two of three members are unreachable': () => patch(downgradedAll({ m1: unreachable, m2: unreachable })),
+    'one of three members is unreachable': () => patch(downgradedAll({ m1: unreachable })),
+    'one of two voters is unreachable': allWith(voters, { m1: unreachable }),
+    'the stand-by member is unreachable': allWith(voters, { m3: unreachable }),
+    'the voters are unknown, and one member is unreachable': allWith({ raft: null }, { m3: unreachable }),
+    'the voters are unknown, and two members are unreachable': allWith(
+      { raft: null },
+      { m2: unreachable, m3: unreachable },
+    ),
     'only the last member reports the voters': () =>
       patch(downgradedAll({ m1: { facts: { raft: null } }, m2: { facts: { raft: [] } }, m3: { facts: voters } })),
     'only the last member reports the voters, and one voter is unreachable': () =>
-      patch(downgradedAll({ m1: away, m2: { facts: { raft: [] } }, m3: { facts: voters } })),
+      patch(downgradedAll({ m1: unreachable, m2: { facts: { raft: [] } }, m3: { facts: voters } })),
     'the cluster addresses could not be read': allWith({ clusterAddress: null }),
     'four members, the stand-by member is unreachable': four(['m4']),
     'four members, one voter is unreachable': four(['m1']),
     'four members, two voters are unreachable': four(['m1', 'm2']),
     'four members, one voter and the stand-by member are unreachable': four(['m1', 'm4']),
     'two of four voters are unreachable': four(['m1', 'm4'], raft('voter', 'voter', 'voter', 'voter')),
-    'no version skew, one member is stopped': resting('serving', 'serving', 'stopped'),
-    'no version skew, two members are stopped': resting('serving', 'stopped', 'stopped'),
-    'no version skew, all members are stopped': resting('stopped', 'stopped', 'stopped'),
-    'no version skew, one member is waiting and two are stopped': resting('waiting', 'stopped', 'stopped'),
+    'no version skew, one member is stopped': withDaemonStates('serving', 'serving', 'stopped'),
+    'no version skew, two members are stopped': withDaemonStates('serving', 'stopped', 'stopped'),
+    'no version skew, all members are stopped': withDaemonStates('stopped', 'stopped', 'stopped'),
+    'no version skew, one member is waiting and two are stopped': withDaemonStates('waiting', 'stopped', 'stopped'),
     'version skew, two members are stopped': () =>
-      plan(downgradedAll({ m2: { daemon: 'stopped' }, m3: { daemon: 'stopped' } }), { strategy: 'stop-patch-start' }),
+      planAndFormat(downgradedAll({ m2: { daemon: 'stopped' }, m3: { daemon: 'stopped' } }), {
+        strategy: 'stop-patch-start',
+      }),
   });
 });
 
-test('the clocks of the members', async () => {
+test('checks for clock skew between members', async () => {
   const clocks = (m1: number | null, m2: number | null, m3: number | null) => () =>
     patch(
       downgradedAll({
@@ -139,7 +155,7 @@ test('the clocks of the members', async () => {
   });
 });
 
-test('members that are not the ones that are meant', async () => {
+test('checks that the members are reachable and match the configuration', async () => {
   const reach = (m2: Reachability, m3?: Reachability) => () =>
     patch(downgradedAll({ m2: { reach: m2 }, ...(m3 === undefined ? {} : { m3: { reach: m3 } }) }));
   const changed: Reachability = { kind: 'host-key-refused', reason: 'changed', text: 'key changed' };
@@ -148,10 +164,10 @@ test('members that are not the ones that are meant', async () => {
   const row = (name: string, state: 'pending' | 'unknown' | 'evacuated', other?: string) => () =>
     patch(downgradedAll({}, { row: { [name]: { state }, ...(other === undefined ? {} : { [other]: { state } }) } }));
   const server = (serverName: string | null) => () => {
-    const members = three({ build: '5.21.2', daemon: 'crash-looping' }, { m2: { daemon: 'serving' } });
+    const members = threeMemberSpecs({ build: '5.21.2', daemon: 'crash-looping' }, { m2: { daemon: 'serving' } });
     const api = { version: '5.21.2', extensions: [], serverName, clustered: true, clusterAddress: null };
     const named = members.map((one) => (one.name === 'm2' ? { ...one, facts: { api } } : one));
-    return plan(observationOf({ members: named, rows: { m1: 402, m3: 402 } }), { strategy: 'sql-live' });
+    return planAndFormat(buildObservation({ members: named, rows: { m1: 402, m3: 402 } }), { strategy: 'sql-live' });
   };
   const raft = (...numbers: readonly number[]) =>
     numbers.map((number) => ({ id: number, address: `10.0.0.${number}:8443`, name: null, role: 'voter' as const }));
@@ -167,10 +183,10 @@ test('members that are not the ones that are meant', async () => {
     'a refused login on one member and a changed host key on another': reach(login, changed),
     'sudo is refused on one member, and another is unreachable': reach(sudo, UNREACHABLE),
     'a refused login on two members': reach(login, login),
-    'no LXD': on('m1 m2', { install: 'absent' }),
-    'LXD is not a snap': on('m2', { install: 'not-a-snap' }),
-    'two members are not clustered': on('m2 m3', { clustered: false }),
-    'the clustering state could not be read': on('m2', { clustered: null }),
+    'no LXD': withFactsOn('m1 m2', { install: 'absent' }),
+    'LXD is not a snap': withFactsOn('m2', { install: 'not-a-snap' }),
+    'two members are not clustered': withFactsOn('m2 m3', { clustered: false }),
+    'the clustering state could not be read': withFactsOn('m2', { clustered: null }),
     'the nodes table could not be read': () => patch(downgradedAll({}, { rows: null })),
     'one row is missing': () => patch(downgradedAll({}, { row: { m2: null } })),
     'two rows are missing': () => patch(downgradedAll({}, { row: { m2: null, m3: null } })),
@@ -181,26 +197,28 @@ test('members that are not the ones that are meant', async () => {
     'two pending rows': row('m2', 'pending', 'm3'),
     'a row in an unknown state': row('m1', 'unknown'),
     'an evacuated row': row('m1', 'evacuated'),
-    'raft_nodes could not be read': on('m2', { raft: null }),
-    'raft_nodes is empty': on('m1 m2 m3', { raft: [] }),
-    'raft_nodes is in a different order': on('m2', { raft: raft(3, 1, 2) }),
-    'raft_nodes has an extra node': on('m2', { raft: raft(1, 2, 3, 4) }),
-    'raft_nodes lacks a node': on('m2', { raft: raft(1, 2) }),
-    'raft_nodes has a different node': on('m2', { raft: raft(1, 2, 9) }),
-    'a host has the address of another member': on('m2', { clusterAddress: '10.0.0.3:8443' }),
-    'a host has an address that is not in the nodes table': on('m2', { clusterAddress: '10.0.0.9:8443' }),
-    'two hosts share an address that is not in the nodes table': on('m2 m3', { clusterAddress: '10.0.0.9:8443' }),
-    'two addresses could not be read': on('m2 m3', { clusterAddress: null }),
+    'raft_nodes could not be read': withFactsOn('m2', { raft: null }),
+    'raft_nodes is empty': withFactsOn('m1 m2 m3', { raft: [] }),
+    'raft_nodes is in a different order': withFactsOn('m2', { raft: raft(3, 1, 2) }),
+    'raft_nodes has an extra node': withFactsOn('m2', { raft: raft(1, 2, 3, 4) }),
+    'raft_nodes lacks a node': withFactsOn('m2', { raft: raft(1, 2) }),
+    'raft_nodes has a different node': withFactsOn('m2', { raft: raft(1, 2, 9) }),
+    'a host has the address of another member': withFactsOn('m2', { clusterAddress: '10.0.0.3:8443' }),
+    'a host has an address that is not in the nodes table': withFactsOn('m2', { clusterAddress: '10.0.0.9:8443' }),
+    'two hosts share an address that is not in the nodes table': withFactsOn('m2 m3', {
+      clusterAddress: '10.0.0.9:8443',
+    }),
+    'two addresses could not be read': withFactsOn('m2 m3', { clusterAddress: null }),
     'a host reports the name of another member': server('m3'),
     'a host reports its configured name': server('m2'),
     'a host reports no name': server(null),
-    'a different cluster certificate': on('m2', { clusterCertificate: 'abc' }),
-    'two certificates could not be read': on('m2 m3', { clusterCertificate: null }),
+    'a different cluster certificate': withFactsOn('m2', { clusterCertificate: 'abc' }),
+    'two certificates could not be read': withFactsOn('m2 m3', { clusterCertificate: null }),
   });
 });
 
-test('another installation of Lockstep', async () => {
-  const held = (installation: string, hours: number, more: Partial<Extract<LockFacts, { kind: 'held' }>> = {}) =>
+test('checks for locks held by another Lockstep installation', async () => {
+  const lock = (installation: string, hours: number, more: Partial<Extract<LockFacts, { kind: 'held' }>> = {}) =>
     ({
       kind: 'held',
       installation,
@@ -211,23 +229,23 @@ test('another installation of Lockstep', async () => {
       isOver: false,
       ...more,
     }) as const;
-  const marked =
+  const withLocks =
     (m1: LockFacts | null, m2: LockFacts | null, m3: LockFacts | null = null) =>
     () =>
       patch(
         downgradedAll({ m1: { facts: { marker: m1 } }, m2: { facts: { marker: m2 } }, m3: { facts: { marker: m3 } } }),
       );
   await expectPlannerGolden('guard-held', {
-    'another installation locks one member': marked(null, held('ops2', 1)),
-    'another installation locks two members': marked(held('ops2', 1), held('ops2', 1)),
-    'two other installations hold locks with different expiry times': marked(
-      held('ops2', 1),
-      held('ops3', 3),
-      held('ops2', 2),
+    'another installation locks one member': withLocks(null, lock('ops2', 1)),
+    'another installation locks two members': withLocks(lock('ops2', 1), lock('ops2', 1)),
+    'two other installations hold locks with different expiry times': withLocks(
+      lock('ops2', 1),
+      lock('ops3', 3),
+      lock('ops2', 2),
     ),
-    'the lock has expired': marked(null, held('ops2', 1, { isOver: true })),
-    'the lock belongs to this installation': marked(null, held('ops1', 1, { isOurs: true })),
-    'two lock files are invalid': marked({ kind: 'unreadable' }, { kind: 'unreadable' }),
-    'one member is locked, and another has an invalid lock file': marked({ kind: 'unreadable' }, held('ops2', 1)),
+    'the lock has expired': withLocks(null, lock('ops2', 1, { isOver: true })),
+    'the lock belongs to this installation': withLocks(null, lock('ops1', 1, { isOurs: true })),
+    'two lock files are invalid': withLocks({ kind: 'unreadable' }, { kind: 'unreadable' }),
+    'one member is locked, and another has an invalid lock file': withLocks({ kind: 'unreadable' }, lock('ops2', 1)),
   });
 });

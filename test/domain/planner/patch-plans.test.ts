@@ -1,12 +1,20 @@
-/** The plans that change rows: every step with its values, and what a person is told before approving. */
+/**
+ * Golden tests for plans that correct recorded API extension counts: each step with its params, and the text that
+ * approvers see.
+ */
 import { expect, test } from 'vitest';
 import type { ClusterObservation, MemberFacts } from '../../../src/domain/observation/observation.ts';
 import type { PlanResult } from '../../../src/domain/plan/plan.ts';
 import type { PlanInput } from '../../../src/domain/planner/index.ts';
-import { binaryLike, clusterOf, snapOf, type Each } from '../../support/moving.ts';
-import { observationOf } from '../../support/observation.ts';
-import { binaryOf } from '../../support/observation-spec.ts';
-import { downgradedAll, plan, putBackWhileServing, stoppedAll } from '../../support/planning.ts';
+import {
+  binaryFactsWith,
+  buildThreeMemberCluster,
+  buildSnapFacts,
+  type MemberOverrides,
+} from '../../support/moving.ts';
+import { buildObservation } from '../../support/observation.ts';
+import { buildBinaryFacts } from '../../support/observation-spec.ts';
+import { downgradedAll, planAndFormat, revertedWhileOnline, stoppedAll } from '../../support/planning.ts';
 import { expectPlannerGolden } from '../../support/planner-golden.ts';
 
 const instances = (count: number | null) => ({
@@ -17,18 +25,18 @@ const settings = (healingThresholdS: number | null, shutdownTimeoutMin: number |
   settings: { offlineThresholdS: null, healingThresholdS, shutdownTimeoutMin },
 });
 const disk = (databaseBytes: number) => ({ disk: { databaseBytes, freeBytes: 1_000_000_000_000 } });
-const unheld = { snap: snapOf('5.21.2', { held: false }) };
+const unheld = { snap: buildSnapFacts('5.21.2', { held: false }) };
 
-function patch(each: Each = {}, options: Partial<PlanInput> = {}, spec = {}): () => PlanResult {
-  return () => plan(downgradedAll(each, spec), { strategy: 'patch-in-place', ...options });
+function patch(overrides: MemberOverrides = {}, options: Partial<PlanInput> = {}, spec = {}): () => PlanResult {
+  return () => planAndFormat(downgradedAll(overrides, spec), { strategy: 'patch-in-place', ...options });
 }
 
 function stop(make: () => ClusterObservation, options: Partial<PlanInput> = {}): () => PlanResult {
-  return () => plan(make(), { strategy: 'stop-patch-start', ...options });
+  return () => planAndFormat(make(), { strategy: 'stop-patch-start', ...options });
 }
 
 function live(make: () => ClusterObservation): () => PlanResult {
-  return () => plan(make(), { strategy: 'sql-live' });
+  return () => planAndFormat(make(), { strategy: 'sql-live' });
 }
 
 function raft(...roles: readonly ('voter' | 'stand-by')[]): Partial<MemberFacts> {
@@ -37,15 +45,17 @@ function raft(...roles: readonly ('voter' | 'stand-by')[]): Partial<MemberFacts>
   };
 }
 
-/** 5.21.3 serves on m1 and m2 with rows of 387, m3 serves the lower one. */
-const mixed = (each: Each = {}, spec = {}) =>
-  clusterOf({ build: '5.21.3' }, { m3: { build: '5.21.2' }, ...each }, { rows: 387, ...spec });
+/**
+ * Builds a cluster in which m1 and m2 are online on 5.21.3 with a recorded count of 387, and m3 is online on 5.21.2.
+ */
+const mixed = (overrides: MemberOverrides = {}, spec = {}) =>
+  buildThreeMemberCluster({ build: '5.21.3' }, { m3: { build: '5.21.2' }, ...overrides }, { rows: 387, ...spec });
 
-test('the steps of a patch where nobody serves', async () => {
-  const facts = (given: Partial<MemberFacts>): Each => ({
-    m1: { facts: given },
-    m2: { facts: given },
-    m3: { facts: given },
+test('matches the golden steps of patch-in-place', async () => {
+  const facts = (memberFacts: Partial<MemberFacts>): MemberOverrides => ({
+    m1: { facts: memberFacts },
+    m2: { facts: memberFacts },
+    m3: { facts: memberFacts },
   });
   await expectPlannerGolden('patch-steps', {
     'all members crash-loop': patch(),
@@ -69,28 +79,28 @@ test('the steps of a patch where nobody serves', async () => {
   });
 });
 
-test('the steps of stopping, patching and starting', async () => {
+test('matches the golden steps of stop-patch-start', async () => {
   await expectPlannerGolden('stop-steps', {
     'all members are stopped': stop(() => stoppedAll()),
     'all members are stopped, and the snap cannot stop a crashed daemon': stop(() =>
       stoppedAll({ m1: { facts: { stopKnowsCrashed: false } }, m2: { facts: { stopKnowsCrashed: null } } }),
     ),
-    'one member is online, and the others crash-loop': stop(() => putBackWhileServing()),
+    'one member is online, and the others crash-loop': stop(() => revertedWhileOnline()),
     'one member is online with a custom shutdown timeout': stop(() =>
-      putBackWhileServing({ m1: { facts: settings(null, 1) } }),
+      revertedWhileOnline({ m1: { facts: settings(null, 1) } }),
     ),
     'one member is online, and its settings could not be read': stop(() =>
-      putBackWhileServing({ m1: { facts: { settings: null } } }),
+      revertedWhileOnline({ m1: { facts: { settings: null } } }),
     ),
     'one member is online, and its instances are stopped too': stop(
-      () => putBackWhileServing({ m1: { facts: instances(2) } }),
+      () => revertedWhileOnline({ m1: { facts: instances(2) } }),
       {
         instances: 'stop',
         confirmStop: 2,
       },
     ),
     'refreshes are not held on two members': stop(() => stoppedAll({ m1: { facts: unheld }, m3: { facts: unheld } })),
-    'healing is on, and one member is online': stop(() => putBackWhileServing({ m1: { facts: settings(300) } })),
+    'healing is on, and one member is online': stop(() => revertedWhileOnline({ m1: { facts: settings(300) } })),
     'healing is on, and all members are stopped': stop(() => stoppedAll({ m1: { facts: settings(300) } })),
     'healing is on, and the first member is stopped': stop(() =>
       downgradedAll({ m1: { daemon: 'stopped' }, m3: { facts: settings(300) } }),
@@ -99,13 +109,13 @@ test('the steps of stopping, patching and starting', async () => {
   });
 });
 
-test('the steps of correcting rows where LXD serves', async () => {
+test('matches the golden steps of sql-live', async () => {
   await expectPlannerGolden('live-steps', {
-    'two crash-looping members have wrong recorded counts': live(() => putBackWhileServing()),
-    'one affected member is stopped': live(() => putBackWhileServing({ m3: { daemon: 'stopped' } })),
-    'one affected member is waiting': live(() => putBackWhileServing({ m3: { daemon: 'waiting' } })),
+    'two crash-looping members have wrong recorded counts': live(() => revertedWhileOnline()),
+    'one affected member is stopped': live(() => revertedWhileOnline({ m3: { daemon: 'stopped' } })),
+    'one affected member is waiting': live(() => revertedWhileOnline({ m3: { daemon: 'waiting' } })),
     'the first online member cannot read the nodes table': live(() =>
-      putBackWhileServing({ m1: { facts: { nodes: null } }, m2: { daemon: 'serving' } }),
+      revertedWhileOnline({ m1: { facts: { nodes: null } }, m2: { daemon: 'serving' } }),
     ),
     'mixed versions, two online members have wrong recorded counts': live(() => mixed()),
     'mixed versions, two different target counts': live(() => mixed({}, { rows: { m1: 387, m2: 402, m3: 402 } })),
@@ -113,22 +123,22 @@ test('the steps of correcting rows where LXD serves', async () => {
     'mixed versions, one member crash-loops': live(() => mixed({ m3: { build: '5.21.2', daemon: 'crash-looping' } })),
     'mixed versions, the schema of the running binary is unknown': live(() =>
       mixed({
-        m1: { facts: { binaries: [binaryLike('5.21.3', { schema: null })] } },
+        m1: { facts: { binaries: [binaryFactsWith('5.21.3', { schema: null })] } },
         m2: { facts: { process: { pid: 7, exe: null, extensions: 402 } } },
       }),
     ),
     'an evacuated row': live(() => mixed({}, { row: { m1: { state: 'evacuated' } } })),
     'healing is on, and only the second online member could read the setting': live(() =>
-      putBackWhileServing({ m1: { facts: { settings: null } }, m2: { daemon: 'serving', facts: settings(300) } }),
+      revertedWhileOnline({ m1: { facts: { settings: null } }, m2: { daemon: 'serving', facts: settings(300) } }),
     ),
-    'healing is on': live(() => putBackWhileServing({ m1: { facts: settings(300) } })),
-    'a preview without a run': () => plan(putBackWhileServing(), { strategy: 'sql-live', run: null }),
+    'healing is on': live(() => revertedWhileOnline({ m1: { facts: settings(300) } })),
+    'a preview without a run': () => planAndFormat(revertedWhileOnline(), { strategy: 'sql-live', run: null }),
   });
 });
 
-test('what a person is told before rows are changed', async () => {
-  const kept = (...names: readonly ('5.21.3' | '5.21.4')[]) => ({
-    facts: { binaries: [binaryOf('5.21.2'), ...names.map((name) => binaryOf(name))] },
+test('matches the golden effects that approvers see before recorded counts are changed', async () => {
+  const retaining = (...names: readonly ('5.21.3' | '5.21.4')[]) => ({
+    facts: { binaries: [buildBinaryFacts('5.21.2'), ...names.map((name) => buildBinaryFacts(name))] },
   });
   await expectPlannerGolden('patch-effects', {
     'all members crash-loop': patch({ m1: { facts: instances(1) } }),
@@ -142,15 +152,19 @@ test('what a person is told before rows are changed', async () => {
     }),
     'two different wrong recorded counts': patch({}, {}, { rows: { m1: 433, m2: 387, m3: 402 } }),
     'refreshes are not held': patch({ m2: { facts: unheld }, m3: { facts: unheld } }),
-    'no revision is retained by all members': patch({ m1: kept(), m2: kept('5.21.3') }),
-    'members retain different revisions': patch({ m1: kept('5.21.3'), m2: kept('5.21.4'), m3: kept('5.21.3') }),
+    'no revision is retained by all members': patch({ m1: retaining(), m2: retaining('5.21.3') }),
+    'members retain different revisions': patch({
+      m1: retaining('5.21.3'),
+      m2: retaining('5.21.4'),
+      m3: retaining('5.21.3'),
+    }),
     'several revisions are retained': patch({
-      m1: kept('5.21.4', '5.21.3'),
-      m2: kept('5.21.4'),
-      m3: kept('5.21.4'),
+      m1: retaining('5.21.4', '5.21.3'),
+      m2: retaining('5.21.4'),
+      m3: retaining('5.21.4'),
     }),
     'a retained binary has an unknown API extension count': patch({
-      m1: { facts: { binaries: [binaryOf('5.21.2'), binaryLike('5.21.3', { extensions: null })] } },
+      m1: { facts: { binaries: [buildBinaryFacts('5.21.2'), binaryFactsWith('5.21.3', { extensions: null })] } },
     }),
     'healing is on': patch({ m1: { facts: settings(300) } }),
     'settings could not be read': patch({
@@ -163,10 +177,10 @@ test('what a person is told before rows are changed', async () => {
       m2: { facts: { settings: null } },
     }),
     'all members are stopped': stop(() => stoppedAll({ m2: { facts: instances(3) } })),
-    'one member is online': stop(() => putBackWhileServing({ m1: { facts: instances(2) } })),
+    'one member is online': stop(() => revertedWhileOnline({ m1: { facts: instances(2) } })),
     'two members are online, and one instance is stopped': stop(
       () =>
-        observationOf({
+        buildObservation({
           members: ['m1', 'm2', 'm3'].map((name) => ({
             name,
             build: '5.21.2' as const,
@@ -178,29 +192,33 @@ test('what a person is told before rows are changed', async () => {
       { instances: 'stop', confirmStop: 1 },
     ),
     'three instances are stopped': stop(
-      () => putBackWhileServing({ m1: { facts: instances(3) }, m2: { facts: instances(1) } }),
+      () => revertedWhileOnline({ m1: { facts: instances(3) }, m2: { facts: instances(1) } }),
       {
         instances: 'stop',
         confirmStop: 3,
       },
     ),
-    'healing is on, and one member is online': stop(() => putBackWhileServing({ m1: { facts: settings(300) } })),
-    'sql-live with one online member': live(() => putBackWhileServing()),
-    'sql-live with two online members': live(() => putBackWhileServing({ m2: { daemon: 'serving' } })),
-    'one member is stopped and stays stopped': live(() => putBackWhileServing({ m3: { daemon: 'stopped' } })),
+    'healing is on, and one member is online': stop(() => revertedWhileOnline({ m1: { facts: settings(300) } })),
+    'sql-live with one online member': live(() => revertedWhileOnline()),
+    'sql-live with two online members': live(() => revertedWhileOnline({ m2: { daemon: 'serving' } })),
+    'one member is stopped and stays stopped': live(() => revertedWhileOnline({ m3: { daemon: 'stopped' } })),
     'two members are stopped and stay stopped': live(() =>
-      clusterOf({ build: '5.21.2' }, { m2: { daemon: 'stopped' }, m3: { daemon: 'stopped' } }, { rows: { m2: 402 } }),
+      buildThreeMemberCluster(
+        { build: '5.21.2' },
+        { m2: { daemon: 'stopped' }, m3: { daemon: 'stopped' } },
+        { rows: { m2: 402 } },
+      ),
     ),
     'the members run different versions': live(() => mixed()),
   });
 });
 
-test('the way back of an own build asks snapd for devmode again', () => {
-  const wayBack = (snap: Partial<ReturnType<typeof snapOf>>): string => {
-    const own = { facts: { snap: snapOf('5.21.2', snap) } };
-    const planned = patch({ m1: own, m2: own, m3: own })();
+test('includes --devmode in the rollback command for a devmode snap', () => {
+  const getRollbackText = (snap: Partial<ReturnType<typeof buildSnapFacts>>): string => {
+    const member = { facts: { snap: buildSnapFacts('5.21.2', snap) } };
+    const planned = patch({ m1: member, m2: member, m3: member })();
     return planned.kind === 'plan' ? planned.plan.rollback : '';
   };
-  expect(wayBack({ devmode: true })).toMatch(/\(sudo snap refresh lxd --no-wait --revision=\w+ --devmode\)/);
-  expect(wayBack({})).not.toContain('devmode');
+  expect(getRollbackText({ devmode: true })).toMatch(/\(sudo snap refresh lxd --no-wait --revision=\w+ --devmode\)/);
+  expect(getRollbackText({})).not.toContain('devmode');
 });

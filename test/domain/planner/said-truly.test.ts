@@ -2,27 +2,27 @@ import { describe, expect, test } from 'vitest';
 import { diagnose } from '../../../src/domain/diagnosis/index.ts';
 import type { Reachability } from '../../../src/domain/observation/observation.ts';
 import { commandsAfterExplanation, commandsAfterStatus } from '../../../src/chat/views/next.ts';
-import { observationOf, three } from '../../support/observation.ts';
-import { codesOf, downgradedAll, plan } from '../../support/planning.ts';
+import { buildObservation, threeMemberSpecs } from '../../support/observation.ts';
+import { getPlannedRefusalCodes, downgradedAll, planAndFormat } from '../../support/planning.ts';
 import { RELEASES } from '../../support/releases.ts';
 
-function nextOf(planned: ReturnType<typeof plan>): string {
+function getNextStep(planned: ReturnType<typeof planAndFormat>): string {
   return planned.kind === 'refusal' ? planned.refusal.next : '';
 }
 
-describe('a cluster in step on which something else is wrong', () => {
-  test('a full disk is said, with what to do: not that there is nothing to do', () => {
+describe('a cluster with consistent versions', () => {
+  test('gets a remediation for a full disk instead of "Nothing to do"', () => {
     const full = { facts: { disk: { databaseBytes: 20_000_000, freeBytes: 1_000_000 } } };
-    const planned = plan(observationOf({ members: three({ build: '5.21.2' }, { m2: full }) }));
-    expect(codesOf(planned)).toEqual(['disk-low', 'in-step']);
-    expect(nextOf(planned)).toContain('Free space');
-    expect(nextOf(planned)).not.toContain('Nothing to do');
+    const planned = planAndFormat(buildObservation({ members: threeMemberSpecs({ build: '5.21.2' }, { m2: full }) }));
+    expect(getPlannedRefusalCodes(planned)).toEqual(['disk-low', 'in-step']);
+    expect(getNextStep(planned)).toContain('Free space');
+    expect(getNextStep(planned)).not.toContain('Nothing to do');
   });
 
-  test('with nothing else wrong there is nothing to do', () => {
-    const planned = plan(observationOf({ members: three({ build: '5.21.2' }) }));
-    expect(codesOf(planned)).toEqual(['in-step']);
-    expect(nextOf(planned)).toContain('Nothing to do');
+  test('gets "Nothing to do" if nothing else is wrong', () => {
+    const planned = planAndFormat(buildObservation({ members: threeMemberSpecs({ build: '5.21.2' }) }));
+    expect(getPlannedRefusalCodes(planned)).toEqual(['in-step']);
+    expect(getNextStep(planned)).toContain('Nothing to do');
   });
 });
 
@@ -32,28 +32,28 @@ test.each<[string, Reachability]>([
   ['sudo-refused', { kind: 'sudo-refused', text: 'x' }],
   ['member-unreachable', { kind: 'timed-out', text: 'x' }],
   ['member-unreachable', { kind: 'garbled', text: 'x' }],
-])('a member that is not read because of %s is refused under that code', (code, reach) => {
-  const planned = plan(downgradedAll({ m2: { reach } }));
-  expect(codesOf(planned)[0]).toBe(code);
-  expect(nextOf(planned)).not.toBe('');
+])('refuses with %s when a member cannot be probed for that reason', (code, reach) => {
+  const planned = planAndFormat(downgradedAll({ m2: { reach } }));
+  expect(getPlannedRefusalCodes(planned)[0]).toBe(code);
+  expect(getNextStep(planned)).not.toBe('');
 });
 
-test('two members out of reach for different reasons are two reasons', () => {
-  const planned = plan(
+test('reports two reasons when two members are unreachable for different reasons', () => {
+  const planned = planAndFormat(
     downgradedAll({
       m2: { reach: { kind: 'sudo-refused', text: 'x' } },
       m3: { reach: { kind: 'unreachable', text: 'x' } },
     }),
   );
-  expect(codesOf(planned)).toEqual(expect.arrayContaining(['sudo-refused', 'member-unreachable']));
+  expect(getPlannedRefusalCodes(planned)).toEqual(expect.arrayContaining(['sudo-refused', 'member-unreachable']));
 });
 
-test('a member that is missing in the configuration is mended first: nobody is sent to a recovery that would be refused', () => {
-  const whole = downgradedAll();
+test('does not suggest a recovery that would be refused because a member is missing from the configuration', () => {
+  const complete = downgradedAll();
   const missing = {
-    ...whole,
-    configured: whole.configured.slice(0, 2),
-    members: whole.members.slice(0, 2),
+    ...complete,
+    configured: complete.configured.slice(0, 2),
+    members: complete.members.slice(0, 2),
   };
   const { findings } = diagnose(missing, RELEASES);
   expect(findings.map(({ kind }) => kind)).toEqual(expect.arrayContaining(['stale-counter', 'inventory-mismatch']));
@@ -68,8 +68,11 @@ test.each([
     { m1: { build: '5.21.3', daemon: 'waiting' }, m2: { build: '5.21.3', daemon: 'waiting' } },
     'm1 and m2 wait for the',
   ],
-] as const)('one waits, several wait', (each, words) => {
-  const observation = observationOf({ members: three({ build: '5.21.2', daemon: 'crash-looping' }, each), rows: 402 });
-  const planned = plan(observation, { strategy: 'patch-in-place' });
-  expect(JSON.stringify(planned)).toContain(words);
+] as const)('uses singular or plural to match the number of waiting members', (overrides, expected) => {
+  const observation = buildObservation({
+    members: threeMemberSpecs({ build: '5.21.2', daemon: 'crash-looping' }, overrides),
+    rows: 402,
+  });
+  const planned = planAndFormat(observation, { strategy: 'patch-in-place' });
+  expect(JSON.stringify(planned)).toContain(expected);
 });

@@ -1,96 +1,107 @@
 import { describe, expect, test } from 'vitest';
 import type { RefusalCode } from '../../../src/domain/plan/refusal.ts';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
-import { observationOf, three } from '../../support/observation.ts';
+import { buildObservation, threeMemberSpecs } from '../../support/observation.ts';
 import {
-  codesOf,
+  getPlannedRefusalCodes,
   downgradedAll,
   downgradedOne,
-  plan,
-  putBackWhileServing,
+  planAndFormat,
+  revertedWhileOnline,
   requirePlan,
 } from '../../support/planning.ts';
 
-/** 5.21.3 serves on m1 and m2 with rows of 387: what patching the one lower member by hand leaves behind. */
-function patchedDown(m3: Parameters<typeof three>[0] = { build: '5.21.2' }): ClusterObservation {
-  return observationOf({ members: three({ build: '5.21.3' }, { m3 }), rows: 387 });
+/**
+ * Builds the result of manually patching the database for one older member: m1 and m2 are online on 5.21.3 with a
+ * recorded count of 387.
+ */
+function patchedDown(m3: Parameters<typeof threeMemberSpecs>[0] = { build: '5.21.2' }): ClusterObservation {
+  return buildObservation({ members: threeMemberSpecs({ build: '5.21.3' }, { m3 }), rows: 387 });
 }
 
-function callsOf(observation: ClusterObservation) {
-  return requirePlan(plan(observation, { strategy: 'sql-live' })).stages.map(({ steps }) => ({
+function listStages(observation: ClusterObservation) {
+  return requirePlan(planAndFormat(observation, { strategy: 'sql-live' })).stages.map(({ steps }) => ({
     kind: steps[0]?.call.kind,
     on: steps.map(({ member }) => member),
   }));
 }
 
-function statementsOf(observation: ClusterObservation) {
-  const calls = requirePlan(plan(observation)).stages.flatMap(({ steps }) => steps.map(({ call }) => call));
+function listStatements(observation: ClusterObservation) {
+  const calls = requirePlan(planAndFormat(observation)).stages.flatMap(({ steps }) => steps.map(({ call }) => call));
   return calls.flatMap((call) => (call.kind === 'run-sql' ? call.statements : []));
 }
 
 describe('sql-live', () => {
-  test('is what a cluster gets where somebody serves and rows are wrong: nothing stopped, no file', () => {
-    const planned = plan(putBackWhileServing());
+  test('is recommended when a member is online and recorded counts are wrong, and needs no stop or patch file', () => {
+    const planned = planAndFormat(revertedWhileOnline());
     expect(planned.kind === 'plan' && planned.recommended).toBe(true);
     expect(requirePlan(planned).strategy).toBe('sql-live');
-    expect(callsOf(putBackWhileServing())).toEqual([
+    expect(listStages(revertedWhileOnline())).toEqual([
       { kind: 'back-up', on: ['m1', 'm2', 'm3'] },
       { kind: 'run-sql', on: ['m1'] },
       { kind: 'await-ready', on: ['m1', 'm2', 'm3'] },
     ]);
   });
 
-  test('gives a crash-looping member the installed count, with every guard and a deadline shorter than the step', () => {
-    expect(statementsOf(putBackWhileServing())).toEqual([
+  test('records the installed count for a crash-looping member, with all guards and a TTL shorter than the step timeout', () => {
+    expect(listStatements(revertedWhileOnline())).toEqual([
       { target: 387, schema: 73, rowIds: [2, 3], oldCounts: [402], lifetimeS: 30 },
     ]);
-    const step = requirePlan(plan(putBackWhileServing())).stages[1]!.steps[0]!;
+    const step = requirePlan(planAndFormat(revertedWhileOnline())).stages[1]!.steps[0]!;
     expect(step.effect).toBe('once');
     expect(step.timeoutMs).toBeGreaterThan(30_000);
   });
 
-  test('gives a serving member the running count, upwards too, and comes before any aligning', () => {
-    expect(statementsOf(patchedDown())).toEqual([
+  test('records the running count for an online member, even if it is higher, and takes precedence over align-revision', () => {
+    expect(listStatements(patchedDown())).toEqual([
       { target: 402, schema: 73, rowIds: [1, 2], oldCounts: [387], lifetimeS: 30 },
     ]);
-    const made = requirePlan(plan(patchedDown()));
-    expect(made.baseline.targets.map(({ member, extensions }) => [member, extensions])).toEqual([
+    const recoveryPlan = requirePlan(planAndFormat(patchedDown()));
+    expect(recoveryPlan.baseline.targets.map(({ member, extensions }) => [member, extensions])).toEqual([
       ['m1', 402],
       ['m2', 402],
     ]);
-    expect(made.warnings.join(' ')).toContain('--strategy align-revision');
+    expect(recoveryPlan.warnings.join(' ')).toContain('--strategy align-revision');
   });
 
-  test('leaves the row of a waiting member alone: that one writes it itself within a minute', () => {
+  test('skips the row of a waiting member, which rewrites its own row within a minute', () => {
     const rows = { m1: 387, m2: 387, m3: 402 };
-    const members = three({ build: '5.21.3' }, { m2: { build: '5.21.2' }, m3: { daemon: 'waiting' } });
-    expect(statementsOf(observationOf({ members, rows }))).toMatchObject([{ target: 402, rowIds: [1] }]);
+    const members = threeMemberSpecs({ build: '5.21.3' }, { m2: { build: '5.21.2' }, m3: { daemon: 'waiting' } });
+    expect(listStatements(buildObservation({ members, rows }))).toMatchObject([{ target: 402, rowIds: [1] }]);
   });
 
-  test('writes a statement per count', () => {
-    const members = three({ build: '5.21.3' }, { m3: { build: '5.21.2' } });
-    expect(statementsOf(observationOf({ members, rows: { m1: 387, m2: 402, m3: 402 } }))).toMatchObject([
+  test('writes one statement per target count', () => {
+    const members = threeMemberSpecs({ build: '5.21.3' }, { m3: { build: '5.21.2' } });
+    expect(listStatements(buildObservation({ members, rows: { m1: 387, m2: 402, m3: 402 } }))).toMatchObject([
       { target: 402, rowIds: [1], oldCounts: [387] },
       { target: 387, rowIds: [3], oldCounts: [402] },
     ]);
   });
 
-  test('ends with nothing that it could have left behind, and stops no instance', () => {
-    const made = requirePlan(plan(putBackWhileServing()));
-    expect(made.instancesStopped).toBe(0);
-    expect(made.instances).toContain('No instance is touched');
+  test('stops no instance', () => {
+    const recoveryPlan = requirePlan(planAndFormat(revertedWhileOnline()));
+    expect(recoveryPlan.instancesStopped).toBe(0);
+    expect(recoveryPlan.instances).toContain('No instance is touched');
   });
 });
 
 test.each<[RefusalCode, string, ClusterObservation]>([
-  ['strategy-not-available', 'nobody serves', downgradedAll()],
-  ['strategy-not-available', 'no row is wrong: the member that went lower is rolled forward', downgradedOne()],
-  ['strategy-not-available', 'all is well', observationOf({ members: three({ build: '5.21.2' }) })],
+  ['strategy-not-available', 'no member is online', downgradedAll()],
+  [
+    'strategy-not-available',
+    'the recorded counts are correct and a downgraded member must be rolled forward',
+    downgradedOne(),
+  ],
+  [
+    'strategy-not-available',
+    'the cluster is healthy',
+    buildObservation({ members: threeMemberSpecs({ build: '5.21.2' }) }),
+  ],
   [
     'schema-inconsistent',
-    'the row has another schema than the daemon',
-    observationOf({
-      members: three({ build: '5.21.3' }, { m3: { build: '5.21.2' } }),
+    'a row has a different schema than the daemon',
+    buildObservation({
+      members: threeMemberSpecs({ build: '5.21.3' }, { m3: { build: '5.21.2' } }),
       rows: 387,
       row: { m1: { schema: 72 } },
       databaseSchema: 73,
@@ -98,10 +109,14 @@ test.each<[RefusalCode, string, ClusterObservation]>([
   ],
   [
     'disk-low',
-    'no room for the backup',
-    putBackWhileServing({ m2: { facts: { disk: { databaseBytes: 10, freeBytes: 30 } } } }),
+    'there is not enough disk space for the backup',
+    revertedWhileOnline({ m2: { facts: { disk: { databaseBytes: 10, freeBytes: 30 } } } }),
   ],
-  ['extension-bump-env', 'a bumped count', putBackWhileServing({ m2: { facts: { extensionBump: 2 } } })],
-])('refuses, %s: %s', (code, _name, observation) => {
-  expect(codesOf(plan(observation, { strategy: 'sql-live' }))).toContain(code);
+  [
+    'extension-bump-env',
+    'the API extension count is artificially bumped',
+    revertedWhileOnline({ m2: { facts: { extensionBump: 2 } } }),
+  ],
+])('refuses with %s when %s', (code, _name, observation) => {
+  expect(getPlannedRefusalCodes(planAndFormat(observation, { strategy: 'sql-live' }))).toContain(code);
 });

@@ -5,73 +5,80 @@ import { revalidatePlan } from '../../../src/domain/planner/revalidate.ts';
 import { STEP_TYPES } from '../../../src/lxd/steps/index.ts';
 import { formatPlanChange } from '../../../src/messages/changed.ts';
 import { aCluster } from '../../support/cluster.ts';
-import { downgradedAll, plan, putBackWhileServing, requirePlan, RUN, stoppedAll } from '../../support/planning.ts';
+import {
+  downgradedAll,
+  planAndFormat,
+  revertedWhileOnline,
+  requirePlan,
+  RUN,
+  stoppedAll,
+} from '../../support/planning.ts';
 import { RELEASES } from '../../support/releases.ts';
 
-/** What becomes of the approval that was given for `approved` when the run starts at `now`. */
-function after(approved: ClusterObservation, now: ClusterObservation) {
-  const given = requirePlan(plan(approved));
-  const holding = revalidatePlan(
-    given,
+/** Revalidates the plan that was approved for the observation `approved` against the observation `now`. */
+function revalidateAt(approved: ClusterObservation, now: ClusterObservation) {
+  const approvedPlan = requirePlan(planAndFormat(approved));
+  const result = revalidatePlan(
+    approvedPlan,
     {
       observation: now,
       diagnosis: diagnose(now, RELEASES),
       cluster: aCluster(),
       releases: RELEASES,
-      strategy: given.strategy,
+      strategy: approvedPlan.strategy,
       instances: 'keep',
       confirmStop: 0,
       run: RUN,
     },
     STEP_TYPES,
   );
-  return holding.kind === 'holds' ? holding : { ...holding, what: formatPlanChange(holding.what) };
+  return result.kind === 'holds' ? result : { ...result, what: formatPlanChange(result.what) };
 }
 
-describe('an approval holds', () => {
-  test('while nothing changed', () => {
-    expect(after(downgradedAll(), downgradedAll())).toEqual({ kind: 'holds' });
+describe('an approved plan stays valid', () => {
+  test('when nothing changed', () => {
+    expect(revalidateAt(downgradedAll(), downgradedAll())).toEqual({ kind: 'holds' });
   });
 
-  test.each(['m2', 'm3'])('when %s of the crash loop looks as if it waited', (name) => {
-    expect(after(downgradedAll(), downgradedAll({ [name]: { daemon: 'waiting' } }))).toEqual({ kind: 'holds' });
+  test.each(['m2', 'm3'])('when the crash-looping %s briefly appears to be waiting', (name) => {
+    expect(revalidateAt(downgradedAll(), downgradedAll({ [name]: { daemon: 'waiting' } }))).toEqual({ kind: 'holds' });
   });
 
-  test('when a member that gets the file looks as if it waited', () => {
-    expect(after(downgradedAll(), downgradedAll({ m1: { daemon: 'waiting' } }))).toEqual({ kind: 'holds' });
+  test('when a member that receives the patch file briefly appears to be waiting', () => {
+    expect(revalidateAt(downgradedAll(), downgradedAll({ m1: { daemon: 'waiting' } }))).toEqual({ kind: 'holds' });
   });
 
-  test('when the member that gets the file is not the first choice any more', () => {
+  test('when a new plan would write the patch file on different members', () => {
     const approved = downgradedAll({ m1: { daemon: 'waiting' } });
-    expect(requirePlan(plan(approved)).stages[1]?.steps[0]?.member).toBe('m2');
-    expect(after(approved, downgradedAll())).toEqual({ kind: 'holds' });
+    expect(requirePlan(planAndFormat(approved)).stages[1]?.steps[0]?.member).toBe('m2');
+    expect(revalidateAt(approved, downgradedAll())).toEqual({ kind: 'holds' });
   });
 
-  test('when somebody started a member that the plan stops anyway', () => {
-    expect(after(stoppedAll(), stoppedAll({ m2: { daemon: 'crash-looping' } }))).toEqual({ kind: 'holds' });
+  test('when a member that the plan stops anyway was started', () => {
+    expect(revalidateAt(stoppedAll(), stoppedAll({ m2: { daemon: 'crash-looping' } }))).toEqual({ kind: 'holds' });
   });
 
-  test('when a backup may take longer, since the database grew', () => {
+  test('when the database grew and the backup may take longer', () => {
     const disk = { databaseBytes: 900_000_000, freeBytes: 90_000_000_000 };
-    expect(after(downgradedAll(), downgradedAll({ m1: { facts: { disk } } }))).toEqual({ kind: 'holds' });
+    expect(revalidateAt(downgradedAll(), downgradedAll({ m1: { facts: { disk } } }))).toEqual({ kind: 'holds' });
   });
 });
 
-describe('it does not, and one sentence says why', () => {
-  test.each<[string, ReturnType<typeof after>, RegExp, boolean]>([
+describe('an approved plan becomes invalid, with a reason,', () => {
+  test.each<[string, ReturnType<typeof revalidateAt>, RegExp, boolean]>([
     [
-      'a member serves',
-      after(downgradedAll(), putBackWhileServing()),
+      'a member is online',
+      revalidateAt(downgradedAll(), revertedWhileOnline()),
       /^The row of m1 in the database was 402 API extensions/,
       false,
     ],
     [
-      'what could be in the way could not be read',
-      after(downgradedAll(), downgradedAll({ m1: { facts: { leftovers: null } } })),
+      'a precondition could not be checked',
+      revalidateAt(downgradedAll(), downgradedAll({ m1: { facts: { leftovers: null } } })),
       /^Whether a patch file lies on m1 could not be read\.$/,
       true,
     ],
-  ])('%s', (_name, holding, what, mayBlur) => {
-    expect(holding).toMatchObject({ kind: 'changed', what: expect.stringMatching(what), mayBeTransient: mayBlur });
+  ])('when %s', (_name, result, reason, mayBeTransient) => {
+    expect(result).toMatchObject({ kind: 'changed', what: expect.stringMatching(reason), mayBeTransient });
   });
 });

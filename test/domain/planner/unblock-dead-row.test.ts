@@ -3,46 +3,54 @@ import type { ClusterObservation, MemberFacts, Reachability } from '../../../src
 import type { PlanInput } from '../../../src/domain/planner/index.ts';
 import type { Plan } from '../../../src/domain/plan/plan.ts';
 import type { RefusalCode } from '../../../src/domain/plan/refusal.ts';
-import { logLine, NOW, observationOf, three, UNREACHABLE } from '../../support/observation.ts';
+import { logLine, NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
 import type { MemberSpec } from '../../support/observation-spec.ts';
-import { codesOf, deadRow, downgradedAll, plan, requirePlan } from '../../support/planning.ts';
+import {
+  getPlannedRefusalCodes,
+  deadMemberAhead,
+  downgradedAll,
+  planAndFormat,
+  requirePlan,
+} from '../../support/planning.ts';
 
-type Each = Readonly<Record<string, Omit<MemberSpec, 'name'>>>;
-const SILENT = { heartbeatMs: NOW - 3_600_000 };
-const NAMED: Partial<PlanInput> = { strategy: 'unblock-dead-row' };
+type MemberOverrides = Readonly<Record<string, Omit<MemberSpec, 'name'>>>;
+const STALE_HEARTBEAT = { heartbeatMs: NOW - 3_600_000 };
+const REQUEST: Partial<PlanInput> = { strategy: 'unblock-dead-row' };
 
-/** m3 died before an upgrade: m1 and m2 wait for it. */
-function leftBehind(each: Each = {}): ClusterObservation {
-  const members = three(
+/** Builds a cluster in which m3 died before an upgrade, so m1 and m2 are waiting for it. */
+function missedUpgrade(overrides: MemberOverrides = {}): ClusterObservation {
+  const members = threeMemberSpecs(
     { build: '5.21.3', daemon: 'waiting' },
-    { ...each, m3: { build: '5.21.2', reach: UNREACHABLE, ...each['m3'] } },
+    { ...overrides, m3: { build: '5.21.2', reach: UNREACHABLE, ...overrides['m3'] } },
   );
-  return observationOf({ members, source: 'live', row: { m3: SILENT } });
+  return buildObservation({ members, source: 'live', row: { m3: STALE_HEARTBEAT } });
 }
 
 function onM2(facts: Partial<MemberFacts>): ClusterObservation {
-  return deadRow({ m2: { facts } });
+  return deadMemberAhead({ m2: { facts } });
 }
 
-function answering(kind: Reachability['kind']): ClusterObservation {
+function withConnectionFailure(kind: Reachability['kind']): ClusterObservation {
   const text = 'no';
   const reach: Reachability = kind === 'host-key-refused' ? { kind, reason: 'changed', text } : { kind, text };
-  return deadRow({ m3: { reach } });
+  return deadMemberAhead({ m3: { reach } });
 }
 
-function outline(made: Plan): readonly string[] {
-  return made.stages.map(({ steps }) => `${steps[0]?.id ?? '?'}: ${steps.map(({ member }) => member).join(' ')}`);
+function outline(recoveryPlan: Plan): readonly string[] {
+  return recoveryPlan.stages.map(
+    ({ steps }) => `${steps[0]?.id ?? '?'}: ${steps.map(({ member }) => member).join(' ')}`,
+  );
 }
 
-function patchOf(made: Plan) {
-  const calls = made.stages.flatMap(({ steps }) => steps.map(({ call }) => call));
+function listPatches(recoveryPlan: Plan) {
+  const calls = recoveryPlan.stages.flatMap(({ steps }) => steps.map(({ call }) => call));
   return calls.flatMap((call) => (call.kind === 'write-patch' ? [call.patch] : []));
 }
 
-describe('the plan', () => {
-  test('changes that one row, by a file on every living member, and touches the dead one nowhere', () => {
-    const made = requirePlan(plan(deadRow(), NAMED));
-    expect(outline(made)).toEqual([
+describe('unblock-dead-row', () => {
+  test("changes only the dead member's row, with a patch file on every surviving member and no step on the dead one", () => {
+    const recoveryPlan = requirePlan(planAndFormat(deadMemberAhead(), REQUEST));
+    expect(outline(recoveryPlan)).toEqual([
       '1-back-up: m1 m2',
       '2-write-patch: m1 m2',
       '3-await-patch-consumed: m1 m2',
@@ -50,113 +58,162 @@ describe('the plan', () => {
       '5-remove-patch: m1 m2',
     ]);
     const guard = { target: 387, schema: 73, rowIds: [3], oldCounts: [402] };
-    expect(patchOf(made)).toEqual([expect.objectContaining(guard), expect.objectContaining(guard)]);
-    expect(patchOf(made).every(({ lifetimeS, mayRaise }) => lifetimeS <= 900 && mayRaise === undefined)).toBe(true);
-    expect(made.baseline.targets).toEqual([
+    expect(listPatches(recoveryPlan)).toEqual([expect.objectContaining(guard), expect.objectContaining(guard)]);
+    expect(
+      listPatches(recoveryPlan).every(({ lifetimeS, mayRaise }) => lifetimeS <= 900 && mayRaise === undefined),
+    ).toBe(true);
+    expect(recoveryPlan.baseline.targets).toEqual([
       { member: 'm1', rowId: 1, extensions: 387, schema: 73 },
       { member: 'm2', rowId: 2, extensions: 387, schema: 73 },
     ]);
   });
 
-  test('raises the row where the dead member was left behind by an upgrade', () => {
-    const made = requirePlan(plan(leftBehind(), NAMED));
-    expect(patchOf(made)[0]).toMatchObject({ target: 402, rowIds: [3], oldCounts: [387], mayRaise: true });
-    expect(made.givenUp).toMatchObject({ member: 'm3', rowId: 3, extensions: 402 });
-    expect(made.givenUp?.followUp).toContain('fails at every start');
+  test('raises the recorded count if the dead member missed an upgrade', () => {
+    const recoveryPlan = requirePlan(planAndFormat(missedUpgrade(), REQUEST));
+    expect(listPatches(recoveryPlan)[0]).toMatchObject({ target: 402, rowIds: [3], oldCounts: [387], mayRaise: true });
+    expect(recoveryPlan.givenUp).toMatchObject({ member: 'm3', rowId: 3, extensions: 402 });
+    expect(recoveryPlan.givenUp?.followUp).toContain('fails at every start');
   });
 
-  test('is for releases with the fix too: they wait in both directions', () => {
-    const fixed = three({ build: '5.21.4', daemon: 'waiting' }, { m3: { build: '5.21.5', reach: UNREACHABLE } });
-    const made = requirePlan(plan(observationOf({ members: fixed, row: { m3: SILENT } }), NAMED));
-    expect(patchOf(made)[0]).toMatchObject({ target: 433, oldCounts: [442] });
+  test('also applies to self-correcting releases, which wait for both older and newer members', () => {
+    const fixed = threeMemberSpecs(
+      { build: '5.21.4', daemon: 'waiting' },
+      { m3: { build: '5.21.5', reach: UNREACHABLE } },
+    );
+    const recoveryPlan = requirePlan(
+      planAndFormat(buildObservation({ members: fixed, row: { m3: STALE_HEARTBEAT } }), REQUEST),
+    );
+    expect(listPatches(recoveryPlan)[0]).toMatchObject({ target: 433, oldCounts: [442] });
   });
 
-  test('says who is given up, what has to follow, and that it cannot know', () => {
-    const made = requirePlan(plan(deadRow(), NAMED));
-    expect(made.givenUp).toMatchObject({ member: 'm3', rowId: 3, extensions: 387 });
-    expect(made.irreversible.join(' ')).toContain('m3 is given up');
-    expect(made.irreversible.join(' ')).toContain('lxc cluster remove --force m3');
-    expect(made.irreversible.join(' ')).toContain('before it starts beside the others');
-    expect(made.warnings[0]).toContain('BREAK-GLASS');
-    expect(made.rollback).not.toContain('UPDATE');
+  test('names the excluded member, the required follow-up and the break-glass warning', () => {
+    const recoveryPlan = requirePlan(planAndFormat(deadMemberAhead(), REQUEST));
+    expect(recoveryPlan.givenUp).toMatchObject({ member: 'm3', rowId: 3, extensions: 387 });
+    expect(recoveryPlan.irreversible.join(' ')).toContain('m3 is given up');
+    expect(recoveryPlan.irreversible.join(' ')).toContain('lxc cluster remove --force m3');
+    expect(recoveryPlan.irreversible.join(' ')).toContain('before it starts beside the others');
+    expect(recoveryPlan.warnings[0]).toContain('BREAK-GLASS');
+    expect(recoveryPlan.rollback).not.toContain('UPDATE');
   });
 
-  test('is never recommended and never chosen by itself', () => {
-    const unnamed = plan(deadRow());
-    expect(codesOf(unnamed)).toContain('member-unreachable');
+  test('is never recommended or selected automatically', () => {
+    const unnamed = planAndFormat(deadMemberAhead());
+    expect(getPlannedRefusalCodes(unnamed)).toContain('member-unreachable');
     expect(unnamed.alternatives.find(({ strategy }) => strategy === 'unblock-dead-row')).toMatchObject({
       possible: true,
       why: expect.stringContaining('Break-glass') as string,
     });
-    const named = plan(deadRow(), NAMED);
+    const named = planAndFormat(deadMemberAhead(), REQUEST);
     expect(named.kind === 'plan' && named.recommended).toBe(false);
   });
 });
 
 test.each<[RefusalCode, string, ClusterObservation]>([
-  ['member-not-dead', 'everybody answers', downgradedAll()],
-  ['member-not-dead', 'its host refuses the login', answering('auth-failed')],
-  ['member-not-dead', 'its host has another key', answering('host-key-refused')],
-  ['member-not-dead', 'its host refuses sudo', answering('sudo-refused')],
-  ['member-not-dead', 'it answers something else', answering('garbled')],
-  ['member-not-dead', 'it was there a moment ago', answering('lost')],
-  ['member-not-dead', 'LXD has just heard of it', deadRow({}, { row: { m3: { heartbeatMs: NOW - 59_000 } } })],
-  ['member-unreachable', 'two do not answer', deadRow({ m2: { reach: UNREACHABLE } })],
-  ['somebody-serves', 'somebody serves', deadRow({ m1: { daemon: 'serving' } })],
-  ['nobody-crash-loops', 'a living member is stopped', deadRow({ m2: { daemon: 'stopped' } })],
-  ['mixed-binaries', 'the living differ', deadRow({ m2: { build: '5.21.3', daemon: 'waiting' } })],
-  ['several-odd-rows', 'a living row is odd too', deadRow({}, { rows: { m1: 402, m3: 402 } })],
-  ['several-odd-rows', 'all rows are odd: the downgrade of all', deadRow({}, { rows: 402 })],
-  ['schema-newer', 'the dead row has a newer schema', deadRow({}, { row: { m3: { schema: 78 } } })],
-  ['schema-inconsistent', 'the dead row has an older schema', deadRow({}, { row: { m3: { schema: 72 } } })],
-  ['schema-inconsistent', 'the database has an older schema', deadRow({}, { databaseSchema: 72 })],
-  ['probe-incomplete', 'no table of members', deadRow({}, { rows: null })],
-  ['own-row-missing', 'it has no row', observationOf({ members: deadSpecs(), row: { m3: null } })],
-  ['member-pending', 'its row is pending', deadRow({}, { row: { m3: { state: 'pending' } } })],
-  ['crash-loop-other-cause', 'another fatal line', onM2({ log: [logLine('patch_failed', 'fatal', 'x')] })],
-  ['crash-loop-other-cause', 'no fatal line', onM2({ log: [] })],
+  ['member-not-dead', 'all members are reachable', downgradedAll()],
+  ['member-not-dead', "the member's host rejects the login", withConnectionFailure('auth-failed')],
+  ['member-not-dead', "the member's host key has changed", withConnectionFailure('host-key-refused')],
+  ['member-not-dead', "the member's host refuses sudo", withConnectionFailure('sudo-refused')],
+  ['member-not-dead', 'the member returns unexpected output', withConnectionFailure('garbled')],
+  ['member-not-dead', 'the connection to the member was lost', withConnectionFailure('lost')],
+  [
+    'member-not-dead',
+    "the member's heartbeat is recent",
+    deadMemberAhead({}, { row: { m3: { heartbeatMs: NOW - 59_000 } } }),
+  ],
+  ['member-unreachable', 'two members are unreachable', deadMemberAhead({ m2: { reach: UNREACHABLE } })],
+  ['somebody-serves', 'a member is online', deadMemberAhead({ m1: { daemon: 'serving' } })],
+  ['nobody-crash-loops', 'a surviving member is stopped', deadMemberAhead({ m2: { daemon: 'stopped' } })],
+  [
+    'mixed-binaries',
+    'the surviving members run different versions',
+    deadMemberAhead({ m2: { build: '5.21.3', daemon: 'waiting' } }),
+  ],
+  [
+    'several-odd-rows',
+    'a surviving member also has a wrong recorded count',
+    deadMemberAhead({}, { rows: { m1: 402, m3: 402 } }),
+  ],
+  [
+    'several-odd-rows',
+    'all recorded counts are wrong because all members were downgraded',
+    deadMemberAhead({}, { rows: 402 }),
+  ],
+  ['schema-newer', "the dead member's row has a newer schema", deadMemberAhead({}, { row: { m3: { schema: 78 } } })],
+  [
+    'schema-inconsistent',
+    "the dead member's row has an older schema",
+    deadMemberAhead({}, { row: { m3: { schema: 72 } } }),
+  ],
+  ['schema-inconsistent', 'the database has an older schema', deadMemberAhead({}, { databaseSchema: 72 })],
+  ['probe-incomplete', 'the nodes table could not be read', deadMemberAhead({}, { rows: null })],
+  ['own-row-missing', 'the dead member has no row', buildObservation({ members: deadSpecs(), row: { m3: null } })],
+  ['member-pending', 'the dead member is pending', deadMemberAhead({}, { row: { m3: { state: 'pending' } } })],
   [
     'crash-loop-other-cause',
-    'it waits for a leader, not for versions',
-    leftBehind({ m2: { facts: { log: [logLine('no_leader', 'blocked', 'x')] } } }),
+    'the log shows a different fatal error',
+    onM2({ log: [logLine('patch_failed', 'fatal', 'x')] }),
   ],
-  ['crash-loop-other-cause', 'failing behind a row that is lower', lowerRow()],
-  ['quorum-lost', 'no majority of voters without it', withoutMajority()],
-  ['extension-bump-env', 'a count that is bumped', onM2({ extensionBump: 2 })],
-  ['patch-left-over', 'somebody else left a file', onM2({ leftovers: { ...clean(), patchGlobal: 'x' } })],
-  ['crossing-tracks', 'the row is of another track', deadRow({}, { rows: { m3: 420 } })],
-  ['disk-low', 'no room for a backup', onM2({ disk: { databaseBytes: 9, freeBytes: 9 } })],
-  ['strategy-not-available', 'its row is like all others', deadRow({}, { rows: { m3: 387 } })],
-  ['strategy-not-available', 'it is evacuated', deadRow({}, { row: { m3: { state: 'evacuated' } } })],
-])('%s: refused, since %s', (code, _why, observation) => {
-  expect(codesOf(plan(observation, NAMED))).toContain(code);
+  ['crash-loop-other-cause', 'the log shows no fatal error', onM2({ log: [] })],
+  [
+    'crash-loop-other-cause',
+    'a surviving member is waiting for a leader instead of an upgrade',
+    missedUpgrade({ m2: { facts: { log: [logLine('no_leader', 'blocked', 'x')] } } }),
+  ],
+  ['crash-loop-other-cause', 'members crash-loop although the dead member has a lower recorded count', lowerRow()],
+  ['quorum-lost', 'there is no quorum without the dead member', withoutQuorum()],
+  ['extension-bump-env', 'the API extension count is artificially bumped', onM2({ extensionBump: 2 })],
+  ['patch-left-over', 'a foreign patch file exists', onM2({ leftovers: { ...noLeftovers(), patchGlobal: 'x' } })],
+  [
+    'crossing-tracks',
+    "the dead member's recorded count belongs to another track",
+    deadMemberAhead({}, { rows: { m3: 420 } }),
+  ],
+  ['disk-low', 'there is not enough disk space for a backup', onM2({ disk: { databaseBytes: 9, freeBytes: 9 } })],
+  [
+    'strategy-not-available',
+    "the dead member's recorded count matches the others",
+    deadMemberAhead({}, { rows: { m3: 387 } }),
+  ],
+  [
+    'strategy-not-available',
+    'the dead member is evacuated',
+    deadMemberAhead({}, { row: { m3: { state: 'evacuated' } } }),
+  ],
+])('refuses with %s when %s', (code, _why, observation) => {
+  expect(getPlannedRefusalCodes(planAndFormat(observation, REQUEST))).toContain(code);
 });
 
-test('a refusal says the way forward: bring it back, or let LXD remove it where somebody serves', () => {
-  const planned = plan(deadRow({ m1: { daemon: 'serving' } }), NAMED);
+test('suggests removing the dead member through LXD if a member is online', () => {
+  const planned = planAndFormat(deadMemberAhead({ m1: { daemon: 'serving' } }), REQUEST);
   expect(planned.kind === 'refusal' && planned.refusal.next).toContain('lxc cluster remove --force m3');
 });
 
 function deadSpecs(): readonly MemberSpec[] {
-  return three({ build: '5.21.2', daemon: 'crash-looping' }, { m3: { build: '5.21.3', reach: UNREACHABLE } });
+  return threeMemberSpecs(
+    { build: '5.21.2', daemon: 'crash-looping' },
+    { m3: { build: '5.21.3', reach: UNREACHABLE } },
+  );
 }
 
 function lowerRow(): ClusterObservation {
-  const members = three({ build: '5.21.3', daemon: 'crash-looping' }, { m3: { build: '5.21.2', reach: UNREACHABLE } });
-  return observationOf({ members, row: { m3: SILENT } });
+  const members = threeMemberSpecs(
+    { build: '5.21.3', daemon: 'crash-looping' },
+    { m3: { build: '5.21.2', reach: UNREACHABLE } },
+  );
+  return buildObservation({ members, row: { m3: STALE_HEARTBEAT } });
 }
 
-function clean() {
+function noLeftovers() {
   return { patchGlobal: null, patchLocal: false, recoveryTarball: false, lxdDebug: false };
 }
 
-/** m1 and the dead m3 are the voters. */
-function withoutMajority(): ClusterObservation {
+/** Builds a cluster whose only voters are m1 and the dead m3. */
+function withoutQuorum(): ClusterObservation {
   const raft = [1, 2, 3].map((id) => ({
     id,
     address: `10.0.0.${id}:8443`,
     name: `m${id}`,
     role: id === 2 ? ('stand-by' as const) : ('voter' as const),
   }));
-  return deadRow({ m1: { facts: { raft } }, m2: { facts: { raft } } });
+  return deadMemberAhead({ m1: { facts: { raft } }, m2: { facts: { raft } } });
 }

@@ -1,23 +1,24 @@
-/** The end as a member's host shows it: what snapd did, what was left, and what has to live on. */
+/** Tests host verification: snapd changes, leftover files and the processes that must survive a run. */
 import { describe, expect, test } from 'vitest';
 import type { MemberFacts, SnapChange } from '../../../src/domain/observation/observation.ts';
 import type { Plan } from '../../../src/domain/plan/plan.ts';
-import { endOf, missing } from '../../support/judging.ts';
-import { observationOf, three } from '../../support/observation.ts';
-import { downgradedAll, downgradedOne, plan, requirePlan } from '../../support/planning.ts';
-import { staged } from '../../support/staged.ts';
+import { buildFinalObservation, listUnmetConditions } from '../../support/judging.ts';
+import { buildObservation, threeMemberSpecs } from '../../support/observation.ts';
+import { downgradedAll, downgradedOne, planAndFormat, requirePlan } from '../../support/planning.ts';
+import { stagedMemberSpec } from '../../support/staged.ts';
 
 function change(id: string, summary: string): SnapChange {
   return { id, status: 'Done', summary, spawn: null };
 }
 
-const patching = (facts: Partial<MemberFacts> = {}): Plan => requirePlan(plan(downgradedAll({ m2: { facts } })));
-const onM2 = (facts: Partial<MemberFacts>) => endOf({ m2: { facts } });
+const patchPlan = (facts: Partial<MemberFacts> = {}): Plan =>
+  requirePlan(planAndFormat(downgradedAll({ m2: { facts } })));
+const onM2 = (facts: Partial<MemberFacts>) => buildFinalObservation({ m2: { facts } });
 const pids = (...running: readonly number[]) => ({ running: running.map((pid) => ({ pid, name: `c${pid}` })) });
 
-describe('changes of snapd', () => {
-  const after = (summary: string, made = patching()) =>
-    missing({ plan: made, end: onM2({ changes: [change('7', summary)] }) });
+describe('the snapd change check', () => {
+  const unmetAfter = (summary: string, recoveryPlan = patchPlan()) =>
+    listUnmetConditions({ plan: recoveryPlan, end: onM2({ changes: [change('7', summary)] }) });
   const foreign = ['snap-change m2 for good: snapd changed LXD on m2 during the run (change 7).'];
 
   test.each([
@@ -26,8 +27,8 @@ describe('changes of snapd', () => {
     'Running service command for snap "lxd"',
     'Running services command for snap "lxd"',
     'HOLD general refreshes for "lxd"',
-  ])('%j is the run’s own', (summary) => {
-    expect(after(summary)).toEqual([]);
+  ])('attributes %j to the run', (summary) => {
+    expect(unmetAfter(summary)).toEqual([]);
   });
 
   test.each([
@@ -40,35 +41,35 @@ describe('changes of snapd', () => {
     'Remove "lxd" snap',
     'Threshold of "lxd" set',
     'Take care of microservices',
-  ])('%j is somebody else’s', (summary) => {
-    expect(after(summary)).toEqual(foreign);
+  ])('reports %j as a foreign change', (summary) => {
+    expect(unmetAfter(summary)).toEqual(foreign);
   });
 
-  test('of before the run are not counted, on the member that had them', () => {
+  test('ignores changes that the same member had before the run', () => {
     const earlier = [change('7', 'Refresh "lxd" snap')];
-    const made = patching({ changes: earlier });
-    expect(missing({ plan: made, end: onM2({ changes: earlier }) })).toEqual([]);
-    expect(missing({ plan: made, end: endOf({ m1: { facts: { changes: earlier } } }) })).toEqual([
-      'snap-change m1 for good: snapd changed LXD on m1 during the run (change 7).',
-    ]);
+    const recoveryPlan = patchPlan({ changes: earlier });
+    expect(listUnmetConditions({ plan: recoveryPlan, end: onM2({ changes: earlier }) })).toEqual([]);
+    expect(
+      listUnmetConditions({ plan: recoveryPlan, end: buildFinalObservation({ m1: { facts: { changes: earlier } } }) }),
+    ).toEqual(['snap-change m1 for good: snapd changed LXD on m1 during the run (change 7).']);
   });
 
-  test('are all counted on a member of which none are known from before', () => {
-    const made = patching();
-    const blank: Plan = { ...made, baseline: { ...made.baseline, changes: [] } };
-    expect(after('Refresh "lxd" snap', blank)).toEqual(foreign);
-    expect(after('Hold general refreshes for "lxd"', blank)).toEqual([]);
+  test('checks all changes on a member that has no baseline', () => {
+    const recoveryPlan = patchPlan();
+    const withoutBaseline: Plan = { ...recoveryPlan, baseline: { ...recoveryPlan.baseline, changes: [] } };
+    expect(unmetAfter('Refresh "lxd" snap', withoutBaseline)).toEqual(foreign);
+    expect(unmetAfter('Hold general refreshes for "lxd"', withoutBaseline)).toEqual([]);
   });
 
-  test('are named together', () => {
+  test('reports several changes in one message', () => {
     const changes = [change('7', 'Refresh "lxd" snap'), change('9', 'Revert "lxd" snap')];
-    expect(missing({ plan: patching(), end: onM2({ changes }) })).toEqual([
+    expect(listUnmetConditions({ plan: patchPlan(), end: onM2({ changes }) })).toEqual([
       'snap-change m2 for good: snapd changed LXD on m2 during the run (change 7, 9).',
     ]);
   });
 
-  test('that refresh are the run’s own on the member that it refreshes, the first of them, and nowhere else', () => {
-    const made = requirePlan(plan(downgradedOne()));
+  test('attributes only the first refresh to the run, and only on a member that the run refreshes', () => {
+    const recoveryPlan = requirePlan(planAndFormat(downgradedOne()));
     const refreshes = (member: string, ...summaries: readonly string[]) => {
       const changes = summaries.map((summary, index) => change(String(41 + index), summary));
       const members = ['m1', 'm2', 'm3'].map((name) => ({
@@ -76,8 +77,8 @@ describe('changes of snapd', () => {
         build: '5.21.3' as const,
         ...(name === member ? { facts: { changes } } : {}),
       }));
-      const said = missing({ plan: made, end: observationOf({ members }) });
-      return said.filter((line) => line.startsWith('snap-change')).map((line) => line.replace(/^.*\(|\).*$/g, ''));
+      const messages = listUnmetConditions({ plan: recoveryPlan, end: buildObservation({ members }) });
+      return messages.filter((line) => line.startsWith('snap-change')).map((line) => line.replace(/^.*\(|\).*$/g, ''));
     };
     expect(refreshes('m3', 'Refresh "lxd" snap')).toEqual([]);
     expect(refreshes('m3', 'Refresh "lxd" snap', 'Refresh "lxd" snap')).toEqual(['change 42']);
@@ -87,30 +88,37 @@ describe('changes of snapd', () => {
     expect(refreshes('m1', 'Refresh "lxd" snap')).toEqual(['change 41']);
   });
 
-  test('of two that move a member, the one of another sort than the run’s is named, also where it came first', () => {
-    const named = (made, first, second) => {
+  test("reports the change whose type differs from the run's own, even if it came first", () => {
+    const listReported = (recoveryPlan, first, second) => {
       const changes = [change('41', first), change('42', second)];
-      const end = observationOf({ members: three({ build: '5.21.3' }, { m3: { facts: { changes } } }) });
-      return missing({ plan: made, end }).filter((line) => line.startsWith('snap-change'));
+      const end = buildObservation({ members: threeMemberSpecs({ build: '5.21.3' }, { m3: { facts: { changes } } }) });
+      return listUnmetConditions({ plan: recoveryPlan, end }).filter((line) => line.startsWith('snap-change'));
     };
     const [refresh, install] = ['Refresh "lxd" snap', 'Install "lxd" snap from file'];
-    const ready = observationOf({ members: three({ build: '5.21.3', ...staged('5.21.4') }) });
+    const stagedCluster = buildObservation({
+      members: threeMemberSpecs({ build: '5.21.3', ...stagedMemberSpec('5.21.4') }),
+    });
     const first = ['snap-change m3 for good: snapd changed LXD on m3 during the run (change 41).'];
-    expect(named(requirePlan(plan(ready, { strategy: 'upgrade' })), refresh, install)).toEqual(first);
-    expect(named(requirePlan(plan(downgradedOne())), install, refresh)).toEqual(first);
+    expect(listReported(requirePlan(planAndFormat(stagedCluster, { strategy: 'upgrade' })), refresh, install)).toEqual(
+      first,
+    );
+    expect(listReported(requirePlan(planAndFormat(downgradedOne())), install, refresh)).toEqual(first);
   });
 
-  test('that were undone count for nothing on the member that the run refreshes, since it asks again', () => {
-    const made = requirePlan(plan(downgradedOne()));
+  test('ignores a failed refresh on a member that the run refreshes, because the run retries it', () => {
+    const recoveryPlan = requirePlan(planAndFormat(downgradedOne()));
     const ended = (member: string, first: string) => {
       const changes = [{ ...change('41', 'Refresh "lxd" snap'), status: first }, change('42', 'Refresh "lxd" snap')];
-      const of = (name: string) => ({
+      const buildMember = (name: string) => ({
         name,
         build: '5.21.3' as const,
         facts: { changes: name === member ? changes : [] },
       });
-      const said = missing({ plan: made, end: observationOf({ members: ['m1', 'm2', 'm3'].map(of) }) });
-      return said.filter((line) => line.startsWith('snap-change'));
+      const messages = listUnmetConditions({
+        plan: recoveryPlan,
+        end: buildObservation({ members: ['m1', 'm2', 'm3'].map(buildMember) }),
+      });
+      return messages.filter((line) => line.startsWith('snap-change'));
     };
     expect(ended('m3', 'Error')).toEqual([]);
     expect(ended('m3', 'Done')).toHaveLength(1);
@@ -118,118 +126,121 @@ describe('changes of snapd', () => {
   });
 });
 
-describe('what has to live on', () => {
+describe('the instance and LXCFS check', () => {
   const before = { instances: pids(7, 8), lxcfsPid: 901 };
-  const with2 = (facts: Partial<MemberFacts>) => missing({ plan: patching(before), end: onM2(facts) });
+  const unmetOnM2 = (facts: Partial<MemberFacts>) => listUnmetConditions({ plan: patchPlan(before), end: onM2(facts) });
 
-  test('is every instance of before and LXCFS, whatever else runs', () => {
-    expect(with2(before)).toEqual([]);
-    expect(with2({ ...before, instances: pids(9, 8, 7) })).toEqual([]);
+  test('passes if all previous instances and LXCFS still run, regardless of new instances', () => {
+    expect(unmetOnM2(before)).toEqual([]);
+    expect(unmetOnM2({ ...before, instances: pids(9, 8, 7) })).toEqual([]);
   });
 
-  test('is missed one by one', () => {
-    expect(with2({ ...before, instances: pids(8) })).toEqual([
+  test('reports how many instances stopped', () => {
+    expect(unmetOnM2({ ...before, instances: pids(8) })).toEqual([
       'instances-ended m2 for good: 1 of 2 instances on m2 ended during the run.',
     ]);
-    expect(with2({ ...before, instances: pids() })).toEqual([
+    expect(unmetOnM2({ ...before, instances: pids() })).toEqual([
       'instances-ended m2 for good: 2 of 2 instances on m2 ended during the run.',
     ]);
   });
 
-  test('may be read later where it could not be read now', () => {
-    expect(with2({ ...before, instances: null })).toEqual([
+  test('treats unreadable facts as a temporary failure', () => {
+    expect(unmetOnM2({ ...before, instances: null })).toEqual([
       'instances-unknown m2: The instances on m2 could not be read.',
     ]);
-    expect(with2({ ...before, lxcfsPid: null })).toEqual([
+    expect(unmetOnM2({ ...before, lxcfsPid: null })).toEqual([
       'lxcfs-ended m2: No LXCFS runs on m2; before the run one did.',
     ]);
   });
 
-  test('is nothing where nothing ran, or where nobody knows what ran', () => {
-    expect(missing({ plan: patching({ instances: pids() }), end: onM2({ instances: null }) })).toEqual([]);
-    expect(missing({ plan: patching({ lxcfsPid: null }), end: onM2({ lxcfsPid: 902 }) })).toEqual([]);
+  test('passes if nothing ran before or the baseline is unknown', () => {
+    expect(listUnmetConditions({ plan: patchPlan({ instances: pids() }), end: onM2({ instances: null }) })).toEqual([]);
+    expect(listUnmetConditions({ plan: patchPlan({ lxcfsPid: null }), end: onM2({ lxcfsPid: 902 }) })).toEqual([]);
     expect(
-      missing({ plan: patching({ ...before, lxcfsPid: null }), end: onM2({ ...before, lxcfsPid: null }) }),
+      listUnmetConditions({ plan: patchPlan({ ...before, lxcfsPid: null }), end: onM2({ ...before, lxcfsPid: null }) }),
     ).toEqual([]);
-    const made = patching(before);
-    const blank: Plan = { ...made, baseline: { ...made.baseline, instances: [], lxcfs: [] } };
-    expect(missing({ plan: blank, end: onM2({ instances: null, lxcfsPid: 902 }) })).toEqual([]);
+    const recoveryPlan = patchPlan(before);
+    const withoutBaseline: Plan = { ...recoveryPlan, baseline: { ...recoveryPlan.baseline, instances: [], lxcfs: [] } };
+    expect(listUnmetConditions({ plan: withoutBaseline, end: onM2({ instances: null, lxcfsPid: 902 }) })).toEqual([]);
   });
 
-  test('is let go on the very member where a stop of its instances was approved', () => {
-    const made = patching(before);
+  test('is skipped only on the member where stopping instances was approved', () => {
+    const recoveryPlan = patchPlan(before);
     const stop = { id: '1-stop-plain', call: { kind: 'stop-plain', waitS: 60 }, effect: 'once', timeoutMs: 1 } as const;
     const stopping = (name: string): Plan => ({
-      ...made,
+      ...recoveryPlan,
       stages: [
-        ...made.stages,
+        ...recoveryPlan.stages,
         {
           title: 'Stop',
-          steps: made.baseline.targets.flatMap(({ member }) => (member === name ? [{ ...stop, member }] : [])),
+          steps: recoveryPlan.baseline.targets.flatMap(({ member }) => (member === name ? [{ ...stop, member }] : [])),
         },
       ],
     });
     const ended = onM2({ instances: pids(), lxcfsPid: 902 });
-    expect(missing({ plan: stopping('m2'), end: ended })).toEqual([]);
-    expect(missing({ plan: stopping('m1'), end: ended })).toHaveLength(1);
+    expect(listUnmetConditions({ plan: stopping('m2'), end: ended })).toEqual([]);
+    expect(listUnmetConditions({ plan: stopping('m1'), end: ended })).toHaveLength(1);
   });
 });
 
-/** Containers by pid, each with its LXCFS; from LXD 5.21 on every start of LXD brings another one. */
-describe('the LXCFS of a container', () => {
-  const having = (lxcfs: Readonly<Record<number, number | null>>, newest = 904): Partial<MemberFacts> => ({
+/**
+ * `withContainers` maps each container PID to the PID of its LXCFS. From LXD 5.21 on, every daemon start launches a new
+ * LXCFS.
+ */
+describe('the per-container LXCFS check', () => {
+  const withContainers = (lxcfs: Readonly<Record<number, number | null>>, newest = 904): Partial<MemberFacts> => ({
     instances: {
-      running: Object.entries(lxcfs).map(([pid, own]) => ({ pid: Number(pid), name: `c${pid}`, lxcfs: own })),
+      running: Object.entries(lxcfs).map(([pid, lxcfsPid]) => ({ pid: Number(pid), name: `c${pid}`, lxcfs: lxcfsPid })),
     },
     lxcfsPid: newest,
   });
-  const after = (facts: Partial<MemberFacts>, before = having({ 7: 901, 8: 902 })) =>
-    missing({ plan: patching(before), end: onM2(facts) });
+  const unmetAfter = (facts: Partial<MemberFacts>, before = withContainers({ 7: 901, 8: 902 })) =>
+    listUnmetConditions({ plan: patchPlan(before), end: onM2(facts) });
 
-  test('goes on while the start of LXD brings a new one, and a crash loop one after the other', () => {
-    expect(after(having({ 7: 901, 8: 902 }, 977))).toEqual([]);
-    expect(after(having({ 7: 901, 8: 902, 9: 977 }, 977))).toEqual([]);
+  test('passes if the original LXCFS processes survive while LXD starts new ones', () => {
+    expect(unmetAfter(withContainers({ 7: 901, 8: 902 }, 977))).toEqual([]);
+    expect(unmetAfter(withContainers({ 7: 901, 8: 902, 9: 977 }, 977))).toEqual([]);
   });
 
-  test('is missed where the container still runs', () => {
-    const said = 'memory and load can’t be read there until a restart.';
-    expect(after(having({ 7: null, 8: 902 }))).toEqual([
-      `lxcfs-ended m2 for good: LXCFS has ended on m2 under a container that still runs: ${said}`,
+  test('fails if LXCFS exited and its container still runs', () => {
+    const messages = 'memory and load can’t be read there until a restart.';
+    expect(unmetAfter(withContainers({ 7: null, 8: 902 }))).toEqual([
+      `lxcfs-ended m2 for good: LXCFS has ended on m2 under a container that still runs: ${messages}`,
     ]);
-    expect(after(having({ 7: null, 8: 901 }))).toEqual([
-      `lxcfs-ended m2 for good: LXCFS has ended on m2 under 2 containers that still run: ${said}`,
+    expect(unmetAfter(withContainers({ 7: null, 8: 901 }))).toEqual([
+      `lxcfs-ended m2 for good: LXCFS has ended on m2 under 2 containers that still run: ${messages}`,
     ]);
   });
 
-  test('may go with its container', () => {
-    expect(after(having({ 8: 902 }))).toEqual([
+  test('does not report an LXCFS that exited with its container', () => {
+    expect(unmetAfter(withContainers({ 8: 902 }))).toEqual([
       'instances-ended m2 for good: 1 of 2 instances on m2 ended during the run.',
     ]);
   });
 
-  test('that was gone before the run, or can’t be told now, is no fault of the run', () => {
-    expect(after(having({ 7: null }), having({ 7: null }))).toEqual([]);
-    expect(after({ instances: pids(7, 8) })).toEqual([]);
+  test('passes if LXCFS had exited before the run or its state is unknown', () => {
+    expect(unmetAfter(withContainers({ 7: null }), withContainers({ 7: null }))).toEqual([]);
+    expect(unmetAfter({ instances: pids(7, 8) })).toEqual([]);
   });
 
-  test('is judged by a plan of before that knows one process and not whom it serves', () => {
-    const made = patching({ instances: pids(7), lxcfsPid: 901 });
-    expect(made.baseline.lxcfs).toContainEqual({ member: 'm2', pid: 901 });
-    expect(missing({ plan: made, end: onM2(having({ 7: 901 }, 977)) })).toEqual([]);
+  test('works with a baseline that has one LXCFS PID and no per-container data', () => {
+    const recoveryPlan = patchPlan({ instances: pids(7), lxcfsPid: 901 });
+    expect(recoveryPlan.baseline.lxcfs).toContainEqual({ member: 'm2', pid: 901 });
+    expect(listUnmetConditions({ plan: recoveryPlan, end: onM2(withContainers({ 7: 901 }, 977)) })).toEqual([]);
   });
 });
 
 describe('a plan that changes only files', () => {
-  test('is held against the hosts alone, and leaves a member that is away aside', () => {
-    const made = patching();
-    const files: Plan = { ...made, strategy: 'rollback', baseline: { ...made.baseline, targets: [] } };
+  test('is verified with host checks only and skips an unreachable member', () => {
+    const recoveryPlan = patchPlan();
+    const files: Plan = { ...recoveryPlan, strategy: 'rollback', baseline: { ...recoveryPlan.baseline, targets: [] } };
     const patch = { patchGlobal: 'x', patchLocal: false, recoveryTarball: false, lxdDebug: false };
-    const end = endOf({
+    const end = buildFinalObservation({
       m1: { daemon: 'stopped', facts: { leftovers: patch } },
       m2: { reach: { kind: 'lost', text: 'x' } },
       m3: { facts: { leftovers: null } },
     });
-    expect(missing({ plan: files, end })).toEqual([
+    expect(listUnmetConditions({ plan: files, end })).toEqual([
       'left-over m1: A patch file is left on m1.',
       'left-over m3: Whether a patch file is left on m3 could not be read.',
     ]);

@@ -1,4 +1,7 @@
-/** When the watch looks again soon, what it remembers of a look, and when it holds its tongue: one decision at a time. */
+/**
+ * Tests individual monitoring decisions: when to probe again early, what state to keep and when to suppress a
+ * notification.
+ */
 import { describe, expect, test } from 'vitest';
 import type { FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
 import { requireMemberName } from '../../../src/domain/common/ids.ts';
@@ -15,11 +18,11 @@ import { aFinding } from '../../support/finding.ts';
 
 const T0 = Date.UTC(2026, 10, 23);
 const DAY = 86_400_000;
-const LOUD: WatchConditions = { quiet: null, isMitigated: false };
+const UNMUTED: WatchConditions = { quiet: null, isMitigated: false };
 const MUTED: WatchConditions = { quiet: 'muted', isMitigated: false };
-const RUN: WatchConditions = { quiet: 'run', isMitigated: false };
+const DURING_RUN: WatchConditions = { quiet: 'run', isMitigated: false };
 
-function trouble(kind: FindingKind, ...names: readonly string[]): Alert {
+function buildAlert(kind: FindingKind, ...names: readonly string[]): Alert {
   const key = `${kind}@${names.join(',')}`;
   return {
     key,
@@ -30,248 +33,289 @@ function trouble(kind: FindingKind, ...names: readonly string[]): Alert {
   };
 }
 
-function sight(at: number, parts: Partial<Assessment> = {}): Assessment {
+function assessment(at: number, parts: Partial<Assessment> = {}): Assessment {
   return { at: T0 + at, out: [], warnings: [], rolling: null, complete: true, anyServes: true, ...parts };
 }
 
-type Look = readonly [Assessment, WatchConditions?];
+type ProbeInput = readonly [Assessment, WatchConditions?];
 
-/** The last of these decisions. */
-function after(...looks: readonly Look[]): WatchDecision {
+/** Runs the probes in order and returns the last decision. */
+function lastDecision(...probes: readonly ProbeInput[]): WatchDecision {
   let last: WatchDecision = { state: INITIAL_WATCH_STATE, words: [], again: false };
-  for (const [seen, around = LOUD] of looks) last = decideNotifications(last.state, seen, around);
+  for (const [assessed, context = UNMUTED] of probes) last = decideNotifications(last.state, assessed, context);
   return last;
 }
 
-function wordsOf(...looks: readonly Look[]): readonly (readonly WatchNotification['kind'][])[] {
+function listNotifications(...probes: readonly ProbeInput[]): readonly (readonly WatchNotification['kind'][])[] {
   let state: WatchState = INITIAL_WATCH_STATE;
-  return looks.map(([seen, around = LOUD]) => {
-    const decision = decideNotifications(state, seen, around);
+  return probes.map(([assessed, context = UNMUTED]) => {
+    const decision = decideNotifications(state, assessed, context);
     state = decision.state;
     return decision.words.map(({ kind }) => kind);
   });
 }
 
-const down = (): Partial<Assessment> => ({ out: [trouble('mixed-binaries', 'm1')] });
-const held = (): Partial<Assessment> => ({ warnings: [trouble('auto-refresh-not-held', 'm1')] });
+const down = (): Partial<Assessment> => ({ out: [buildAlert('mixed-binaries', 'm1')] });
+const notHeld = (): Partial<Assessment> => ({ warnings: [buildAlert('auto-refresh-not-held', 'm1')] });
 const refresh = (...waiting: readonly string[]): Partial<Assessment> => ({
   rolling: { waiting: waiting.map(requireMemberName), waitingFor: [requireMemberName('m3')] },
 });
 
-describe('the watch looks again soon', () => {
-  test.each<readonly [string, () => readonly Look[], boolean]>([
-    ['a first calm look', () => [[sight(0)]], false],
-    ['a first sighting of trouble', () => [[sight(0, down())]], true],
-    ['a first sighting while muted', () => [[sight(0, down()), MUTED]], true],
+describe('monitoring decides whether to probe again early', () => {
+  test.each<readonly [string, () => readonly ProbeInput[], boolean]>([
+    ['a first healthy probe', () => [[assessment(0)]], false],
+    ['the first probe that sees a problem', () => [[assessment(0, down())]], true],
+    ['the first probe that sees a problem while muted', () => [[assessment(0, down()), MUTED]], true],
     [
-      'a second sighting while muted',
+      'the second probe that sees a problem while muted',
       () => [
-        [sight(0, down()), MUTED],
-        [sight(1, down()), MUTED],
+        [assessment(0, down()), MUTED],
+        [assessment(1, down()), MUTED],
       ],
       false,
     ],
-    ['the sighting that tells it', () => [[sight(0, down())], [sight(1, down())]], false],
-    ['a sighting of what was told', () => [[sight(0, down())], [sight(1, down())], [sight(2, down())]], false],
-    ['a sighting during a run', () => [[sight(0, down()), RUN]], false],
-    ['an incomplete look', () => [[sight(0, { complete: false })]], false],
-    ['the first good look after trouble', () => [[sight(0, down())], [sight(1, down())], [sight(2)]], true],
-    ['the look that tells the end', () => [[sight(0, down())], [sight(1, down())], [sight(2)], [sight(3)]], false],
-    ['a good look during a run', () => [[sight(0, down())], [sight(1, down())], [sight(2), RUN]], false],
-    ['a good look while muted', () => [[sight(0, down())], [sight(1, down())], [sight(2)], [sight(3), MUTED]], false],
-    ['a first warning', () => [[sight(0, held())]], true],
-    ['a warning that is told', () => [[sight(0, held())], [sight(1, held())]], false],
-    ['a warning while muted', () => [[sight(0, held()), MUTED]], false],
+    ['the probe that triggers the alert', () => [[assessment(0, down())], [assessment(1, down())]], false],
     [
-      'a warning beside trouble that was told',
-      () => [[sight(0, down())], [sight(1, down())], [sight(2, { ...down(), ...held() })]],
+      'a probe that sees an already reported problem',
+      () => [[assessment(0, down())], [assessment(1, down())], [assessment(2, down())]],
       false,
     ],
-  ])('after %s', (_, looks, again) => {
-    expect(after(...looks()).again).toBe(again);
+    ['a probe that sees a problem during a run', () => [[assessment(0, down()), DURING_RUN]], false],
+    ['an incomplete probe', () => [[assessment(0, { complete: false })]], false],
+    [
+      'the first healthy probe that follows an alert',
+      () => [[assessment(0, down())], [assessment(1, down())], [assessment(2)]],
+      true,
+    ],
+    [
+      'the probe that triggers the recovery notification',
+      () => [[assessment(0, down())], [assessment(1, down())], [assessment(2)], [assessment(3)]],
+      false,
+    ],
+    [
+      'a healthy probe during a run',
+      () => [[assessment(0, down())], [assessment(1, down())], [assessment(2), DURING_RUN]],
+      false,
+    ],
+    [
+      'a healthy probe while muted',
+      () => [[assessment(0, down())], [assessment(1, down())], [assessment(2)], [assessment(3), MUTED]],
+      false,
+    ],
+    ['the first probe that sees a warning', () => [[assessment(0, notHeld())]], true],
+    ['the probe that sends a warning', () => [[assessment(0, notHeld())], [assessment(1, notHeld())]], false],
+    ['a warning while muted', () => [[assessment(0, notHeld()), MUTED]], false],
+    [
+      'a warning during an active alert',
+      () => [[assessment(0, down())], [assessment(1, down())], [assessment(2, { ...down(), ...notHeld() })]],
+      false,
+    ],
+  ])('after %s', (_, probes, again) => {
+    expect(lastDecision(...probes()).again).toBe(again);
   });
 });
 
-describe('what is remembered', () => {
-  test('is how often in a row somebody did not answer', () => {
-    const silent = { complete: false };
-    expect(after([sight(0, silent)], [sight(1, silent)]).state.silentLooks).toBe(2);
-    expect(after([sight(0, silent)], [sight(1, silent)], [sight(2)]).state.silentLooks).toBe(0);
+describe('the monitoring state', () => {
+  test('counts consecutive incomplete probes', () => {
+    const incomplete = { complete: false };
+    expect(lastDecision([assessment(0, incomplete)], [assessment(1, incomplete)]).state.silentLooks).toBe(2);
+    expect(
+      lastDecision([assessment(0, incomplete)], [assessment(1, incomplete)], [assessment(2)]).state.silentLooks,
+    ).toBe(0);
   });
 
-  test('is the first sighting of a trouble that goes on, and each new one for itself', () => {
-    const other = { out: [trouble('daemon-down', 'm2')] };
-    expect(after([sight(1, down()), MUTED], [sight(2, down()), MUTED]).state.suspicion).toEqual({
+  test('keeps the time at which an ongoing problem was first seen, and resets it for a different problem', () => {
+    const other = { out: [buildAlert('daemon-down', 'm2')] };
+    expect(lastDecision([assessment(1, down()), MUTED], [assessment(2, down()), MUTED]).state.suspicion).toEqual({
       at: T0 + 1,
       keys: ['mixed-binaries@m1'],
       members: ['m1'],
     });
-    expect(after([sight(1, down())], [sight(2, other)]).state.suspicion).toEqual({
+    expect(lastDecision([assessment(1, down())], [assessment(2, other)]).state.suspicion).toEqual({
       at: T0 + 2,
       keys: ['daemon-down@m2'],
       members: ['m2'],
     });
   });
 
-  test('is the last good look: not one at which a refresh was under way or somebody did not answer', () => {
-    expect(after([sight(1)], [sight(2, refresh())]).state.lastGood).toBe(T0 + 1);
-    expect(after([sight(1)], [sight(2, { complete: false })]).state.lastGood).toBe(T0 + 1);
-    expect(after([sight(1)], [sight(2)]).state.lastGood).toBe(T0 + 2);
+  test('records the last healthy probe, ignoring incomplete probes and probes during a refresh', () => {
+    expect(lastDecision([assessment(1)], [assessment(2, refresh())]).state.lastGood).toBe(T0 + 1);
+    expect(lastDecision([assessment(1)], [assessment(2, { complete: false })]).state.lastGood).toBe(T0 + 1);
+    expect(lastDecision([assessment(1)], [assessment(2)]).state.lastGood).toBe(T0 + 2);
   });
 
-  test('of an end, that nothing is left to tell of it', () => {
-    const { state } = after([sight(1, down())], [sight(2, down())], [sight(3)], [sight(4)]);
+  test('is cleared after the recovery notification', () => {
+    const { state } = lastDecision([assessment(1, down())], [assessment(2, down())], [assessment(3)], [assessment(4)]);
     expect(state).toMatchObject({ told: [], badSince: null, goodSince: null, suspicion: null, flaps: 0 });
   });
 });
 
-describe('trouble', () => {
-  test('is told with all that is new when any of it was suspected', () => {
-    const two = { out: [trouble('mixed-binaries', 'm1'), trouble('disk-low', 'm2')] };
-    const { words, state } = after([sight(0, down())], [sight(1, two)]);
-    expect(words.flatMap((word) => (word.kind === 'trouble' ? word.troubles.map(({ key }) => key) : []))).toEqual([
-      'mixed-binaries@m1',
-      'disk-low@m2',
-    ]);
+describe('an alert', () => {
+  test('includes all new problems once any of them is confirmed', () => {
+    const two = { out: [buildAlert('mixed-binaries', 'm1'), buildAlert('disk-low', 'm2')] };
+    const { words, state } = lastDecision([assessment(0, down())], [assessment(1, two)]);
+    expect(
+      words.flatMap((notification) =>
+        notification.kind === 'trouble' ? notification.troubles.map(({ key }) => key) : [],
+      ),
+    ).toEqual(['mixed-binaries@m1', 'disk-low@m2']);
     expect(state.told).toEqual(['mixed-binaries@m1', 'disk-low@m2']);
   });
 
-  test('that names no member is confirmed by its kind', () => {
-    const lost = { out: [trouble('quorum-lost')] };
-    expect(wordsOf([sight(0, lost)], [sight(1, lost)])).toEqual([[], ['trouble']]);
+  test('for a problem without members is confirmed by the finding kind', () => {
+    const lost = { out: [buildAlert('quorum-lost')] };
+    expect(listNotifications([assessment(0, lost)], [assessment(1, lost)])).toEqual([[], ['trouble']]);
   });
 
-  test('says whether anybody serves', () => {
+  test('states whether any member is online', () => {
     const none = { ...down(), anyServes: false };
-    expect(after([sight(0, none)], [sight(1, none)]).words).toMatchObject([{ anyServes: false }]);
+    expect(lastDecision([assessment(0, none)], [assessment(1, none)]).words).toMatchObject([{ anyServes: false }]);
   });
 
-  test('at an incomplete look after a refresh has no grace and is not called a stuck one', () => {
-    const unseen = { ...down(), complete: false };
-    const { words } = after([sight(0, refresh('m2'))], [sight(1, unseen)], [sight(2, unseen)]);
+  test('from an incomplete probe after a refresh has no grace period and does not report a stuck refresh', () => {
+    const incompleteDown = { ...down(), complete: false };
+    const { words } = lastDecision(
+      [assessment(0, refresh('m2'))],
+      [assessment(1, incompleteDown)],
+      [assessment(2, incompleteDown)],
+    );
     expect(words).toMatchObject([{ kind: 'trouble', badSince: T0 + 1, stuck: null }]);
   });
 
-  test('of a refresh at which nobody waits is told after the grace, at its second sighting', () => {
+  test('for a refresh with no waiting member is sent on the second probe after the grace period', () => {
     const busy = { ...down(), ...refresh() };
     const late = REFRESH_GRACE_MS;
-    expect(wordsOf([sight(0, busy)], [sight(late - 1, busy)], [sight(late, busy)], [sight(late + 1, busy)])).toEqual([
-      [],
-      [],
-      [],
-      ['trouble'],
-    ]);
-    expect(after([sight(0, busy)], [sight(late, busy)], [sight(late + 1, busy)]).words).toMatchObject([
-      { stuck: null, badSince: T0 + late },
-    ]);
+    expect(
+      listNotifications(
+        [assessment(0, busy)],
+        [assessment(late - 1, busy)],
+        [assessment(late, busy)],
+        [assessment(late + 1, busy)],
+      ),
+    ).toEqual([[], [], [], ['trouble']]);
+    expect(
+      lastDecision([assessment(0, busy)], [assessment(late, busy)], [assessment(late + 1, busy)]).words,
+    ).toMatchObject([{ stuck: null, badSince: T0 + late }]);
   });
 });
 
-describe('the end of trouble', () => {
-  const told = (): readonly Look[] => [[sight(0, down())], [sight(1, down())]];
+describe('the recovery notification', () => {
+  const notified = (): readonly ProbeInput[] => [[assessment(0, down())], [assessment(1, down())]];
 
-  test('is not told during a run, and is seen anew after it', () => {
-    expect(wordsOf(...told(), [sight(2)], [sight(3), RUN], [sight(4)], [sight(5)])).toEqual([
-      [],
-      ['trouble'],
-      [],
-      [],
-      [],
-      ['over'],
-    ]);
-    expect(after(...told(), [sight(2)], [sight(3), RUN], [sight(4)], [sight(5)]).words).toMatchObject([
-      { goodSince: T0 + 4 },
-    ]);
+  test('is not sent during a run and must be confirmed again after it', () => {
+    expect(
+      listNotifications(...notified(), [assessment(2)], [assessment(3), DURING_RUN], [assessment(4)], [assessment(5)]),
+    ).toEqual([[], ['trouble'], [], [], [], ['over']]);
+    expect(
+      lastDecision(...notified(), [assessment(2)], [assessment(3), DURING_RUN], [assessment(4)], [assessment(5)]).words,
+    ).toMatchObject([{ goodSince: T0 + 4 }]);
   });
 
-  test('waits while muted, and keeps the time at which it was seen', () => {
-    const looks: readonly Look[] = [...told(), [sight(2)], [sight(3), MUTED], [sight(4)]];
-    expect(wordsOf(...looks)).toEqual([[], ['trouble'], [], [], ['over']]);
-    expect(after(...looks).words).toEqual([{ kind: 'over', badSince: T0, goodSince: T0 + 2 }]);
+  test('is deferred while muted and keeps the time at which the recovery was seen', () => {
+    const probes: readonly ProbeInput[] = [...notified(), [assessment(2)], [assessment(3), MUTED], [assessment(4)]];
+    expect(listNotifications(...probes)).toEqual([[], ['trouble'], [], [], ['over']]);
+    expect(lastDecision(...probes).words).toEqual([{ kind: 'over', badSince: T0, goodSince: T0 + 2 }]);
   });
 
-  test('has no beginning when the watch had told nothing, although it had seen something once', () => {
+  test('has no start time if no alert was sent, even if one probe saw a problem', () => {
     const mitigated: WatchConditions = { quiet: null, isMitigated: true };
-    expect(after([sight(0, down()), mitigated], [sight(1), mitigated], [sight(2), mitigated]).words).toEqual([
-      { kind: 'over', badSince: null, goodSince: T0 + 1 },
-    ]);
+    expect(
+      lastDecision([assessment(0, down()), mitigated], [assessment(1), mitigated], [assessment(2), mitigated]).words,
+    ).toEqual([{ kind: 'over', badSince: null, goodSince: T0 + 1 }]);
   });
 });
 
 describe('a warning', () => {
-  test('is told at the second sighting and is then no longer waiting to be told', () => {
-    expect(wordsOf([sight(0, held())], [sight(1, held())], [sight(2, held())])).toEqual([[], ['warning'], []]);
-    expect(after([sight(0, held())]).state).toMatchObject({ hinted: ['auto-refresh-not-held@m1'], warned: {} });
-    expect(after([sight(0, held())], [sight(1, held())]).state).toMatchObject({
+  test('is sent on the second probe and is then no longer pending', () => {
+    expect(
+      listNotifications([assessment(0, notHeld())], [assessment(1, notHeld())], [assessment(2, notHeld())]),
+    ).toEqual([[], ['warning'], []]);
+    expect(lastDecision([assessment(0, notHeld())]).state).toMatchObject({
+      hinted: ['auto-refresh-not-held@m1'],
+      warned: {},
+    });
+    expect(lastDecision([assessment(0, notHeld())], [assessment(1, notHeld())]).state).toMatchObject({
       hinted: [],
       warned: { 'auto-refresh-not-held@m1': null },
     });
   });
 
-  test('that joins one seen before waits for its own second sighting', () => {
-    const both = { warnings: [...(held().warnings ?? []), trouble('disk-low', 'm2')] };
-    expect(after([sight(0, held())], [sight(1, both)])).toMatchObject({
+  test('needs its own second probe if it appears after another warning', () => {
+    const both = { warnings: [...(notHeld().warnings ?? []), buildAlert('disk-low', 'm2')] };
+    expect(lastDecision([assessment(0, notHeld())], [assessment(1, both)])).toMatchObject({
       again: true,
       words: [{ kind: 'warning', warnings: [{ key: 'auto-refresh-not-held@m1' }] }],
       state: { hinted: ['disk-low@m2'] },
     });
   });
 
-  test.each<readonly [string, () => readonly Look[]]>([
+  test.each<readonly [string, () => readonly ProbeInput[]]>([
     [
-      'trouble that one look saw',
-      () => [[sight(0, { ...held(), ...down() })], [sight(1, { ...held(), out: [trouble('disk-low', 'm2')] })]],
-    ],
-    [
-      'a refresh on its way',
-      () => [[sight(0, { ...held(), ...refresh('m2') })], [sight(1, { ...held(), ...refresh('m2') })]],
-    ],
-    [
-      'trouble that was told and is not over',
+      'an unconfirmed problem',
       () => [
-        [sight(0, down())],
-        [sight(1, down())],
-        [sight(2, { ...held(), complete: false })],
-        [sight(3, { ...held(), complete: false })],
+        [assessment(0, { ...notHeld(), ...down() })],
+        [assessment(1, { ...notHeld(), out: [buildAlert('disk-low', 'm2')] })],
+      ],
+    ],
+    [
+      'a refresh in progress',
+      () => [[assessment(0, { ...notHeld(), ...refresh('m2') })], [assessment(1, { ...notHeld(), ...refresh('m2') })]],
+    ],
+    [
+      'an active alert',
+      () => [
+        [assessment(0, down())],
+        [assessment(1, down())],
+        [assessment(2, { ...notHeld(), complete: false })],
+        [assessment(3, { ...notHeld(), complete: false })],
       ],
     ],
     [
       'a run',
       () => [
-        [sight(0, held()), RUN],
-        [sight(1, held()), RUN],
+        [assessment(0, notHeld()), DURING_RUN],
+        [assessment(1, notHeld()), DURING_RUN],
       ],
     ],
-  ])('is held back by %s', (_, looks) => {
-    expect(wordsOf(...looks()).flat()).not.toContain('warning');
+  ])('is suppressed by %s', (_, probes) => {
+    expect(listNotifications(...probes()).flat()).not.toContain('warning');
   });
 
-  test('that goes on for days is told once', () => {
-    const looks = Array.from({ length: 100 }, (_, hour): Look => [sight(hour * 3_600_000, held())]);
-    expect(wordsOf(...looks).flat()).toEqual(['warning']);
+  test('is sent once even if it persists for days', () => {
+    const probes = Array.from({ length: 100 }, (_, hour): ProbeInput => [assessment(hour * 3_600_000, notHeld())]);
+    expect(listNotifications(...probes).flat()).toEqual(['warning']);
   });
 
   test.each([
     [DAY - 1, []],
     [DAY, ['warning']],
-  ])('that was gone for %i ms and comes back', (gone, words) => {
-    const told: readonly Look[] = [[sight(0, held())], [sight(1, held())], [sight(2)]];
+  ])('that returns after %i ms is sent again only if a full day has passed', (gone, expected) => {
+    const notified: readonly ProbeInput[] = [[assessment(0, notHeld())], [assessment(1, notHeld())], [assessment(2)]];
     expect(
-      wordsOf(...told, [sight(2 + gone)], [sight(3 + gone, held())], [sight(4 + gone, held())])
+      listNotifications(
+        ...notified,
+        [assessment(2 + gone)],
+        [assessment(3 + gone, notHeld())],
+        [assessment(4 + gone, notHeld())],
+      )
         .flat()
         .slice(1),
-    ).toEqual(words);
+    ).toEqual(expected);
   });
 
-  test('is not taken for gone by looks at which somebody did not answer', () => {
-    const told: readonly Look[] = [[sight(0, held())], [sight(1, held())]];
-    const silent = { complete: false };
-    expect(after(...told, [sight(2, silent)], [sight(2 * DAY, silent)]).state.warned).toEqual({
+  test('is not cleared by incomplete probes', () => {
+    const notified: readonly ProbeInput[] = [[assessment(0, notHeld())], [assessment(1, notHeld())]];
+    const incomplete = { complete: false };
+    expect(
+      lastDecision(...notified, [assessment(2, incomplete)], [assessment(2 * DAY, incomplete)]).state.warned,
+    ).toEqual({
       'auto-refresh-not-held@m1': null,
     });
-    expect(after(...told, [sight(2)], [sight(2 * DAY, silent)]).state.warned).toEqual({
+    expect(lastDecision(...notified, [assessment(2)], [assessment(2 * DAY, incomplete)]).state.warned).toEqual({
       'auto-refresh-not-held@m1': T0 + 2,
     });
-    expect(after(...told, [sight(2)], [sight(3, held())]).state.warned).toEqual({ 'auto-refresh-not-held@m1': null });
+    expect(lastDecision(...notified, [assessment(2)], [assessment(3, notHeld())]).state.warned).toEqual({
+      'auto-refresh-not-held@m1': null,
+    });
   });
 });

@@ -1,4 +1,7 @@
-/** The watch's decisions, look after look: what is said, what never is, and what holds for every sequence of looks. */
+/**
+ * Tests monitoring decisions over sequences of probes: which notifications are sent, and the invariants that hold for
+ * any sequence.
+ */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
@@ -15,12 +18,12 @@ import { parseWatchState } from '../../../src/app/watch/remembered.ts';
 import { aFinding } from '../../support/finding.ts';
 
 const MINUTE = 60_000;
-const LOUD: WatchConditions = { quiet: null, isMitigated: false };
+const UNMUTED: WatchConditions = { quiet: null, isMitigated: false };
 const M1 = requireMemberName('m1');
 const M2 = requireMemberName('m2');
 const M3 = requireMemberName('m3');
 
-function trouble(kind: FindingKind, ...names: readonly string[]): Alert {
+function buildAlert(kind: FindingKind, ...names: readonly string[]): Alert {
   const members = names.map(requireMemberName);
   return {
     key: `${kind}@${names.join(',')}`,
@@ -31,108 +34,126 @@ function trouble(kind: FindingKind, ...names: readonly string[]): Alert {
   };
 }
 
-function sight(at: number, parts: Partial<Assessment> = {}): Assessment {
+function assessment(at: number, parts: Partial<Assessment> = {}): Assessment {
   return { at, out: [], warnings: [], rolling: null, complete: true, anyServes: true, ...parts };
 }
 
-interface Told {
+interface ReplayResult {
   readonly state: WatchState;
   readonly words: readonly WatchNotification[];
 }
 
-function look(
-  sights: readonly Assessment[],
-  around: WatchConditions = LOUD,
+function runProbes(
+  assessments: readonly Assessment[],
+  context: WatchConditions = UNMUTED,
   from: WatchState = INITIAL_WATCH_STATE,
-): Told {
+): ReplayResult {
   let state = from;
-  const words: WatchNotification[] = [];
-  for (const each of sights) {
-    const decision = decideNotifications(state, each, around);
+  const notifications: WatchNotification[] = [];
+  for (const item of assessments) {
+    const decision = decideNotifications(state, item, context);
     state = parseWatchState(JSON.stringify(decision.state));
-    words.push(...decision.words);
+    notifications.push(...decision.words);
   }
-  return { state, words };
+  return { state, words: notifications };
 }
 
-const DOWN = { out: [trouble('mixed-binaries', 'm1')], anyServes: true };
+const DOWN = { out: [buildAlert('mixed-binaries', 'm1')], anyServes: true };
 
-describe('what is out of step', () => {
-  test('is looked at again soon when it is first seen, and told at the second look with the interval of the first', () => {
-    const good = decideNotifications(INITIAL_WATCH_STATE, sight(0), LOUD);
-    const first = decideNotifications(good.state, sight(MINUTE, DOWN), LOUD);
+describe('a problem', () => {
+  test('triggers an early second probe, and is then reported with the time range in which it began', () => {
+    const good = decideNotifications(INITIAL_WATCH_STATE, assessment(0), UNMUTED);
+    const first = decideNotifications(good.state, assessment(MINUTE, DOWN), UNMUTED);
     expect(first.words).toEqual([]);
     expect(first.again).toBe(true);
-    const second = decideNotifications(first.state, sight(MINUTE + 15_000, DOWN), LOUD);
+    const second = decideNotifications(first.state, assessment(MINUTE + 15_000, DOWN), UNMUTED);
     expect(second.words).toMatchObject([{ kind: 'trouble', lastGood: 0, badSince: MINUTE, stuck: null }]);
     expect(second.again).toBe(false);
   });
 
-  test('is a flap when the second look sees nothing: counted, not told', () => {
-    const { state, words } = look([sight(0), sight(1, DOWN), sight(2), sight(3, DOWN), sight(4)]);
+  test('is counted as a flap and not reported if the second probe is healthy', () => {
+    const { state, words } = runProbes([
+      assessment(0),
+      assessment(1, DOWN),
+      assessment(2),
+      assessment(3, DOWN),
+      assessment(4),
+    ]);
     expect(words).toEqual([]);
     expect(state.flaps).toBe(2);
   });
 
-  test('is confirmed by another finding about the same member, since a crash loop has many faces', () => {
-    const { words } = look([sight(1, { out: [trouble('daemon-down', 'm1')] }), sight(2, DOWN)]);
+  test('is confirmed by a different finding on the same member, because a crash loop produces varying findings', () => {
+    const { words } = runProbes([assessment(1, { out: [buildAlert('daemon-down', 'm1')] }), assessment(2, DOWN)]);
     expect(words).toHaveLength(1);
   });
 
-  test('is not confirmed by trouble somewhere else', () => {
-    const { words } = look([sight(1, { out: [trouble('daemon-down', 'm2')] }), sight(2, DOWN)]);
+  test('is not confirmed by a problem on another member', () => {
+    const { words } = runProbes([assessment(1, { out: [buildAlert('daemon-down', 'm2')] }), assessment(2, DOWN)]);
     expect(words).toEqual([]);
   });
 
-  test('is told again only for what is new, after that too was confirmed', () => {
-    const more = { out: [...DOWN.out, trouble('quorum-lost', 'm2', 'm3')] };
-    const { words } = look([sight(1, DOWN), sight(2, DOWN), sight(3, more), sight(4, more), sight(5, more)]);
-    expect(words.map((word) => (word.kind === 'trouble' ? word.troubles.map(({ kind }) => kind) : word.kind))).toEqual([
-      ['mixed-binaries'],
-      ['quorum-lost'],
+  test('is reported again only for new findings, once they are confirmed', () => {
+    const more = { out: [...DOWN.out, buildAlert('quorum-lost', 'm2', 'm3')] };
+    const { words } = runProbes([
+      assessment(1, DOWN),
+      assessment(2, DOWN),
+      assessment(3, more),
+      assessment(4, more),
+      assessment(5, more),
     ]);
+    expect(
+      words.map((notification) =>
+        notification.kind === 'trouble' ? notification.troubles.map(({ kind }) => kind) : notification.kind,
+      ),
+    ).toEqual([['mixed-binaries'], ['quorum-lost']]);
   });
 
-  test('is over when two complete looks see none of it', () => {
-    const { state, words } = look([
-      sight(1, DOWN),
-      sight(2, DOWN),
-      sight(3, { complete: false }),
-      sight(4),
-      sight(5, { complete: false }),
-      sight(6),
+  test('is over after two complete probes no longer see it', () => {
+    const { state, words } = runProbes([
+      assessment(1, DOWN),
+      assessment(2, DOWN),
+      assessment(3, { complete: false }),
+      assessment(4),
+      assessment(5, { complete: false }),
+      assessment(6),
     ]);
     expect(words.slice(1)).toEqual([{ kind: 'over', badSince: 1, goodSince: 4 }]);
     expect(state.told).toEqual([]);
   });
 
-  test('a run on the cluster is neither told nor taken for a sighting', () => {
-    const { state } = look([sight(1, DOWN), sight(2, DOWN)], { ...LOUD, quiet: 'run' });
+  test('is neither reported nor recorded during a run', () => {
+    const { state } = runProbes([assessment(1, DOWN), assessment(2, DOWN)], { ...UNMUTED, quiet: 'run' });
     expect(state.suspicion).toBeNull();
-    expect(decideNotifications(state, sight(3, DOWN), LOUD).words).toEqual([]);
+    expect(decideNotifications(state, assessment(3, DOWN), UNMUTED).words).toEqual([]);
   });
 
-  test('nothing is told while muted, and what still holds is told when the silence ends', () => {
-    const { state, words } = look([sight(1, DOWN), sight(2, DOWN), sight(3, DOWN)], { ...LOUD, quiet: 'muted' });
+  test('is not reported while muted, and is reported after unmuting if it persists', () => {
+    const { state, words } = runProbes([assessment(1, DOWN), assessment(2, DOWN), assessment(3, DOWN)], {
+      ...UNMUTED,
+      quiet: 'muted',
+    });
     expect(words).toEqual([]);
-    expect(decideNotifications(state, sight(4, DOWN), LOUD).words).toMatchObject([{ kind: 'trouble', badSince: 1 }]);
+    expect(decideNotifications(state, assessment(4, DOWN), UNMUTED).words).toMatchObject([
+      { kind: 'trouble', badSince: 1 },
+    ]);
   });
 
-  test('what a run mitigated is over after two looks, also when the watch had told nothing', () => {
-    const { words } = look([sight(1), sight(2)], { ...LOUD, isMitigated: true });
+  test('that a run mitigated is over after two probes, even if no alert was sent', () => {
+    const { words } = runProbes([assessment(1), assessment(2)], { ...UNMUTED, isMitigated: true });
     expect(words).toEqual([{ kind: 'over', badSince: null, goodSince: 1 }]);
   });
 });
 
-describe('a refresh that goes from member to member', () => {
+describe('a rolling refresh', () => {
   const rolling = {
-    out: [trouble('upgrade-waiting', 'm2', 'm3')],
+    out: [buildAlert('upgrade-waiting', 'm2', 'm3')],
     rolling: { waiting: [M2, M3], waitingFor: [M1] },
   };
 
-  test('is left in peace for a while, then told with who waits for whom and how long', () => {
-    const minutes = Array.from({ length: 15 }, (_, index) => sight(index * MINUTE, index === 0 ? {} : rolling));
-    const { words } = look(minutes);
+  test('is tolerated for the grace period, then reported with the waiting members and the duration', () => {
+    const minutes = Array.from({ length: 15 }, (_, index) => assessment(index * MINUTE, index === 0 ? {} : rolling));
+    const { words } = runProbes(minutes);
     expect(words).toHaveLength(1);
     expect(words[0]).toMatchObject({
       kind: 'trouble',
@@ -142,62 +163,74 @@ describe('a refresh that goes from member to member', () => {
     });
   });
 
-  test('is no word at all when it ends in time', () => {
-    const { words, state } = look([sight(0), sight(MINUTE, rolling), sight(5 * MINUTE, rolling), sight(6 * MINUTE)]);
+  test('is not reported if it finishes within the grace period', () => {
+    const { words, state } = runProbes([
+      assessment(0),
+      assessment(MINUTE, rolling),
+      assessment(5 * MINUTE, rolling),
+      assessment(6 * MINUTE),
+    ]);
     expect(words).toEqual([]);
     expect(state).toMatchObject({ aheadSince: null, flaps: 0, badSince: null });
   });
 
-  test('has no grace for a member that is below its row', () => {
-    const { words } = look([sight(1, rolling), sight(2, DOWN), sight(3, DOWN)]);
+  test('gives no grace period to a member that is older than its recorded version', () => {
+    const { words } = runProbes([assessment(1, rolling), assessment(2, DOWN), assessment(3, DOWN)]);
     expect(words).toHaveLength(1);
   });
 });
 
 describe('warnings', () => {
-  const held = { warnings: [trouble('auto-refresh-not-held', 'm1')] };
+  const notHeld = { warnings: [buildAlert('auto-refresh-not-held', 'm1')] };
 
-  test('are told once, at the second sighting, and not again when they come back the same day', () => {
-    const { words } = look([sight(0, held), sight(1, held), sight(2, held), sight(3), sight(4, held), sight(5, held)]);
+  test('are sent once, on the second probe, and not again if they return within a day', () => {
+    const { words } = runProbes([
+      assessment(0, notHeld),
+      assessment(1, notHeld),
+      assessment(2, notHeld),
+      assessment(3),
+      assessment(4, notHeld),
+      assessment(5, notHeld),
+    ]);
     expect(words).toMatchObject([{ kind: 'warning' }]);
   });
 
-  test('are told again when they come back after a day', () => {
+  test('are sent again if they return after a day', () => {
     const day = 86_400_000;
-    const { words } = look([
-      sight(0, held),
-      sight(1, held),
-      sight(2),
-      sight(day + 2),
-      sight(day + 3, held),
-      sight(day + 4, held),
+    const { words } = runProbes([
+      assessment(0, notHeld),
+      assessment(1, notHeld),
+      assessment(2),
+      assessment(day + 2),
+      assessment(day + 3, notHeld),
+      assessment(day + 4, notHeld),
     ]);
     expect(words).toHaveLength(2);
   });
 
-  test('wait while there is trouble', () => {
-    const both = { ...DOWN, ...held };
-    const { words } = look([sight(0, both), sight(1, both), sight(2, both)]);
+  test('are deferred while there is a problem', () => {
+    const both = { ...DOWN, ...notHeld };
+    const { words } = runProbes([assessment(0, both), assessment(1, both), assessment(2, both)]);
     expect(words.map(({ kind }) => kind)).toEqual(['trouble']);
   });
 });
 
-test('a state that can’t be read is a first one, and one that only moved on is not worth a write', () => {
+test('resets unreadable state, and does not save state if only the last probe time or the incomplete probe count changed', () => {
   expect(parseWatchState('{"told": 3, "suspicion": []')).toEqual(INITIAL_WATCH_STATE);
   expect(parseWatchState('[]')).toEqual(INITIAL_WATCH_STATE);
   expect(shouldPersistState(INITIAL_WATCH_STATE, { ...INITIAL_WATCH_STATE, lastGood: 5, silentLooks: 2 })).toBe(false);
   expect(shouldPersistState(INITIAL_WATCH_STATE, { ...INITIAL_WATCH_STATE, flaps: 1 })).toBe(true);
 });
 
-const anyTrouble = fc.constantFrom(
-  trouble('mixed-binaries', 'm1'),
-  trouble('daemon-down', 'm2'),
-  trouble('stale-counter', 'm1', 'm2', 'm3'),
-  trouble('quorum-lost'),
+const anyAlert = fc.constantFrom(
+  buildAlert('mixed-binaries', 'm1'),
+  buildAlert('daemon-down', 'm2'),
+  buildAlert('stale-counter', 'm1', 'm2', 'm3'),
+  buildAlert('quorum-lost'),
 );
-const anyLook = fc.record({
-  out: fc.uniqueArray(anyTrouble, { maxLength: 3, selector: ({ key }) => key }),
-  warnings: fc.uniqueArray(fc.constantFrom(trouble('disk-low', 'm1'), trouble('clock-skew', 'm3')), {
+const anyProbe = fc.record({
+  out: fc.uniqueArray(anyAlert, { maxLength: 3, selector: ({ key }) => key }),
+  warnings: fc.uniqueArray(fc.constantFrom(buildAlert('disk-low', 'm1'), buildAlert('clock-skew', 'm3')), {
     maxLength: 2,
     selector: ({ key }) => key,
   }),
@@ -207,79 +240,81 @@ const anyLook = fc.record({
   isMitigated: fc.boolean(),
   afterMs: fc.integer({ min: 1, max: 20 * MINUTE }),
 });
-const anyStory = fc.array(anyLook, { maxLength: 40 });
+const anySequence = fc.array(anyProbe, { maxLength: 40 });
 
-interface Moment {
+interface ReplayStep {
   readonly seen: Assessment;
   readonly around: WatchConditions;
   readonly words: readonly WatchNotification[];
 }
 
-type Story = typeof anyStory extends fc.Arbitrary<infer T> ? T : never;
+type ProbeSequence = typeof anySequence extends fc.Arbitrary<infer T> ? T : never;
 
-function always(holds: (story: Story) => void): void {
-  fc.assert(fc.property(anyStory, holds), { numRuns: 300 });
+function forAnySequence(property: (sequence: ProbeSequence) => void): void {
+  fc.assert(fc.property(anySequence, property), { numRuns: 300 });
 }
 
-function play(story: Story): readonly Moment[] {
+function replay(sequence: ProbeSequence): readonly ReplayStep[] {
   let state = INITIAL_WATCH_STATE;
   let at = 0;
-  return story.map(({ isRolling, quiet, isMitigated, afterMs, ...parts }) => {
+  return sequence.map(({ isRolling, quiet, isMitigated, afterMs, ...parts }) => {
     at += afterMs;
-    const seen = sight(at, { ...parts, rolling: isRolling ? { waiting: [M3], waitingFor: [M1] } : null });
-    const around = { quiet, isMitigated };
-    const decision = decideNotifications(state, seen, around);
+    const assessed = assessment(at, { ...parts, rolling: isRolling ? { waiting: [M3], waitingFor: [M1] } : null });
+    const context = { quiet, isMitigated };
+    const decision = decideNotifications(state, assessed, context);
     state = parseWatchState(JSON.stringify(decision.state));
-    return { seen, around, words: decision.words };
+    return { seen: assessed, around: context, words: decision.words };
   });
 }
 
-describe('whatever the looks see', () => {
-  test('nothing is said in silence', () => {
-    always((story) => {
-      for (const { around, words } of play(story)) if (around.quiet !== null) expect(words).toEqual([]);
+describe('for any sequence of probes, monitoring', () => {
+  test('sends nothing while muted or during a run', () => {
+    forAnySequence((sequence) => {
+      for (const { around, words } of replay(sequence)) if (around.quiet !== null) expect(words).toEqual([]);
     });
   });
 
-  test('what is told holds at that very look, and an end only when every member answered', () => {
-    always((story) => {
-      for (const { seen, words } of play(story)) {
-        for (const word of words) {
-          if (word.kind === 'trouble') for (const each of word.troubles) expect(seen.out).toContainEqual(each);
-          if (word.kind === 'warning') for (const each of word.warnings) expect(seen.warnings).toContainEqual(each);
-          if (word.kind === 'over') expect(seen).toMatchObject({ complete: true, out: [], rolling: null });
+  test('reports only what the current probe sees, and a recovery only if the probe is complete', () => {
+    forAnySequence((sequence) => {
+      for (const { seen, words } of replay(sequence)) {
+        for (const notification of words) {
+          if (notification.kind === 'trouble')
+            for (const item of notification.troubles) expect(seen.out).toContainEqual(item);
+          if (notification.kind === 'warning')
+            for (const item of notification.warnings) expect(seen.warnings).toContainEqual(item);
+          if (notification.kind === 'over') expect(seen).toMatchObject({ complete: true, out: [], rolling: null });
         }
       }
     });
   });
 
-  test('no trouble is told twice before its end was', () => {
-    always((story) => {
-      const told = new Set<string>();
-      for (const word of play(story).flatMap(({ words }) => words)) {
-        if (word.kind === 'over') told.clear();
-        if (word.kind !== 'trouble') continue;
-        for (const { key } of word.troubles) expect(told).not.toContain(key);
-        for (const { key } of word.troubles) told.add(key);
+  test('does not report a problem twice without a recovery in between', () => {
+    forAnySequence((sequence) => {
+      const reported = new Set<string>();
+      for (const notification of replay(sequence).flatMap(({ words }) => words)) {
+        if (notification.kind === 'over') reported.clear();
+        if (notification.kind !== 'trouble') continue;
+        for (const { key } of notification.troubles) expect(reported).not.toContain(key);
+        for (const { key } of notification.troubles) reported.add(key);
       }
     });
   });
 
-  test('nothing is told of what one look alone saw', () => {
-    always((story) => {
-      const moments = play(story);
-      for (const [index, { seen, words }] of moments.entries()) {
-        for (const word of words) {
-          if (word.kind !== 'trouble') continue;
-          expect(moments.slice(0, index).some((earlier) => isAbout(earlier, seen))).toBe(true);
-          expect(word.badSince).toBeLessThan(seen.at);
+  test('does not report a problem that only one probe saw', () => {
+    forAnySequence((sequence) => {
+      const steps = replay(sequence);
+      for (const [index, { seen, words }] of steps.entries()) {
+        for (const notification of words) {
+          if (notification.kind !== 'trouble') continue;
+          expect(steps.slice(0, index).some((earlier) => isSameProblem(earlier, seen))).toBe(true);
+          expect(notification.badSince).toBeLessThan(seen.at);
         }
       }
     });
   });
 });
 
-function isAbout(earlier: Moment, now: Assessment): boolean {
+function isSameProblem(earlier: ReplayStep, now: Assessment): boolean {
   if (earlier.seen.rolling !== null) return true;
   return earlier.seen.out.some((before) =>
     now.out.some(({ key, members }) => key === before.key || members.some((name) => before.members.includes(name))),

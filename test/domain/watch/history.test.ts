@@ -20,7 +20,7 @@ function state(happenedAt: number, member: string, now: MemberState, since?: num
 
 const UP = [state(0, 'm1', 'serving'), state(0, 'm2', 'serving')];
 
-test('a member that does not serve makes the outage; the time between the looks around it is not known', () => {
+test('counts an offline member as downtime, and the gaps between the surrounding probes as unknown', () => {
   const history = computeHistory(
     [...UP, state(2 * HOUR, 'm1', 'crash-looping', HOUR), state(5 * HOUR, 'm1', 'serving', 4 * HOUR)],
     DAY,
@@ -30,14 +30,14 @@ test('a member that does not serve makes the outage; the time between the looks 
   expect(computeAvailability(history)).toBeCloseTo(20 / 22);
 });
 
-test('a skew with every member serving is out of step too, from the time of its log line', () => {
+test('counts version skew as downtime even if all members are online', () => {
   const finding = { finding: 'latent-skew', members: [requireMemberName('m1')] } as const;
   const history = computeHistory(
     [
       ...UP,
       entry(3 * HOUR, { kind: 'finding-appeared', ...finding }),
       entry(6 * HOUR, { kind: 'finding-cleared', ...finding }),
-      // Its log line is older than the end that was seen.
+      // This entry takes its time from a log line, which predates the end of the first finding.
       entry(1 * HOUR, { kind: 'finding-appeared', ...finding }),
       entry(8 * HOUR, { kind: 'finding-cleared', ...finding }),
     ],
@@ -46,7 +46,7 @@ test('a skew with every member serving is out of step too, from the time of its 
   expect(history.outages).toEqual([{ from: 3 * HOUR, to: 8 * HOUR }]);
 });
 
-test('before the first look, after the last one and while nobody looked, nothing is known', () => {
+test('counts the time before the first probe, after the last probe and in monitoring gaps as unknown', () => {
   const up = [state(2 * HOUR, 'm1', 'serving'), state(2 * HOUR, 'm2', 'serving')];
   const gap = entry(10 * HOUR, { kind: 'not-seen', since: 4 * HOUR });
   const history = computeHistory([...up, gap], { ...DAY, seenUntil: 20 * HOUR });
@@ -55,12 +55,12 @@ test('before the first look, after the last one and while nobody looked, nothing
   expect(computeAvailability(computeHistory([], { ...DAY, seenUntil: null }))).toBeNull();
 });
 
-test('a member that does not answer is neither in step nor out of step', () => {
+test('counts the time in which a member is unreachable as unknown', () => {
   const history = computeHistory([...UP, state(12 * HOUR, 'm2', 'unreachable')], DAY);
   expect(history).toMatchObject({ inStepMs: 12 * HOUR, outMs: 0, unknownMs: 12 * HOUR });
 });
 
-test('whatever was recorded, every moment counts once', () => {
+test('counts every millisecond exactly once for any entries', () => {
   const anyEntry = fc
     .tuple(fc.integer({ min: -5, max: 30 }), fc.constantFrom(...MEMBERS), fc.constantFrom(...MEMBER_STATES), fc.nat(5))
     .map(([at, member, now, before]) => state(at * HOUR, member, now, (at - before) * HOUR));

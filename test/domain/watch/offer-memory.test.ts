@@ -1,4 +1,4 @@
-/** Who is asked what the store offers, when, and what is remembered of it. */
+/** Tests which member queries the snap store for updates, when it does so and how the result is cached. */
 import { describe, expect, test } from 'vitest';
 import type { UpdateCheckResult } from '../../../src/domain/observation/offer.ts';
 import {
@@ -10,107 +10,119 @@ import {
 } from '../../../src/domain/watch/offer-memory.ts';
 import { parseUpdateState } from '../../../src/app/watch/remembered.ts';
 import type { MemberSpec } from '../../support/observation-spec.ts';
-import { NOW, observationOf, three, UNREACHABLE } from '../../support/observation.ts';
+import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
 import { aSnap } from '../../support/member-facts.ts';
 
 const HOUR = 3_600_000;
 const UP_TO_DATE: UpdateCheckResult = { kind: 'up-to-date' };
 const UNKNOWN: UpdateCheckResult = { kind: 'unknown', text: 'no route to the store' };
-const OFFERED: UpdateCheckResult = { kind: 'offered', version: '5.0.4-a3c1b2d', revision: '504' };
+const UPDATE_AVAILABLE: UpdateCheckResult = { kind: 'offered', version: '5.0.4-a3c1b2d', revision: '504' };
 
 type Members = readonly MemberSpec[];
-const ALIKE = three({});
+const IDENTICAL_MEMBERS = threeMemberSpecs({});
 
-function due(memory: UpdateCheckState, at: number, members: Members = ALIKE): readonly string[] {
-  return listDueForUpdateCheck(memory, observationOf({ members }), at).map(({ member }) => member);
+function listDueMembers(cache: UpdateCheckState, at: number, members: Members = IDENTICAL_MEMBERS): readonly string[] {
+  return listDueForUpdateCheck(cache, buildObservation({ members }), at).map(({ member }) => member);
 }
 
-function told(
-  memory: UpdateCheckState,
+function recordResult(
+  cache: UpdateCheckState,
   name: string,
   answer: UpdateCheckResult,
   at: number,
-  members: Members = ALIKE,
+  members: Members = IDENTICAL_MEMBERS,
 ): UpdateCheckState {
-  const follower = groupByChannel(observationOf({ members }))
+  const follower = groupByChannel(buildObservation({ members }))
     .flat()
     .find(({ member }) => member === name);
   if (follower === undefined) throw new Error(`${name} follows no channel`);
-  return withUpdateCheck(memory, follower, answer, at);
+  return withUpdateCheck(cache, follower, answer, at);
 }
 
-describe('who is asked', () => {
-  test('one member of a channel, and nobody again for six hours; then the next one', () => {
-    expect(due({}, NOW)).toEqual(['m1']);
-    const first = told({}, 'm1', UP_TO_DATE, NOW);
-    expect(due(first, NOW + 6 * HOUR - 1)).toEqual([]);
-    expect(due(first, NOW + 6 * HOUR)).toEqual(['m2']);
-    const second = told(first, 'm2', UP_TO_DATE, NOW + 6 * HOUR);
-    const third = told(second, 'm3', UP_TO_DATE, NOW + 12 * HOUR);
-    expect(due(third, NOW + 18 * HOUR)).toEqual(['m1']);
+describe('the update check', () => {
+  test('queries one member per channel, then the next member six hours later', () => {
+    expect(listDueMembers({}, NOW)).toEqual(['m1']);
+    const first = recordResult({}, 'm1', UP_TO_DATE, NOW);
+    expect(listDueMembers(first, NOW + 6 * HOUR - 1)).toEqual([]);
+    expect(listDueMembers(first, NOW + 6 * HOUR)).toEqual(['m2']);
+    const second = recordResult(first, 'm2', UP_TO_DATE, NOW + 6 * HOUR);
+    const third = recordResult(second, 'm3', UP_TO_DATE, NOW + 12 * HOUR);
+    expect(listDueMembers(third, NOW + 18 * HOUR)).toEqual(['m1']);
   });
 
-  test('another member after an hour when one had no answer, and nobody sooner', () => {
-    const failed = told({}, 'm1', UNKNOWN, NOW);
-    expect(due(failed, NOW + HOUR - 1)).toEqual([]);
-    expect(due(failed, NOW + HOUR)).toEqual(['m2']);
-    const answered = told({}, 'm1', UP_TO_DATE, NOW - 6 * HOUR);
-    expect(due(told(answered, 'm1', UNKNOWN, NOW), NOW + HOUR)).toEqual(['m2']);
+  test('tries another member one hour after a failed query', () => {
+    const failed = recordResult({}, 'm1', UNKNOWN, NOW);
+    expect(listDueMembers(failed, NOW + HOUR - 1)).toEqual([]);
+    expect(listDueMembers(failed, NOW + HOUR)).toEqual(['m2']);
+    const answered = recordResult({}, 'm1', UP_TO_DATE, NOW - 6 * HOUR);
+    expect(listDueMembers(recordResult(answered, 'm1', UNKNOWN, NOW), NOW + HOUR)).toEqual(['m2']);
   });
 
-  test('one member of each channel, and of each architecture', () => {
-    const members = three({}, { m2: { build: '5.21.3' }, m3: { facts: { architecture: 'aarch64' } } });
-    expect(due({}, NOW, members)).toEqual(['m1', 'm2', 'm3']);
+  test('queries one member per channel and architecture', () => {
+    const members = threeMemberSpecs({}, { m2: { build: '5.21.3' }, m3: { facts: { architecture: 'aarch64' } } });
+    expect(listDueMembers({}, NOW, members)).toEqual(['m1', 'm2', 'm3']);
   });
 
-  test('at once a member that has changed its revision since it was asked, and once', () => {
-    const asked = told({}, 'm1', UP_TO_DATE, NOW);
-    const moved = three({}, { m1: { build: '5.0.4' } });
-    expect(due(asked, NOW + 1, moved)).toEqual(['m1']);
-    const again = told(asked, 'm1', UNKNOWN, NOW + 1, moved);
-    expect(due(again, NOW + 2, moved)).toEqual([]);
+  test('queries a member immediately, and only once, after its revision changed', () => {
+    const queried = recordResult({}, 'm1', UP_TO_DATE, NOW);
+    const refreshed = threeMemberSpecs({}, { m1: { build: '5.0.4' } });
+    expect(listDueMembers(queried, NOW + 1, refreshed)).toEqual(['m1']);
+    const again = recordResult(queried, 'm1', UNKNOWN, NOW + 1, refreshed);
+    expect(listDueMembers(again, NOW + 2, refreshed)).toEqual([]);
   });
 
-  test('nobody who did not answer, has no snap, follows no channel, or whose snap is disabled', () => {
+  test('skips members that are unreachable, follow no channel, or have a missing, disabled or broken snap', () => {
     const snap = aSnap();
-    const of = (change: Partial<typeof snap> | { readonly tracking: null }) => ({
+    const withSnap = (change: Partial<typeof snap> | { readonly tracking: null }) => ({
       facts: { snap: { ...snap, ...change } },
     });
-    expect(due({}, NOW, three({ reach: UNREACHABLE }))).toEqual([]);
-    expect(due({}, NOW, three({ facts: { snap: null } }))).toEqual([]);
+    expect(listDueMembers({}, NOW, threeMemberSpecs({ reach: UNREACHABLE }))).toEqual([]);
+    expect(listDueMembers({}, NOW, threeMemberSpecs({ facts: { snap: null } }))).toEqual([]);
     expect(
-      due({}, NOW, three(of({ disabled: true }), { m2: of({ broken: true }), m3: of({ tracking: null }) })),
+      listDueMembers(
+        {},
+        NOW,
+        threeMemberSpecs(withSnap({ disabled: true }), {
+          m2: withSnap({ broken: true }),
+          m3: withSnap({ tracking: null }),
+        }),
+      ),
     ).toEqual([]);
-    expect(due({}, NOW, three(of({}), { m1: { reach: UNREACHABLE } }))).toEqual(['m2']);
+    expect(listDueMembers({}, NOW, threeMemberSpecs(withSnap({}), { m1: { reach: UNREACHABLE } }))).toEqual(['m2']);
   });
 });
 
-describe('what is remembered', () => {
-  const [follower] = groupByChannel(observationOf({ members: ALIKE })).flat();
+describe('the update cache', () => {
+  const [follower] = groupByChannel(buildObservation({ members: IDENTICAL_MEMBERS })).flat();
 
-  test('an answer stays while later questions have none', () => {
-    const memory = told(told({}, 'm1', OFFERED, NOW), 'm1', UNKNOWN, NOW + HOUR);
-    expect(findUpdateCheck(memory, follower!)).toMatchObject({
+  test('keeps a result when later queries fail', () => {
+    const cache = recordResult(recordResult({}, 'm1', UPDATE_AVAILABLE, NOW), 'm1', UNKNOWN, NOW + HOUR);
+    expect(findUpdateCheck(cache, follower!)).toMatchObject({
       triedAt: NOW + HOUR,
-      answer: { offer: OFFERED, at: NOW },
+      answer: { offer: UPDATE_AVAILABLE, at: NOW },
     });
   });
 
-  test('an answer does not outlive the revision that it was given for', () => {
-    const memory = told({}, 'm1', OFFERED, NOW);
-    const moved = three({}, { m1: { build: '5.0.4' } });
-    const [after] = groupByChannel(observationOf({ members: moved })).flat();
-    expect(findUpdateCheck(memory, after!)).toBeNull();
-    expect(findUpdateCheck(told(memory, 'm1', UNKNOWN, NOW + 1, moved), after!)?.answer).toBeNull();
+  test('discards a result when the installed revision changes', () => {
+    const cache = recordResult({}, 'm1', UPDATE_AVAILABLE, NOW);
+    const refreshed = threeMemberSpecs({}, { m1: { build: '5.0.4' } });
+    const [after] = groupByChannel(buildObservation({ members: refreshed })).flat();
+    expect(findUpdateCheck(cache, after!)).toBeNull();
+    expect(findUpdateCheck(recordResult(cache, 'm1', UNKNOWN, NOW + 1, refreshed), after!)?.answer).toBeNull();
   });
 
-  test('it comes back from its text as it was, and a text that is none is nothing remembered', () => {
-    const memory = told(told(told({}, 'm1', OFFERED, NOW), 'm2', UP_TO_DATE, NOW), 'm3', UNKNOWN, NOW);
-    expect(parseUpdateState(JSON.stringify(memory))).toEqual(memory);
+  test('round-trips through JSON and treats invalid data as empty', () => {
+    const cache = recordResult(
+      recordResult(recordResult({}, 'm1', UPDATE_AVAILABLE, NOW), 'm2', UP_TO_DATE, NOW),
+      'm3',
+      UNKNOWN,
+      NOW,
+    );
+    expect(parseUpdateState(JSON.stringify(cache))).toEqual(cache);
     for (const text of [null, '', '[]', 'null', '{"m1":1}', '{"m1":{"tracking":"x"}}']) {
       expect(parseUpdateState(text)).toEqual({});
     }
-    const damaged = { m1: { ...memory['m1'], answer: { at: 1, offer: { kind: 'offered', version: 5 } } } };
+    const damaged = { m1: { ...cache['m1'], answer: { at: 1, offer: { kind: 'offered', version: 5 } } } };
     expect(parseUpdateState(JSON.stringify(damaged))['m1']?.answer).toBeNull();
   });
 });

@@ -1,4 +1,7 @@
-/** Which kind of finding is worth an incident, a word or nothing, and what counts as a refresh on its way: every kind, once. */
+/**
+ * Tests, for every finding kind, whether monitoring opens an incident, sends a warning or ignores it, and what counts
+ * as a rolling refresh.
+ */
 import { describe, expect, test } from 'vitest';
 import type { Diagnosis, MemberAssessment } from '../../../src/domain/diagnosis/types.ts';
 import { FINDING_KINDS, type FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
@@ -7,14 +10,14 @@ import { requireMemberName } from '../../../src/domain/common/ids.ts';
 import { isAdvisory, assessDiagnosis, type Assessment } from '../../../src/domain/watch/assessment.ts';
 import { aFinding } from '../../support/finding.ts';
 
-type Known = Partial<Omit<MemberAssessment, 'member' | 'installed' | 'row'>> & {
+type MemberOptions = Partial<Omit<MemberAssessment, 'member' | 'installed' | 'row'>> & {
   readonly count?: number | null;
   readonly recorded?: number | null;
   readonly pending?: boolean;
 };
 
-function member(name: string, known: Known = {}): MemberAssessment {
-  const { count = 318, recorded = 318, pending = false, ...rest } = known;
+function member(name: string, options: MemberOptions = {}): MemberAssessment {
+  const { count = 318, recorded = 318, pending = false, ...rest } = options;
   const row = { id: 1, name, address: '', schema: 60, apiExtensions: recorded ?? 0, heartbeatMs: null } as const;
   return {
     member: requireMemberName(name),
@@ -33,30 +36,30 @@ function member(name: string, known: Known = {}): MemberAssessment {
   };
 }
 
-function look(findings: readonly Finding[], members: readonly MemberAssessment[]): Assessment {
+function assess(findings: readonly Finding[], members: readonly MemberAssessment[]): Assessment {
   const diagnosis: Diagnosis = { findings, members, rows: null };
   return assessDiagnosis(diagnosis, 7);
 }
 
 const STOPPED_ONE = (): readonly MemberAssessment[] => [member('m1'), member('m2', { phase: 'stopped' })];
 
-function kindsThat(holds: (kind: FindingKind) => boolean): readonly FindingKind[] {
-  return FINDING_KINDS.filter(holds).toSorted();
+function filterKinds(predicate: (kind: FindingKind) => boolean): readonly FindingKind[] {
+  return FINDING_KINDS.filter(predicate).toSorted();
 }
 
-describe('what is worth an incident', () => {
-  test('is everything critical, whatever it is about', () => {
-    const seen = FINDING_KINDS.map((kind) => look([aFinding(kind, 'critical', 'm1')], [member('m1')]));
-    const silent = seen.flatMap(({ out, warnings }, index) =>
+describe('an incident', () => {
+  test('is raised for every critical finding except a refresh in progress and a foreign lock', () => {
+    const assessed = FINDING_KINDS.map((kind) => assess([aFinding(kind, 'critical', 'm1')], [member('m1')]));
+    const ignored = assessed.flatMap(({ out, warnings }, index) =>
       out.length === 0 && warnings.length === 0 ? [FINDING_KINDS[index]] : [],
     );
-    expect(silent).toEqual(['refresh-in-progress', 'held-elsewhere']);
-    expect(seen.every(({ warnings }) => warnings.length === 0)).toBe(true);
+    expect(ignored).toEqual(['refresh-in-progress', 'held-elsewhere']);
+    expect(assessed.every(({ warnings }) => warnings.length === 0)).toBe(true);
   });
 
-  test('is a warning about a member that does not serve, unless it is a remark beside the point', () => {
-    const remarks = kindsThat((kind) => look([aFinding(kind, 'warning', 'm2')], STOPPED_ONE()).out.length === 0);
-    expect(remarks).toEqual([
+  test('is raised for a warning about an offline member, unless the finding is only an advisory', () => {
+    const advisories = filterKinds((kind) => assess([aFinding(kind, 'warning', 'm2')], STOPPED_ONE()).out.length === 0);
+    expect(advisories).toEqual([
       'auto-refresh-not-held',
       'channel-mismatch',
       'clock-skew',
@@ -75,7 +78,7 @@ describe('what is worth an incident', () => {
       'same-count-different-version',
       'store-closed',
     ]);
-    expect(kindsThat(isAdvisory)).toEqual(remarks);
+    expect(filterKinds(isAdvisory)).toEqual(advisories);
   });
 
   test.each([
@@ -84,70 +87,76 @@ describe('what is worth an incident', () => {
     ['waiting', 'out'],
     ['crash-looping', 'out'],
     ['stopped', 'out'],
-  ] as const)('depends on whether the member serves: about one that is %s it goes to %s', (phase, where) => {
-    const seen = look([aFinding('daemon-down', 'warning', 'm1', 'm2')], [member('m1'), member('m2', { phase })]);
-    expect([seen.out.length, seen.warnings.length]).toEqual(where === 'out' ? [1, 0] : [0, 1]);
+  ] as const)('depends on the member state: a finding about a member that is %s goes to "%s"', (phase, where) => {
+    const assessed = assess([aFinding('daemon-down', 'warning', 'm1', 'm2')], [member('m1'), member('m2', { phase })]);
+    expect([assessed.out.length, assessed.warnings.length]).toEqual(where === 'out' ? [1, 0] : [0, 1]);
   });
 
-  test('is about the members that the finding names', () => {
-    expect(look([aFinding('disk-low', 'warning', 'm1')], STOPPED_ONE()).out).toEqual([]);
-    expect(look([aFinding('daemon-down', 'warning', 'm1')], STOPPED_ONE()).out).toEqual([]);
+  test('depends only on the members that the finding names', () => {
+    expect(assess([aFinding('disk-low', 'warning', 'm1')], STOPPED_ONE()).out).toEqual([]);
+    expect(assess([aFinding('daemon-down', 'warning', 'm1')], STOPPED_ONE()).out).toEqual([]);
   });
 });
 
-describe('what is worth a word', () => {
-  test('of mere information: what comes before trouble, and nothing else', () => {
-    const told = kindsThat((kind) => look([aFinding(kind, 'info', 'm1')], [member('m1')]).warnings.length > 0);
-    expect(told).toEqual(['auto-refresh-not-held', 'same-count-different-version']);
-    expect(kindsThat((kind) => look([aFinding(kind, 'info', 'm2')], STOPPED_ONE()).out.length > 0)).toEqual([]);
+describe('a monitoring warning', () => {
+  test('is sent for an informational finding only if it predicts a problem', () => {
+    const warned = filterKinds((kind) => assess([aFinding(kind, 'info', 'm1')], [member('m1')]).warnings.length > 0);
+    expect(warned).toEqual(['auto-refresh-not-held', 'same-count-different-version']);
+    expect(filterKinds((kind) => assess([aFinding(kind, 'info', 'm2')], STOPPED_ONE()).out.length > 0)).toEqual([]);
   });
 
-  test('is told once, as a warning or as an incident', () => {
-    const seen = look([aFinding('daemon-down', 'warning', 'm2'), aFinding('disk-low', 'warning', 'm2')], STOPPED_ONE());
-    expect(seen.out.map(({ kind }) => kind)).toEqual(['daemon-down']);
-    expect(seen.warnings.map(({ kind }) => kind)).toEqual(['disk-low']);
+  test('is not sent for a finding that raises an incident', () => {
+    const assessed = assess(
+      [aFinding('daemon-down', 'warning', 'm2'), aFinding('disk-low', 'warning', 'm2')],
+      STOPPED_ONE(),
+    );
+    expect(assessed.out.map(({ kind }) => kind)).toEqual(['daemon-down']);
+    expect(assessed.warnings.map(({ kind }) => kind)).toEqual(['disk-low']);
   });
 
-  test('has a key of kind and members, so that a changed number is no news; about set-up, of the kind alone', () => {
+  test('is keyed by kind and members so that changed values do not repeat it, or by kind alone for configuration findings', () => {
     const disk = aFinding('disk-low', 'warning', 'm1', 'm2');
-    const held = aFinding('auto-refresh-not-held', 'info', 'm1', 'm2');
-    const seen = look([disk, held], [member('m1'), member('m2')]);
-    expect(seen.warnings).toEqual([
+    const notHeld = aFinding('auto-refresh-not-held', 'info', 'm1', 'm2');
+    const assessed = assess([disk, notHeld], [member('m1'), member('m2')]);
+    expect(assessed.warnings).toEqual([
       { key: 'disk-low@m1,m2', kind: 'disk-low', severity: 'warning', members: ['m1', 'm2'], finding: disk },
       {
         key: 'auto-refresh-not-held',
         kind: 'auto-refresh-not-held',
         severity: 'info',
         members: ['m1', 'm2'],
-        finding: held,
+        finding: notHeld,
       },
     ]);
   });
 });
 
-describe('a look', () => {
-  test('carries its time, and whether anybody serves', () => {
-    expect(look([], STOPPED_ONE())).toMatchObject({ at: 7, anyServes: true });
-    expect(look([], [member('m1', { phase: 'stopped' }), member('m2', { phase: 'unknown' })])).toMatchObject({
+describe('an assessment', () => {
+  test('contains its timestamp and whether any member is online', () => {
+    expect(assess([], STOPPED_ONE())).toMatchObject({ at: 7, anyServes: true });
+    expect(assess([], [member('m1', { phase: 'stopped' }), member('m2', { phase: 'unknown' })])).toMatchObject({
       anyServes: false,
     });
   });
 });
 
-describe('a refresh on its way', () => {
+describe('a rolling refresh', () => {
   const AHEAD = { phase: 'waiting', count: 336, recorded: 336 } as const;
-  const waits = (): Finding => aFinding('upgrade-waiting', 'critical', 'm1');
-  const busy = (...names: readonly string[]): Finding => aFinding('refresh-in-progress', 'info', ...names);
+  const waitingFinding = (): Finding => aFinding('upgrade-waiting', 'critical', 'm1');
+  const refreshFinding = (...names: readonly string[]): Finding => aFinding('refresh-in-progress', 'info', ...names);
 
-  test('may show these findings and no others', () => {
-    const allowed = kindsThat((kind) => {
-      const seen = look([waits(), aFinding(kind, 'critical', 'm2')], [member('m1', AHEAD), member('m2')]);
-      return seen.rolling !== null;
+  test('is compatible with these findings only', () => {
+    const allowed = filterKinds((kind) => {
+      const assessed = assess(
+        [waitingFinding(), aFinding(kind, 'critical', 'm2')],
+        [member('m1', AHEAD), member('m2')],
+      );
+      return assessed.rolling !== null;
     });
     expect(allowed).toEqual([
       'daemon-down',
       'heartbeat-stale',
-      // Somebody works there: nothing is said of it, and it is no trouble.
+      // Another installation is working on the cluster, so monitoring ignores this finding.
       'held-elsewhere',
       'mixed-binaries',
       'probe-incomplete',
@@ -162,16 +171,19 @@ describe('a refresh on its way', () => {
     ]);
   });
 
-  test('needs a member that waits for others, or snapd at work', () => {
+  test('requires an upgrade-waiting or refresh-in-progress finding', () => {
     const members = [member('m1', AHEAD), member('m2')];
-    expect(look([], members).rolling).toBeNull();
-    expect(look([aFinding('daemon-down', 'warning', 'm1')], members).rolling).toBeNull();
-    expect(look([busy('m2')], members).rolling).toEqual({ waiting: ['m1'], waitingFor: ['m2'] });
-    expect(look([waits()], members).rolling).toEqual({ waiting: ['m1'], waitingFor: ['m2'] });
-    expect(look([busy('m1')], [member('m1'), member('m2')]).rolling).toEqual({ waiting: [], waitingFor: [] });
+    expect(assess([], members).rolling).toBeNull();
+    expect(assess([aFinding('daemon-down', 'warning', 'm1')], members).rolling).toBeNull();
+    expect(assess([refreshFinding('m2')], members).rolling).toEqual({ waiting: ['m1'], waitingFor: ['m2'] });
+    expect(assess([waitingFinding()], members).rolling).toEqual({ waiting: ['m1'], waitingFor: ['m2'] });
+    expect(assess([refreshFinding('m1')], [member('m1'), member('m2')]).rolling).toEqual({
+      waiting: [],
+      waitingFor: [],
+    });
   });
 
-  test('waits for whoever is lower or unknown, and not for those that have it already', () => {
+  test('waits for members with an older or unknown version, but not for upgraded members', () => {
     const members = [
       member('m1', AHEAD),
       member('m2', { count: null, recorded: null, reachable: false, phase: 'unknown' }),
@@ -180,26 +192,29 @@ describe('a refresh on its way', () => {
       member('m5', { phase: 'waiting', count: null }),
       member('m6', { phase: 'waiting', count: 318 }),
     ];
-    expect(look([waits()], members).rolling).toEqual({ waiting: ['m1', 'm5', 'm6'], waitingFor: ['m2', 'm3'] });
+    expect(assess([waitingFinding()], members).rolling).toEqual({
+      waiting: ['m1', 'm5', 'm6'],
+      waitingFor: ['m2', 'm3'],
+    });
   });
 
   test.each([
     ['a crash loop', () => member('m3', { phase: 'crash-looping' }), false],
     ['a stopped member', () => member('m3', { phase: 'stopped' }), false],
     ['a stopped member that snapd is changing', () => member('m2', { phase: 'stopped' }), true],
-    ['a member below its own row', () => member('m3', { count: 317 }), false],
-    ['a member below a row that is still pending', () => member('m3', { count: 317, pending: true }), true],
-    ['a member at its row', () => member('m3'), true],
-    ['a member above its row', () => member('m3', { count: 319 }), true],
+    ['a member older than its recorded version', () => member('m3', { count: 317 }), false],
+    ['a pending member older than its recorded version', () => member('m3', { count: 317, pending: true }), true],
+    ['a member that matches its recorded version', () => member('m3'), true],
+    ['a member newer than its recorded version', () => member('m3', { count: 319 }), true],
     ['a member without a row', () => member('m3', { recorded: null }), true],
-    ['a member of unknown build', () => member('m3', { count: null }), true],
-  ] as const)('with %s', (_, other, isRolling) => {
-    const seen = look([busy('m2')], [member('m1', AHEAD), other()]);
-    expect(seen.rolling !== null).toBe(isRolling);
+    ['a member with an unknown build', () => member('m3', { count: null }), true],
+  ] as const)('is detected or ruled out given %s', (_, other, isRolling) => {
+    const assessed = assess([refreshFinding('m2')], [member('m1', AHEAD), other()]);
+    expect(assessed.rolling !== null).toBe(isRolling);
   });
 
-  test('is none when everybody waits and one of them crash-loops besides', () => {
+  test('is ruled out if one member is waiting and the other crash-loops', () => {
     const members = [member('m1', AHEAD), member('m2', { phase: 'crash-looping' })];
-    expect(look([waits(), aFinding('mixed-binaries', 'critical', 'm2')], members).rolling).toBeNull();
+    expect(assess([waitingFinding(), aFinding('mixed-binaries', 'critical', 'm2')], members).rolling).toBeNull();
   });
 });

@@ -1,68 +1,75 @@
-/** What a look means: held against diagnoses of whole clusters, not against findings made up by hand. */
+/** Tests monitoring assessments against real diagnoses of whole clusters instead of handwritten findings. */
 import { describe, expect, test } from 'vitest';
 import { diagnose } from '../../../src/domain/diagnosis/index.ts';
 import { assessDiagnosis, type Assessment } from '../../../src/domain/watch/assessment.ts';
 import type { ObservationSpec } from '../../support/observation-spec.ts';
-import { observationOf, three, UNREACHABLE } from '../../support/observation.ts';
+import { buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
 import { RELEASES } from '../../support/releases.ts';
 
-function look(spec: ObservationSpec): Assessment {
-  const seen = observationOf(spec);
-  return assessDiagnosis(diagnose(seen, RELEASES), seen.endedAt);
+function assess(spec: ObservationSpec): Assessment {
+  const result = buildObservation(spec);
+  return assessDiagnosis(diagnose(result, RELEASES), result.endedAt);
 }
 
-const kinds = (troubles: Assessment['out']): readonly string[] => troubles.map(({ kind }) => kind);
+const kinds = (alerts: Assessment['out']): readonly string[] => alerts.map(({ kind }) => kind);
 
-describe('a look at three members', () => {
-  test('that are in step is calm', () => {
-    expect(look({ members: three({}) })).toMatchObject({ out: [], warnings: [], rolling: null, complete: true });
+describe('the assessment of a three-member cluster', () => {
+  test('reports nothing if the cluster is healthy', () => {
+    expect(assess({ members: threeMemberSpecs({}) })).toMatchObject({
+      out: [],
+      warnings: [],
+      rolling: null,
+      complete: true,
+    });
   });
 
-  test('of which one is below its row and crash-loops is out of step, and no refresh on its way', () => {
-    const seen = look({
-      members: three({}, { m3: { build: '5.0.1', daemon: 'crash-looping' } }),
+  test('reports version skew, not a rolling refresh, if a downgraded member crash-loops', () => {
+    const result = assess({
+      members: threeMemberSpecs({}, { m3: { build: '5.0.1', daemon: 'crash-looping' } }),
       rows: 318,
     });
-    expect(kinds(seen.out)).toContain('mixed-binaries');
-    expect(seen).toMatchObject({ rolling: null, anyServes: true });
+    expect(kinds(result.out)).toContain('mixed-binaries');
+    expect(result).toMatchObject({ rolling: null, anyServes: true });
   });
 
-  test('of which one is ahead and waits is a refresh on its way', () => {
-    const seen = look({
-      members: three({ build: '5.0.1' }, { m1: { build: '5.0.2', daemon: 'waiting' } }),
+  test('reports a rolling refresh if one upgraded member is waiting', () => {
+    const result = assess({
+      members: threeMemberSpecs({ build: '5.0.1' }, { m1: { build: '5.0.2', daemon: 'waiting' } }),
       rows: { m1: 318, m2: 313, m3: 313 },
     });
-    expect(seen.rolling).toEqual({ waiting: ['m1'], waitingFor: ['m2', 'm3'] });
-    expect(kinds(seen.out)).toContain('upgrade-waiting');
+    expect(result.rolling).toEqual({ waiting: ['m1'], waitingFor: ['m2', 'm3'] });
+    expect(kinds(result.out)).toContain('upgrade-waiting');
   });
 
-  test('of which two are ahead and wait for a third that still serves is a refresh too', () => {
-    const seen = look({
-      members: three({ build: '5.0.2', daemon: 'waiting' }, { m1: { build: '5.0.1', daemon: 'serving' } }),
+  test('reports a rolling refresh if two upgraded members are waiting for an online member', () => {
+    const result = assess({
+      members: threeMemberSpecs({ build: '5.0.2', daemon: 'waiting' }, { m1: { build: '5.0.1', daemon: 'serving' } }),
       rows: { m1: 313, m2: 318, m3: 318 },
     });
-    expect(seen.rolling).toEqual({ waiting: ['m2', 'm3'], waitingFor: ['m1'] });
+    expect(result.rolling).toEqual({ waiting: ['m2', 'm3'], waitingFor: ['m1'] });
   });
 
-  test('that all serve with different binaries is worth a word and no incident', () => {
-    const seen = look({ members: three({}, { m3: { build: '5.0.1', runs: '5.0.2' } }), rows: 318 });
-    expect(seen.out).toEqual([]);
-    expect(seen.warnings.length).toBeGreaterThan(0);
+  test('reports a warning but no incident if all members are online with different binaries', () => {
+    const result = assess({ members: threeMemberSpecs({}, { m3: { build: '5.0.1', runs: '5.0.2' } }), rows: 318 });
+    expect(result.out).toEqual([]);
+    expect(result.warnings.length).toBeGreaterThan(0);
   });
 
-  test('of which one does not answer is incomplete', () => {
-    expect(look({ members: three({}, { m2: { reach: UNREACHABLE } }) })).toMatchObject({ complete: false });
+  test('is incomplete if a member is unreachable', () => {
+    expect(assess({ members: threeMemberSpecs({}, { m2: { reach: UNREACHABLE } }) })).toMatchObject({
+      complete: false,
+    });
   });
 
-  test('whose refreshes are not held is worth a word, the same for one member as for three', () => {
+  test('reports a missing refresh hold under the same key for one member as for three', () => {
     const snap = { version: '5.0.2', revision: '502', tracking: '5.0/stable', held: false, inCohort: false };
     const facts = { snap: { ...snap, disabled: false, broken: false } };
-    const one = look({ members: three({}, { m1: { facts } }) });
-    const all = look({ members: three({ facts }) });
+    const one = assess({ members: threeMemberSpecs({}, { m1: { facts } }) });
+    const all = assess({ members: threeMemberSpecs({ facts }) });
     for (const { warnings } of [one, all]) expect(warnings.map(({ key }) => key)).toContain('auto-refresh-not-held');
   });
 
-  test('whose rows were changed by hand is an incident before anything restarts', () => {
-    expect(kinds(look({ members: three({}), rows: 313 }).out)).toContain('latent-skew');
+  test('reports an incident before any restart if the recorded counts were changed manually', () => {
+    expect(kinds(assess({ members: threeMemberSpecs({}), rows: 313 }).out)).toContain('latent-skew');
   });
 });

@@ -1,10 +1,10 @@
-/** What the watch remembers across a restart, and what it makes of a record that was damaged. */
+/** Tests how the monitoring state is persisted across restarts and how corrupt records are handled. */
 import { describe, expect, test } from 'vitest';
 import { INITIAL_WATCH_STATE, shouldPersistState, type WatchState } from '../../../src/domain/watch/state.ts';
 import { isRecord } from '../../../src/domain/common/json.ts';
 import { parseWatchState } from '../../../src/app/watch/remembered.ts';
 
-const FULL = (): WatchState => ({
+const fullState = (): WatchState => ({
   lastGood: 1,
   suspicion: { at: 2, keys: ['mixed-binaries@m1'], members: ['m1'] },
   badSince: 3,
@@ -17,13 +17,13 @@ const FULL = (): WatchState => ({
   silentLooks: 8,
 });
 
-describe('the record of the watch', () => {
-  test('comes back as it was written', () => {
-    expect(parseWatchState(JSON.stringify(FULL()))).toEqual(FULL());
+describe('the stored monitoring state', () => {
+  test('round-trips through JSON', () => {
+    expect(parseWatchState(JSON.stringify(fullState()))).toEqual(fullState());
     expect(parseWatchState(JSON.stringify(INITIAL_WATCH_STATE))).toEqual(INITIAL_WATCH_STATE);
   });
 
-  test('without one, nothing is remembered', () => {
+  test('is empty if there is no record', () => {
     expect(parseWatchState(null)).toEqual({
       lastGood: null,
       suspicion: null,
@@ -39,19 +39,19 @@ describe('the record of the watch', () => {
   });
 
   test.each([
-    ['no JSON', '{'],
-    ['a list', '[]'],
-    ['nothing', 'null'],
-    ['a text', '"x"'],
+    ['invalid JSON', '{'],
+    ['an array', '[]'],
+    ['null', 'null'],
+    ['a string', '"x"'],
     ['a number', '3'],
-    ['an object of something else', '{"colour":"red"}'],
-  ])('that is %s counts as none', (_, text) => {
+    ['an unrelated object', '{"colour":"red"}'],
+  ])('is treated as empty if it is %s', (_, text) => {
     expect(parseWatchState(text)).toEqual(INITIAL_WATCH_STATE);
   });
 
-  test('loses what is of the wrong type, and keeps the rest', () => {
+  test('drops fields of the wrong type and keeps the rest', () => {
     const damaged = {
-      ...FULL(),
+      ...fullState(),
       lastGood: '1',
       badSince: null,
       told: ['a', 3, null, 'b'],
@@ -61,7 +61,7 @@ describe('the record of the watch', () => {
       silentLooks: '8',
     };
     expect(parseWatchState(JSON.stringify(damaged))).toEqual({
-      ...FULL(),
+      ...fullState(),
       lastGood: null,
       badSince: null,
       told: ['a', 'b'],
@@ -73,16 +73,16 @@ describe('the record of the watch', () => {
   });
 
   test.each([
-    ['a number that no clock gives', '"lastGood":1', '"lastGood":1e999', { lastGood: null }],
-    ['a suspicion without its time', '"at":2', '"at":"2"', { suspicion: null }],
-    ['a suspicion that is a list', /"suspicion":\{[^}]*\}/, '"suspicion":[]', { suspicion: null }],
-    ['warnings that are null', /"warned":\{[^}]*\}/, '"warned":null', { warned: {} }],
-  ])('loses %s', (_, from, to, lost) => {
-    expect(parseWatchState(JSON.stringify(FULL()).replace(from, to))).toEqual({ ...FULL(), ...lost });
+    ['an infinite timestamp', '"lastGood":1', '"lastGood":1e999', { lastGood: null }],
+    ['an unconfirmed problem without a valid timestamp', '"at":2', '"at":"2"', { suspicion: null }],
+    ['an unconfirmed problem that is an array', /"suspicion":\{[^}]*\}/, '"suspicion":[]', { suspicion: null }],
+    ['a null warning map', /"warned":\{[^}]*\}/, '"warned":null', { warned: {} }],
+  ])('drops %s', (_, from, to, dropped) => {
+    expect(parseWatchState(JSON.stringify(fullState()).replace(from, to))).toEqual({ ...fullState(), ...dropped });
   });
 
-  test('is worth a write when something that is said depends on it', () => {
-    const state = FULL();
+  test('is saved only if a field that affects notifications changed', () => {
+    const state = fullState();
     expect(shouldPersistState(state, { ...state, lastGood: 99, silentLooks: 99 })).toBe(false);
     for (const [field, value] of Object.entries(INITIAL_WATCH_STATE)) {
       if (field === 'lastGood' || field === 'silentLooks') continue;
@@ -91,6 +91,6 @@ describe('the record of the watch', () => {
   });
 });
 
-test('only an object with fields is a record', () => {
+test('isRecord accepts only objects that are not arrays', () => {
   expect([{}, [], null, 'x', 3, undefined].map(isRecord)).toEqual([true, false, false, false, false, false]);
 });

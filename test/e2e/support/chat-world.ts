@@ -1,6 +1,6 @@
 /**
- * The real service with real SDKs against the strict test servers: two people, one channel on each platform. What goes through the
- * ports is recorded. Holds no expectation of its own.
+ * Starts the real service with the real SDKs against the strict Slack and Discord test servers, with two users and one
+ * channel per platform. Traffic through the chat ports is recorded. This file makes no assertions.
  */
 import { loadConfig } from '../../../src/config/load.ts';
 import { startService, type Service } from '../../../src/cli/service.ts';
@@ -21,21 +21,24 @@ export const DISCORD = {
 export type Person = 'ada' | 'ben';
 export type Cleanup = (() => Promise<unknown>)[];
 
-/** The clusters of a configuration, with people and channels of the test servers. Ada asks and may approve what others ask. */
-export function clustersFor(
+/**
+ * Loads the configured clusters with the users and channels of the test servers. Ada is an operator and an approver,
+ * and Ben is an approver.
+ */
+export function loadChatClusters(
   configPath: string,
   platforms: { readonly slack: boolean; readonly discord: boolean },
 ): readonly ClusterConfig[] {
   const loaded = loadConfig({ cwd: '/', env: {}, clusters: 'required', clustersPath: configPath });
   if (!loaded.ok) throw new Error(loaded.error.map(({ text }) => text).join('; '));
-  const both = (person: Person): readonly string[] => [
+  const identities = (person: Person): readonly string[] => [
     `slack:${SLACK[person]}`,
     `discord:${DISCORD[person]}`,
     `console:${person}`,
   ];
   return loaded.value.clusters.map((cluster) => ({
     ...cluster,
-    roles: { viewers: ['*'], operators: both('ada'), approvers: [...both('ada'), ...both('ben')] },
+    roles: { viewers: ['*'], operators: identities('ada'), approvers: [...identities('ada'), ...identities('ben')] },
     channels: {
       slack: platforms.slack ? SLACK.channel : null,
       discord: platforms.discord ? DISCORD.channel : null,
@@ -67,19 +70,19 @@ export interface ServiceSetup {
   readonly clusters: readonly ClusterConfig[];
   readonly slack?: SlackServer;
   readonly discord?: DiscordServer;
-  /** Slack over HTTP on this port; Socket Mode without it. */
+  /** Port for receiving Slack events over HTTP. If omitted, Socket Mode is used. */
   readonly slackPort?: number;
   readonly codeVersion?: string;
 }
 
-export interface Running {
+export interface RunningService {
   readonly service: Service;
   readonly dataDir: string;
   readonly recorder: Recorder;
   readonly said: readonly string[];
 }
 
-export async function openService(cleanup: Cleanup, setup: ServiceSetup): Promise<Running> {
+export async function openService(cleanup: Cleanup, setup: ServiceSetup): Promise<RunningService> {
   const { clusters, slack, discord, slackPort, codeVersion = '0.0.0' } = setup;
   const folder = makeTemporaryDirectory();
   cleanup.push(async () => folder.remove());

@@ -1,120 +1,131 @@
 /**
- * Parity: one incident through Slack (Socket Mode and HTTP), Discord and the console, over real SSH to rehearsal clusters. What was
- * said, in which order and how deep, its data, its buttons and the words that people read are the same, but for the differences that
- * stand in one table (parity.ts). Owns what is compared; a test file brings the story.
+ * Parity tests: play the same scenario through Slack (Socket Mode and HTTP), Discord and the console, over real SSH to
+ * simulated clusters. Message order, threading, data, buttons and visible text must match, except for the differences
+ * listed in parity.ts. This file defines the assertions, and each test file supplies a scenario.
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { JsonOutput } from '../../../src/domain/json-output.ts';
 import { runSimulator } from '../../../src/simulator/run.ts';
 import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { closeAll, type Cleanup } from './chat-world.ts';
-import { lostWords, plainOf, strangeWords, told, type Told } from './parity.ts';
-import { consoleSide, discordSide, slackSide, type Side } from './sides.ts';
+import { findMissingWords, toPlainText, findExtraWords, normalizeMessages, type NormalizedMessage } from './parity.ts';
+import { startConsoleDriver, startDiscordDriver, startSlackDriver, type PlatformDriver } from './sides.ts';
 
 export interface ParityStory {
   readonly scenario: string;
-  /** A cluster of its own for each side, for a story that changes it: the run of one must not be the history of another. */
+  /**
+   * Gives each front end its own cluster. Required if the scenario changes the cluster, so that one run cannot affect
+   * the next.
+   */
   readonly ownClusters: boolean;
-  readonly play: (side: Side) => Promise<void>;
-  /** What the console has to tell, so that four empty stories are no parity. */
-  readonly tells: { readonly kinds: readonly JsonOutput['kind'][]; readonly words: string };
+  readonly play: (driver: PlatformDriver) => Promise<void>;
+  /** Data kinds and text that the console must produce, so that four empty transcripts do not pass as equal. */
+  readonly expected: { readonly kinds: readonly JsonOutput['kind'][]; readonly text: string };
 }
 
-const SIDES: readonly ((cleanup: Cleanup, config: string) => Promise<Side>)[] = [
-  consoleSide,
-  (cleanup, config) => slackSide(cleanup, config, 'socket'),
-  (cleanup, config) => slackSide(cleanup, config, 'http'),
-  discordSide,
+const DRIVERS: readonly ((cleanup: Cleanup, config: string) => Promise<PlatformDriver>)[] = [
+  startConsoleDriver,
+  (cleanup, config) => startSlackDriver(cleanup, config, 'socket'),
+  (cleanup, config) => startSlackDriver(cleanup, config, 'http'),
+  startDiscordDriver,
 ];
 
 async function startCluster(scenario: string, cleanup: Cleanup): Promise<string> {
   const folder = makeTemporaryDirectory();
-  const rehearsal = await runSimulator({ scenario, dir: folder.path, idleMs: 0 });
+  const simulator = await runSimulator({ scenario, dir: folder.path, idleMs: 0 });
   cleanup.push(async () => {
-    await rehearsal.close();
+    await simulator.close();
     folder.remove();
   });
-  return rehearsal.config;
+  return simulator.config;
 }
 
-/** The sides play one after the other, so that one cluster at a time is at work. */
-async function playAll(story: ParityStory, cleanup: Cleanup): Promise<readonly Side[]> {
+/** Plays the scenario on one front end after another, so that only one cluster runs at a time. */
+async function playAll(story: ParityStory, cleanup: Cleanup): Promise<readonly PlatformDriver[]> {
   const shared = story.ownClusters ? null : await startCluster(story.scenario, cleanup);
-  const sides: Side[] = [];
-  for (const open of SIDES) {
+  const drivers: PlatformDriver[] = [];
+  for (const open of DRIVERS) {
     const clusters: Cleanup = [];
-    const side = await open(cleanup, shared ?? (await startCluster(story.scenario, clusters)));
-    await story.play(side);
-    sides.push(side);
+    const driver = await open(cleanup, shared ?? (await startCluster(story.scenario, clusters)));
+    await story.play(driver);
+    drivers.push(driver);
     await closeAll(clusters);
   }
-  return sides;
+  return drivers;
 }
 
-/** A private answer on a chat may go unseen, so a refused decision stands in the thread, too; the console shows it at once. */
-function isForChatsAlone({ summary }: Told): boolean {
+/**
+ * In chat, a refused decision is also posted to the thread because an ephemeral reply may go unseen. The console has no
+ * such message.
+ */
+function isChatOnly({ summary }: NormalizedMessage): boolean {
   return /^Tried to \w+ \S+ and was refused/.test(summary);
 }
 
 export function testParity(name: string, story: ParityStory): void {
   const cleanup: Cleanup = [];
-  let sides: readonly Side[];
-  let stories: readonly { readonly side: Side; readonly story: readonly Told[] }[];
+  let drivers: readonly PlatformDriver[];
+  let transcripts: readonly { readonly side: PlatformDriver; readonly story: readonly NormalizedMessage[] }[];
 
   describe.skipIf(process.platform !== 'linux')(name, () => {
     beforeAll(async () => {
-      sides = await playAll(story, cleanup);
-      stories = sides.map((side) => ({ side, story: told(side).filter((one) => !isForChatsAlone(one)) }));
+      drivers = await playAll(story, cleanup);
+      transcripts = drivers.map((driver) => ({
+        side: driver,
+        story: normalizeMessages(driver).filter((one) => !isChatOnly(one)),
+      }));
     }, 1_200_000);
 
     afterAll(() => closeAll(cleanup), 60_000);
 
-    test(`the console tells the whole story: ${story.tells.kinds.join(', ')}`, () => {
-      const kinds = stories[0]?.story.flatMap(({ data }) => data.map(({ kind }) => kind));
-      expect(kinds).toEqual(expect.arrayContaining([...story.tells.kinds]));
-      expect(JSON.stringify(stories[0]?.story)).toContain(story.tells.words);
+    test(`the console produces the expected data: ${story.expected.kinds.join(', ')}`, () => {
+      const kinds = transcripts[0]?.story.flatMap(({ data }) => data.map(({ kind }) => kind));
+      expect(kinds).toEqual(expect.arrayContaining([...story.expected.kinds]));
+      expect(JSON.stringify(transcripts[0]?.story)).toContain(story.expected.text);
     });
 
-    test('order, depth and privacy are the same', () => {
-      const orders = stories.map((each) => each.story.map(({ place, summary }) => `${place}  ${summary}`));
+    test('message order, threading and visibility match', () => {
+      const orders = transcripts.map((transcript) =>
+        transcript.story.map(({ location, summary }) => `${location}  ${summary}`),
+      );
       for (const order of orders) expect(order).toEqual(orders[0]);
     });
 
-    test('the data is the same, but for ids and times', () => {
-      for (const each of stories) {
+    test('the data matches, except for IDs and timestamps', () => {
+      for (const transcript of transcripts) {
         expect(
-          each.story.map(({ data }) => data),
-          each.side.name,
-        ).toEqual(stories[0]?.story.map(({ data }) => data));
+          transcript.story.map(({ data }) => data),
+          transcript.side.name,
+        ).toEqual(transcripts[0]?.story.map(({ data }) => data));
       }
     });
 
-    test('what is said is the same message, and its buttons have the same labels', () => {
-      for (const each of stories) {
+    test('the messages and their button labels match', () => {
+      for (const transcript of transcripts) {
         expect(
-          each.story.map(({ message }) => message),
-          each.side.name,
-        ).toEqual(stories[0]?.story.map(({ message }) => message));
-        for (const { recorded, labels } of each.story) {
-          expect(each.side.buttons(recorded), each.side.name).toEqual(labels);
+          transcript.story.map(({ message }) => message),
+          transcript.side.name,
+        ).toEqual(transcripts[0]?.story.map(({ message }) => message));
+        for (const { recorded, labels } of transcript.story) {
+          expect(transcript.side.buttons(recorded), transcript.side.name).toEqual(labels);
         }
       }
     });
 
-    test('a person reads the same words everywhere', () => {
-      for (const each of stories) {
-        for (const { recorded } of each.story) {
-          const { name: platform } = each.side;
-          const read = each.side.visible(recorded);
-          const lost = lostWords(platform, recorded, read);
-          expect(lost, `${platform} lost, of:\n${plainOf(recorded)}\n\n${read}`).toEqual([]);
-          expect(strangeWords(platform, recorded, read), `${platform} added:\n${read}`).toEqual([]);
+    test('the visible text matches', () => {
+      for (const transcript of transcripts) {
+        for (const { recorded } of transcript.story) {
+          const { name: platform } = transcript.side;
+          const visibleText = transcript.side.visible(recorded);
+          const missing = findMissingWords(platform, recorded, visibleText);
+          expect(missing, `${platform} omitted words from:\n${toPlainText(recorded)}\n\n${visibleText}`).toEqual([]);
+          expect(findExtraWords(platform, recorded, visibleText), `${platform} added:\n${visibleText}`).toEqual([]);
         }
       }
     });
 
-    test('no payload broke a rule of its platform', () => {
-      for (const side of sides) expect(side.violations(), side.name).toEqual([]);
+    test('no payload violates a rule of its platform', () => {
+      for (const driver of drivers) expect(driver.violations(), driver.name).toEqual([]);
     });
   });
 }

@@ -1,29 +1,29 @@
-/** What is compared between platforms, and the one table of what may differ. */
+/** Normalizes messages for comparison between platforms, and lists the differences that are allowed. */
 import { assertNever } from '../../../src/domain/common/assert-never.ts';
 import type { Block, Inline } from '../../../src/chat/message.ts';
 import { toVisibleLine } from '../../../src/chat/visible.ts';
 import { shortTime } from '../../../src/messages/cards/values.ts';
 import type { JsonOutput } from '../../../src/domain/json-output.ts';
 import { DISCORD, SLACK } from './chat-world.ts';
-import { dataOf, finalOf, type Recorded } from './recorded.ts';
-import type { Side } from './sides.ts';
+import { listRecordedData, getLatestRevision, type RecordedMessage } from './recorded.ts';
+import type { PlatformDriver } from './sides.ts';
 
 interface Difference {
   readonly what: string;
   readonly why: string;
-  /** Words that a platform adds of itself. */
+  /** Patterns for the words that each platform may add to a message. */
   readonly adds?: Readonly<Record<string, RegExp>>;
 }
 
-/** Everything that may differ; nothing else does. */
+/** The complete list of allowed differences between platforms. */
 const DIFFERENCES: readonly Difference[] = [
   {
     what: 'the summary line above the card',
-    why: 'Discord shows it as the message and does not repeat it below, Slack in the notification alone, the console not at all',
+    why: 'Discord shows it once as the message content, Slack only in the notification, and the console not at all',
   },
   {
-    what: 'how many lines of a folded text stand there',
-    why: 'phones have little room: Slack shows three lines or, of many texts, one that counts them, Discord one that names them, the console one',
+    what: 'how many lines of a collapsed block are shown',
+    why: 'phone screens are small: Slack shows three lines or a count of the blocks, Discord their names, and the console one line',
     adds: {
       slack: /^(Not|shown|here:|more|lines,?|of|All|it:|and|folded|texts\.|\d+)$/,
       discord: /^(Not|shown|here:|more|lines?,?|of|All|it:|folded\.?|texts?\.?|and|\d+)$/,
@@ -31,80 +31,84 @@ const DIFFERENCES: readonly Difference[] = [
     },
   },
   {
-    what: 'the form of a table',
-    why: 'where it is too wide, cells wrap, columns become rows, or each row becomes a paragraph',
+    what: 'table layout',
+    why: 'in a table that is too wide, cells wrap, columns become rows, or each row becomes a paragraph',
     adds: { slack: /^·$/, discord: /^·$/ },
   },
   {
-    what: 'the sign of the tone',
-    why: 'a coloured dot in Slack and Discord, a colour at the console',
+    what: 'the status indicator',
+    why: 'a colored dot in Slack and Discord, a color in the console',
     adds: { console: /^[●│─]+$/ },
   },
   {
-    what: 'how a command begins in a Slack thread',
-    why: 'Slack takes no slash commands there, but a mention of the bot',
+    what: 'the command prefix in a Slack thread',
+    why: 'Slack has no slash commands in threads, so the bot is mentioned instead',
     adds: { slack: /^@lockstep$/ },
   },
   {
-    what: 'who is called to an approval',
-    why: 'the first posting of the card mentions them; the console has nobody to call',
+    what: 'mentions of approvers',
+    why: 'a new card mentions the approvers; the console has no mentions',
     adds: { slack: /^slack:U\w+$/, discord: /^discord:\d+$/ },
   },
-  { what: 'a card while members are being asked', why: 'it is there only where a look took over 2 s' },
-  { what: 'how often a card was edited', why: 'edits are coalesced by time: the first and the last state count' },
+  { what: 'the progress card of a probe', why: 'it is posted only if the probe takes more than 2 s' },
   {
-    what: 'who somebody is',
-    why: 'ids are the platform’s own; a name at the console is asserted, and says so',
+    what: 'how often a card was edited',
+    why: 'edits are coalesced over time, so only the first and last states are compared',
   },
   {
-    what: 'where a private answer stands',
-    why: 'in the thread of the pressed card, which the console does not have; that it is private is the same',
+    what: 'user identities',
+    why: 'IDs are platform-specific; a console name is unverified and labeled as such',
   },
   {
-    what: 'how the lines of a timeline are gathered on its card',
-    why: 'by their times, which are each side’s own; the entries themselves are compared, as data',
+    what: 'where a private reply appears',
+    why: 'chat uses the thread of the clicked card, which the console lacks; the reply is private everywhere',
   },
   {
-    what: 'which member was first',
-    why: 'members work side by side, on a cluster of its own for each side: process ids, sizes, who was asked for the rows',
+    what: 'how timeline entries are grouped on the card',
+    why: 'grouping depends on timestamps, which differ between runs; the entries are compared as data',
+  },
+  {
+    what: 'the order of members',
+    why: 'members run concurrently and each front end has its own cluster, so PIDs, sizes and the queried member vary',
   },
 ];
 
-export interface Told {
-  readonly recorded: Recorded;
-  /** `root`, `thread` or `private`. */
-  readonly place: string;
+export interface NormalizedMessage {
+  readonly recorded: RecordedMessage;
+  /** Where the message was posted: `root`, `thread` or `private`. */
+  readonly location: string;
   readonly summary: string;
-  /** First and last, ids and times taken out. */
+  /** The data of the first and last revisions of the message, with IDs and timestamps masked. */
   readonly data: readonly JsonOutput[];
   readonly message: unknown;
   readonly labels: readonly string[];
 }
 
-export function told({ messages }: Side): readonly Told[] {
+export function normalizeMessages({ messages }: PlatformDriver): readonly NormalizedMessage[] {
   const ids = new Set(
     messages.flatMap((each) => [
-      // The incident's card ends with its id.
-      ...(/"text":"[^"]* · (i[0-9a-z]{6})"/.exec(JSON.stringify(finalOf(each).message.blocks))?.slice(1) ?? []),
-      ...dataOf(each).flatMap((data) => (data.kind === 'plan' && data.run !== null ? [data.run] : [])),
+      // The incident card ends with the incident ID.
+      ...(/"text":"[^"]* · (i[0-9a-z]{6})"/.exec(JSON.stringify(getLatestRevision(each).message.blocks))?.slice(1) ??
+        []),
+      ...listRecordedData(each).flatMap((data) => (data.kind === 'plan' && data.run !== null ? [data.run] : [])),
     ]),
   );
-  const neutral = (text: string): string =>
-    [...ids].reduce((so, id) => so.replaceAll(id, `${id[0] ?? ''}ID`), shared(text));
-  const neutralValue = (value: unknown): unknown => neutralOf(value, neutral);
+  const mask = (text: string): string =>
+    [...ids].reduce((masked, id) => masked.replaceAll(id, `${id[0] ?? ''}ID`), maskVariableText(text));
+  const maskValue = (value: unknown): unknown => maskDeep(value, mask);
   return messages
-    .filter((recorded) => !isAsking(recorded))
+    .filter((recorded) => !isProbeProgress(recorded))
     .map((recorded) => {
-      const { message } = finalOf(recorded);
-      const all = dataOf(recorded);
-      const ends = all.length > 1 ? [all[0], all.at(-1)] : all;
+      const { message } = getLatestRevision(recorded);
+      const all = listRecordedData(recorded);
+      const firstAndLast = all.length > 1 ? [all[0], all.at(-1)] : all;
       const { address } = recorded;
       return {
         recorded,
-        place: address.user !== null ? 'private' : address.thread === null ? 'root' : 'thread',
-        summary: neutral(message.summary),
-        data: ends.map((data) => neutralValue(data) as JsonOutput),
-        message: neutralValue({
+        location: address.user !== null ? 'private' : address.thread === null ? 'root' : 'thread',
+        summary: mask(message.summary),
+        data: firstAndLast.map((data) => maskValue(data) as JsonOutput),
+        message: maskValue({
           ...message,
           blocks: all.at(-1)?.kind === 'timeline' ? message.blocks.map(withoutRows) : message.blocks,
           actions: message.actions.map(({ token: _token, ...shown }) => shown),
@@ -114,15 +118,15 @@ export function told({ messages }: Side): readonly Told[] {
     });
 }
 
-function isAsking(recorded: Recorded): boolean {
+function isProbeProgress(recorded: RecordedMessage): boolean {
   return (
-    dataOf(recorded).length === 0 &&
-    /: asking \d+ members|: the members were asked/.test(finalOf(recorded).message.summary)
+    listRecordedData(recorded).length === 0 &&
+    /: asking \d+ members|: the members were asked/.test(getLatestRevision(recorded).message.summary)
   );
 }
 
-/** Without what is of one platform, one moment or one cluster alone. */
-function shared(text: string): string {
+/** Masks values that are specific to a platform, a point in time or a cluster. */
+function maskVariableText(text: string): string {
   return text
     .replaceAll(SLACK.ada, 'ADA')
     .replaceAll(SLACK.ben, 'BEN')
@@ -141,19 +145,19 @@ function shared(text: string): string {
     .replace(/\b\d+(\.\d+)? ?(ms|s|min|h)\b( \d+ ?(s|min)\b)?/g, 'SPAN');
 }
 
-const TIMES = /^(at|expiresAt|happenedAt|recordedAt|tookMs|hash|previous|since|lateMs)$/;
+const VARIABLE_KEYS = /^(at|expiresAt|happenedAt|recordedAt|tookMs|hash|previous|since|lateMs)$/;
 
-function neutralOf(value: unknown, neutral: (text: string) => string, key = ''): unknown {
-  if (TIMES.test(key)) return 'TIME';
-  if (typeof value === 'string') return neutral(value);
+function maskDeep(value: unknown, mask: (text: string) => string, key = ''): unknown {
+  if (VARIABLE_KEYS.test(key)) return 'TIME';
+  if (typeof value === 'string') return mask(value);
   if (Array.isArray(value)) {
-    const all = value.map((each) => neutralOf(each, neutral));
-    // The members of a stage are recorded as they end.
+    const all = value.map((each) => maskDeep(each, mask));
+    // Sort the entries, because the members of a stage are recorded in the order in which they finish.
     return key === 'entries' || key === 'rows' ? sorted(all.map(withoutSequence)) : all;
   }
   if (typeof value !== 'object' || value === null) return value;
-  const entries = Object.entries(value).map(([name, each]) => [name, neutralOf(each, neutral, name)] as const);
-  // From whose copy the rows were read.
+  const entries = Object.entries(value).map(([name, each]) => [name, maskDeep(each, mask, name)] as const);
+  // Drop the name of the member from which the nodes table was read, because it varies.
   return Object.fromEntries(entries.filter(([name]) => !(key === 'rows' && name === 'member')));
 }
 
@@ -170,9 +174,9 @@ function sorted(all: readonly unknown[]): readonly unknown[] {
   return all.toSorted((one, other) => JSON.stringify(one).localeCompare(JSON.stringify(other)));
 }
 
-/** The words of the neutral message, folded texts left out: what everybody must be able to read. */
-export function plainOf(recorded: Recorded): string {
-  const { message } = finalOf(recorded);
+/** Returns the text that every platform must show: the platform-neutral message without its collapsed blocks. */
+export function toPlainText(recorded: RecordedMessage): string {
+  const { message } = getLatestRevision(recorded);
   if (message.blocks.length === 0) return message.summary;
   return message.blocks.flatMap(plainBlock).join('\n');
 }
@@ -204,28 +208,35 @@ function plainInline(part: Inline): string {
   return part.text;
 }
 
-function words(text: string): readonly string[] {
+function splitWords(text: string): readonly string[] {
   return text
     .split('\n')
     .flatMap((line) => toVisibleLine(line).split(/\s+/))
     .filter((word) => word !== '' && !/^[│─·|]+$/.test(word));
 }
 
-export function lostWords(side: string, recorded: Recorded, read: string): readonly string[] {
-  const there = new Set(words(read));
-  if (side.startsWith('slack') && there.has('@lockstep')) there.add('/lxd');
-  const { summary, blocks } = finalOf(recorded).message;
-  const isInSummary = side === 'discord' && blocks[0]?.kind === 'heading' && summary.startsWith(`${blocks[0].text}: `);
-  // Its last word has a colon there.
-  const plain = isInSummary ? plainOf(recorded).replace('\n', ': ') : plainOf(recorded);
-  return words(plain).filter((word) => !there.has(word));
+export function findMissingWords(
+  driverName: string,
+  recorded: RecordedMessage,
+  visibleText: string,
+): readonly string[] {
+  const visibleWords = new Set(splitWords(visibleText));
+  if (driverName.startsWith('slack') && visibleWords.has('@lockstep')) visibleWords.add('/lxd');
+  const { summary, blocks } = getLatestRevision(recorded).message;
+  const isInSummary =
+    driverName === 'discord' && blocks[0]?.kind === 'heading' && summary.startsWith(`${blocks[0].text}: `);
+  // Discord merges the heading into the summary line, which adds a colon after the heading's last word.
+  const plain = isInSummary ? toPlainText(recorded).replace('\n', ': ') : toPlainText(recorded);
+  return splitWords(plain).filter((word) => !visibleWords.has(word));
 }
 
-export function strangeWords(side: string, recorded: Recorded, read: string): readonly string[] {
-  const { message } = finalOf(recorded);
+export function findExtraWords(driverName: string, recorded: RecordedMessage, visibleText: string): readonly string[] {
+  const { message } = getLatestRevision(recorded);
   const folded = message.blocks.flatMap((block) => (block.kind === 'code' ? [block.text] : []));
-  const known = new Set(words([message.summary, plainOf(recorded), ...folded].join('\n')));
-  const platform = side.split(' ')[0] ?? '';
+  const expectedWords = new Set(splitWords([message.summary, toPlainText(recorded), ...folded].join('\n')));
+  const platform = driverName.split(' ')[0] ?? '';
   const allowed = DIFFERENCES.flatMap(({ adds }) => adds?.[platform] ?? []);
-  return words(read).filter((word) => !known.has(word) && !allowed.some((pattern) => pattern.test(word)));
+  return splitWords(visibleText).filter(
+    (word) => !expectedWords.has(word) && !allowed.some((pattern) => pattern.test(word)),
+  );
 }

@@ -1,41 +1,41 @@
-/** What went through a chat port: every message with all that it has been, in the order in which they were posted. */
+/** Records the messages sent through a chat port in posting order, each with all of its revisions. */
 import type { ChatAdapter } from '../../../src/app/inbound/chat-api.ts';
 import type { JsonOutput } from '../../../src/domain/json-output.ts';
 import type { Message } from '../../../src/chat/message.ts';
 import type { Address, ChatPort, DeliveryResult, RenderedMessage } from '../../../src/ports/chat.ts';
 
-export interface Recorded {
+export interface RecordedMessage {
   readonly id: string;
   readonly address: Address;
-  /** Every state, the present one last. */
+  /** Every revision of the message, oldest first. */
   readonly states: RenderedMessage[];
 }
 
 export interface Recorder {
-  readonly messages: readonly Recorded[];
-  /** Events whose handling has ended. */
+  readonly messages: readonly RecordedMessage[];
+  /** Returns the number of inbound events that have been fully handled. */
   readonly handled: () => number;
   port<T extends ChatPort>(chat: T): T;
   adapter(chat: ChatAdapter): ChatAdapter;
-  /** Resolves when so many events were handled to their end. */
+  /** Resolves once `count` inbound events have been fully handled. */
   untilHandled(count: number): Promise<void>;
 }
 
 export function createRecorder(): Recorder {
-  const messages: Recorded[] = [];
+  const messages: RecordedMessage[] = [];
   const waiting = new Map<() => void, number>();
   let handled = 0;
-  const keep = (address: Address, rendered: RenderedMessage, delivery: DeliveryResult): DeliveryResult => {
+  const record = (address: Address, rendered: RenderedMessage, delivery: DeliveryResult): DeliveryResult => {
     if (delivery.kind !== 'delivered') return delivery;
-    const known = messages.find(({ id }) => id === delivery.externalId);
-    if (known === undefined) messages.push({ id: delivery.externalId, address, states: [rendered] });
-    else known.states.push(rendered);
+    const existing = messages.find(({ id }) => id === delivery.externalId);
+    if (existing === undefined) messages.push({ id: delivery.externalId, address, states: [rendered] });
+    else existing.states.push(rendered);
     return delivery;
   };
   const port = <T extends ChatPort>(chat: T): T => ({
     ...chat,
-    post: async (address, rendered, nonce) => keep(address, rendered, await chat.post(address, rendered, nonce)),
-    edit: async (address, id, rendered) => keep(address, rendered, await chat.edit(address, id, rendered)),
+    post: async (address, rendered, nonce) => record(address, rendered, await chat.post(address, rendered, nonce)),
+    edit: async (address, id, rendered) => record(address, rendered, await chat.edit(address, id, rendered)),
   });
   return {
     messages,
@@ -44,12 +44,12 @@ export function createRecorder(): Recorder {
     adapter(chat) {
       return {
         ...port(chat),
-        start: (surface) =>
+        start: (api) =>
           chat.start({
-            ...surface,
+            ...api,
             async handle(inbound) {
               try {
-                return await surface.handle(inbound);
+                return await api.handle(inbound);
               } finally {
                 handled += 1;
                 for (const [wake, count] of waiting) if (handled >= count) wake();
@@ -66,20 +66,20 @@ export function createRecorder(): Recorder {
   };
 }
 
-export function finalOf({ states }: Recorded): RenderedMessage {
+export function getLatestRevision({ states }: RecordedMessage): RenderedMessage {
   const last = states.at(-1);
-  if (last === undefined) throw new Error('a message without a state');
+  if (last === undefined) throw new Error('recorded message has no revisions');
   return last;
 }
 
-export function dataOf({ states }: Recorded): readonly JsonOutput[] {
+export function listRecordedData({ states }: RecordedMessage): readonly JsonOutput[] {
   return states.flatMap(({ data }) => (data === null ? [] : [data]));
 }
 
-/** The newest message that offers such a button. */
-export function withButton(messages: readonly Recorded[], label: string): Recorded {
-  const offers = (message: Message): boolean => message.actions.some((action) => action.label === label);
-  const found = messages.findLast((each) => offers(finalOf(each).message));
-  if (found === undefined) throw new Error(`no message offers ${label}`);
+/** Returns the newest message that has a button with this label. Throws if there is none. */
+export function requireMessageWithButton(messages: readonly RecordedMessage[], label: string): RecordedMessage {
+  const hasButton = (message: Message): boolean => message.actions.some((action) => action.label === label);
+  const found = messages.findLast((each) => hasButton(getLatestRevision(each).message));
+  if (found === undefined) throw new Error(`no message has the button ${label}`);
   return found;
 }

@@ -1,17 +1,20 @@
-/** Tests of the built console: each has a data directory, and the rehearsal that a console started there ends with the test. */
+/**
+ * Fixtures for tests of the built console. Each test gets its own data directory, and any simulator started there is
+ * stopped afterward.
+ */
 import { join } from 'node:path';
 import { test } from 'vitest';
 import { stopSimulator } from '../../../src/simulator/ensure.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/temporary-directory.ts';
 import { attachTimeline } from '../../support/timeline-tail.ts';
 
-interface Scene {
+interface ConsoleFixtures {
   readonly home: TemporaryDirectory;
-  /** Arguments of a console in that directory, as that person. */
+  /** Returns the CLI arguments that start a JSON console as the given user in the test's data directory. */
   readonly as: (person: string, ...more: readonly string[]) => readonly string[];
 }
 
-export const scene = test.extend<Scene>({
+export const consoleTest = test.extend<ConsoleFixtures>({
   home: async ({ task }, use) => {
     const home = makeTemporaryDirectory();
     await use(home);

@@ -1,9 +1,12 @@
-/** The service as a process of its own, on a Slack of the tests. Arguments: `clusters.yaml`, the data directory, and where Slack is. */
+/**
+ * Runs the service as a separate process against a Slack test server. Arguments: the path of `clusters.yaml`, the data
+ * directory, the Slack API URL, the bot token and the app token.
+ */
 import { startService } from '../../../src/cli/service.ts';
 import { createShutdownSignal } from '../../../src/cli/signals.ts';
 import { readVersion } from '../../../src/cli/version.ts';
 import { createMemoryLog } from '../../support/ssh/system.ts';
-import { clustersFor } from './chat-world.ts';
+import { loadChatClusters } from './chat-world.ts';
 
 const [configPath = '', dataDir = '', apiUrl = '', botToken = '', appToken = ''] = process.argv.slice(2);
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
@@ -11,7 +14,7 @@ const say = (line: string): void => void process.stdout.write(`${line}\n`);
 const stop = createShutdownSignal({ interrupts: true });
 const started = await startService({
   config: {
-    clusters: clustersFor(configPath, { slack: true, discord: false }),
+    clusters: loadChatClusters(configPath, { slack: true, discord: false }),
     slack: { botToken, receive: { kind: 'socket', appToken } },
     discord: null,
     agentSocket: null,

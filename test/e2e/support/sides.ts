@@ -1,6 +1,6 @@
 /**
- * One incident's steps, taken by people on one platform each: the same line or the same button, as that platform lets people do it.
- * A step is over when the event was handled, no run is under way and every card is out.
+ * Drivers that enter a command or click a button as a user would on Slack, Discord or the console. An action resolves
+ * once the event has been handled, no run is in progress and every card has been delivered.
  */
 import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
@@ -13,7 +13,7 @@ import type { SlackServer } from '../../support/slack/server.ts';
 import { createMemoryLog, realClock } from '../../support/ssh/system.ts';
 import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
 import {
-  clustersFor,
+  loadChatClusters,
   DISCORD,
   openDiscord,
   openService,
@@ -22,23 +22,29 @@ import {
   type Cleanup,
   type Person,
 } from './chat-world.ts';
-import { createRecorder, finalOf, withButton, type Recorded, type Recorder } from './recorded.ts';
+import {
+  createRecorder,
+  getLatestRevision,
+  requireMessageWithButton,
+  type RecordedMessage,
+  type Recorder,
+} from './recorded.ts';
 import { consoleVisible, discordVisible, slackVisible } from './visible.ts';
 
-interface Typed {
+interface CommandInput {
   readonly command: string;
   readonly options: Readonly<Record<string, string>>;
 }
 
-export interface Side {
+export interface PlatformDriver {
   readonly name: string;
-  readonly messages: readonly Recorded[];
-  type(person: Person, typed: Typed): Promise<void>;
-  press(person: Person, label: string): Promise<void>;
-  /** What a person reads of it now. */
-  visible(message: Recorded): string;
-  /** The buttons that it has there now. */
-  buttons(message: Recorded): readonly string[];
+  readonly messages: readonly RecordedMessage[];
+  type(person: Person, input: CommandInput): Promise<void>;
+  click(person: Person, label: string): Promise<void>;
+  /** Returns the text that a user currently sees for the message. */
+  visible(message: RecordedMessage): string;
+  /** Returns the labels of the buttons that the message currently has. */
+  buttons(message: RecordedMessage): readonly string[];
   violations(): readonly unknown[];
 }
 
@@ -47,54 +53,66 @@ async function settle({ runsIdle, outboxIdle }: Pick<Lockstep, 'runsIdle' | 'out
   await outboxIdle();
 }
 
-export async function slackSide(cleanup: Cleanup, configPath: string, mode: 'socket' | 'http'): Promise<Side> {
+export async function startSlackDriver(
+  cleanup: Cleanup,
+  configPath: string,
+  mode: 'socket' | 'http',
+): Promise<PlatformDriver> {
   const slack = await openSlack(cleanup, 'record');
   const slackPort = mode === 'http' ? await freePort() : undefined;
-  const clusters = clustersFor(configPath, { slack: true, discord: false });
+  const clusters = loadChatClusters(configPath, { slack: true, discord: false });
   const setup = slackPort === undefined ? { clusters, slack } : { clusters, slack, slackPort };
   if (slackPort !== undefined) slack.use({ kind: 'http', url: `http://127.0.0.1:${slackPort}/slack/events` });
   const { service, recorder } = await openService(cleanup, setup);
-  return slackOver(slack, recorder, service.lockstep, mode);
+  return createSlackDriver(slack, recorder, service.lockstep, mode);
 }
 
-export function slackOver(slack: SlackServer, recorder: Recorder, lockstep: Lockstep, mode: string): Side {
-  const shown = ({ address, id }: Recorded) =>
+export function createSlackDriver(
+  slack: SlackServer,
+  recorder: Recorder,
+  lockstep: Lockstep,
+  mode: string,
+): PlatformDriver {
+  const findMessage = ({ address, id }: RecordedMessage) =>
     slack.message({ channel: address.channel, ts: id.replace(/^once:/, '') });
-  const after = async (act: () => { readonly ack?: Promise<unknown> } | null): Promise<void> => {
+  const performAndSettle = async (action: () => { readonly ack?: Promise<unknown> } | null): Promise<void> => {
     const before = recorder.handled();
-    await act()?.ack;
+    await action()?.ack;
     await recorder.untilHandled(before + 1);
     await settle(lockstep);
   };
   return {
     name: `slack ${mode}`,
     messages: recorder.messages,
-    type: (person, typed) => after(() => slack.command(SLACK[person], SLACK.channel, lineOf(typed))),
-    press: (person, label) => {
-      const card = withButton(recorder.messages, label);
-      return after(() => slack.click(SLACK[person], { channel: card.address.channel, ts: card.id }, label).delivery);
+    type: (person, input) =>
+      performAndSettle(() => slack.command(SLACK[person], SLACK.channel, formatCommandLine(input))),
+    click: (person, label) => {
+      const card = requireMessageWithButton(recorder.messages, label);
+      return performAndSettle(
+        () => slack.click(SLACK[person], { channel: card.address.channel, ts: card.id }, label).delivery,
+      );
     },
     visible(message) {
-      const found = shown(message);
+      const found = findMessage(message);
       return found === undefined ? '' : slackVisible(found);
     },
-    buttons: (message) => buttonLabels(shown(message)?.blocks ?? []),
+    buttons: (message) => buttonLabels(findMessage(message)?.blocks ?? []),
     violations: () => slack.violations,
   };
 }
 
-export async function discordSide(cleanup: Cleanup, configPath: string): Promise<Side> {
+export async function startDiscordDriver(cleanup: Cleanup, configPath: string): Promise<PlatformDriver> {
   const discord = await openDiscord(cleanup);
-  const clusters = clustersFor(configPath, { slack: false, discord: true });
+  const clusters = loadChatClusters(configPath, { slack: false, discord: true });
   const { service, recorder } = await openService(cleanup, { clusters, discord });
-  return discordOver(discord, recorder, service.lockstep);
+  return createDiscordDriver(discord, recorder, service.lockstep);
 }
 
-export function discordOver(discord: DiscordServer, recorder: Recorder, lockstep: Lockstep): Side {
-  const shown = ({ id }: Recorded) => discord.world.messages.find((one) => one.id === id && !one.deleted);
-  const after = async (act: () => { readonly response: Promise<unknown> }): Promise<void> => {
+export function createDiscordDriver(discord: DiscordServer, recorder: Recorder, lockstep: Lockstep): PlatformDriver {
+  const findMessage = ({ id }: RecordedMessage) => discord.world.messages.find((one) => one.id === id && !one.deleted);
+  const performAndSettle = async (action: () => { readonly response: Promise<unknown> }): Promise<void> => {
     const before = recorder.handled();
-    await act().response;
+    await action().response;
     await recorder.untilHandled(before + 1);
     await settle(lockstep);
   };
@@ -102,35 +120,37 @@ export function discordOver(discord: DiscordServer, recorder: Recorder, lockstep
     name: 'discord',
     messages: recorder.messages,
     type: (person, { command, options }) =>
-      after(() => discord.slash(DISCORD[person], DISCORD.channel, command, options)),
-    async press(person, label) {
-      const card = shown(withButton(recorder.messages, label));
-      if (card === undefined) throw new Error(`the card with ${label} is gone`);
+      performAndSettle(() => discord.slash(DISCORD[person], DISCORD.channel, command, options)),
+    async click(person, label) {
+      const card = findMessage(requireMessageWithButton(recorder.messages, label));
+      if (card === undefined) throw new Error(`the card with ${label} was deleted`);
       const ref = { channel: card.channel, id: card.id };
-      // A dangerous button asks first, and only this person sees the question.
+      // A destructive button first opens a confirmation that only the clicking user can see.
       const before = discord.world.messages.length;
-      const isAsked = finalOf(withButton(recorder.messages, label)).message.actions.some(
-        (action) => action.label === label && action.confirm !== null,
-      );
-      if (!isAsked) return after(() => discord.click(DISCORD[person], ref, label));
+      const needsConfirmation = getLatestRevision(
+        requireMessageWithButton(recorder.messages, label),
+      ).message.actions.some((action) => action.label === label && action.confirm !== null);
+      if (!needsConfirmation) return performAndSettle(() => discord.click(DISCORD[person], ref, label));
       await discord.click(DISCORD[person], ref, label).response;
-      const question = discord.world.messages
+      const confirmation = discord.world.messages
         .slice(before)
         .findLast(({ ephemeralTo }) => ephemeralTo === DISCORD[person]);
-      if (question === undefined) throw new Error(`${label} asked nothing`);
-      const [yes] = buttonLabels(question.components);
-      await after(() => discord.click(DISCORD[person], { channel: question.channel, id: question.id }, yes ?? label));
+      if (confirmation === undefined) throw new Error(`${label} opened no confirmation`);
+      const [yes] = buttonLabels(confirmation.components);
+      await performAndSettle(() =>
+        discord.click(DISCORD[person], { channel: confirmation.channel, id: confirmation.id }, yes ?? label),
+      );
     },
     visible(message) {
-      const found = shown(message);
+      const found = findMessage(message);
       return found === undefined ? '' : discordVisible(found);
     },
-    buttons: (message) => buttonLabels(shown(message)?.components ?? []),
+    buttons: (message) => buttonLabels(findMessage(message)?.components ?? []),
     violations: () => discord.violations,
   };
 }
 
-export async function consoleSide(cleanup: Cleanup, configPath: string): Promise<Side> {
+export async function startConsoleDriver(cleanup: Cleanup, configPath: string): Promise<PlatformDriver> {
   const folder = makeTemporaryDirectory();
   cleanup.push(async () => folder.remove());
   const recorder = createRecorder();
@@ -138,7 +158,7 @@ export async function consoleSide(cleanup: Cleanup, configPath: string): Promise
   const layout = { width: 100, style: PLAIN };
   const chat = recorder.port(createConsoleChat({ output, clock: realClock, json: false, layout: () => layout }));
   const opened = await createLockstep({
-    clusters: clustersFor(configPath, { slack: false, discord: false }),
+    clusters: loadChatClusters(configPath, { slack: false, discord: false }),
     dataDir: folder.path,
     agentSocket: null,
     log: createMemoryLog(),
@@ -155,37 +175,37 @@ export async function consoleSide(cleanup: Cleanup, configPath: string): Promise
   const { ids } = lockstep.deps;
   const session = createSession({ backend: lockstep, chat, ids, name: 'ada', osUser: 'tester', waitsForRuns: true });
   const { signal } = new AbortController();
-  const say = async (person: Person, line: string): Promise<void> => {
+  const runAs = async (person: Person, line: string): Promise<void> => {
     await session.line(`/as ${person}`, signal);
     await session.line(line, signal);
   };
   return {
     name: 'console',
     messages: recorder.messages,
-    type: (person, typed) => say(person, lineOf(typed)),
-    press(person, label) {
-      const { actions } = finalOf(withButton(recorder.messages, label)).message;
-      return say(person, String(actions.findIndex((action) => action.label === label) + 1));
+    type: (person, input) => runAs(person, formatCommandLine(input)),
+    click(person, label) {
+      const { actions } = getLatestRevision(requireMessageWithButton(recorder.messages, label)).message;
+      return runAs(person, String(actions.findIndex((action) => action.label === label) + 1));
     },
-    visible: (message) => consoleVisible(finalOf(message).message),
-    buttons: (message) => finalOf(message).message.actions.map(({ label }) => label),
+    visible: (message) => consoleVisible(getLatestRevision(message).message),
+    buttons: (message) => getLatestRevision(message).message.actions.map(({ label }) => label),
     violations: () => [],
   };
 }
 
-function lineOf({ command, options }: Typed): string {
+function formatCommandLine({ command, options }: CommandInput): string {
   return [command, ...Object.values(options)].join(' ');
 }
 
-type Holder = Readonly<Record<string, unknown>>;
+type UiContainer = Readonly<Record<string, unknown>>;
 
-/** Slack's `actions` blocks and Discord's rows alike: elements with the words that a person reads. */
-export function buttonLabels(holders: readonly Holder[]): readonly string[] {
-  return holders.flatMap((holder) => {
-    const elements = (holder['elements'] ?? holder['components'] ?? []) as readonly Holder[];
+/** Returns the button labels in Slack `actions` blocks or Discord action rows. */
+export function buttonLabels(containers: readonly UiContainer[]): readonly string[] {
+  return containers.flatMap((container) => {
+    const elements = (container['elements'] ?? container['components'] ?? []) as readonly UiContainer[];
     return elements
       .filter(({ type }) => type === 'button' || type === 2)
-      .map(({ text, label }) => String((text as Holder | undefined)?.['text'] ?? label));
+      .map(({ text, label }) => String((text as UiContainer | undefined)?.['text'] ?? label));
   });
 }
 

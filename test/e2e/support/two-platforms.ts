@@ -1,35 +1,45 @@
-/** One incident across platforms: asked for on one, approved on the other, on whatever cluster the configuration leads to. */
+/**
+ * Helpers for a recovery that is requested on one chat platform and approved on the other. They work with any
+ * configured cluster.
+ */
 import { expect } from 'vitest';
 import type { Platform } from '../../../src/domain/policy/person.ts';
 import type { ClusterConfig } from '../../../src/domain/observation/cluster.ts';
 import type { DiscordServer } from '../../support/discord/server.ts';
 import type { SlackServer } from '../../support/slack/server.ts';
-import { clustersFor, openDiscord, openService, openSlack, type Cleanup, type Running } from './chat-world.ts';
-import { dataOf, finalOf, type Recorded } from './recorded.ts';
-import { discordOver, slackOver, type Side } from './sides.ts';
+import {
+  loadChatClusters,
+  openDiscord,
+  openService,
+  openSlack,
+  type Cleanup,
+  type RunningService,
+} from './chat-world.ts';
+import { listRecordedData, getLatestRevision, type RecordedMessage } from './recorded.ts';
+import { createDiscordDriver, createSlackDriver, type PlatformDriver } from './sides.ts';
 
-export interface Both extends Running {
+export interface DualPlatformService extends RunningService {
   readonly slack: SlackServer;
   readonly discord: DiscordServer;
-  readonly on: Readonly<Record<'slack' | 'discord', Side>>;
+  readonly on: Readonly<Record<'slack' | 'discord', PlatformDriver>>;
   readonly clusters: readonly ClusterConfig[];
 }
 
-export async function openBoth(cleanup: Cleanup, configPath: string): Promise<Both> {
+export async function openBothPlatforms(cleanup: Cleanup, configPath: string): Promise<DualPlatformService> {
   const slack = await openSlack(cleanup, 'record');
   const discord = await openDiscord(cleanup);
-  const clusters = clustersFor(configPath, { slack: true, discord: true });
+  const clusters = loadChatClusters(configPath, { slack: true, discord: true });
   const running = await openService(cleanup, { clusters, slack, discord });
   const { recorder, service } = running;
   const on = {
-    slack: slackOver(slack, ofPlatform(running, 'slack'), service.lockstep, 'socket'),
-    discord: discordOver(discord, ofPlatform(running, 'discord'), service.lockstep),
+    slack: createSlackDriver(slack, filterRecorder(running, 'slack'), service.lockstep, 'socket'),
+    discord: createDiscordDriver(discord, filterRecorder(running, 'discord'), service.lockstep),
   };
   return { ...running, recorder, slack, discord, on, clusters };
 }
 
-/** Of the shared record, what went to one platform. */
-function ofPlatform({ recorder }: Running, platform: Platform): Running['recorder'] {
+/** Returns a view of the shared recorder that contains only the messages of one platform. */
+function filterRecorder({ recorder }: RunningService, platform: Platform): RunningService['recorder'] {
   return {
     ...recorder,
     get messages() {
@@ -38,30 +48,37 @@ function ofPlatform({ recorder }: Running, platform: Platform): Running['recorde
   };
 }
 
-/** The run's cards, one per platform. */
-export function runCards({ recorder }: Running): readonly Recorded[] {
-  return recorder.messages.filter((each) => dataOf(each).some(({ kind }) => kind === 'plan'));
+/** Returns the run cards. Each run has one card per platform. */
+export function runCards({ recorder }: RunningService): readonly RecordedMessage[] {
+  return recorder.messages.filter((each) => listRecordedData(each).some(({ kind }) => kind === 'plan'));
 }
 
-/** Asked for on one platform, approved on the other; both have the cards, in the incident's thread, and both see the end. */
-export async function recoverAcross(both: Both, asked: 'slack' | 'discord', cluster: string): Promise<void> {
-  const approved = asked === 'slack' ? 'discord' : 'slack';
-  await both.on[asked].type('ada', { command: 'recover', options: { cluster } });
+/**
+ * Requests a recovery on one platform and approves it on the other. Asserts that both platforms show the run card in
+ * the incident thread and report the outcome.
+ */
+export async function recoverAcross(
+  both: DualPlatformService,
+  requestedOn: 'slack' | 'discord',
+  cluster: string,
+): Promise<void> {
+  const approvedOn = requestedOn === 'slack' ? 'discord' : 'slack';
+  await both.on[requestedOn].type('ada', { command: 'recover', options: { cluster } });
   const cards = runCards(both).slice(-2);
   expect(cards.map(({ address }) => address.platform).toSorted()).toEqual(['discord', 'slack']);
   expect(cards.every(({ address }) => address.thread !== null)).toBe(true);
-  await both.on[approved].press('ben', 'Approve');
+  await both.on[approvedOn].click('ben', 'Approve');
   for (const card of cards) {
-    expect(dataOf(card).at(-1)).toMatchObject({ kind: 'run', state: 'succeeded' });
+    expect(listRecordedData(card).at(-1)).toMatchObject({ kind: 'run', state: 'succeeded' });
     expect(both.on[card.address.platform === 'slack' ? 'slack' : 'discord'].visible(card)).toContain('in step again');
   }
   const run = await both.service.lockstep.store.listRuns({ limit: 1 });
-  expect(run[0]?.approvals.map(({ by }) => by.split(':')[0])).toEqual([approved]);
-  // What was said on the way stands in both threads.
+  expect(run[0]?.approvals.map(({ by }) => by.split(':')[0])).toEqual([approvedOn]);
+  // Both threads must contain the same progress messages.
   const inThreads = (['slack', 'discord'] as const).map((platform) =>
     both.recorder.messages
       .filter(({ address, states }) => address.platform === platform && address.thread !== null && states.length > 0)
-      .map((each) => finalOf(each).message.summary)
+      .map((each) => getLatestRevision(each).message.summary)
       .filter((summary) => summary.includes(run[0]?.id ?? '?'))
       .toSorted(),
   );

@@ -1,4 +1,7 @@
-/** What a person reads of a message on each platform: escapes undone, marks of style taken away, lines as they stand. */
+/**
+ * Extracts the text that a user sees on each platform. Escapes are decoded, formatting is stripped and line breaks are
+ * kept.
+ */
 import { renderMessage } from '../../../src/adapters/console/render.ts';
 import { PLAIN } from '../../../src/adapters/console/style.ts';
 import type { Message } from '../../../src/chat/message.ts';
@@ -7,10 +10,10 @@ import type { DiscordMessage } from '../../support/discord/types.ts';
 import { readMrkdwn } from '../../support/slack/mrkdwn.ts';
 import type { SlackMessage } from '../../support/slack/types.ts';
 
-/** The look-alikes that Slack's escaper puts in the place of marks that can't be escaped there. */
+/** Maps the look-alike characters that the Slack adapter substitutes for unescapable markup back to the originals. */
 const LOOK_ALIKES: Readonly<Record<string, string>> = { '∗': '*', '∼': '~', ˋ: '`', ˍ: '_', '∶': ':', '›': '>' };
 
-const TONE_SIGN = /^\p{Extended_Pictographic}\s*/u;
+const TONE_ICON = /^\p{Extended_Pictographic}\s*/u;
 
 export function slackVisible({ text, blocks }: Pick<SlackMessage, 'text' | 'blocks'>): string {
   const lines = blocks.flatMap((block) => {
@@ -22,24 +25,24 @@ export function slackVisible({ text, blocks }: Pick<SlackMessage, 'text' | 'bloc
 
 function slackText(part: Readonly<Record<string, unknown>>): string {
   const text = asText(part['text']);
-  if (part['type'] === 'plain_text') return text.replace(TONE_SIGN, '');
-  // A mention is the person who is meant, by whatever name the client shows.
-  const bare = readMrkdwn(text.replace(/^[🟢🔵🟠🔴⚪] /u, '').replace(/<@(U\w+)>/g, 'slack:$1'))
+  if (part['type'] === 'plain_text') return text.replace(TONE_ICON, '');
+  // Replace a mention with the user's ID, because the displayed name depends on the client.
+  const plain = readMrkdwn(text.replace(/^[🟢🔵🟠🔴⚪] /u, '').replace(/<@(U\w+)>/g, 'slack:$1'))
     .replaceAll('```', '\n')
     .replace(/[`*]/g, '');
-  return bare.replace(/[∗∼ˋˍ∶›]/g, (sign) => LOOK_ALIKES[sign] ?? sign);
+  return plain.replace(/[∗∼ˋˍ∶›]/g, (char) => LOOK_ALIKES[char] ?? char);
 }
 
 export function discordVisible({ content, embeds }: Pick<DiscordMessage, 'content' | 'embeds'>): string {
   const parts = embeds.flatMap((embed) => [asText(embed['title']), asText(embed['description'])]);
-  return [content.replace(TONE_SIGN, ''), ...parts].map(discordText).join('\n');
+  return [content.replace(TONE_ICON, ''), ...parts].map(discordText).join('\n');
 }
 
 function discordText(text: string): string {
   return text
-    .replace(/```\n?([\s\S]*?)```|\\([^0-9A-Za-z\s])|\*\*|`|^-# /gm, (whole, fenced?: string, sign?: string) => {
+    .replace(/```\n?([\s\S]*?)```|\\([^0-9A-Za-z\s])|\*\*|`|^-# /gm, (whole, fenced?: string, char?: string) => {
       if (fenced !== undefined) return `\n${fenced}\n`;
-      return sign ?? (whole === '' ? whole : '');
+      return char ?? (whole === '' ? whole : '');
     })
     .replace(/<@(\d+)>/g, 'discord:$1')
     .replace(/ ?\(<t:\d+:R>\)/g, '')

@@ -1,4 +1,4 @@
-/** The built command line in a real pseudo-terminal, as a person has it: keys in, a screen out. */
+/** Runs the built CLI in a real pseudo-terminal. Tests send keystrokes and read the screen. */
 import { execFileSync, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,18 +6,18 @@ import { Emulator } from '../../adapters/console/support/emulator.ts';
 import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { CLI, ROOT } from '../../support/build.ts';
 
-/** For what never comes: a recovery takes half a minute on an idle machine. */
-const PATIENCE_MS = 240_000;
+/** Timeout for output that never appears. A recovery takes about 30 s on an idle machine. */
+const TIMEOUT_MS = 240_000;
 
 export interface Window {
   readonly terminal: Emulator;
-  /** Everything that was written, with its control sequences. */
+  /** Returns all raw output, including control sequences. */
   readonly written: () => string;
   type(keys: string): void;
   resize(columns: number, rows: number): void;
-  /** Resolves once the screen matches. */
+  /** Resolves once the screen matches the pattern. */
   shows(pattern: RegExp): Promise<void>;
-  /** Exit code. */
+  /** Resolves with the exit code. */
   readonly ended: Promise<number | null>;
 }
 
@@ -32,7 +32,8 @@ export function openWindow(
   const folder = makeTemporaryDirectory();
   const device = join(folder.path, 'device');
   const { PATH, HOME, LANG } = process.env;
-  // `script` is part of every Debian; its own end has no size, so the program's terminal gets one first.
+  // `script` is available on every Debian system. Its input is a pipe without a window size, so set the terminal size
+  // first.
   const command = `stty cols ${columns} rows ${rows}; tty > "$DEVICE"; exec "$@"`;
   const child = spawn(
     'script',
@@ -45,7 +46,7 @@ export function openWindow(
   const terminal = new Emulator(columns, rows);
   let written = '';
   const watchers = new Set<() => void>();
-  const ended = new Promise<number | null>((resolve) => {
+  const exited = new Promise<number | null>((resolve) => {
     child.on('close', (code) => {
       folder.remove();
       resolve(code);
@@ -58,7 +59,7 @@ export function openWindow(
   });
   return {
     terminal,
-    ended,
+    ended: exited,
     written: () => written,
     type: (keys) => void child.stdin.write(keys),
     resize(width, height) {
@@ -68,16 +69,16 @@ export function openWindow(
     shows: (pattern) =>
       new Promise((resolve, reject) => {
         const fail = (what: string): void => reject(new Error(`${what} ${String(pattern)}:\n${terminal.everything}`));
-        const patience = setTimeout(fail, PATIENCE_MS, 'waited in vain for');
+        const timer = setTimeout(fail, TIMEOUT_MS, 'timed out waiting for');
         const watch = (): void => {
           if (!pattern.test(terminal.screen)) return;
           watchers.delete(watch);
-          clearTimeout(patience);
+          clearTimeout(timer);
           resolve();
         };
         watchers.add(watch);
         watch();
-        void ended.then(() => fail('ended without'));
+        void exited.then(() => fail('process exited without showing'));
       }),
   };
 }

@@ -1,6 +1,7 @@
 /**
- * No changing step is sent unless the admission check has passed since the lease was last acquired. What "passed" means is restated here
- * from the design, over the events alone: a probe, approvals that count, and for a new lease an open window and a new approval.
+ * Invariant: a mutating step is sent only if the admission check has passed since the lease was last acquired. The
+ * check is restated here from the events alone. It requires a probe and valid approvals, and for a new lease also an
+ * open change window and a new approval.
  */
 import type { Run } from '../../../src/domain/run/run.ts';
 import { STEP_TYPES } from '../../../src/lxd/steps/index.ts';
@@ -8,15 +9,15 @@ import type { Event } from './events.ts';
 
 interface Approval {
   readonly by: string;
-  readonly isGlass: boolean;
+  readonly isBreakGlass: boolean;
 }
 
-interface Track {
-  /** Why no step may be sent now; null after an admission. */
+interface AdmissionState {
+  /** Why the run may not send a step at this point, or null after an admission. */
   blocked: string | null;
   isLeaseNew: boolean;
   isProbed: boolean;
-  /** Given since the last admission or restore. */
+  /** Approvals given since the last admission or database restore. */
   fresh: Approval[];
   readonly renewals: Approval[];
 }
@@ -27,57 +28,69 @@ interface Rules {
   readonly breakGlass: readonly string[];
 }
 
-export function admissions(events: readonly Event[], rules: Rules): readonly string[] {
-  const tracks = new Map<string, Track>();
-  const found: string[] = [];
+export function checkAdmissions(events: readonly Event[], rules: Rules): readonly string[] {
+  const admissionsByRun = new Map<string, AdmissionState>();
+  const problems: string[] = [];
   let config = { approvers: rules.approvers, isWindowOpen: true };
 
-  function judge(run: Run, from: string | null, track: Track): readonly string[] {
-    const original = run.approvals.map(({ by, reason }) => ({ by, isGlass: reason !== null }));
-    // A process that died while it recorded the end has nothing left to send.
-    const needsNew = track.isLeaseNew && !(from === 'running' && run.steps.every(({ state }) => state === 'done'));
-    const given = needsNew && from !== 'approved' ? track.fresh : [...original, ...track.renewals];
-    const isGlass = given.some(({ by, isGlass: glass }) => glass && rules.breakGlass.includes(by));
-    const people = new Set(
-      given.map(({ by }) => by).filter((by) => config.approvers.includes(by) && by !== run.requestedBy),
+  function checkAdmission(run: Run, from: string | null, admission: AdmissionState): readonly string[] {
+    const original = run.approvals.map(({ by, reason }) => ({ by, isBreakGlass: reason !== null }));
+    // No new approval is needed if the process crashed while recording the outcome, because no step is left to send.
+    const needsNew = admission.isLeaseNew && !(from === 'running' && run.steps.every(({ state }) => state === 'done'));
+    const approvals = needsNew && from !== 'approved' ? admission.fresh : [...original, ...admission.renewals];
+    const isBreakGlass = approvals.some(
+      ({ by, isBreakGlass: usedBreakGlass }) => usedBreakGlass && rules.breakGlass.includes(by),
+    );
+    const validApprovers = new Set(
+      approvals.map(({ by }) => by).filter((by) => config.approvers.includes(by) && by !== run.requestedBy),
     );
     return [
-      ...(track.isProbed ? [] : ['without a probe']),
-      ...(isGlass || people.size >= rules.required ? [] : [`with ${people.size} valid approvals`]),
-      ...(!needsNew || isGlass || config.isWindowOpen ? [] : ['outside the window']),
-    ].map((fault) => `${run.id} went from ${from} to running ${fault}`);
+      ...(admission.isProbed ? [] : ['without a probe']),
+      ...(isBreakGlass || validApprovers.size >= rules.required ? [] : [`with ${validApprovers.size} valid approvals`]),
+      ...(!needsNew || isBreakGlass || config.isWindowOpen ? [] : ['outside the window']),
+    ].map((problem) => `${run.id} went from ${from} to running ${problem}`);
   }
 
   for (const event of events) {
-    const track = 'run' in event ? tracks.get(event.run) : undefined;
+    const admission = 'run' in event ? admissionsByRun.get(event.run) : undefined;
     if (event.kind === 'config') config = event;
-    if (event.kind === 'probe' && event.by === 'engine') for (const one of tracks.values()) one.isProbed = true;
+    if (event.kind === 'probe' && event.by === 'engine')
+      for (const one of admissionsByRun.values()) one.isProbed = true;
     if (event.kind === 'process')
-      for (const one of tracks.values()) Object.assign(one, { blocked: 'a restart', isProbed: false });
+      for (const one of admissionsByRun.values()) Object.assign(one, { blocked: 'a restart', isProbed: false });
     if (event.kind === 'restored')
-      for (const one of tracks.values()) Object.assign(one, { isLeaseNew: true, fresh: [] });
+      for (const one of admissionsByRun.values()) Object.assign(one, { isLeaseNew: true, fresh: [] });
     if (event.kind === 'state' && event.from === null) {
-      tracks.set(event.run, { blocked: 'the draft', isLeaseNew: true, isProbed: false, fresh: [], renewals: [] });
+      admissionsByRun.set(event.run, {
+        blocked: 'the draft',
+        isLeaseNew: true,
+        isProbed: false,
+        fresh: [],
+        renewals: [],
+      });
     }
-    if (track === undefined) continue;
+    if (admission === undefined) continue;
     if (event.kind === 'acquired')
-      Object.assign(track, { blocked: 'the lease was acquired', isLeaseNew: true, isProbed: false });
-    if (event.kind === 'reapproved') for (const list of [track.fresh, track.renewals]) list.push(event);
+      Object.assign(admission, { blocked: 'the lease was acquired', isLeaseNew: true, isProbed: false });
+    if (event.kind === 'reapproved') for (const list of [admission.fresh, admission.renewals]) list.push(event);
     if (event.kind === 'state' && event.to !== 'running')
-      Object.assign(track, { blocked: `it became ${event.to}`, isProbed: false });
+      Object.assign(admission, { blocked: `it became ${event.to}`, isProbed: false });
     if (event.kind === 'state' && event.to === 'running') {
-      found.push(...judge(event.after, event.from, track));
-      Object.assign(track, { blocked: null, isLeaseNew: false, fresh: [] });
+      problems.push(...checkAdmission(event.after, event.from, admission));
+      Object.assign(admission, { blocked: null, isLeaseNew: false, fresh: [] });
     }
-    if (event.kind === 'exec' && track.blocked !== null && isChanging(event.step)) {
-      found.push(`${event.run}: ${event.step} was sent without an admission since ${track.blocked}`);
+    if (event.kind === 'exec' && admission.blocked !== null && isMutating(event.step)) {
+      problems.push(`${event.run}: ${event.step} was sent without an admission since ${admission.blocked}`);
     }
   }
-  return found;
+  return problems;
 }
 
-/** Removing the run's own patch file is allowed at any time. */
-function isChanging(step: string): boolean {
+/**
+ * Returns true for a step that needs an admission. Read-only steps and the removal of the run's own patch file are
+ * always allowed.
+ */
+function isMutating(step: string): boolean {
   const [kind] = step.split('@');
   return kind !== 'remove-patch' && STEP_TYPES[kind].effect !== 'read';
 }

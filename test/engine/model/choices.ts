@@ -1,40 +1,43 @@
-/** Which commands a sequence is made of, and how often each. Those that lead into the engine come more often than clicks at rest. */
+/**
+ * Generators for the commands of a model-based test sequence. Commands that drive the engine are weighted higher than
+ * clicks on an idle run.
+ */
 import fc from 'fast-check';
 import { FAILPOINTS } from '../../../src/engine/failpoints.ts';
 import {
   abort,
   approve,
-  crashes,
-  dieAfterSending,
+  crashRepeatedly,
+  crashAfterSending,
   draft,
   draftRollback,
-  end,
-  goOn,
-  goOnUntil,
-  press,
+  endProcess,
+  openGates,
+  openGatesUntil,
+  clickButton,
   reject,
   resume,
-  together,
+  concurrently,
   waitFor,
   EXPIRES_MS,
-  LONGEST,
+  MAX_GATES,
   type Command,
 } from './commands.ts';
 import { FAULTS } from './members.ts';
 import type { Scenario } from './scenarios.ts';
 import {
   backUp,
-  blind,
-  clockJumps,
-  losesLease,
+  makeChecksInconclusive,
+  jumpClock,
+  loseLease,
   reload,
   restore,
-  change,
-  chat,
-  comesBack,
-  elsewhereLeaves,
-  elsewhereTakes,
-  fault,
+  changeMember,
+  setChatState,
+  reviveMember,
+  releaseForeignLease,
+  acquireForeignLease,
+  injectFault,
   rollBack,
   setHealing,
 } from './world-commands.ts';
@@ -44,7 +47,7 @@ const PEOPLE = ['alice', 'bob', 'carol', 'dave', 'eve', 'frank'] as const;
 const person = fc.constantFrom(...PEOPLE);
 const operator = fc.constantFrom('alice', 'dave');
 const line = fc.constantFrom('approve --no-wait', 'reject no', 'abort', 'resume retry', 'resume done', 'recover prod');
-export const SENT = [
+export const STEP_KINDS = [
   'back-up',
   'stop-not-ready',
   'write-patch',
@@ -58,7 +61,7 @@ export const SENT = [
   'healing-back',
 ] as const;
 
-const OTHERS = [
+const RECOVER_ARGS = [
   '',
   '--strategy patch-in-place',
   '--strategy stop-patch-start',
@@ -73,75 +76,78 @@ const version = fc.oneof(
 );
 
 const APPROVALS: readonly Command[] = [approve('bob', false), approve('carol', false), approve('frank', true)];
-const OPENING: readonly Command[] = [draft('alice'), ...APPROVALS];
+const START_COMMANDS: readonly Command[] = [draft('alice'), ...APPROVALS];
 
-/** Ended with its file on a member, which could not be reached when it was to go. */
+/** Aborts a run and leaves its patch file on a member that was unreachable during cleanup. */
 const ABORTED: readonly Command[] = [
-  ...OPENING,
-  goOnUntil('exec await-patch-consumed', 0),
-  blind(9),
+  ...START_COMMANDS,
+  openGatesUntil('exec await-patch-consumed', 0),
+  makeChecksInconclusive(9),
   abort('alice'),
-  fault('lost-before', 0),
-  fault('unreachable', 0),
-  goOn(LONGEST, 0),
-  blind(0),
+  injectFault('lost-before', 0),
+  injectFault('unreachable', 0),
+  openGates(MAX_GATES, 0),
+  makeChecksInconclusive(0),
 ];
 
-/** What comes first without any trouble, and how a run then gets under way, so that most sequences reach the engine. */
-export function openingOf({ undoes }: Scenario): readonly [readonly Command[], readonly Command[]] {
-  if (undoes === undefined) return [[], OPENING];
-  const before = undoes === 'aborted' ? ABORTED : [...OPENING, goOn(LONGEST, 0), goOn(LONGEST, 0)];
+/**
+ * Returns two command lists for a scenario: a setup that runs without random faults, and the commands that start a run,
+ * so that most sequences reach the engine.
+ */
+export function getOpeningCommands({ undoes }: Scenario): readonly [readonly Command[], readonly Command[]] {
+  if (undoes === undefined) return [[], START_COMMANDS];
+  const before = undoes === 'aborted' ? ABORTED : [...START_COMMANDS, openGates(MAX_GATES, 0), openGates(MAX_GATES, 0)];
   return [before, [draftRollback('alice'), ...APPROVALS]];
 }
 
 export const COMMANDS: readonly fc.Arbitrary<Command>[] = [
   operator.map((who) => draft(who)),
-  fc.tuple(operator, fc.constantFrom(...OTHERS)).map(([who, words]) => draft(who, words)),
+  fc.tuple(operator, fc.constantFrom(...RECOVER_ARGS)).map(([who, args]) => draft(who, args)),
   operator.map(draftRollback),
   person.map((who) => approve(who, false)),
   fc.constantFrom('bob', 'carol', 'dave').map((who) => approve(who, false)),
   person.map((who) => approve(who, true)),
   person.map(reject),
   person.map(abort),
-  fc.tuple(operator, fc.constantFrom('retry', 'done')).map(([who, verdict]) => resume(who, verdict)),
-  fc.tuple(operator, fc.constantFrom('retry', 'done')).map(([who, verdict]) => resume(who, verdict)),
-  fc.tuple(person, fc.nat(6)).map(([who, nth]) => press(who, nth)),
-  fc.array(fc.tuple(person, line), { minLength: 2, maxLength: 3 }).map(together),
-  fc.tuple(fc.integer({ min: 1, max: 6 }), fc.nat(2)).map(([steps, pick]) => goOn(steps, pick)),
-  fc.tuple(fc.integer({ min: 5, max: 60 }), fc.nat(2)).map(([steps, pick]) => goOn(steps, pick)),
-  fc.tuple(fc.integer({ min: 5, max: 60 }), fc.nat(2)).map(([steps, pick]) => goOn(steps, pick)),
+  fc.tuple(operator, fc.constantFrom('retry', 'done')).map(([who, decision]) => resume(who, decision)),
+  fc.tuple(operator, fc.constantFrom('retry', 'done')).map(([who, decision]) => resume(who, decision)),
+  fc.tuple(person, fc.nat(6)).map(([who, nth]) => clickButton(who, nth)),
+  fc.array(fc.tuple(person, line), { minLength: 2, maxLength: 3 }).map(concurrently),
+  fc.tuple(fc.integer({ min: 1, max: 6 }), fc.nat(2)).map(([steps, pick]) => openGates(steps, pick)),
+  fc.tuple(fc.integer({ min: 5, max: 60 }), fc.nat(2)).map(([steps, pick]) => openGates(steps, pick)),
+  fc.tuple(fc.integer({ min: 5, max: 60 }), fc.nat(2)).map(([steps, pick]) => openGates(steps, pick)),
   fc
     .tuple(fc.constantFrom(...FAILPOINTS, 'look', 'probe', 'sleep'), fc.nat(2))
-    .map(([place, pick]) => goOnUntil(place, pick)),
+    .map(([point, pick]) => openGatesUntil(point, pick)),
   fc
     .tuple(fc.constantFrom(...FAILPOINTS, 'look', 'probe', 'sleep'), fc.nat(2))
-    .map(([place, pick]) => goOnUntil(place, pick)),
+    .map(([point, pick]) => openGatesUntil(point, pick)),
   fc
-    .tuple(fc.constantFrom(...SENT), fc.option(fc.constantFrom(...FAULTS)), version)
-    .map(([kind, what, code]) => dieAfterSending(kind, what, code)),
-  fc.constant(goOn(LONGEST, 0)),
+    .tuple(fc.constantFrom(...STEP_KINDS), fc.option(fc.constantFrom(...FAULTS)), version)
+    .map(([kind, what, code]) => crashAfterSending(kind, what, code)),
+  fc.constant(openGates(MAX_GATES, 0)),
   fc.constantFrom(1_000, 60_000, 450_000, EXPIRES_MS).map(waitFor),
   fc
     .tuple(fc.constantFrom('crash' as const, 'crash' as const, 'restart' as const), version)
-    .map(([kind, code]) => end(kind, code)),
+    .map(([kind, code]) => endProcess(kind, code)),
   fc
     .tuple(fc.constantFrom(...FAULTS), fc.double({ min: 0, max: 0.99, noNaN: true }))
-    .map(([kind, late]) => fault(kind, late)),
-  fc.integer({ min: 1, max: 8 }).map(blind),
+    .map(([kind, late]) => injectFault(kind, late)),
+  fc.integer({ min: 1, max: 8 }).map(makeChecksInconclusive),
   fc
     .tuple(fc.integer({ min: 2, max: 5 }), fc.integer({ min: 4, max: 12 }))
-    .map(([times, steps]) => crashes(times, steps)),
+    .map(([times, steps]) => crashRepeatedly(times, steps)),
   fc
     .tuple(
-      fc.constantFrom('row', 'refreshed', 'disk', 'serving', 'stopped', 'mended'),
+      fc.constantFrom('row', 'refreshed', 'disk', 'serving', 'stopped', 'reset'),
       fc.constantFrom('here', 'before-verify'),
     )
-    .map(([what, place]) => change(what, place)),
+    .map(([what, point]) => changeMember(what, point)),
   fc.integer({ min: 1, max: 5 }).map(rollBack),
   fc.constantFrom(0, 300, 600).map(setHealing),
-  fc.constantFrom(elsewhereTakes, elsewhereTakes, elsewhereLeaves, comesBack),
+  fc.constantFrom(acquireForeignLease, acquireForeignLease, releaseForeignLease, reviveMember),
   fc.tuple(fc.constantFrom(null, 'bob', 'carol'), fc.boolean()).map(([without, isOpen]) => reload(without, isOpen)),
-  fc.constantFrom(-3_600_000, 2_400_000, 86_400_000).map(clockJumps),
+  fc.constantFrom(-3_600_000, 2_400_000, 86_400_000).map(jumpClock),
   fc.constantFrom(backUp, restore),
   fc
     .tuple(
@@ -149,6 +155,6 @@ export const COMMANDS: readonly fc.Arbitrary<Command>[] = [
       fc.integer({ min: 15, max: 45 }),
       fc.constantFrom(['bob', 'carol'], ['bob', 'carol'], ['frank'], ['alice']),
     )
-    .map(([how, steps, approvers]) => losesLease(how, steps, approvers)),
-  fc.constantFrom('down' as const, 'up' as const).map(chat),
+    .map(([how, steps, approvers]) => loseLease(how, steps, approvers)),
+  fc.constantFrom('down' as const, 'up' as const).map(setChatState),
 ];

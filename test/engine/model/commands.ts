@@ -1,13 +1,13 @@
 /**
- * What can happen, as commands of a model-based test. The model knows a run as a person would: does one wait, who approved it, when
- * is its time over, is somebody at it. Where that settles what must become of a click, the click is held against it; the rest is
- * held against the invariants.
+ * User and process actions as commands of a model-based test. The model tracks what a user would know: whether a run
+ * awaits approval, who approved it and when it expires. Where that determines the result of an action, the command
+ * asserts it. Everything else is checked by the invariants.
  */
 import type fc from 'fast-check';
 import type { StepKind } from '../../../src/domain/plan/step.ts';
 import { isEnded, type Run } from '../../../src/domain/run/run.ts';
 import type { Fault } from './members.ts';
-import { isSending, quiet } from './gates.ts';
+import { isSending, flushEventLoop } from './gates.ts';
 import type { System } from './system.ts';
 
 export const OPERATORS = ['console:alice', 'console:dave'];
@@ -17,16 +17,16 @@ export const EXPIRES_MS = 900_000;
 
 export interface Model {
   readonly required: number;
-  /** What is typed after `recover prod`. */
-  words: string;
-  /** After a reload the invariants alone judge decisions. */
+  /** The arguments after `recover prod`. */
+  args: string;
+  /** Set after a configuration reload. From then on, only the invariants check decisions. */
   wasReloaded?: true;
-  /** The run that waits for approvals, null when none does. `glass`: somebody who is named for that has to approve it alone. */
+  /** The run that awaits approval, or null. If `needsBreakGlass` is set, only a break-glass user can approve it. */
   pending: {
     readonly requester: string;
     readonly expiresAt: number;
     readonly approved: Set<string>;
-    readonly glass: boolean;
+    readonly needsBreakGlass: boolean;
   } | null;
 }
 
@@ -40,7 +40,7 @@ export function command(name: string, run: (model: Model, system: System) => Pro
   return { check: () => true, run, toString: () => name };
 }
 
-/** What the next look at the store must say, when the model is sure. */
+/** Throws unless the newest run in the store is in one of the wanted states. */
 async function expectState(system: System, wanted: readonly Run['state'][], why: string): Promise<void> {
   const run = await system.newest();
   if (run === null || !wanted.includes(run.state)) {
@@ -48,53 +48,53 @@ async function expectState(system: System, wanted: readonly Run['state'][], why:
   }
 }
 
-const GOING = ['approved', 'running', 'paused', 'stale', 'failed', 'succeeded'] as const;
+const STATES_AFTER_APPROVAL = ['approved', 'running', 'paused', 'stale', 'failed', 'succeeded'] as const;
 
-export function draft(person: string, other?: string): Command {
-  return command(`${person} drafts${other === undefined ? '' : ` ${other}`}`, async (model, system) => {
+export function draft(person: string, customArgs?: string): Command {
+  return command(`${person} drafts${customArgs === undefined ? '' : ` ${customArgs}`}`, async (model, system) => {
     const before = await system.newest();
-    const free = before === null || isEnded(before.state) || isOver(model, system);
-    await system.type(person, `recover prod ${other ?? model.words}`);
+    const free = before === null || isEnded(before.state) || isExpired(model, system);
+    await system.type(person, `recover prod ${customArgs ?? model.args}`);
     const after = await system.newest();
-    if (after === null || after.id === before?.id) return settlePending(model, system);
-    if (!free) throw new Error('drafted beside another run');
+    if (after === null || after.id === before?.id) return expectExpiry(model, system);
+    if (!free) throw new Error('drafted a run while another was active');
     if (!OPERATORS.includes(principal(person))) throw new Error(`${person} drafted a run`);
     const expiresAt = system.now() + EXPIRES_MS;
-    const glass = after.strategy === 'unblock-dead-row';
-    model.pending = { requester: principal(person), expiresAt, approved: new Set(), glass };
+    const needsBreakGlass = after.strategy === 'unblock-dead-row';
+    model.pending = { requester: principal(person), expiresAt, approved: new Set(), needsBreakGlass };
     await expectState(system, ['awaiting-approval'], 'a fresh draft');
   });
 }
 
-function isOver({ pending }: Model, system: System): boolean {
+function isExpired({ pending }: Model, system: System): boolean {
   return pending !== null && system.now() >= pending.expiresAt;
 }
 
-/** Any command that concerns runs closes those whose time is over. */
-async function settlePending(model: Model, system: System): Promise<void> {
-  if (!isOver(model, system)) return;
-  await expectState(system, ['expired'], 'its time is over');
+/** Asserts that an overdue pending run has expired. Every command that concerns runs expires the overdue ones. */
+async function expectExpiry(model: Model, system: System): Promise<void> {
+  if (!isExpired(model, system)) return;
+  await expectState(system, ['expired'], 'approval deadline passed');
   model.pending = null;
 }
 
-export function approve(person: string, alone: boolean): Command {
-  const words = alone ? `approve --no-wait --break-glass "it burns"` : 'approve --no-wait';
-  return command(`${person}: ${words}`, async (model, system) => {
+export function approve(person: string, isBreakGlass: boolean): Command {
+  const line = isBreakGlass ? `approve --no-wait --break-glass "it burns"` : 'approve --no-wait';
+  return command(`${person}: ${line}`, async (model, system) => {
     const { pending } = model;
-    await system.type(person, words.replace('approve', `approve ${(await system.newest())?.id ?? ''}`));
-    if (model.wasReloaded) return readBack(model, system);
+    await system.type(person, line.replace('approve', `approve ${(await system.newest())?.id ?? ''}`));
+    if (model.wasReloaded) return syncModel(model, system);
     if (pending === null) return;
-    if (isOver(model, system)) return settlePending(model, system);
+    if (isExpired(model, system)) return expectExpiry(model, system);
     const who = principal(person);
-    const counts = alone
+    const counts = isBreakGlass
       ? BREAK_GLASS.includes(who) && !pending.approved.has(who)
-      : !pending.glass && APPROVERS.includes(who) && pending.requester !== who;
+      : !pending.needsBreakGlass && APPROVERS.includes(who) && pending.requester !== who;
     if (counts) pending.approved.add(who);
-    if (counts && (alone || pending.approved.size >= model.required)) {
+    if (counts && (isBreakGlass || pending.approved.size >= model.required)) {
       model.pending = null;
-      return expectState(system, GOING, `approved by ${person}`);
+      return expectState(system, STATES_AFTER_APPROVAL, `approved by ${person}`);
     }
-    return expectState(system, ['awaiting-approval'], `${person} does not decide`);
+    return expectState(system, ['awaiting-approval'], `${person}'s approval must not start the run`);
   });
 }
 
@@ -102,13 +102,14 @@ export function reject(person: string): Command {
   return command(`${person} rejects`, async (model, system) => {
     const { pending } = model;
     await system.type(person, `reject ${(await system.newest())?.id ?? ''} not tonight`);
-    if (model.wasReloaded) return readBack(model, system);
+    if (model.wasReloaded) return syncModel(model, system);
     if (pending === null) return;
-    if (isOver(model, system)) return settlePending(model, system);
+    if (isExpired(model, system)) return expectExpiry(model, system);
     const who = principal(person);
-    const may = APPROVERS.includes(who) || pending.requester === who || (pending.glass && BREAK_GLASS.includes(who));
-    if (may) model.pending = null;
-    await expectState(system, [may ? 'rejected' : 'awaiting-approval'], `${person} rejects`);
+    const isAllowed =
+      APPROVERS.includes(who) || pending.requester === who || (pending.needsBreakGlass && BREAK_GLASS.includes(who));
+    if (isAllowed) model.pending = null;
+    await expectState(system, [isAllowed ? 'rejected' : 'awaiting-approval'], `${person} rejects`);
   });
 }
 
@@ -116,60 +117,68 @@ export function abort(person: string): Command {
   return command(`${person} aborts`, async (model, system) => {
     const before = await system.newest();
     await system.type(person, 'abort');
-    if (isOver(model, system)) return settlePending(model, system);
-    const may = OPERATORS.includes(principal(person));
-    if (may && before !== null && ['awaiting-approval', 'approved', 'paused'].includes(before.state)) {
+    if (isExpired(model, system)) return expectExpiry(model, system);
+    const isAllowed = OPERATORS.includes(principal(person));
+    if (isAllowed && before !== null && ['awaiting-approval', 'approved', 'paused'].includes(before.state)) {
       model.pending = null;
-      await expectState(system, ['aborted'], `aborted by ${person} at rest`);
+      await expectState(system, ['aborted'], `aborted by ${person} while idle`);
     }
-    if (!may && model.pending !== null) await expectState(system, ['awaiting-approval'], `${person} may not abort`);
+    if (!isAllowed && model.pending !== null)
+      await expectState(system, ['awaiting-approval'], `${person} may not abort`);
   });
 }
 
-export function resume(person: string, verdict: string): Command {
-  return command(`${person} resumes: ${verdict}`, async (_model, system) => {
-    await system.type(person, `resume ${verdict}`);
+export function resume(person: string, decision: string): Command {
+  return command(`${person} resumes: ${decision}`, async (_model, system) => {
+    await system.type(person, `resume ${decision}`);
   });
 }
 
-/** Buttons that ask, and change nothing. */
-const READING: ReadonlySet<string> = new Set(['Details', 'Look again', 'Timeline']);
+/** Labels of the read-only buttons. */
+const READ_ONLY_BUTTONS: ReadonlySet<string> = new Set(['Details', 'Look again', 'Timeline']);
 
-/** Presses a button that the newest run shows. */
-export function press(person: string, nth: number): Command {
-  return command(`${person} presses ${nth}`, async (model, system) => {
+/** Clicks one of the buttons on the card of the newest run. */
+export function clickButton(person: string, nth: number): Command {
+  return command(`${person} clicks ${nth}`, async (model, system) => {
     const run = await system.newest();
     if (run === null) return;
     const buttons = system.buttons(run);
     const button = buttons[nth % Math.max(1, buttons.length)];
     if (button === undefined) return;
-    if (button.label === 'Approve') return followPress(approve(person, false), model, system, person, button.token);
-    if (button.label === 'Break glass') return followPress(approve(person, true), model, system, person, button.token);
-    if (button.label === 'Reject') return followPress(reject(person), model, system, person, button.token);
+    if (button.label === 'Approve') return clickAsCommand(approve(person, false), model, system, person, button.token);
+    if (button.label === 'Break glass')
+      return clickAsCommand(approve(person, true), model, system, person, button.token);
+    if (button.label === 'Reject') return clickAsCommand(reject(person), model, system, person, button.token);
     await system.press(person, button.token);
-    if (READING.has(button.label)) return;
-    if (button.label === 'Draft the new plan') return readBack(model, system);
+    if (READ_ONLY_BUTTONS.has(button.label)) return;
+    if (button.label === 'Draft the new plan') return syncModel(model, system);
     if (run.state === 'paused' || run.state === 'approved' || run.state === 'running') return;
-    throw new Error(`${run.state} offers ${button.label}`);
+    throw new Error(`${run.state} run has the unexpected button ${button.label}`);
   });
 }
 
-/** A button means what its command means. */
-async function followPress(same: Command, model: Model, system: System, person: string, token: string): Promise<void> {
-  await same.run(model, { ...system, type: () => system.press(person, token, 'it burns') });
+/** Clicks a button and applies the assertions of the equivalent typed command. */
+async function clickAsCommand(
+  equivalent: Command,
+  model: Model,
+  system: System,
+  person: string,
+  token: string,
+): Promise<void> {
+  await equivalent.run(model, { ...system, type: () => system.press(person, token, 'it burns') });
 }
 
-/** Several lines in the same instant. */
-export function together(lines: readonly (readonly [string, string])[]): Command {
+/** Sends several commands concurrently. */
+export function concurrently(lines: readonly (readonly [string, string])[]): Command {
   const name = lines.map(([person, line]) => `${person}: ${line}`).join(' | ');
-  return command(`together(${name})`, async (model, system) => {
+  return command(`concurrently(${name})`, async (model, system) => {
     await Promise.all(lines.map(([person, line]) => system.type(person, line)));
-    await readBack(model, system);
+    await syncModel(model, system);
   });
 }
 
-/** After a race the model takes over what the store says; the invariants judge how it came to be. */
-export async function readBack(model: Model, system: System): Promise<void> {
+/** Updates the model from the store after a race. The invariants check whether that state was reached legally. */
+export async function syncModel(model: Model, system: System): Promise<void> {
   const run = await system.newest();
   if (run?.state !== 'awaiting-approval') {
     model.pending = null;
@@ -177,76 +186,82 @@ export async function readBack(model: Model, system: System): Promise<void> {
   }
   const approved = run.approvals.filter(({ decision }) => decision === 'approve').map(({ by }) => by);
   const { requestedBy: requester, expiresAt, strategy } = run;
-  model.pending = { requester, expiresAt, approved: new Set(approved), glass: strategy === 'unblock-dead-row' };
+  model.pending = {
+    requester,
+    expiresAt,
+    approved: new Set(approved),
+    needsBreakGlass: strategy === 'unblock-dead-row',
+  };
 }
 
-/** The run that ended last is to be undone; its id is only known now. */
+/** Requests a rollback of the most recent run, whose ID is known only when the command executes. */
 export function draftRollback(person: string): Command {
   return command(`${person} drafts a rollback`, async (model, system) => {
     const run = await system.newest();
     if (run === null) return;
-    model.words = `--strategy rollback --of ${run.plan.undoes?.run ?? run.id}`;
+    model.args = `--strategy rollback --of ${run.plan.undoes?.run ?? run.id}`;
     await draft(person).run(model, system);
   });
 }
 
-export function goOn(steps: number, pick: number): Command {
-  return command(`go on ${steps} (${pick})`, async (_model, system) => {
+export function openGates(steps: number, pick: number): Command {
+  return command(`open ${steps} gates (${pick})`, async (_model, system) => {
     for (let opened = 0; opened < steps && (await system.gates.open(pick)); opened += 1);
   });
 }
 
-/** Up to a place, so that a crash or a click comes exactly there. */
-export function goOnUntil(place: string, pick: number): Command {
-  return command(`go on until ${place} (${pick})`, async (_model, { gates }) => {
-    for (let opened = 0; opened < LONGEST && (await gates.open(pick)); opened += 1) {
-      if (gates.standing().includes(place)) return;
+/** Opens gates until the engine waits at the given point, so that the next crash or click happens exactly there. */
+export function openGatesUntil(point: string, pick: number): Command {
+  return command(`open gates until ${point} (${pick})`, async (_model, { gates }) => {
+    for (let opened = 0; opened < MAX_GATES && (await gates.open(pick)); opened += 1) {
+      if (gates.pending().includes(point)) return;
     }
   });
 }
 
-export const LONGEST = 400;
+export const MAX_GATES = 400;
 
-/** The text of such a step is sent, something becomes of it, and the process is killed before it hears of that. */
-export function dieAfterSending(kind: StepKind, what: Fault | null, codeVersion: string): Command {
+/** Sends a step of the given kind, with an optional fault, and kills the process before it receives the result. */
+export function crashAfterSending(kind: StepKind, fault: Fault | null, codeVersion: string): Command {
   return command(
-    `dies after sending ${kind} (${what ?? 'done'}), then version ${codeVersion}`,
+    `crash after sending ${kind} (${fault ?? 'done'}), then version ${codeVersion}`,
     async (model, system) => {
-      const place = `exec ${kind}`;
-      for (let opened = 0; opened < LONGEST && !system.gates.standing().includes(place); opened += 1) {
+      const point = `exec ${kind}`;
+      for (let opened = 0; opened < MAX_GATES && !system.gates.pending().includes(point); opened += 1) {
         if (!(await system.gates.open(0))) return;
       }
-      if (what !== null) system.members.faults.unshift(what);
-      await system.gates.openAt(place);
-      await end('crash', codeVersion).run(model, system);
+      if (fault !== null) system.members.faults.unshift(fault);
+      await system.gates.openAt(point);
+      await endProcess('crash', codeVersion).run(model, system);
     },
   );
 }
 
 export function waitFor(ms: number): Command {
   return command(`${ms / 1000} s pass`, async (_model, system) => {
-    if (system.gates.standing().some(isSending)) return;
+    if (system.gates.pending().some(isSending)) return;
     await system.advance(ms);
-    await quiet();
+    await flushEventLoop();
   });
 }
 
-export function end(kind: 'crash' | 'restart', codeVersion: string): Command {
+export function endProcess(kind: 'crash' | 'restart', codeVersion: string): Command {
   return command(`${kind}, then version ${codeVersion}`, async (model, system) => {
     const before = model.pending === null ? null : await system.newest();
     await system[kind](codeVersion);
     if (before === null) return;
     const after = await system.newest();
-    if (JSON.stringify(after) !== JSON.stringify(before)) throw new Error('a pending approval did not survive');
+    if (JSON.stringify(after) !== JSON.stringify(before))
+      throw new Error('a pending approval did not survive the restart');
   });
 }
 
-/** One after the other, each a little further on. */
-export function crashes(times: number, steps: number): Command {
+/** Crashes the process repeatedly, letting the run advance by `steps` gates before each crash. */
+export function crashRepeatedly(times: number, steps: number): Command {
   return command(`crashes ${times} times, ${steps} apart`, async (model, system) => {
     for (let crashed = 0; crashed < times; crashed += 1) {
-      await goOn(steps, 0).run(model, system);
-      await end('crash', system.codeVersion()).run(model, system);
+      await openGates(steps, 0).run(model, system);
+      await endProcess('crash', system.codeVersion()).run(model, system);
     }
   });
 }

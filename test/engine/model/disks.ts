@@ -1,4 +1,7 @@
-/** Where the model's store lives: in memory, or in a data directory with the real backup and restore. */
+/**
+ * Storage backends for the model-based tests: in memory, or a data directory that uses the real backup and restore
+ * code.
+ */
 import { join } from 'node:path';
 import { backUpDatabase } from '../../../src/adapters/sqlite/copies.ts';
 import { openStore } from '../../../src/adapters/sqlite/open-store.ts';
@@ -10,7 +13,7 @@ import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
 
 export interface Disk {
   readonly store: Store;
-  /** As another process finds it after this one is gone. */
+  /** Returns the storage as a new process would find it after this one has exited. */
   reopen(): Promise<Disk>;
   /** Makes a backup, and returns the function that restores it. */
   backUp(): (prepare: (store: Store) => Promise<unknown>) => Promise<Disk>;

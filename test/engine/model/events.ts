@@ -1,13 +1,13 @@
 /**
- * What the model-based tests write down while Lockstep works: every change in the store and every text on a member, in order.
- * The invariants are judged over this list alone, and over nothing that the engine says of itself.
+ * The event log of the model-based tests: every store change and every script sent to a member, in order. The
+ * invariants are checked against this log only, never against what the engine reports about itself.
  */
 import type { MemberName, RunId } from '../../../src/domain/common/ids.ts';
 import type { Run, RunState } from '../../../src/domain/run/run.ts';
 import type { NewTimelineEntry } from '../../../src/domain/timeline/timeline.ts';
 
-/** How one member really is, whatever was read of it. */
-interface Truth {
+/** The actual state of a member, regardless of what a probe reported. */
+interface ActualMemberState {
   readonly name: MemberName;
   readonly serves: boolean;
   readonly row: number;
@@ -15,7 +15,10 @@ interface Truth {
 }
 
 export type Event =
-  /** A run came to be (`from` null) or its state was written. `entries`: what the same commit put on record of this run. */
+  /**
+   * A run was created (`from` is null) or its state was written. `entries` holds the run's timeline entries from the
+   * same commit.
+   */
   | {
       readonly kind: 'state';
       readonly run: RunId;
@@ -26,7 +29,10 @@ export type Event =
     }
   | { readonly kind: 'intent'; readonly run: RunId; readonly step: string }
   | { readonly kind: 'abort-asked'; readonly run: RunId }
-  /** A text of a step arrived at a member; `ran` false when no connection came about. `step` is `kind@member`. `heldBy`: whose marker is valid there. */
+  /**
+   * A step's script was sent to a member. `step` is `kind@member`. `ran` is false if the connection failed. `heldBy` is
+   * the owner of the member's unexpired lock.
+   */
   | {
       readonly kind: 'exec';
       readonly run: RunId;
@@ -34,22 +40,25 @@ export type Event =
       readonly ran: boolean;
       readonly heldBy: string | null;
     }
-  /** `early`: what was sent before may still take effect, so that nothing missing says nothing. */
+  /** A postcondition check. If `early` is set, the step may still take effect, so a negative result is inconclusive. */
   | { readonly kind: 'look'; readonly step: string; readonly verdict: string; readonly early: boolean }
-  /** The engine, or `recover`, read every member; the rest is the truth at that moment. */
+  /** The engine or the `recover` command probed all members. The other fields hold the actual state at that time. */
   | {
       readonly kind: 'probe';
       readonly by: 'engine' | 'recover';
-      readonly members: readonly Truth[];
+      readonly members: readonly ActualMemberState[];
       readonly healingS: number;
       readonly facts: string;
     }
-  /** This installation placed markers for the run on members that had no valid one of it. */
+  /** This installation wrote lock files for the run on members that had no unexpired lock of that run. */
   | { readonly kind: 'acquired'; readonly run: RunId }
-  | { readonly kind: 'reapproved'; readonly run: RunId; readonly by: string; readonly isGlass: boolean }
-  /** The configuration from here on. */
+  | { readonly kind: 'reapproved'; readonly run: RunId; readonly by: string; readonly isBreakGlass: boolean }
+  /** The configuration that applies from this event on. */
   | { readonly kind: 'config'; readonly approvers: readonly string[]; readonly isWindowOpen: boolean }
-  /** The store went back to a backup. The events after that backup were judged and taken off the list. */
+  /**
+   * The store was restored from a backup. The events after that backup are removed from this log and checked
+   * separately.
+   */
   | { readonly kind: 'restored' }
-  /** The process is gone, and another one began. */
+  /** A new Lockstep process replaced the previous one. */
   | { readonly kind: 'process'; readonly codeVersion: string };

@@ -1,65 +1,69 @@
 /**
- * Places at which the engine stands still until the test lets it go on: so every interleaving of steps, clicks, crashes and changes
- * of the facts can be written down as a sequence, and found again by its seed.
+ * Gates are points at which the engine blocks until the test releases it. This makes every interleaving of steps,
+ * clicks, crashes and cluster changes a command sequence that can be reproduced from its seed.
  */
 import type { Timers } from '../../../src/ports/system.ts';
 
 export interface Gates {
   /** Resolves when the test opens this gate. */
-  wait(place: string): Promise<void>;
-  /** The places where something stands now. */
-  standing(): readonly string[];
-  /** Lets one go on (the `pick`-th, counted round) and all that follows happen up to the next gates; false when none stands. */
+  wait(point: string): Promise<void>;
+  /** Returns the points at which a caller is currently blocked. */
+  pending(): readonly string[];
+  /**
+   * Opens the gate at index `pick`, modulo the number of blocked callers, and lets the engine run to its next gates.
+   * Returns false if no caller is blocked.
+   */
   open(pick: number): Promise<boolean>;
-  /** The same for one that stands at this place. */
-  openAt(place: string): Promise<boolean>;
-  /** Whoever stands here never goes on. */
+  /** Like `open`, but releases a caller that is blocked at the given point. */
+  openAt(point: string): Promise<boolean>;
+  /** Discards all blocked callers, so that they never continue. */
   dropAll(): void;
 }
 
-interface Standing {
-  readonly place: string;
+interface BlockedCaller {
+  readonly point: string;
   readonly go: () => void;
 }
 
 export function createGates(): Gates {
-  let waiting: Standing[] = [];
+  let waiting: BlockedCaller[] = [];
 
-  async function release(one: Standing | undefined): Promise<boolean> {
-    if (one === undefined) return false;
-    waiting = waiting.filter((other) => other !== one);
-    one.go();
-    await quiet();
+  async function release(caller: BlockedCaller | undefined): Promise<boolean> {
+    if (caller === undefined) return false;
+    waiting = waiting.filter((other) => other !== caller);
+    caller.go();
+    await flushEventLoop();
     return true;
   }
 
   return {
-    wait: (place) => new Promise((go) => waiting.push({ place, go })),
-    standing: () => waiting.map(({ place }) => place),
+    wait: (point) => new Promise((go) => waiting.push({ point, go })),
+    pending: () => waiting.map(({ point }) => point),
     open(pick) {
-      // Between an intent and its sending nothing is waited for, so no sleep of another step ends there.
-      const sending = waiting.some(({ place }) => isSending(place));
-      const open = sending ? waiting.filter(({ place }) => place !== 'sleep') : waiting;
+      // No time passes between recording an intent and sending the step, so another step's sleep must not end in
+      // between.
+      const sending = waiting.some(({ point }) => isSending(point));
+      const open = sending ? waiting.filter(({ point }) => point !== 'sleep') : waiting;
       return release(open[pick % Math.max(1, open.length)]);
     },
-    openAt: (wanted) => release(waiting.find(({ place }) => place === wanted)),
+    openAt: (wanted) => release(waiting.find(({ point }) => point === wanted)),
     dropAll() {
       waiting = [];
     },
   };
 }
 
-export function isSending(place: string): boolean {
-  return place === 'after-intent' || place.startsWith('exec ');
+export function isSending(point: string): boolean {
+  return point === 'after-intent' || point.startsWith('exec ');
 }
 
-interface Sleepers extends Timers {
+interface ManualTimers extends Timers {
   wakeAll(): void;
   dropAll(): void;
 }
 
-/** Sleep until they are woken: the time of the engine does not pass for the sake of a card. */
-export function createSleepers(): Sleepers {
+/** Creates timers that sleep until `wakeAll` is called, so that card delivery does not advance the engine's clock. */
+export function createManualTimers(): ManualTimers {
   let sleepers: (() => void)[] = [];
   return {
     sleep: (_ms, signal) =>
@@ -76,8 +80,8 @@ export function createSleepers(): Sleepers {
   };
 }
 
-/** Nothing here waits for anything but a gate, so one turn of the event loop ends all that can happen. */
-export function quiet(): Promise<void> {
+/** Waits for one turn of the event loop. That completes all runnable work, because the system blocks only on gates. */
+export function flushEventLoop(): Promise<void> {
   return new Promise((resolve) => {
     setImmediate(resolve);
   });

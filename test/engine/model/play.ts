@@ -1,27 +1,30 @@
-/** Plays one sequence on a fresh system, then lets everything come to rest, takes the way out that a person has, and judges. */
+/**
+ * Plays one command sequence on a fresh system, lets it settle, aborts any unfinished run as an operator would, and
+ * checks the invariants.
+ */
 import fc from 'fast-check';
 import { verifyChain } from '../../../src/domain/timeline/timeline-chain.ts';
 import type { StepKind } from '../../../src/domain/plan/step.ts';
 import { isEnded } from '../../../src/domain/run/run.ts';
 import { aCluster } from '../../support/cluster.ts';
-import { COMMANDS, openingOf, SENT } from './choices.ts';
+import { COMMANDS, getOpeningCommands, STEP_KINDS } from './choices.ts';
 import { APPROVERS, BREAK_GLASS, OPERATORS, type Model } from './commands.ts';
 import { FAULTS, type Fault } from './members.ts';
-import { violations } from './invariants.ts';
+import { findViolations } from './invariants.ts';
 import { SCENARIOS, type Scenario, type ScenarioName } from './scenarios.ts';
 import type { Disk } from './disks.ts';
 import { createSystem, type System } from './system.ts';
 
-export interface Setting {
+export interface ModelSetup {
   readonly required: number;
   readonly scenario: ScenarioName;
-  /** `cluster.healing_threshold` in s. */
+  /** `cluster.healing_threshold` in seconds. */
   readonly healingS: number;
-  /** Begin with a run that is under way. */
+  /** Whether the sequence begins with a run in progress. */
   readonly started: boolean;
-  /** What becomes of the first texts. */
+  /** Faults for the first steps, in order. */
   readonly faults: readonly (Fault | null)[];
-  /** What becomes of the first texts of these kinds. */
+  /** Faults for the first step of each listed kind. */
   readonly faultsOf: readonly (readonly [StepKind, Fault])[];
   readonly blindLooks: number;
   readonly lateness: number;
@@ -30,7 +33,7 @@ export interface Setting {
 // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the keys of a record of our own
 const NAMES = Object.keys(SCENARIOS) as ScenarioName[];
 
-export const SETTING: fc.Arbitrary<Setting> = fc.record({
+export const MODEL_SETUP: fc.Arbitrary<ModelSetup> = fc.record({
   required: fc.constantFrom(1, 2),
   scenario: fc.constantFrom(...NAMES),
   healingS: fc.constantFrom(0, 0, 300),
@@ -39,7 +42,7 @@ export const SETTING: fc.Arbitrary<Setting> = fc.record({
     fc.oneof({ weight: 4, arbitrary: fc.constant(null) }, { weight: 1, arbitrary: fc.constantFrom(...FAULTS) }),
     { maxLength: 14, size: 'max' },
   ),
-  faultsOf: fc.array(fc.tuple(fc.constantFrom(...SENT), fc.constantFrom(...FAULTS)), { maxLength: 2 }),
+  faultsOf: fc.array(fc.tuple(fc.constantFrom(...STEP_KINDS), fc.constantFrom(...FAULTS)), { maxLength: 2 }),
   blindLooks: fc.constantFrom(0, 0, 0, 1, 3, 8),
   lateness: fc.double({ min: 0, max: 0.99, noNaN: true }),
 });
@@ -54,7 +57,7 @@ export function sequences(replayPath?: string): fc.Arbitrary<Iterable<fc.AsyncCo
 
 export async function play(
   disk: Disk,
-  { required, scenario: name, healingS, started, faults, faultsOf, blindLooks, lateness }: Setting,
+  { required, scenario: name, healingS, started, faults, faultsOf, blindLooks, lateness }: ModelSetup,
   sequence: Iterable<fc.AsyncCommand<Model, System>>,
 ): Promise<readonly string[]> {
   const cluster = aCluster({
@@ -64,8 +67,8 @@ export async function play(
   const scenario: Scenario = SCENARIOS[name];
   const system = await createSystem({ disk, cluster, prepare: scenario.prepare });
   try {
-    const model: Model = { required, words: scenario.words, pending: null };
-    const [before, opening] = openingOf(scenario);
+    const model: Model = { required, args: scenario.args, pending: null };
+    const [before, opening] = getOpeningCommands(scenario);
     for (const command of before) await command.run(model, system);
     system.members.cluster.healingS = healingS;
     Object.assign(system.members, { blindLooks, lateness });
@@ -73,16 +76,16 @@ export async function play(
     for (const [kind, fault] of faultsOf) system.members.faultsOf.set(kind, [fault]);
     if (started) for (const command of opening) await command.run(model, system);
     await fc.asyncModelRun(() => ({ model, real: system }), sequence);
-    await comeToRest(system);
-    judge(system, required);
-    await judgeRecord(system);
-    return reached(system);
+    await settleAndAbort(system);
+    assertInvariants(system, required);
+    await assertFinalState(system);
+    return listTransitions(system);
   } finally {
     await system.close();
   }
 }
 
-async function comeToRest(system: System): Promise<void> {
+async function settleAndAbort(system: System): Promise<void> {
   const { members } = system;
   members.faults.length = 0;
   members.faultsOf.clear();
@@ -92,38 +95,41 @@ async function comeToRest(system: System): Promise<void> {
   await system.deliverAll();
   const run = await system.newest();
   if (run !== null && ['approved', 'running'].includes(run.state))
-    throw new Error(`nobody works on a run that is ${run.state}`);
+    throw new Error(`no worker for a run that is ${run.state}`);
   if (run !== null && run.abortRequestedBy !== null && !isEnded(run.state))
-    throw new Error(`an abort was forgotten: ${run.state}`);
+    throw new Error(`an abort request was ignored: ${run.state}`);
   await system.advance(3_600_000);
   if (run === null || isEnded(run.state)) return;
-  // Whatever happened, a person can end it.
+  // An operator must be able to abort the run, whatever happened before.
   await system.type('alice', 'abort');
   const ended = await system.newest();
-  if (ended === null || !isEnded(ended.state)) throw new Error(`an abort left it ${ended?.state ?? 'unknown'}`);
+  if (ended === null || !isEnded(ended.state)) throw new Error(`an abort left the run ${ended?.state ?? 'unknown'}`);
 }
 
-function judge(system: System, required: number): void {
+function assertInvariants(system: System, required: number): void {
   const rules = { required, approvers: APPROVERS, breakGlass: BREAK_GLASS };
-  const found = [...system.undone, system.events].flatMap((events) => violations(events, rules));
-  if (found.length > 0) throw new Error(found.join('\n'));
+  const problems = [...system.undone, system.events].flatMap((events) => findViolations(events, rules));
+  if (problems.length > 0) throw new Error(problems.join('\n'));
   if (system.errors.length > 0)
     throw new Error(`threw: ${system.errors.map(String).join('\n')}`, { cause: system.errors[0] });
 }
 
-/** What is kept at the end: an unbroken chain, and no file of ours on any member, unless somebody was told so. */
-async function judgeRecord(system: System): Promise<void> {
+/**
+ * Checks the final state: the timeline's hash chain is intact, and no patch file is left on a member unless the
+ * timeline reports it.
+ */
+async function assertFinalState(system: System): Promise<void> {
   const entries = await system.store().listTimeline({});
-  if (verifyChain(entries).kind !== 'intact') throw new Error('the chain of the timeline is broken');
-  const left = system.members.cluster.members.filter(({ patch }) => patch).map(({ name }) => name);
-  const said = entries.some(({ text }) => text.includes('is not known'));
-  // A restored store cannot know of a file that was written after its backup.
-  if (left.length > 0 && !said && system.undone.length === 0)
-    throw new Error(`a patch file is left on ${left.join(', ')}, and nobody was told`);
+  if (verifyChain(entries).kind !== 'intact') throw new Error('the hash chain of the timeline is broken');
+  const membersWithPatch = system.members.cluster.members.filter(({ patch }) => patch).map(({ name }) => name);
+  const isReported = entries.some(({ text }) => text.includes('is not known'));
+  // A restored store cannot know about a patch file that was written after the backup.
+  if (membersWithPatch.length > 0 && !isReported && system.undone.length === 0)
+    throw new Error(`a patch file is left on ${membersWithPatch.join(', ')}, and the timeline does not report it`);
 }
 
-/** The states that were reached, for the account of what the sequences covered. */
-function reached({ events }: System): readonly string[] {
+/** Returns the state transitions that the sequence reached, for the coverage check. */
+function listTransitions({ events }: System): readonly string[] {
   let isReapproved = false;
   return events.flatMap((event) => {
     if (event.kind === 'restored') return ['restored'];

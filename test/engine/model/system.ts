@@ -1,8 +1,9 @@
 /**
- * Lockstep as a whole, without SSH and without a chat platform: commands and buttons, the real runner, a real store, three fake
- * members, a clock and gates that the test owns. A crash drops the process; the store, the members and the clock go on.
+ * All of Lockstep except SSH and the chat platforms: commands and buttons, the real runner, a real store and three fake
+ * members. The test controls the clock and the gates. A crash discards the process, while the store, the members and
+ * the clock persist.
  */
-import { createFakeMarkers, type FakeMarkers } from '../../support/markers.ts';
+import { createFakeLocks, type FakeLocks } from '../../support/markers.ts';
 import { COMMANDS } from '../../../commands/index.ts';
 import type { AppDeps } from '../../../src/app/context/deps.ts';
 import { createInbound, type HandleInbound } from '../../../src/app/inbound/inbound.ts';
@@ -19,15 +20,15 @@ import type { ChatPort } from '../../../src/ports/chat.ts';
 import type { Store } from '../../../src/ports/store.ts';
 import type { Clock, Timers } from '../../../src/ports/system.ts';
 import { aPerson } from '../../support/cluster.ts';
-import { SILENT } from '../../support/silent-log.ts';
+import { SILENT_LOG } from '../../support/silent-log.ts';
 import { createFakeCluster, type FakeCluster } from '../../support/fake-cluster.ts';
-import { mortal } from '../../support/mortal.ts';
+import { makeKillable } from '../../support/mortal.ts';
 import { NOW } from '../../support/observation.ts';
 import { RELEASES } from '../../support/releases.ts';
 import type { Event } from './events.ts';
-import { createGates, createSleepers, quiet, type Gates } from './gates.ts';
-import { probeThrough, reachThrough, seenOf, type Members } from './members.ts';
-import { watchStore } from './watched-store.ts';
+import { createGates, createManualTimers, flushEventLoop, type Gates } from './gates.ts';
+import { createGatedProber, createGatedTransport, buildProbeEvent, type Members } from './members.ts';
+import { createRecordingStore } from './watched-store.ts';
 import { stopRestoredRuns } from '../../../src/app/run/restored.ts';
 import type { LeaseClient } from '../../../src/engine/lease/client.ts';
 import type { Disk } from './disks.ts';
@@ -38,11 +39,11 @@ export interface System {
   readonly events: Event[];
   readonly members: Members;
   readonly errors: unknown[];
-  /** Data of every answer, newest last. */
+  /** The data kind and code of every reply, oldest first. */
   readonly answers: { readonly kind: string; readonly code: string | null }[];
   readonly gates: Gates;
-  readonly markers: FakeMarkers;
-  /** Down: every post and edit has to be tried again. */
+  readonly markers: FakeLocks;
+  /** While the chat is down, every post and edit fails with a retryable error. */
   readonly chat: { isDown: boolean };
   store(): Store;
   codeVersion(): string;
@@ -52,22 +53,22 @@ export interface System {
   press(person: string, token: string, text?: string): Promise<void>;
   buttons(run: Run): readonly { readonly label: string; readonly token: string }[];
   newest(): Promise<Run | null>;
-  /** The process is killed, and the next one takes up what it left. */
+  /** Kills the process and starts a new one, which recovers the unfinished runs. */
   crash(codeVersion: string): Promise<void>;
-  /** The process is asked to end, drains, and the next one takes up what it left. */
+  /** Shuts the process down gracefully and starts a new one, which recovers the unfinished runs. */
   restart(codeVersion: string): Promise<void>;
-  /** As `lockstep reload`. */
+  /** Applies a new configuration, as `lockstep reload` does. */
   reload(approvers: readonly string[], isWindowOpen: boolean): Promise<void>;
-  /** Only Lockstep's wall clock jumps, not the members'. */
+  /** Shifts Lockstep's wall clock. The members' clock is not affected. */
   setClock(byMs: number): void;
   backUp(): void;
   /** Kills the process and restores the last backup, if there is one. */
   restore(): Promise<void>;
-  /** The lists of events that restores have cut off. */
+  /** The event logs as they were before each restore truncated them. */
   readonly undone: readonly (readonly Event[])[];
-  /** Time passes for the outbox alone, until nothing is behind. */
+  /** Advances the clock and wakes only the outbox until no card is pending. */
   deliverAll(): Promise<void>;
-  /** Opens gates until nothing stands anywhere; throws when that does not come to an end. */
+  /** Opens gates until no caller is blocked. Throws if the system does not settle. */
   settle(): Promise<void>;
   close(): Promise<void>;
 }
@@ -86,10 +87,10 @@ export interface SystemOptions {
   readonly prepare: (cluster: FakeCluster) => void;
 }
 
-/** One minute a week, which no sequence meets in practice. */
-const CLOSED = { days: ['sun'], from: '13:37', to: '13:38', timezone: 'UTC' } as const;
-const MOST_OPENED = 2_000;
-const MOST_ROUNDS = 50;
+/** A change window of one minute per week, which sequences do not hit in practice. */
+const CLOSED_WINDOW = { days: ['sun'], from: '13:37', to: '13:38', timezone: 'UTC' } as const;
+const MAX_OPENED_GATES = 2_000;
+const MAX_DELIVERY_ROUNDS = 50;
 const RETRY = { kind: 'retry', afterMs: 0, reason: 'down' } as const;
 
 export async function createSystem({ disk: firstDisk, cluster, prepare }: SystemOptions): Promise<System> {
@@ -118,11 +119,14 @@ export async function createSystem({ disk: firstDisk, cluster, prepare }: System
     lateness: 0.5,
   };
   prepare(members.cluster);
-  const markers = createFakeMarkers(membersClock);
+  const markers = createFakeLocks(membersClock);
   const chatState = { isDown: false };
-  const sleepers = createSleepers();
-  const log = { ...SILENT, error: (_message: string, _fields: unknown, cause?: unknown) => void errors.push(cause) };
-  const count = (): string => String((ids += 1));
+  const outboxTimers = createManualTimers();
+  const log = {
+    ...SILENT_LOG,
+    error: (_message: string, _fields: unknown, cause?: unknown) => void errors.push(cause),
+  };
+  const nextId = (): string => String((ids += 1));
 
   async function advance(ms: number): Promise<void> {
     const end = now + ms;
@@ -155,20 +159,20 @@ export async function createSystem({ disk: firstDisk, cluster, prepare }: System
   };
 
   async function deliverAll(): Promise<void> {
-    // The time of a card's next delivery is stored, so it waits for a clock that was set back.
+    // A card's next delivery time is stored, so first make up for any backward clock jump.
     await advance(setBack);
     setBack = 0;
     for (let rounds = 0; (await disk.store.pendingCards()) > 0; rounds += 1) {
-      if (rounds > MOST_ROUNDS) throw new Error('cards are left that nobody delivers');
+      if (rounds > MAX_DELIVERY_ROUNDS) throw new Error('pending cards were never delivered');
       await advance(60_000);
       process.outbox.kick();
-      sleepers.wakeAll();
-      await quiet();
+      outboxTimers.wakeAll();
+      await flushEventLoop();
     }
   }
 
-  /** Deadlines arrive on Lockstep's clock, as from the real markers. */
-  function ownMarkers(): LeaseClient {
+  /** Wraps the fake lock client so that it reports expiry times on Lockstep's clock, as the real client does. */
+  function createOwnLeaseClient(): LeaseClient {
     const own = markers.of('here');
     const translate = (answer) => (answer.kind === 'held' ? { ...answer, until: answer.until + skew } : answer);
     return {
@@ -183,22 +187,22 @@ export async function createSystem({ disk: firstDisk, cluster, prepare }: System
     };
   }
 
-  function begin(): Process {
+  function startProcess(): Process {
     const life = { isOver: false };
-    const store = mortal(watchStore(disk.store, events, states), life);
+    const store = makeKillable(createRecordingStore(disk.store, events, states), life);
     const failpoints = createFailpoints();
-    for (const place of FAILPOINTS) failpoints.arm(place, () => gates.wait(place));
-    const reach = { members, store: disk.store, gates, events, markers, now: () => now };
+    for (const point of FAILPOINTS) failpoints.arm(point, () => gates.wait(point));
+    const memberDeps = { members, store: disk.store, gates, events, markers, now: () => now };
     const findCluster: RunnerDeps['findCluster'] = (name) => clusters.find((one) => one.name === name);
     const chats = new Map([['console', chat] as const]);
     const present = createCardRenderer({ store, clock, clusters, tokenKey: KEY });
-    const outbox = createOutbox({ store, chats, present, clock, timers: sleepers, log });
+    const outbox = createOutbox({ store, chats, present, clock, timers: outboxTimers, log });
     const runner = createRunner({
       store,
-      transport: mortal(reachThrough(reach), life),
-      prober: mortal(probeThrough(reach, clock), life),
+      transport: makeKillable(createGatedTransport(memberDeps), life),
+      prober: makeKillable(createGatedProber(memberDeps, clock), life),
       catalog: members.cluster.catalogue,
-      leaseClient: mortal(ownMarkers(), life),
+      leaseClient: makeKillable(createOwnLeaseClient(), life),
       releases: RELEASES,
       findCluster,
       clock,
@@ -222,11 +226,16 @@ export async function createSystem({ disk: firstDisk, cluster, prepare }: System
             ? 'elapsed'
             : new Promise((resolve) => signal.addEventListener('abort', () => resolve('aborted'))),
       },
-      ids: { runId: () => `r${count().padStart(6, '0')}`, incidentId: () => 'i000000', token: count, messageId: count },
+      ids: {
+        runId: () => `r${nextId().padStart(6, '0')}`,
+        incidentId: () => 'i000000',
+        token: nextId,
+        messageId: nextId,
+      },
       log,
       prober: {
         async probe() {
-          events.push(seenOf(members.cluster, 'recover'));
+          events.push(buildProbeEvent(members.cluster, 'recover'));
           return members.cluster.observe();
         },
       },
@@ -254,17 +263,17 @@ export async function createSystem({ disk: firstDisk, cluster, prepare }: System
       const code =
         data?.kind === 'refusal' ? (data.reasons[0]?.code ?? null) : data?.kind === 'problem' ? data.code : null;
       answers.push({ kind: data?.kind ?? 'text', code });
-      return { kind: 'delivered', externalId: count() };
+      return { kind: 'delivered', externalId: nextId() };
     },
     edit: async (_address, externalId) => (chatState.isDown ? RETRY : { kind: 'delivered', externalId }),
   };
-  const states: Parameters<typeof watchStore>[2] = new Map();
-  let process = begin();
+  const states: Parameters<typeof createRecordingStore>[2] = new Map();
+  let process = startProcess();
 
   async function inbound(person: string, body: Parameters<HandleInbound>[0]['body']): Promise<void> {
     delivery += 1;
     const address = { platform: 'console', channel: 'here', user: null, thread: null } as const;
-    // Nobody waits for the end of a run: the test lets it go on gate by gate.
+    // Do not wait for a run to finish, because the test advances it gate by gate.
     const detached = AbortSignal.abort();
     const handling = process.handle({
       deliveryId: `d${delivery}`,
@@ -274,24 +283,24 @@ export async function createSystem({ disk: firstDisk, cluster, prepare }: System
       detached,
     });
     handling.catch((cause: unknown) => errors.push(cause));
-    await quiet();
+    await flushEventLoop();
   }
 
-  async function next(codeVersion: string, reopen = () => disk.reopen()): Promise<void> {
+  async function replaceProcess(codeVersion: string, reopen = () => disk.reopen()): Promise<void> {
     process.life.isOver = true;
     gates.dropAll();
-    sleepers.dropAll();
+    outboxTimers.dropAll();
     disk = await reopen();
     version = codeVersion;
     events.push({ kind: 'process', codeVersion });
-    process = begin();
+    process = startProcess();
     process.runner.reconcile().catch((cause: unknown) => errors.push(cause));
-    await quiet();
+    await flushEventLoop();
   }
 
   async function settle(): Promise<void> {
     for (let opened = 0; await gates.open(0); opened += 1) {
-      if (opened > MOST_OPENED) throw new Error(`does not come to rest: ${gates.standing().join(', ')}`);
+      if (opened > MAX_OPENED_GATES) throw new Error(`system does not settle: ${gates.pending().join(', ')}`);
     }
   }
 
@@ -310,7 +319,7 @@ export async function createSystem({ disk: firstDisk, cluster, prepare }: System
     advance,
     undone,
     async reload(approvers, isWindowOpen) {
-      const changeWindow = isWindowOpen ? null : CLOSED;
+      const changeWindow = isWindowOpen ? null : CLOSED_WINDOW;
       clusters[0] = { ...cluster, roles: { ...cluster.roles, approvers }, changeWindow };
       events.push({ kind: 'config', approvers, isWindowOpen });
       await process.runner.reviewScheduled();
@@ -320,16 +329,16 @@ export async function createSystem({ disk: firstDisk, cluster, prepare }: System
       setBack += Math.max(0, -byMs);
     },
     backUp() {
-      const putBack = disk.backUp();
-      const [known, knownStates] = [[...events], [...states]];
+      const restoreDisk = disk.backUp();
+      const [savedEvents, savedStates] = [[...events], [...states]];
       restore = () =>
-        next(version, () => {
+        replaceProcess(version, () => {
           undone.push([...events]);
           const config = events.filter(({ kind }) => kind === 'config').slice(-1);
-          events.splice(0, events.length, ...known, ...config, { kind: 'restored' });
+          events.splice(0, events.length, ...savedEvents, ...config, { kind: 'restored' });
           states.clear();
-          for (const [run, state] of knownStates) states.set(run, state);
-          return putBack((store) => stopRestoredRuns(watchStore(store, events, states), clock.nowMs()));
+          for (const [run, state] of savedStates) states.set(run, state);
+          return restoreDisk((store) => stopRestoredRuns(createRecordingStore(store, events, states), clock.nowMs()));
         });
     },
     restore: async () => restore?.(),
@@ -339,12 +348,12 @@ export async function createSystem({ disk: firstDisk, cluster, prepare }: System
     press: (person, token, text) => inbound(person, { kind: 'press', token, text: text ?? null }),
     buttons: (run) => buildRunActions(KEY, run),
     newest: async () => (await disk.store.listRuns({ limit: 1 }))[0] ?? null,
-    crash: (codeVersion) => next(codeVersion),
+    crash: (codeVersion) => replaceProcess(codeVersion),
     async restart(codeVersion) {
       const stopped = process.runner.stop();
       await settle();
       await stopped;
-      await next(codeVersion);
+      await replaceProcess(codeVersion);
     },
     settle,
     async close() {

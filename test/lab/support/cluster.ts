@@ -1,4 +1,7 @@
-/** A lab with what a test of Lockstep needs around it: data directories, the state of the members before and after. */
+/**
+ * Helpers for testing Lockstep on a lab: temporary data directories, and member state to compare before and after a
+ * run.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -9,52 +12,55 @@ import type { Lab } from '../lab.ts';
 import { DATABASE } from '../machines.ts';
 import { killConsoles } from './console.ts';
 
-const made: string[] = [];
+const directories: string[] = [];
 
-/** Of its own for every test; gone after `removeDirectories`. Its name says whose it is, so that what was killed can be swept. */
+/**
+ * Creates a temporary directory that `removeDirectories` deletes. Its name contains the PID, so that leftovers of a
+ * killed process can be cleaned up.
+ */
 export function newDirectory(): string {
   const dir = mkdtempSync(join(tmpdir(), `lockstep-lab-data-${process.pid}-`));
-  made.push(dir);
+  directories.push(dir);
   return dir;
 }
 
-/** A configuration of its own, in a directory of its own. */
+/** Writes a configuration file to a new temporary directory and returns its path. */
 export async function writeConfig(text: string): Promise<string> {
   const path = join(newDirectory(), 'clusters.yaml');
   await writeFile(path, text);
   return path;
 }
 
-/** For `afterEach`. A failed test keeps the end of its timeline for the report. */
+/** Cleanup for `afterEach`. If the test failed, its last timeline entries are attached to the report. */
 export async function cleanUpTest({ task }: TestContext): Promise<void> {
   await killConsoles();
-  attachTimeline(task, ...made);
+  attachTimeline(task, ...directories);
   removeDirectories();
 }
 
 export function removeDirectories(): void {
-  for (const dir of made.splice(0)) rmSync(dir, { recursive: true, force: true });
+  for (const dir of directories.splice(0)) rmSync(dir, { recursive: true, force: true });
 }
 
-/** What a repair must not touch, per member: LXCFS and every instance, by process id. */
-export interface Lives {
+/** The PIDs of LXCFS and of every instance on one member. A recovery must not change them. */
+export interface WorkloadPids {
   readonly member: string;
   readonly lxcfs: number | null;
-  /** `NAME PID`, sorted. */
+  /** Sorted entries of the form `NAME PID`. */
   readonly instances: readonly string[];
 }
 
-/** Of the members that are switched on. */
-export async function livesOf(lab: Lab): Promise<readonly Lives[]> {
+/** Reads the workload PIDs of all members that are powered on. */
+export async function readWorkloadPids(lab: Lab): Promise<readonly WorkloadPids[]> {
   const names = lab.members.map(({ name }) => name);
   const on = await Promise.all(names.map(async (name) => (await lab.sh(name, 'true')).code === 0));
-  return livesOfMembers(
+  return readMemberPids(
     lab,
     names.filter((_, index) => on[index]),
   );
 }
 
-export async function livesOfMembers(lab: Lab, members: readonly string[]): Promise<readonly Lives[]> {
+export async function readMemberPids(lab: Lab, members: readonly string[]): Promise<readonly WorkloadPids[]> {
   return Promise.all(
     members.map(async (member) => {
       const { stdout } = await lab.sh(member, String.raw`pgrep -fa '^\[lxc monitor\]'`);
@@ -68,22 +74,22 @@ export async function livesOfMembers(lab: Lab, members: readonly string[]): Prom
   );
 }
 
-/** Everything that happened to instances and LXCFS, over all members. */
-export async function impactOf(lab: Lab): Promise<readonly string[]> {
+/** Lists the events that affected instances or LXCFS on any member. */
+export async function readImpact(lab: Lab): Promise<readonly string[]> {
   return (await onEach(lab, async (member) => (await lab.impact(member)).map((event) => `${member} ${event}`))).flat();
 }
 
-/** What Lockstep leaves on members, by path: empty when it changed nothing. */
-export async function writtenOn(lab: Lab): Promise<readonly string[]> {
-  const places = `${DATABASE}/patch.* ${DATABASE}/.lockstep* /var/snap/lxd/common/lockstep /dev/shm/lockstep* /tmp/lockstep*`;
+/** Lists the paths that Lockstep created on the members. Empty if it changed nothing. */
+export async function listLockstepFiles(lab: Lab): Promise<readonly string[]> {
+  const patterns = `${DATABASE}/patch.* ${DATABASE}/.lockstep* /var/snap/lxd/common/lockstep /dev/shm/lockstep* /tmp/lockstep*`;
   return (
     await onEach(lab, async (member) => {
-      const { stdout } = await lab.sh(member, `ls -d ${places} 2>/dev/null`);
+      const { stdout } = await lab.sh(member, `ls -d ${patterns} 2>/dev/null`);
       return stdout.split('\n').flatMap((path) => (path === '' ? [] : [`${member} ${path}`]));
     })
   ).flat();
 }
 
-function onEach<T>(lab: Lab, act: (member: string) => Promise<T>): Promise<readonly T[]> {
-  return Promise.all(lab.members.map(({ name }) => act(name)));
+function onEach<T>(lab: Lab, action: (member: string) => Promise<T>): Promise<readonly T[]> {
+  return Promise.all(lab.members.map(({ name }) => action(name)));
 }

@@ -1,6 +1,6 @@
 /**
- * The built command line as a child process: commands on standard input, one JSON line per message back. Every line is held
- * against the contract as it is read, so that no test has to.
+ * Runs the built CLI as a child process, with commands on standard input and one JSON line per message on standard
+ * output. Every line is validated against the JSON schema as it is read.
  */
 import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn, type StdioOptions } from 'node:child_process';
 import { once } from 'node:events';
@@ -19,12 +19,12 @@ export interface ConsoleOptions {
   readonly config: string;
   readonly data: string;
   readonly as: string;
-  /** Standard input; empty reconciles and ends. */
+  /** Commands for standard input. With an empty list, the console only recovers interrupted runs and exits. */
   readonly commands: readonly string[];
 }
 
-export interface ConsoleEnd {
-  /** Null when a signal ended it. */
+export interface ConsoleResult {
+  /** The exit code, or null if a signal terminated the process. */
   readonly code: number | null;
   readonly lines: readonly Line[];
   readonly stderr: string;
@@ -32,34 +32,34 @@ export interface ConsoleEnd {
 
 interface RunningConsole {
   readonly child: ChildProcess;
-  readonly ended: Promise<ConsoleEnd>;
+  readonly ended: Promise<ConsoleResult>;
 }
 
 export interface HeldConsole extends RunningConsole {
   continueTo(point: HoldPoint): Promise<void>;
-  /** Lets it run to its end. */
-  release(): Promise<ConsoleEnd>;
-  kill(): Promise<ConsoleEnd>;
+  /** Releases the process and waits for it to exit. */
+  release(): Promise<ConsoleResult>;
+  kill(): Promise<ConsoleResult>;
 }
 
 const RUNNING = new Set<ChildProcess>();
 const DESCRIBED_MESSAGES = 5;
 
-/** Run it to its end. */
-export function runConsole(options: ConsoleOptions): Promise<ConsoleEnd> {
+/** Runs the console until it exits. */
+export function runConsole(options: ConsoleOptions): Promise<ConsoleResult> {
   return startConsole(options).ended;
 }
 
 /**
- * Runs it until the engine reaches a failpoint, and holds it there. A fault that is injected meanwhile meets the run at the same place
- * on every machine. Rejects if the process ends before.
+ * Runs the console until the engine reaches a failpoint, and holds it there. A fault that is injected during the hold
+ * hits the run at the same point on every machine. Rejects if the process exits first.
  */
 export async function holdConsole(options: ConsoleOptions, point: HoldPoint): Promise<HeldConsole> {
   const running = startConsole(options, [PROGRAMS.child, 'hold', JSON.stringify(point)]);
   const { child, ended } = running;
   const reached = async (wanted: HoldPoint): Promise<void> => {
     const end = await Promise.race([once(child, 'message').then(() => null), ended]);
-    if (end !== null) throw new Error(`Lockstep ended before ${JSON.stringify(wanted)}: ${describeEnd(end)}`);
+    if (end !== null) throw new Error(`Lockstep exited before ${JSON.stringify(wanted)}: ${formatConsoleResult(end)}`);
   };
   await reached(point);
   return {
@@ -79,7 +79,7 @@ export async function holdConsole(options: ConsoleOptions, point: HoldPoint): Pr
   };
 }
 
-/** Ends the processes that a failed test left running. */
+/** Kills the processes that a failed test left running. */
 export async function killConsoles(): Promise<void> {
   const closed = [...RUNNING].map((child) => once(child, 'close'));
   for (const child of RUNNING) child.kill('SIGKILL');
@@ -99,14 +99,14 @@ function startConsole(
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
     stderr += text;
   });
-  child.stdin.on('error', () => undefined); // it may be gone before it has read everything
+  child.stdin.on('error', () => undefined); // the process may exit before it has read all input
   child.stdin.end(commands.map((command) => `${command}\n`).join(''));
-  const ended = new Promise<ConsoleEnd>((resolve, reject) => {
+  const ended = new Promise<ConsoleResult>((resolve, reject) => {
     createInterface({ input: child.stdout }).on('line', (text) => {
       try {
         lines.push(LINE_SCHEMA.parse(JSON.parse(text)));
       } catch (error) {
-        reject(new Error(`not a line of the contract: ${text}`, { cause: error }));
+        reject(new Error(`output line does not match the JSON schema: ${text}`, { cause: error }));
       }
     });
     child.on('error', reject);
@@ -119,24 +119,27 @@ function startConsole(
   return { child, ended };
 }
 
-/** Every `data` of one kind, in the order of its lines. */
-export function dataOf<K extends Data['kind']>(end: ConsoleEnd, kind: K): readonly DataOf<K>[] {
+/** Returns every `data` payload of this kind, in output order. */
+export function listData<K extends Data['kind']>(end: ConsoleResult, kind: K): readonly DataOf<K>[] {
   return end.lines.flatMap(({ data }) => (isKind(data, kind) ? [data] : []));
 }
 
-/** The last `data` of that kind; throws with everything that was said when there is none. */
-export function lastOf<K extends Data['kind']>(end: ConsoleEnd, kind: K): DataOf<K> {
-  const found = dataOf(end, kind).at(-1);
-  if (found === undefined) throw new Error(`nothing of kind ${kind} was said: ${describeEnd(end)}`);
+/** Returns the last `data` payload of this kind. If there is none, throws an error that summarizes the output. */
+export function requireLastData<K extends Data['kind']>(end: ConsoleResult, kind: K): DataOf<K> {
+  const found = listData(end, kind).at(-1);
+  if (found === undefined) throw new Error(`no output of kind ${kind}: ${formatConsoleResult(end)}`);
   return found;
 }
 
-/** For a failed assertion: the exit code, the final state of the last few messages, and the end of standard error. */
-export function describeEnd({ code, lines, stderr }: ConsoleEnd): string {
+/**
+ * Summarizes a process for an assertion message: its exit code, the final state of its last few messages, and the end
+ * of standard error.
+ */
+export function formatConsoleResult({ code, lines, stderr }: ConsoleResult): string {
   const messages = [...new Map(lines.map((line) => [line.id, line])).values()].filter(({ data }) => data !== null);
   return [
     `exit code ${code}`,
-    ...messages.slice(-DESCRIBED_MESSAGES).map(({ message, data }) => `${message.summary} ${detailsOf(data)}`),
+    ...messages.slice(-DESCRIBED_MESSAGES).map(({ message, data }) => `${message.summary} ${formatDetails(data)}`),
     ...stderr
       .split('\n')
       .filter((line) => line !== '')
@@ -144,14 +147,14 @@ export function describeEnd({ code, lines, stderr }: ConsoleEnd): string {
   ].join('\n');
 }
 
-function detailsOf(data: Data | null): string {
+function formatDetails(data: Data | null): string {
   if (data?.kind === 'refusal') return data.reasons.map(({ code, text }) => `[${code}] ${text}`).join(' ');
   if (data?.kind === 'status') return data.findings.map(({ kind, title }) => `[${kind}] ${title}`).join(' ');
   return data?.kind === 'run' ? `[${data.state}]` : '';
 }
 
-/** The last card of a run, as JSON text. */
-export function cardOf(end: ConsoleEnd): string {
+/** Returns the run's last card as JSON text. */
+export function getRunCardJson(end: ConsoleResult): string {
   return JSON.stringify(end.lines.findLast((line) => line.data?.kind === 'run')?.message ?? null);
 }
 

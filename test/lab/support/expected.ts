@@ -1,6 +1,6 @@
 /**
- * What `status` has to say of each member in each scenario: the facts that a person would read off the members by hand. The
- * findings and plans of the scenarios are in the contract that the lab shares with the rehearsal.
+ * The facts that `status` must report for each member in each scenario, as an administrator would read them on the
+ * members. The expected findings and plans are in the contract that the lab shares with the simulator.
  */
 import type { ScenarioName } from '../scenarios.ts';
 import { REVISIONS, type Revision } from '../machines.ts';
@@ -11,10 +11,12 @@ type Row = NonNullable<MemberFacts['row']>;
 
 const SCHEMA = 60;
 
-/** A member on this revision; what is not said is as on a healthy one, the row of its own release included. */
+/**
+ * Builds a member on this revision. By default it is healthy, and its recorded API extension count matches its release.
+ */
 function member(name: string, revision: Revision, facts: Partial<MemberFacts> = {}): MemberFacts {
   const { version, extensions } = REVISIONS[revision];
-  const row = rowOf(extensions);
+  const row = nodeRow(extensions);
   return {
     name,
     reachable: true,
@@ -29,7 +31,7 @@ function member(name: string, revision: Revision, facts: Partial<MemberFacts> = 
   };
 }
 
-function unseen(name: string, row: Row): MemberFacts {
+function unreachable(name: string, row: Row): MemberFacts {
   return {
     name,
     reachable: false,
@@ -43,16 +45,16 @@ function unseen(name: string, row: Row): MemberFacts {
   };
 }
 
-function rowOf(apiExtensions: number, schema = SCHEMA): Row {
+function nodeRow(apiExtensions: number, schema = SCHEMA): Row {
   return { schema, apiExtensions };
 }
 
 const HEALTHY = [member('m1', '502'), member('m2', '502'), member('m3', '502')];
-const BEHIND = { row: rowOf(318), daemon: 'crash-looping' } as const;
+const BEHIND = { row: nodeRow(318), daemon: 'crash-looping' } as const;
 const DOWNGRADED = [member('m1', '501', BEHIND), member('m2', '501', BEHIND), member('m3', '501', BEHIND)];
-/** They were stopped by `snap stop`, which ends their instances. */
+/** `snap stop` also stops the member's instances. */
 const STOPPED = { daemon: 'stopped', instances: 0 } as const;
-const M2_UNSEEN = [member('m1', '502'), unseen('m2', rowOf(318)), member('m3', '502')];
+const M2_UNREACHABLE = [member('m1', '502'), unreachable('m2', nodeRow(318)), member('m3', '502')];
 
 export const MEMBERS: Readonly<Record<ScenarioName, readonly MemberFacts[]>> = {
   healthy: HEALTHY,
@@ -60,38 +62,38 @@ export const MEMBERS: Readonly<Record<ScenarioName, readonly MemberFacts[]>> = {
   'downgraded-all': DOWNGRADED,
   'downgraded-one': [member('m1', '502'), member('m2', '502'), member('m3', '501', BEHIND)],
   'downgraded-minority-patched': [
-    member('m1', '502', { row: rowOf(313) }),
-    member('m2', '502', { row: rowOf(313) }),
+    member('m1', '502', { row: nodeRow(313) }),
+    member('m2', '502', { row: nodeRow(313) }),
     member('m3', '501'),
   ],
   'upgrade-waiting': [member('m1', '502', { daemon: 'waiting' }), member('m2', '501'), member('m3', '501')],
   'stale-while-serving': [member('m1', '501'), member('m2', '501', BEHIND), member('m3', '501', BEHIND)],
-  'stopped-all': ['m1', 'm2', 'm3'].map((name) => member(name, '501', { ...STOPPED, row: rowOf(318) })),
+  'stopped-all': ['m1', 'm2', 'm3'].map((name) => member(name, '501', { ...STOPPED, row: nodeRow(318) })),
   'dead-row': [
     member('m1', '501', { daemon: 'crash-looping' }),
     member('m2', '501', { daemon: 'crash-looping' }),
-    unseen('m3', rowOf(318)),
+    unreachable('m3', nodeRow(318)),
   ],
   'dead-row-waiting': [
     member('m1', '502', { daemon: 'waiting' }),
     member('m2', '502', { daemon: 'waiting' }),
-    unseen('m3', rowOf(313)),
+    unreachable('m3', nodeRow(313)),
   ],
   'quorum-lost': [member('m1', '502'), member('m2', '502', STOPPED), member('m3', '502', STOPPED)],
   'schema-newer': [
-    member('m1', '502', { row: rowOf(318, 61) }),
-    member('m2', '502', { row: rowOf(318, 61) }),
-    member('m3', '502', { row: rowOf(318, 61), daemon: 'crash-looping' }),
+    member('m1', '502', { row: nodeRow(318, 61) }),
+    member('m2', '502', { row: nodeRow(318, 61) }),
+    member('m3', '502', { row: nodeRow(318, 61), daemon: 'crash-looping' }),
   ],
-  partition: [member('m1', '502'), member('m2', '502'), unseen('m3', rowOf(318))],
+  partition: [member('m1', '502'), member('m2', '502'), unreachable('m3', nodeRow(318))],
   'leftover-patch': HEALTHY,
   'bad-patch': DOWNGRADED,
   'disk-full': HEALTHY,
-  'host-key-changed': M2_UNSEEN,
+  'host-key-changed': M2_UNREACHABLE,
   'slow-member': HEALTHY,
   'clock-offset': HEALTHY,
   'mixed-binaries': [member('m1', '501', BEHIND), member('m2', '501', BEHIND), member('m3', '500', BEHIND)],
-  'sudo-refused': M2_UNSEEN,
+  'sudo-refused': M2_UNREACHABLE,
   'auto-refresh-not-held': HEALTHY,
   'newer-in-channel': [member('m1', '501'), member('m2', '501'), member('m3', '501')],
   evacuated: HEALTHY,

@@ -1,24 +1,30 @@
-/** What is true on a lab after a repair: asked of the members themselves, and of Lockstep's own `status`. */
+/** Assertions for a lab after a recovery, based on the members themselves and on Lockstep's `status`. */
 import { expect } from 'vitest';
 import type { Lab } from '../lab.ts';
-import { allServing, rows } from '../state.ts';
-import { writtenOn } from './cluster.ts';
-import { type ConsoleEnd, describeEnd, lastOf } from './console.ts';
+import { allDaemonsReady, readNodeRows } from '../state.ts';
+import { listLockstepFiles } from './cluster.ts';
+import { type ConsoleResult, formatConsoleResult, requireLastData } from './console.ts';
 
-/** Rows hold what the binaries have, everybody serves, and nothing of Lockstep is left but the run's own folder. */
-export async function expectHealed(lab: Lab, extensions: number): Promise<void> {
+/**
+ * Asserts that the recorded API extension counts match, every member is online, and Lockstep left only its own
+ * directory.
+ */
+export async function expectClusterRecovered(lab: Lab, extensions: number): Promise<void> {
   const names = lab.members.map(({ name }) => name);
-  expect(await rows(lab, 'm1')).toEqual(names.map((name) => ({ name, schema: 60, extensions })));
-  expect(await allServing(lab, names)).toBe(true);
-  expect(await writtenOn(lab)).toEqual(names.map((name) => `${name} /var/snap/lxd/common/lockstep`));
+  expect(await readNodeRows(lab, 'm1')).toEqual(names.map((name) => ({ name, schema: 60, extensions })));
+  expect(await allDaemonsReady(lab, names)).toBe(true);
+  expect(await listLockstepFiles(lab)).toEqual(names.map((name) => `${name} /var/snap/lxd/common/lockstep`));
 }
 
-/** The last `status` says so, with every member serving and recorded with this count. */
-export function expectInStep(end: ConsoleEnd, extensions = 313): void {
-  const { findings, members } = lastOf(end, 'status');
+/**
+ * Asserts that the last `status` reports a healthy cluster, with every member online and recorded with this API
+ * extension count.
+ */
+export function expectHealthyStatus(end: ConsoleResult, extensions = 313): void {
+  const { findings, members } = requireLastData(end, 'status');
   expect(
     findings.map(({ kind }) => kind),
-    describeEnd(end),
+    formatConsoleResult(end),
   ).toEqual(['in-step']);
   expect(members.map(({ daemon, row }) => [daemon, row?.apiExtensions])).toEqual(
     members.map(() => ['serving', extensions]),

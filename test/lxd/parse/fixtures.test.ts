@@ -5,7 +5,7 @@ import { logPatterns, releaseTable } from '../../../src/lxd/data/index.ts';
 import { parseFrame } from '../../../src/lxd/parse/frame.ts';
 import { parseMember } from '../../../src/lxd/parse/member.ts';
 
-function factsOf(name: string): MemberFacts {
+function loadFacts(name: string): MemberFacts {
   const bytes = readFileSync(new URL(`../../fixtures/probe/${name}.frame`, import.meta.url));
   const frame = parseFrame(bytes, 'n1');
   if (!frame.ok) throw new Error(frame.error.text);
@@ -13,19 +13,22 @@ function factsOf(name: string): MemberFacts {
   return parseMember(frame.value, context).facts;
 }
 
-describe('answers captured from real daemons (LXD 5.0.2 and its shortened 5.0.1)', () => {
-  test.each(['serving', 'serving-without-curl', 'crash-loop', 'waiting', 'stopped'])('%s: nothing failed', (name) => {
-    const facts = factsOf(name);
-    expect(facts.failedParts).toEqual([]);
-    expect(facts.install).toBe('snap');
-    expect(facts.raft?.map(({ role }) => role)).toEqual(['voter', 'voter', 'voter']);
-    expect(facts.instances?.running).toHaveLength(1);
-    expect(facts.stopKnowsCrashed).toBe(true);
-    expect(facts.clustered).toBe(true);
-  });
+describe('probe responses captured from real daemons (LXD 5.0.2, and 5.0.2 shortened to the extensions of 5.0.1)', () => {
+  test.each(['serving', 'serving-without-curl', 'crash-loop', 'waiting', 'stopped'])(
+    'parses %s without failed parts',
+    (name) => {
+      const facts = loadFacts(name);
+      expect(facts.failedParts).toEqual([]);
+      expect(facts.install).toBe('snap');
+      expect(facts.raft?.map(({ role }) => role)).toEqual(['voter', 'voter', 'voter']);
+      expect(facts.instances?.running).toHaveLength(1);
+      expect(facts.stopKnowsCrashed).toBe(true);
+      expect(facts.clustered).toBe(true);
+    },
+  );
 
-  test('the names read out of the binaries are those of the release table', () => {
-    const { binaries } = factsOf('crash-loop');
+  test('reads extension names from the binaries that match the release table', () => {
+    const { binaries } = loadFacts('crash-loop');
     expect(
       binaries.map(({ revision, extensions, schema, localSchema }) => [revision, extensions, schema, localSchema]),
     ).toEqual([
@@ -36,8 +39,8 @@ describe('answers captured from real daemons (LXD 5.0.2 and its shortened 5.0.1)
     expect(binaries[1]?.names).toEqual(releaseTable.extensionNames('5.0.2'));
   });
 
-  test('a serving member gives its rows, its list and its cluster live', () => {
-    const facts = factsOf('serving');
+  test('reads the live rows, extensions and cluster list of an online member', () => {
+    const facts = loadFacts('serving');
     expect(facts).toMatchObject({ ready: 'ready', process: { extensions: 318, exe: '/snap/lxd/502/bin/lxd' } });
     expect(facts.api?.extensions).toEqual(releaseTable.extensionNames('5.0.2'));
     expect(facts.nodes).toMatchObject({ source: 'live', databaseSchema: 60 });
@@ -49,8 +52,8 @@ describe('answers captured from real daemons (LXD 5.0.2 and its shortened 5.0.1)
     expect(facts.clusterList?.map(({ status }) => status)).toEqual(['Online', 'Online', 'Online']);
   });
 
-  test('without curl the boxes of `lxd sql` give the same', () => {
-    const facts = factsOf('serving-without-curl');
+  test('reads the same facts from the lxd sql output when curl is missing', () => {
+    const facts = loadFacts('serving-without-curl');
     expect(facts).toMatchObject({
       ready: 'ready',
       nodes: { source: 'live', databaseSchema: 60 },
@@ -60,8 +63,8 @@ describe('answers captured from real daemons (LXD 5.0.2 and its shortened 5.0.1)
     expect(facts.nodes?.rows.every(({ heartbeatMs }) => heartbeatMs !== null)).toBe(true);
   });
 
-  test('a crash-looping member tells by its log and by the table on disk', () => {
-    const facts = factsOf('crash-loop');
+  test('reads the log and the dump on disk of a crash-looping member', () => {
+    const facts = loadFacts('crash-loop');
     expect(facts).toMatchObject({
       ready: 'not-ready',
       api: null,
@@ -74,8 +77,8 @@ describe('answers captured from real daemons (LXD 5.0.2 and its shortened 5.0.1)
     expect(fatal.every(({ at }) => at !== null)).toBe(true);
   });
 
-  test('a waiting member tells its rows live, though its public API hangs', () => {
-    const facts = factsOf('waiting');
+  test('reads the live rows of a waiting member although its public API hangs', () => {
+    const facts = loadFacts('waiting');
     expect(facts).toMatchObject({
       ready: 'not-ready',
       api: null,
@@ -86,8 +89,8 @@ describe('answers captured from real daemons (LXD 5.0.2 and its shortened 5.0.1)
     expect(facts.log.map(({ pattern }) => pattern)).toContain('ahead_wait_old');
   });
 
-  test('a stopped member was not asked, and its instances go on', () => {
-    const facts = factsOf('stopped');
+  test('does not query a stopped member, and still lists its running instances', () => {
+    const facts = loadFacts('stopped');
     expect(facts).toMatchObject({
       ready: 'not-asked',
       process: null,

@@ -28,7 +28,7 @@ describe('store.access', () => {
     [{ store: 'offline\n' }, { opensAt: null }],
     [{ store: '\n', 'store-timer': timer }, null],
     [{}, null],
-  ])('%j', (content, expected) => {
+  ])('parses %j', (content, expected) => {
     expect(parseStoreBlock(parts(content))).toEqual(expected);
   });
 });
@@ -48,7 +48,7 @@ describe('snap list', () => {
     ['lxd   -               30131  5.21/stable  canonical**  held,broken', { broken: true, held: true }],
     ['lxd   5.0.2-838e1b2   x2     -            -            devmode,held', { devmode: true, held: true }],
     ['lxd   6.9-ab8fad2     39999  latest/stab…  canonical✓  held', { tracking: 'latest/stab…', held: true }],
-  ])('%s', (row, expected) => {
+  ])('parses %s', (row, expected) => {
     expect(parseSnapList(parts({ snap: HEADER + row + '\n' }))).toMatchObject({ ok: true, value: expected });
   });
 
@@ -57,14 +57,14 @@ describe('snap list', () => {
     ['2026-12-18T12:00:00+01:00\n', true],
     ['2026-12-18T10:59:59Z\n', false],
     ['', false],
-  ])('a hold of all snaps is another command’s: %j', (hold, isHeld) => {
+  ])('applies a system-wide refresh hold of %j, which snap list does not show', (hold, isHeld) => {
     const listed = parseSnapList(parts({ snap: `${HEADER}lxd 5.0.2-838e1b2 502 5.0/stable canonical -\n` }));
     if (!listed.ok || listed.value === null) throw new Error('no snap');
     expect(withHolds(listed.value, parts({ hold }), Date.parse('2026-12-18T11:00:00Z') - 1).held).toBe(isHeld);
     expect(withHolds(listed.value, parts({ hold }, 1), 0).held).toBe(false);
   });
 
-  test('a publisher that is not UTF-8 does not hide the row', () => {
+  test('parses a row whose publisher is not valid UTF-8', () => {
     const bytes = Buffer.concat([
       Buffer.from(`${HEADER}lxd 5.0.2-838e1b2 502 5.0/stable canonical`),
       Buffer.from([0xe2, 0x9c]),
@@ -73,7 +73,7 @@ describe('snap list', () => {
     expect(parseSnapList(parts({ snap: bytes }))).toMatchObject({ ok: true, value: { revision: '502', held: true } });
   });
 
-  test('no such snap is an answer, anything else is a failure with its reason', () => {
+  test('parses a missing snap as null and other errors as failures with a reason', () => {
     expect(parseSnapList(parts({ snap: 'error: no matching snaps installed\n' }, 1))).toEqual({
       ok: true,
       value: null,
@@ -91,7 +91,7 @@ describe('snap list', () => {
 });
 
 describe('snap changes', () => {
-  test('times in words and in digits', () => {
+  test('parses relative times and summaries that contain spaces', () => {
     const text = [
       'ID    Status  Spawn                   Ready                   Summary',
       '101   Done    3 days ago, at 11:08 UTC  3 days ago, at 11:09 UTC  Refresh "lxd" snap',
@@ -107,13 +107,13 @@ describe('snap changes', () => {
     });
   });
 
-  test('no changes is an empty list', () => {
+  test('parses "no changes found" as an empty list', () => {
     expect(parseSnapChanges(parts({ changes: 'error: no changes found\n' }, 1))).toEqual({ ok: true, value: [] });
   });
 });
 
-describe('the unit', () => {
-  test('two samples of the restart counter', () => {
+describe('systemd unit', () => {
+  test('parses both samples of the restart counter', () => {
     const first =
       'LoadState=loaded\nActiveState=activating\nSubState=auto-restart\nUnitFileState=enabled\nResult=exit-code\nMainPID=0\nNRestarts=7\n';
     expect(parseUnit(parts({ unit: first, 'unit-later': first.replace('=7', '=9') }))).toMatchObject({
@@ -122,7 +122,7 @@ describe('the unit', () => {
     });
   });
 
-  test('systemd without that unit', () => {
+  test('parses a unit that does not exist as null', () => {
     expect(parseUnit(parts({ unit: 'LoadState=not-found\nActiveState=inactive\n' }))).toEqual({
       ok: true,
       value: null,
@@ -130,7 +130,7 @@ describe('the unit', () => {
   });
 });
 
-describe('times', () => {
+describe('timestamps', () => {
   test.each([
     ['2026-11-23T04:01:25.57028336Z', Date.UTC(2026, 10, 23, 4, 1, 25, 570)],
     ['2026-11-23 04:01:25.57028336+00:00', Date.UTC(2026, 10, 23, 4, 1, 25, 570)],
@@ -140,7 +140,7 @@ describe('times', () => {
     ['0001-01-01T00:00:00Z', null],
     ['11-23|04:01:25', null],
     ['soon', null],
-  ])('%s', (text, expected) => {
+  ])('parses %s', (text, expected) => {
     expect(parseTime(text)).toBe(expected);
   });
 });
@@ -154,11 +154,11 @@ describe('tables', () => {
     ],
   };
 
-  test('4.0 has `pending` where later releases have `state` (derived from its schema)', () => {
+  test('reads the pending column that LXD 4.0 has instead of state (fixture derived from its schema)', () => {
     expect(parseNodesTable(NODES_40)?.map(({ state }) => state)).toEqual(['created', 'pending']);
   });
 
-  test('5.0 and later: 0 created, 1 pending, 2 evacuated, anything else unknown', () => {
+  test('maps states 0, 1 and 2 of LXD 5.0 and later to created, pending and evacuated, and others to unknown', () => {
     const columns = ['id', 'name', 'address', 'schema', 'api_extensions', 'heartbeat', 'state'];
     const rows = [0, 1, 2, 7].map((state) => [state + 1, 'm', 'a', 73, 402, 'x', state]);
     expect(parseNodesTable({ columns, rows })?.map(({ state }) => state)).toEqual([
@@ -169,13 +169,13 @@ describe('tables', () => {
     ]);
   });
 
-  test('one bad row spoils the table', () => {
+  test('rejects the whole table if one row is invalid', () => {
     expect(
       parseNodesTable({ columns: NODES_40.columns, rows: [...NODES_40.rows, [3, 'm3', '', 'a', 'x', 1, '', 0, 2]] }),
     ).toBeNull();
   });
 
-  test('JSON of /internal/sql, the box of `lxd sql`, CSV of sqlite3', () => {
+  test('parses /internal/sql JSON, lxd sql tables and sqlite3 CSV', () => {
     const json = parseSqlJson(
       '{"metadata":{"Results":[{"type":"select","columns":["id"],"rows":[[1]]},{"columns":["key","value"],"rows":null}]}}',
     );
@@ -198,20 +198,20 @@ describe('tables', () => {
   });
 
   test.each(['', '{', '{"metadata":{"Results":[]}}', '{"metadata":{"Results":[{"columns":["a"],"rows":[[1,2]]}]}}'])(
-    '%j is no result',
+    'rejects the response %j',
     (text) => {
       expect(parseSqlJson(text)).toBeNull();
     },
   );
 
-  test('a torn box or CSV is no table', () => {
+  test('rejects a truncated or malformed table or CSV', () => {
     expect(parseAsciiTables('+---+\n| v |\n+---+\n| 1 |\n')).toBeNull();
     expect(parseAsciiTables('+---+\n| v |\n+---+\n| a | b |\n+---+\n')).toBeNull();
     expect(parseCsv('a,b\n1\n')).toBeNull();
     expect(parseCsv('a,b\n1,"x')).toBeNull();
   });
 
-  test('a dump that changed while it was copied is refused', () => {
+  test('rejects a dump that changed while it was being copied', () => {
     const content = {
       'disk-nodes': 'id,name,address,schema,api_extensions,heartbeat,state\n1,m1,a,73,402,x,0\n',
       'sqlite-db.bin': '',
@@ -222,28 +222,28 @@ describe('tables', () => {
       false,
     );
     expect(same.nodes).toMatchObject({ source: 'disk', at: 1795418313000 });
-    // uutils print no fraction for a whole second.
+    // The uutils `stat` prints no fraction for a whole second.
     const whole = parseDatabases(parts({ ...content, 'stat-db.bin': 'db.bin 1 1795418313\n'.repeat(2) }), 0, false);
     expect(whole.nodes).toMatchObject({ source: 'disk', at: 1795418313000 });
-    const moved = parseDatabases(
+    const changed = parseDatabases(
       parts({ ...content, 'stat-db.bin': 'db.bin 1 1795418313.5\ndb.bin 2 1795418314.5\n' }),
       0,
       false,
     );
-    expect(moved.nodes).toBeNull();
-    expect(moved.failed[0]?.text).toContain('changed');
+    expect(changed.nodes).toBeNull();
+    expect(changed.failed[0]?.text).toContain('changed');
   });
 
-  test('a ready daemon whose global database is silent says so beside the rows on disk', () => {
-    const silent = new Map(parts({ 'disk-nodes': 'id\n1\n' })).set('http', {
+  test('reports a timeout of the global database only if the daemon is ready', () => {
+    const timedOut = new Map(parts({ 'disk-nodes': 'id\n1\n' })).set('http', {
       code: 28,
       bytes: new TextEncoder().encode('ready 200\nglobal 000\n'),
     });
-    expect(parseDatabases(silent, 0, true).failed[0]).toMatchObject({ part: 'global', reason: 'timed-out' });
-    expect(parseDatabases(silent, 0, false).failed[0]?.part).toBe('nodes');
+    expect(parseDatabases(timedOut, 0, true).failed[0]).toMatchObject({ part: 'global', reason: 'timed-out' });
+    expect(parseDatabases(timedOut, 0, false).failed[0]?.part).toBe('nodes');
   });
 
-  test('a server that stands alone has a local database without an address', () => {
+  test('parses the local database of a standalone server, which has no cluster address', () => {
     const local =
       '{"metadata":{"Results":[{"columns":["id","address","role"],"rows":[]},{"columns":["version"],"rows":[[43]]},{"columns":["key","value"],"rows":[]}]}}';
     expect(parseDatabases(parts({ local }), 0, false)).toMatchObject({
@@ -266,14 +266,14 @@ describe('log lines', () => {
       Date.UTC(2026, 10, 23, 4, 24, 5, 123),
     ],
     ['Failed heartbeat', 'lxd.log', null],
-  ] as const)('%s', (line, source, at) => {
+  ] as const)('parses the timestamp of %s', (line, source, at) => {
     expect(parseLog(line, source, logPatterns).find(({ pattern }) => pattern === 'heartbeat_failed')).toMatchObject({
       at,
       source,
     });
   });
 
-  test('captures come along, lines of two sources in one order', () => {
+  test('keeps captured groups and merges two sources in chronological order', () => {
     const log = parseLog(
       'time="2026-11-23T04:24:05Z" msg="Dqlite: attempt 3: server 10.0.0.2:8443: no known leader"',
       'lxd.log',

@@ -1,6 +1,7 @@
 /**
- * snapd's REST API, in the form that its own client reads (canonical/snapd, client/change.go and packages.go). Derived from that source, not
- * captured. What is no whole answer leaves the tables of `snap` in force.
+ * Tests the parsing of snapd's REST API. The fixtures are derived from snapd's client (canonical/snapd,
+ * client/change.go and packages.go), not captured. If a response is incomplete, the parser falls back to the output of
+ * the `snap` CLI.
  */
 import { describe, expect, test } from 'vitest';
 import type { SnapFacts } from '../../../src/domain/observation/observation.ts';
@@ -42,34 +43,34 @@ const CHANGES = [
 const TABLE =
   'ID  Status  Spawn  Ready  Summary\n7  Done  today at 07:20 UTC  today at 07:21 UTC  Refresh "lxd" snap\n';
 
-describe('changes', () => {
-  test('come with their times and why they failed, oldest first', () => {
+describe('snapd changes', () => {
+  test('parses timestamps and errors, oldest change first', () => {
     const [old, failed] = unwrap(parts({ 'snapd-changes': sync(CHANGES), changes: TABLE }));
     expect(old).toMatchObject({ id: '9', status: 'Doing', begun: Date.UTC(2026, 10, 23, 4), ended: null, error: null });
     expect(failed).toMatchObject({ id: '12', status: 'Error', ended: Date.UTC(2026, 10, 23, 4, 12) });
     expect(failed?.error).toContain('configure hook');
   });
 
-  test('none is an answer, too', () => {
+  test('accepts an empty list without falling back to the CLI output', () => {
     expect(unwrap(parts({ 'snapd-changes': sync([]), changes: TABLE }))).toEqual([]);
   });
 
   test.each([
     ['an error', { type: 'error', 'status-code': 401, result: { message: 'access denied' } }],
-    ['a cut answer', JSON.stringify(sync(CHANGES)).slice(0, 400)],
-    ['one change that is none', sync([...CHANGES, { id: 'x' }])],
-  ])('after %s the table is read', (_, answer) => {
-    expect(unwrap(parts({ 'snapd-changes': answer, changes: TABLE })).map(({ id }) => id)).toEqual(['7']);
+    ['a truncated response', JSON.stringify(sync(CHANGES)).slice(0, 400)],
+    ['an invalid change', sync([...CHANGES, { id: 'x' }])],
+  ])('falls back to the CLI output after %s', (_, response) => {
+    expect(unwrap(parts({ 'snapd-changes': response, changes: TABLE })).map(({ id }) => id)).toEqual(['7']);
   });
 
-  function unwrap(given: ProbeParts) {
-    const parsed = parseSnapChanges(given);
+  function unwrap(probeParts: ProbeParts) {
+    const parsed = parseSnapChanges(probeParts);
     if (!parsed.ok) throw new Error(parsed.error.text);
     return parsed.value;
   }
 });
 
-describe('the snap', () => {
+describe('snap details', () => {
   const listed: SnapFacts = {
     version: '5.21.2-2f4ba6b',
     revision: '30131',
@@ -82,17 +83,19 @@ describe('the snap', () => {
   const snap = { name: 'lxd', status: 'active', version: '5.21.2-2f4ba6b', revision: '30131' };
   const now = Date.UTC(2026, 10, 23);
 
-  test('a hold has an end where snapd says so, and the later of two counts', () => {
-    const answer = sync({ ...snap, hold: '2026-11-24T00:00:00Z' });
-    expect(withHolds(listed, parts({ 'snapd-snap': answer }), now).heldUntil).toBe(Date.UTC(2026, 10, 24));
-    const both = parts({ 'snapd-snap': answer, hold: '2026-11-30T00:00:00Z\n' });
+  test("reads a hold's expiry, and uses the later of two holds", () => {
+    const response = sync({ ...snap, hold: '2026-11-24T00:00:00Z' });
+    expect(withHolds(listed, parts({ 'snapd-snap': response }), now).heldUntil).toBe(Date.UTC(2026, 10, 24));
+    const both = parts({ 'snapd-snap': response, hold: '2026-11-30T00:00:00Z\n' });
     expect(withHolds(listed, both, now).heldUntil).toBe(Date.UTC(2026, 10, 30));
-    expect(withHolds(listed, parts({ 'snapd-snap': answer, hold: 'forever\n' }), now)).not.toHaveProperty('heldUntil');
+    expect(withHolds(listed, parts({ 'snapd-snap': response, hold: 'forever\n' }), now)).not.toHaveProperty(
+      'heldUntil',
+    );
     expect(withHolds(listed, parts({}), now)).toEqual(listed);
   });
 
-  test('a broken one says why', () => {
-    const answer = sync({ ...snap, broken: 'cannot find installed snap "lxd" at revision 30131' });
-    expect(withHolds({ ...listed, broken: true }, parts({ 'snapd-snap': answer }), now).brokenWhy).toContain('30131');
+  test('reads why a snap is broken', () => {
+    const response = sync({ ...snap, broken: 'cannot find installed snap "lxd" at revision 30131' });
+    expect(withHolds({ ...listed, broken: true }, parts({ 'snapd-snap': response }), now).brokenWhy).toContain('30131');
   });
 });

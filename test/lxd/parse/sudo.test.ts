@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { isSudoRefusal } from '../../../src/lxd/parse/sudo.ts';
 
-describe('isSudoRefusal', () => {
+describe('sudo refusal detection', () => {
   test.each([
     'sudo: a password is required\n',
     'motd noise\nsudo: a password is required\r\n',

@@ -1,23 +1,27 @@
 /**
- * Checks forms, choices and command registrations against `LIMITS`. Sources: docs.discord.com/developers/components/reference
- * (text input, label), …/interactions/receiving-and-responding (modal, autocomplete), …/interactions/application-commands.
+ * Validates modals, autocomplete choices and command registrations against `LIMITS`. Sources:
+ * docs.discord.com/developers/components/reference (text input, label), …/interactions/receiving-and-responding (modal,
+ * autocomplete) and …/interactions/application-commands.
  */
 import { asJson, asList } from '../chat-wire.ts';
 import type { Json } from '../chat-wire.ts';
-import { checkLength, checkSelect, lengthOf } from './check-message.ts';
-import type { Finding, Report } from './check-message.ts';
+import { checkLength, checkSelect, discordTextLength } from './check-message.ts';
+import type { DiscordValidationIssue, ReportIssue } from './check-message.ts';
 import { LIMITS } from './limits.ts';
 
-/** …/application-commands#application-command-object-application-command-naming */
-const NAME = /^[-_'\p{L}\p{N}\p{sc=Deva}\p{sc=Thai}]{1,32}$/u;
+/** Valid command and option names: …/application-commands#application-command-object-application-command-naming */
+const NAME_PATTERN = /^[-_'\p{L}\p{N}\p{sc=Deva}\p{sc=Thai}]{1,32}$/u;
 
-function collect(kind: Finding['kind'], check: (report: Report) => void): readonly Finding[] {
-  const findings: Finding[] = [];
-  check((at, detail) => findings.push({ kind, at, detail, fatal: true }));
-  return findings;
+function collectIssues(
+  kind: DiscordValidationIssue['kind'],
+  check: (report: ReportIssue) => void,
+): readonly DiscordValidationIssue[] {
+  const issues: DiscordValidationIssue[] = [];
+  check((at, detail) => issues.push({ kind, at, detail, fatal: true }));
+  return issues;
 }
 
-function checkTextInput(input: Json, at: string, inLabel: boolean, report: Report): void {
+function checkTextInput(input: Json, at: string, inLabel: boolean, report: ReportIssue): void {
   checkLength(input['custom_id'], `${at}.custom_id`, [1, LIMITS.customId], report);
   if (input['style'] !== 1 && input['style'] !== 2) report(`${at}.style`, 'style');
   if (!inLabel) checkLength(input['label'], `${at}.label`, [1, LIMITS.inputLabel], report);
@@ -31,7 +35,10 @@ function checkTextInput(input: Json, at: string, inLabel: boolean, report: Repor
   }
 }
 
-/** The inputs of a form with the label a person reads, in rows (old) or labels (new). */
+/**
+ * Lists the inputs of a modal with their visible labels. An input is wrapped in either an action row (legacy) or a
+ * label component.
+ */
 export function listInputs(
   modal: Json,
 ): readonly { readonly label: string; readonly input: Json; readonly holder: number }[] {
@@ -48,8 +55,8 @@ export function listInputs(
     });
 }
 
-export function checkModal(modal: Json): readonly Finding[] {
-  return collect('modal', (report) => {
+export function checkModal(modal: Json): readonly DiscordValidationIssue[] {
+  return collectIssues('modal', (report) => {
     checkLength(modal['title'], 'title', [1, LIMITS.modalTitle], report);
     checkLength(modal['custom_id'], 'custom_id', [1, LIMITS.customId], report);
     const holders = asList(modal['components']).map(asJson);
@@ -73,7 +80,7 @@ export function checkModal(modal: Json): readonly Finding[] {
   });
 }
 
-function checkChoiceList(choices: readonly Json[], at: string, report: Report): void {
+function checkChoiceList(choices: readonly Json[], at: string, report: ReportIssue): void {
   if (choices.length > LIMITS.choices) report(at, `more than ${LIMITS.choices}`);
   choices.forEach((choice, index) => {
     checkLength(choice['name'], `${at}.${index}.name`, [1, LIMITS.choiceText], report);
@@ -83,56 +90,67 @@ function checkChoiceList(choices: readonly Json[], at: string, report: Report): 
   });
 }
 
-export function checkChoices(data: Json): readonly Finding[] {
-  return collect('choices', (report) => {
+export function checkChoices(data: Json): readonly DiscordValidationIssue[] {
+  return collectIssues('choices', (report) => {
     if (!Array.isArray(data['choices'])) return report('choices', 'is required');
     checkChoiceList(data['choices'].map(asJson), 'choices', report);
   });
 }
 
-/** `nesting`: the types of option that may hold others here: a group (2) holds sub-commands (1), a sub-command none. */
-function checkOptions(options: readonly Json[], at: string, nesting: readonly unknown[], report: Report): void {
+/**
+ * `nesting` lists the container option types allowed at this level. A group (2) contains subcommands (1), and a
+ * subcommand contains neither.
+ */
+function checkOptions(options: readonly Json[], at: string, nesting: readonly unknown[], report: ReportIssue): void {
   if (options.length > LIMITS.commandOptions) report(at, `more than ${LIMITS.commandOptions}`);
   const names = new Set(options.map((option) => option['name']));
   if (names.size !== options.length) report(at, 'APPLICATION_COMMAND_OPTIONS_NAME_INVALID: a name twice');
   let optional = false;
   options.forEach((option, index) => {
-    const here = `${at}.${index}`;
+    const optionPath = `${at}.${index}`;
     const { type } = option;
-    checkName(option['name'], `${here}.name`, report);
-    checkLength(option['description'], `${here}.description`, [1, LIMITS.commandDescription], report);
+    checkName(option['name'], `${optionPath}.name`, report);
+    checkLength(option['description'], `${optionPath}.description`, [1, LIMITS.commandDescription], report);
     if (type === 1 || type === 2) {
-      if (!nesting.includes(type)) report(`${here}.type`, 'sub-commands are one level deep');
-      return checkOptions(asList(option['options']).map(asJson), `${here}.options`, type === 2 ? [1] : [], report);
+      if (!nesting.includes(type)) report(`${optionPath}.type`, 'sub-commands are one level deep');
+      return checkOptions(
+        asList(option['options']).map(asJson),
+        `${optionPath}.options`,
+        type === 2 ? [1] : [],
+        report,
+      );
     }
-    if (typeof type !== 'number' || type < 3 || type > 11) report(`${here}.type`, `type ${JSON.stringify(type)}`);
-    if (option['required'] === true && optional) report(here, 'a required option after an optional one');
+    if (typeof type !== 'number' || type < 3 || type > 11) report(`${optionPath}.type`, `type ${JSON.stringify(type)}`);
+    if (option['required'] === true && optional) report(optionPath, 'a required option after an optional one');
     if (option['required'] !== true) optional = true;
     const choices = asList(option['choices']).map(asJson);
-    checkChoiceList(choices, `${here}.choices`, report);
+    checkChoiceList(choices, `${optionPath}.choices`, report);
     if (option['autocomplete'] === true && choices.length > 0)
-      report(here, 'autocomplete and choices exclude each other');
+      report(optionPath, 'autocomplete and choices exclude each other');
   });
   const subs = options.filter((option) => option['type'] === 1 || option['type'] === 2).length;
   if (subs > 0 && subs < options.length) report(at, 'sub-commands and other options are mixed');
 }
 
-function checkName(value: unknown, at: string, report: Report): void {
-  if (typeof value !== 'string' || !NAME.test(value) || value !== value.toLowerCase())
+function checkName(value: unknown, at: string, report: ReportIssue): void {
+  if (typeof value !== 'string' || !NAME_PATTERN.test(value) || value !== value.toLowerCase())
     report(at, `name ${JSON.stringify(value)}`);
 }
 
-/** Names, descriptions, options and values of one command together: at most 8,000 characters. */
-function sizeOf(part: Json): number {
+/**
+ * Counts the characters in the names, descriptions and choices of a command and its options. Discord allows 8,000 per
+ * command.
+ */
+function countCommandCharacters(part: Json): number {
   const choices = asList(part['choices']).map(asJson);
-  const own = lengthOf(part['name']) + lengthOf(part['description']);
-  const inChoices = choices.map((choice) => lengthOf(choice['name']) + lengthOf(choice['value']));
-  const inner = asList(part['options']).map((option) => sizeOf(asJson(option)));
+  const own = discordTextLength(part['name']) + discordTextLength(part['description']);
+  const inChoices = choices.map((choice) => discordTextLength(choice['name']) + discordTextLength(choice['value']));
+  const inner = asList(part['options']).map((option) => countCommandCharacters(asJson(option)));
   return [...inChoices, ...inner].reduce((sum, size) => sum + size, own);
 }
 
-export function checkCommands(commands: readonly Json[]): readonly Finding[] {
-  return collect('commands', (report) => {
+export function checkCommands(commands: readonly Json[]): readonly DiscordValidationIssue[] {
+  return collectIssues('commands', (report) => {
     const typeOf = (command: Json): unknown => command['type'] ?? 1;
     const count = (type: number): number => commands.filter((command) => typeOf(command) === type).length;
     if (count(1) > LIMITS.chatCommands || count(3) > LIMITS.contextCommands) report('commands', 'too many');
@@ -143,10 +161,12 @@ export function checkCommands(commands: readonly Json[]): readonly Finding[] {
         checkLength(command['description'], `${at}.description`, [1, LIMITS.commandDescription], report);
       } else {
         checkLength(command['name'], `${at}.name`, [1, LIMITS.commandName], report);
-        if (lengthOf(command['description']) > 0) report(`${at}.description`, 'a context-menu command has none');
+        if (discordTextLength(command['description']) > 0)
+          report(`${at}.description`, 'a context-menu command has none');
       }
       checkOptions(asList(command['options']).map(asJson), `${at}.options`, [1, 2], report);
-      if (sizeOf(command) > LIMITS.commandTotal) report(at, `over ${LIMITS.commandTotal} characters together`);
+      if (countCommandCharacters(command) > LIMITS.commandTotal)
+        report(at, `over ${LIMITS.commandTotal} characters together`);
     });
   });
 }

@@ -1,38 +1,39 @@
 /**
- * Checks an outgoing Discord message against `LIMITS`: content, embeds, components, mentions, attachments. `fatal` findings are what
- * Discord answers with 50035; the others are ours (mentions that nobody switched off). Source: docs.discord.com/developers/resources/message.
+ * Validates the content, embeds, components, mentions and attachments of an outgoing Discord message against `LIMITS`.
+ * Discord rejects `fatal` issues with error 50035. The others break only our own rule that mentions must be suppressed.
+ * Source: docs.discord.com/developers/resources/message.
  */
 import { asId, asJson, asList, asText } from '../chat-wire.ts';
 import type { Json } from '../chat-wire.ts';
 import { LIMITS } from './limits.ts';
 
-export interface Finding {
+export interface DiscordValidationIssue {
   readonly kind: 'message' | 'mentions' | 'commands' | 'modal' | 'choices';
-  /** Path in the payload, dotted. */
+  /** Dotted path of the field in the payload. */
   readonly at: string;
   readonly detail: string;
   readonly fatal: boolean;
 }
 
-export type Report = (at: string, detail: string) => void;
+export type ReportIssue = (at: string, detail: string) => void;
 
-/** Discord counts code points. */
-export function lengthOf(value: unknown): number {
+/** Discord measures text length in code points. */
+export function discordTextLength(value: unknown): number {
   return Array.from(asText(value)).length;
 }
 
-export function checkLength(value: unknown, at: string, range: readonly [number, number], report: Report): void {
+export function checkLength(value: unknown, at: string, range: readonly [number, number], report: ReportIssue): void {
   const [min, max] = range;
   if (value === undefined || value === null) {
     if (min > 0) report(at, 'is required');
     return;
   }
   if (typeof value !== 'string') return report(at, 'is no string');
-  const length = lengthOf(value);
+  const length = discordTextLength(value);
   if (length < min || length > max) report(at, `${length} characters, between ${min} and ${max}`);
 }
 
-function checkEmbed(embed: Json, at: string, report: Report): number {
+function checkEmbed(embed: Json, at: string, report: ReportIssue): number {
   checkLength(embed['title'], `${at}.title`, [0, LIMITS.embedTitle], report);
   checkLength(embed['description'], `${at}.description`, [0, LIMITS.embedDescription], report);
   const footer = asJson(embed['footer'])['text'];
@@ -44,32 +45,32 @@ function checkEmbed(embed: Json, at: string, report: Report): number {
   const fields = asList(embed['fields']).map(asJson);
   if (fields.length > LIMITS.embedFields) report(`${at}.fields`, `more than ${LIMITS.embedFields}`);
   let total = [embed['title'], embed['description'], footer, author].reduce(
-    (sum: number, text) => sum + lengthOf(text),
+    (sum: number, text) => sum + discordTextLength(text),
     0,
   );
   fields.forEach((field, index) => {
     checkLength(field['name'], `${at}.fields.${index}.name`, [1, LIMITS.embedFieldName], report);
     checkLength(field['value'], `${at}.fields.${index}.value`, [1, LIMITS.embedFieldValue], report);
-    total += lengthOf(field['name']) + lengthOf(field['value']);
+    total += discordTextLength(field['name']) + discordTextLength(field['value']);
   });
   return total;
 }
 
-function checkEmbeds(value: unknown, report: Report): void {
+function checkEmbeds(value: unknown, report: ReportIssue): void {
   const embeds = asList(value).map(asJson);
   if (embeds.length > LIMITS.embeds) report('embeds', `more than ${LIMITS.embeds}`);
-  let together = 0;
+  let totalSize = 0;
   embeds.forEach((embed, index) => {
     const size = checkEmbed(embed, `embeds.${index}`, report);
     if (size === 0 && embed['image'] === undefined && embed['thumbnail'] === undefined)
       report(`embeds.${index}`, 'is empty');
-    together += size;
+    totalSize += size;
   });
-  if (together > LIMITS.embedsTogether)
-    report('embeds', `${together} characters together, at most ${LIMITS.embedsTogether}`);
+  if (totalSize > LIMITS.embedsTogether)
+    report('embeds', `${totalSize} characters together, at most ${LIMITS.embedsTogether}`);
 }
 
-function checkButton(button: Json, at: string, report: Report): void {
+function checkButton(button: Json, at: string, report: ReportIssue): void {
   const style = button['style'];
   if (typeof style !== 'number' || style < 1 || style > 6) report(`${at}.style`, `style ${JSON.stringify(style)}`);
   if (button['label'] === undefined && button['emoji'] === undefined)
@@ -81,7 +82,7 @@ function checkButton(button: Json, at: string, report: Report): void {
   } else checkLength(button['custom_id'], `${at}.custom_id`, [1, LIMITS.customId], report);
 }
 
-export function checkSelect(select: Json, at: string, report: Report): void {
+export function checkSelect(select: Json, at: string, report: ReportIssue): void {
   checkLength(select['custom_id'], `${at}.custom_id`, [1, LIMITS.customId], report);
   checkLength(select['placeholder'], `${at}.placeholder`, [0, LIMITS.selectPlaceholder], report);
   const options = asList(select['options']).map(asJson);
@@ -96,24 +97,24 @@ export function checkSelect(select: Json, at: string, report: Report): void {
   });
 }
 
-function checkComponents(value: unknown, report: Report): void {
+function checkComponents(value: unknown, report: ReportIssue): void {
   const rows = asList(value).map(asJson);
   if (rows.length > LIMITS.rows) report('components', `more than ${LIMITS.rows} rows`);
-  const seen = new Set<unknown>();
+  const seenIds = new Set<unknown>();
   rows.forEach((row, index) => {
     const at = `components.${index}`;
     if (row['type'] !== 1) return report(`${at}.type`, `type ${JSON.stringify(row['type'])}`);
     const inner = asList(row['components']).map(asJson);
     if (inner.length === 0 || inner.length > LIMITS.buttonsPerRow)
       report(at, `between 1 and ${LIMITS.buttonsPerRow} buttons`);
-    inner.forEach((one, place) => {
-      const where = `${at}.components.${place}`;
-      if (one['type'] === 2) checkButton(one, where, report);
-      else if (one['type'] === 3) checkSelect(one, where, report);
-      else report(`${where}.type`, `type ${JSON.stringify(one['type'])}`);
-      const id = one['custom_id'];
-      if (id !== undefined && seen.has(id)) report(`${where}.custom_id`, 'COMPONENT_CUSTOM_ID_DUPLICATED');
-      seen.add(id);
+    inner.forEach((component, position) => {
+      const where = `${at}.components.${position}`;
+      if (component['type'] === 2) checkButton(component, where, report);
+      else if (component['type'] === 3) checkSelect(component, where, report);
+      else report(`${where}.type`, `type ${JSON.stringify(component['type'])}`);
+      const id = component['custom_id'];
+      if (id !== undefined && seenIds.has(id)) report(`${where}.custom_id`, 'COMPONENT_CUSTOM_ID_DUPLICATED');
+      seenIds.add(id);
     });
   });
 }
@@ -129,14 +130,14 @@ function listAttachmentLinks(embeds: unknown): readonly string[] {
 }
 
 export interface MessageContext {
-  /** Names of the files that are there, sent now or kept. */
+  /** Names of the attached files, both newly uploaded and retained. */
   readonly files: readonly string[];
   readonly sizes: readonly number[];
-  /** Gets `<@1>`, `<@&2>` or `@everyone`. */
+  /** Whether the test allows a mention such as `<@1>`, `<@&2>` or `@everyone`. */
   allowsMention(construct: string): boolean;
 }
 
-function checkFiles(body: Json, context: MessageContext, report: Report): void {
+function checkFiles(body: Json, context: MessageContext, report: ReportIssue): void {
   if (context.files.length > LIMITS.attachments) report('attachments', `more than ${LIMITS.attachments}`);
   if (context.sizes.some((size) => size > LIMITS.attachmentBytes)) report('attachments', 'a file over 10 MiB');
   for (const name of listAttachmentLinks(body['embeds'])) {
@@ -144,10 +145,11 @@ function checkFiles(body: Json, context: MessageContext, report: Report): void {
   }
 }
 
-/** What would ping somebody although no test allowed it; and whether mentions were left to Discord's default. */
-function checkMentions(body: Json, context: MessageContext, report: Report): void {
+/** Reports mentions that the test did not allow, and messages that rely on Discord's default mention parsing. */
+function checkMentions(body: Json, context: MessageContext, report: ReportIssue): void {
   if (body['allowed_mentions'] === undefined || body['allowed_mentions'] === null) {
-    if (lengthOf(body['content']) > 0) report('allowed_mentions', 'is missing: every mention in the text would ping');
+    if (discordTextLength(body['content']) > 0)
+      report('allowed_mentions', 'is missing: every mention in the text would ping');
     return;
   }
   const allowed = asJson(body['allowed_mentions']);
@@ -160,24 +162,24 @@ function checkMentions(body: Json, context: MessageContext, report: Report): voi
     if (!context.allowsMention(`<@&${String(id)}>`)) report('allowed_mentions.roles', String(id));
 }
 
-export function checkMessage(body: Json, context: MessageContext): readonly Finding[] {
-  const findings: Finding[] = [];
-  const report: Report = (at, detail) => findings.push({ kind: 'message', at, detail, fatal: true });
+export function checkMessage(body: Json, context: MessageContext): readonly DiscordValidationIssue[] {
+  const issues: DiscordValidationIssue[] = [];
+  const report: ReportIssue = (at, detail) => issues.push({ kind: 'message', at, detail, fatal: true });
   checkLength(body['content'], 'content', [0, LIMITS.content], report);
   checkEmbeds(body['embeds'], report);
   checkComponents(body['components'], report);
   checkFiles(body, context, report);
   const nonce = body['nonce'];
-  if (nonce !== undefined && nonce !== null && lengthOf(asId(nonce)) > LIMITS.nonce)
+  if (nonce !== undefined && nonce !== null && discordTextLength(asId(nonce)) > LIMITS.nonce)
     report('nonce', `over ${LIMITS.nonce}`);
-  checkMentions(body, context, (at, detail) => findings.push({ kind: 'mentions', at, detail, fatal: false }));
-  return findings;
+  checkMentions(body, context, (at, detail) => issues.push({ kind: 'mentions', at, detail, fatal: false }));
+  return issues;
 }
 
-/** Discord's error tree: docs.discord.com/developers/reference#error-messages. */
-export function formErrors(findings: readonly Finding[]): Json {
+/** Builds Discord's nested error response: docs.discord.com/developers/reference#error-messages. */
+export function buildFormErrors(issues: readonly DiscordValidationIssue[]): Json {
   const root: Record<string, unknown> = {};
-  for (const { at, detail } of findings) {
+  for (const { at, detail } of issues) {
     let node = root;
     for (const step of at.split('.')) {
       node[step] ??= {};

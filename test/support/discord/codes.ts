@@ -1,6 +1,6 @@
 /**
- * The numbers of https://discord.com/developers/docs/topics/opcodes-and-status-codes#json (August 2026): whatever Discord may answer, a
- * person has to be told.
+ * The JSON error codes from https://discord.com/developers/docs/topics/opcodes-and-status-codes#json (August 2026).
+ * Lockstep must be able to report each of them to the user.
  */
 // biome-ignore format: a list of numbers
 export const DISCORD_CODES: readonly number[] = [

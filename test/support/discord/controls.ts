@@ -1,27 +1,45 @@
 /**
- * What a person does in Discord, for tests: types a slash command, looks at its suggestions, clicks a button, submits a form, uses
- * a message's context menu. Everything acts on what is registered and visible now. Source of the payloads:
- * docs.discord.com/developers/interactions/receiving-and-responding; `APIInteraction` of discord-api-types v10.
+ * Simulates user actions in Discord: running a slash command, requesting autocomplete suggestions, clicking a button,
+ * submitting a modal and using a message's context menu. Actions work only on what is currently registered and visible.
+ * Payload sources: docs.discord.com/developers/interactions/receiving-and-responding and `APIInteraction` in
+ * discord-api-types v10.
  */
 import { asJson, asList, asText } from '../chat-wire.ts';
 import type { Json } from '../chat-wire.ts';
 import { listInputs } from './check-forms.ts';
-import { findCommand, typedOptions } from './options.ts';
+import { findCommand, buildCommandOptions } from './options.ts';
 import type { OptionValues } from './options.ts';
-import { describeChannel, describeMember, describeMessage } from './shapes.ts';
-import type { DiscordChannel, DiscordMessage, FirstResponse, Interaction, MessageRef, Sent } from './types.ts';
+import { toApiChannel, toApiMember, toApiMessage } from './shapes.ts';
+import type {
+  DiscordChannel,
+  DiscordMessage,
+  InitialResponse,
+  Interaction,
+  MessageRef,
+  SentInteraction,
+} from './types.ts';
 import { APP_ID, GUILD_ID, addMessage, findMessage, permissionBits } from './world.ts';
 import type { World } from './world.ts';
 
-export interface Controls {
-  slash(user: string, channel: string, sub: string, options?: OptionValues): Sent;
-  /** What Discord suggests while `typed` stands in `option`; `others` were filled in before. */
-  autocomplete(user: string, channel: string, sub: string, option: string, typed: string, others?: OptionValues): Sent;
-  click(user: string, message: MessageRef, label: string): Sent;
-  /** Submits the form that the last interaction of this person opened; `values` by custom_id or by label. */
-  submitModal(user: string, values: Readonly<Record<string, string>>): Sent;
-  contextMenu(user: string, message: MessageRef, name: string): Sent;
-  /** A message of a person. */
+export interface DiscordControls {
+  slash(user: string, channel: string, sub: string, options?: OptionValues): SentInteraction;
+  /**
+   * Requests suggestions for the partial text `typed` in `option`. `others` holds the options that are already filled
+   * in.
+   */
+  autocomplete(
+    user: string,
+    channel: string,
+    sub: string,
+    option: string,
+    typed: string,
+    others?: OptionValues,
+  ): SentInteraction;
+  click(user: string, message: MessageRef, label: string): SentInteraction;
+  /** Submits the modal most recently opened for this user. `values` is keyed by custom_id or by label. */
+  submitModal(user: string, values: Readonly<Record<string, string>>): SentInteraction;
+  contextMenu(user: string, message: MessageRef, name: string): SentInteraction;
+  /** Posts a message as the given user. */
   say(user: string, channel: string, content: string): MessageRef;
 }
 
@@ -30,8 +48,8 @@ export interface ControlOptions {
   copies(): number;
 }
 
-/** `APIBaseInteraction` and what every interaction in a guild has. */
-function frame(world: World, interaction: Interaction, channel: DiscordChannel): Json {
+/** Builds the `APIBaseInteraction` fields and those common to all guild interactions. */
+function buildBaseInteraction(world: World, interaction: Interaction, channel: DiscordChannel): Json {
   const parent =
     channel.type === 1 ? {} : { guild_id: GUILD_ID, guild: { id: GUILD_ID, locale: 'en-US', features: [] } };
   return {
@@ -41,8 +59,8 @@ function frame(world: World, interaction: Interaction, channel: DiscordChannel):
     token: interaction.token,
     version: 1,
     channel_id: channel.id,
-    channel: { ...describeChannel(world, channel), permissions: String(permissionBits(world, channel)) },
-    member: { ...describeMember(world, interaction.user), permissions: String(permissionBits(world, channel)) },
+    channel: { ...toApiChannel(world, channel), permissions: String(permissionBits(world, channel)) },
+    member: { ...toApiMember(world, interaction.user), permissions: String(permissionBits(world, channel)) },
     app_permissions: String(permissionBits(world, channel)),
     locale: 'en-US',
     guild_locale: 'en-US',
@@ -58,14 +76,14 @@ function findButton(message: DiscordMessage, label: string): Json {
   const buttons = message.components
     .flatMap((row) => asList(row['components']).map(asJson))
     .filter((one) => one['type'] === 2);
-  const found = buttons.find((button) => button['label'] === label);
+  const match = buttons.find((button) => button['label'] === label);
   const all = buttons.map((button) => asText(button['label'])).join(', ');
-  if (found === undefined) throw new Error(`no such button; there are: ${all || 'none'}`);
-  if (found['disabled'] === true) throw new Error(`${label} is disabled`);
-  return found;
+  if (match === undefined) throw new Error(`no such button; there are: ${all || 'none'}`);
+  if (match['disabled'] === true) throw new Error(`${label} is disabled`);
+  return match;
 }
 
-/** The components of a submission mirror those of the form, with values. */
+/** Builds the components of a modal submission, which mirror the modal's components and add the values. */
 function fillModal(modal: Json, values: Readonly<Record<string, string>>): readonly Json[] {
   const unused = new Set(Object.keys(values));
   const filled = listInputs(modal).map(({ label, input, holder }, index) => {
@@ -89,7 +107,7 @@ function fillModal(modal: Json, values: Readonly<Record<string, string>>): reado
   return filled;
 }
 
-export function createControls(world: World, options: ControlOptions): Controls {
+export function createControls(world: World, options: ControlOptions): DiscordControls {
   function requireChannel(id: string): DiscordChannel {
     const channel = world.channels.get(id);
     if (channel === undefined) throw new Error(`no channel ${id}`);
@@ -109,19 +127,19 @@ export function createControls(world: World, options: ControlOptions): Controls 
     channelId: string,
     data: Json,
     source: DiscordMessage | null,
-  ): Sent {
+  ): SentInteraction {
     if (!world.users.has(user)) throw new Error(`no user ${user}`);
     const channel = requireChannel(channelId);
     const id = world.nextId();
     const token = `token-${id}`;
-    const response = new Promise<FirstResponse>((answer) => {
+    const response = new Promise<InitialResponse>((answer) => {
       const interaction: Interaction = {
         id,
         token,
         type,
         user,
         channel: channelId,
-        bornMs: world.nowMs(),
+        createdAtMs: world.nowMs(),
         source: source?.id ?? null,
         answer,
         answered: null,
@@ -130,8 +148,8 @@ export function createControls(world: World, options: ControlOptions): Controls 
         modal: null,
       };
       world.interactions.set(id, interaction);
-      const message = source !== null && type !== 2 ? { message: describeMessage(world, source) } : {};
-      const payload = { ...frame(world, interaction, channel), data, ...message };
+      const message = source !== null && type !== 2 ? { message: toApiMessage(world, source) } : {};
+      const payload = { ...buildBaseInteraction(world, interaction, channel), data, ...message };
       for (let copy = 0; copy < options.copies(); copy += 1) world.dispatch('INTERACTION_CREATE', payload);
     });
     return { id, token, response };
@@ -150,7 +168,13 @@ export function createControls(world: World, options: ControlOptions): Controls 
   return {
     slash(user, channel, sub, values = {}) {
       const command = findCommand(world, 1, options.commandName);
-      return send(2, user, channel, commandData(command, typedOptions(command, sub, { values, focused: null })), null);
+      return send(
+        2,
+        user,
+        channel,
+        commandData(command, buildCommandOptions(command, sub, { values, focused: null })),
+        null,
+      );
     },
     autocomplete(user, channel, sub, option, typed, others = {}) {
       const command = findCommand(world, 1, options.commandName);
@@ -159,7 +183,7 @@ export function createControls(world: World, options: ControlOptions): Controls 
         4,
         user,
         channel,
-        commandData(command, typedOptions(command, sub, { values, focused: option })),
+        commandData(command, buildCommandOptions(command, sub, { values, focused: option })),
         null,
       );
     },
@@ -180,13 +204,13 @@ export function createControls(world: World, options: ControlOptions): Controls 
     contextMenu(user, ref, name) {
       const message = requireVisible(user, ref);
       const { id, type, guild_id } = findCommand(world, 3, name);
-      const resolved = { messages: { [message.id]: describeMessage(world, message) } };
+      const resolved = { messages: { [message.id]: toApiMessage(world, message) } };
       return send(2, user, ref.channel, { id, name, type, guild_id, target_id: message.id, resolved }, message);
     },
     say(user, channel, content) {
       requireChannel(channel);
       const message = addMessage(world, { channel, author: user, content });
-      world.dispatch('MESSAGE_CREATE', { ...describeMessage(world, message), guild_id: GUILD_ID });
+      world.dispatch('MESSAGE_CREATE', { ...toApiMessage(world, message), guild_id: GUILD_ID });
       return { channel, id: message.id };
     },
   };

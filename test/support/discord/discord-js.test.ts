@@ -1,4 +1,7 @@
-/** The real discord.js against the Discord test server: what one hand wrote, another reads. */
+/**
+ * Runs the real discord.js against the fake Discord server, to check the fake against an independent implementation of
+ * the protocol.
+ */
 import {
   ActionRowBuilder,
   ApplicationCommandType,
@@ -67,8 +70,8 @@ function form(): ModalBuilder {
 async function onCommand(interaction: ChatInputCommandInteraction): Promise<void> {
   await interaction.deferReply();
   const { options } = interaction;
-  const said = [options.getString('cluster', true), options.getInteger('limit'), options.getBoolean('all')].join(' ');
-  await interaction.editReply(card(`status ${said}`));
+  const input = [options.getString('cluster', true), options.getInteger('limit'), options.getBoolean('all')].join(' ');
+  await interaction.editReply(card(`status ${input}`));
 }
 
 async function onButton(interaction: ButtonInteraction): Promise<void> {
@@ -77,7 +80,7 @@ async function onButton(interaction: ButtonInteraction): Promise<void> {
     return;
   }
   await interaction.deferUpdate();
-  // Later edits go by channel and message id with the bot's token.
+  // Later edits use the bot token and address the message by channel and message id.
   await interaction.message.edit({ content: `approved by ${interaction.user.id}`, components: [] });
   await interaction.message.startThread({ name: 'approved', autoArchiveDuration: 1440 });
 }
@@ -120,9 +123,9 @@ async function start(options: DiscordServerOptions = {}): Promise<{ server: Disc
   });
   await client.login(server.token);
   await ready;
-  const known = client as Client<true>;
-  await known.application.commands.set(COMMANDS, server.guildId);
-  return { server, client: known };
+  const readyClient = client as Client<true>;
+  await readyClient.application.commands.set(COMMANDS, server.guildId);
+  return { server, client: readyClient };
 }
 
 async function postCard(server: DiscordServer): Promise<{ channel: string; id: string }> {
@@ -133,7 +136,7 @@ async function postCard(server: DiscordServer): Promise<{ channel: string; id: s
 }
 
 describe('discord.js', () => {
-  test('a command is deferred, filled, and edited when a second person clicks; a thread hangs on it', async () => {
+  test('defers and answers a command, then edits the reply and starts a thread when another user clicks a button', async () => {
     const { server } = await start();
     const posted = await postCard(server);
     expect(server.message(posted)?.content).toBe('status prod 3 true');
@@ -144,7 +147,7 @@ describe('discord.js', () => {
     expect(server.violations).toEqual([]);
   });
 
-  test('a form opens and its text arrives as a file, the answer seen by one person', async () => {
+  test('opens a modal, uploads the submitted text as a file and replies ephemerally', async () => {
     const { server } = await start();
     const posted = await postCard(server);
     expect((await server.click(BEN, posted, 'Reject').response).kind).toBe('modal');
@@ -160,17 +163,17 @@ describe('discord.js', () => {
     expect(server.violations).toEqual([]);
   });
 
-  test('suggestions come while somebody types, and a message can be handed over', async () => {
+  test('serves autocomplete suggestions and message context menu commands', async () => {
     const { server } = await start();
     const { data } = await server.autocomplete(ADA, OPS, 'status', 'cluster', 'pr').response;
     expect(data).toEqual({ choices: [{ name: 'prod', value: 'pr' }] });
-    const said = server.say(BEN, OPS, 'I see it too');
-    const answer = await server.contextMenu(ADA, said, 'Add to timeline').response;
+    const input = server.say(BEN, OPS, 'I see it too');
+    const answer = await server.contextMenu(ADA, input, 'Add to timeline').response;
     expect(answer.data['content']).toBe('added: I see it too');
     expect(server.violations).toEqual([]);
   });
 
-  test('after the socket is cut, the session is resumed and what happened meanwhile is replayed', async () => {
+  test('resumes the session after a dropped socket and replays the missed events', async () => {
     const { server } = await start();
     server.gateway.drop();
     expect(server.gateway.count()).toBe(0);
@@ -186,7 +189,7 @@ describe('discord.js', () => {
     expect(server.violations).toEqual([]);
   });
 
-  test('a session that was called invalid but resumable is resumed', async () => {
+  test('resumes a session that was invalidated as resumable', async () => {
     const { server } = await start();
     server.gateway.invalidate(true);
     await server.until(() => server.gateway.resumes() === 1);
@@ -194,7 +197,7 @@ describe('discord.js', () => {
     await postCard(server);
   });
 
-  test('an interaction can come twice, and the second answer is refused', async () => {
+  test('delivers an interaction twice and rejects the second response', async () => {
     const { server } = await start();
     server.deliverTimes(2);
     await server.slash(ADA, OPS, 'status', { cluster: 'prod' }).response;
@@ -205,17 +208,17 @@ describe('discord.js', () => {
     ]);
   });
 
-  test('a wrong token and an intent that was not granted are told apart', async () => {
+  test('distinguishes an invalid token from a disallowed intent', async () => {
     const { server } = await start();
     const options = { rest: buildRestOptions({ api: server.apiUrl }) };
-    const wrong = new Client({ ...options, intents: [] });
-    await expect(wrong.login('wrong.test.token')).rejects.toThrow('An invalid token was provided');
-    const greedy = new Client({ ...options, intents: [GatewayIntentBits.GuildMembers] });
-    await expect(greedy.login(server.token)).rejects.toThrow('Used disallowed intents');
-    await greedy.destroy();
+    const invalidClient = new Client({ ...options, intents: [] });
+    await expect(invalidClient.login('wrong.test.token')).rejects.toThrow('An invalid token was provided');
+    const privilegedClient = new Client({ ...options, intents: [GatewayIntentBits.GuildMembers] });
+    await expect(privilegedClient.login(server.token)).rejects.toThrow('Used disallowed intents');
+    await privilegedClient.destroy();
   });
 
-  test('the SDK computes the same permissions that the server enforces', async () => {
+  test('computes the same permissions that the server enforces', async () => {
     const { server, client } = await start();
     server.permit(OPS, ['viewChannel']);
     const channel = await client.channels.fetch(OPS, { force: true });

@@ -1,33 +1,42 @@
-/** Every limit of the Discord test server is really enforced: what fits passes, one more is refused. */
+/**
+ * Checks that the fake Discord server enforces every limit: a payload at the limit passes, and one just over it is
+ * rejected.
+ */
 import { describe, expect, test } from 'vitest';
 import type { Json } from '../chat-wire.ts';
 import { checkChoices, checkCommands, checkModal } from './check-forms.ts';
 import { checkMessage } from './check-message.ts';
-import type { Finding } from './check-message.ts';
+import type { DiscordValidationIssue } from './check-message.ts';
 
 const x = (count: number): string => 'x'.repeat(count);
 const times = (count: number, make: (index: number) => Json): readonly Json[] =>
   Array.from({ length: count }, (_, i) => make(i));
-const MUTE = { allowed_mentions: { parse: [] } };
-const said = (content: string): Json => ({ ...MUTE, content });
-const embed = (more: Json): Json => ({ ...MUTE, embeds: [{ description: 'd', ...more }] });
+const NO_MENTIONS = { allowed_mentions: { parse: [] } };
+const textMessage = (content: string): Json => ({ ...NO_MENTIONS, content });
+const embed = (overrides: Json): Json => ({ ...NO_MENTIONS, embeds: [{ description: 'd', ...overrides }] });
 const embeds = (count: number, size: number): Json => ({
-  ...MUTE,
+  ...NO_MENTIONS,
   embeds: times(count, () => ({ description: x(size) })),
 });
 const field = (name: number, value: number): Json => ({ name: x(name), value: x(value) });
-const button = (more: Json, index = 0): Json => ({ type: 2, style: 1, label: 'Go', custom_id: `id${index}`, ...more });
+const button = (overrides: Json, index = 0): Json => ({
+  type: 2,
+  style: 1,
+  label: 'Go',
+  custom_id: `id${index}`,
+  ...overrides,
+});
 const row = (...components: readonly Json[]): Json => ({ type: 1, components });
-const rows = (...components: readonly Json[]): Json => ({ ...MUTE, content: 'a', components });
-const one = (more: Json): Json => rows(row(button(more)));
+const rows = (...components: readonly Json[]): Json => ({ ...NO_MENTIONS, content: 'a', components });
+const singleButton = (overrides: Json): Json => rows(row(button(overrides)));
 
 const CONTEXT = { files: ['a.png'], sizes: [1], allowsMention: (construct: string) => construct === '<@1>' };
 
 const MESSAGES: readonly (readonly [string, Json, Json])[] = [
-  ['content 2000', said(x(2000)), said(x(2001))],
-  ['content counted in code points', said('😀'.repeat(2000)), said('😀'.repeat(2001))],
+  ['content 2000', textMessage(x(2000)), textMessage(x(2001))],
+  ['content counted in code points', textMessage('😀'.repeat(2000)), textMessage('😀'.repeat(2001))],
   ['10 embeds', embeds(10, 1), embeds(11, 1)],
-  ['6000 characters together', embeds(2, 3000), embeds(3, 2001)],
+  ['6000 characters in total', embeds(2, 3000), embeds(3, 2001)],
   ['title 256', embed({ title: x(256) }), embed({ title: x(257) })],
   ['description 4096', embed({ description: x(4096) }), embed({ description: x(4097) })],
   ['25 fields', embed({ fields: times(25, () => field(1, 1)) }), embed({ fields: times(26, () => field(1, 1)) })],
@@ -37,35 +46,39 @@ const MESSAGES: readonly (readonly [string, Json, Json])[] = [
   ['footer 2048', embed({ footer: { text: x(2048) } }), embed({ footer: { text: x(2049) } })],
   ['author 256', embed({ author: { name: x(256) } }), embed({ author: { name: x(257) } })],
   [
-    'attachment is there',
+    'referenced attachment exists',
     embed({ image: { url: 'attachment://a.png' } }),
     embed({ image: { url: 'attachment://b.png' } }),
   ],
   ['5 rows', rows(...times(5, (i) => row(button({}, i)))), rows(...times(6, (i) => row(button({}, i))))],
   ['5 buttons in a row', rows(row(...times(5, (i) => button({}, i)))), rows(row(...times(6, (i) => button({}, i))))],
-  ['label 80', one({ label: x(80) }), one({ label: x(81) })],
-  ['custom_id 100', one({ custom_id: x(100) }), one({ custom_id: x(101) })],
-  ['custom_id not empty', one({ custom_id: 'a' }), one({ custom_id: '' })],
+  ['label 80', singleButton({ label: x(80) }), singleButton({ label: x(81) })],
+  ['custom_id 100', singleButton({ custom_id: x(100) }), singleButton({ custom_id: x(101) })],
+  ['custom_id not empty', singleButton({ custom_id: 'a' }), singleButton({ custom_id: '' })],
   ['custom_id unique', rows(row(button({}, 1), button({}, 2))), rows(row(button({}, 1)), row(button({}, 1)))],
-  ['nonce 25', { ...said('a'), nonce: x(25) }, { ...said('a'), nonce: x(26) }],
+  ['nonce 25', { ...textMessage('a'), nonce: x(25) }, { ...textMessage('a'), nonce: x(26) }],
 ];
 
 const MENTIONS: readonly (readonly [string, Json, Json])[] = [
-  ['allowed_mentions present', said('a'), { content: 'a' }],
-  ['nothing parsed', said('@everyone'), { content: '@everyone', allowed_mentions: { parse: ['everyone'] } }],
+  ['allowed_mentions present', textMessage('a'), { content: 'a' }],
   [
-    'nobody but whom a test allows',
+    'no mention types parsed',
+    textMessage('@everyone'),
+    { content: '@everyone', allowed_mentions: { parse: ['everyone'] } },
+  ],
+  [
+    'only users that the test allows',
     { content: '<@1>', allowed_mentions: { parse: [], users: ['1'] } },
     { content: '<@2>', allowed_mentions: { parse: [], users: ['2'] } },
   ],
 ];
 
-const input = (more: Json): Json => ({ type: 4, custom_id: 'i', label: 'Why?', style: 2, ...more });
-const modal = (more: Json, inputs: readonly Json[] = [input({})]): Json => ({
+const input = (overrides: Json): Json => ({ type: 4, custom_id: 'i', label: 'Why?', style: 2, ...overrides });
+const modal = (overrides: Json, inputs: readonly Json[] = [input({})]): Json => ({
   custom_id: 'm',
   title: 'T',
-  components: inputs.map((one_) => row(one_)),
-  ...more,
+  components: inputs.map((textInput) => row(textInput)),
+  ...overrides,
 });
 
 const MODALS: readonly (readonly [string, Json, Json])[] = [
@@ -102,8 +115,8 @@ const CHOICES: readonly (readonly [string, Json, Json])[] = [
   ['choice value 100', choices(1, 1, 100), choices(1, 1, 101)],
 ];
 
-const option = (more: Json): Json => ({ type: 3, name: 'o', description: 'd', ...more });
-const command = (more: Json): Json => ({ type: 1, name: 'lxd', description: 'd', ...more });
+const option = (overrides: Json): Json => ({ type: 3, name: 'o', description: 'd', ...overrides });
+const command = (overrides: Json): Json => ({ type: 1, name: 'lxd', description: 'd', ...overrides });
 const withOptions = (...options: readonly Json[]): Json => command({ options });
 const named = (i: number): Json => option({ name: `o${i}` });
 
@@ -133,37 +146,37 @@ const COMMANDS: readonly (readonly [string, Json, Json])[] = [
   ],
   ['context menu without description', { type: 3, name: 'Add to X' }, { type: 3, name: 'Add to X', description: 'd' }],
   [
-    '8000 characters together',
+    '8000 characters in total',
     withOptions(...times(25, (i) => option({ name: `o${i}`, description: x(100) }))),
     withOptions(...times(25, (i) => option({ name: `o${i}`, description: x(100), ...choices(25, 10, 10) }))),
   ],
 ];
 
-const fatal = (findings: readonly Finding[]): readonly boolean[] => findings.map((finding) => finding.fatal);
+const fatal = (issues: readonly DiscordValidationIssue[]): readonly boolean[] => issues.map((issue) => issue.fatal);
 
-describe('limits', () => {
-  test.each(MESSAGES)('message: %s', (_limit, fits, breaks) => {
-    expect(checkMessage(fits, CONTEXT)).toEqual([]);
-    expect(fatal(checkMessage(breaks, CONTEXT))).toContain(true);
+describe('Discord limits', () => {
+  test.each(MESSAGES)('enforces the message limit: %s', (_limit, valid, invalid) => {
+    expect(checkMessage(valid, CONTEXT)).toEqual([]);
+    expect(fatal(checkMessage(invalid, CONTEXT))).toContain(true);
   });
 
-  test.each(MENTIONS)('mentions: %s', (_limit, fits, breaks) => {
-    expect(checkMessage(fits, CONTEXT)).toEqual([]);
-    expect(fatal(checkMessage(breaks, CONTEXT))).toEqual([false]);
+  test.each(MENTIONS)('enforces the mention rule: %s', (_limit, valid, invalid) => {
+    expect(checkMessage(valid, CONTEXT)).toEqual([]);
+    expect(fatal(checkMessage(invalid, CONTEXT))).toEqual([false]);
   });
 
-  test.each(MODALS)('form: %s', (_limit, fits, breaks) => {
-    expect(checkModal(fits)).toEqual([]);
-    expect(fatal(checkModal(breaks))).toContain(true);
+  test.each(MODALS)('enforces the modal limit: %s', (_limit, valid, invalid) => {
+    expect(checkModal(valid)).toEqual([]);
+    expect(fatal(checkModal(invalid))).toContain(true);
   });
 
-  test.each(CHOICES)('suggestions: %s', (_limit, fits, breaks) => {
-    expect(checkChoices(fits)).toEqual([]);
-    expect(fatal(checkChoices(breaks))).toContain(true);
+  test.each(CHOICES)('enforces the autocomplete limit: %s', (_limit, valid, invalid) => {
+    expect(checkChoices(valid)).toEqual([]);
+    expect(fatal(checkChoices(invalid))).toContain(true);
   });
 
-  test.each(COMMANDS)('registration: %s', (_limit, fits, breaks) => {
-    expect(checkCommands([fits])).toEqual([]);
-    expect(fatal(checkCommands([breaks]))).toContain(true);
+  test.each(COMMANDS)('enforces the command registration limit: %s', (_limit, valid, invalid) => {
+    expect(checkCommands([valid])).toEqual([]);
+    expect(fatal(checkCommands([invalid]))).toContain(true);
   });
 });

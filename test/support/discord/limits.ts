@@ -1,6 +1,7 @@
 /**
- * Discord's ceilings as data. Sources: docs.discord.com/developers/resources/message (content, embeds, nonce, allowed mentions),
- * …/components/reference, …/interactions/application-commands, …/interactions/receiving-and-responding, …/resources/channel.
+ * Discord's API limits. Sources: docs.discord.com/developers/resources/message (content, embeds, nonce, allowed
+ * mentions), …/components/reference, …/interactions/application-commands, …/interactions/receiving-and-responding and
+ * …/resources/channel.
  */
 export const LIMITS = {
   content: 2000,
@@ -40,14 +41,16 @@ export const LIMITS = {
   commandTotal: 8000,
   threadName: 100,
   archiveMinutes: [60, 1440, 4320, 10_080],
-  /** First response to an interaction, and the life of its token. */
+  /** The deadline for the initial response to an interaction, and the TTL of its token. */
   responseMs: 3000,
   tokenMs: 15 * 60_000,
-  /** docs.discord.com/developers/topics/rate-limits: 50 requests a second, interaction endpoints apart. */
+  /**
+   * The global rate limit, from which interaction endpoints are exempt: docs.discord.com/developers/topics/rate-limits.
+   */
   requestsPerSecond: 50,
 } as const;
 
-/** Bits of docs.discord.com/developers/topics/permissions. */
+/** Permission bits, from docs.discord.com/developers/topics/permissions. */
 export const PERMISSIONS = {
   viewChannel: 1n << 10n,
   sendMessages: 1n << 11n,

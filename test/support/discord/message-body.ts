@@ -1,20 +1,21 @@
 /**
- * Turns a message payload into stored state: reads files from the multipart body, checks everything, creates or changes the message.
- * Used by channel messages and by interaction responses alike. Source: docs.discord.com/developers/reference#uploading-files.
+ * Turns a message payload into stored state: reads the files from the multipart body, validates the payload, and
+ * creates or updates the message. Shared by the channel and interaction routes. Source:
+ * docs.discord.com/developers/reference#uploading-files.
  */
 import { asId, asJson, asList, asText } from '../chat-wire.ts';
-import type { Json, Part, Reply } from '../chat-wire.ts';
+import type { Json, MultipartPart, Reply } from '../chat-wire.ts';
 import { checkMessage } from './check-message.ts';
-import { EMPTY_MESSAGE, judge } from './route.ts';
+import { EMPTY_MESSAGE, recordIssues } from './route.ts';
 import type { DiscordFile, DiscordMessage } from './types.ts';
-import { BOT_ID, addMessage, changeMessage } from './world.ts';
+import { BOT_ID, addMessage, updateMessage } from './world.ts';
 import type { World } from './world.ts';
 
 export interface Payload {
   readonly world: World;
   readonly route: string;
   readonly body: Json;
-  readonly parts: readonly Part[];
+  readonly parts: readonly MultipartPart[];
 }
 
 function matches(patterns: readonly (string | RegExp)[], text: string): boolean {
@@ -26,8 +27,11 @@ function readFiles(payload: Payload): readonly DiscordFile[] {
   return sent.map((part) => ({ id: payload.world.nextId(), name: part.name ?? part.field, bytes: part.bytes }));
 }
 
-/** `attachments` names what stays; without it everything stays. New files come on top. */
-function keptFiles(message: DiscordMessage, body: Json): readonly DiscordFile[] {
+/**
+ * Returns the existing files that survive an edit: those listed in `attachments`, or all of them if the field is
+ * absent.
+ */
+function listRetainedFiles(message: DiscordMessage, body: Json): readonly DiscordFile[] {
   if (!Array.isArray(body['attachments'])) return message.files;
   const ids = new Set(body['attachments'].map((one: unknown) => asText(asJson(one)['id'])));
   return message.files.filter((file) => ids.has(file.id));
@@ -40,21 +44,21 @@ function findProblem(payload: Payload, files: readonly DiscordFile[]): Reply | u
     sizes: files.map((file) => file.bytes.length),
     allowsMention: (construct: string) => matches(world.allowedMentions, construct),
   };
-  return judge(world, route, checkMessage(body, context));
+  return recordIssues(world, route, checkMessage(body, context));
 }
 
 function isEmpty(content: string, embeds: number, components: number, files: number): boolean {
   return content === '' && embeds + components + files === 0;
 }
 
-export interface Place {
+export interface MessageDestination {
   readonly channel: string;
   readonly ephemeralTo: string | null;
 }
 
-export type Made = { readonly message: DiscordMessage } | { readonly refused: Reply };
+export type CreateMessageResult = { readonly message: DiscordMessage } | { readonly refused: Reply };
 
-export function createFromPayload(payload: Payload, place: Place): Made {
+export function createFromPayload(payload: Payload, destination: MessageDestination): CreateMessageResult {
   const { world, body } = payload;
   const files = readFiles(payload);
   const refused = findProblem(payload, files);
@@ -67,24 +71,32 @@ export function createFromPayload(payload: Payload, place: Place): Made {
     return { refused: EMPTY_MESSAGE };
   }
   const { nonce } = body;
-  const from = { ...place, author: BOT_ID, content, embeds, components, files, flags: Number(body['flags'] ?? 0) };
+  const fields = {
+    ...destination,
+    author: BOT_ID,
+    content,
+    embeds,
+    components,
+    files,
+    flags: Number(body['flags'] ?? 0),
+  };
   return {
     message: addMessage(world, {
-      ...from,
+      ...fields,
       nonce: nonce === undefined || nonce === null ? null : asId(nonce),
     }),
   };
 }
 
-export function changeFromPayload(payload: Payload, message: DiscordMessage): Reply | undefined {
+export function updateFromPayload(payload: Payload, message: DiscordMessage): Reply | undefined {
   const { world, body } = payload;
-  const files = [...keptFiles(message, body), ...readFiles(payload)];
+  const files = [...listRetainedFiles(message, body), ...readFiles(payload)];
   const refused = findProblem(payload, files);
   if (refused !== undefined) return refused;
-  const listOf = (key: string): { readonly [key: string]: readonly Json[] } =>
+  const readListField = (key: string): { readonly [key: string]: readonly Json[] } =>
     body[key] === undefined ? {} : { [key]: asList(body[key]).map(asJson) };
   const text = body['content'] === undefined ? {} : { content: asText(body['content']) };
-  changeMessage(world, message, { ...text, ...listOf('embeds'), ...listOf('components'), files });
+  updateMessage(world, message, { ...text, ...readListField('embeds'), ...readListField('components'), files });
   if (isEmpty(message.content, message.embeds.length, message.components.length, files.length)) {
     world.violate('message', payload.route, 'the edit leaves nothing');
   }

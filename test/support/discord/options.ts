@@ -1,6 +1,7 @@
 /**
- * The options of a slash command as Discord sends them: found in the registration, converted to their types, refused where the
- * client would not let a person send them. Source: docs.discord.com/developers/interactions/application-commands.
+ * Builds slash command options as Discord sends them. Options are looked up in the registered command and given their
+ * declared types. Input that the Discord client would not send causes an error. Source:
+ * docs.discord.com/developers/interactions/application-commands.
  */
 import { asId, asJson, asList, asText } from '../chat-wire.ts';
 import type { Json } from '../chat-wire.ts';
@@ -9,13 +10,13 @@ import type { World } from './world.ts';
 
 export type OptionValues = Readonly<Record<string, string | number | boolean>>;
 
-interface Filling {
+interface OptionInput {
   readonly values: OptionValues;
-  /** The option that is being typed; null when the command is sent. */
+  /** The option being autocompleted, or null when the command is submitted. */
   readonly focused: string | null;
 }
 
-/** A guild's own commands come before the global ones. */
+/** Guild commands take precedence over global commands. */
 export function findCommand(world: World, type: number, name: string): Json {
   const all = [...(world.commands.get(GUILD_ID) ?? []), ...(world.commands.get('global') ?? [])];
   const found = all.find((command) => command['type'] === type && command['name'] === name);
@@ -23,8 +24,11 @@ export function findCommand(world: World, type: number, name: string): Json {
   return found;
 }
 
-/** Values that people type into a string, an integer, a yes-or-no, a number: 3, 4, 5, 10. */
-function fits(type: unknown, value: string | number | boolean): boolean {
+/**
+ * Whether a value matches the option type: string (3), integer (4), boolean (5) or number (10). Other types require a
+ * string.
+ */
+function matchesType(type: unknown, value: string | number | boolean): boolean {
   switch (type) {
     case 3:
       return typeof value === 'string' && value.length <= 6000;
@@ -48,42 +52,42 @@ function checkRange(option: Json, value: string | number | boolean): void {
   if (typeof option[max ?? ''] === 'number' && size > Number(option[max ?? ''])) throw new Error(`${name} is too big`);
   const choices = asList(option['choices']).map((choice) => asJson(choice)['value']);
   if (choices.length > 0 && !choices.includes(value))
-    throw new Error(`${name}: ${String(value)} is none of ${choices.join(', ')}`);
+    throw new Error(`${name}: ${String(value)} is not one of ${choices.join(', ')}`);
 }
 
-function fillOption(option: Json, filling: Filling): readonly Json[] {
+function buildOption(option: Json, input: OptionInput): readonly Json[] {
   const name = asText(option['name']);
-  const value = filling.values[name];
-  const focused = filling.focused === name;
+  const value = input.values[name];
+  const focused = input.focused === name;
   if (value === undefined) {
-    if (option['required'] === true && filling.focused === null)
+    if (option['required'] === true && input.focused === null)
       throw new Error(`Discord would not send: ${name} is required`);
     return [];
   }
   if (focused) {
     if (option['autocomplete'] !== true) throw new Error(`${name} has no autocompletion`);
-    // What is typed is a string, whatever the type of the option.
+    // The partial value of the focused option is always a string, regardless of the option's type.
     return [{ name, type: option['type'], value: String(value), focused: true }];
   }
-  if (!fits(option['type'], value))
+  if (!matchesType(option['type'], value))
     throw new Error(`${name}: ${JSON.stringify(value)} is not of type ${asId(option['type'])}`);
   checkRange(option, value);
   return [{ name, type: option['type'], value }];
 }
 
-function fill(options: readonly Json[], filling: Filling): readonly Json[] {
-  const known = new Set(options.map((option) => option['name']));
-  const unknown = Object.keys(filling.values).filter((name) => !known.has(name));
+function buildOptions(options: readonly Json[], input: OptionInput): readonly Json[] {
+  const declaredNames = new Set(options.map((option) => option['name']));
+  const unknown = Object.keys(input.values).filter((name) => !declaredNames.has(name));
   if (unknown.length > 0) throw new Error(`no option ${unknown.join(', ')}`);
-  return options.flatMap((option) => fillOption(option, filling));
+  return options.flatMap((option) => buildOption(option, input));
 }
 
-/** `sub` is empty for a command without sub-commands, and `group sub` for one inside a group. */
-export function typedOptions(command: Json, sub: string, filling: Filling): readonly Json[] {
+/** `sub` is empty for a command without subcommands, and has the form `group sub` for a subcommand in a group. */
+export function buildCommandOptions(command: Json, sub: string, input: OptionInput): readonly Json[] {
   const steps = sub.split(' ').filter((step) => step !== '');
   const descend = (options: readonly Json[], rest: readonly string[]): readonly Json[] => {
     const [step, ...more] = rest;
-    if (step === undefined) return fill(options, filling);
+    if (step === undefined) return buildOptions(options, input);
     const found = options.find((option) => option['name'] === step && (option['type'] === 1 || option['type'] === 2));
     if (found === undefined) throw new Error(`no sub-command ${step}`);
     return [{ name: step, type: found['type'], options: descend(asList(found['options']).map(asJson), more) }];

@@ -1,20 +1,20 @@
 /**
- * The HTTP side of the Discord test server: authorisation, faults, rate-limit headers and the dispatch to routes. Source:
+ * The HTTP layer of the fake Discord server: authorization, injected faults, rate limit headers and routing. Sources:
  * docs.discord.com/developers/reference (authentication, API versions) and …/topics/rate-limits (headers, 429).
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { asJson, asList, findJson, readBody, readParts, sendReply } from '../chat-wire.ts';
-import type { Json, Part, Reply } from '../chat-wire.ts';
+import { asJson, asList, tryParseJson, readBody, readParts, sendReply } from '../chat-wire.ts';
+import type { Json, MultipartPart, Reply } from '../chat-wire.ts';
 import { LIMITS } from './limits.ts';
-import { refuse } from './route.ts';
+import { discordErrorReply } from './route.ts';
 import type { Route, RouteContext } from './route.ts';
-import type { Fault } from './types.ts';
+import type { DiscordFault } from './types.ts';
 import type { World } from './world.ts';
 
 export interface Rest {
   handle(request: IncomingMessage, response: ServerResponse): Promise<void>;
-  /** `route` as `POST /channels/:id/messages`, or `*`. */
-  fail(route: string, fault: Fault, times: number): void;
+  /** Injects a fault. `route` has the form `POST /channels/:id/messages`, or is `*` for any route. */
+  fail(route: string, fault: DiscordFault, times: number): void;
   revokeToken(): void;
 }
 
@@ -24,34 +24,34 @@ export interface RestOptions {
 }
 
 function matchPath(pattern: string, path: string): readonly string[] | undefined {
-  const wanted = pattern.split('/');
-  const given = path.split('/');
-  if (wanted.length !== given.length) return undefined;
+  const patternParts = pattern.split('/');
+  const pathParts = path.split('/');
+  if (patternParts.length !== pathParts.length) return undefined;
   const ids: string[] = [];
-  for (const [index, part] of wanted.entries()) {
-    const value = decodeURIComponent(given[index] ?? '');
+  for (const [index, part] of patternParts.entries()) {
+    const value = decodeURIComponent(pathParts[index] ?? '');
     if (part.startsWith(':')) ids.push(value);
     else if (part !== value) return undefined;
   }
   return ids;
 }
 
-async function readPayload(request: IncomingMessage): Promise<{ json: unknown; parts: readonly Part[] }> {
+async function readPayload(request: IncomingMessage): Promise<{ json: unknown; parts: readonly MultipartPart[] }> {
   const raw = await readBody(request);
   const type = request.headers['content-type'] ?? '';
-  if (!type.startsWith('multipart/')) return { json: findJson(raw.toString('utf8')), parts: [] };
+  if (!type.startsWith('multipart/')) return { json: tryParseJson(raw.toString('utf8')), parts: [] };
   const parts = await readParts(type, raw);
   const payload = parts.find((part) => part.field === 'payload_json');
-  return { json: payload === undefined ? {} : findJson(Buffer.from(payload.bytes).toString('utf8')), parts };
+  return { json: payload === undefined ? {} : tryParseJson(Buffer.from(payload.bytes).toString('utf8')), parts };
 }
 
 export function createRest(world: World, options: RestOptions): Rest {
-  const faults: { readonly route: string; readonly fault: Fault; left: number }[] = [];
+  const faults: { readonly route: string; readonly fault: DiscordFault; left: number }[] = [];
   let recent: number[] = [];
   let revoked = false;
 
-  function takeFault(route: string): Fault | undefined {
-    const found = faults.find((one) => one.left > 0 && (one.route === route || one.route === '*'));
+  function takeFault(route: string): DiscordFault | undefined {
+    const found = faults.find((pending) => pending.left > 0 && (pending.route === route || pending.route === '*'));
     if (found !== undefined) found.left -= 1;
     return found?.fault;
   }
@@ -73,7 +73,7 @@ export function createRest(world: World, options: RestOptions): Rest {
     return undefined;
   }
 
-  /** One bucket a route, wide enough never to make the library wait by itself. */
+  /** Reports one bucket per route, large enough that the client library never throttles itself. */
   function rateHeaders(route: string): Readonly<Record<string, string>> {
     return {
       'x-ratelimit-limit': '1000',
@@ -84,7 +84,7 @@ export function createRest(world: World, options: RestOptions): Rest {
     };
   }
 
-  function limited(fault: Fault & { kind: 'rate-limited' }, route: string): Reply {
+  function buildRateLimitReply(fault: DiscordFault & { kind: 'rate-limited' }, route: string): Reply {
     const seconds = fault.retryAfterSeconds;
     const scope =
       fault.global === true
@@ -97,15 +97,15 @@ export function createRest(world: World, options: RestOptions): Rest {
     };
   }
 
-  async function answer(response: ServerResponse, name: string, perform: () => Reply): Promise<void> {
+  async function respond(response: ServerResponse, name: string, perform: () => Reply): Promise<void> {
     const fault = takeFault(name);
     switch (fault?.kind) {
       case undefined:
         return sendReply(response, perform());
       case 'rate-limited':
-        return sendReply(response, limited(fault, name));
+        return sendReply(response, buildRateLimitReply(fault, name));
       case 'error':
-        return sendReply(response, refuse(fault.status, fault.code, fault.message));
+        return sendReply(response, discordErrorReply(fault.status, fault.code, fault.message));
       case 'status':
         return sendReply(response, { status: fault.status, body: 'upstream error' });
       case 'slow':
@@ -129,7 +129,7 @@ export function createRest(world: World, options: RestOptions): Rest {
       const found = url.pathname.startsWith('/api/v10/') ? findRoute(method, path) : undefined;
       if (found === undefined) {
         world.violate('route', `${method} ${url.pathname}`, 'the test server does not know this route');
-        return sendReply(response, refuse(404, 0, '404: Not Found'));
+        return sendReply(response, discordErrorReply(404, 0, '404: Not Found'));
       }
       const name = `${method} ${found.route.path}`;
       countRequest(found.route);
@@ -143,18 +143,18 @@ export function createRest(world: World, options: RestOptions): Rest {
         list: asList(json),
         parts,
       };
-      const authorised =
+      const authorized =
         found.route.open === true || (request.headers.authorization === `Bot ${options.token}` && !revoked);
-      await answer(response, name, () => {
-        const reply = authorised ? found.route.run(context) : refuse(401, 0, '401: Unauthorized');
+      await respond(response, name, () => {
+        const reply = authorized ? found.route.run(context) : discordErrorReply(401, 0, '401: Unauthorized');
         world.calls.push({ route: name, path, body, status: reply.status, atMs: world.nowMs() });
         world.signal.changed();
         return { ...reply, headers: { ...rateHeaders(name), ...reply.headers } };
       });
     },
     fail(route, fault, times) {
-      // None any more: what was planned for it and did not come is forgotten.
-      for (const one of faults) if (times === 0 && one.route === route) one.left = 0;
+      // A count of 0 cancels the faults that are still pending for this route.
+      for (const pending of faults) if (times === 0 && pending.route === route) pending.left = 0;
       faults.push({ route, fault, left: times });
     },
     revokeToken() {

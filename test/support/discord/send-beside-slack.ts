@@ -1,4 +1,7 @@
-/** A process that has loaded Slack's library before Discord's, as the service does with both chats, and sends one message with a file. */
+/**
+ * A child process that sends one Discord message with an attachment. It loads the Slack library before the Discord
+ * library, as the service does when both platforms are configured.
+ */
 import '@slack/bolt';
 
 const [api = '', token = '', channel = ''] = process.argv.slice(2);

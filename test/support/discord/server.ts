@@ -1,41 +1,44 @@
 /**
- * A small strict Discord for tests: REST v10 and the gateway on one loopback port, one guild. Puts the parts together and owns no
- * rule itself. Time is injected, so that the 3 s and 15 min limits need no waiting.
+ * A small, strict fake of Discord with one guild. It serves REST v10 and the gateway on one loopback port. This file
+ * only wires the parts together. The clock is injectable, so tests do not have to wait for the 3 s and 15 min limits.
  */
 import { listenOnLoopback } from '../chat-wire.ts';
 import { createAppRoutes } from './app-routes.ts';
 import { CHANNEL_ROUTES } from './channel-routes.ts';
 import { createControls } from './controls.ts';
-import type { Controls } from './controls.ts';
+import type { DiscordControls } from './controls.ts';
 import { createGateway } from './gateway.ts';
 import type { Gateway } from './gateway.ts';
 import { INTERACTION_ROUTES } from './interaction-routes.ts';
 import { LIMITS, PERMISSIONS } from './limits.ts';
 import type { Permission } from './limits.ts';
 import { createRest } from './rest.ts';
-import { describeChannel, describeMember } from './shapes.ts';
-import type { DiscordChannel, DiscordMessage, Fault, MessageRef, Violation } from './types.ts';
+import { toApiChannel, toApiMember } from './shapes.ts';
+import type { DiscordChannel, DiscordMessage, DiscordFault, MessageRef, Violation } from './types.ts';
 import { APP_ID, BOT_ID, GUILD_ID, createWorld } from './world.ts';
 import type { World } from './world.ts';
 
 export interface DiscordServerOptions {
   readonly nowMs?: () => number;
-  /** The slash command that people type. Default `lxd`. */
+  /** The name of the slash command. Defaults to `lxd`. */
   readonly commandName?: string;
-  /** Bits of the privileged intents that are switched on in the portal. Default none: asking for one closes with 4014. */
+  /**
+   * Bit mask of the privileged intents enabled in the developer portal; none by default. Requesting any other closes
+   * the socket with 4014.
+   */
   readonly privilegedIntents?: number;
-  /** Everything by TLS, as the real one. */
+  /** Serves everything over TLS, as Discord does. */
   readonly tls?: { readonly key: string; readonly cert: string };
 }
 
-export interface DiscordServer extends Controls {
-  /** For `rest: {api, version: '10'}`. */
+export interface DiscordServer extends DiscordControls {
+  /** The base URL for the client option `rest: {api, version: '10'}`. */
   readonly apiUrl: string;
   readonly token: string;
   readonly appId: string;
   readonly botId: string;
   readonly guildId: string;
-  /** Messages, channels, interactions, commands, calls and all that is recorded. */
+  /** The server's state: messages, channels, interactions, commands and recorded calls. */
   readonly world: World;
   readonly gateway: Pick<
     Gateway,
@@ -49,33 +52,39 @@ export interface DiscordServer extends Controls {
     | 'closeWith'
     | 'ignoreHeartbeats'
   >;
-  /** What was recorded, and interactions that have no first response 3 s after they were sent. */
+  /** The recorded violations, plus any interaction that has had no initial response for more than 3 s. */
   readonly violations: readonly Violation[];
-  /** Ids are snowflakes: digits alone. */
+  /** Ids must be snowflakes, which consist of 15 to 20 digits. */
   addUser(id: string, name: string, roles?: readonly string[]): string;
   addRole(id: string, name: string): string;
   setRoles(user: string, roles: readonly string[]): void;
-  /** A text channel unless another type is named. */
+  /** Adds a text channel, unless `type` specifies another kind. */
   addChannel(id: string, name: string, type?: DiscordChannel['type']): string;
-  /** What the bot may do there from now on; its threads follow. */
+  /** Replaces the bot's permissions in the channel. The channel's threads inherit them. */
   permit(channel: string, permissions: readonly Permission[]): void;
   removeChannel(channel: string): void;
-  /** A moderator locks, or unlocks, an active thread. */
+  /** Simulates a moderator locking or unlocking an active thread. */
   lockThread(thread: string, locked?: boolean): void;
-  archiveThread(thread: string, how?: { readonly locked: boolean }): void;
+  archiveThread(thread: string, state?: { readonly locked: boolean }): void;
   deleteMessage(ref: MessageRef): void;
   revokeToken(): void;
-  /** The next `times` (default 1, 0 for none any more) calls of that route, such as `POST /channels/:id/messages` or `*`, go wrong. */
-  fail(route: string, fault: Fault, times?: number): void;
-  /** Every interaction is dispatched this many times. */
+  /**
+   * Injects a fault into the next `times` calls (default 1) of a route such as `POST /channels/:id/messages`, or of any
+   * route with `*`. A count of 0 cancels the route's pending faults.
+   */
+  fail(route: string, fault: DiscordFault, times?: number): void;
+  /** Sets how many times each interaction is dispatched. */
   deliverTimes(copies: number): void;
   allowMentions(...constructs: (string | RegExp)[]): void;
   message(ref: MessageRef): DiscordMessage | undefined;
-  /** What stands in a channel or thread, oldest first, without what was deleted. Without `user`, ephemeral messages too. */
+  /**
+   * Lists the undeleted messages of a channel or thread, oldest first. With `user`, other users' ephemeral messages are
+   * omitted.
+   */
   messages(channel: string, only?: { readonly user?: string }): readonly DiscordMessage[];
-  /** Threads that hang in the channel. */
+  /** Lists the threads of a channel. */
   threads(channel: string): readonly DiscordChannel[];
-  until(holds: () => boolean): Promise<void>;
+  until(predicate: () => boolean): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -96,7 +105,7 @@ type Setup = Pick<
 >;
 
 function requireSnowflake(id: string): void {
-  if (!/^\d{15,20}$/.test(id)) throw new Error(`${id} is no snowflake`);
+  if (!/^\d{15,20}$/.test(id)) throw new Error(`${id} is not a snowflake`);
 }
 
 function createSetup(world: World): Setup {
@@ -104,7 +113,7 @@ function createSetup(world: World): Setup {
     const channel = world.channels.get(id);
     if (channel === undefined) throw new Error(`no channel ${id}`);
     apply(channel);
-    world.dispatch(event, describeChannel(world, channel));
+    world.dispatch(event, toApiChannel(world, channel));
     world.signal.changed();
   };
   return {
@@ -122,14 +131,14 @@ function createSetup(world: World): Setup {
       const found = world.users.get(user);
       if (found === undefined) throw new Error(`no user ${user}`);
       found.roles = roles;
-      world.dispatch('GUILD_MEMBER_UPDATE', { ...describeMember(world, user), guild_id: GUILD_ID });
+      world.dispatch('GUILD_MEMBER_UPDATE', { ...toApiMember(world, user), guild_id: GUILD_ID });
     },
     addChannel(id, name, type = 0) {
       requireSnowflake(id);
       const permissions = new Set(ALL_PERMISSIONS);
       const rest = { parent: null, members: new Set<string>(), archived: false, locked: false, archiveMinutes: 1440 };
       world.channels.set(id, { id, name, type, permissions, ...rest });
-      world.dispatch('CHANNEL_CREATE', describeChannel(world, world.channels.get(id) as DiscordChannel));
+      world.dispatch('CHANNEL_CREATE', toApiChannel(world, world.channels.get(id) as DiscordChannel));
       return id;
     },
     permit(id, permissions) {
@@ -143,8 +152,8 @@ function createSetup(world: World): Setup {
       change(id, () => world.channels.delete(id), 'CHANNEL_DELETE');
     },
     lockThread: (id, locked = true) => change(id, (thread) => Object.assign(thread, { locked }), 'THREAD_UPDATE'),
-    archiveThread(id, how = { locked: false }) {
-      change(id, (thread) => Object.assign(thread, { archived: true, locked: how.locked }), 'THREAD_UPDATE');
+    archiveThread(id, state = { locked: false }) {
+      change(id, (thread) => Object.assign(thread, { archived: true, locked: state.locked }), 'THREAD_UPDATE');
     },
     deleteMessage(ref) {
       const message = world.messages.find((one) => one.id === ref.id);
@@ -155,10 +164,10 @@ function createSetup(world: World): Setup {
   };
 }
 
-/** What the person would see as "the application did not respond". */
+/** Lists the interactions for which Discord would show "the application did not respond". */
 function listUnanswered(world: World): readonly Violation[] {
   return [...world.interactions.values()]
-    .filter((one) => one.answered === null && world.nowMs() - one.bornMs > LIMITS.responseMs)
+    .filter((one) => one.answered === null && world.nowMs() - one.createdAtMs > LIMITS.responseMs)
     .map((one) => ({ kind: 'late', where: one.id, detail: 'no first response within 3 s' }));
 }
 
@@ -200,7 +209,7 @@ export async function startDiscordServer(options: DiscordServerOptions = {}): Pr
         return only.user === undefined || one.ephemeralTo === null || one.ephemeralTo === only.user;
       }),
     threads: (channel) => [...world.channels.values()].filter((one) => one.type === 11 && one.parent === channel),
-    until: (holds) => world.signal.until(holds),
+    until: (predicate) => world.signal.until(predicate),
     async close() {
       await gateway.close();
       await listener.close();

@@ -1,6 +1,7 @@
 /**
- * Discord's objects as they go over the wire: `APIUser`, `APIGuildMember`, `APIRole`, `APIChannel`, `APIMessage`, `APIGuild` of
- * discord-api-types v10 (docs.discord.com/developers/resources/{user,guild,channel,message}).
+ * Serializes the fake server's state to Discord's wire format: `APIUser`, `APIGuildMember`, `APIRole`, `APIChannel`,
+ * `APIMessage` and `APIGuild` in discord-api-types v10
+ * (docs.discord.com/developers/resources/{user,guild,channel,message}).
  */
 import type { Json } from '../chat-wire.ts';
 import { FLAGS, PERMISSIONS } from './limits.ts';
@@ -11,15 +12,15 @@ import type { World } from './world.ts';
 const JOINED = '2026-01-01T00:00:00.000000+00:00';
 const ALL_BITS = Object.values(PERMISSIONS).reduce((bits, bit) => bits | bit, 0n);
 
-export function describeUser(world: World, id: string): Json {
+export function toApiUser(world: World, id: string): Json {
   const username = world.users.get(id)?.name ?? 'deleted-user';
   const bot = id === BOT_ID ? { bot: true } : {};
   return { id, username, discriminator: '0', global_name: null, avatar: null, public_flags: 0, flags: 0, ...bot };
 }
 
-export function describeMember(world: World, id: string): Json {
+export function toApiMember(world: World, id: string): Json {
   return {
-    user: describeUser(world, id),
+    user: toApiUser(world, id),
     nick: null,
     avatar: null,
     roles: world.users.get(id)?.roles ?? [],
@@ -33,7 +34,7 @@ export function describeMember(world: World, id: string): Json {
   };
 }
 
-export function describeRole(role: DiscordRole, position: number): Json {
+export function toApiRole(role: DiscordRole, position: number): Json {
   return {
     id: role.id,
     name: role.name,
@@ -54,7 +55,7 @@ function timestamp(world: World): string {
   return new Date(world.nowMs()).toISOString();
 }
 
-function describeThread(world: World, thread: DiscordChannel): Json {
+function toApiThread(world: World, thread: DiscordChannel): Json {
   return {
     id: thread.id,
     type: thread.type,
@@ -78,13 +79,13 @@ function describeThread(world: World, thread: DiscordChannel): Json {
   };
 }
 
-export function describeChannel(world: World, channel: DiscordChannel): Json {
-  if (channel.type === 11) return describeThread(world, channel);
+export function toApiChannel(world: World, channel: DiscordChannel): Json {
+  if (channel.type === 11) return toApiThread(world, channel);
   if (channel.type === 1) {
-    const recipients = [...channel.members].filter((id) => id !== BOT_ID).map((id) => describeUser(world, id));
+    const recipients = [...channel.members].filter((id) => id !== BOT_ID).map((id) => toApiUser(world, id));
     return { id: channel.id, type: 1, recipients, last_message_id: null, flags: 0 };
   }
-  // What the bot lacks here is denied to it by an overwrite, so that the SDK computes the same.
+  // Deny the bot's missing permissions with an overwrite, so that the SDK computes the same permissions as the server.
   const denied = ALL_BITS & ~permissionBits(world, channel);
   return {
     id: channel.id,
@@ -102,12 +103,12 @@ export function describeChannel(world: World, channel: DiscordChannel): Json {
   };
 }
 
-export function describeMessage(world: World, message: DiscordMessage): Json {
+export function toApiMessage(world: World, message: DiscordMessage): Json {
   const thread = message.thread === null ? undefined : world.channels.get(message.thread);
   return {
     id: message.id,
     channel_id: message.channel,
-    author: describeUser(world, message.author),
+    author: toApiUser(world, message.author),
     content: message.content,
     timestamp: timestamp(world),
     edited_timestamp: message.versions.length > 1 ? timestamp(world) : null,
@@ -135,11 +136,11 @@ export function describeMessage(world: World, message: DiscordMessage): Json {
     flags: message.flags | (thread === undefined ? 0 : FLAGS.hasThread),
     ...(message.nonce === null ? {} : { nonce: message.nonce }),
     ...(message.own ? { application_id: APP_ID } : {}),
-    ...(thread === undefined ? {} : { thread: describeThread(world, thread) }),
+    ...(thread === undefined ? {} : { thread: toApiThread(world, thread) }),
   };
 }
 
-export function describeApplication(): Json {
+export function toApiApplication(): Json {
   return {
     id: APP_ID,
     name: 'lockstep',
@@ -157,8 +158,8 @@ export function describeApplication(): Json {
   };
 }
 
-/** What `GET /guilds/{id}` answers; GUILD_CREATE adds to it. */
-export function describeGuild(world: World): Json {
+/** The response to `GET /guilds/{id}`. GUILD_CREATE extends it. */
+export function toApiGuild(world: World): Json {
   return {
     id: GUILD_ID,
     name: 'Operations',
@@ -171,7 +172,7 @@ export function describeGuild(world: World): Json {
     verification_level: 0,
     default_message_notifications: 0,
     explicit_content_filter: 0,
-    roles: [...world.roles.values()].map(describeRole),
+    roles: [...world.roles.values()].map(toApiRole),
     emojis: [],
     features: [],
     mfa_level: 0,
@@ -192,18 +193,18 @@ export function describeGuild(world: World): Json {
   };
 }
 
-export function describeGuildCreate(world: World): Json {
+export function toGuildCreateEvent(world: World): Json {
   const channels = [...world.channels.values()];
   return {
-    ...describeGuild(world),
+    ...toApiGuild(world),
     joined_at: JOINED,
     large: false,
     unavailable: false,
     member_count: world.users.size,
     voice_states: [],
-    members: [describeMember(world, BOT_ID)],
-    channels: channels.filter((channel) => channel.type === 0).map((channel) => describeChannel(world, channel)),
-    threads: channels.filter((one) => one.type === 11 && !one.archived).map((one) => describeChannel(world, one)),
+    members: [toApiMember(world, BOT_ID)],
+    channels: channels.filter((channel) => channel.type === 0).map((channel) => toApiChannel(world, channel)),
+    threads: channels.filter((one) => one.type === 11 && !one.archived).map((one) => toApiChannel(world, one)),
     presences: [],
     stage_instances: [],
     guild_scheduled_events: [],

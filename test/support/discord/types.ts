@@ -1,4 +1,4 @@
-/** The words of the Discord test server: what it holds, what it records, what goes wrong on demand. Types alone. */
+/** Types of the fake Discord server: its state, what it records, and the faults that tests can inject. */
 import type { Json } from '../chat-wire.ts';
 import type { Permission } from './limits.ts';
 
@@ -16,7 +16,10 @@ export interface DiscordRole {
 export interface DiscordChannel {
   readonly id: string;
   readonly name: string;
-  /** 0: a text channel; 5: of announcements; 11: a public thread; 1: direct messages; others take no messages. */
+  /**
+   * 0 is a text channel, 1 a direct message, 5 an announcement channel and 11 a public thread. The other types do not
+   * accept messages.
+   */
   readonly type: 0 | 1 | 2 | 4 | 5 | 11 | 13 | 15 | 16;
   readonly parent: string | null;
   readonly permissions: Set<Permission>;
@@ -38,18 +41,18 @@ export interface DiscordMessage {
   readonly author: string;
   readonly own: boolean;
   readonly nonce: string | null;
-  /** Only this person sees it. */
+  /** For an ephemeral message, the only user who can see it. */
   readonly ephemeralTo: string | null;
   content: string;
   embeds: readonly Json[];
   components: readonly Json[];
-  /** What was forwarded, as `message_snapshots` has it. */
+  /** The forwarded messages, in the format of `message_snapshots`. */
   snapshots?: readonly Json[];
   flags: number;
   files: readonly DiscordFile[];
-  /** Id of the thread that hangs on it; the same as its own id. */
+  /** The id of the thread started from this message, which equals the message id. */
   thread: string | null;
-  /** Every state it has had, the present one last. */
+  /** The edit history, oldest first, ending with the current content. */
   readonly versions: {
     readonly content: string;
     readonly embeds: readonly Json[];
@@ -59,24 +62,24 @@ export interface DiscordMessage {
 }
 
 export interface Violation {
-  /** `message`, `mentions`, `commands`, `modal`, `choices`, `late`, `token`, `rate`, `gateway`, `route`. */
+  /** One of `message`, `mentions`, `commands`, `modal`, `choices`, `late`, `token`, `rate`, `gateway` and `route`. */
   readonly kind: string;
   readonly where: string;
   readonly detail: string;
 }
 
-export type Fault =
+export type DiscordFault =
   | { readonly kind: 'rate-limited'; readonly retryAfterSeconds: number; readonly global?: boolean }
-  /** A JSON error of Discord, such as 403 with 50013. */
+  /** A Discord JSON error, such as HTTP 403 with code 50013. */
   | { readonly kind: 'error'; readonly status: number; readonly code: number; readonly message: string }
   | { readonly kind: 'status'; readonly status: number }
   | { readonly kind: 'slow'; readonly until: Promise<void> }
   | { readonly kind: 'cut' }
-  /** The work is done and the connection is cut instead of an answer. */
+  /** The request takes effect, but the connection is dropped before the response. */
   | { readonly kind: 'lost-answer' };
 
-export interface Call {
-  /** Such as `POST /channels/:id/messages`. */
+export interface DiscordApiCall {
+  /** The method and path pattern, such as `POST /channels/:id/messages`. */
   readonly route: string;
   readonly path: string;
   readonly body: Json;
@@ -86,34 +89,34 @@ export interface Call {
 
 export type ResponseKind = 'message' | 'deferred' | 'deferred-update' | 'update' | 'choices' | 'modal';
 
-export interface FirstResponse {
+export interface InitialResponse {
   readonly kind: ResponseKind;
   readonly data: Json;
   readonly afterMs: number;
 }
 
-/** Something that a person did, and what the application first said to it. */
-export interface Sent {
+/** A dispatched interaction and the application's initial response to it. */
+export interface SentInteraction {
   readonly id: string;
   readonly token: string;
-  readonly response: Promise<FirstResponse>;
+  readonly response: Promise<InitialResponse>;
 }
 
 export interface Interaction {
   readonly id: string;
   readonly token: string;
-  /** 2 command, 3 component, 4 autocomplete, 5 form. */
+  /** 2 is a command, 3 a component, 4 autocomplete and 5 a modal submission. */
   readonly type: 2 | 3 | 4 | 5;
   readonly user: string;
   readonly channel: string;
-  readonly bornMs: number;
-  /** The message that a component stands on. */
+  readonly createdAtMs: number;
+  /** The id of the message that the interaction came from, such as the one containing the clicked button. */
   readonly source: string | null;
-  readonly answer: (response: FirstResponse) => void;
+  readonly answer: (response: InitialResponse) => void;
   answered: ResponseKind | null;
-  /** Message id of `@original`, once there is one. */
+  /** The id of the `@original` message, once it exists. */
   original: string | null;
-  /** Deferred and not filled yet. */
+  /** Whether the response was deferred and its placeholder has not been replaced yet. */
   pending: boolean;
   modal: Json | null;
 }

@@ -1,13 +1,13 @@
 /**
- * The state of one guild: people, roles, channels and threads, messages, interactions, commands, and what was recorded. Holds no
- * protocol. Shapes of what goes over the wire stand in `shapes.ts`.
+ * The state of the fake guild: users, roles, channels, threads, messages, interactions, commands and recorded calls. It
+ * contains no protocol logic; the wire formats are in `shapes.ts`.
  */
-import { createSignal } from '../chat-wire.ts';
-import type { Json, Signal } from '../chat-wire.ts';
+import { createChangeSignal } from '../chat-wire.ts';
+import type { Json, ChangeSignal } from '../chat-wire.ts';
 import { PERMISSIONS } from './limits.ts';
 import type { Permission } from './limits.ts';
 import type {
-  Call,
+  DiscordApiCall,
   DiscordChannel,
   DiscordFile,
   DiscordMessage,
@@ -20,9 +20,9 @@ import type {
 export const GUILD_ID = '810000000000000001';
 export const APP_ID = '820000000000000001';
 export const BOT_ROLE = '830000000000000001';
-/** Of an application, the user of its bot has the same id. */
+/** A bot user has the same id as its application. */
 export const BOT_ID = '820000000000000001';
-/** 2015-01-01, the epoch of snowflakes. */
+/** The snowflake epoch, 2015-01-01. */
 const EPOCH_MS = 1_420_070_400_000;
 
 export interface World {
@@ -32,13 +32,13 @@ export interface World {
   readonly channels: Map<string, DiscordChannel>;
   readonly messages: DiscordMessage[];
   readonly interactions: Map<string, Interaction>;
-  /** Registered commands by scope: a guild's id or `global`. */
+  /** Registered commands by scope, which is a guild id or `global`. */
   readonly commands: Map<string, readonly Json[]>;
-  readonly calls: Call[];
+  readonly calls: DiscordApiCall[];
   readonly violations: Violation[];
   readonly allowedMentions: (string | RegExp)[];
-  readonly signal: Signal;
-  /** Set by the gateway. */
+  readonly signal: ChangeSignal;
+  /** Sends an event to the connected clients. The gateway installs this function. */
   dispatch: (type: string, data: Json) => void;
   nextId(): string;
   violate(kind: string, where: string, detail: string): void;
@@ -60,7 +60,7 @@ export function createWorld(nowMs: () => number): World {
     calls: [],
     violations: [],
     allowedMentions: [],
-    signal: createSignal(),
+    signal: createChangeSignal(),
     dispatch: () => undefined,
     nextId() {
       counter += 1n;
@@ -78,15 +78,15 @@ export function findMessage(world: World, channel: string, id: string): DiscordM
   return world.messages.find((message) => message.channel === channel && message.id === id && !message.deleted);
 }
 
-/** A thread takes the permissions of its parent. */
-export function may(world: World, channel: DiscordChannel, permission: Permission): boolean {
-  const own = channel.parent === null ? channel : (world.channels.get(channel.parent) ?? channel);
-  return own.permissions.has(permission);
+/** Whether the bot has the permission in the channel. A thread inherits the permissions of its parent. */
+export function botHasPermission(world: World, channel: DiscordChannel, permission: Permission): boolean {
+  const effectiveChannel = channel.parent === null ? channel : (world.channels.get(channel.parent) ?? channel);
+  return effectiveChannel.permissions.has(permission);
 }
 
 export function permissionBits(world: World, channel: DiscordChannel): bigint {
   return Object.entries(PERMISSIONS)
-    .filter(([name]) => may(world, channel, name as Permission))
+    .filter(([name]) => botHasPermission(world, channel, name as Permission))
     .reduce((bits, [, bit]) => bits | bit, 0n);
 }
 
@@ -102,20 +102,20 @@ export interface NewMessage {
   readonly ephemeralTo?: string | null;
 }
 
-export function addMessage(world: World, from: NewMessage): DiscordMessage {
-  const { channel, author, content, embeds = [], components = [] } = from;
+export function addMessage(world: World, fields: NewMessage): DiscordMessage {
+  const { channel, author, content, embeds = [], components = [] } = fields;
   const message: DiscordMessage = {
     id: world.nextId(),
     channel,
     author,
     own: author === BOT_ID,
-    nonce: from.nonce ?? null,
-    ephemeralTo: from.ephemeralTo ?? null,
+    nonce: fields.nonce ?? null,
+    ephemeralTo: fields.ephemeralTo ?? null,
     content,
     embeds,
     components,
-    flags: from.flags ?? 0,
-    files: from.files ?? [],
+    flags: fields.flags ?? 0,
+    files: fields.files ?? [],
     thread: null,
     versions: [{ content, embeds, components }],
     deleted: false,
@@ -132,7 +132,7 @@ export interface MessageChange {
   readonly files?: readonly DiscordFile[];
 }
 
-export function changeMessage(world: World, message: DiscordMessage, change: MessageChange): void {
+export function updateMessage(world: World, message: DiscordMessage, change: MessageChange): void {
   message.content = change.content ?? message.content;
   message.embeds = change.embeds ?? message.embeds;
   message.components = change.components ?? message.components;

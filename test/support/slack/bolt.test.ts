@@ -1,4 +1,7 @@
-/** The real Bolt against the Slack test server, in both of its modes, with its own checks on: what one hand wrote, another reads. */
+/**
+ * Runs the real Bolt, with its own verification enabled, against the fake Slack server in Socket Mode and over HTTP.
+ * This checks the fake against an independent implementation of the protocol.
+ */
 import { App, HTTPReceiver, LogLevel, SocketModeReceiver } from '@slack/bolt';
 import { afterEach, describe, expect, test } from 'vitest';
 import { startSlackServer } from './server.ts';
@@ -48,10 +51,13 @@ const FORM = {
   ],
 };
 
-const SILENT = LogLevel.ERROR;
+const LOG_LEVEL = LogLevel.ERROR;
 
-/** An application that does all that ours does: ack, post, edit, form, file, mention, shortcut, home. */
-function listen(app: App): void {
+/**
+ * Registers listeners for every Slack feature that Lockstep uses: acknowledgments, posts, edits, modals, files,
+ * mentions, shortcuts and the App Home.
+ */
+function registerListeners(app: App): void {
   app.command('/lxd', async ({ ack, command, client }) => {
     await ack();
     await client.chat.postMessage({ channel: command.channel_id, text: `card: ${command.text}`, blocks: CARD });
@@ -89,17 +95,20 @@ function listen(app: App): void {
   });
 }
 
-/** `pauseMs`: how long the SDK waits before it reconnects, and for a pong besides, so no less than a busy machine may take. */
+/**
+ * The SDK uses `pauseMs` both as its reconnect delay and as its pong timeout, so the value must be long enough for a
+ * busy machine.
+ */
 async function startSocketApp(server: SlackServer, pauseMs?: number): Promise<void> {
   const { botToken, appToken, apiUrl } = server;
   const receiver = new SocketModeReceiver({
     appToken,
-    logLevel: SILENT,
+    logLevel: LOG_LEVEL,
     ...(pauseMs === undefined ? {} : { clientPingTimeout: pauseMs }),
     installerOptions: { clientOptions: { slackApiUrl: apiUrl } },
   });
-  const app = new App({ token: botToken, receiver, logLevel: SILENT, clientOptions: { slackApiUrl: apiUrl } });
-  listen(app);
+  const app = new App({ token: botToken, receiver, logLevel: LOG_LEVEL, clientOptions: { slackApiUrl: apiUrl } });
+  registerListeners(app);
   await app.start();
   cleanup.push(async () => {
     await app.stop();
@@ -109,9 +118,9 @@ async function startSocketApp(server: SlackServer, pauseMs?: number): Promise<vo
 
 async function startHttpApp(server: SlackServer): Promise<void> {
   const { botToken, signingSecret, apiUrl } = server;
-  const receiver = new HTTPReceiver({ signingSecret, port: 0, logLevel: SILENT });
-  const app = new App({ token: botToken, receiver, logLevel: SILENT, clientOptions: { slackApiUrl: apiUrl } });
-  listen(app);
+  const receiver = new HTTPReceiver({ signingSecret, port: 0, logLevel: LOG_LEVEL });
+  const app = new App({ token: botToken, receiver, logLevel: LOG_LEVEL, clientOptions: { slackApiUrl: apiUrl } });
+  registerListeners(app);
   const http = await receiver.start(0);
   const address = 'address' in http ? http.address() : null;
   if (address === null || typeof address === 'string') throw new Error('no port');
@@ -135,7 +144,7 @@ async function startServer(): Promise<SlackServer> {
   return server;
 }
 
-/** Types a command and waits for its card. */
+/** Sends a slash command and waits for the resulting card. */
 async function postCard(server: SlackServer): Promise<{ channel: string; ts: string }> {
   const before = server.messages('C1').length;
   expect(await server.command('U1', 'C1', 'status prod').ack).toMatchObject({ kind: 'acked' });
@@ -144,7 +153,7 @@ async function postCard(server: SlackServer): Promise<{ channel: string; ts: str
 }
 
 describe.each(MODES)('Bolt in $mode', ({ start }) => {
-  test('a command is acknowledged, its card posted, and edited when a second person confirms the button', async () => {
+  test('acknowledges a command, posts its card and edits the card when another user confirms a button', async () => {
     const server = await startServer();
     await start(server);
     const card = await postCard(server);
@@ -157,7 +166,7 @@ describe.each(MODES)('Bolt in $mode', ({ start }) => {
     expect(server.violations).toEqual([]);
   });
 
-  test('a form opens, refuses by its errors, closes when it is right, and its text arrives as a file', async () => {
+  test('opens a modal, returns validation errors, accepts valid input and uploads it as a file', async () => {
     const server = await startServer();
     await start(server);
     const card = await postCard(server);
@@ -173,7 +182,7 @@ describe.each(MODES)('Bolt in $mode', ({ start }) => {
     expect(server.violations).toEqual([]);
   });
 
-  test('a mention in a thread, the App Home and a message shortcut reach their listeners', async () => {
+  test('delivers a thread mention, an App Home event and a message shortcut to their listeners', async () => {
     const server = await startServer();
     await start(server);
     const root = server.say('U1', 'C1', 'prod is down');
@@ -189,7 +198,7 @@ describe.each(MODES)('Bolt in $mode', ({ start }) => {
 });
 
 describe('Socket Mode', () => {
-  test('after the socket was dropped and after a recycling, commands arrive again', { tags: 'long' }, async () => {
+  test('receives commands again after a dropped socket and after a connection refresh', { tags: 'long' }, async () => {
     const server = await startServer();
     await startSocketApp(server, 1500);
     server.sockets.drop();
@@ -202,7 +211,7 @@ describe('Socket Mode', () => {
     expect(server.violations).toEqual([]);
   });
 
-  test('a delivery can come twice, and both copies are acknowledged without a complaint', async () => {
+  test('acknowledges both copies of a duplicate delivery without a violation', async () => {
     const server = await startServer();
     await startSocketApp(server);
     server.deliverTimes(2);
@@ -216,7 +225,7 @@ describe('HTTP', () => {
   test.each([
     ['a wrong secret', { secret: 'another' }],
     ['a timestamp older than five minutes', { skewSeconds: -301 }],
-  ])('Bolt refuses %s', async (_name, change) => {
+  ])('Bolt rejects a request with %s', async (_name, change) => {
     const server = await startServer();
     await startHttpApp(server);
     server.sign(change);

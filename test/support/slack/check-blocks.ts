@@ -1,11 +1,12 @@
 /**
- * Checks Block Kit as Slack does, block by block, against `LIMITS`. Returns what is wrong in words; an empty list means that Slack
- * would take it. Source of every rule: docs.slack.dev/reference/block-kit/blocks and the types of `@slack/types`.
+ * Validates Block Kit blocks against `LIMITS`, as Slack does. Returns a description of each problem; an empty list
+ * means that Slack would accept the blocks. Sources: docs.slack.dev/reference/block-kit/blocks and the types in
+ * `@slack/types`.
  */
 import { asJson, asList, isJson } from '../chat-wire.ts';
 import type { Json } from '../chat-wire.ts';
 import { checkElement, checkText } from './check-elements.ts';
-import type { Report } from './check-elements.ts';
+import type { ReportProblem } from './check-elements.ts';
 import { LIMITS } from './limits.ts';
 
 export type Surface = 'message' | 'modal' | 'home';
@@ -35,7 +36,7 @@ const INPUT_ELEMENTS = new Set([
   'file_input',
 ]);
 
-function checkSection(block: Json, at: string, report: Report): void {
+function checkSection(block: Json, at: string, report: ReportProblem): void {
   const fields = block['fields'];
   if (block['text'] === undefined && fields === undefined) report(at, 'section needs text or fields');
   if (block['text'] !== undefined) {
@@ -52,7 +53,7 @@ function checkSection(block: Json, at: string, report: Report): void {
   if (isJson(block['accessory'])) checkElement(block['accessory'], `${at}.accessory`, report);
 }
 
-function checkContext(block: Json, at: string, report: Report): void {
+function checkContext(block: Json, at: string, report: ReportProblem): void {
   const elements = asList(block['elements']);
   if (elements.length === 0) report(at, 'context without elements');
   if (elements.length > LIMITS.contextElements) report(at, `more than ${LIMITS.contextElements} context elements`);
@@ -63,18 +64,18 @@ function checkContext(block: Json, at: string, report: Report): void {
   });
 }
 
-function checkActions(block: Json, at: string, report: Report): void {
+function checkActions(block: Json, at: string, report: ReportProblem): void {
   const elements = asList(block['elements']);
   if (elements.length === 0) report(at, 'actions without elements');
   if (elements.length > LIMITS.actionsElements) report(at, `more than ${LIMITS.actionsElements} actions`);
   elements.forEach((element, index) => {
-    const one = asJson(element);
-    if (!ACTION_ELEMENTS.has(String(one['type']))) report(at, `${String(one['type'])} is no element of actions`);
-    checkElement(one, `${at}.elements[${index}]`, report);
+    const item = asJson(element);
+    if (!ACTION_ELEMENTS.has(String(item['type']))) report(at, `${String(item['type'])} is no element of actions`);
+    checkElement(item, `${at}.elements[${index}]`, report);
   });
 }
 
-function checkInput(block: Json, at: string, report: Report): void {
+function checkInput(block: Json, at: string, report: ReportProblem): void {
   checkText({ value: block['label'], at: `${at}.label`, max: LIMITS.inputLabel, types: 'plain' }, report);
   if (block['hint'] !== undefined) {
     checkText({ value: block['hint'], at: `${at}.hint`, max: LIMITS.inputHint, types: 'plain' }, report);
@@ -84,14 +85,14 @@ function checkInput(block: Json, at: string, report: Report): void {
   checkElement(element, `${at}.element`, report);
 }
 
-function checkImage(block: Json, at: string, report: Report): void {
+function checkImage(block: Json, at: string, report: ReportProblem): void {
   checkElement(block, at, report);
   if (block['title'] !== undefined) {
     checkText({ value: block['title'], at: `${at}.title`, max: LIMITS.imageTitle, types: 'plain' }, report);
   }
 }
 
-function checkTable(block: Json, at: string, report: Report): void {
+function checkTable(block: Json, at: string, report: ReportProblem): void {
   const rows = asList(block['rows']);
   if (rows.length === 0) report(at, 'table without rows');
   if (rows.length > LIMITS.tableRows) report(at, `more than ${LIMITS.tableRows} rows`);
@@ -113,30 +114,30 @@ function checkTable(block: Json, at: string, report: Report): void {
 
 const RICH_ELEMENTS = new Set(['rich_text_section', 'rich_text_list', 'rich_text_preformatted', 'rich_text_quote']);
 
-function checkRichText(block: Json, at: string, report: Report): void {
+function checkRichText(block: Json, at: string, report: ReportProblem): void {
   const elements = asList(block['elements']);
   if (elements.length === 0) report(at, 'rich_text without elements');
   for (const element of elements) {
     const type = String(asJson(element)['type']);
     if (!RICH_ELEMENTS.has(type)) report(at, `${type} is no element of rich_text`);
     for (const leaf of asList(asJson(element)['elements'])) {
-      const one = asJson(leaf);
-      if (one['type'] === 'text' && one['text'] === '') report(at, 'empty rich text');
+      const item = asJson(leaf);
+      if (item['type'] === 'text' && item['text'] === '') report(at, 'empty rich text');
     }
   }
 }
 
-function checkMarkdown(block: Json, at: string, report: Report): void {
+function checkMarkdown(block: Json, at: string, report: ReportProblem): void {
   const text = block['text'];
   if (typeof text !== 'string' || text === '') report(at, 'markdown without text');
   else if (text.length > LIMITS.markdown) report(at, `markdown over ${LIMITS.markdown} characters`);
 }
 
-function checkHeader(block: Json, at: string, report: Report): void {
+function checkHeader(block: Json, at: string, report: ReportProblem): void {
   checkText({ value: block['text'], at: `${at}.text`, max: LIMITS.header, types: 'plain' }, report);
 }
 
-type BlockCheck = (block: Json, at: string, report: Report) => void;
+type BlockCheck = (block: Json, at: string, report: ReportProblem) => void;
 
 const CHECKS: Readonly<Record<string, BlockCheck>> = {
   section: checkSection,
@@ -157,8 +158,11 @@ function listActionIds(block: Json): readonly string[] {
     .filter((id) => typeof id === 'string');
 }
 
-/** Slack wants an `action_id` unique within its block; we want it within the message too, since we route by it. */
-function checkUnique(blocks: readonly Json[], report: Report): void {
+/**
+ * Slack requires an `action_id` to be unique within its block. The fake requires it to be unique within the message,
+ * because Lockstep routes by it.
+ */
+function checkUnique(blocks: readonly Json[], report: ReportProblem): void {
   const actionIds = new Set<string>();
   const blockIds = new Set<string>();
   blocks.forEach((block, index) => {
@@ -175,10 +179,10 @@ function checkUnique(blocks: readonly Json[], report: Report): void {
   });
 }
 
-/** Whether the whole is too big is another question (`msg_blocks_too_long`), asked by the caller. */
+/** Does not check the total size (`msg_blocks_too_long`), which is left to the caller. */
 export function findBlockProblems(value: unknown, surface: Surface): readonly string[] {
   const problems: string[] = [];
-  const report: Report = (at, problem) => problems.push(`${at}: ${problem}`);
+  const report: ReportProblem = (at, problem) => problems.push(`${at}: ${problem}`);
   if (!Array.isArray(value)) return ['blocks: not a list'];
   const max = surface === 'message' ? LIMITS.blocksPerMessage : LIMITS.blocksPerView;
   if (value.length > max) report('blocks', `more than ${max}`);

@@ -1,12 +1,12 @@
 /**
- * Checks Block Kit elements and composition objects against `LIMITS`: text objects, buttons, confirm dialogs, menus, inputs.
- * Source: docs.slack.dev/reference/block-kit/block-elements and …/composition-objects.
+ * Validates Block Kit elements and composition objects against `LIMITS`: text objects, buttons, confirmation dialogs,
+ * menus and inputs. Sources: docs.slack.dev/reference/block-kit/block-elements and …/composition-objects.
  */
 import { asJson, asList, isJson } from '../chat-wire.ts';
 import type { Json } from '../chat-wire.ts';
 import { LIMITS } from './limits.ts';
 
-export type Report = (at: string, problem: string) => void;
+export type ReportProblem = (at: string, problem: string) => void;
 
 interface TextRule {
   readonly value: unknown;
@@ -15,7 +15,7 @@ interface TextRule {
   readonly types: 'plain' | 'any';
 }
 
-export function checkText(rule: TextRule, report: Report): void {
+export function checkText(rule: TextRule, report: ReportProblem): void {
   if (!isJson(rule.value)) return report(rule.at, 'no text object');
   const { type, text } = rule.value as { readonly type?: unknown; readonly text?: unknown };
   if (type !== 'plain_text' && (rule.types === 'plain' || type !== 'mrkdwn'))
@@ -24,13 +24,13 @@ export function checkText(rule: TextRule, report: Report): void {
   else if (text.length > rule.max) report(rule.at, `${text.length} characters, at most ${rule.max}`);
 }
 
-function checkLength(value: unknown, at: string, max: number, report: Report): void {
+function checkLength(value: unknown, at: string, max: number, report: ReportProblem): void {
   if (value === undefined) return;
   if (typeof value !== 'string') report(at, 'not a string');
   else if (value.length > max) report(at, `${value.length} characters, at most ${max}`);
 }
 
-function checkConfirm(value: unknown, at: string, report: Report): void {
+function checkConfirm(value: unknown, at: string, report: ReportProblem): void {
   const confirm = asJson(value);
   checkText({ value: confirm['title'], at: `${at}.title`, max: LIMITS.confirmTitle, types: 'plain' }, report);
   checkText({ value: confirm['text'], at: `${at}.text`, max: LIMITS.confirmText, types: 'any' }, report);
@@ -39,11 +39,11 @@ function checkConfirm(value: unknown, at: string, report: Report): void {
   checkStyle(confirm['style'], at, report);
 }
 
-function checkStyle(value: unknown, at: string, report: Report): void {
+function checkStyle(value: unknown, at: string, report: ReportProblem): void {
   if (value !== undefined && value !== 'primary' && value !== 'danger') report(at, `style ${JSON.stringify(value)}`);
 }
 
-function checkButton(element: Json, at: string, report: Report): void {
+function checkButton(element: Json, at: string, report: ReportProblem): void {
   checkText({ value: element['text'], at: `${at}.text`, max: LIMITS.buttonText, types: 'plain' }, report);
   checkLength(element['value'], `${at}.value`, LIMITS.buttonValue, report);
   checkLength(element['url'], `${at}.url`, LIMITS.buttonUrl, report);
@@ -51,7 +51,7 @@ function checkButton(element: Json, at: string, report: Report): void {
   checkStyle(element['style'], at, report);
 }
 
-function checkOptions(element: Json, at: string, max: number, report: Report): void {
+function checkOptions(element: Json, at: string, max: number, report: ReportProblem): void {
   const groups = asList(element['option_groups']);
   const options =
     groups.length > 0 ? groups.flatMap((group) => asList(asJson(group)['options'])) : asList(element['options']);
@@ -67,11 +67,11 @@ function checkOptions(element: Json, at: string, max: number, report: Report): v
     }
   }
   const initial = element['initial_option'];
-  const known = options.some((option) => JSON.stringify(option) === JSON.stringify(initial));
-  if (initial !== undefined && !known) report(at, 'initial_option is none of the options');
+  const isListed = options.some((option) => JSON.stringify(option) === JSON.stringify(initial));
+  if (initial !== undefined && !isListed) report(at, 'initial_option is none of the options');
 }
 
-function checkPlainInput(element: Json, at: string, report: Report): void {
+function checkPlainInput(element: Json, at: string, report: ReportProblem): void {
   checkLength(element['initial_value'], `${at}.initial_value`, LIMITS.inputValue, report);
   for (const key of ['min_length', 'max_length']) {
     const value = element[key];
@@ -79,14 +79,14 @@ function checkPlainInput(element: Json, at: string, report: Report): void {
   }
 }
 
-function checkImage(element: Json, at: string, report: Report): void {
+function checkImage(element: Json, at: string, report: ReportProblem): void {
   if (typeof element['alt_text'] !== 'string' || element['alt_text'] === '') report(at, 'image without alt_text');
   checkLength(element['alt_text'], `${at}.alt_text`, LIMITS.imageAlt, report);
   checkLength(element['image_url'], `${at}.image_url`, LIMITS.imageUrl, report);
   if (element['image_url'] === undefined && element['slack_file'] === undefined) report(at, 'image without source');
 }
 
-function checkByType(element: Json, at: string, report: Report): void {
+function checkByType(element: Json, at: string, report: ReportProblem): void {
   switch (element['type']) {
     case 'button':
       return checkButton(element, at, report);
@@ -108,7 +108,7 @@ function checkByType(element: Json, at: string, report: Report): void {
   }
 }
 
-export function checkElement(element: Json, at: string, report: Report): void {
+export function checkElement(element: Json, at: string, report: ReportProblem): void {
   checkByType(element, at, report);
   const id = element['action_id'];
   checkLength(id, `${at}.action_id`, LIMITS.actionId, report);

@@ -1,6 +1,6 @@
 /**
- * The verdict on a whole outgoing message or view: the error that Slack answers with, and everything that is wrong with it. Some
- * findings (no `text`, markup that looks injected) are ours and not Slack's: Slack would take them, so they carry no error.
+ * Validates a complete outgoing message or view, and returns each issue with the error that Slack would respond with.
+ * Some issues, such as missing `text` or markup that looks injected, break only our own rules and have no error.
  */
 import { asJson, asList, isJson } from '../chat-wire.ts';
 import type { Json } from '../chat-wire.ts';
@@ -9,14 +9,14 @@ import { LIMITS } from './limits.ts';
 import { findMrkdwnProblems } from './mrkdwn.ts';
 import type { MrkdwnPolicy } from './mrkdwn.ts';
 
-export interface Finding {
+export interface SlackValidationIssue {
   readonly kind: 'text' | 'blocks' | 'mrkdwn' | 'view';
   readonly detail: string;
-  /** What Slack answers; null for what Slack would let pass. */
+  /** Slack's error code, or null if Slack would accept the payload. */
   readonly error: string | null;
 }
 
-/** Every mrkdwn string in a structure, wherever it stands. */
+/** Collects every mrkdwn string in a structure, at any depth. */
 function listMrkdwn(value: unknown): readonly string[] {
   if (Array.isArray(value)) return value.flatMap(listMrkdwn);
   if (!isJson(value)) return [];
@@ -24,7 +24,7 @@ function listMrkdwn(value: unknown): readonly string[] {
   return Object.values(value).flatMap(listMrkdwn);
 }
 
-/** Mentions of rich text need no markup: they are elements. */
+/** Collects the mentions in rich text, where they are elements instead of markup. */
 function listRichMentions(value: unknown): readonly string[] {
   if (Array.isArray(value)) return value.flatMap(listRichMentions);
   if (!isJson(value)) return [];
@@ -35,7 +35,11 @@ function listRichMentions(value: unknown): readonly string[] {
   return inner;
 }
 
-function checkMarkup(texts: readonly string[], structure: unknown, policy: MrkdwnPolicy): readonly Finding[] {
+function checkMarkup(
+  texts: readonly string[],
+  structure: unknown,
+  policy: MrkdwnPolicy,
+): readonly SlackValidationIssue[] {
   const details = [
     ...texts.flatMap((text) => findMrkdwnProblems(text, policy)),
     ...listRichMentions(structure).filter((mention) => !policy.allowsMention(mention)),
@@ -43,39 +47,39 @@ function checkMarkup(texts: readonly string[], structure: unknown, policy: Mrkdw
   return details.map((detail) => ({ kind: 'mrkdwn', detail, error: null }));
 }
 
-function checkBlocks(blocks: unknown): readonly Finding[] {
-  const findings: Finding[] = findBlockProblems(blocks, 'message').map((detail) => ({
+function checkBlocks(blocks: unknown): readonly SlackValidationIssue[] {
+  const issues: SlackValidationIssue[] = findBlockProblems(blocks, 'message').map((detail) => ({
     kind: 'blocks',
     detail,
     error: 'invalid_blocks',
   }));
   const size = JSON.stringify(blocks).length;
   if (size > LIMITS.blocksTotal) {
-    findings.push({ kind: 'blocks', detail: `${size} characters in all`, error: 'msg_blocks_too_long' });
+    issues.push({ kind: 'blocks', detail: `${size} characters in all`, error: 'msg_blocks_too_long' });
   }
-  return findings;
+  return issues;
 }
 
-/** `args` as parsed: `blocks` is a list already, or undecodable and then a string. */
-export function checkMessage(args: Json, policy: MrkdwnPolicy): readonly Finding[] {
-  const findings: Finding[] = [];
+/** `args` are the parsed arguments: `blocks` is an array, or still a string if it was not valid JSON. */
+export function checkMessage(args: Json, policy: MrkdwnPolicy): readonly SlackValidationIssue[] {
+  const issues: SlackValidationIssue[] = [];
   const { text, blocks } = args as { readonly text?: unknown; readonly blocks?: unknown };
   const empty = typeof text !== 'string' || text === '';
-  if (empty && asList(blocks).length === 0) findings.push({ kind: 'text', detail: 'no text', error: 'no_text' });
-  else if (empty) findings.push({ kind: 'text', detail: 'blocks without text: nothing to notify with', error: null });
+  if (empty && asList(blocks).length === 0) issues.push({ kind: 'text', detail: 'no text', error: 'no_text' });
+  else if (empty) issues.push({ kind: 'text', detail: 'blocks without text: nothing to notify with', error: null });
   if (typeof text === 'string' && text.length > LIMITS.text) {
-    findings.push({ kind: 'text', detail: `${text.length} characters, at most ${LIMITS.text}`, error: 'msg_too_long' });
+    issues.push({ kind: 'text', detail: `${text.length} characters, at most ${LIMITS.text}`, error: 'msg_too_long' });
   }
   if (args['link_names'] !== undefined || args['parse'] === 'full') {
-    findings.push({
+    issues.push({
       kind: 'mrkdwn',
       detail: 'link_names or parse: full would make mentions of plain words',
       error: null,
     });
   }
-  if (blocks !== undefined) findings.push(...checkBlocks(blocks));
+  if (blocks !== undefined) issues.push(...checkBlocks(blocks));
   const texts = [...(typeof text === 'string' ? [text] : []), ...listMrkdwn(blocks)];
-  return [...findings, ...checkMarkup(texts, blocks, policy)];
+  return [...issues, ...checkMarkup(texts, blocks, policy)];
 }
 
 function listViewProblems(view: Json): readonly string[] {
@@ -103,12 +107,14 @@ function listViewProblems(view: Json): readonly string[] {
   return problems;
 }
 
-/** docs.slack.dev/reference/views. Everything wrong with a view is `invalid_arguments`. */
-export function checkView(view: Json, policy: MrkdwnPolicy): readonly Finding[] {
+/**
+ * Validates a view (docs.slack.dev/reference/views). Slack reports every problem with a view as `invalid_arguments`.
+ */
+export function checkView(view: Json, policy: MrkdwnPolicy): readonly SlackValidationIssue[] {
   const surface = view['type'] === 'home' ? 'home' : 'modal';
   const problems = [...listViewProblems(view), ...findBlockProblems(view['blocks'], surface)];
   return [
-    ...problems.map((detail): Finding => ({ kind: 'view', detail, error: 'invalid_arguments' })),
+    ...problems.map((detail): SlackValidationIssue => ({ kind: 'view', detail, error: 'invalid_arguments' })),
     ...checkMarkup(listMrkdwn(view['blocks']), view['blocks'], policy),
   ];
 }

@@ -1,6 +1,7 @@
 /**
- * What a person does in Slack, for tests: types a command, mentions the bot, clicks a button with its native confirm, submits a
- * form, uses a shortcut, opens the App Home. Everything acts on what is visible now; what is not there can't be clicked.
+ * Simulates user actions in Slack: running a command, mentioning the bot, clicking a button and answering its
+ * confirmation dialog, submitting a modal, using a shortcut and opening the App Home. Actions work only on what the
+ * user can currently see.
  */
 import { asJson, asList, asText } from '../chat-wire.ts';
 import type { Json } from '../chat-wire.ts';
@@ -30,25 +31,25 @@ interface ShownConfirm {
 }
 
 interface Click {
-  /** The dialog that Slack showed first; null when the button has none. */
+  /** The confirmation dialog that Slack showed, or null if the button has none. */
   readonly confirm: ShownConfirm | null;
-  /** Null when the person answered the dialog with "deny". */
+  /** Null if the user chose "deny" in the confirmation dialog. */
   readonly delivery: Delivery | null;
 }
 
-export interface Controls {
+export interface SlackControls {
   command(user: string, channel: string, text: string): Delivery;
-  /** Posts `@bot text` as that person; `thread` is the ts of a root message. */
+  /** Posts `@bot text` as the given user. `thread` is the ts of a root message. */
   mention(user: string, channel: string, text: string, thread?: string): Delivery & { readonly ts: string };
   click(user: string, message: MessageRef, label: string, answer?: 'confirm' | 'deny'): Click;
   clickHome(user: string, label: string, answer?: 'confirm' | 'deny'): Click;
-  /** `values` by block id or by the label a person reads; the form must be open for that person. */
+  /** Submits the modal that is open for the user. `values` is keyed by block id or by visible label. */
   submitView(user: string, values: Readonly<Record<string, string>>): Delivery;
   shortcut(user: string, message: MessageRef, callbackId: string): Delivery;
   openHome(user: string): Delivery;
-  /** An admin takes the app out of the workspace; its token goes with it. */
+  /** Simulates an admin removing the app from the workspace, by sending the `app_uninstalled` event. */
   uninstall(): Delivery;
-  /** A message of a person; no event goes out (the bot has no history scope). */
+  /** Posts a message as the given user. No event is sent, because the bot has no history scope. */
   say(user: string, channel: string, text: string, thread?: string): MessageRef;
 }
 
@@ -65,8 +66,8 @@ function readConfirm(element: Json): ShownConfirm | null {
   return { title: read('title'), text: read('text'), confirm: read('confirm'), deny: read('deny') };
 }
 
-/** The state of one input as `ViewStateValue` has it. */
-function stateOf(element: Json, value: string): Json {
+/** Builds the `ViewStateValue` of one input. */
+function buildInputState(element: Json, value: string): Json {
   if (element['type'] === 'plain_text_input') return { type: 'plain_text_input', value: value === '' ? null : value };
   const options = asList(element['options']).map(asJson);
   const chosen = options.find((option) => option['value'] === value || asJson(option['text'])['text'] === value);
@@ -96,14 +97,14 @@ function fillView(view: SlackView, values: Readonly<Record<string, string>>): Js
       ...(element['type'] === 'plain_text_input' ? { value: null } : { selected_option: null }),
     };
     const text = value ?? initial;
-    filled[blockId] = { [asText(element['action_id'])]: text === '' ? empty : stateOf(element, text) };
+    filled[blockId] = { [asText(element['action_id'])]: text === '' ? empty : buildInputState(element, text) };
   }
   if (unused.size > 0) throw new Error(`no input ${[...unused].join(', ')}`);
   return filled;
 }
 
-export function createControls(world: World, options: ControlOptions): Controls {
-  const asked = (user: string): { world: World; origin: string; user: string } => {
+export function createControls(world: World, options: ControlOptions): SlackControls {
+  const requireUserContext = (user: string): { world: World; origin: string; user: string } => {
     if (!world.users.has(user)) throw new Error(`no user ${user}`);
     return { world, origin: options.origin(), user };
   };
@@ -115,19 +116,19 @@ export function createControls(world: World, options: ControlOptions): Controls 
     return message;
   }
 
-  function press(
+  function clickButton(
     found: FoundButton | undefined,
-    seen: readonly string[],
+    labels: readonly string[],
     answer: string,
     send: (b: FoundButton) => Json,
   ): Click {
-    if (found === undefined) throw new Error(`no such button; there are: ${seen.join(', ') || 'none'}`);
+    if (found === undefined) throw new Error(`no such button; there are: ${labels.join(', ') || 'none'}`);
     const confirm = readConfirm(found.element);
     if (confirm !== null && answer === 'deny') return { confirm, delivery: null };
     return { confirm, delivery: options.deliver('interactive', send(found)) };
   }
 
-  /** What stands in the acknowledgement of a command is a message too. */
+  /** Posts the message contained in a command's acknowledgment, if there is one. */
   async function showAck(delivery: Delivery, user: string, channel: string): Promise<void> {
     const ack = await delivery.ack;
     if (ack.kind !== 'acked' || ack.body['text'] === undefined) return;
@@ -137,7 +138,10 @@ export function createControls(world: World, options: ControlOptions): Controls 
     addMessage(world, { channel, user: BOT.user, text: asText(ack.body['text']), blocks, ephemeralTo });
   }
 
-  /** `response_action: errors` keeps the form open; its keys must be block ids of inputs. Anything else closes it. */
+  /**
+   * Closes the modal after the acknowledgment, unless it has `response_action: errors`. Error keys must be block ids of
+   * the modal.
+   */
   async function closeAfter(delivery: Delivery, view: SlackView): Promise<void> {
     const ack = await delivery.ack;
     if (ack.kind !== 'acked') return;
@@ -156,40 +160,51 @@ export function createControls(world: World, options: ControlOptions): Controls 
 
   return {
     command(user, channel, text) {
-      const delivery = options.deliver('slash_commands', slashCommand(asked(user), channel, options.commandName, text));
+      const delivery = options.deliver(
+        'slash_commands',
+        slashCommand(requireUserContext(user), channel, options.commandName, text),
+      );
       void showAck(delivery, user, channel);
       return delivery;
     },
     mention(user, channel, text, thread) {
-      asked(user);
+      requireUserContext(user);
       const { ts } = say(user, channel, `<@${BOT.user}> ${text}`, thread);
       return { ...options.deliver('events_api', appMention(world, requireVisible(user, { channel, ts }))), ts };
     },
     click(user, ref, label, answer = 'confirm') {
       const message = requireVisible(user, ref);
       const found = findButton(message.blocks, label);
-      return press(found, listButtons(message.blocks), answer, (button) => blockActions(asked(user), message, button));
+      return clickButton(found, listButtons(message.blocks), answer, (button) =>
+        blockActions(requireUserContext(user), message, button),
+      );
     },
     clickHome(user, label, answer = 'confirm') {
       const view = world.views.find((one) => one.kind === 'home' && one.user === user && one.open);
       if (view === undefined) throw new Error(`${user} has no App Home`);
       const blocks = asList(view.view['blocks']).map(asJson);
-      return press(findButton(blocks, label), listButtons(blocks), answer, (button) =>
-        homeActions(asked(user), view, button),
+      return clickButton(findButton(blocks, label), listButtons(blocks), answer, (button) =>
+        homeActions(requireUserContext(user), view, button),
       );
     },
     submitView(user, values) {
       const view = world.views.findLast((one) => one.kind === 'modal' && one.user === user && one.open);
       if (view === undefined) throw new Error(`${user} has no open form`);
-      const delivery = options.deliver('interactive', viewSubmission(asked(user), view, fillView(view, values)));
+      const delivery = options.deliver(
+        'interactive',
+        viewSubmission(requireUserContext(user), view, fillView(view, values)),
+      );
       void closeAfter(delivery, view);
       return delivery;
     },
     shortcut(user, ref, callbackId) {
-      return options.deliver('interactive', messageShortcut(asked(user), requireVisible(user, ref), callbackId));
+      return options.deliver(
+        'interactive',
+        messageShortcut(requireUserContext(user), requireVisible(user, ref), callbackId),
+      );
     },
     openHome(user) {
-      asked(user);
+      requireUserContext(user);
       return options.deliver('events_api', appHomeOpened(world, user, `D${user}`));
     },
     uninstall: () => options.deliver('events_api', appUninstalled(world)),

@@ -1,10 +1,11 @@
 /**
- * Deliveries over HTTP: signed requests as docs.slack.dev/authentication/verifying-requests-from-slack describes them (HMAC-SHA256
- * over `v0:timestamp:body`). The time in the signature is the real one, since the SDK compares it with the real one.
+ * Delivers payloads as signed HTTP requests (HMAC-SHA256 over `v0:timestamp:body`; see
+ * docs.slack.dev/authentication/verifying-requests-from-slack). The signature uses the real time, because the SDK
+ * compares it with the real clock.
  */
 import { createHmac } from 'node:crypto';
 import { assertNever } from '../../../src/domain/common/assert-never.ts';
-import { asJson, findJson } from '../chat-wire.ts';
+import { asJson, tryParseJson } from '../chat-wire.ts';
 import type { Json } from '../chat-wire.ts';
 import { LIMITS } from './limits.ts';
 import type { Ack, Delivery } from './types.ts';
@@ -12,7 +13,7 @@ import type { World } from './world.ts';
 
 export interface Signing {
   readonly secret: string;
-  /** Seconds added to the timestamp: more than 300 is refused by the receiver. */
+  /** Seconds added to the timestamp. The receiver rejects a request that is more than 300 s old. */
   readonly skewSeconds: number;
 }
 
@@ -56,8 +57,8 @@ export function createHttpDelivery(world: World, url: string, signing: () => Sig
       });
       const text = await response.text();
       if (response.status !== 200) return { kind: 'failed', reason: `HTTP ${response.status}` };
-      const parsed = findJson(text);
-      // A plain text answer to a command is the message itself.
+      const parsed = tryParseJson(text);
+      // A plain-text response to a command is the text of the reply message.
       const answer = parsed === undefined && text !== '' ? { text } : asJson(parsed);
       return { kind: 'acked', body: answer, afterMs: world.nowMs() - delivery.sentAtMs };
     } catch (error) {

@@ -1,11 +1,15 @@
 /**
- * Slack's ceilings as data. Sources: docs.slack.dev/reference/block-kit/blocks/*, …/block-elements/*, …/composition-objects/*,
- * docs.slack.dev/reference/views, docs.slack.dev/apis/web-api/rate-limits, and the comments of `@slack/types` 2.x which repeat them.
+ * Slack's API limits. Sources: the pages under docs.slack.dev/reference/block-kit (blocks, block-elements,
+ * composition-objects), docs.slack.dev/reference/views, docs.slack.dev/apis/web-api/rate-limits, and the comments in
+ * `@slack/types` 2.x, which repeat them.
  */
 export const LIMITS = {
   /** chat.postMessage: "text should be kept under 4,000 characters". */
   text: 4000,
-  /** Not documented; seen near 13,200 characters (slackapi/bolt-js#2509). Measured here over the JSON of the blocks. */
+  /**
+   * An undocumented limit, observed at about 13,200 characters (slackapi/bolt-js#2509). The fake applies it to the JSON
+   * of the blocks.
+   */
   blocksTotal: 13_200,
   blocksPerMessage: 50,
   /** docs.slack.dev/reference/views */
@@ -47,15 +51,20 @@ export const LIMITS = {
   privateMetadata: 3000,
   callbackId: 255,
   externalId: 255,
-  /** docs.slack.dev/interactivity/handling-user-interaction: 3 s for the acknowledgement and for a trigger_id. */
+  /**
+   * An acknowledgment is due within 3 s, and a trigger_id expires after 3 s:
+   * docs.slack.dev/interactivity/handling-user-interaction.
+   */
   ackMs: 3000,
   triggerMs: 3000,
   responseUrlUses: 5,
   responseUrlMs: 30 * 60_000,
   /** docs.slack.dev/apis/events-api/using-socket-mode: up to 10 open connections. */
   sockets: 10,
-  /** chat.postMessage: about one a second and channel, short bursts allowed; the bucket holds this many. */
+  /**
+   * The token bucket size for chat.postMessage, which allows about one post per second per channel, with short bursts.
+   */
   postBurst: 20,
-  /** chat.update is Tier 3: 50 a minute. */
+  /** chat.update is in rate limit Tier 3, which allows 50 calls per minute. */
   updatesPerMinute: 50,
 } as const;

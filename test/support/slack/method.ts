@@ -1,4 +1,4 @@
-/** What a Web API method is to the test server: the scopes it needs (any one of them), and what it does. */
+/** Types for the Web API methods of the fake Slack server. A method consists of its required scopes and a handler. */
 import type { Json } from '../chat-wire.ts';
 import type { World } from './world.ts';
 
@@ -6,24 +6,27 @@ export interface MethodContext {
   readonly world: World;
   readonly method: string;
   readonly args: Json;
-  /** `http://127.0.0.1:port`, for the URLs that answers hold. */
+  /** The server's origin, `http://127.0.0.1:port`, for building URLs in responses. */
   readonly origin: string;
-  /** Counts; an answer when the rate is enforced and exceeded. */
+  /** Counts the call against the rate limit. Returns an error response if the limit is enforced and exceeded. */
   rate(kind: 'post' | 'update', channel: string): Json | undefined;
-  /** A fresh socket address, for apps.connections.open. */
+  /** Creates a new Socket Mode URL for apps.connections.open. */
   newSocketUrl(): string;
 }
 
 export interface Method {
-  /** One of them suffices; none needed when empty. */
+  /** The token needs any one of these scopes. An empty list means that no scope is required. */
   readonly scopes: readonly string[];
-  /** The app-level token instead of the bot's. */
+  /** The method requires the app-level token instead of the bot token. */
   readonly appToken?: true;
   run(context: MethodContext): Json;
 }
 
-/** `{ok: false, error}` with the details where Slack puts them (docs.slack.dev/apis/web-api/#responses, `response_metadata.messages`). */
-export function refuse(error: string, details: readonly string[] = []): Json {
+/**
+ * Builds `{ok: false, error}`, with any details in `response_metadata.messages`
+ * (docs.slack.dev/apis/web-api/#responses).
+ */
+export function errorResponse(error: string, details: readonly string[] = []): Json {
   if (details.length === 0) return { ok: false, error };
   return {
     ok: false,

@@ -1,7 +1,7 @@
 /**
- * What Slack would make of a piece of mrkdwn, and what in it looks as if it had come from somebody else: mentions that no test
- * allowed, constructs that Slack does not know, bare control characters. Source: docs.slack.dev/messaging/formatting-message-text
- * (escape `&`, `<`, `>`; `<@U…>`, `<#C…>`, `<!…>`, `<!date^…>`, links).
+ * Interprets mrkdwn as Slack does and detects signs of injection: mentions that the test did not allow, unknown
+ * constructs and unescaped control characters. Source: docs.slack.dev/messaging/formatting-message-text (escaping of
+ * `&`, `<` and `>`; `<@U…>`, `<#C…>`, `<!…>`, `<!date^…>` and links).
  */
 const CONSTRUCT = /<([^<>]*)>/g;
 const MENTION = /^(?:@|#|!(?!date\^))/;
@@ -9,7 +9,7 @@ const LINK = /^(?:https?:\/\/|mailto:|tel:)[^\s|]+(?:\|.*)?$/s;
 const DATE = /^!date\^\d+\^[^|]+\|.+$/s;
 
 export interface MrkdwnPolicy {
-  /** Gets the whole construct, such as `<@U1>` or `<!channel>`. */
+  /** Receives the complete construct, such as `<@U1>` or `<!channel>`. */
   allowsMention(construct: string): boolean;
   allowsLink(construct: string): boolean;
 }
@@ -29,13 +29,13 @@ export function findMrkdwnProblems(text: string, policy: MrkdwnPolicy): readonly
   }
   const rest = text.replace(CONSTRUCT, '');
   if (rest.includes('<')) problems.push('bare "<"');
-  // A ">" that opens a line is a quotation.
+  // A ">" at the start of a line is a block quote.
   if (/[^\n>]>/.test(rest)) problems.push('bare ">"');
   if (/&(?!amp;|lt;|gt;)/.test(rest)) problems.push('bare "&"');
   return problems;
 }
 
-/** What a person reads: entities and constructs resolved, marks of emphasis left as they are. */
+/** Returns the text that a user sees, with entities and constructs resolved. Emphasis characters are left unchanged. */
 export function readMrkdwn(text: string): string {
   return text
     .replace(CONSTRUCT, (_whole, inner: string) => {

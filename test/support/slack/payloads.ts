@@ -1,46 +1,48 @@
 /**
- * What Slack sends to an application. Sources: docs.slack.dev/interactivity/implementing-slash-commands#app_command_handling,
- * docs.slack.dev/reference/interaction-payloads/{block_actions,view,shortcuts}, docs.slack.dev/reference/events/{app_mention,
- * app_home_opened}, and the types `SlashCommand`, `BlockAction`, `ViewSubmitAction`, `MessageShortcut` of `@slack/bolt`.
+ * Builds the payloads that Slack sends to an app. Sources:
+ * docs.slack.dev/interactivity/implementing-slash-commands#app_command_handling,
+ * docs.slack.dev/reference/interaction-payloads/{block_actions,view,shortcuts},
+ * docs.slack.dev/reference/events/{app_mention,app_home_opened}, and the types `SlashCommand`, `BlockAction`,
+ * `ViewSubmitAction` and `MessageShortcut` in `@slack/bolt`.
  */
 import { asJson, asList, asText } from '../chat-wire.ts';
 import type { Json } from '../chat-wire.ts';
-import { describeView } from './other-methods.ts';
+import { serializeView } from './other-methods.ts';
 import type { SlackMessage, SlackView } from './types.ts';
-import { APP_ID, BOT, TEAM, describeMessage } from './world.ts';
+import { APP_ID, BOT, TEAM, serializeSlackMessage } from './world.ts';
 import type { World } from './world.ts';
 
-/** The verification token, deprecated and still sent. */
+/** The verification token, which Slack has deprecated but still sends. */
 const TOKEN = 'verification-token';
 
 function responseUrl(world: World, origin: string, at: { channel: string; user: string; ts: string | null }): string {
   return `${origin}/response/${world.newResponseUrl(at)}`;
 }
 
-function teamOf(world: World, id: string): string {
+function getTeamId(world: World, id: string): string {
   return world.users.get(id)?.team ?? TEAM.id;
 }
 
-function describePerson(world: World, id: string): Json {
+function serializeUserRef(world: World, id: string): Json {
   const name = world.users.get(id)?.name ?? id;
-  return { id, username: name, name, team_id: teamOf(world, id) };
+  return { id, username: name, name, team_id: getTeamId(world, id) };
 }
 
-function describePlace(world: World, id: string): Json {
+function serializeChannelRef(world: World, id: string): Json {
   return { id, name: world.channels.get(id)?.name ?? 'directmessage' };
 }
 
-interface Ask {
+interface UserContext {
   readonly world: World;
   readonly origin: string;
   readonly user: string;
 }
 
-export function slashCommand(ask: Ask, channel: string, command: string, text: string): Json {
-  const { world, origin, user } = ask;
+export function slashCommand(context: UserContext, channel: string, command: string, text: string): Json {
+  const { world, origin, user } = context;
   return {
     token: TOKEN,
-    team_id: teamOf(world, user),
+    team_id: getTeamId(world, user),
     team_domain: TEAM.domain,
     channel_id: channel,
     channel_name: world.channels.get(channel)?.name ?? 'directmessage',
@@ -60,7 +62,7 @@ export interface FoundButton {
   readonly element: Json;
 }
 
-/** The button as it stands in the blocks now, by the text a person reads. */
+/** Finds a button in the blocks by its visible label. */
 export function findButton(blocks: readonly Json[], label: string): FoundButton | undefined {
   for (const block of blocks) {
     const elements = [...asList(block['elements']), block['accessory']].map(asJson);
@@ -79,88 +81,88 @@ export function listButtons(blocks: readonly Json[]): readonly string[] {
     .map((element) => String(asJson(element['text'])['text']));
 }
 
-function describeAction(world: World, button: FoundButton): Json {
+function serializeAction(world: World, button: FoundButton): Json {
   const { element, blockId } = button;
   const { type, text, value, style, confirm } = element;
   const action_id = element['action_id'] ?? world.nextId('a');
   return { type, action_id, block_id: blockId, text, value, style, confirm, action_ts: world.nextTs() };
 }
 
-export function blockActions(ask: Ask, message: SlackMessage, button: FoundButton): Json {
-  const { world, origin, user } = ask;
-  const hidden = message.ephemeralTo !== null;
+export function blockActions(context: UserContext, message: SlackMessage, button: FoundButton): Json {
+  const { world, origin, user } = context;
+  const isEphemeral = message.ephemeralTo !== null;
   const { channel, ts, thread } = message;
   return {
     type: 'block_actions',
-    user: describePerson(world, user),
+    user: serializeUserRef(world, user),
     api_app_id: APP_ID,
     token: TOKEN,
     container: {
       type: 'message',
       message_ts: ts,
       channel_id: channel,
-      is_ephemeral: hidden,
+      is_ephemeral: isEphemeral,
       ...(thread === null ? {} : { thread_ts: thread }),
     },
     trigger_id: world.newTrigger(user),
     team: { id: TEAM.id, domain: TEAM.domain },
     enterprise: null,
     is_enterprise_install: false,
-    channel: describePlace(world, channel),
-    // An ephemeral message is stored nowhere: its payload has the container alone.
-    ...(hidden ? {} : { message: describeMessage(message) }),
+    channel: serializeChannelRef(world, channel),
+    // Slack does not store ephemeral messages, so their payload has a container but no message.
+    ...(isEphemeral ? {} : { message: serializeSlackMessage(message) }),
     state: { values: {} },
     response_url: responseUrl(world, origin, { channel, user, ts }),
-    actions: [describeAction(world, button)],
+    actions: [serializeAction(world, button)],
   };
 }
 
-/** A button on the App Home: no channel, no message, no response URL. */
-export function homeActions(ask: Ask, view: SlackView, button: FoundButton): Json {
+/** Builds the payload for a button click in the App Home, which has no channel, message or response URL. */
+export function homeActions(context: UserContext, view: SlackView, button: FoundButton): Json {
   return {
     type: 'block_actions',
-    user: describePerson(ask.world, ask.user),
+    user: serializeUserRef(context.world, context.user),
     api_app_id: APP_ID,
     token: TOKEN,
     container: { type: 'view', view_id: view.id },
-    trigger_id: ask.world.newTrigger(ask.user),
+    trigger_id: context.world.newTrigger(context.user),
     team: { id: TEAM.id, domain: TEAM.domain },
     enterprise: null,
     is_enterprise_install: false,
-    view: describeView(view),
-    actions: [describeAction(ask.world, button)],
+    view: serializeView(view),
+    actions: [serializeAction(context.world, button)],
   };
 }
 
-export function messageShortcut(ask: Ask, message: SlackMessage, callbackId: string): Json {
-  const { world, origin, user } = ask;
+export function messageShortcut(context: UserContext, message: SlackMessage, callbackId: string): Json {
+  const { world, origin, user } = context;
   const { channel, ts } = message;
   return {
     type: 'message_action',
     token: TOKEN,
     action_ts: world.nextTs(),
     team: { id: TEAM.id, domain: TEAM.domain },
-    user: describePerson(world, user),
-    channel: describePlace(world, channel),
+    user: serializeUserRef(world, user),
+    channel: serializeChannelRef(world, channel),
     is_enterprise_install: false,
     enterprise: null,
     callback_id: callbackId,
     trigger_id: world.newTrigger(user),
     response_url: responseUrl(world, origin, { channel, user, ts }),
     message_ts: ts,
-    message: describeMessage(message),
+    message: serializeSlackMessage(message),
   };
 }
 
-export function viewSubmission(ask: Ask, view: SlackView, values: Json): Json {
+export function viewSubmission(context: UserContext, view: SlackView, values: Json): Json {
   return {
     type: 'view_submission',
     team: { id: TEAM.id, domain: TEAM.domain },
-    user: describePerson(ask.world, ask.user),
+    user: serializeUserRef(context.world, context.user),
     api_app_id: APP_ID,
     token: TOKEN,
-    trigger_id: ask.world.newTrigger(ask.user),
-    view: { ...describeView(view), state: { values } },
+    trigger_id: context.world.newTrigger(context.user),
+    view: { ...serializeView(view), state: { values } },
     response_urls: [],
     is_enterprise_install: false,
     enterprise: null,
@@ -190,8 +192,8 @@ export function appMention(world: World, message: SlackMessage): Json {
     user: message.user,
     text: message.text,
     ts: message.ts,
-    team: teamOf(world, message.user),
-    user_team: teamOf(world, message.user),
+    team: getTeamId(world, message.user),
+    user_team: getTeamId(world, message.user),
     channel: message.channel,
     event_ts: message.ts,
     ...(message.thread === null ? {} : { thread_ts: message.thread, parent_user_id: BOT.user }),
@@ -206,7 +208,7 @@ export function appHomeOpened(world: World, user: string, channel: string): Json
     channel,
     tab: 'home',
     event_ts: world.nextTs(),
-    ...(view === undefined ? {} : { view: describeView(view) }),
+    ...(view === undefined ? {} : { view: serializeView(view) }),
   });
 }
 

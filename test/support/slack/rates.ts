@@ -1,16 +1,17 @@
 /**
- * Counts posts and edits against Slack's rates (docs.slack.dev/apis/web-api/rate-limits): about one post a second and channel with
- * short bursts, Tier 3 for edits. Says how long to wait; whether that is recorded only or answered with 429 is the caller's choice.
+ * Tracks posts and edits against Slack's rate limits (docs.slack.dev/apis/web-api/rate-limits): about one post per
+ * second per channel with short bursts, and Tier 3 for edits. The caller decides whether to only record an exceeded
+ * limit or to also respond with 429.
  */
 import { LIMITS } from './limits.ts';
 
-export interface Rates {
-  /** Seconds to wait, or 0 when it is within the rate. */
+export interface SlackRateLimiter {
+  /** Returns the number of seconds to wait, or 0 if the call is within the limit. */
   post(channel: string): number;
   update(): number;
 }
 
-export function createRates(nowMs: () => number): Rates {
+export function createSlackRateLimiter(nowMs: () => number): SlackRateLimiter {
   const buckets = new Map<string, { tokens: number; atMs: number }>();
   let updates: number[] = [];
   return {
@@ -18,9 +19,9 @@ export function createRates(nowMs: () => number): Rates {
       const now = nowMs();
       const before = buckets.get(channel) ?? { tokens: LIMITS.postBurst, atMs: now };
       const tokens = Math.min(LIMITS.postBurst, before.tokens + (now - before.atMs) / 1000);
-      const fits = tokens >= 1;
-      buckets.set(channel, { tokens: fits ? tokens - 1 : tokens, atMs: now });
-      return fits ? 0 : Math.max(1, Math.ceil(1 - tokens));
+      const isAllowed = tokens >= 1;
+      buckets.set(channel, { tokens: isAllowed ? tokens - 1 : tokens, atMs: now });
+      return isAllowed ? 0 : Math.max(1, Math.ceil(1 - tokens));
     },
     update() {
       const now = nowMs();

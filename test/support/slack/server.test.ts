@@ -1,8 +1,11 @@
-/** State, time, rates and faults of the Slack test server, seen through the real Web API client. */
+/**
+ * Tests the state, timing rules, rate limits and injected faults of the fake Slack server through the real Web API
+ * client.
+ */
 import { LogLevel, webApi } from '@slack/bolt';
 import { WebSocket } from 'ws';
 import { afterEach, describe, expect, test } from 'vitest';
-import { asJson, findJson } from '../chat-wire.ts';
+import { asJson, tryParseJson } from '../chat-wire.ts';
 import type { Json } from '../chat-wire.ts';
 import { startSlackServer } from './server.ts';
 import type { SlackServer, SlackServerOptions } from './server.ts';
@@ -33,8 +36,8 @@ async function start(options: SlackServerOptions = {}): Promise<{ server: SlackS
   return { server, client };
 }
 
-/** What Slack answers: `ok`, or its error. */
-async function ask(call: Promise<unknown>): Promise<unknown> {
+/** Resolves to `ok` or, on failure, to Slack's error or the SDK's error code. */
+async function settle(call: Promise<unknown>): Promise<unknown> {
   return call.then(
     () => 'ok',
     (error: unknown) =>
@@ -43,10 +46,10 @@ async function ask(call: Promise<unknown>): Promise<unknown> {
 }
 
 describe('state', () => {
-  test('what breaks a limit is refused with its error and recorded, on posting and on editing', async () => {
+  test('rejects and records invalid blocks, and records an edit that drops the blocks', async () => {
     const { server, client } = await start();
     const posted = await client.chat.postMessage({ channel: 'C1', text: 'a', blocks: [{ type: 'divider' }] });
-    expect(await ask(client.chat.postMessage({ channel: 'C1', text: 'a', blocks: [{ type: 'fence' }] }))).toBe(
+    expect(await settle(client.chat.postMessage({ channel: 'C1', text: 'a', blocks: [{ type: 'fence' }] }))).toBe(
       'invalid_blocks',
     );
     expect(server.violations.map((one) => one.kind)).toEqual(['blocks']);
@@ -60,23 +63,25 @@ describe('state', () => {
     ['a channel that the bot has left', 'not_in_channel', (server: SlackServer) => server.removeBot('C1')],
     ['a revoked token', 'invalid_auth', (server: SlackServer) => server.revokeToken()],
     ['a missing scope', 'missing_scope', (server: SlackServer) => void server.world.scopes.delete('chat:write')],
-  ])('%s is answered with %s', async (_name, error, arrange) => {
+  ])('rejects a post for %s with %s', async (_name, error, arrange) => {
     const { server, client } = await start();
     arrange(server);
-    expect(await ask(client.chat.postMessage({ channel: 'C1', text: 'a' }))).toBe(error);
+    expect(await settle(client.chat.postMessage({ channel: 'C1', text: 'a' }))).toBe(error);
   });
 
-  test("a deleted message, another's message and an absent person are refused", async () => {
+  test("rejects edits of deleted or other users' messages, and ephemeral messages to users outside the channel", async () => {
     const { server, client } = await start();
     const { ts = '' } = await client.chat.postMessage({ channel: 'C1', text: 'a' });
     server.deleteMessage({ channel: 'C1', ts });
-    expect(await ask(client.chat.update({ channel: 'C1', ts, text: 'b' }))).toBe('message_not_found');
+    expect(await settle(client.chat.update({ channel: 'C1', ts, text: 'b' }))).toBe('message_not_found');
     const foreign = server.say('U1', 'C1', 'hello');
-    expect(await ask(client.chat.update({ ...foreign, text: 'b' }))).toBe('cant_update_message');
-    expect(await ask(client.chat.postEphemeral({ channel: 'C1', user: 'U2', text: 'b' }))).toBe('user_not_in_channel');
+    expect(await settle(client.chat.update({ ...foreign, text: 'b' }))).toBe('cant_update_message');
+    expect(await settle(client.chat.postEphemeral({ channel: 'C1', user: 'U2', text: 'b' }))).toBe(
+      'user_not_in_channel',
+    );
   });
 
-  test('auth.test tells the scopes in its headers', async () => {
+  test('reports the scopes in the response headers of auth.test', async () => {
     const { client } = await start({ scopes: ['commands', 'chat:write'] });
     const { response_metadata, user_id } = await client.auth.test();
     expect({ scopes: response_metadata?.scopes, user_id }).toEqual({
@@ -86,12 +91,12 @@ describe('state', () => {
   });
 });
 
-describe('time and rates', () => {
-  test('a trigger lives 3 s and opens one form', async () => {
+describe('timing and rate limits', () => {
+  test('accepts a trigger id once and only within 3 s', async () => {
     let now = 1_000_000;
     const { server, client } = await start({ nowMs: () => now });
     const view = MODAL;
-    const open = (trigger_id: string): Promise<unknown> => ask(client.views.open({ trigger_id, view }));
+    const open = (trigger_id: string): Promise<unknown> => settle(client.views.open({ trigger_id, view }));
     const first = server.world.newTrigger('U1');
     const second = server.world.newTrigger('U1');
     expect(await open(first)).toBe('ok');
@@ -100,7 +105,7 @@ describe('time and rates', () => {
     expect(await open(second)).toBe('expired_trigger_id');
   });
 
-  test('a response URL works five times and for 30 minutes', async () => {
+  test('accepts a response URL five times and only within 30 minutes', async () => {
     let now = 1_000_000;
     const { server } = await start({ nowMs: () => now });
     const respond = async (id: string): Promise<number> => {
@@ -118,17 +123,17 @@ describe('time and rates', () => {
     expect(server.violations.map((one) => one.detail)).toEqual(['used_url', 'expired_url']);
   });
 
-  test('posts over one a second and edits over 50 a minute are recorded, and answered with 429 where asked', async () => {
+  test('records posts and edits above the rate limit, and responds with 429 when limits are enforced', async () => {
     const { server, client } = await start({ nowMs: () => 1_000_000, rates: 'enforce' });
     const { ts = '' } = await client.chat.postMessage({ channel: 'C1', text: 'a' });
     for (let post = 1; post < 20; post += 1) await client.chat.postMessage({ channel: 'C1', text: 'a' });
-    expect(await ask(client.chat.postMessage({ channel: 'C1', text: 'a' }))).toBe('slack_webapi_rate_limited_error');
+    expect(await settle(client.chat.postMessage({ channel: 'C1', text: 'a' }))).toBe('slack_webapi_rate_limited_error');
     for (let edit = 0; edit < 50; edit += 1) await client.chat.update({ channel: 'C1', ts, text: 'b' });
-    expect(await ask(client.chat.update({ channel: 'C1', ts, text: 'b' }))).toBe('slack_webapi_rate_limited_error');
+    expect(await settle(client.chat.update({ channel: 'C1', ts, text: 'b' }))).toBe('slack_webapi_rate_limited_error');
     expect(server.violations.map((one) => one.kind)).toEqual(['rate', 'rate']);
   });
 
-  test('a late acknowledgement and a missing one are violations', async () => {
+  test('records a violation for a late or missing acknowledgment', async () => {
     let now = 1_000_000;
     const { server } = await start({ nowMs: () => now });
     const answer = await new webApi.WebClient(server.appToken, { slackApiUrl: server.apiUrl }).apps.connections.open();
@@ -146,7 +151,7 @@ describe('time and rates', () => {
 });
 
 describe('sockets', () => {
-  /** A bare socket and the frames that it got. */
+  /** Opens a raw WebSocket and returns the array that collects its frames. */
   async function openSocket(server: SlackServer): Promise<Json[]> {
     const client = new webApi.WebClient(server.appToken, { slackApiUrl: server.apiUrl });
     const { url = '' } = await client.apps.connections.open();
@@ -154,25 +159,28 @@ describe('sockets', () => {
     const frames: Json[] = [];
     await new Promise<void>((resolve) => {
       socket.on('message', (data) => {
-        frames.push(asJson(findJson((data as Buffer).toString('utf8'))));
+        frames.push(asJson(tryParseJson((data as Buffer).toString('utf8'))));
         resolve();
       });
     });
     return frames;
   }
 
-  test('ten sockets are open at most, and deliveries go to one after the other', async () => {
+  test('allows at most ten sockets and distributes deliveries round-robin', async () => {
     const { server } = await start();
-    const lines: Json[][] = [];
-    for (let socket = 0; socket < 11; socket += 1) lines.push(await openSocket(server));
-    expect(lines.map((frames) => frames[0]?.['type'])).toEqual([...Array<string>(10).fill('hello'), 'disconnect']);
+    const connections: Json[][] = [];
+    for (let socket = 0; socket < 11; socket += 1) connections.push(await openSocket(server));
+    expect(connections.map((frames) => frames[0]?.['type'])).toEqual([
+      ...Array<string>(10).fill('hello'),
+      'disconnect',
+    ]);
     const sent = Array.from({ length: 10 }, () => server.openHome('U1').id);
-    await expect.poll(() => lines.slice(0, 10).map((frames) => frames[1]?.['envelope_id'])).toEqual(sent);
+    await expect.poll(() => connections.slice(0, 10).map((frames) => frames[1]?.['envelope_id'])).toEqual(sent);
   });
 
-  test('a ticket opens one socket', async () => {
+  test('opens a socket only with the app token and a valid ticket', async () => {
     const { server, client } = await start();
-    expect(await ask(client.apps.connections.open())).toBe('not_allowed_token_type');
+    expect(await settle(client.apps.connections.open())).toBe('not_allowed_token_type');
     const socket = new WebSocket(`${server.apiUrl.replace('http', 'ws').replace('/api/', '')}/link/?ticket=none`);
     const status = await new Promise((resolve) => {
       socket.once('unexpected-response', (_request, response) => resolve(response.statusCode));
@@ -181,17 +189,17 @@ describe('sockets', () => {
   });
 });
 
-describe('faults', () => {
-  test('each fault is what the SDK sees, once', async () => {
+describe('injected faults', () => {
+  test('delivers each injected fault to the SDK once', async () => {
     const { server, client } = await start();
-    const post = (): Promise<unknown> => ask(client.chat.postMessage({ channel: 'C1', text: 'a' }));
+    const post = (): Promise<unknown> => settle(client.chat.postMessage({ channel: 'C1', text: 'a' }));
     server.fail('chat.postMessage', { kind: 'rate-limited', retryAfterSeconds: 7 });
     server.fail('*', { kind: 'error', error: 'fatal_error' });
     server.fail('chat.postMessage', { kind: 'status', status: 503 });
     server.fail('chat.postMessage', { kind: 'cut' });
     server.fail('chat.postMessage', { kind: 'lost-answer' });
-    const seen = [await post(), await post(), await post(), await post(), await post(), await post()];
-    expect(seen).toEqual([
+    const results = [await post(), await post(), await post(), await post(), await post(), await post()];
+    expect(results).toEqual([
       'slack_webapi_rate_limited_error',
       'fatal_error',
       'slack_webapi_http_error',
@@ -202,7 +210,7 @@ describe('faults', () => {
     expect(server.messages('C1')).toHaveLength(2);
   });
 
-  test('a slow call waits for its gate', async () => {
+  test('holds a slow call until its promise resolves', async () => {
     const { server, client } = await start();
     let open = (): void => undefined;
     const until = new Promise<void>((resolve) => {

@@ -1,15 +1,16 @@
 /**
- * A small strict Slack for tests: Web API, Socket Mode, signed HTTP deliveries, all on one loopback port. Puts the parts together
- * and owns no rule itself. Time is injected, so that the 3 s, 30 min and one-a-second limits need no waiting.
+ * A small, strict fake of Slack. It serves the Web API and Socket Mode on one loopback port, and can send signed HTTP
+ * deliveries. This file only wires the parts together. The clock is injectable, so tests do not have to wait for the 3
+ * s, 30 min and per-second limits.
  */
 import { listenOnLoopback } from '../chat-wire.ts';
 import { createControls } from './controls.ts';
-import type { Controls } from './controls.ts';
+import type { SlackControls } from './controls.ts';
 import { createHttpDelivery } from './http-delivery.ts';
 import type { HttpDelivery } from './http-delivery.ts';
 import { createSocketMode } from './socket-mode.ts';
 import type { SocketMode } from './socket-mode.ts';
-import type { Delivery, Fault, MessageRef, SlackMessage, Transport, Violation } from './types.ts';
+import type { Delivery, SlackFault, MessageRef, SlackMessage, Transport, Violation } from './types.ts';
 import { createWebApi } from './web-api.ts';
 import { BOT, createWorld, findMessage } from './world.ts';
 import type { World } from './world.ts';
@@ -30,57 +31,66 @@ export interface SlackServerOptions {
   readonly nowMs?: () => number;
   readonly scopes?: readonly string[];
   readonly transport?: Transport;
-  /** The slash command that people type. Default `/lxd`. */
+  /** The name of the slash command. Defaults to `/lxd`. */
   readonly commandName?: string;
-  /** `record` (default) notes posts and edits over the rate as violations; `enforce` also answers 429. */
+  /**
+   * `record` (the default) records posts and edits above the rate limit as violations. `enforce` also responds with
+   * 429.
+   */
   readonly rates?: 'record' | 'enforce';
-  /** Everything by TLS, as the real one. */
+  /** Serves everything over TLS, as Slack does. */
   readonly tls?: { readonly key: string; readonly cert: string };
 }
 
-export interface SlackServer extends Controls {
-  /** For `clientOptions.slackApiUrl`. */
+export interface SlackServer extends SlackControls {
+  /** The base URL for `clientOptions.slackApiUrl`. */
   readonly apiUrl: string;
   readonly botToken: string;
   readonly appToken: string;
   readonly signingSecret: string;
   readonly botUser: string;
-  /** Messages, channels, views, files, calls and all that is recorded. */
+  /** The server's state: messages, channels, views, files and recorded calls. */
   readonly world: World;
   readonly sockets: Pick<SocketMode, 'connected' | 'count' | 'total' | 'drop' | 'recycle' | 'refuse'>;
-  /** What was recorded, and deliveries that have no acknowledgement 3 s after they were sent. */
+  /** The recorded violations, plus any delivery that has been unacknowledged for more than 3 s. */
   readonly violations: readonly Violation[];
-  /** `team`: of another workspace, through Slack Connect. */
+  /** Set `team` to add a Slack Connect user from another workspace. */
   addUser(id: string, name: string, team?: string): string;
-  /** The bot is a member unless `bot` is false. */
+  /** Adds a channel. The bot is a member unless `bot` is false. */
   addChannel(id: string, name: string, members: readonly string[], at?: { readonly bot: boolean }): string;
   addGroup(id: string, handle: string, users: readonly string[]): string;
   archive(channel: string): void;
   removeBot(channel: string): void;
-  /** `/invite @lockstep` */
+  /** Adds the bot to the channel, like `/invite @lockstep`. */
   invite(channel: string): void;
   deleteMessage(ref: MessageRef): void;
-  /** An admin locks, or unlocks, the thread of that message. */
+  /** Simulates an admin locking or unlocking the message's thread. */
   lockThread(ref: MessageRef, locked?: boolean): void;
   revokeToken(): void;
-  /** Where deliveries go from now on. */
+  /** Selects the transport for subsequent deliveries. */
   use(transport: Transport): void;
-  /** The next `times` (default 1, 0 for none any more) calls of that method go wrong; also `upload`, `response_url` and `*`. */
-  fail(method: string, fault: Fault, times?: number): void;
-  /** Every delivery goes out this many times, to whatever sockets there are. */
+  /**
+   * Injects a fault into the next `times` calls (default 1) of a Web API method, `upload`, `response_url`, or any of
+   * them with `*`. A count of 0 cancels the method's pending faults.
+   */
+  fail(method: string, fault: SlackFault, times?: number): void;
+  /** Sets how many times each delivery is sent. The copies are spread over the open sockets. */
   deliverTimes(copies: number): void;
-  /** How requests are signed from now on: a wrong secret or an old timestamp must be refused. */
+  /** Changes how subsequent requests are signed, to test that a wrong secret or an old timestamp is rejected. */
   sign(change: { readonly secret?: string; readonly skewSeconds?: number }): void;
   allowMentions(...constructs: (string | RegExp)[]): void;
   forbidLinks(...constructs: (string | RegExp)[]): void;
   message(ref: MessageRef): SlackMessage | undefined;
-  /** What stands in the channel (and thread), oldest first, without what was deleted. Without `user`, ephemeral messages too. */
+  /**
+   * Lists the undeleted messages of a channel or thread, oldest first. With `user`, other users' ephemeral messages are
+   * omitted.
+   */
   messages(
     channel: string,
     only?: { readonly thread?: string | null; readonly user?: string },
   ): readonly SlackMessage[];
-  /** Resolves as soon as the condition holds; looked at after every change. */
-  until(holds: () => boolean): Promise<void>;
+  /** Resolves as soon as the predicate is true. It is evaluated after every state change. */
+  until(predicate: () => boolean): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -144,7 +154,7 @@ function createSetup(world: World): Setup {
   };
 }
 
-/** Tokens have the form of real ones, since SDKs look at the prefix; they open nothing. */
+/** Dummy credentials. The tokens have realistic prefixes because the SDKs check them. */
 const TOKENS = { botToken: 'xoxb-test', appToken: 'xapp-test', signingSecret: 'signing-secret' };
 
 export async function startSlackServer(options: SlackServerOptions = {}): Promise<SlackServer> {
@@ -192,7 +202,7 @@ export async function startSlackServer(options: SlackServerOptions = {}): Promis
     sign: (change) => void Object.assign(signing, change),
     message: (ref) => findMessage(world, ref.channel, ref.ts),
     messages: (channel, only = {}) => listMessages(world, channel, only),
-    until: (holds) => world.signal.until(holds),
+    until: (predicate) => world.signal.until(predicate),
     async close() {
       await socketMode.close();
       await listener.close();

@@ -1,19 +1,20 @@
 /**
- * Socket Mode: tickets, hello, envelopes with their acknowledgements, disconnect frames. Source:
- * docs.slack.dev/apis/events-api/using-socket-mode, and `SocketModeClient` of `@slack/socket-mode` for what it reads of a frame.
+ * The fake Socket Mode endpoint: tickets, hello frames, envelopes with their acknowledgments, and disconnect frames.
+ * Sources: docs.slack.dev/apis/events-api/using-socket-mode, and `SocketModeClient` in `@slack/socket-mode` for the
+ * fields that it reads.
  */
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { WebSocketServer } from 'ws';
 import type { WebSocket } from 'ws';
-import { asJson, asText, findJson } from '../chat-wire.ts';
+import { asJson, asText, tryParseJson } from '../chat-wire.ts';
 import type { Json } from '../chat-wire.ts';
 import { LIMITS } from './limits.ts';
 import type { Ack, Delivery } from './types.ts';
 import { APP_ID } from './world.ts';
 import type { World } from './world.ts';
 
-interface Waiting {
+interface PendingDelivery {
   readonly delivery: Omit<Delivery, 'ack'>;
   readonly resolve: (ack: Ack) => void;
   socket: WebSocket;
@@ -22,20 +23,22 @@ interface Waiting {
 export interface SocketMode {
   newTicket(): string;
   upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void;
-  /** To one socket in turn; rejects nothing: without a socket the acknowledgement is a failure at once. */
+  /**
+   * Sends a payload to the next socket, round-robin. If no socket is open, `ack` resolves immediately with a failure.
+   */
   deliver(kind: Delivery['kind'], payload: Json, copies: number): Delivery;
-  /** Resolves once that many sockets are open. */
+  /** Resolves once at least `count` sockets are open. */
   connected(count: number): Promise<void>;
   count(): number;
-  /** How many sockets there have been so far. */
+  /** The total number of sockets opened so far. */
   total(): number;
-  /** Cuts every open socket without a close frame. */
+  /** Terminates every open socket without a close frame. */
   drop(): void;
-  /** Sends a disconnect frame to every socket; a well-behaved client comes back and closes. */
+  /** Sends a disconnect frame on every socket. A well-behaved client reconnects and closes the old socket. */
   recycle(reason: 'warning' | 'refresh_requested' | 'link_disabled'): void;
-  /** Each socket from now on is told so right after its hello; null: none is. */
+  /** Sends a disconnect frame with this reason to every new socket, right after its hello. Null turns this off. */
   refuse(reason: 'link_disabled' | 'too_many_websockets' | null): void;
-  /** Deliveries without an acknowledgement after 3 s of the server's clock. */
+  /** Lists the deliveries that have been unacknowledged for more than 3 s on the server's clock. */
   listOverdue(): readonly Delivery['id'][];
   close(): Promise<void>;
 }
@@ -48,41 +51,41 @@ export function createSocketMode(world: World): SocketMode {
   const server = new WebSocketServer({ noServer: true });
   const tickets = new Set<string>();
   const sockets: WebSocket[] = [];
-  const waiting = new Map<string, Waiting>();
+  const waiting = new Map<string, PendingDelivery>();
   const { signal } = world;
   let opened = 0;
-  let turn = 0;
+  let deliveryCount = 0;
   let refusal: string | null = null;
 
-  function forget(socket: WebSocket): void {
+  function removeSocket(socket: WebSocket): void {
     const at = sockets.indexOf(socket);
     if (at >= 0) sockets.splice(at, 1);
-    for (const [id, one] of waiting) {
-      if (one.socket !== socket) continue;
+    for (const [id, pending] of waiting) {
+      if (pending.socket !== socket) continue;
       waiting.delete(id);
-      one.resolve({ kind: 'failed', reason: 'socket closed before the acknowledgement' });
+      pending.resolve({ kind: 'failed', reason: 'socket closed before the acknowledgement' });
     }
     signal.changed();
   }
 
-  function takeAck(frame: Json): void {
+  function handleAck(frame: Json): void {
     const id = asText(frame['envelope_id']);
-    const one = waiting.get(id);
-    if (one === undefined) {
-      // The second copy of a delivery is acknowledged too; Slack ignores that.
+    const pending = waiting.get(id);
+    if (pending === undefined) {
+      // Slack ignores the second acknowledgment of a duplicate delivery.
       if (!world.calls.some((call) => call.method === `ack:${id}`))
         world.violate('ack', id, 'acknowledges what was not sent');
       return;
     }
     waiting.delete(id);
-    const afterMs = world.nowMs() - one.delivery.sentAtMs;
-    if (afterMs > LIMITS.ackMs) world.violate('ack', one.delivery.kind, `acknowledged after ${afterMs} ms`);
+    const afterMs = world.nowMs() - pending.delivery.sentAtMs;
+    if (afterMs > LIMITS.ackMs) world.violate('ack', pending.delivery.kind, `acknowledged after ${afterMs} ms`);
     const body = asJson(frame['payload']);
     world.calls.push({ method: `ack:${id}`, args: body, atMs: world.nowMs(), answer: null });
-    one.resolve({ kind: 'acked', body, afterMs });
+    pending.resolve({ kind: 'acked', body, afterMs });
   }
 
-  function welcome(socket: WebSocket): void {
+  function acceptSocket(socket: WebSocket): void {
     if (sockets.length >= LIMITS.sockets) {
       socket.send(JSON.stringify({ type: 'disconnect', reason: 'too_many_websockets', debug_info: debugInfo() }));
       socket.close();
@@ -90,10 +93,10 @@ export function createSocketMode(world: World): SocketMode {
     }
     sockets.push(socket);
     opened += 1;
-    socket.on('close', () => forget(socket));
+    socket.on('close', () => removeSocket(socket));
     socket.on('error', () => socket.terminate());
     socket.on('message', (data) => {
-      takeAck(asJson(findJson((data as Buffer).toString('utf8'))));
+      handleAck(asJson(tryParseJson((data as Buffer).toString('utf8'))));
     });
     socket.send(
       JSON.stringify({
@@ -115,26 +118,26 @@ export function createSocketMode(world: World): SocketMode {
     },
     upgrade(request, socket, head) {
       const ticket = new URL(request.url ?? '/', 'http://localhost').searchParams.get('ticket') ?? '';
-      // A ticket opens one socket.
+      // A ticket is valid for one connection.
       if (!tickets.delete(ticket)) {
         socket.end('HTTP/1.1 401 Unauthorized\r\nConnection: close\r\n\r\n');
         return;
       }
       server.handleUpgrade(request, socket, head, (open) => {
-        // Slack answers the closing and leaves the connection to the client.
+        // Slack replies to the close frame but leaves closing the TCP connection to the client.
         socket.end = () => {
-          forget(open);
+          removeSocket(open);
           return socket;
         };
-        welcome(open);
+        acceptSocket(open);
       });
     },
     deliver(kind, payload, copies) {
       const id = world.nextId('envelope-');
       const delivery = { id, kind, payload, sentAtMs: world.nowMs() };
       const ack = new Promise<Ack>((resolve) => {
-        const socket = sockets[turn % Math.max(1, sockets.length)];
-        turn += 1;
+        const socket = sockets[deliveryCount % Math.max(1, sockets.length)];
+        deliveryCount += 1;
         if (socket === undefined) {
           resolve({ kind: 'failed', reason: 'no socket' });
           return;
@@ -143,7 +146,7 @@ export function createSocketMode(world: World): SocketMode {
         const frame = { envelope_id: id, payload, type: kind, accepts_response_payload: kind !== 'events_api' };
         for (let copy = 0; copy < copies; copy += 1) {
           const retry = kind === 'events_api' ? { retry_attempt: copy, retry_reason: copy === 0 ? '' : 'timeout' } : {};
-          const target = sockets[(turn - 1 + copy) % sockets.length] ?? socket;
+          const target = sockets[(deliveryCount - 1 + copy) % sockets.length] ?? socket;
           target.send(JSON.stringify({ ...frame, ...retry }));
         }
       });
@@ -154,7 +157,7 @@ export function createSocketMode(world: World): SocketMode {
     total: () => opened,
     drop() {
       for (const socket of [...sockets]) {
-        forget(socket);
+        removeSocket(socket);
         socket.terminate();
       }
     },
@@ -166,8 +169,8 @@ export function createSocketMode(world: World): SocketMode {
       refusal = reason;
     },
     listOverdue() {
-      const late = [...waiting.values()].filter((one) => world.nowMs() - one.delivery.sentAtMs > LIMITS.ackMs);
-      return late.map((one) => `${one.delivery.kind} ${one.delivery.id}`);
+      const late = [...waiting.values()].filter((pending) => world.nowMs() - pending.delivery.sentAtMs > LIMITS.ackMs);
+      return late.map((pending) => `${pending.delivery.kind} ${pending.delivery.id}`);
     },
     close() {
       for (const socket of server.clients) socket.terminate();

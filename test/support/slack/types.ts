@@ -1,17 +1,17 @@
-/** The words of the Slack test server: what it holds, what it records, what goes wrong on demand. Types alone. */
+/** Types of the fake Slack server: its state, what it records, and the faults that tests can inject. */
 import type { Json } from '../chat-wire.ts';
 
 export interface SlackUser {
   readonly id: string;
   readonly name: string;
-  /** Another workspace's, in a channel that Slack Connect shares; the app's own when left out. */
+  /** The workspace of a Slack Connect user. Defaults to the app's own workspace. */
   readonly team?: string;
 }
 
 export interface SlackChannel {
   readonly id: string;
   readonly name: string;
-  /** User ids, the bot's own too. */
+  /** The user ids of the members, including the bot. */
   readonly members: Set<string>;
   archived: boolean;
   readonly im: boolean;
@@ -27,22 +27,22 @@ export interface SlackMessage {
   readonly channel: string;
   readonly ts: string;
   readonly user: string;
-  /** True for what the bot under test posted. */
+  /** Whether the bot under test posted the message. */
   readonly own: boolean;
-  /** ts of the root, or null for a root message. */
+  /** The ts of the thread's root message, or null for a top-level message. */
   readonly thread: string | null;
-  /** Only this person sees it. */
+  /** For an ephemeral message, the only user who can see it. */
   readonly ephemeralTo: string | null;
   text: string;
   blocks: readonly Json[];
-  /** Every state it has had, oldest first, the present one last. */
+  /** The edit history, oldest first, ending with the current content. */
   readonly versions: { readonly text: string; readonly blocks: readonly Json[] }[];
   readonly files: SlackFile[];
   deleted: boolean;
   readonly metadata?: Json;
-  /** `client_msg_id`, where the client gave one. */
+  /** The `client_msg_id`, if the client sent one. */
   readonly clientId?: string;
-  /** An admin locked its thread. */
+  /** Whether an admin has locked the message's thread. */
   locked?: boolean;
 }
 
@@ -66,36 +66,36 @@ export interface SlackView {
 }
 
 export interface Violation {
-  /** `text`, `blocks`, `mrkdwn`, `view`, `rate`, `ack`, `method`, `file`, `response_url`, `unseen`. */
+  /** One of `text`, `blocks`, `mrkdwn`, `view`, `rate`, `ack`, `method`, `file`, `response_url` and `unseen`. */
   readonly kind: string;
-  /** Method or delivery that it was found in. */
+  /** The method or delivery in which the violation occurred. */
   readonly where: string;
   readonly detail: string;
 }
 
-export type Fault =
+export type SlackFault =
   | { readonly kind: 'rate-limited'; readonly retryAfterSeconds: number }
-  /** `{ok: false, error}` with HTTP 200, as Slack answers what it refuses. */
+  /** Responds with `{ok: false, error}` and HTTP 200, which is how Slack reports errors. */
   | { readonly kind: 'error'; readonly error: string }
   | { readonly kind: 'status'; readonly status: number }
-  /** The work is done once the promise settles. */
+  /** The request is processed only after the promise resolves. */
   | { readonly kind: 'slow'; readonly until: Promise<void> }
-  /** The connection is cut before the work. */
+  /** The connection is dropped before the request takes effect. */
   | { readonly kind: 'cut' }
-  /** The work is done and the connection is cut instead of an answer. */
+  /** The request takes effect, but the connection is dropped before the response. */
   | { readonly kind: 'lost-answer' };
 
-export interface Call {
+export interface SlackApiCall {
   readonly method: string;
   readonly args: Json;
   readonly atMs: number;
   readonly answer: Json | null;
 }
 
-/** What the application answered to one delivery. */
+/** The app's response to a delivery. */
 export type Ack =
   | { readonly kind: 'acked'; readonly body: Json; readonly afterMs: number }
-  /** The socket went away, or the HTTP answer was not 200, before an acknowledgement: the person sees "failed". */
+  /** The socket closed before the acknowledgment, or the HTTP status was not 200. The user sees a failure. */
   | { readonly kind: 'failed'; readonly reason: string };
 
 export interface Delivery {
@@ -108,7 +108,7 @@ export interface Delivery {
 
 export type Transport =
   | { readonly kind: 'socket' }
-  /** Requests go to this URL, signed with the signing secret. */
+  /** Deliveries are sent to this URL, signed with the signing secret. */
   | { readonly kind: 'http'; readonly url: string };
 
 export interface MessageRef {

@@ -1,24 +1,25 @@
 /**
- * The HTTP side of the Slack test server: token, scopes, faults and dispatch of Web API methods, the upload address and the
- * response URLs. Sources: docs.slack.dev/apis/web-api, …/messaging/working-with-files, …/interactivity/handling-user-interaction.
+ * The HTTP layer of the fake Slack server: tokens, scopes, injected faults, Web API dispatch, the upload URL and
+ * response URLs. Sources: docs.slack.dev/apis/web-api, …/messaging/working-with-files and
+ * …/interactivity/handling-user-interaction.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { asJson, asList, asText, findJson, readBody, readParts, sendReply } from '../chat-wire.ts';
+import { asJson, asList, asText, tryParseJson, readBody, readParts, sendReply } from '../chat-wire.ts';
 import type { Json, Reply } from '../chat-wire.ts';
 import { CHAT_METHODS } from './chat-methods.ts';
 import { checkMessage } from './check-message.ts';
 import { LIMITS } from './limits.ts';
-import { refuse } from './method.ts';
+import { errorResponse } from './method.ts';
 import type { Method } from './method.ts';
 import { OTHER_METHODS } from './other-methods.ts';
-import { createRates } from './rates.ts';
-import type { Fault } from './types.ts';
-import { BOT, addMessage, changeMessage, findMessage, isExpired } from './world.ts';
+import { createSlackRateLimiter } from './rates.ts';
+import type { SlackFault } from './types.ts';
+import { BOT, addMessage, updateMessage, findMessage, isExpired } from './world.ts';
 import type { World } from './world.ts';
 
 const METHODS: Readonly<Record<string, Method>> = { ...CHAT_METHODS, ...OTHER_METHODS };
-/** Arguments that travel as JSON inside a form. */
-const STRUCTURED = ['blocks', 'view', 'files', 'metadata', 'attachments'];
+/** Arguments that are sent as JSON strings in a form-encoded body. */
+const JSON_ARGS = ['blocks', 'view', 'files', 'metadata', 'attachments'];
 
 export interface WebApiOptions {
   readonly botToken: string;
@@ -30,29 +31,29 @@ export interface WebApiOptions {
 
 export interface WebApi {
   handle(request: IncomingMessage, response: ServerResponse): Promise<void>;
-  /** The next `times` calls of the method (`*`: of any) go wrong this way. */
-  fail(method: string, fault: Fault, times: number): void;
+  /** Injects the fault into the next `times` calls of the method, or of any method with `*`. */
+  fail(method: string, fault: SlackFault, times: number): void;
   revokeToken(): void;
 }
 
 function parseArgs(type: string, body: Buffer): Json {
   const text = body.toString('utf8');
-  if (type.includes('application/json')) return asJson(findJson(text));
+  if (type.includes('application/json')) return asJson(tryParseJson(text));
   const args: Record<string, unknown> = Object.fromEntries(new URLSearchParams(text));
-  for (const key of STRUCTURED) {
+  for (const key of JSON_ARGS) {
     const value = args[key];
-    if (typeof value === 'string') args[key] = findJson(value) ?? value;
+    if (typeof value === 'string') args[key] = tryParseJson(value) ?? value;
   }
   return args;
 }
 
 export function createWebApi(world: World, options: WebApiOptions): WebApi {
-  const rates = createRates(world.nowMs);
-  const faults: { readonly method: string; readonly fault: Fault; left: number }[] = [];
+  const rates = createSlackRateLimiter(world.nowMs);
+  const faults: { readonly method: string; readonly fault: SlackFault; left: number }[] = [];
   let revoked = false;
 
-  function takeFault(method: string): Fault | undefined {
-    const found = faults.find((one) => one.left > 0 && (one.method === method || one.method === '*'));
+  function takeFault(method: string): SlackFault | undefined {
+    const found = faults.find((pending) => pending.left > 0 && (pending.method === method || pending.method === '*'));
     if (found !== undefined) found.left -= 1;
     return found?.fault;
   }
@@ -61,18 +62,22 @@ export function createWebApi(world: World, options: WebApiOptions): WebApi {
     const wait = kind === 'post' ? rates.post(channel) : rates.update();
     if (wait === 0) return undefined;
     world.violate('rate', method, `${kind} over the rate in ${channel}: ${wait} s too early`);
-    return options.rates === 'enforce' ? { ...refuse('ratelimited'), retryAfter: wait } : undefined;
+    return options.rates === 'enforce' ? { ...errorResponse('ratelimited'), retryAfter: wait } : undefined;
   }
 
-  function authorise(method: Method, token: string): Json | undefined {
-    if (token === '') return refuse('not_authed');
+  function authorize(method: Method, token: string): Json | undefined {
+    if (token === '') return errorResponse('not_authed');
     const expected = method.appToken === true ? options.appToken : options.botToken;
     if (token === expected && !revoked) {
       if (method.appToken === true || method.scopes.length === 0) return undefined;
       if (method.scopes.some((scope) => world.scopes.has(scope))) return undefined;
-      return { ...refuse('missing_scope'), needed: method.scopes.join(','), provided: [...world.scopes].join(',') };
+      return {
+        ...errorResponse('missing_scope'),
+        needed: method.scopes.join(','),
+        provided: [...world.scopes].join(','),
+      };
     }
-    return refuse(
+    return errorResponse(
       !revoked && (token === options.appToken || token === options.botToken)
         ? 'not_allowed_token_type'
         : 'invalid_auth',
@@ -84,8 +89,8 @@ export function createWebApi(world: World, options: WebApiOptions): WebApi {
     if (method === undefined) world.violate('method', name, 'the test server does not know this method');
     const answer =
       method === undefined
-        ? refuse('unknown_method')
-        : (authorise(method, token) ??
+        ? errorResponse('unknown_method')
+        : (authorize(method, token) ??
           method.run({
             world,
             method: name,
@@ -105,8 +110,12 @@ export function createWebApi(world: World, options: WebApiOptions): WebApi {
     return { status: 200, headers, body };
   }
 
-  /** True when the fault was the answer. */
-  async function applyFault(fault: Fault | undefined, response: ServerResponse, perform: () => Reply): Promise<void> {
+  /** Responds to a request, applying the injected fault if there is one. */
+  async function applyFault(
+    fault: SlackFault | undefined,
+    response: ServerResponse,
+    perform: () => Reply,
+  ): Promise<void> {
     switch (fault?.kind) {
       case undefined:
         return sendReply(response, perform());
@@ -114,10 +123,10 @@ export function createWebApi(world: World, options: WebApiOptions): WebApi {
         return sendReply(response, {
           status: 429,
           headers: { 'retry-after': String(fault.retryAfterSeconds) },
-          body: refuse('ratelimited'),
+          body: errorResponse('ratelimited'),
         });
       case 'error':
-        return sendReply(response, { status: 200, body: refuse(fault.error) });
+        return sendReply(response, { status: 200, body: errorResponse(fault.error) });
       case 'status':
         return sendReply(response, { status: fault.status, body: 'upstream error' });
       case 'slow':
@@ -143,16 +152,19 @@ export function createWebApi(world: World, options: WebApiOptions): WebApi {
     return { status: 200, body: `OK - ${file.bytes.length}` };
   }
 
-  /** docs.slack.dev/interactivity/handling-user-interaction#message_responses: five uses within 30 minutes. */
+  /**
+   * A response URL can be used five times within 30 minutes:
+   * docs.slack.dev/interactivity/handling-user-interaction#message_responses.
+   */
   function handleResponseUrl(id: string, args: Json): Reply {
     const url = world.responseUrls.get(id);
-    if (url === undefined) return { status: 404, body: refuse('invalid_url') };
+    if (url === undefined) return { status: 404, body: errorResponse('invalid_url') };
     url.uses += 1;
-    const gone = isExpired(url.bornMs, world, LIMITS.responseUrlMs) ? 'expired_url' : undefined;
-    const error = gone ?? (url.uses > LIMITS.responseUrlUses ? 'used_url' : undefined);
+    const expiryError = isExpired(url.createdAtMs, world, LIMITS.responseUrlMs) ? 'expired_url' : undefined;
+    const error = expiryError ?? (url.uses > LIMITS.responseUrlUses ? 'used_url' : undefined);
     if (error !== undefined) {
       world.violate('response_url', 'response_url', error);
-      return { status: 404, body: refuse(error) };
+      return { status: 404, body: errorResponse(error) };
     }
     world.calls.push({ method: 'response_url', args, atMs: world.nowMs(), answer: null });
     const source = url.ts === null ? undefined : findMessage(world, url.channel, url.ts);
@@ -161,18 +173,18 @@ export function createWebApi(world: World, options: WebApiOptions): WebApi {
       world.signal.changed();
       return { status: 200, body: 'ok' };
     }
-    const findings = checkMessage(args, world.policy);
-    for (const { kind, detail } of findings) world.violate(kind, 'response_url', detail);
-    const fatal = findings.find((finding) => finding.error !== null);
-    if (fatal !== undefined) return { status: 400, body: refuse(fatal.error ?? '') };
+    const issues = checkMessage(args, world.policy);
+    for (const { kind, detail } of issues) world.violate(kind, 'response_url', detail);
+    const fatal = issues.find((issue) => issue.error !== null);
+    if (fatal !== undefined) return { status: 400, body: errorResponse(fatal.error ?? '') };
     const blocks = asList(args['blocks']).map(asJson);
     if (args['replace_original'] === true && source !== undefined)
-      changeMessage(world, source, asText(args['text']), blocks);
+      updateMessage(world, source, asText(args['text']), blocks);
     else {
       const thread = asText(args['thread_ts']);
       const ephemeralTo = args['response_type'] === 'in_channel' ? null : url.user;
-      const from = { channel: url.channel, user: BOT.user, text: asText(args['text']), blocks, ephemeralTo };
-      addMessage(world, { ...from, thread: thread === '' ? null : thread });
+      const fields = { channel: url.channel, user: BOT.user, text: asText(args['text']), blocks, ephemeralTo };
+      addMessage(world, { ...fields, thread: thread === '' ? null : thread });
     }
     return { status: 200, body: 'ok' };
   }
@@ -182,18 +194,18 @@ export function createWebApi(world: World, options: WebApiOptions): WebApi {
       const path = new URL(request.url ?? '/', 'http://localhost').pathname;
       const type = request.headers['content-type'] ?? '';
       const body = await readBody(request);
-      const [, room = '', ...rest] = path.split('/');
-      if (room === 'api') {
+      const [, prefix = '', ...rest] = path.split('/');
+      if (prefix === 'api') {
         const args = parseArgs(type, body);
         const token = (request.headers.authorization ?? '').replace(/^Bearer /, '') || asText(args['token']);
         const method = rest.join('/');
         return applyFault(takeFault(method), response, () => run(method, args, token));
       }
-      if (room === 'upload') {
+      if (prefix === 'upload') {
         const reply = await handleUpload(rest[1] ?? '', type, body);
         return applyFault(takeFault('upload'), response, () => reply);
       }
-      if (room === 'response') {
+      if (prefix === 'response') {
         return applyFault(takeFault('response_url'), response, () =>
           handleResponseUrl(rest[0] ?? '', parseArgs(type, body)),
         );
@@ -201,8 +213,8 @@ export function createWebApi(world: World, options: WebApiOptions): WebApi {
       sendReply(response, { status: 404, body: 'not found' });
     },
     fail(method, fault, times) {
-      // None any more: what was planned for it and did not come is forgotten.
-      for (const one of faults) if (times === 0 && one.method === method) one.left = 0;
+      // A count of 0 cancels the faults that are still pending for this method.
+      for (const pending of faults) if (times === 0 && pending.method === method) pending.left = 0;
       faults.push({ method, fault, left: times });
     },
     revokeToken() {

@@ -1,13 +1,13 @@
 /**
- * The state of the workspace: people, channels, messages, views, files, triggers, response URLs, and what was recorded. Holds no
- * protocol: the Web API, the deliveries and the controls all read and write here.
+ * The state of the fake workspace: users, channels, messages, views, files, triggers, response URLs and recorded calls.
+ * It contains no protocol logic and is shared by the Web API, the deliveries and the simulated user actions.
  */
-import { createSignal } from '../chat-wire.ts';
-import type { Json, Signal } from '../chat-wire.ts';
+import { createChangeSignal } from '../chat-wire.ts';
+import type { Json, ChangeSignal } from '../chat-wire.ts';
 import { LIMITS } from './limits.ts';
 import type { MrkdwnPolicy } from './mrkdwn.ts';
 import type {
-  Call,
+  SlackApiCall,
   SlackChannel,
   SlackFile,
   SlackGroup,
@@ -25,8 +25,8 @@ interface ResponseUrl {
   readonly id: string;
   readonly channel: string;
   readonly user: string;
-  readonly bornMs: number;
-  /** ts of the message that the interaction came from. */
+  readonly createdAtMs: number;
+  /** The ts of the message that the interaction came from. */
   readonly ts: string | null;
   uses: number;
 }
@@ -39,12 +39,12 @@ export interface World {
   readonly messages: SlackMessage[];
   readonly views: SlackView[];
   readonly files: Map<string, SlackFile>;
-  readonly triggers: Map<string, { readonly user: string; readonly bornMs: number; used: boolean }>;
+  readonly triggers: Map<string, { readonly user: string; readonly createdAtMs: number; used: boolean }>;
   readonly responseUrls: Map<string, ResponseUrl>;
-  readonly calls: Call[];
+  readonly calls: SlackApiCall[];
   readonly violations: Violation[];
   readonly scopes: Set<string>;
-  readonly signal: Signal;
+  readonly signal: ChangeSignal;
   readonly policy: MrkdwnPolicy;
   readonly allowedMentions: (string | RegExp)[];
   readonly forbiddenLinks: (string | RegExp)[];
@@ -76,7 +76,7 @@ export function createWorld(nowMs: () => number, scopes: readonly string[]): Wor
     calls: [],
     violations: [],
     scopes: new Set(scopes),
-    signal: createSignal(),
+    signal: createChangeSignal(),
     allowedMentions,
     forbiddenLinks,
     policy: {
@@ -97,22 +97,22 @@ export function createWorld(nowMs: () => number, scopes: readonly string[]): Wor
     },
     newTrigger(user) {
       const id = `${world.nextId('')}.${counter}.trigger`;
-      world.triggers.set(id, { user, bornMs: nowMs(), used: false });
+      world.triggers.set(id, { user, createdAtMs: nowMs(), used: false });
       return id;
     },
     newResponseUrl(at) {
       const id = world.nextId('r');
-      world.responseUrls.set(id, { ...at, id, bornMs: nowMs(), uses: 0 });
+      world.responseUrls.set(id, { ...at, id, createdAtMs: nowMs(), uses: 0 });
       return id;
     },
   };
   return world;
 }
 
-/** The conversation of a person with the app: there is one, made when it is first needed. */
-export function openDirect(world: World, user: string): SlackChannel {
-  const known = [...world.channels.values()].find((channel) => channel.im && channel.members.has(user));
-  if (known !== undefined) return known;
+/** Returns the direct message channel between a user and the app, creating it on first use. */
+export function openDirectChannel(world: World, user: string): SlackChannel {
+  const existing = [...world.channels.values()].find((channel) => channel.im && channel.members.has(user));
+  if (existing !== undefined) return existing;
   const id = world.nextId('D');
   const direct = { id, name: '', members: new Set([user, BOT.user]), archived: false, im: true };
   world.channels.set(id, direct);
@@ -134,42 +134,42 @@ export interface NewMessage {
   readonly clientId?: string;
 }
 
-/** Slack gives every block an id that has none (docs.slack.dev/reference/block-kit/blocks). */
+/** Assigns an id to every block that has none, as Slack does (docs.slack.dev/reference/block-kit/blocks). */
 export function withBlockIds(world: World, blocks: readonly Json[]): readonly Json[] {
   return blocks.map((block) => (block['block_id'] === undefined ? { ...block, block_id: world.nextId('b') } : block));
 }
 
-export function addMessage(world: World, from: NewMessage): SlackMessage {
-  const blocks = withBlockIds(world, from.blocks ?? []);
+export function addMessage(world: World, fields: NewMessage): SlackMessage {
+  const blocks = withBlockIds(world, fields.blocks ?? []);
   const message: SlackMessage = {
-    channel: from.channel,
+    channel: fields.channel,
     ts: world.nextTs(),
-    user: from.user,
-    own: from.user === BOT.user,
-    thread: from.thread ?? null,
-    ephemeralTo: from.ephemeralTo ?? null,
-    text: from.text,
+    user: fields.user,
+    own: fields.user === BOT.user,
+    thread: fields.thread ?? null,
+    ephemeralTo: fields.ephemeralTo ?? null,
+    text: fields.text,
     blocks,
-    versions: [{ text: from.text, blocks }],
+    versions: [{ text: fields.text, blocks }],
     files: [],
     deleted: false,
-    ...(from.metadata === undefined ? {} : { metadata: from.metadata }),
-    ...(from.clientId === undefined ? {} : { clientId: from.clientId }),
+    ...(fields.metadata === undefined ? {} : { metadata: fields.metadata }),
+    ...(fields.clientId === undefined ? {} : { clientId: fields.clientId }),
   };
   world.messages.push(message);
   world.signal.changed();
   return message;
 }
 
-export function changeMessage(world: World, message: SlackMessage, text: string, blocks: readonly Json[]): void {
+export function updateMessage(world: World, message: SlackMessage, text: string, blocks: readonly Json[]): void {
   message.text = text;
   message.blocks = withBlockIds(world, blocks);
   message.versions.push({ text, blocks: message.blocks });
   world.signal.changed();
 }
 
-/** As in `ChatPostMessageResponse.message` of `@slack/web-api`. */
-export function describeMessage(message: SlackMessage): Json {
+/** Serializes a message in the format of `ChatPostMessageResponse.message` in `@slack/web-api`. */
+export function serializeSlackMessage(message: SlackMessage): Json {
   return {
     type: 'message',
     user: message.user,
@@ -186,16 +186,19 @@ export function describeMessage(message: SlackMessage): Json {
   };
 }
 
-export function isExpired(bornMs: number, world: World, limitMs: number): boolean {
-  return world.nowMs() - bornMs > limitMs;
+export function isExpired(createdAtMs: number, world: World, limitMs: number): boolean {
+  return world.nowMs() - createdAtMs > limitMs;
 }
 
-/** docs.slack.dev/reference/methods/views.open: `expired_trigger_id`, `exchanged_trigger_id`, `invalid_trigger_id`. */
+/**
+ * Consumes a trigger id, or returns the error listed at docs.slack.dev/reference/methods/views.open:
+ * `expired_trigger_id`, `exchanged_trigger_id` or `invalid_trigger_id`.
+ */
 export function useTrigger(world: World, id: string): { readonly user: string } | { readonly error: string } {
   const trigger = world.triggers.get(id);
   if (trigger === undefined) return { error: 'invalid_trigger_id' };
   if (trigger.used) return { error: 'exchanged_trigger_id' };
-  if (isExpired(trigger.bornMs, world, LIMITS.triggerMs)) return { error: 'expired_trigger_id' };
+  if (isExpired(trigger.createdAtMs, world, LIMITS.triggerMs)) return { error: 'expired_trigger_id' };
   trigger.used = true;
   return { user: trigger.user };
 }

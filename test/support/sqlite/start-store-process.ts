@@ -1,9 +1,9 @@
-/** Starts `store-process.ts` as a real child and reads its events. */
+/** Starts `store-process.ts` as a child process and reads its events. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { bundled } from '../bundled.ts';
+import { bundleScript } from '../bundled.ts';
 
 export interface StoreEvent {
   readonly kind: string;
@@ -16,11 +16,11 @@ export interface StoreEvent {
 
 export interface StoreProcess {
   readonly child: ChildProcess;
-  /** Everything said so far. */
+  /** All events printed so far. */
   readonly events: readonly StoreEvent[];
-  /** Resolves with the first event that fits; rejects when the process ends without one. */
-  until(fits: (event: StoreEvent) => boolean): Promise<StoreEvent>;
-  /** Ends it at once and waits until every line has been read. */
+  /** Resolves with the first matching event. Rejects if the process exits without one. */
+  until(predicate: (event: StoreEvent) => boolean): Promise<StoreEvent>;
+  /** Kills the process with SIGKILL and waits until all of its output has been read. */
   kill(): Promise<void>;
   ended(): Promise<{ readonly code: number | null; readonly signal: NodeJS.Signals | null }>;
 }
@@ -32,17 +32,17 @@ export interface StartOptions {
   readonly word: string;
   readonly dataDir: string;
   readonly lockWaitMs?: number;
-  /** As a user for whom permissions count. */
+  /** Runs the process as a non-root user, so that file permissions apply. */
   readonly unprivileged?: boolean;
 }
 
 export function startStoreProcess(options: StartOptions): StoreProcess {
   const user = options.unprivileged === true ? ['ordinary-user'] : [];
-  const argv = [bundled(SCRIPT), options.word, options.dataDir, String(options.lockWaitMs ?? 0), ...user];
-  return watch(spawn(process.execPath, argv, { cwd: ROOT, stdio: ['ignore', 'pipe', 'inherit'] }));
+  const argv = [bundleScript(SCRIPT), options.word, options.dataDir, String(options.lockWaitMs ?? 0), ...user];
+  return watchChild(spawn(process.execPath, argv, { cwd: ROOT, stdio: ['ignore', 'pipe', 'inherit'] }));
 }
 
-function watch(child: ChildProcess): StoreProcess {
+function watchChild(child: ChildProcess): StoreProcess {
   if (child.stdout === null) throw new Error('the child has no standard output');
   const events: StoreEvent[] = [];
   const listeners = new Set<() => void>();
@@ -57,15 +57,15 @@ function watch(child: ChildProcess): StoreProcess {
   return {
     child,
     events,
-    until: (fits) =>
+    until: (predicate) =>
       new Promise((resolve, reject) => {
-        const look = (): void => {
-          const found = events.find(fits);
+        const checkEvents = (): void => {
+          const found = events.find(predicate);
           if (found !== undefined) resolve(found);
         };
-        listeners.add(look);
-        look();
-        void readAll.then(() => reject(new Error(`ended after ${JSON.stringify(events)}`)));
+        listeners.add(checkEvents);
+        checkEvents();
+        void readAll.then(() => reject(new Error(`store process exited after ${JSON.stringify(events)}`)));
       }),
     async kill() {
       child.kill('SIGKILL');
@@ -78,7 +78,7 @@ function watch(child: ChildProcess): StoreProcess {
   };
 }
 
-/** The last line of a killed process may be cut. */
+/** Returns null for an invalid line, because the last line of a killed process may be truncated. */
 function parseEvent(line: string): StoreEvent | null {
   try {
     const value: unknown = JSON.parse(line);

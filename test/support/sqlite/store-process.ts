@@ -1,12 +1,14 @@
 /**
- * A process of its own on a data directory, for tests of locks and crashes. Prints one JSON line per event on standard output
- * and obeys one word:
- *   hold    opens the store and stays until it is killed
- *   touch   opens, appends one entry, closes
- *   race    appends without end; each line is printed only after the commit of that entry
- *   runs    drafts runs and takes them through approval and steps without end, one cluster each; prints every committed change
- *   tear    begins a change of several rows and is killed inside the transaction, before the commit
- * With `ordinary-user` as the last argument, root becomes one before it opens anything.
+ * A child process that opens a data directory, for lock and crash tests. It prints one JSON line per event to stdout.
+ * The first argument selects the mode:
+ *
+ * - `hold`: opens the store and keeps it open until killed.
+ * - `touch`: opens the store, appends one entry and closes it.
+ * - `race`: appends entries forever, printing each only after its commit.
+ * - `runs`: drafts, approves and executes runs forever, one per cluster, printing each committed change.
+ * - `tear`: starts a multi-row transaction and kills itself before the commit.
+ *
+ * If the last argument is `ordinary-user`, a root process drops its privileges before it opens the store.
  */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
@@ -18,37 +20,40 @@ import { insertDraftRun } from '../../../src/adapters/sqlite/runs.ts';
 import { requireClusterName, requireRunId } from '../../../src/domain/common/ids.ts';
 import { aDraft, anApproval, anEntry, aRun, M1, STEP, T0 } from '../../contract/store-fixtures.ts';
 
-const [word = '', dataDir = '', lockWait = '0', user] = process.argv.slice(2);
+const [mode = '', dataDir = '', lockWait = '0', user] = process.argv.slice(2);
 
-/** `nobody`, wherever there is one; no account is needed for a user id. */
-const ORDINARY_USER = 65_534;
+/** The conventional user id of `nobody`. The account does not have to exist. */
+const UNPRIVILEGED_UID = 65_534;
 
-/** Root passes every permission check. Only once all code is loaded: it may stand where an ordinary user can't read it. */
-function becomeOrdinary(): void {
+/**
+ * Drops root privileges, because root passes every permission check. All code must be loaded first, since an
+ * unprivileged user may not be able to read it.
+ */
+function dropPrivileges(): void {
   if (process.getuid?.() !== 0) return;
   openDatabase(':memory:').close();
   process.setgroups?.([]);
-  process.setgid?.(ORDINARY_USER);
-  process.setuid?.(ORDINARY_USER);
+  process.setgid?.(UNPRIVILEGED_UID);
+  process.setuid?.(UNPRIVILEGED_UID);
 }
 
-/** Written at once: a killed process must not keep a line back that it claims to have printed. */
-function say(event: object): void {
+/** Prints an event immediately, so that no output is left in a buffer when the process is killed. */
+function emit(event: object): void {
   process.stdout.write(`${JSON.stringify(event)}\n`);
 }
 
 function open(): SqliteStore | null {
   const opened = openStore({
     dataDir,
-    command: `store-process ${word}`,
+    command: `store-process ${mode}`,
     clock: { nowMs: () => T0 },
     lockWaitMs: Number(lockWait),
   });
   if (opened.ok) {
-    say({ kind: 'opened', pid: process.pid });
+    emit({ kind: 'opened', pid: process.pid });
     return opened.value;
   }
-  say({ kind: 'refused', problem: opened.error });
+  emit({ kind: 'refused', problem: opened.error });
   return null;
 }
 
@@ -57,23 +62,23 @@ function collectGarbage(): void {
   runInNewContext('gc')();
 }
 
-async function race(store: SqliteStore): Promise<never> {
+async function appendForever(store: SqliteStore): Promise<never> {
   for (;;) {
     const [entry] = await store.appendTimeline([anEntry('x'.repeat(300))], T0);
-    say({ kind: 'committed', sequence: entry?.sequence });
+    emit({ kind: 'committed', sequence: entry?.sequence });
   }
 }
 
-async function takeRuns(store: SqliteStore): Promise<never> {
+async function executeRunsForever(store: SqliteStore): Promise<never> {
   for (let n = 0; ; n += 1) {
     const id = requireRunId(`r${n.toString(36).padStart(6, '0')}`);
     const run = aRun({ id, cluster: requireClusterName(`c${n}`) });
     const entries = [anEntry('one', { run: id }), anEntry('two', { run: id })];
     const step = { run: id, step: STEP, member: M1, at: T0, entries };
     const change = { run: id, at: T0, explanation: null, entries };
-    const tell = (stage: string): void => say({ kind: 'stage', run: id, stage });
+    const emitStage = (stage: string): void => emit({ kind: 'stage', run: id, stage });
     await store.draftRun(aDraft(run, { entries }));
-    tell('drafted');
+    emitStage('drafted');
     await store.decide({
       run: id,
       record: anApproval('console:bob'),
@@ -81,17 +86,17 @@ async function takeRuns(store: SqliteStore): Promise<never> {
       entries,
       tokenHash: `token-of-${id}`,
     });
-    tell('approved');
+    emitStage('approved');
     await store.changeState({ ...change, from: ['approved'], to: 'running' });
-    tell('running');
+    emitStage('running');
     await store.recordIntent(step);
-    tell('intent');
+    emitStage('intent');
     await store.recordOutcome({ ...step, state: 'done', exitCode: 0, note: null, output: null });
-    tell('outcome');
+    emitStage('outcome');
   }
 }
 
-function tear(): void {
+function crashInTransaction(): void {
   const connection = openConnection({ files: getDataFiles(dataDir), maxPageCount: null });
   if (!connection.ok) throw new Error(connection.error.text);
   connection.value.commit(() => {
@@ -100,24 +105,24 @@ function tear(): void {
   });
 }
 
-if (user === 'ordinary-user') becomeOrdinary();
-if (word === 'tear') {
-  tear();
+if (user === 'ordinary-user') dropPrivileges();
+if (mode === 'tear') {
+  crashInTransaction();
 } else {
   const store = open();
   if (store === null) process.exitCode = 2;
-  else if (word === 'hold') {
+  else if (mode === 'hold') {
     setInterval(() => {}, 60_000);
-    // In a turn of its own, when nothing of this function refers to the store any more.
+    // Collect garbage in a later event loop turn, when this scope no longer references the store.
     setTimeout(() => {
       collectGarbage();
-      say({ kind: 'collected' });
+      emit({ kind: 'collected' });
     }, 0);
-  } else if (word === 'race') await race(store);
-  else if (word === 'runs') await takeRuns(store);
+  } else if (mode === 'race') await appendForever(store);
+  else if (mode === 'runs') await executeRunsForever(store);
   else {
     await store.appendTimeline([anEntry('touched')], T0);
-    say({ kind: 'head', head: await store.timelineHead() });
+    emit({ kind: 'head', head: await store.timelineHead() });
     await store.close();
   }
 }

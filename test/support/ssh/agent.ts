@@ -1,4 +1,4 @@
-/** An SSH agent in this process, on a socket, that holds the keys it is given. */
+/** An in-process SSH agent that serves the given keys on a Unix socket. */
 import { type Server, createServer } from 'node:net';
 import ssh2, { type ParsedKey } from 'ssh2';
 import { closeServer } from './listen.ts';

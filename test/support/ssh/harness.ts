@@ -1,4 +1,4 @@
-/** One world, one transport and any number of servers for a test file, cleaned up after each test. */
+/** Provides each SSH test with client keys, transports and servers, and cleans them up afterward. */
 import { afterEach, beforeEach } from 'vitest';
 import { type SshTransportOptions, createSshTransport } from '../../../src/adapters/ssh/transport.ts';
 import type { ExecOutcome, Transport } from '../../../src/ports/transport.ts';
@@ -8,7 +8,7 @@ import { type SshWorld, createSshWorld } from './world.ts';
 
 export interface SshHarness {
   world(): SshWorld;
-  /** Starts a server that lets the world's key in, and adds its host keys to the world's known_hosts. */
+  /** Starts a server that authorizes the test's client key, and adds its host keys to the test's known_hosts. */
   serve(options?: Partial<SshServerOptions>): Promise<SshTestServer>;
   transport(options?: Partial<SshTransportOptions>): Transport;
 }
@@ -18,7 +18,7 @@ export function useSshHarness(): SshHarness {
   const servers: SshTestServer[] = [];
   const transports: Transport[] = [];
   const current = (): SshWorld => {
-    if (world === null) throw new Error('only inside a test');
+    if (world === null) throw new Error('the SSH harness can only be used inside a test');
     return world;
   };
   beforeEach(() => {
@@ -51,13 +51,13 @@ export function useSshHarness(): SshHarness {
   };
 }
 
-/** Standard output as text. Throws for an outcome that has none. */
-export function stdoutOf(outcome: ExecOutcome): string {
+/** Returns stdout as text. Throws if the outcome has no output. */
+export function requireStdout(outcome: ExecOutcome): string {
   if (!('stdout' in outcome)) throw new Error(`no output: ${JSON.stringify(outcome)}`);
   return Buffer.from(outcome.stdout).toString();
 }
 
-export function stderrOf(outcome: ExecOutcome): string {
+export function requireStderr(outcome: ExecOutcome): string {
   if (!('stderr' in outcome)) throw new Error(`no output: ${JSON.stringify(outcome)}`);
   return Buffer.from(outcome.stderr).toString();
 }

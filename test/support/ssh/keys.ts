@@ -1,4 +1,4 @@
-/** Throw-away SSH keys for tests, in the formats that files and servers want. */
+/** Throwaway SSH keys for tests, in the formats that key files and servers require. */
 import ssh2 from 'ssh2';
 import { assertNever } from '../../../src/domain/common/assert-never.ts';
 
@@ -7,15 +7,15 @@ export type TestKeyType = 'ed25519' | 'ecdsa' | 'rsa';
 export interface TestKey {
   /** OpenSSH private key text, as in `id_ed25519`. */
   readonly privateText: string;
-  /** Wire format, as a server presents it. */
+  /** The public key in SSH wire format, as a server presents it. */
   readonly publicBlob: Buffer;
-  /** `type base64`, as in `authorized_keys` and known_hosts. */
+  /** The public key as `type base64`, the format used in `authorized_keys` and known_hosts. */
   readonly publicText: string;
 }
 
 export function generateTestKey(type: TestKeyType = 'ed25519', passphrase?: string): TestKey {
-  const locked = passphrase === undefined ? {} : { passphrase, cipher: 'aes256-cbc', rounds: 4 };
-  const pair = generateUsablePair(type, locked, passphrase);
+  const encryption = passphrase === undefined ? {} : { passphrase, cipher: 'aes256-cbc', rounds: 4 };
+  const pair = generateUsablePair(type, encryption, passphrase);
   const [name, encoded] = pair.public.split(' ');
   if (name === undefined || encoded === undefined) throw new Error('key generation gave no public key');
   return {
@@ -27,21 +27,21 @@ export function generateTestKey(type: TestKeyType = 'ed25519', passphrase?: stri
 
 let rsa: TestKey | undefined;
 
-/** The same each time, since finding its primes takes longer than most tests. */
-export function anyRsaKey(): TestKey {
+/** Returns a cached RSA key, because generating one takes longer than most tests. */
+export function getSharedRsaKey(): TestKey {
   rsa ??= generateTestKey('rsa');
   return rsa;
 }
 
 /**
- * ssh2 1.17 drops leading zero bytes of an ed25519 public key, so that one generated key in 256 is malformed: such a pair is
- * thrown away. Only generation is affected.
+ * Retries until the key pair is valid. When generating keys, ssh2 1.17 drops leading zero bytes from an ed25519 public
+ * key, so one key in 256 is malformed. Only generation is affected.
  */
-function generateUsablePair(type: TestKeyType, locked: object, passphrase?: string): KeyPair {
+function generateUsablePair(type: TestKeyType, encryption: object, passphrase?: string): KeyPair {
   for (;;) {
-    const pair = generatePair(type, locked);
-    const ends = [ssh2.utils.parseKey(pair.private, passphrase), ssh2.utils.parseKey(pair.public)];
-    if (!ends.some((end) => end instanceof Error)) return pair;
+    const pair = generatePair(type, encryption);
+    const parsedKeys = [ssh2.utils.parseKey(pair.private, passphrase), ssh2.utils.parseKey(pair.public)];
+    if (!parsedKeys.some((parsed) => parsed instanceof Error)) return pair;
   }
 }
 
@@ -50,14 +50,14 @@ interface KeyPair {
   readonly public: string;
 }
 
-function generatePair(type: TestKeyType, locked: object): KeyPair {
+function generatePair(type: TestKeyType, encryption: object): KeyPair {
   switch (type) {
     case 'ed25519':
-      return ssh2.utils.generateKeyPairSync('ed25519', locked);
+      return ssh2.utils.generateKeyPairSync('ed25519', encryption);
     case 'ecdsa':
-      return ssh2.utils.generateKeyPairSync('ecdsa', { bits: 256, ...locked });
+      return ssh2.utils.generateKeyPairSync('ecdsa', { bits: 256, ...encryption });
     case 'rsa':
-      return ssh2.utils.generateKeyPairSync('rsa', { bits: 2048, ...locked });
+      return ssh2.utils.generateKeyPairSync('rsa', { bits: 2048, ...encryption });
     default:
       return assertNever(type);
   }

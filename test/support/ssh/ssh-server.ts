@@ -1,6 +1,7 @@
 /**
- * A real SSH server in this process, on loopback, whose behaviour a test scripts: what a command answers, when a connection is
- * cut and how. Counts what the tests assert. Needs no root and no OpenSSH; `sshd.ts` runs the real one.
+ * An in-process SSH server on loopback that tests can script: what a command returns, and when and how a connection is
+ * dropped. It records commands and connection counts for assertions. It needs neither root nor OpenSSH; `sshd.ts` runs
+ * the real server.
  */
 import { spawn } from 'node:child_process';
 import { type Server as NetServer, type Socket, createServer, connect as netConnect } from 'node:net';
@@ -15,59 +16,64 @@ import { BEGIN_LINE } from '../../../src/lxd/envelope.ts';
 import { type TestKey, generateTestKey } from './keys.ts';
 import { closeServer, listenOnLoopback } from './listen.ts';
 
-/** One exec request, in the hands of the test. */
+/** An exec request whose response the test controls. */
 export interface ScriptedExec {
   readonly command: string;
-  /** Counts from 0 over the life of the server. */
+  /** The zero-based index among all exec requests that the server has received. */
   readonly index: number;
   readonly channel: ServerChannel;
-  /** What a login shell says before the text begins. */
+  /** Writes output that precedes the script, such as a login shell's banner. */
   greet(data: string): void;
-  /** What the text says. */
+  /** Writes the script's output. The first call also sends `BEGIN_LINE`. */
   stdout(data: string | Uint8Array): void;
   stderr(data: string | Uint8Array): void;
-  /** Exit status, end of output, close. */
+  /** Sends the exit status, ends the output and closes the channel. */
   exit(code: number): void;
-  /** Exit by signal, named without SIG. */
+  /** Reports that the command was killed by a signal. `name` omits the SIG prefix. */
   exitBySignal(name: string): void;
-  /** Exit status only: the channel stays open. */
+  /** Sends only the exit status and leaves the channel open. */
   sendExitStatus(code: number): void;
-  /** Closes the channel without saying how the command ended. */
+  /** Closes the channel without an exit status. */
   closeSilently(): void;
   readonly connection: ServerSideConnection;
 }
 
 interface ServerSideConnection {
-  /** Ends the TCP connection in order (FIN). */
+  /** Closes the TCP connection gracefully (FIN). */
   fin(): void;
   /** Resets the TCP connection (RST). */
   reset(): void;
-  /** Reads and answers nothing any more, and keeps the TCP connection: a black hole. */
+  /** Stops reading and responding but keeps the TCP connection open, which simulates a black hole. */
   mute(): void;
-  /** Resolves when the client has processed everything that was sent to it so far (by an exchange of new session keys). */
+  /** Resolves once the client has processed everything sent so far. A rekey serves as the round trip. */
   flushed(): Promise<void>;
-  /** Resolves when the client's side is gone. */
+  /** Resolves when the client has disconnected. */
   readonly closed: Promise<void>;
 }
 
 export interface SshServerOptions {
   readonly hostKeys?: readonly TestKey[];
-  /** Wire-format public keys that may log in, for any user. */
+  /** The keys that may log in, as any user. */
   readonly authorizedKeys: readonly TestKey[];
   readonly onExec?: (exec: ScriptedExec) => void;
-  /** Every session channel is refused (as MaxSessions 0 does). */
+  /** Rejects every session channel, like `MaxSessions 0`. */
   readonly refuseSessions?: boolean;
-  /** Decides about a session channel, counted from 0 over the life of the server; `ignore` leaves the client waiting. */
+  /**
+   * Decides how to handle each session channel. `index` counts from 0 across all connections, and `ignore` leaves the
+   * client waiting.
+   */
   readonly onSession?: (index: number, connection: ServerSideConnection) => 'accept' | 'refuse' | 'ignore';
-  /** Every exec request is refused. */
+  /** Rejects every exec request. */
   readonly refuseExec?: boolean;
-  /** TCP forwarding is allowed, so the server can be a bastion. */
+  /** Allows TCP forwarding, so that the server can act as a jump host. */
   readonly allowForwarding?: boolean;
-  /** Called with each TCP connection before the SSH server sees it; `false` keeps it from the SSH server. */
+  /**
+   * Called with each TCP connection before the SSH handshake. Return `false` to keep the SSH server from handling it.
+   */
   readonly onSocket?: (socket: Socket) => boolean;
-  /** After a right key it wants this, too, such as `keyboard-interactive`. */
+  /** An additional authentication method required after a valid key, such as `keyboard-interactive`. */
   readonly secondFactor?: AuthenticationType;
-  /** Called when a client wants to log in; the server answers after it resolved. */
+  /** Called on each authentication attempt. The server responds once the promise resolves. */
   readonly beforeLogin?: () => Promise<void>;
   readonly serverConfig?: Partial<ServerConfig>;
 }
@@ -78,23 +84,23 @@ export interface SshTestServer {
   readonly hostKeys: readonly TestKey[];
   /** Command lines received, in order. */
   readonly commands: readonly string[];
-  /** Logged-in connections, in order, gone ones included. */
+  /** All authenticated connections, in order, including closed ones. */
   readonly connections: readonly ServerSideConnection[];
-  /** What was asked to be forwarded, as `host:port`. */
+  /** The requested forwarding destinations, as `host:port`. */
   readonly forwarded: readonly string[];
   /** TCP connections accepted so far. */
   acceptedSockets(): number;
-  /** Highest number of execs that ran at the same time. */
+  /** The peak number of concurrent exec requests. */
   peakExecs(): number;
-  /** Highest number of clients that were between their first word and their login at the same time. */
+  /** The peak number of clients that were connected but not yet authenticated. */
   peakLogins(): number;
-  /** Resolves with the exec of that index, as soon as it has come. */
+  /** Resolves with the exec request at this index as soon as it arrives. */
   execAt(index: number): Promise<ScriptedExec>;
   knownHostsText(): string;
   close(): Promise<void>;
 }
 
-/** Runs what was sent, as sshd would: with the login shell. */
+/** Runs the command with `sh -c`, as sshd does with the login shell. */
 function runInShell(exec: ScriptedExec): void {
   const child = spawn('sh', ['-c', exec.command], { stdio: ['pipe', 'pipe', 'pipe'] });
   exec.channel.pipe(child.stdin);
@@ -172,7 +178,7 @@ function listen(state: State, hostKeys: readonly TestKey[]): NetServer {
     socket.on('error', () => undefined);
     socket.on('close', () => state.sockets.delete(socket));
     if (state.options.onSocket?.(socket) === false) return;
-    // One SSH server for each socket: so each connection is tied to the socket that carries it.
+    // Create one SSH server per socket, so that each connection can be matched to its socket.
     const server = new ssh2.Server({
       hostKeys: hostKeys.map((key) => key.privateText),
       ...state.options.serverConfig,
@@ -183,7 +189,7 @@ function listen(state: State, hostKeys: readonly TestKey[]): NetServer {
 }
 
 function serve(connection: Connection, socket: Socket, state: State): void {
-  const side: ServerSideConnection = {
+  const serverSide: ServerSideConnection = {
     fin: () => void socket.end(),
     reset: () => void socket.resetAndDestroy(),
     mute: () => void socket.pause(),
@@ -205,26 +211,26 @@ function serve(connection: Connection, socket: Socket, state: State): void {
     if (state.options.beforeLogin === undefined) answer();
     else void state.options.beforeLogin().then(answer);
   });
-  connection.on('ready', () => state.connections.push(side));
+  connection.on('ready', () => state.connections.push(serverSide));
   connection.on('session', (accept, reject) => {
     const index = state.sessions;
     state.sessions += 1;
     const answer =
-      state.options.onSession?.(index, side) ?? (state.options.refuseSessions === true ? 'refuse' : 'accept');
+      state.options.onSession?.(index, serverSide) ?? (state.options.refuseSessions === true ? 'refuse' : 'accept');
     if (answer === 'refuse') reject();
-    else if (answer === 'accept') serveSession(accept(), side, state);
+    else if (answer === 'accept') serveSession(accept(), serverSide, state);
   });
   connection.on('tcpip', (accept, reject, info) => {
     state.forwarded.push(`${info.destIP}:${info.destPort}`);
     if (state.options.allowForwarding !== true) return reject();
-    const onward = netConnect({ host: info.destIP, port: info.destPort, noDelay: true });
-    onward.once('error', () => reject());
-    onward.once('connect', () => {
+    const upstream = netConnect({ host: info.destIP, port: info.destPort, noDelay: true });
+    upstream.once('error', () => reject());
+    upstream.once('connect', () => {
       const channel = accept();
       channel.on('error', () => undefined);
-      channel.pipe(onward).pipe(channel);
-      channel.once('close', () => onward.destroy());
-      onward.once('close', () => channel.close());
+      channel.pipe(upstream).pipe(channel);
+      channel.once('close', () => upstream.destroy());
+      upstream.once('close', () => channel.close());
     });
     return undefined;
   });
@@ -234,15 +240,15 @@ function countLogin(connection: Connection, state: State): void {
   state.loggingIn += 1;
   state.peakLogins = Math.max(state.peakLogins, state.loggingIn);
   let counted = true;
-  const over = (): void => {
+  const finishLogin = (): void => {
     if (counted) state.loggingIn -= 1;
     counted = false;
   };
-  connection.once('ready', over);
-  connection.once('close', over);
+  connection.once('ready', finishLogin);
+  connection.once('close', finishLogin);
 }
 
-function serveSession(session: Session, side: ServerSideConnection, state: State): void {
+function serveSession(session: Session, serverSide: ServerSideConnection, state: State): void {
   session.on('exec', (accept, reject, info) => {
     if (state.options.refuseExec === true) return reject();
     const channel = accept();
@@ -252,18 +258,18 @@ function serveSession(session: Session, side: ServerSideConnection, state: State
     channel.once('close', () => {
       state.running -= 1;
     });
-    const exec = scripted(channel, info.command, state.execs.length, side);
+    const exec = createScriptedExec(channel, info.command, state.execs.length, serverSide);
     state.commands.push(info.command);
     state.execs.push(exec);
     state.waiters.get(exec.index)?.(exec);
     (state.options.onExec ?? runInShell)(exec);
-    // Unread standard input would keep the channel from ever closing.
+    // Drain stdin, because unread input would prevent the channel from closing.
     channel.resume();
     return undefined;
   });
 }
 
-function scripted(
+function createScriptedExec(
   channel: ServerChannel,
   command: string,
   index: number,

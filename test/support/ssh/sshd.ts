@@ -1,19 +1,19 @@
 /**
- * A real OpenSSH server as the current user, with its own configuration, keys and port on loopback. For tests that also have to
- * hold against `sshd`; where the binary is missing they say so in their name and are skipped.
+ * Runs a real OpenSSH server as the current user, with its own configuration, keys and loopback port. Tests that need
+ * it are skipped if `sshd` is missing, with the reason in their name.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
-import { type TestKey, generateTestKey, anyRsaKey } from './keys.ts';
+import { type TestKey, generateTestKey, getSharedRsaKey } from './keys.ts';
 import { closeServer, listenOnLoopback } from './listen.ts';
 
 export interface Sshd {
   readonly host: string;
   readonly port: number;
-  /** The only user who can log in: the one who runs the tests. */
+  /** The user who runs the tests, which is the only one who can log in. */
   readonly user: string;
   readonly hostKeys: readonly TestKey[];
   knownHostsText(): string;
@@ -23,9 +23,9 @@ export interface Sshd {
 export interface SshdOptions {
   readonly authorizedKeys: readonly TestKey[];
   readonly hostKeys?: readonly TestKey[];
-  /** Further lines of sshd_config. */
+  /** Additional lines for sshd_config. */
   readonly config?: readonly string[];
-  /** Put before the command that starts it, such as a namespace of its own. */
+  /** A command prefix for starting sshd, for example to run it in its own namespace. */
   readonly within?: readonly string[];
 }
 
@@ -35,8 +35,8 @@ export function findSshd(): string | null {
   return CANDIDATES.find((path) => existsSync(path)) ?? null;
 }
 
-/** Why tests against `sshd` can't run here, for the name of what is skipped; null when they can. */
-export function whyNoSshd(): string | null {
+/** Returns the reason why tests against `sshd` must be skipped, for use in their names, or null if they can run. */
+export function findSshdSkipReason(): string | null {
   if (findSshd() === null) return 'sshd is not installed';
   return /(?:nologin|false)$/.test(userInfo().shell ?? '') ? 'this user has no login shell' : null;
 }
@@ -45,15 +45,16 @@ export async function startSshd(options: SshdOptions): Promise<Sshd> {
   const binary = findSshd();
   if (binary === null) throw new Error('sshd is not installed');
   const directory = mkdtempSync(join(tmpdir(), 'lockstep-sshd-'));
-  const hostKeys = options.hostKeys ?? [generateTestKey('ed25519'), generateTestKey('ecdsa'), anyRsaKey()];
-  const port = await freePort();
+  const hostKeys = options.hostKeys ?? [generateTestKey('ed25519'), generateTestKey('ecdsa'), getSharedRsaKey()];
+  const port = await findFreePort();
   const config = writeConfig(directory, port, hostKeys, options);
-  // As root sshd wants its privilege separation directory, which a package's service makes at start.
+  // When run as root, sshd requires its privilege separation directory, which the packaged service normally creates at
+  // startup.
   if (process.getuid?.() === 0 && !existsSync('/run/sshd')) mkdirSync('/run/sshd', { mode: 0o755 });
   const child = spawn('/usr/bin/env', [...(options.within ?? []), binary, '-D', '-e', '-f', config], {
     stdio: ['ignore', 'ignore', 'pipe'],
   });
-  await listening(child);
+  await waitUntilListening(child);
   return {
     host: '127.0.0.1',
     port,
@@ -61,8 +62,8 @@ export async function startSshd(options: SshdOptions): Promise<Sshd> {
     hostKeys,
     knownHostsText: () => hostKeys.map((key) => `[127.0.0.1]:${port} ${key.publicText}\n`).join(''),
     close: async () => {
-      const gone = new Promise((resolve) => child.once('exit', resolve));
-      if (child.kill('SIGTERM')) await gone;
+      const exited = new Promise((resolve) => child.once('exit', resolve));
+      if (child.kill('SIGTERM')) await exited;
       rmSync(directory, { recursive: true, force: true });
     },
   };
@@ -76,7 +77,7 @@ function writeConfig(directory: string, port: number, hostKeys: readonly TestKey
   };
   const authorized = put('authorized_keys', options.authorizedKeys.map((key) => `${key.publicText}\n`).join(''));
   const lines = [
-    // First: sshd takes the first value that it reads for a keyword.
+    // The test's lines come first, because sshd uses the first value that it reads for a keyword.
     ...(options.config ?? []),
     `Port ${port}`,
     'ListenAddress 127.0.0.1',
@@ -94,14 +95,14 @@ function writeConfig(directory: string, port: number, hostKeys: readonly TestKey
   return put('sshd_config', `${lines.join('\n')}\n`);
 }
 
-async function freePort(): Promise<number> {
+async function findFreePort(): Promise<number> {
   const probe = createServer();
   const port = await listenOnLoopback(probe);
   await closeServer(probe);
   return port;
 }
 
-async function listening(child: ChildProcess): Promise<void> {
+async function waitUntilListening(child: ChildProcess): Promise<void> {
   let text = '';
   await new Promise<void>((resolve, reject) => {
     child.stderr?.on('data', (chunk: Buffer) => {
@@ -109,6 +110,6 @@ async function listening(child: ChildProcess): Promise<void> {
       if (text.includes('Server listening on')) resolve();
     });
     child.once('error', reject);
-    child.once('exit', (code) => reject(new Error(`sshd ended with ${code}: ${text}`)));
+    child.once('exit', (code) => reject(new Error(`sshd exited with ${code}: ${text}`)));
   });
 }

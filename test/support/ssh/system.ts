@@ -1,4 +1,7 @@
-/** The system ports for tests of adapters: real time, time that a test moves by hand, and a log that remembers. */
+/**
+ * Implementations of the system ports for adapter tests: the real clock and timers, manually controlled timers, and an
+ * in-memory log.
+ */
 import type { Clock, Log, LogFields, Timers } from '../../../src/ports/system.ts';
 
 export const realClock: Clock = { nowMs: () => Date.now(), monotonicMs: () => performance.now() };
@@ -20,18 +23,18 @@ export const realTimers: Timers = {
 };
 
 export interface ManualTimers extends Timers {
-  /** Lengths in ms of the sleeps that are waiting, in the order in which they began. */
+  /** Returns the durations of the pending sleeps in milliseconds, oldest first. */
   waiting(): readonly number[];
-  /** Ends the oldest waiting sleep of exactly this length. Throws when there is none. */
+  /** Completes the oldest pending sleep of exactly this duration. Throws if there is none. */
   elapse(ms: number): void;
 }
 
 interface Sleeper {
   readonly ms: number;
-  readonly end: (how: 'elapsed' | 'aborted') => void;
+  readonly end: (result: 'elapsed' | 'aborted') => void;
 }
 
-/** Timers that never end by themselves. */
+/** Creates timers that elapse only when the test says so. */
 export function createManualTimers(): ManualTimers {
   const sleepers = new Set<Sleeper>();
   return {
@@ -40,9 +43,9 @@ export function createManualTimers(): ManualTimers {
         if (signal?.aborted === true) return resolve('aborted');
         const sleeper: Sleeper = {
           ms,
-          end: (how) => {
+          end: (result) => {
             sleepers.delete(sleeper);
-            resolve(how);
+            resolve(result);
           },
         };
         sleepers.add(sleeper);

@@ -1,4 +1,7 @@
-/** A directory with a client's key and known_hosts, and targets that use them: what every test of the transport starts from. */
+/**
+ * The common setup of SSH transport tests: a temporary directory with a client key and known_hosts, and targets that
+ * use them.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,13 +16,13 @@ export interface SshWorld {
   readonly keyPath: string;
   readonly knownHostsPath: string;
   writeKnownHosts(text: string): void;
-  /** A file in the directory, mode 0600. Returns its path. */
+  /** Writes a file with mode 0600 to the directory and returns its path. */
   writeFile(name: string, text: string): string;
-  target(at: TargetAt, ssh?: Partial<SshSettings>): SshTarget;
+  target(address: TargetAddress, ssh?: Partial<SshSettings>): SshTarget;
   remove(): void;
 }
 
-interface TargetAt {
+interface TargetAddress {
   readonly host?: string;
   readonly port: number;
   readonly name?: string;
@@ -42,9 +45,9 @@ export function createSshWorld(): SshWorld {
     knownHostsPath,
     writeFile,
     writeKnownHosts: (text) => writeFileSync(knownHostsPath, text),
-    target: (at, ssh = {}) => ({
+    target: (address, ssh = {}) => ({
       cluster: 'test',
-      member: { name: requireMemberName(at.name ?? 'm1'), host: at.host ?? '127.0.0.1', port: at.port },
+      member: { name: requireMemberName(address.name ?? 'm1'), host: address.host ?? '127.0.0.1', port: address.port },
       ssh: {
         user: 'ubuntu',
         keyPath,

@@ -1,24 +1,25 @@
 /**
- * A terminal's window: takes the bytes that a program writes and says what stands on the screen. It knows the sequences that the console
- * and readline use; any other one is an error, so that a test can't pass on what was skipped.
+ * A minimal terminal emulator that consumes a program's output and exposes the resulting screen. It supports only the
+ * escape sequences that the console and readline use. Any other sequence throws, so that a test cannot pass because
+ * output was ignored.
  */
 import { displayWidth } from '../../../../src/chat/columns.ts';
 
 interface Row {
-  /** One for each column; the second column of a wide sign is empty. */
+  /** One entry per column. The second column of a double-width character holds an empty string. */
   cells: string[];
-  /** The next row goes on with this one's line. */
+  /** True if the line continues on the next row. */
   wraps: boolean;
 }
 
-const SIGNS = new Intl.Segmenter('en', { granularity: 'grapheme' });
-// oxlint-disable-next-line no-control-regex -- control characters are what it looks for
+const GRAPHEMES = new Intl.Segmenter('en', { granularity: 'grapheme' });
+// oxlint-disable-next-line no-control-regex -- the pattern must match control characters
 const TOKEN = /\u001b\[([?]?)([0-9;]*)([A-Za-z])|[\r\n\u0007\b]|[^\u0000-\u001f\u007f]+/y;
 
 export class Emulator {
-  /** What went out at the top. */
+  /** The scrollback: rows that have scrolled off the top of the window. */
   readonly history: string[] = [];
-  #rows: Row[] = [blank()];
+  #rows: Row[] = [createBlankRow()];
   #x = 0;
   #y = 0;
   #wraps = true;
@@ -33,37 +34,38 @@ export class Emulator {
 
   write(text: string): void {
     const all = this.#rest + text;
-    // A sequence may be cut between two chunks.
-    // oxlint-disable-next-line no-control-regex -- the same
-    const cut = /\u001b(?:\[[?0-9;]*)?$/.exec(all)?.index ?? all.length;
-    this.#rest = all.slice(cut);
-    const whole = all.slice(0, cut);
+    // An escape sequence may be split across two chunks.
+    // oxlint-disable-next-line no-control-regex -- the pattern must match ESC
+    const incompleteAt = /\u001b(?:\[[?0-9;]*)?$/.exec(all)?.index ?? all.length;
+    this.#rest = all.slice(incompleteAt);
+    const complete = all.slice(0, incompleteAt);
     TOKEN.lastIndex = 0;
-    while (TOKEN.lastIndex < whole.length) {
+    while (TOKEN.lastIndex < complete.length) {
       const at = TOKEN.lastIndex;
-      const token = TOKEN.exec(whole);
-      if (token === null) throw new Error(`not known: ${JSON.stringify(whole.slice(at, at + 20))}`);
-      const [said, mark, numbers, letter] = token;
-      if (letter === undefined) this.#plain(said);
+      const token = TOKEN.exec(complete);
+      if (token === null)
+        throw new Error(`unsupported escape sequence: ${JSON.stringify(complete.slice(at, at + 20))}`);
+      const [chunk, mark, numbers, letter] = token;
+      if (letter === undefined) this.#plain(chunk);
       else this.#control(`${mark ?? ''}${letter}`, (numbers ?? '').split(';').map(Number));
     }
   }
 
-  /** The window's rows without the empty ones at the end. */
+  /** The visible rows, without trailing empty rows. */
   get screen(): string {
-    return textOf(this.#rows).join('\n').trimEnd();
+    return rowsToText(this.#rows).join('\n').trimEnd();
   }
 
-  /** Everything that a person finds by scrolling up, and the window. */
+  /** The scrollback followed by the visible rows. */
   get everything(): string {
-    return [...this.history, ...textOf(this.#rows)].join('\n').trimEnd();
+    return [...this.history, ...rowsToText(this.#rows)].join('\n').trimEnd();
   }
 
   get cursor(): { readonly x: number; readonly y: number } {
     return { x: this.#x, y: this.#y };
   }
 
-  /** Lines that are too long for a narrower window are broken anew, as most terminals do it. */
+  /** Resizes the window and rewraps long lines, as most terminals do. */
   resize(columns: number, height: number): void {
     const lines: { cells: string[]; cursor: number | null }[] = [];
     let open = false;
@@ -94,15 +96,15 @@ export class Emulator {
     this.#scroll();
   }
 
-  #plain(said: string): void {
-    if (said === '\r') this.#x = 0;
-    else if (said === '\b') this.#x = Math.max(0, this.#x - 1);
-    else if (said === '\n') this.#down(true);
-    else if (said !== '\u0007') for (const { segment } of SIGNS.segment(said)) this.#put(segment);
+  #plain(chunk: string): void {
+    if (chunk === '\r') this.#x = 0;
+    else if (chunk === '\b') this.#x = Math.max(0, this.#x - 1);
+    else if (chunk === '\n') this.#down(true);
+    else if (chunk !== '\u0007') for (const { segment } of GRAPHEMES.segment(chunk)) this.#put(segment);
   }
 
-  #put(sign: string): void {
-    const width = displayWidth(sign);
+  #put(grapheme: string): void {
+    const width = displayWidth(grapheme);
     if (this.#x + width > this.columns) {
       if (this.#wraps) {
         this.#row.wraps = true;
@@ -113,22 +115,25 @@ export class Emulator {
     }
     const { cells } = this.#row;
     while (cells.length < this.#x) cells.push(' ');
-    cells.splice(this.#x, width, sign, ...(width === 2 ? [''] : []));
+    cells.splice(this.#x, width, grapheme, ...(width === 2 ? [''] : []));
     this.#x += width;
   }
 
-  /** As the line discipline of a pseudo-terminal has it: a line feed also returns the carriage. */
+  /**
+   * Moves the cursor down one row. If `returns` is set, the cursor also moves to the first column, as it does for a
+   * line feed on a pseudo-terminal.
+   */
   #down(returns: boolean): void {
     this.#y += 1;
     if (returns) this.#x = 0;
-    if (this.#y === this.#rows.length) this.#rows.push(blank());
+    if (this.#y === this.#rows.length) this.#rows.push(createBlankRow());
     this.#scroll();
   }
 
   #scroll(): void {
-    const gone = this.#rows.splice(0, Math.max(0, this.#rows.length - this.height));
-    this.history.push(...textOf(gone));
-    this.#y = Math.max(0, this.#y - gone.length);
+    const scrolledOut = this.#rows.splice(0, Math.max(0, this.#rows.length - this.height));
+    this.history.push(...rowsToText(scrolledOut));
+    this.#y = Math.max(0, this.#y - scrolledOut.length);
   }
 
   #control(code: string, [first = 0, second = 0]: readonly number[]): void {
@@ -154,20 +159,20 @@ export class Emulator {
         this.#x = Math.max(1, second) - 1;
         return;
       case 'J':
-        if (first !== 0) throw new Error(`erases ${first}`);
+        if (first !== 0) throw new Error(`unsupported erase mode ${first}`);
         this.#row.cells.length = Math.min(this.#row.cells.length, this.#x);
         this.#row.wraps = false;
         this.#rows.length = this.#y + 1;
         return;
       case '?l':
       case '?h':
-        if (first !== 7) throw new Error(`mode ${first}`);
+        if (first !== 7) throw new Error(`unsupported terminal mode ${first}`);
         this.#wraps = code === '?h';
         return;
       case 'm':
         return;
       default:
-        throw new Error(`not known: ${code}`);
+        throw new Error(`unsupported escape sequence: ${code}`);
     }
   }
 
@@ -178,10 +183,10 @@ export class Emulator {
   }
 }
 
-function blank(): Row {
+function createBlankRow(): Row {
   return { cells: [], wraps: false };
 }
 
-function textOf(rows: readonly Row[]): readonly string[] {
+function rowsToText(rows: readonly Row[]): readonly string[] {
   return rows.map(({ cells }) => cells.join('').trimEnd());
 }

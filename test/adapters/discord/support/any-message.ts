@@ -1,9 +1,9 @@
-/** Any message of the neutral model, with the worst text that somebody could put into one. */
+/** fast-check generators for platform-neutral messages, filled with text that tries to trigger Discord markup. */
 import fc from 'fast-check';
 import type { Action, Block, Inline, Message } from '../../../../src/chat/message.ts';
 import type { FileAttachment, RenderedMessage } from '../../../../src/ports/chat.ts';
 
-export const NASTY = [
+export const HOSTILE_STRINGS = [
   '@everyone',
   '@here',
   '<@123456789012345678>',
@@ -39,13 +39,13 @@ export const anyText = (max = 400): fc.Arbitrary<string> =>
   fc.oneof(
     fc.string({ unit: 'binary', maxLength: max }),
     fc
-      .array(fc.oneof(fc.constantFrom(...NASTY), fc.string({ maxLength: 20 })), { maxLength: 20 })
+      .array(fc.oneof(fc.constantFrom(...HOSTILE_STRINGS), fc.string({ maxLength: 20 })), { maxLength: 20 })
       .map((all) => all.join(' ')),
-    fc.array(fc.constantFrom(...NASTY), { maxLength: 8 }).map((all) => all.join('')),
+    fc.array(fc.constantFrom(...HOSTILE_STRINGS), { maxLength: 8 }).map((all) => all.join('')),
     fc.integer({ min: 0, max: 5000 }).map((length) => 'x*_`'.repeat(Math.ceil(length / 4))),
   );
 
-/** Any bytes, as a member's output is read. */
+/** Arbitrary bytes, decoded the same way as the output of a cluster member. */
 export const anyBytes = fc.uint8Array({ maxLength: 3000 }).map((bytes) => new TextDecoder().decode(bytes));
 
 const anyInline: fc.Arbitrary<Inline> = fc.oneof(

@@ -1,4 +1,7 @@
-/** The adapter over the real library, against the strict test server, with an app that does what a test says. */
+/**
+ * A test fixture that runs the Discord adapter with the real discord.js against the strict fake Discord server. Each
+ * test supplies the app's behavior.
+ */
 import { COMMANDS } from '../../../../commands/index.ts';
 import { createDiscordChat, type DiscordOptions } from '../../../../src/adapters/discord/index.ts';
 import { createClock } from '../../../../src/adapters/system/clock.ts';
@@ -7,23 +10,23 @@ import type { Inbound } from '../../../../src/app/inbound/inbound.ts';
 import type { ChatAdapter, CommandShape, ChatApi } from '../../../../src/app/inbound/chat-api.ts';
 import { message } from '../../../../src/chat/build.ts';
 import { startDiscordServer, type DiscordServer, type DiscordServerOptions } from '../../../support/discord/server.ts';
-import { createListeningLog, type Told } from './stand-ins.ts';
+import { createRecordingLog, type RecordedLogLine } from './stand-ins.ts';
 
 export const ADA = '850000000000000001';
 export const BEN = '850000000000000002';
 export const OPS = '860000000000000001';
 export const APPROVERS = '870000000000000001';
 
-export interface Live {
+export interface DiscordFixture {
   readonly server: DiscordServer;
   readonly chat: ChatAdapter;
-  readonly told: readonly Told[];
+  readonly logs: readonly RecordedLogLine[];
   readonly inbound: readonly Inbound[];
-  /** Resolves when so many events were handed to the app. */
-  readonly handed: (count: number) => Promise<void>;
+  /** Resolves once the app has received at least `count` events. */
+  readonly waitForInbound: (count: number) => Promise<void>;
 }
 
-export interface LiveOptions {
+export interface DiscordFixtureOptions {
   readonly handle?: (inbound: Inbound, chat: ChatAdapter) => Promise<void>;
   readonly suggest?: ChatApi['suggest'];
   readonly commands?: readonly CommandShape[];
@@ -32,20 +35,20 @@ export interface LiveOptions {
   readonly server?: DiscordServerOptions;
 }
 
-const open: (() => Promise<void>)[] = [];
+const cleanups: (() => Promise<void>)[] = [];
 
 export async function closeAll(): Promise<void> {
-  for (const close of open.splice(0).toReversed()) await close();
+  for (const close of cleanups.splice(0).toReversed()) await close();
 }
 
-export async function startLive(options: LiveOptions = {}): Promise<Live> {
+export async function startDiscordFixture(options: DiscordFixtureOptions = {}): Promise<DiscordFixture> {
   const server = await startDiscordServer(options.server);
-  open.push(() => server.close());
+  cleanups.push(() => server.close());
   server.addUser(ADA, 'ada', [APPROVERS]);
   server.addUser(BEN, 'ben');
   server.addRole(APPROVERS, 'approvers');
   server.addChannel(OPS, 'ops');
-  const { log, told } = createListeningLog();
+  const { log, logs } = createRecordingLog();
   const commands = options.commands ?? COMMANDS;
   const chat = createDiscordChat({
     token: server.token,
@@ -58,24 +61,24 @@ export async function startLive(options: LiveOptions = {}): Promise<Live> {
     rest: { api: server.apiUrl, version: '10' },
     ...options.discord,
   });
-  open.push(() => chat.stop());
+  cleanups.push(() => chat.stop());
   const inbound: Inbound[] = [];
-  const surface: ChatApi = {
+  const chatApi: ChatApi = {
     commands,
-    async handle(each) {
-      const repeated = inbound.some(({ deliveryId }) => deliveryId === each.deliveryId);
-      inbound.push(each);
+    async handle(event) {
+      const isDuplicate = inbound.some(({ deliveryId }) => deliveryId === event.deliveryId);
+      inbound.push(event);
       server.world.signal.changed();
-      if (repeated) return { kind: 'duplicate', runs: [], background: false };
-      await options.handle?.(each, chat);
+      if (isDuplicate) return { kind: 'duplicate', runs: [], background: false };
+      await options.handle?.(event, chat);
       return { kind: 'handled', runs: [], background: false };
     },
     suggest: options.suggest ?? (() => Promise.resolve([])),
     home: () => Promise.resolve(message('home', 'info', [])),
   };
   if (options.start !== false) {
-    const started = await chat.start(surface);
+    const started = await chat.start(chatApi);
     if (started.kind !== 'ready') throw new Error(started.reason);
   }
-  return { server, chat, told, inbound, handed: (count) => server.until(() => inbound.length >= count) };
+  return { server, chat, logs, inbound, waitForInbound: (count) => server.until(() => inbound.length >= count) };
 }

@@ -1,12 +1,12 @@
-/** Facts that several scenarios change a healthy member by. */
+/** Member facts and builders shared by several scenarios. */
 import type { BinaryFacts, LogFact, MemberFacts, SnapFacts } from '../../../../src/domain/observation/observation.ts';
-import { logLine, NOW, observationOf, three } from '../../../support/observation.ts';
+import { logLine, NOW, buildObservation, threeMemberSpecs } from '../../../support/observation.ts';
 import type { DaemonState, ObservationSpec } from '../../../support/observation-spec.ts';
 import type { Scenario } from '../../../support/golden.ts';
 
-export const SILENT = { heartbeatMs: NOW - 3_600_000 } as const;
+export const STALE_HEARTBEAT = { heartbeatMs: NOW - 3_600_000 } as const;
 
-export function snapOf(version: string, revision: string, rest: Partial<SnapFacts> = {}): SnapFacts {
+export function buildSnapFacts(version: string, revision: string, rest: Partial<SnapFacts> = {}): SnapFacts {
   const tracking = `${version.split('.', 2).join('.').split('-')[0] ?? ''}/stable`;
   return { version, revision, tracking, held: true, inCohort: false, disabled: false, broken: false, ...rest };
 }
@@ -25,17 +25,17 @@ export function fatal(pattern: string, text: string, ago = 3_000): LogFact {
   return logLine(pattern, 'fatal_refuse', text, ago);
 }
 
-/** A healthy three-member cluster in which m2 shows these facts. */
+/** Returns a three-member cluster that is healthy except for the given facts and daemon state on m2. */
 export function onM2(facts: Partial<MemberFacts>, daemon: DaemonState = 'serving'): ObservationSpec {
-  return { members: three({}, { m2: { facts, daemon } }) };
+  return { members: threeMemberSpecs({}, { m2: { facts, daemon } }) };
 }
 
-/** A scenario of a spec alone. */
-export function of(
+/** Builds a scenario from an observation spec. */
+export function buildScenario(
   name: string,
   about: string,
   spec: ObservationSpec,
   rest: Pick<Scenario, 'asks' | 'checks'> = {},
 ): Scenario {
-  return { name, about, observation: observationOf(spec), ...rest };
+  return { name, about, observation: buildObservation(spec), ...rest };
 }

@@ -1,15 +1,15 @@
-/** What else stands out on members: clocks, disks, snapd, left-overs, markers, and gaps of the probe. */
+/** Scenarios for host problems: clocks, disks, snapd, leftover files, lock files and incomplete probes. */
 import type { Scenario } from '../../../support/golden.ts';
-import { logLine, NOW, THEIR_MARKER, three, UNREACHABLE } from '../../../support/observation.ts';
-import { instances, of, onM2, snapOf } from './facts.ts';
+import { logLine, NOW, FOREIGN_LOCK, threeMemberSpecs, UNREACHABLE } from '../../../support/observation.ts';
+import { instances, buildScenario, onM2, buildSnapFacts } from './facts.ts';
 import { NO_LEFTOVERS } from '../../../support/member-facts.ts';
 
 function change(status: string, summary = 'Refresh "lxd" snap from "5.0/stable" channel', spawn: string | null = null) {
   return { id: '42', status, summary, spawn };
 }
 
-const UNHELD = snapOf('5.0.2-838e1b2', '502', { held: false });
-const ON = { settings: { offlineThresholdS: null, healingThresholdS: 30, shutdownTimeoutMin: null } };
+const UNHELD = buildSnapFacts('5.0.2-838e1b2', '502', { held: false });
+const HEALING_ON = { settings: { offlineThresholdS: null, healingThresholdS: 30, shutdownTimeoutMin: null } };
 const ROW = {
   id: 1,
   name: 'm1',
@@ -21,133 +21,146 @@ const ROW = {
 } as const;
 
 export const HOST: readonly Scenario[] = [
-  of('clock-ahead', 'One clock is ahead', onM2({ clockOffsetMs: 9_000 })),
-  of('clock-behind', 'One clock is behind', onM2({ clockOffsetMs: -9_000 })),
-  of('clock-hours', 'One clock is hours ahead', onM2({ clockOffsetMs: 7_230_000 })),
-  of('clock-apart', "Two clocks are close to the Lockstep host's clock but too far from each other", {
-    members: three({}, { m1: { facts: { clockOffsetMs: 4_000 } }, m2: { facts: { clockOffsetMs: -4_000 } } }),
+  buildScenario('clock-ahead', 'One clock is ahead', onM2({ clockOffsetMs: 9_000 })),
+  buildScenario('clock-behind', 'One clock is behind', onM2({ clockOffsetMs: -9_000 })),
+  buildScenario('clock-hours', 'One clock is hours ahead', onM2({ clockOffsetMs: 7_230_000 })),
+  buildScenario('clock-apart', "Two clocks are close to the Lockstep host's clock but too far from each other", {
+    members: threeMemberSpecs(
+      {},
+      { m1: { facts: { clockOffsetMs: 4_000 } }, m2: { facts: { clockOffsetMs: -4_000 } } },
+    ),
   }),
-  of('clock-ours', "All clocks differ from the Lockstep host's clock", {
-    members: three({ facts: { clockOffsetMs: 8_000 } }),
+  buildScenario('clock-ours', "All clocks differ from the Lockstep host's clock", {
+    members: threeMemberSpecs({ facts: { clockOffsetMs: 8_000 } }),
   }),
-  of('clock-limit', 'An offset of five seconds is not clock skew', onM2({ clockOffsetMs: 5_000 })),
-  of(
+  buildScenario('clock-limit', 'An offset of five seconds is not clock skew', onM2({ clockOffsetMs: 5_000 })),
+  buildScenario(
     'clock-log',
     'LXD logs time skew',
     onM2({ clockOffsetMs: null, log: [logLine('time_skew', 'warn', 'Time skew detected')] }),
   ),
-  of(
+  buildScenario(
     'disk-low',
     'Not enough disk space for a backup',
     onM2({ disk: { databaseBytes: 50_000_000, freeBytes: 149_000_000 } }),
   ),
-  of(
+  buildScenario(
     'disk-enough',
     'Just enough disk space for a backup',
     onM2({ disk: { databaseBytes: 50_000_000, freeBytes: 150_000_000 } }),
   ),
-  of(
+  buildScenario(
     'disk-full',
     'Too little disk space for LXD to run',
     onM2({ disk: { databaseBytes: 1_000_000, freeBytes: 4_000_000 } }),
   ),
-  of('disk-low-two', 'Low disk space on two members', {
-    members: three(
+  buildScenario('disk-low-two', 'Low disk space on two members', {
+    members: threeMemberSpecs(
       { facts: { disk: { databaseBytes: 2_500_000_000, freeBytes: 1_200_000_000 } } },
       { m1: { facts: {} } },
     ),
   }),
-  of('marker-theirs', 'Another installation holds the lock', onM2({ marker: THEIR_MARKER })),
-  of('marker-ours', 'This installation holds the lock', onM2({ marker: { ...THEIR_MARKER, isOurs: true } })),
-  of('marker-over', 'An expired lock', onM2({ marker: { ...THEIR_MARKER, isOver: true } })),
-  of('marker-unreadable', 'An invalid lock file', onM2({ marker: { kind: 'unreadable' } })),
-  of('marker-two', 'Two members are locked', {
-    members: three({ facts: { marker: THEIR_MARKER } }, { m1: { facts: { marker: null } } }),
+  buildScenario('marker-theirs', 'Another installation holds the lock', onM2({ marker: FOREIGN_LOCK })),
+  buildScenario('marker-ours', 'This installation holds the lock', onM2({ marker: { ...FOREIGN_LOCK, isOurs: true } })),
+  buildScenario('marker-over', 'An expired lock', onM2({ marker: { ...FOREIGN_LOCK, isOver: true } })),
+  buildScenario('marker-unreadable', 'An invalid lock file', onM2({ marker: { kind: 'unreadable' } })),
+  buildScenario('marker-two', 'Two members are locked', {
+    members: threeMemberSpecs({ facts: { marker: FOREIGN_LOCK } }, { m1: { facts: { marker: null } } }),
   }),
-  of('healing-on', 'Automatic healing is on while a member is unreachable', {
-    members: three({ facts: ON }, { m3: { reach: UNREACHABLE } }),
+  buildScenario('healing-on', 'Automatic healing is on while a member is unreachable', {
+    members: threeMemberSpecs({ facts: HEALING_ON }, { m3: { reach: UNREACHABLE } }),
   }),
-  of('healing-on-in-step', 'Automatic healing on a healthy cluster', { members: three({ facts: ON }) }),
-  of('refresh-doing', 'A refresh is in progress', onM2({ changes: [change('Doing')] })),
-  of('refresh-doing-two', 'Refreshes are in progress on two members', {
-    members: three(
+  buildScenario('healing-on-in-step', 'Automatic healing on a healthy cluster', {
+    members: threeMemberSpecs({ facts: HEALING_ON }),
+  }),
+  buildScenario('refresh-doing', 'A refresh is in progress', onM2({ changes: [change('Doing')] })),
+  buildScenario('refresh-doing-two', 'Refreshes are in progress on two members', {
+    members: threeMemberSpecs(
       { facts: { changes: [change('Doing'), change('Do', 'Auto-refresh 3 snaps')] } },
       { m1: { facts: {} } },
     ),
   }),
-  of(
+  buildScenario(
     'refresh-done',
     'Refreshes that have finished or belong to another snap',
     onM2({
       changes: [change('Done'), change('Error'), change('Hold'), change('Doing', 'Refresh "core22" snap')],
     }),
   ),
-  of('refresh-blocked', 'A waiting daemon blocks a refresh', {
-    members: three(
+  buildScenario('refresh-blocked', 'A waiting daemon blocks a refresh', {
+    members: threeMemberSpecs(
       { build: '5.0.1' },
       { m1: { build: '5.0.2', daemon: 'waiting', facts: { changes: [change('Doing')] } } },
     ),
   }),
-  of('not-held', 'Refreshes are not held', { members: three({ facts: { snap: UNHELD } }) }),
-  of('not-held-one', 'Refreshes are not held on one member', onM2({ snap: { ...UNHELD, tracking: null } })),
-  of('not-held-cohort', 'Refreshes are not held, but the members are in a cohort', {
-    members: three({ facts: { snap: { ...UNHELD, inCohort: true } } }),
+  buildScenario('not-held', 'Refreshes are not held', { members: threeMemberSpecs({ facts: { snap: UNHELD } }) }),
+  buildScenario('not-held-one', 'Refreshes are not held on one member', onM2({ snap: { ...UNHELD, tracking: null } })),
+  buildScenario('not-held-cohort', 'Refreshes are not held, but the members are in a cohort', {
+    members: threeMemberSpecs({ facts: { snap: { ...UNHELD, inCohort: true } } }),
   }),
-  of(
+  buildScenario(
     'snap-disabled',
     'The snap is disabled',
-    onM2({ snap: snapOf('5.0.2-838e1b2', '502', { disabled: true }) }, 'stopped'),
+    onM2({ snap: buildSnapFacts('5.0.2-838e1b2', '502', { disabled: true }) }, 'stopped'),
   ),
-  of('snap-broken', 'The snap is broken', onM2({ snap: snapOf('5.0.2-838e1b2', '502', { broken: true }) }, 'stopped')),
-  of(
+  buildScenario(
+    'snap-broken',
+    'The snap is broken',
+    onM2({ snap: buildSnapFacts('5.0.2-838e1b2', '502', { broken: true }) }, 'stopped'),
+  ),
+  buildScenario(
     'patch-left',
     'A patch file that Lockstep did not write',
     onM2({ leftovers: { ...NO_LEFTOVERS, patchGlobal: 'UPDATE nodes SET api_extensions=313;' } }),
   ),
-  of(
+  buildScenario(
     'patch-left-ours',
     'A patch file from a Lockstep run',
     onM2({
       leftovers: { ...NO_LEFTOVERS, patchGlobal: '-- lockstep rother1\nUPDATE nodes SET api_extensions=387;\n' },
     }),
   ),
-  of('patch-left-empty', 'An empty patch file', onM2({ leftovers: { ...NO_LEFTOVERS, patchGlobal: '' } })),
-  of(
+  buildScenario('patch-left-empty', 'An empty patch file', onM2({ leftovers: { ...NO_LEFTOVERS, patchGlobal: '' } })),
+  buildScenario(
     'patch-left-local',
     'A patch file for the local database',
     onM2({ leftovers: { ...NO_LEFTOVERS, patchLocal: true } }),
   ),
-  of('patch-left-both', 'Patch files for both databases on two members', {
-    members: three(
+  buildScenario('patch-left-both', 'Patch files for both databases on two members', {
+    members: threeMemberSpecs(
       { facts: { leftovers: { ...NO_LEFTOVERS, patchGlobal: 'x', patchLocal: true } } },
       { m1: { facts: {} } },
     ),
   }),
-  of(
+  buildScenario(
     'recovery-tarball',
     'A recovery tarball is present',
     onM2({ leftovers: { ...NO_LEFTOVERS, recoveryTarball: true } }),
   ),
-  of('lxd-debug', 'lxd.debug overrides the snap binary', onM2({ leftovers: { ...NO_LEFTOVERS, lxdDebug: true } })),
-  of('leftovers-unread', 'The check for leftover files failed', onM2({ leftovers: null })),
-  of(
+  buildScenario(
+    'lxd-debug',
+    'lxd.debug overrides the snap binary',
+    onM2({ leftovers: { ...NO_LEFTOVERS, lxdDebug: true } }),
+  ),
+  buildScenario('leftovers-unread', 'The check for leftover files failed', onM2({ leftovers: null })),
+  buildScenario(
     'table-from-disk',
     'Members are online, and the nodes table comes from a dump',
-    { members: three({}), source: 'disk' },
+    { members: threeMemberSpecs({}), source: 'disk' },
     { checks: ['5.0.4'] },
   ),
-  of(
+  buildScenario(
     'tables-differ',
     'Members report different nodes tables',
     onM2({ nodes: { source: 'live', at: 0, rows: [ROW], databaseSchema: 60 } }),
   ),
-  of(
+  buildScenario(
     'no-table',
     'Members are online, and the nodes table could not be read',
-    { members: three({}), rows: null },
+    { members: threeMemberSpecs({}), rows: null },
     { checks: ['5.0.4'] },
   ),
-  of(
+  buildScenario(
     'parts-failed',
     'Parts of the probe failed',
     onM2({
@@ -163,19 +176,19 @@ export const HOST: readonly Scenario[] = [
       ],
     }),
   ),
-  of(
+  buildScenario(
     'parts-missing',
     'Facts are missing, but the probe reported no error',
     onM2({ snap: null, unit: null, binaries: [], process: null, api: null, clustered: null, clusterAddress: null }),
   ),
-  of('many-things', 'Several problems at once', {
-    members: three(
+  buildScenario('many-things', 'Several problems at once', {
+    members: threeMemberSpecs(
       {
         build: '5.0.1',
         daemon: 'crash-looping',
-        facts: { ...instances(2), snap: snapOf('5.0.1-9dcf35b', '501', { held: false }) },
+        facts: { ...instances(2), snap: buildSnapFacts('5.0.1-9dcf35b', '501', { held: false }) },
       },
-      { m2: { facts: { clockOffsetMs: 60_000, disk: { databaseBytes: 10, freeBytes: 10 }, marker: THEIR_MARKER } } },
+      { m2: { facts: { clockOffsetMs: 60_000, disk: { databaseBytes: 10, freeBytes: 10 }, marker: FOREIGN_LOCK } } },
     ),
     rows: 318,
     row: { m3: { heartbeatMs: NOW - 90_000 } },

@@ -1,4 +1,4 @@
-/** All situations that have a golden. */
+/** All scenarios that have a golden file. */
 import type { Scenario } from '../../../support/golden.ts';
 import { HOST } from './host.ts';
 import { MEMBERS } from './members.ts';
@@ -6,14 +6,14 @@ import { PLANS } from './plans.ts';
 import { DEAD_ROW_REFUSALS } from './refusals-dead-row.ts';
 import { REFUSALS } from './refusals.ts';
 import { VERSIONS } from './versions.ts';
-import { WAYS_BACK } from './ways-back.ts';
+import { DOWNGRADES_AND_ROLLBACKS } from './ways-back.ts';
 
 export const SCENARIOS: readonly Scenario[] = [
   ...VERSIONS,
   ...MEMBERS,
   ...HOST,
   ...PLANS,
-  ...WAYS_BACK,
+  ...DOWNGRADES_AND_ROLLBACKS,
   ...REFUSALS,
   ...DEAD_ROW_REFUSALS,
 ];

@@ -1,22 +1,22 @@
-/** Situations in which a strategy that mends the rows can be planned, each with the strategies that somebody may ask for there. */
+/** Scenarios in which version skew can be fixed, each with the strategies to request. */
 import type { Scenario } from '../../../support/golden.ts';
-import { observationOf, three } from '../../../support/observation.ts';
-import { downgradedAll, downgradedOne, putBackWhileServing, stoppedAll } from '../../../support/planning.ts';
+import { buildObservation, threeMemberSpecs } from '../../../support/observation.ts';
+import { downgradedAll, downgradedOne, revertedWhileOnline, stoppedAll } from '../../../support/planning.ts';
 import { instances } from './facts.ts';
 import {
   PATCH,
   STOP,
   ALIGN,
   LIVE,
-  ALL,
-  ON,
-  BLIND,
+  ALL_REQUESTS,
+  HEALING_ON,
+  UNREADABLE_SETTINGS,
   UNHELD,
-  DOING,
-  STARTS,
-  everywhere,
+  REFRESH_IN_PROGRESS,
+  AUTOSTART,
+  onAllMembers,
   raft,
-  WAITS,
+  UPGRADED_AND_WAITING,
 } from './plan-facts.ts';
 
 export const PLANS: readonly Scenario[] = [
@@ -24,29 +24,29 @@ export const PLANS: readonly Scenario[] = [
     name: 'plan-patch-in-place',
     about: 'All members crash-loop after a downgrade; every strategy is requested',
     observation: downgradedAll(),
-    asks: ALL,
+    asks: ALL_REQUESTS,
   },
   {
     name: 'plan-patch-in-place-instances',
     about:
       'All members crash-loop after a downgrade, with running and autostart instances, healing on and no refresh hold',
     observation: downgradedAll({
-      m1: { facts: { ...STARTS, ...ON, ...UNHELD, ...instances(3) } },
-      m2: { facts: { ...STARTS, ...ON, ...instances(1) } },
-      m3: { facts: { ...STARTS, ...ON } },
+      m1: { facts: { ...AUTOSTART, ...HEALING_ON, ...UNHELD, ...instances(3) } },
+      m2: { facts: { ...AUTOSTART, ...HEALING_ON, ...instances(1) } },
+      m3: { facts: { ...AUTOSTART, ...HEALING_ON } },
     }),
     asks: [STOP, { ...STOP, instances: 'stop' }],
   },
   {
     name: 'plan-patch-in-place-blind',
     about: 'All members crash-loop after a downgrade; settings and autostart instances could not be read',
-    observation: downgradedAll(everywhere(BLIND)),
+    observation: downgradedAll(onAllMembers(UNREADABLE_SETTINGS)),
     asks: [STOP, { ...STOP, instances: 'stop' }],
   },
   {
     name: 'plan-patch-rows',
     about: 'Recorded counts differ, one member is evacuated, and the first member is not a voter',
-    observation: downgradedAll(everywhere(raft('stand-by', 'voter', 'voter')), {
+    observation: downgradedAll(onAllMembers(raft('stand-by', 'voter', 'voter')), {
       rows: { m1: 402, m2: 433, m3: 387 },
       row: { m1: { state: 'evacuated' } },
     }),
@@ -61,25 +61,25 @@ export const PLANS: readonly Scenario[] = [
   {
     name: 'plan-patch-refresh-hangs',
     about: 'The crash loop blocks a refresh',
-    observation: downgradedAll({ m2: { facts: DOING } }),
+    observation: downgradedAll({ m2: { facts: REFRESH_IN_PROGRESS } }),
     asks: [STOP],
   },
   {
     name: 'plan-stop-patch-start',
     about: 'All members are stopped after a downgrade; every strategy is requested',
     observation: stoppedAll(),
-    asks: ALL,
+    asks: ALL_REQUESTS,
   },
   {
     name: 'plan-stop-mixed-phases',
     about: 'One member is stopped, and the others crash-loop',
     observation: downgradedAll({ m3: { daemon: 'stopped' } }),
-    asks: ALL,
+    asks: ALL_REQUESTS,
   },
   {
     name: 'plan-stop-instances',
     about: 'One member is online with two instances, and the request is to stop them',
-    observation: putBackWhileServing({ m1: { facts: { ...instances(2), ...ON } } }),
+    observation: revertedWhileOnline({ m1: { facts: { ...instances(2), ...HEALING_ON } } }),
     asks: [
       STOP,
       { ...STOP, instances: 'stop' },
@@ -91,48 +91,51 @@ export const PLANS: readonly Scenario[] = [
   {
     name: 'plan-stop-one-instance',
     about: 'One member is online with one instance',
-    observation: putBackWhileServing({ m1: { facts: instances(1) } }),
+    observation: revertedWhileOnline({ m1: { facts: instances(1) } }),
     asks: [STOP, { ...STOP, instances: 'stop', confirmStop: 1 }],
   },
   {
     name: 'plan-sql-live',
     about: 'One member is online and two crash-loop; every strategy is requested',
-    observation: putBackWhileServing(),
-    asks: ALL,
+    observation: revertedWhileOnline(),
+    asks: ALL_REQUESTS,
   },
   {
     name: 'plan-sql-live-healing',
     about: 'One member is online and two crash-loop, with instances, healing on and no refresh hold',
-    observation: putBackWhileServing(everywhere({ ...ON, ...UNHELD, ...STARTS, ...instances(2) })),
+    observation: revertedWhileOnline(onAllMembers({ ...HEALING_ON, ...UNHELD, ...AUTOSTART, ...instances(2) })),
     asks: [],
   },
   {
     name: 'plan-sql-live-up',
     about: 'The recorded counts of two online members are too low',
-    observation: observationOf({ members: three({ build: '5.21.3' }, { m3: { build: '5.21.2' } }), rows: 387 }),
-    asks: ALL,
+    observation: buildObservation({
+      members: threeMemberSpecs({ build: '5.21.3' }, { m3: { build: '5.21.2' } }),
+      rows: 387,
+    }),
+    asks: ALL_REQUESTS,
   },
   {
     name: 'plan-sql-live-both',
     about: 'One online member has a recorded count that is too low, another one that is too high',
-    observation: observationOf({ members: three({ build: '5.21.3' }), rows: { m1: 387, m2: 433 } }),
+    observation: buildObservation({ members: threeMemberSpecs({ build: '5.21.3' }), rows: { m1: 387, m2: 433 } }),
     asks: [LIVE],
   },
   {
     name: 'plan-sql-live-all',
     about: 'All members are online, and all recorded counts are too low',
-    observation: observationOf({ members: three({ build: '5.21.3' }), rows: 387 }),
+    observation: buildObservation({ members: threeMemberSpecs({ build: '5.21.3' }), rows: 387 }),
   },
   {
     name: 'plan-align-forward',
     about: 'One member was downgraded; every strategy is requested',
     observation: downgradedOne(),
-    asks: [...ALL, { ...ALIGN, to: '5.21.2' }, { ...ALIGN, to: '32455' }, { to: '5.21.2' }],
+    asks: [...ALL_REQUESTS, { ...ALIGN, to: '5.21.2' }, { ...ALIGN, to: '32455' }, { to: '5.21.2' }],
   },
   {
     name: 'plan-align-forward-instances',
     about: 'One member was downgraded, with running instances and healing on',
-    observation: downgradedOne(everywhere({ ...ON, ...instances(2), ...STARTS })),
+    observation: downgradedOne(onAllMembers({ ...HEALING_ON, ...instances(2), ...AUTOSTART })),
   },
   {
     name: 'plan-align-unheld',
@@ -142,8 +145,8 @@ export const PLANS: readonly Scenario[] = [
   {
     name: 'plan-align-two',
     about: 'Two members were downgraded',
-    observation: observationOf({
-      members: three(
+    observation: buildObservation({
+      members: threeMemberSpecs(
         { build: '5.21.2', kept: ['5.21.3'], daemon: 'crash-looping' },
         { m1: { build: '5.21.3', daemon: 'serving' } },
       ),
@@ -160,9 +163,9 @@ export const PLANS: readonly Scenario[] = [
   {
     name: 'plan-align-upgrade',
     about: 'One member was upgraded and is waiting',
-    observation: observationOf({ members: three({ build: '5.21.2' }, { m1: WAITS }) }),
+    observation: buildObservation({ members: threeMemberSpecs({ build: '5.21.2' }, { m1: UPGRADED_AND_WAITING }) }),
     asks: [
-      ...ALL,
+      ...ALL_REQUESTS,
       { ...ALIGN, to: '5.21.2' },
       { ...ALIGN, to: '30131' },
       { ...ALIGN, to: '5.21.4' },
@@ -172,19 +175,28 @@ export const PLANS: readonly Scenario[] = [
   {
     name: 'plan-align-put-back-two',
     about: 'Two members were upgraded and are waiting',
-    observation: observationOf({ members: three({ build: '5.21.2' }, { m1: WAITS, m2: WAITS }) }),
+    observation: buildObservation({
+      members: threeMemberSpecs({ build: '5.21.2' }, { m1: UPGRADED_AND_WAITING, m2: UPGRADED_AND_WAITING }),
+    }),
     asks: [{ ...ALIGN, to: '5.21.2' }, LIVE],
   },
   {
     name: 'plan-align-held-up',
     about: 'The waiting member has an unfinished snapd change',
-    observation: observationOf({ members: three({ build: '5.21.2' }, { m1: { ...WAITS, facts: DOING } }) }),
+    observation: buildObservation({
+      members: threeMemberSpecs({ build: '5.21.2' }, { m1: { ...UPGRADED_AND_WAITING, facts: REFRESH_IN_PROGRESS } }),
+    }),
     asks: [{ ...ALIGN, to: '5.21.2' }],
   },
   {
     name: 'plan-align-healing',
     about: 'One member is waiting, and healing is on',
-    observation: observationOf({ members: three({ build: '5.21.2', facts: ON }, { m1: { ...WAITS, facts: ON } }) }),
+    observation: buildObservation({
+      members: threeMemberSpecs(
+        { build: '5.21.2', facts: HEALING_ON },
+        { m1: { ...UPGRADED_AND_WAITING, facts: HEALING_ON } },
+      ),
+    }),
     asks: [ALIGN],
   },
 ];

@@ -1,35 +1,41 @@
-/** Situations in which a strategy that was named has to be refused. */
+/** Scenarios in which the planner must refuse the requested strategy. */
 import type { ClusterObservation, MemberFacts } from '../../../../src/domain/observation/observation.ts';
 import type { Scenario } from '../../../support/golden.ts';
-import { logLine, observationOf, THEIR_MARKER, three, UNREACHABLE } from '../../../support/observation.ts';
-import { downgradedAll, downgradedOne, putBackWhileServing, stoppedAll } from '../../../support/planning.ts';
-import { binary, snapOf } from './facts.ts';
+import {
+  logLine,
+  buildObservation,
+  FOREIGN_LOCK,
+  threeMemberSpecs,
+  UNREACHABLE,
+} from '../../../support/observation.ts';
+import { downgradedAll, downgradedOne, revertedWhileOnline, stoppedAll } from '../../../support/planning.ts';
+import { binary, buildSnapFacts } from './facts.ts';
 import { NO_LEFTOVERS, NO_LXD } from '../../../support/member-facts.ts';
 
 const PATCH = { strategy: 'patch-in-place' } as const;
 const STOP = { strategy: 'stop-patch-start' } as const;
 const ALIGN = { strategy: 'align-revision' } as const;
 const LIVE = { strategy: 'sql-live' } as const;
-const LOWER = { strategy: 'planned-downgrade', to: '5.21.2' } as const;
+const DOWNGRADE = { strategy: 'planned-downgrade', to: '5.21.2' } as const;
 
-const STRANGER = { id: 9, address: '10.0.0.9:8443', name: 'm9', role: 'voter' } as const;
-const DOING = [{ id: '8', status: 'Doing', summary: 'Refresh "lxd" snap', spawn: null }];
-const UNCOUNTED = { extensions: null, schema: null, localSchema: null };
+const UNKNOWN_RAFT_NODE = { id: 9, address: '10.0.0.9:8443', name: 'm9', role: 'voter' } as const;
+const REFRESH_IN_PROGRESS = [{ id: '8', status: 'Doing', summary: 'Refresh "lxd" snap', spawn: null }];
+const UNMEASURED = { extensions: null, schema: null, localSchema: null };
 
 function onM2(name: string, about: string, facts: Partial<MemberFacts>): Scenario {
-  return patch(name, about, downgradedAll({ m2: { facts } }));
+  return patchScenario(name, about, downgradedAll({ m2: { facts } }));
 }
 
-function patch(name: string, about: string, observation: ClusterObservation): Scenario {
+function patchScenario(name: string, about: string, observation: ClusterObservation): Scenario {
   return {
     name: `refused-${name}`,
     about: `All members crash-loop after a downgrade, and ${about}`,
     observation,
-    asks: [PATCH, STOP, ALIGN, LOWER],
+    asks: [PATCH, STOP, ALIGN, DOWNGRADE],
   };
 }
 
-function live(name: string, about: string, observation: ClusterObservation): Scenario {
+function liveScenario(name: string, about: string, observation: ClusterObservation): Scenario {
   return {
     name: `refused-live-${name}`,
     about: `One member is online, two crash-loop, and ${about}`,
@@ -39,23 +45,23 @@ function live(name: string, about: string, observation: ClusterObservation): Sce
 }
 
 export const REFUSALS: readonly Scenario[] = [
-  patch('unreachable', 'one member is unreachable', downgradedAll({ m2: { reach: UNREACHABLE } })),
-  patch(
+  patchScenario('unreachable', 'one member is unreachable', downgradedAll({ m2: { reach: UNREACHABLE } })),
+  patchScenario(
     'unreachable-two',
     'two members are unreachable',
     downgradedAll({ m2: { reach: UNREACHABLE }, m3: { reach: { kind: 'sudo-refused', text: 'x' } } }),
   ),
-  patch(
+  patchScenario(
     'auth-failed',
     'one member rejects the login',
     downgradedAll({ m2: { reach: { kind: 'auth-failed', text: 'x' } } }),
   ),
-  patch(
+  patchScenario(
     'host-key',
     'the host key of one member has changed',
     downgradedAll({ m2: { reach: { kind: 'host-key-refused', reason: 'changed', text: 'x' } } }),
   ),
-  patch(
+  patchScenario(
     'garbled',
     'one member returns unexpected output',
     downgradedAll({ m2: { reach: { kind: 'garbled', text: 'x' } } }),
@@ -63,61 +69,65 @@ export const REFUSALS: readonly Scenario[] = [
   onM2('absent', 'one member has no LXD', { ...NO_LXD, install: 'absent' }),
   onM2('not-a-snap', 'LXD is not a snap on one member', { install: 'not-a-snap' }),
   onM2('not-clustered', 'one member is not clustered', { clustered: false }),
-  patch('no-table', 'the nodes table could not be read', downgradedAll({}, { rows: null })),
+  patchScenario('no-table', 'the nodes table could not be read', downgradedAll({}, { rows: null })),
   onM2('leftovers-unread', 'the check for leftover files failed', { leftovers: null }),
   onM2('disk-unread', 'free disk space could not be read', { disk: null }),
   onM2('changes-unread', 'snapd changes could not be read', { changes: null }),
   onM2('raft-unread', 'raft nodes could not be read', { raft: null }),
   onM2('unit-unread', 'the systemd unit could not be read', { unit: null }),
   onM2('clock-unread', 'the clock could not be read', { clockOffsetMs: null }),
-  patch('no-row', 'one member has no row in the nodes table', downgradedAll({}, { row: { m2: null } })),
-  patch(
+  patchScenario('no-row', 'one member has no row in the nodes table', downgradedAll({}, { row: { m2: null } })),
+  patchScenario(
     'stranger',
     'the nodes table lists a member that is not configured',
     downgradedAll({}, { row: { m2: { name: 'other' } } }),
   ),
-  onM2('raft-stranger', 'a raft node is not configured', { raft: [STRANGER] }),
+  onM2('raft-stranger', 'a raft node is not configured', { raft: [UNKNOWN_RAFT_NODE] }),
   onM2('same-host', 'two member names point to the same host', { clusterAddress: '10.0.0.1:8443' }),
   onM2('certificate', 'one member belongs to another cluster', { clusterCertificate: 'bad'.padEnd(64, '0') }),
-  patch('pending', 'one member is pending', downgradedAll({}, { row: { m2: { state: 'pending' } } })),
-  patch(
+  patchScenario('pending', 'one member is pending', downgradedAll({}, { row: { m2: { state: 'pending' } } })),
+  patchScenario(
     'uncounted',
     'no API extension count could be measured',
     downgradedAll(
       Object.fromEntries(
-        ['m1', 'm2', 'm3'].map((name) => [name, { facts: { binaries: [binary('30131', UNCOUNTED)] } }]),
+        ['m1', 'm2', 'm3'].map((name) => [name, { facts: { binaries: [binary('30131', UNMEASURED)] } }]),
       ),
     ),
   ),
   onM2('uncounted-one', 'the API extension count of one member could not be measured', {
-    binaries: [binary('30131', UNCOUNTED)],
+    binaries: [binary('30131', UNMEASURED)],
   }),
-  onM2('marker', 'another installation holds the lock', { marker: THEIR_MARKER }),
+  onM2('marker', 'another installation holds the lock', { marker: FOREIGN_LOCK }),
   onM2('marker-unreadable', 'a lock file is invalid', { marker: { kind: 'unreadable' } }),
   onM2('lxd-debug', 'lxd.debug overrides the snap binary', { leftovers: { ...NO_LEFTOVERS, lxdDebug: true } }),
   onM2('bump', 'the API extension count is artificially bumped', { extensionBump: 2 }),
-  patch('mixed', 'one member has a different version', downgradedAll({ m2: { build: '5.21.3', daemon: 'waiting' } })),
+  patchScenario(
+    'mixed',
+    'one member has a different version',
+    downgradedAll({ m2: { build: '5.21.3', daemon: 'waiting' } }),
+  ),
   onM2('same-count', 'one member has a different version with the same API extension count', {
-    snap: snapOf('6.1-0f1a2b3', '30200', { tracking: '6/stable' }),
+    snap: buildSnapFacts('6.1-0f1a2b3', '30200', { tracking: '6/stable' }),
   }),
-  patch(
+  patchScenario(
     'old-process',
     'one member still runs the previous binary',
     downgradedAll({ m2: { daemon: 'waiting', runs: '5.21.3' } }),
   ),
-  patch('schema-newer', 'the database has a newer schema', downgradedAll({}, { databaseSchema: 78 })),
-  patch('schema-newer-row', 'one row has a newer schema', downgradedAll({}, { row: { m2: { schema: 78 } } })),
-  patch(
+  patchScenario('schema-newer', 'the database has a newer schema', downgradedAll({}, { databaseSchema: 78 })),
+  patchScenario('schema-newer-row', 'one row has a newer schema', downgradedAll({}, { row: { m2: { schema: 78 } } })),
+  patchScenario(
     'schema-inconsistent',
     'one row has more API extensions but an older schema',
     downgradedAll({}, { row: { m2: { schema: 72 } } }),
   ),
-  patch('crossing-tracks', 'the recorded count exists only in another track', downgradedAll({}, { rows: 420 })),
-  patch('unknown-count', 'the recorded count matches no release', downgradedAll({}, { rows: 411 })),
+  patchScenario('crossing-tracks', 'the recorded count exists only in another track', downgradedAll({}, { rows: 420 })),
+  patchScenario('unknown-count', 'the recorded count matches no release', downgradedAll({}, { rows: 411 })),
   onM2('other-cause', 'the latest fatal error on one member is unrelated', {
     log: [logLine('patch_apply_failed', 'fatal_refuse', 'failed patch', 1_000)],
   }),
-  patch(
+  patchScenario(
     'other-cause-all',
     'every member logs an unrelated fatal error',
     downgradedAll(
@@ -135,7 +145,7 @@ export const REFUSALS: readonly Scenario[] = [
   {
     name: 'refused-refresh',
     about: 'All members are stopped after a downgrade, and a refresh is in progress',
-    observation: stoppedAll({ m2: { facts: { changes: DOING } } }),
+    observation: stoppedAll({ m2: { facts: { changes: REFRESH_IN_PROGRESS } } }),
     asks: [PATCH, STOP],
   },
   onM2('patch-left', 'a foreign patch file exists', {
@@ -152,20 +162,20 @@ export const REFUSALS: readonly Scenario[] = [
   {
     name: 'refused-self-healing',
     about: 'This LXD release corrects its own recorded count',
-    observation: observationOf({ members: three({ build: '5.21.4', daemon: 'waiting' }), rows: 442 }),
+    observation: buildObservation({ members: threeMemberSpecs({ build: '5.21.4', daemon: 'waiting' }), rows: 442 }),
     asks: [PATCH, STOP],
   },
   {
     name: 'refused-waiting',
     about: 'One member is waiting, but no member is newer',
-    observation: observationOf({ members: three({ build: '5.21.2' }, { m1: { daemon: 'waiting' } }) }),
+    observation: buildObservation({ members: threeMemberSpecs({ build: '5.21.2' }, { m1: { daemon: 'waiting' } }) }),
     asks: [PATCH, STOP],
   },
   {
     name: 'refused-waits-crashing',
     about: 'Two members are waiting, and one crash-loops',
-    observation: observationOf({
-      members: three(
+    observation: buildObservation({
+      members: threeMemberSpecs(
         { build: '5.21.2', daemon: 'crash-looping' },
         { m1: { build: '5.21.3', daemon: 'waiting' }, m2: { build: '5.21.3', daemon: 'waiting' } },
       ),
@@ -176,14 +186,14 @@ export const REFUSALS: readonly Scenario[] = [
   {
     name: 'refused-in-step',
     about: 'Nothing is wrong',
-    observation: observationOf({ members: three({ build: '5.21.2' }) }),
+    observation: buildObservation({ members: threeMemberSpecs({ build: '5.21.2' }) }),
     asks: [PATCH, STOP, ALIGN, LIVE],
   },
   {
     name: 'refused-in-step-disk',
     about: 'Versions are consistent, and a disk is full',
-    observation: observationOf({
-      members: three(
+    observation: buildObservation({
+      members: threeMemberSpecs(
         { build: '5.21.2' },
         { m2: { facts: { disk: { databaseBytes: 20_000_000, freeBytes: 1_000_000 } } } },
       ),
@@ -193,8 +203,8 @@ export const REFUSALS: readonly Scenario[] = [
   {
     name: 'refused-in-step-patch',
     about: 'Versions are consistent, and a patch file was left behind',
-    observation: observationOf({
-      members: three(
+    observation: buildObservation({
+      members: threeMemberSpecs(
         { build: '5.21.2' },
         { m2: { facts: { leftovers: { ...NO_LEFTOVERS, patchGlobal: 'UPDATE nodes SET schema=1' } } } },
       ),
@@ -204,53 +214,59 @@ export const REFUSALS: readonly Scenario[] = [
   {
     name: 'refused-stopped',
     about: 'LXD is stopped, and nothing else is wrong',
-    observation: observationOf({ members: three({ build: '5.21.2', daemon: 'stopped' }) }),
+    observation: buildObservation({ members: threeMemberSpecs({ build: '5.21.2', daemon: 'stopped' }) }),
     asks: [PATCH, STOP],
   },
   {
     name: 'refused-quorum',
     about: 'Two of three members are stopped',
-    observation: observationOf({
-      members: three({ build: '5.21.2', daemon: 'stopped' }, { m1: { daemon: 'serving' } }),
+    observation: buildObservation({
+      members: threeMemberSpecs({ build: '5.21.2', daemon: 'stopped' }, { m1: { daemon: 'serving' } }),
     }),
     asks: [PATCH, STOP],
   },
   {
     name: 'refused-track',
     about: 'The members follow different tracks',
-    observation: observationOf({ members: three({ build: '5.0.2' }, { m1: { build: '5.21.2', daemon: 'waiting' } }) }),
+    observation: buildObservation({
+      members: threeMemberSpecs({ build: '5.0.2' }, { m1: { build: '5.21.2', daemon: 'waiting' } }),
+    }),
     asks: [ALIGN],
   },
   {
     name: 'refused-roll-forward',
     about: 'One member was downgraded, and another installation holds the lock',
-    observation: downgradedOne({ m2: { facts: { marker: THEIR_MARKER } } }),
+    observation: downgradedOne({ m2: { facts: { marker: FOREIGN_LOCK } } }),
     asks: [PATCH, ALIGN, LIVE],
   },
-  live(
+  liveScenario(
     'disk',
     'the online member is low on disk space',
-    putBackWhileServing({ m1: { facts: { disk: { databaseBytes: 10, freeBytes: 30 } } } }),
+    revertedWhileOnline({ m1: { facts: { disk: { databaseBytes: 10, freeBytes: 30 } } } }),
   ),
-  live(
+  liveScenario(
     'uncounted',
     'the instances on the online member could not be counted',
-    putBackWhileServing({ m1: { facts: { instances: null } } }),
+    revertedWhileOnline({ m1: { facts: { instances: null } } }),
   ),
-  live('unreachable', 'one member is unreachable', putBackWhileServing({ m3: { reach: UNREACHABLE } })),
-  live(
+  liveScenario('unreachable', 'one member is unreachable', revertedWhileOnline({ m3: { reach: UNREACHABLE } })),
+  liveScenario(
     'marker',
     'another installation holds the lock',
-    putBackWhileServing({ m2: { facts: { marker: THEIR_MARKER } } }),
+    revertedWhileOnline({ m2: { facts: { marker: FOREIGN_LOCK } } }),
   ),
-  live(
+  liveScenario(
     'pending',
     'a member is pending',
-    observationOf({ members: three({ build: '5.21.3' }), rows: { m1: 387 }, row: { m3: { state: 'pending' } } }),
+    buildObservation({
+      members: threeMemberSpecs({ build: '5.21.3' }),
+      rows: { m1: 387 },
+      row: { m3: { state: 'pending' } },
+    }),
   ),
-  live(
+  liveScenario(
     'old-process',
     'a running process is older than the installed binary',
-    observationOf({ members: three({ build: '5.21.3' }, { m2: { runs: '5.21.2' } }), rows: { m1: 387 } }),
+    buildObservation({ members: threeMemberSpecs({ build: '5.21.3' }, { m2: { runs: '5.21.2' } }), rows: { m1: 387 } }),
   ),
 ];
