@@ -1,8 +1,8 @@
 /** `abort`: stops a run after its current step, or cancels the staging of an upgrade. */
-import { requireCluster } from '../src/app/context/clusters.ts';
+import { requireCluster } from '../src/app/context/cluster-lookup.ts';
 import { argument, defineCommand, option } from '../src/app/parser/command-definition.ts';
 import { abort as abortRun } from '../src/app/run/control.ts';
-import { chooseRun } from '../src/app/run/run-choice.ts';
+import { chooseRun } from '../src/app/run/choose-run.ts';
 import { abortOnlyPreparation, abortPreparation, listPreparing } from '../src/app/upgrade/preparations.ts';
 
 export const abort = defineCommand({

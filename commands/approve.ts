@@ -1,7 +1,7 @@
 /** `approve`: approves a pending run. Equivalent to the Approve button. */
 import { approve as approveRun } from '../src/app/run/decide.ts';
 import { argument, defineCommand, option } from '../src/app/parser/command-definition.ts';
-import { chooseRun } from '../src/app/run/run-choice.ts';
+import { chooseRun } from '../src/app/run/choose-run.ts';
 
 export const approve = defineCommand({
   name: 'approve',

@@ -3,7 +3,7 @@
  * remediation.
  */
 import { argument, defineCommand } from '../src/app/parser/command-definition.ts';
-import { explain as explainClusters } from '../src/app/status/status.ts';
+import { explain as explainClusters } from '../src/app/status/status-command.ts';
 
 export const explain = defineCommand({
   name: 'explain',

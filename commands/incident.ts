@@ -1,5 +1,5 @@
 /** `incident`: opens, updates, annotates and lists incidents. */
-import { requireCluster } from '../src/app/context/clusters.ts';
+import { requireCluster } from '../src/app/context/cluster-lookup.ts';
 import { handleIncident } from '../src/app/incident/incident-command.ts';
 import { argument, defineCommand, option, requiredArgument, restOfLine } from '../src/app/parser/command-definition.ts';
 import { INCIDENT_SEVERITIES } from '../src/domain/incident/incident.ts';

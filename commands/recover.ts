@@ -1,10 +1,10 @@
 /** `recover`: probes the cluster, then posts a recovery plan for approval or explains why there is none. */
-import { requireCluster } from '../src/app/context/clusters.ts';
+import { requireCluster } from '../src/app/context/cluster-lookup.ts';
+import { defineCommand, option, requiredArgument } from '../src/app/parser/command-definition.ts';
 import { recover as draftRecovery } from '../src/app/run/recover.ts';
 import { WINDOW_KEYWORD } from '../src/app/run/start-time.ts';
-import { upgrade } from '../src/app/upgrade/upgrade.ts';
-import { defineCommand, option, requiredArgument } from '../src/app/parser/command-definition.ts';
-import { STRATEGIES } from '../src/domain/strategies/index.ts';
+import { upgrade } from '../src/app/upgrade/upgrade-command.ts';
+import { STRATEGIES } from '../src/domain/codes/strategy-names.ts';
 
 export const recover = defineCommand({
   name: 'recover',

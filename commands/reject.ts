@@ -1,7 +1,7 @@
 /** `reject`: rejects a pending run. Equivalent to the Reject button. */
 import { reject as rejectRun } from '../src/app/run/decide.ts';
 import { argument, defineCommand, restOfLine } from '../src/app/parser/command-definition.ts';
-import { chooseRunWithText } from '../src/app/run/run-choice.ts';
+import { chooseRunWithText } from '../src/app/run/choose-run.ts';
 
 export const reject = defineCommand({
   name: 'reject',

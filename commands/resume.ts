@@ -1,7 +1,7 @@
 /** `resume`: applies an operator's decision to a paused run. */
 import { resume as resumeRun } from '../src/app/run/control.ts';
 import { argument, defineCommand, requiredArgument } from '../src/app/parser/command-definition.ts';
-import { chooseRun } from '../src/app/run/run-choice.ts';
+import { chooseRun } from '../src/app/run/choose-run.ts';
 
 export const resume = defineCommand({
   name: 'resume',

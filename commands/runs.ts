@@ -1,6 +1,6 @@
 /** `runs`: lists runs, or shows the details of one. */
 import { argument, defineCommand, option } from '../src/app/parser/command-definition.ts';
-import { showRuns, showRunScripts } from '../src/app/run/runs.ts';
+import { showRuns, showRunScripts } from '../src/app/run/show-runs.ts';
 
 export const runs = defineCommand({
   name: 'runs',

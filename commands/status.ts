@@ -1,6 +1,6 @@
 /** `status`: posts one health card per cluster, with an explanation in its thread if there are findings. */
 import { argument, defineCommand, option } from '../src/app/parser/command-definition.ts';
-import { showStatus } from '../src/app/status/status.ts';
+import { showStatus } from '../src/app/status/status-command.ts';
 
 export const status = defineCommand({
   name: 'status',

@@ -1,6 +1,6 @@
 /** `timeline`: shows or exports the recorded events. */
 import { argument, defineCommand, option } from '../src/app/parser/command-definition.ts';
-import { showTimeline } from '../src/app/timeline/timeline.ts';
+import { showTimeline } from '../src/app/timeline/timeline-command.ts';
 
 export const timeline = defineCommand({
   name: 'timeline',

@@ -1,8 +1,8 @@
 /** `upgrade`: stages a snap revision on every member, then requests approval to switch all members to it together. */
-import { requireCluster } from '../src/app/context/clusters.ts';
+import { requireCluster } from '../src/app/context/cluster-lookup.ts';
 import { defineCommand, option, requiredArgument } from '../src/app/parser/command-definition.ts';
 import { WINDOW_KEYWORD } from '../src/app/run/start-time.ts';
-import { previewUpgrade, upgrade as upgradeCluster } from '../src/app/upgrade/upgrade.ts';
+import { previewUpgrade, upgrade as upgradeCluster } from '../src/app/upgrade/upgrade-command.ts';
 
 export const upgrade = defineCommand({
   name: 'upgrade',

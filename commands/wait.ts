@@ -1,7 +1,7 @@
 /** `wait`: waits until a run ends or pauses. */
 import { wait as waitFor } from '../src/app/run/control.ts';
 import { argument, defineCommand } from '../src/app/parser/command-definition.ts';
-import { chooseRunToWaitFor } from '../src/app/run/run-choice.ts';
+import { chooseRunToWaitFor } from '../src/app/run/choose-run.ts';
 
 export const wait = defineCommand({
   name: 'wait',

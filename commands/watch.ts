@@ -1,7 +1,7 @@
 /** `watch`: lists, enables, disables or temporarily mutes background monitoring. */
-import { requireCluster } from '../src/app/context/clusters.ts';
+import { requireCluster } from '../src/app/context/cluster-lookup.ts';
 import { argument, defineCommand, requiredArgument, restOfLine } from '../src/app/parser/command-definition.ts';
-import { handleWatch } from '../src/app/watch/command.ts';
+import { handleWatch } from '../src/app/watch/watch-command.ts';
 
 export const watch = defineCommand({
   name: 'watch',

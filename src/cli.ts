@@ -3,25 +3,25 @@
  * The command-line entry point. The first argument selects a command, and only that command's code is loaded. This file
  * sets the exit code and reports any error that the command did not catch.
  */
-import { reportUsageError, printStderr, USAGE_EXIT } from './cli/complain.ts';
-import { readVersion } from './cli/version.ts';
+import { reportUsageError, printStderr, USAGE_EXIT } from './cli/usage-error.ts';
+import { readVersion } from './cli/installation.ts';
 import { formatCrashLines } from './messages/cli/crash.ts';
 
 type CliCommand = (args: readonly string[]) => Promise<number>;
 
 const COMMANDS: Readonly<Record<string, () => Promise<CliCommand>>> = {
-  console: async () => (await import('./cli/console.ts')).consoleCommand,
-  demo: async () => (await import('./cli/demo.ts')).demoCommand,
-  start: async () => (await import('./cli/start.ts')).startCommand,
-  register: async () => (await import('./cli/register.ts')).registerCommand,
-  doctor: async () => (await import('./cli/doctor.ts')).doctorCommand,
+  console: async () => (await import('./cli/console-command.ts')).consoleCommand,
+  demo: async () => (await import('./cli/demo-command.ts')).demoCommand,
+  start: async () => (await import('./cli/start-command.ts')).startCommand,
+  register: async () => (await import('./cli/register-command.ts')).registerCommand,
+  doctor: async () => (await import('./cli/doctor-command.ts')).doctorCommand,
   reload: async () => (await import('./cli/reload-command.ts')).reloadCommand,
-  trust: async () => (await import('./cli/trust.ts')).trustCommand,
-  audit: async () => (await import('./cli/audit.ts')).auditCommand,
-  archive: async () => (await import('./cli/archive.ts')).archiveCommand,
-  backup: async () => (await import('./cli/backup.ts')).backupCommand,
-  restore: async () => (await import('./cli/backup.ts')).restoreCommand,
-  rehearsal: async () => (await import('./cli/rehearsal.ts')).rehearsalCommand,
+  trust: async () => (await import('./cli/trust-command.ts')).trustCommand,
+  audit: async () => (await import('./cli/audit-command.ts')).auditCommand,
+  archive: async () => (await import('./cli/archive-command.ts')).archiveCommand,
+  backup: async () => (await import('./cli/backup-command.ts')).backupCommand,
+  restore: async () => (await import('./cli/backup-command.ts')).restoreCommand,
+  rehearsal: async () => (await import('./cli/rehearsal-command.ts')).rehearsalCommand,
 };
 
 const HELP: ReadonlySet<string> = new Set(['help', '--help', '-h']);

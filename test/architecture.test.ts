@@ -82,7 +82,9 @@ const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
 
 /** The submodules of `app` in dependency order. Each may import only itself and those listed before it. */
 const APP_MODULES = [
+  'tokens',
   'context',
+  'routing',
   'parser',
   'status',
   'incident',
@@ -134,7 +136,6 @@ const PROSE_EXCEPTIONS: Readonly<Record<string, string>> = {
   'src/lxd/shell/': 'shell scripts that run on members',
   'src/lxd/steps/': 'shell scripts that run on members',
   'src/lxd/staging.ts': 'shell scripts that run on members',
-  'src/lxd/sessions.ts': 'shell scripts that run on members',
   'src/lxd/member-commands.ts': 'command names',
   'src/lxd/parse/sudo.ts': 'patterns for sudo output',
   'src/domain/diagnosis/contradictions.ts': 'an LXD log line',

@@ -6,7 +6,7 @@ import { COMMANDS } from '../../commands/index.ts';
 import type { DoctorCheck } from '../app/context/deps.ts';
 import type { ChatAdapter } from '../app/inbound/chat-api.ts';
 import type { Config } from '../config/load.ts';
-import type { ClusterConfig } from '../domain/observation/cluster.ts';
+import type { ClusterConfig } from '../domain/observation/cluster-config.ts';
 import type { RestOptions } from '../adapters/discord/api.ts';
 import { installProxy } from '../adapters/chat-common/proxy.ts';
 import type { Clock, Log, Timers } from '../ports/system.ts';

@@ -47,3 +47,7 @@ export function formatCliCommand(args: string, cwd = process.cwd(), folder = fin
   const isInProject = folder !== undefined && relative(cwd, folder) === join('node_modules', 'lockstep');
   return `${isInProject ? 'npx ' : ''}lockstep ${args}`;
 }
+
+export function readVersion(): string {
+  return findInstallation()?.version ?? '0.0.0';
+}

@@ -3,7 +3,7 @@ import { statfs } from 'node:fs/promises';
 import type { SqliteStore } from '../adapters/sqlite/open-store.ts';
 import type { DoctorCheck } from '../app/context/deps.ts';
 import { formatCorruptTimelineHint, formatLowDiskSpaceHint } from '../messages/answers/doctor.ts';
-import type { Setup } from './open.ts';
+import type { Setup } from './setup.ts';
 import { richTextToString } from '../domain/common/rich-text.ts';
 
 const DISK_WARN_BYTES = 1024 ** 3;

@@ -6,9 +6,9 @@ import { createRegistry, type ScrapeData } from '../adapters/metrics/registry.ts
 import { startMetricsServer, type EndpointResponse } from '../adapters/metrics/server.ts';
 import type { SqliteStore } from '../adapters/sqlite/open-store.ts';
 import type { ChatAdapter } from '../app/inbound/chat-api.ts';
-import { findWatchSetting, getWatchPeriod, getWatchScope } from '../app/watch/settings.ts';
-import type { ClusterConfig } from '../domain/observation/cluster.ts';
-import type { Platform } from '../domain/policy/person.ts';
+import { findWatchSetting, getWatchPeriod, getWatchScope } from '../app/watch/watch-settings.ts';
+import type { ClusterConfig } from '../domain/observation/cluster-config.ts';
+import type { Platform } from '../domain/common/person.ts';
 import type { Metrics } from '../ports/metrics.ts';
 import type { Clock, Log, Timers } from '../ports/system.ts';
 import { formatServiceNotReady, formatEventLoopStalled } from '../messages/cli/service.ts';

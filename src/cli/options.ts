@@ -3,7 +3,7 @@
  * instead of being thrown.
  */
 import { parseArgs, type ParseArgsConfig } from 'node:util';
-import { findOption, parseOptionToken } from '../app/parser/option-word.ts';
+import { findOption, parseOptionToken } from '../app/parser/option-token.ts';
 import { suggest } from '../app/parser/suggest.ts';
 import type { Problem } from '../domain/common/problem.ts';
 import { err, ok, type Result } from '../domain/common/result.ts';

@@ -4,10 +4,10 @@ import { createTimers } from '../adapters/system/timers.ts';
 import { toVisibleLine } from '../chat/visible.ts';
 import { err, ok, type Result } from '../domain/common/result.ts';
 import { type ReloadError, formatReloadError } from '../messages/cli/service.ts';
-import { reportUsageError, printStderr, USAGE_EXIT } from './complain.ts';
-import { openWithoutClusters } from './open.ts';
+import { reportUsageError, printStderr, USAGE_EXIT } from './usage-error.ts';
+import { openWithoutClusters } from './setup.ts';
 import { parseOptionsOnly } from './options.ts';
-import { readReloadStatus, type ReloadStatus } from './reload-note.ts';
+import { readReloadStatus, type ReloadStatus } from './reload-status.ts';
 
 const USAGE = 'lockstep reload [--data DIR]';
 

@@ -4,7 +4,7 @@
  */
 import type { Config } from '../config/load.ts';
 import { formatConfigProblems, type ConfigProblem } from '../config/problem.ts';
-import type { ClusterConfig } from '../domain/observation/cluster.ts';
+import type { ClusterConfig } from '../domain/observation/cluster-config.ts';
 import type { Result } from '../domain/common/result.ts';
 import { isScheduled, isRunInProgress } from '../domain/run/run.ts';
 import type { Store } from '../ports/store.ts';

@@ -8,15 +8,15 @@ import { createConsoleServer } from '../adapters/console/server.ts';
 import type { SqliteStore } from '../adapters/sqlite/open-store.ts';
 import { createClock } from '../adapters/system/clock.ts';
 import { createIds } from '../adapters/system/ids.ts';
-import { getOsUser } from '../adapters/system/os-user.ts';
+import { getOsUser } from '../adapters/system/process-identity.ts';
 import { createTimers } from '../adapters/system/timers.ts';
 import { createChatApi } from '../app/inbound/create-chat-api.ts';
 import type { DoctorCheck } from '../app/context/deps.ts';
 import type { ChatAdapter, ChatStartResult, ChatApi } from '../app/inbound/chat-api.ts';
 import { cleanUpStagedFiles } from '../app/staging/cleanup.ts';
-import { processPendingApprovals } from '../app/run/waiting.ts';
+import { processPendingApprovals } from '../app/run/pending-approvals.ts';
 import { startWatch } from '../app/watch/start-watch.ts';
-import { disconnectedMessage } from '../chat/views/absent.ts';
+import { disconnectedMessage } from '../chat/views/disconnected.ts';
 import { platformName } from '../messages/cards/answers.ts';
 import { toVisibleLine } from '../chat/visible.ts';
 import type { Config } from '../config/load.ts';
@@ -30,7 +30,7 @@ import { formatChatConnectionStatus } from '../messages/cli/service.ts';
 import { checkChats, loadChats, stopChats, type ChatAccess, type Endpoints } from './chats.ts';
 import { applyRetention } from './retention.ts';
 import type { MonitoringServer } from './monitoring.ts';
-import { CHATS } from '../domain/policy/person.ts';
+import { CHATS } from '../domain/common/person.ts';
 
 export interface ServiceOptions {
   readonly config: Pick<Config, 'clusters' | 'agentSocket'> & ChatAccess;

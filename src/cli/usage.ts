@@ -1,5 +1,5 @@
 /** Formats `lockstep help`: the overview, the help for one command and the full reference for the manual. */
-import { keepTogether, wrap } from '../adapters/console/columns.ts';
+import { keepTogether, wrap } from '../adapters/console/word-wrap.ts';
 import { SCENARIOS } from '../simulator/scenarios.ts';
 import {
   MANUAL,

@@ -2,7 +2,7 @@
  * The cluster settings that are cross-checked against the environment. They are extracted even from an invalid file, so
  * that all problems are reported at once.
  */
-import type { ClusterConfig } from '../domain/observation/cluster.ts';
+import type { ClusterConfig } from '../domain/observation/cluster-config.ts';
 import {
   CONSOLE_APPROVALS,
   DISCORD_CHANNEL,

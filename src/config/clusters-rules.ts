@@ -4,7 +4,7 @@
  * at once.
  */
 import { CLUSTER_NAME_PATTERN } from '../domain/common/ids.ts';
-import { CHATS, limitMentions, MAX_MENTIONS } from '../domain/policy/person.ts';
+import { CHATS, limitMentions, MAX_MENTIONS } from '../domain/common/person.ts';
 import { CLUSTER_CONFIG_ERRORS, type DuplicateMemberField } from '../messages/configuration/clusters.ts';
 import { CONFIG_FILE_ERRORS } from '../messages/configuration/files.ts';
 import { formatEmptyKey } from '../messages/configuration/yaml.ts';

@@ -12,7 +12,7 @@ import type {
   Member,
   Roles,
   SshSettings,
-} from '../domain/observation/cluster.ts';
+} from '../domain/observation/cluster-config.ts';
 import { CONFIG_VALUE_ERRORS } from '../messages/configuration/values.ts';
 import { expandPath } from './paths.ts';
 import {

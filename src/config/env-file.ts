@@ -5,8 +5,8 @@
 import { parseEnv } from 'node:util';
 import type { TextPosition } from '../domain/common/text-file.ts';
 import type { ConfigProblem } from './problem.ts';
-import { findUnexpectedChar } from '../domain/common/shown.ts';
-import type { Hint } from '../messages/advice.ts';
+import { findUnexpectedChar } from '../domain/common/quoting.ts';
+import type { Hint } from '../messages/hint.ts';
 import { ENVIRONMENT_ERRORS } from '../messages/configuration/environment.ts';
 import { YAML_ERRORS } from '../messages/configuration/yaml.ts';
 

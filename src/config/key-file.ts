@@ -2,7 +2,7 @@
  * Validates a cluster's SSH key before any connection is made. The file must exist, be readable by Lockstep but not by
  * others, and contain a private key without a passphrase. The key's contents are not retained.
  */
-import type { Hint } from '../messages/advice.ts';
+import type { Hint } from '../messages/hint.ts';
 import { CONFIG_FILE_ERRORS } from '../messages/configuration/files.ts';
 import type { ConfigFiles } from './files.ts';
 

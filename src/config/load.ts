@@ -5,7 +5,7 @@
  */
 import { homedir } from 'node:os';
 import { basename, isAbsolute, resolve } from 'node:path';
-import type { ClusterConfig } from '../domain/observation/cluster.ts';
+import type { ClusterConfig } from '../domain/observation/cluster-config.ts';
 import { err, ok, type Result } from '../domain/common/result.ts';
 import { parseEnvFile } from './env-file.ts';
 import { type ConfigFiles, nodeFiles } from './files.ts';
@@ -30,7 +30,7 @@ import {
   parseLogLevel,
   type Variables,
 } from './variables.ts';
-import { type SensitiveFile, findWriteAccessProblems } from './writers.ts';
+import { type SensitiveFile, findWriteAccessProblems } from './write-access.ts';
 import type { ClusterOutline } from './cluster-outline.ts';
 
 export interface LoadOptions {

@@ -4,7 +4,7 @@
  */
 import { normalizeWhitespace } from '../domain/common/text-file.ts';
 import type { ConfigProblem } from './problem.ts';
-import { stripQuotes } from '../domain/common/shown.ts';
+import { stripQuotes } from '../domain/common/quoting.ts';
 import { ENVIRONMENT_ERRORS } from '../messages/configuration/environment.ts';
 import type { Environment, EnvSource } from './variables.ts';
 

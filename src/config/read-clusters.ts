@@ -3,7 +3,7 @@
  * errors.
  */
 import { dirname } from 'node:path';
-import type { ClusterConfig } from '../domain/observation/cluster.ts';
+import type { ClusterConfig } from '../domain/observation/cluster-config.ts';
 import { CLUSTER_NAME_PATTERN, requireClusterName } from '../domain/common/ids.ts';
 import type { TextFile } from '../domain/common/text-file.ts';
 import type { ConfigProblem } from './problem.ts';

@@ -5,7 +5,7 @@
  */
 import { join } from 'node:path';
 import { normalizeWhitespace } from '../domain/common/text-file.ts';
-import type { Hint } from '../messages/advice.ts';
+import type { Hint } from '../messages/hint.ts';
 import { CONFIG_FILE_ERRORS } from '../messages/configuration/files.ts';
 import type { ConfigFiles } from './files.ts';
 import { expandPath } from './paths.ts';

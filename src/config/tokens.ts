@@ -3,7 +3,7 @@
  * and that every configured channel has a token.
  */
 import type { ClusterOutline } from './cluster-outline.ts';
-import type { Hint } from '../messages/advice.ts';
+import type { Hint } from '../messages/hint.ts';
 import { CLUSTER_CONFIG_ERRORS } from '../messages/configuration/clusters.ts';
 import { ENVIRONMENT_ERRORS } from '../messages/configuration/environment.ts';
 import type { ConfigProblem } from './problem.ts';
@@ -18,7 +18,7 @@ import {
   type VariableName,
   type Variables,
 } from './variables.ts';
-import { CHATS } from '../domain/policy/person.ts';
+import { CHATS } from '../domain/common/person.ts';
 
 /**
  * How Slack delivers events. Socket Mode needs only an app-level token; HTTP requires an endpoint that Slack can reach.

@@ -5,10 +5,10 @@
 import { isIPv4, isIPv6 } from 'node:net';
 import { parseDuration } from '../domain/time/duration.ts';
 import { err, ok, type Result } from '../domain/common/result.ts';
-import type { Hint } from '../messages/advice.ts';
+import type { Hint } from '../messages/hint.ts';
 import { CONFIG_VALUE_ERRORS } from '../messages/configuration/values.ts';
-import { isChatPrincipal } from '../domain/policy/person.ts';
-import type { Weekday } from '../domain/observation/cluster.ts';
+import { isChatPrincipal } from '../domain/common/person.ts';
+import type { Weekday } from '../domain/observation/cluster-config.ts';
 import { MEMBER_NAME_PATTERN, requireMemberName, type MemberName } from '../domain/common/ids.ts';
 import { CLUSTER_CONFIG_ERRORS } from '../messages/configuration/clusters.ts';
 

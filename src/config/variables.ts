@@ -8,8 +8,8 @@ import { normalizeWhitespace } from '../domain/common/text-file.ts';
 import { findClosestName } from './did-you-mean.ts';
 import type { EnvFile } from './env-file.ts';
 import type { ConfigProblem } from './problem.ts';
-import { findUnexpectedChar, stripQuotes } from '../domain/common/shown.ts';
-import type { Hint } from '../messages/advice.ts';
+import { findUnexpectedChar, stripQuotes } from '../domain/common/quoting.ts';
+import type { Hint } from '../messages/hint.ts';
 import { ENVIRONMENT_ERRORS } from '../messages/configuration/environment.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;

@@ -15,8 +15,8 @@ import {
 } from 'yaml';
 import type { TextPosition } from '../domain/common/text-file.ts';
 import type { ConfigProblem } from './problem.ts';
-import { findUnexpectedChar } from '../domain/common/shown.ts';
-import type { Hint } from '../messages/advice.ts';
+import { findUnexpectedChar } from '../domain/common/quoting.ts';
+import type { Hint } from '../messages/hint.ts';
 import { YAML_ERRORS } from '../messages/configuration/yaml.ts';
 
 /** Collects the problems of one file while it is parsed and validated. */

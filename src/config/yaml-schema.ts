@@ -5,8 +5,8 @@
 import { isAlias, isScalar } from 'yaml';
 import { z } from 'zod';
 import { err, ok, type Result } from '../domain/common/result.ts';
-import { stripQuotes } from '../domain/common/shown.ts';
-import type { Hint } from '../messages/advice.ts';
+import { stripQuotes } from '../domain/common/quoting.ts';
+import type { Hint } from '../messages/hint.ts';
 import { type FoundYamlValue, YAML_ERRORS } from '../messages/configuration/yaml.ts';
 import { findClosestName } from './did-you-mean.ts';
 import { reportError, reportMissing, type ParseContext } from './yaml-document.ts';

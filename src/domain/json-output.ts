@@ -3,13 +3,13 @@
  * Unknown values are null, never omitted. Integers are counts. `at` and `expiresAt` are ISO 8601 UTC timestamps with
  * milliseconds.
  */
+import type { RefusalCode } from './codes/refusal-codes.ts';
+import type { Strategy } from './codes/strategy-names.ts';
+import type { ProblemCode } from './common/problem.ts';
 import type { FindingKind } from './finding/finding-kinds.ts';
 import type { Severity } from './finding/finding.ts';
 import type { IncidentOrigin, IncidentSeverity, IncidentState } from './incident/incident.ts';
-import type { RefusalCode } from './plan/refusal.ts';
-import type { Strategy } from './strategies/index.ts';
 import type { StepEffect } from './plan/step.ts';
-import type { ProblemCode } from './common/problem.ts';
 import type { RunState, StepState } from './run/run.ts';
 import type { MemberState, TimelineKind } from './timeline/timeline.ts';
 

@@ -1,12 +1,12 @@
 /** Types for the dependencies that the composition root passes to the engine. */
-import type { ClusterConfig } from '../domain/observation/cluster.ts';
 import type { ClusterName, MemberName, RunId } from '../domain/common/ids.ts';
+import type { StepNote } from '../domain/message-params/run-details.ts';
+import type { ClusterConfig } from '../domain/observation/cluster-config.ts';
 import type { ClusterObservation } from '../domain/observation/observation.ts';
-import type { PlanStep } from '../domain/plan/step.ts';
 import type { ReleaseTable } from '../domain/observation/release.ts';
-import type { Run } from '../domain/run/run.ts';
+import type { PlanStep } from '../domain/plan/step.ts';
 import type { ApprovalScope, ApprovalStatus } from '../domain/run/admission.ts';
-import type { StepNote } from '../domain/message-params/step.ts';
+import type { Run } from '../domain/run/run.ts';
 import type { Store } from '../ports/store.ts';
 import type { Clock, Log, Timers } from '../ports/system.ts';
 import type { Transport } from '../ports/transport.ts';

@@ -3,7 +3,7 @@
  * outcome.
  */
 import type { Run, StepRecord } from '../domain/run/run.ts';
-import type { RunEvent } from '../domain/message-params/run.ts';
+import type { RunEvent } from '../domain/message-params/event-payloads.ts';
 import { findStepType } from '../domain/plan/step-type.ts';
 import { STEP_TYPES } from '../lxd/steps/index.ts';
 import { formatStepTitle } from '../messages/plans/stages.ts';

@@ -1,7 +1,8 @@
 /** Probes and diagnoses the cluster for the engine, and builds the planner input from the result. */
-import { diagnose, type Diagnosis } from '../domain/diagnosis/index.ts';
+import type { Diagnosis } from '../domain/diagnosis/index.ts';
 import type { ClusterObservation } from '../domain/observation/observation.ts';
 import type { PlanInput } from '../domain/planner/index.ts';
+import { diagnose } from '../domain/planner/triage.ts';
 import type { Run } from '../domain/run/run.ts';
 import type { RunContext } from './run-context.ts';
 

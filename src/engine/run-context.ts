@@ -1,5 +1,5 @@
 /** The in-memory state of a run that is being executed. */
-import type { ClusterConfig } from '../domain/observation/cluster.ts';
+import type { ClusterConfig } from '../domain/observation/cluster-config.ts';
 import type { RunId } from '../domain/common/ids.ts';
 import type { RunnerDeps } from './deps.ts';
 import type { Journal } from './journal.ts';

@@ -4,21 +4,21 @@
  * starts wins. Methods reject only if the database fails.
  */
 import type { RunId } from '../domain/common/ids.ts';
+import type { RunEvent } from '../domain/message-params/event-payloads.ts';
 import { isEnded, type Run } from '../domain/run/run.ts';
-import type { RunEvent } from '../domain/message-params/run.ts';
-import { formatDatabaseRecovered, formatDatabaseBlocked } from '../messages/runs/store.ts';
-import { awaitStart, isStartInFuture, reviewScheduled } from './admission/scheduled-start.ts';
+import { formatDatabaseRecovered, formatDatabaseBlocked } from '../messages/runs/database-writes.ts';
 import { startApprovedRun } from './admission/first-start.ts';
-import type { RunContext } from './run-context.ts';
+import { awaitStart, isStartInFuture, reviewScheduled } from './admission/scheduled-start.ts';
+import { releaseMembers } from './completion/clean-up.ts';
 import type { ResumeRequest, RunnerDeps } from './deps.ts';
-import { revokeLease } from './lease/run-lease.ts';
-import { releaseMembers } from './completion/release-members.ts';
-import { handleWorkerFailure } from './interruption/worker-failure.ts';
-import { createRetryingStore } from './retrying-store.ts';
-import { createJournal } from './journal.ts';
-import { applyOperatorDecision } from './interruption/resume.ts';
-import { recoverApprovedRun, recoverRunningRun, type CrashRecoveryOptions } from './interruption/crash-recovery.ts';
 import { executeRun } from './execution/execute-stages.ts';
+import { recoverApprovedRun, recoverRunningRun, type CrashRecoveryOptions } from './interruption/crash-recovery.ts';
+import { applyOperatorDecision } from './interruption/resume.ts';
+import { handleWorkerFailure } from './interruption/worker-failure.ts';
+import { createJournal } from './journal.ts';
+import { revokeLease } from './lease/run-lease.ts';
+import { createRetryingStore } from './retrying-store.ts';
+import type { RunContext } from './run-context.ts';
 
 const MIN_STORE_RETRY_MS = 300_000;
 

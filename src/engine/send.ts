@@ -4,15 +4,15 @@
  * sent.
  */
 import { assertNever } from '../domain/common/assert-never.ts';
-import { isSudoRefusal } from '../lxd/parse/sudo.ts';
+import type { StepNote } from '../domain/message-params/run-details.ts';
 import { findStepType } from '../domain/plan/step-type.ts';
-import { STEP_TYPES } from '../lxd/steps/index.ts';
 import type { PlanStep } from '../domain/plan/step.ts';
-import type { StepNote } from '../domain/message-params/step.ts';
-import type { ExecOutcome, ExecOutput, ExecRequest } from '../ports/transport.ts';
-import type { RunContext } from './run-context.ts';
-import type { PostconditionResult } from './deps.ts';
 import type { Run } from '../domain/run/run.ts';
+import { isSudoRefusal } from '../lxd/parse/sudo.ts';
+import { STEP_TYPES } from '../lxd/steps/index.ts';
+import type { ExecOutcome, ExecOutput, ExecRequest } from '../ports/transport.ts';
+import type { PostconditionResult } from './deps.ts';
+import type { RunContext } from './run-context.ts';
 
 /** Maximum length of the recorded output. */
 const MAX_OUTPUT_CHARS = 2_000;

@@ -2,10 +2,11 @@
  * Compiles a plan step into two shell scripts: the script that performs the step on a member, and the read-only
  * postcondition check that tells afterwards whether the step took effect.
  */
-import type { PlanStep, StepParams } from '../domain/plan/step.ts';
+import type { StepParams } from '../domain/codes/step-kinds.ts';
+import type { PlanStep } from '../domain/plan/step.ts';
 import { buildMemberScript } from './shell/build.ts';
-import type { StepType } from './steps/step-definition.ts';
 import { STEP_TYPES } from './steps/index.ts';
+import type { StepType } from './steps/step-definition.ts';
 
 const CHECK_TIMEOUT_S = 150;
 

@@ -7,9 +7,9 @@
 import { STAGING_DIR } from './probe/staged.ts';
 import { buildMemberScript, formatBoundedInt, type ScriptBody } from './shell/build.ts';
 import { FETCH_SNAP } from './shell/fetch-snap.ts';
-import { SNAP_STATE, buildSnapState } from './shell/snapd.ts';
 import { READ_HOST, READ_SNAP } from './shell/preflight.ts';
-import { KEEP_STORE_BLOCKED, STORE_ACCESS } from './shell/store.ts';
+import { SNAP_STATE, buildSnapState, FIND_SESSION } from './shell/snapd.ts';
+import { KEEP_STORE_BLOCKED, STORE_ACCESS } from './shell/store-access.ts';
 import { READ_TRACKING, RESTORE_SETTINGS, UPGRADE_SETUP } from './shell/upgrade.ts';
 
 /** The result kinds of the staging scripts. */
@@ -200,4 +200,17 @@ failed reason=folder
 
 function buildScript(kind: string, seconds: number, body: ScriptBody): string {
   return buildMemberScript({ kind, seconds: Number(formatBoundedInt(seconds, 1, MAX_TIMEOUT_S)), ...body });
+}
+
+export const SESSIONS_KIND = 'sessions';
+
+/**
+ * Builds a read-only script that finds an open LXD client session, which prevents snapd from changing the snap. The
+ * result is `done` with the `user`, `command` and `pid` of the first session, or `already` if there is none.
+ */
+export function buildSessionsScript(): string {
+  const body = `${FIND_SESSION}if find_session; then finish_done$session; fi
+already
+`;
+  return buildMemberScript({ kind: SESSIONS_KIND, seconds: 15, uses: [], body });
 }

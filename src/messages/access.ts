@@ -1,13 +1,14 @@
 /** Why somebody may not, or not now; and what approvals are worth that were given. */
 import { assertNever } from '../domain/common/assert-never.ts';
-import type { ChangeWindow } from '../domain/observation/cluster.ts';
-import type { RefusalReason } from '../domain/plan/refusal.ts';
-import type { AccessReason } from '../domain/policy/policy.ts';
+import { type RichText, lxdCommand, richText } from '../domain/common/rich-text.ts';
 import type {
   AccessDenialParams,
   ApprovalCountParams,
   InvalidApprovalParams,
 } from '../domain/message-params/access.ts';
+import type { ChangeWindow } from '../domain/observation/cluster-config.ts';
+import type { RefusalReason } from '../domain/plan/refusal.ts';
+import type { AccessReason } from '../domain/policy/policy.ts';
 import { joinSentences } from './grammar.ts';
 
 export function toAccessRefusalReason({ code, says, named }: AccessReason): RefusalReason {
@@ -73,4 +74,19 @@ function formatInvalidationReason({ why, cluster }: InvalidApprovalParams): stri
 export function formatValidApprovalCount({ lapsed, counting, required }: ApprovalCountParams): string {
   const summary = `Only ${counting} of ${required} approvals count now.`;
   return joinSentences(lapsed.length === 0 ? null : formatInvalidatedApprovals(lapsed), summary);
+}
+
+export function formatAccessDeniedHint(cluster: string, reasons: readonly RefusalReason[]): RichText {
+  const code = reasons[0]?.code;
+  if (code === 'own-approval') {
+    // Who that is stands with the reason.
+    return reasons.every(({ named }) => named === undefined)
+      ? `Name another approver of cluster ${cluster} in the configuration.`
+      : 'Ask one of them to approve.';
+  }
+  if (code === 'console-approval-disallowed') return 'Approve in chat, where the person is known.';
+  if (code === 'outside-change-window') {
+    return 'Wait for the window, or let a person named for break-glass approve with --break-glass "reason".';
+  }
+  return richText`Ask a person who may, or type ${lxdCommand(`status ${cluster}`)}.`;
 }

@@ -1,7 +1,7 @@
 /** The words of a timeline entry. They are stored with it: what was said then is what is read for ever. */
 import type { NewTimelineEntry, UnrenderedEntry } from '../domain/timeline/timeline.ts';
 import { listAll } from './grammar.ts';
-import { formatIncidentEvent, isIncidentEvent } from './incidents/life.ts';
+import { formatIncidentEvent, isIncidentEvent } from './incidents/lifecycle.ts';
 import { formatRunEvents } from './runs/run.ts';
 
 export function addEntryText(entry: UnrenderedEntry): NewTimelineEntry {

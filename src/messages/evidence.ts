@@ -1,7 +1,7 @@
 /** Lines of evidence: what was read, and where it comes from. */
-import { LOCK_FILE_PATH } from '../domain/diagnosis/held.ts';
-import { formatLockHolders } from './markers.ts';
-import { toSingleLine } from '../domain/diagnosis/text.ts';
+import { LOCK_FILE_PATH } from '../domain/diagnosis/lock-files.ts';
+import { formatLockHolders } from './lock-holders.ts';
+import { toSingleLine } from '../domain/diagnosis/rule-helpers.ts';
 import type { Evidence } from '../domain/finding/finding.ts';
 import type { EvidenceParams, EvidenceParamsByKind } from '../domain/message-params/evidence.ts';
 import { formatMebibytes } from './grammar.ts';

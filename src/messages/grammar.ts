@@ -1,5 +1,5 @@
 /** Lists, counts and other small pieces that sentences share. */
-import type { InstalledBuild } from '../domain/message-params/versions.ts';
+import type { InstalledBuild } from '../domain/message-params/version-findings.ts';
 
 /** Names shown in a list before "and N more". */
 const MAX_NAMES = 6;

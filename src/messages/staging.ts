@@ -1,6 +1,6 @@
 /** Why a member did not take the snap that was to lie ready there, and what a person can do. */
 import type { MemberName } from '../domain/common/ids.ts';
-import type { StagingStatus } from '../domain/observation/staging.ts';
+import type { StagingStatus } from '../domain/observation/snap-updates.ts';
 import type { RefusalReason } from '../domain/plan/refusal.ts';
 import { type RichText, lxdCommand, richText } from '../domain/common/rich-text.ts';
 

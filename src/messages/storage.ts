@@ -1,5 +1,5 @@
 /** What is wrong with Lockstep's own data: its directory, its database, copies of it, and the driver that reads it. */
-import type { Hint } from './advice.ts';
+import type { Hint } from './hint.ts';
 
 export const STORAGE_ERRORS = {
   other: (dataDir: string, error: string): Hint => ({

@@ -1,5 +1,5 @@
 /** What a strategy is for somebody who doesn't know its name. */
-import { type Strategy, isStrategy } from '../domain/strategies/index.ts';
+import { type Strategy, isStrategy } from '../domain/codes/strategy-names.ts';
 
 interface StrategyText {
   /** On the card of a plan and of a run. */

@@ -1,15 +1,15 @@
 /** What the watch says by itself, and what is answered to whoever turns it on, off or quiet. */
 import { assertNever } from '../domain/common/assert-never.ts';
-import { formatDuration, formatTimeError } from './spans.ts';
 import type { Problem } from '../domain/common/problem.ts';
+import { unprefixedCommand, richText } from '../domain/common/rich-text.ts';
 import type { Incident } from '../domain/incident/incident.ts';
-import type { TimeError } from '../domain/time/duration-errors.ts';
-import type { StuckRefresh, WatchNotification } from '../domain/watch/decide.ts';
+import type { TimeError } from '../domain/time/duration.ts';
 import type { Alert } from '../domain/watch/assessment.ts';
-import { quoteInput } from './answers/lines.ts';
+import type { StuckRefresh, WatchNotification } from '../domain/watch/decide.ts';
+import { quoteInput } from './answers/parse-errors.ts';
 import { formatFindingCause, formatRemediationText, formatFindingTitle } from './findings/index.ts';
 import { listAll } from './grammar.ts';
-import { unprefixedCommand, richText } from '../domain/common/rich-text.ts';
+import { formatDuration, formatTimeError } from './time.ts';
 
 type NotificationOfKind<K extends WatchNotification['kind']> = Extract<WatchNotification, { readonly kind: K }>;
 

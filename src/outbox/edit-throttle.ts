@@ -2,7 +2,7 @@
  * Throttles edits of progress cards. A chat platform applies one rate limit to all edits, so concurrent runs share the
  * edit rate of a single run.
  */
-import type { Platform } from '../domain/policy/person.ts';
+import type { Platform } from '../domain/common/person.ts';
 import type { Card } from '../ports/store.ts';
 
 export interface EditThrottle {

@@ -5,7 +5,7 @@
  * a single card.
  */
 import { AsyncResource } from 'node:async_hooks';
-import type { Platform } from '../domain/policy/person.ts';
+import type { Platform } from '../domain/common/person.ts';
 import type { Card } from '../ports/store.ts';
 import { createDeliverer, type Deliverer, type NextAttempt, type OutboxDeps } from './deliver.ts';
 

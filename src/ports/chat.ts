@@ -4,7 +4,7 @@
  */
 import type { Message } from '../chat/message.ts';
 import type { JsonOutput } from '../domain/json-output.ts';
-import type { Platform } from '../domain/policy/person.ts';
+import type { Platform } from '../domain/common/person.ts';
 
 /** The destination of a message. Ids are opaque, platform-specific strings. */
 export interface Address {

@@ -4,14 +4,14 @@
  * its cards, which queues them in the outbox. Storage failures (disk full, corruption) throw a `StoreError`.
  */
 import type { ClusterName, IncidentId, MemberName, RunId } from '../domain/common/ids.ts';
-import type { IncidentCause } from '../domain/incident/lead-up.ts';
-import type { IncidentChange } from '../domain/incident/incident-machine.ts';
-import type { Incident, IncidentState, Attribution, NewIncident } from '../domain/incident/incident.ts';
 import type { Problem } from '../domain/common/problem.ts';
 import type { Result } from '../domain/common/result.ts';
+import type { IncidentChange } from '../domain/incident/incident-machine.ts';
+import type { Incident, IncidentState, Attribution, NewIncident } from '../domain/incident/incident.ts';
+import type { IncidentCause } from '../domain/incident/lead-up.ts';
+import type { StepNote } from '../domain/message-params/run-details.ts';
+import type { RunEvent } from '../domain/message-params/event-payloads.ts';
 import type { ApprovalRecord, Run, RunState, StepState } from '../domain/run/run.ts';
-import type { RunEvent } from '../domain/message-params/run.ts';
-import type { StepNote } from '../domain/message-params/step.ts';
 import type { NewTimelineEntry, TimelineEntry } from '../domain/timeline/timeline.ts';
 import type { Address } from './chat.ts';
 

@@ -2,7 +2,7 @@
  * Port for running a script on a member and reporting the outcome accurately. Implemented in `src/adapters/ssh`. Every
  * failure that involves a member is returned as a value, so callers need no try/catch.
  */
-import type { Member, SshSettings } from '../domain/observation/cluster.ts';
+import type { Member, SshSettings } from '../domain/observation/cluster-config.ts';
 
 export interface ExecRequest {
   /**

@@ -3,10 +3,11 @@
  * minutes and must not delay probes or runs. A download is resumed if its connection breaks.
  */
 import type { MemberName } from '../domain/common/ids.ts';
-import type { ClusterConfig, Member } from '../domain/observation/cluster.ts';
-import type { ClientSession, StagingStatus } from '../domain/observation/staging.ts';
-import { SESSIONS_KIND, buildSessionsScript } from '../lxd/sessions.ts';
+import type { ClusterConfig, Member } from '../domain/observation/cluster-config.ts';
+import type { ClientSession, StagingStatus } from '../domain/observation/snap-updates.ts';
 import {
+  SESSIONS_KIND,
+  buildSessionsScript,
   buildCancelStagingScript,
   STAGE_KIND,
   STAGING_PROGRESS_KIND,
@@ -19,7 +20,7 @@ import {
 import { parseStepResult, type StepResult } from '../lxd/step-result.ts';
 import type { Timers } from '../ports/system.ts';
 import type { ExecOutcome, SshTarget, Transport } from '../ports/transport.ts';
-import { classifyExecFailure } from './reach.ts';
+import { classifyExecFailure } from './reachability.ts';
 
 export interface StagerDeps {
   /** Creates a new transport on each call. The stager closes it. */

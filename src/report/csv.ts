@@ -3,9 +3,9 @@
  * begins with an apostrophe, and so does one that began with an apostrophe; `uncell` takes it away again.
  */
 import type { OrderedEntry } from '../domain/timeline/timeline-order.ts';
-import { toVisibleLine, toVisibleLines } from '../domain/common/visible.ts';
-import type { ReportSubject } from '../domain/timeline/subject.ts';
-import { formatReportEntryText } from '../messages/report/phrases.ts';
+import { toVisibleLine, toVisibleLines } from '../domain/common/escape-text.ts';
+import type { ReportSubject } from '../domain/incident/report-subject.ts';
+import { formatReportEntryText } from '../messages/report/common.ts';
 import { isoTime } from '../messages/cards/values.ts';
 
 export const CSV_COLUMNS = [

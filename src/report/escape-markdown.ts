@@ -2,7 +2,7 @@
  * Text of others inside Markdown, as GitHub, GitLab and plain CommonMark read it: nothing of it is markup, ends a row, makes a link
  * or names a person. Pure.
  */
-import { toVisibleLine, toVisibleLines } from '../domain/common/visible.ts';
+import { toVisibleLine, toVisibleLines } from '../domain/common/escape-text.ts';
 
 const MARKUP = /[\\`*_{}[\]<>|#!~&@$]/g;
 

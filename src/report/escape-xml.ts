@@ -1,5 +1,5 @@
 /** Text of others inside SVG and HTML, in element content and in quoted attributes. Pure. */
-import { toVisibleLine, toVisibleLines } from '../domain/common/visible.ts';
+import { toVisibleLine, toVisibleLines } from '../domain/common/escape-text.ts';
 
 const ENTITY: Readonly<Record<string, string>> = {
   '&': '&amp;',

@@ -4,8 +4,8 @@ import { renderCsvReport } from './csv.ts';
 import { renderHtmlReport } from './html.ts';
 import { renderJsonReport } from './json.ts';
 import { renderMarkdownReport } from './markdown.ts';
-import type { ReportSubject } from '../domain/timeline/subject.ts';
-import { renderSvgReport } from './svg/picture.ts';
+import type { ReportSubject } from '../domain/incident/report-subject.ts';
+import { renderSvgReport } from './svg/chart.ts';
 
 export const TEXT_FORMATS = ['md', 'json', 'csv', 'html', 'svg'] as const;
 export type TextFormat = (typeof TEXT_FORMATS)[number];

@@ -1,5 +1,5 @@
 /** The page's own style and script, the same in every export; and the policy that lets this script run and no other. Pure. */
-import { sha256 } from '../domain/common/canonical.ts';
+import { sha256 } from '../domain/common/canonical-json.ts';
 
 export const PAGE_STYLE = `
 :root{color-scheme:light dark;--page:#fff;--ink:#1b1f24;--faint:#57606a;--line:#d5dbe1;--soft:#f4f6f8;--link:#0b5394;--bad:#b03a00;--good:#00694a}

@@ -14,9 +14,9 @@ import {
   buildReportSummary,
 } from '../messages/report/sections.ts';
 import { PAGE_SCRIPT, PAGE_STYLE, buildContentSecurityPolicy } from './html-page.ts';
-import type { ReportSubject } from '../domain/timeline/subject.ts';
-import { renderSvgReport } from './svg/picture.ts';
-import { listExecutedScripts } from './commands-run.ts';
+import type { ReportSubject } from '../domain/incident/report-subject.ts';
+import { renderSvgReport } from './svg/chart.ts';
+import { listExecutedScripts } from './executed-scripts.ts';
 import {
   getKindGroup,
   isOneDay,
@@ -25,7 +25,7 @@ import {
   formatReportRunSummary,
   formatStepResult,
   formatReportTitle,
-} from '../messages/report/phrases.ts';
+} from '../messages/report/common.ts';
 import { isoTime, shortTime } from '../messages/cards/values.ts';
 import { REPORT_PAGE, formatChainHeadFooter } from '../messages/report/page.ts';
 

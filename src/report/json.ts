@@ -7,9 +7,9 @@ import type { Run } from '../domain/run/run.ts';
 import type { OrderedEntry } from '../domain/timeline/timeline-order.ts';
 import { formatRunExplanation } from '../messages/runs/run.ts';
 import { formatStepNote } from '../messages/runs/step.ts';
-import { buildSwimlanes, findOutages, type Swimlane } from '../domain/timeline/lanes.ts';
+import { buildSwimlanes, findOutages, type Swimlane } from '../domain/incident/swimlanes.ts';
 import { REPORT_FORMAT } from './schema.ts';
-import type { ReportSubject } from '../domain/timeline/subject.ts';
+import type { ReportSubject } from '../domain/incident/report-subject.ts';
 import { isoTime } from '../messages/cards/values.ts';
 
 export function renderJsonReport(subject: ReportSubject): string {

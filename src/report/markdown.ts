@@ -13,14 +13,14 @@ import {
   listOpenItems,
   buildReportSummary,
 } from '../messages/report/sections.ts';
-import type { ReportSubject } from '../domain/timeline/subject.ts';
-import { listExecutedScripts } from './commands-run.ts';
+import type { ReportSubject } from '../domain/incident/report-subject.ts';
+import { listExecutedScripts } from './executed-scripts.ts';
 import {
   listEntryAnnotations,
   formatReportRunSummary,
   formatStepResult,
   formatReportTitle,
-} from '../messages/report/phrases.ts';
+} from '../messages/report/common.ts';
 import { shortTime } from '../messages/cards/values.ts';
 import { REPORT_PAGE, formatChainHeadFooter } from '../messages/report/page.ts';
 

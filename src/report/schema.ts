@@ -2,9 +2,9 @@
  * The JSON export's schema (JSON Schema 2020-12), documented field by field: what programs may rely on. A test holds every export
  * against it. A change that takes a field away, or gives it another meaning, raises `version`.
  */
+import { STRATEGIES } from '../domain/codes/strategy-names.ts';
 import { FINDING_KINDS } from '../domain/finding/finding-kinds.ts';
 import { INCIDENT_ORIGINS, INCIDENT_SEVERITIES, INCIDENT_STATES } from '../domain/incident/incident.ts';
-import { STRATEGIES } from '../domain/strategies/index.ts';
 import { RUN_STATES, STEP_STATES } from '../domain/run/run.ts';
 import { MEMBER_STATES, TIMELINE_KINDS } from '../domain/timeline/timeline.ts';
 

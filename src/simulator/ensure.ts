@@ -9,8 +9,8 @@ import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Series } from './builds.ts';
 import { buildLayout } from './host/layout.ts';
-import { findRunningSimulator, hasSimulatorExited, loadSimulation } from './host/saved.ts';
-import type { SimulatorInfo } from './host/saved.ts';
+import { findRunningSimulator, hasSimulatorExited, loadSimulation } from './host/saved-state.ts';
+import type { SimulatorInfo } from './host/saved-state.ts';
 
 export interface EnsureOptions {
   readonly dir: string;

@@ -12,7 +12,7 @@ import { buildLayout } from './host/layout.ts';
 import type { SimulatorLayout } from './host/layout.ts';
 import { startLiveSimulation } from './host/live.ts';
 import { getMemberHost, prepareScenario } from './host/prepare.ts';
-import { findUnprefixedPath, spawnScript } from './host/run-text.ts';
+import { findUnprefixedPath, spawnScript } from './host/run-script.ts';
 import {
   findRunningSimulator,
   loadSimulation,
@@ -20,8 +20,8 @@ import {
   saveSimulation,
   readStartTicks,
   writeInfo,
-} from './host/saved.ts';
-import type { SimulatorInfo } from './host/saved.ts';
+} from './host/saved-state.ts';
+import type { SimulatorInfo } from './host/saved-state.ts';
 import { openBlackHole, openMemberServer } from './host/ssh-server.ts';
 import type { MemberServer } from './host/ssh-server.ts';
 import type { SimulatedCluster, SimulatedMember } from './model/types.ts';

@@ -2,7 +2,7 @@
  * The simulator's scenarios. Each is a short history that is played on a healthy cluster before Lockstep first probes
  * it. The names and end states match those of the lab, which uses real daemons, so that the two can be compared.
  */
-import type { ScenarioActions } from './stage.ts';
+import type { ScenarioActions } from './scenario-actions.ts';
 
 export interface Scenario {
   readonly name: string;

@@ -1,12 +1,12 @@
 /** Choosing the target revision of an upgrade from the state of the members and the snap store's channels. */
 import { describe, expect, test } from 'vitest';
+import { chooseTracking } from '../../src/app/upgrade/choose-channel.ts';
 import { chooseTarget, type UpgradeCandidates } from '../../src/app/upgrade/choose-revision.ts';
 import { requireClusterName, requireMemberName } from '../../src/domain/common/ids.ts';
-import type { UpdateCheckResult } from '../../src/domain/observation/offer.ts';
-import { formatUpgradeTargetHint, formatUpgradeTargetError } from '../../src/messages/answers/upgrade.ts';
 import { richTextToString } from '../../src/domain/common/rich-text.ts';
-import { chooseTracking } from '../../src/app/upgrade/choose-channel.ts';
+import type { UpdateCheckResult } from '../../src/domain/observation/snap-updates.ts';
 import { releaseTable } from '../../src/lxd/data/index.ts';
+import { formatUpgradeTargetHint, formatUpgradeTargetError } from '../../src/messages/answers/upgrade.ts';
 
 const PROD = requireClusterName('prod');
 const AMD = 'x86_64';

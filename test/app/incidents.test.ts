@@ -2,7 +2,7 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
 import { createInbound, type Inbound } from '../../src/app/inbound/inbound.ts';
-import { recordRestart } from '../../src/app/run/restart.ts';
+import { recordRestart } from '../../src/app/run/record-restart.ts';
 import type { IncidentId } from '../../src/domain/common/ids.ts';
 import { aCluster } from '../support/cluster.ts';
 import { buildObservation, threeMemberSpecs } from '../support/observation.ts';

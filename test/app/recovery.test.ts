@@ -8,7 +8,7 @@ import { aCluster, type ClusterOptions } from '../support/cluster.ts';
 import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
 import { downgradedAll } from '../support/planning.ts';
 import { createWorld, listData, only, type World, type WorldOptions } from './world.ts';
-import { textExplanation, formatExplanation } from '../support/why.ts';
+import { textExplanation, formatExplanation } from '../support/explanation.ts';
 
 let world: World;
 afterEach(() => world.close());

@@ -16,7 +16,7 @@ import { aCluster, aPerson } from '../support/cluster.ts';
 import { createMemoryStore } from '../support/memory-store.ts';
 import { FOREIGN_LOCK } from '../support/observation.ts';
 import { deadMemberAhead, downgradedAll } from '../support/planning.ts';
-import { arrangeAllCrashLooping } from '../support/situations.ts';
+import { arrangeAllCrashLooping } from '../support/cluster-states.ts';
 import { createWorld } from './world.ts';
 import { propertyRuns } from '../support/long.ts';
 

@@ -2,8 +2,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
+import { unknownCommandProblem } from '../../src/app/parser/parse.ts';
 import { suggest } from '../../src/app/parser/suggest.ts';
-import { unknownCommandProblem } from '../../src/app/parser/unknown-command.ts';
 import { editDistance } from '../../src/domain/common/edit-distance.ts';
 import { unprefixedCommand } from '../../src/domain/common/rich-text.ts';
 

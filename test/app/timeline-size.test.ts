@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { requireClusterName } from '../../src/domain/common/ids.ts';
 import type { TimelineQuery } from '../../src/ports/store.ts';
 import { anEntry } from '../contract/store-fixtures.ts';
-import { createChatUser } from '../support/chat-asker.ts';
+import { createChatUser } from '../support/chat-user.ts';
 import { downgradedAll } from '../support/planning.ts';
 import { createWorld, only, type World } from './world.ts';
 

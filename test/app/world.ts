@@ -6,27 +6,27 @@
 import { join } from 'node:path';
 import { COMMANDS } from '../../commands/index.ts';
 import { createConsoleChat } from '../../src/adapters/console/chat.ts';
-import { PLAIN } from '../../src/adapters/console/style.ts';
 import { createSession, type ConsoleSession } from '../../src/adapters/console/session.ts';
+import { PLAIN } from '../../src/adapters/console/style.ts';
 import { openStore, type SqliteStore } from '../../src/adapters/sqlite/open-store.ts';
 import type { AppDeps, DoctorCheck, RunControl } from '../../src/app/context/deps.ts';
-import { buildCommandDocs } from '../../src/app/parser/docs.ts';
 import { createInbound } from '../../src/app/inbound/inbound.ts';
+import { buildCommandDocs } from '../../src/app/parser/help.ts';
+import { createCardRenderer } from '../../src/app/run/render-card.ts';
 import { RETRY_PAUSE_MS } from '../../src/app/status/probe-cluster.ts';
-import { createCardRenderer } from '../../src/app/run/present.ts';
-import type { ClusterConfig } from '../../src/domain/observation/cluster.ts';
-import type { JsonOutput } from '../../src/domain/json-output.ts';
 import type { RunId } from '../../src/domain/common/ids.ts';
+import type { JsonOutput } from '../../src/domain/json-output.ts';
+import type { ClusterConfig } from '../../src/domain/observation/cluster-config.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import type { ImageRenderer } from '../../src/ports/image.ts';
 import type { Store } from '../../src/ports/store.ts';
 import type { Ids, Log } from '../../src/ports/system.ts';
 import { LINE_SCHEMA } from '../contract/data-schema.ts';
 import { aCluster } from '../support/cluster.ts';
+import { deliverCards } from '../support/deliver-cards.ts';
 import { NOW } from '../support/observation.ts';
 import { RELEASES } from '../support/releases.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
-import { deliverCards } from '../support/deliver-cards.ts';
 
 export interface Line {
   readonly kind: 'post' | 'edit';

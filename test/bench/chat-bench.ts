@@ -6,11 +6,11 @@
  */
 import { availableParallelism, loadavg } from 'node:os';
 import { closeAll, type Cleanup } from '../e2e/support/chat-world.ts';
-import { listDiscordReplies, checkReplies, COMMAND_MIX, listSlackReplies, type BenchCommand } from './chat/answers.ts';
+import { listDiscordReplies, checkReplies, COMMAND_MIX, listSlackReplies, type BenchCommand } from './chat/replies.ts';
 import { sendBurst } from './chat/burst.ts';
 import { checkCards } from './chat/cards.ts';
 import { dropSockets } from './chat/drops.ts';
-import { CHANNELS, discordChannel, openChatFixture, slackChannel, type ChatFixture } from './chat/stage.ts';
+import { CHANNELS, discordChannel, openChatFixture, slackChannel, type ChatFixture } from './chat/chat-fixture.ts';
 import { quantile } from './stats.ts';
 
 /** Slack and Discord both allow 3 s for the first response. */

@@ -5,7 +5,7 @@
  */
 import { closeAll, type Cleanup } from '../e2e/support/chat-world.ts';
 import { beginRun } from './chat/drops.ts';
-import { openChatFixture, type ChatFixture } from './chat/stage.ts';
+import { openChatFixture, type ChatFixture } from './chat/chat-fixture.ts';
 import { formatRatio, formatSeries, type Series } from './stats.ts';
 import { readTimelineEntries } from '../soak/entries.ts';
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -11,18 +11,18 @@ import { createClock } from '../../src/adapters/system/clock.ts';
 import { createIds } from '../../src/adapters/system/ids.ts';
 import { createTimers } from '../../src/adapters/system/timers.ts';
 import { createSshTransport } from '../../src/adapters/ssh/transport.ts';
-import type { ClusterConfig } from '../../src/domain/observation/cluster.ts';
+import type { ClusterConfig } from '../../src/domain/observation/cluster-config.ts';
 import { requireMemberName } from '../../src/domain/common/ids.ts';
 import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
 import { shellJoin } from '../../src/simulator/host/shell-quote.ts';
 import type { Transport } from '../../src/ports/transport.ts';
-import { type Prober, createProber } from '../../src/probe/probe.ts';
+import { type Prober, createProber } from '../../src/probe/prober.ts';
 import { buildLxdBinary } from '../../src/simulator/binary.ts';
 import { aCluster } from '../support/cluster.ts';
 import { type FakeMemberRoot, createOnlineMember } from '../support/member-root.ts';
 import { createMemoryLog } from '../support/ssh/system.ts';
 import { type Farm, startFarm } from './farm.ts';
-import { clush, closeControlConnections, runOverOpenConnections } from './peers.ts';
+import { clush, closeControlConnections, runOverOpenConnections } from './baselines.ts';
 import { type Series, formatRatio, formatSeries } from './stats.ts';
 
 interface ProbeClient {

@@ -11,12 +11,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { buildPrograms } from '../matrix/build.ts';
 import { removeDirectories } from '../lab/support/cluster.ts';
 import { type Lab, startLab } from '../lab/lab.ts';
-import { computeRecoveryTimes } from './recovery/judge.ts';
+import { computeRecoveryTimes } from './recovery/recovery-times.ts';
 import { recover, type RecoveryResult } from './recovery/lockstep.ts';
 import { readFileTimes, stopToStart, readUnitCalls } from './recovery/member-times.ts';
-import { createOperator, type Operator } from './recovery/shell.ts';
+import { createOperator, type Operator } from './recovery/runbook.ts';
 import { formatRatio, formatSeries, median, type Series } from './stats.ts';
-import { startSampler } from './recovery/watch.ts';
+import { startSampler } from './recovery/sampler.ts';
 
 /** Duration of one crash-loop cycle, most of which is a leader election. */
 const CYCLE_MS = 6_000;

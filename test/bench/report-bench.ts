@@ -4,11 +4,11 @@
  */
 import { createImageRenderer } from '../../src/adapters/image/resvg.ts';
 import { REPORT_FORMATS, renderReport, type ReportFormat } from '../../src/report/formats.ts';
-import { createReportSubject, type ReportSubject } from '../../src/domain/timeline/subject.ts';
-import { renderSvgReport } from '../../src/report/svg/picture.ts';
+import { createReportSubject, type ReportSubject } from '../../src/domain/incident/report-subject.ts';
+import { renderSvgReport } from '../../src/report/svg/chart.ts';
 import { createWorld } from '../app/world.ts';
 import { anEntry } from '../contract/store-fixtures.ts';
-import { createChatUser } from '../support/chat-asker.ts';
+import { createChatUser } from '../support/chat-user.ts';
 import { sampleSubject } from '../support/incident-sample.ts';
 import { downgradedAll } from '../support/planning.ts';
 import { formatSeries, median } from './stats.ts';

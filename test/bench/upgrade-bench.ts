@@ -11,7 +11,7 @@ import { ensureBuilt } from '../support/build.ts';
 import { newDirectory, removeDirectories } from '../lab/support/cluster.ts';
 import { formatConsoleResult, requireLastData, runConsole } from '../lab/support/console.ts';
 import { formatRatio, formatSeries, median, type Series } from './stats.ts';
-import { type ApiDowntime, monitorDowntime } from './upgrade/silence.ts';
+import { type ApiDowntime, monitorDowntime } from './upgrade/downtime.ts';
 
 const TARGET_REVISION: Revision = '503';
 /** Seconds that snapd needs between stopping and starting LXD, as measured on a single real member. */

@@ -5,21 +5,21 @@
  */
 import { COMMANDS } from '../../commands/index.ts';
 import { parseLine } from '../../src/app/parser/parse.ts';
-import { diagnose } from '../../src/domain/diagnosis/index.ts';
 import { requireRunId } from '../../src/domain/common/ids.ts';
+import { richTextToString } from '../../src/domain/common/rich-text.ts';
 import { planRecovery } from '../../src/domain/planner/index.ts';
-import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
+import { diagnose } from '../../src/domain/planner/triage.ts';
 import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
 import { parseFrame } from '../../src/lxd/parse/frame.ts';
-import { parseMember } from '../../src/lxd/parse/member.ts';
 import { mergeLogs, parseLog } from '../../src/lxd/parse/log.ts';
+import { parseMember } from '../../src/lxd/parse/member.ts';
+import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
+import { formatEvidence } from '../../src/messages/evidence.ts';
 import { formatFindingCause, formatRemediationText, formatFindingTitle } from '../../src/messages/findings/index.ts';
-import { formatPlannerResult } from '../../src/messages/planned.ts';
+import { formatPlannerResult } from '../../src/messages/planner-result.ts';
 import { formatPlan } from '../../src/messages/plans/index.ts';
 import { formatStageTitle } from '../../src/messages/plans/stages.ts';
-import { formatEvidence } from '../../src/messages/evidence.ts';
 import { aCluster } from '../support/cluster.ts';
-import { richTextToString } from '../../src/domain/common/rich-text.ts';
 
 const RUN = requireRunId('rcase01');
 const EXPECTED = /^# EXPECTED: (.*)$/m;

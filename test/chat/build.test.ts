@@ -11,7 +11,7 @@ import {
   richTextToString,
   truncateRichText,
 } from '../../src/domain/common/rich-text.ts';
-import { formatRefusalNextStep } from '../../src/messages/acts.ts';
+import { formatRefusalNextStep } from '../../src/messages/actions.ts';
 import { formatRunEventsForCard } from '../../src/messages/runs/run.ts';
 
 const commandsIn = (parts) => parts.filter(({ kind }) => kind === 'mono').map(({ text }) => text);

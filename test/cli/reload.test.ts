@@ -4,7 +4,7 @@ import { reload } from '../../src/cli/reload.ts';
 import { createMemoryStore } from '../support/memory-store.ts';
 import { aDraft, aRun } from '../contract/store-fixtures.ts';
 import { goodYaml, load, requireConfig } from '../config/support.ts';
-import { createReloadQueue } from '../../src/cli/reloading.ts';
+import { createReloadQueue } from '../../src/cli/reload-queue.ts';
 import { SILENT_LOG } from '../support/silent-log.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 

@@ -10,23 +10,21 @@ import { createSshTransport } from '../../src/adapters/ssh/transport.ts';
 import { createClock } from '../../src/adapters/system/clock.ts';
 import { createIds } from '../../src/adapters/system/ids.ts';
 import { createTimers } from '../../src/adapters/system/timers.ts';
+import { createLockstep } from '../../src/bootstrap.ts';
 import { loadConfig } from '../../src/config/load.ts';
-import type { ClusterConfig } from '../../src/domain/observation/cluster.ts';
 import type { JsonOutput } from '../../src/domain/json-output.ts';
-import { diagnose } from '../../src/domain/diagnosis/index.ts';
-import { listRefusalCodes } from '../../src/domain/planner/answer.ts';
+import type { ClusterConfig } from '../../src/domain/observation/cluster-config.ts';
 import { isProbeIncomplete, isRefusalInconclusive } from '../../src/domain/planner/inconclusive.ts';
 import { planRecovery } from '../../src/domain/planner/index.ts';
-import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
+import { listRefusalCodes } from '../../src/domain/planner/planner-result.ts';
+import { diagnose } from '../../src/domain/planner/triage.ts';
 import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
-import { createLockstep } from '../../src/bootstrap.ts';
+import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
 import type { ChatPort } from '../../src/ports/chat.ts';
-import { createProber } from '../../src/probe/probe.ts';
-import type { Prober } from '../../src/probe/probe.ts';
+import { createProber, type Prober } from '../../src/probe/prober.ts';
 import { SILENT_LOG } from '../support/silent-log.ts';
-import { EXPECTED, EXPECTED_UPDATES, REPAIRS } from './cluster-expected.ts';
-import type { Expected, Repair } from './cluster-expected.ts';
-import { fetchMemberUpdates } from './offers.ts';
+import { fetchMemberUpdates } from './available-updates.ts';
+import { EXPECTED, EXPECTED_UPDATES, REPAIRS, type Expected, type Repair } from './cluster-expected.ts';
 
 interface ContractCluster {
   /**

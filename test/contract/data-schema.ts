@@ -4,11 +4,11 @@
  * validate the JSON output that they capture against these schemas.
  */
 import { z } from 'zod';
+import { REFUSAL_CODES } from '../../src/domain/codes/refusal-codes.ts';
+import { STRATEGIES } from '../../src/domain/codes/strategy-names.ts';
+import { PROBLEM_CODES } from '../../src/domain/common/problem.ts';
 import { FINDING_KINDS } from '../../src/domain/finding/finding-kinds.ts';
 import { INCIDENT_ORIGINS, INCIDENT_SEVERITIES, INCIDENT_STATES } from '../../src/domain/incident/incident.ts';
-import { REFUSAL_CODES } from '../../src/domain/plan/refusal.ts';
-import { STRATEGIES } from '../../src/domain/strategies/index.ts';
-import { PROBLEM_CODES } from '../../src/domain/common/problem.ts';
 import { RUN_STATES, STEP_STATES } from '../../src/domain/run/run.ts';
 import { MEMBER_STATES, TIMELINE_KINDS } from '../../src/domain/timeline/timeline.ts';
 

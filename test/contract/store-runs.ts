@@ -18,7 +18,7 @@ import {
   STEP,
   T0,
 } from './store-fixtures.ts';
-import { textExplanation } from '../support/why.ts';
+import { textExplanation } from '../support/explanation.ts';
 
 function aStateChange(changes: Partial<StateChange>): StateChange {
   return { run: RUN_A, from: ['approved'], to: 'running', at: T0 + 5000, explanation: null, entries: [], ...changes };

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { isWithinWindow, findNextOpening } from '../../src/domain/policy/change-window.ts';
-import type { ChangeWindow } from '../../src/domain/observation/cluster.ts';
+import type { ChangeWindow } from '../../src/domain/observation/cluster-config.ts';
 import { formatAccessDenied } from '../../src/messages/access.ts';
 
 const night: ChangeWindow = { days: ['mon', 'fri'], from: '22:00', to: '02:00', timezone: 'UTC' };

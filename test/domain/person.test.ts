@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { formatPerson, toPrincipal } from '../../src/domain/policy/person.ts';
+import { formatPerson, toPrincipal } from '../../src/domain/common/person.ts';
 import { aPerson } from '../support/cluster.ts';
 
 test('identifies a person by platform and ID, as in the configuration', () => {

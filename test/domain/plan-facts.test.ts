@@ -1,15 +1,15 @@
 import { describe, expect, test } from 'vitest';
-import { computePlanDigest } from '../../src/domain/plan/digest.ts';
-import { diagnose } from '../../src/domain/diagnosis/index.ts';
-import { listChangedFacts, collectPlanFacts } from '../../src/domain/plan/plan-facts.ts';
-import { formatPlanChange } from '../../src/messages/changed.ts';
-import type { ClusterObservation, MemberFacts, NodeRow } from '../../src/domain/observation/observation.ts';
 import { requireMemberName } from '../../src/domain/common/ids.ts';
-import { logLine, NOW, UNREACHABLE } from '../support/observation.ts';
+import type { ClusterObservation, MemberFacts, NodeRow } from '../../src/domain/observation/observation.ts';
+import { computePlanDigest } from '../../src/domain/plan/digest.ts';
+import { listChangedFacts, collectPlanFacts } from '../../src/domain/plan/plan-facts.ts';
+import { diagnose } from '../../src/domain/planner/triage.ts';
+import { formatPlanChange } from '../../src/messages/plan-changes.ts';
+import { aSnap, NO_LEFTOVERS } from '../support/member-facts.ts';
 import type { MemberSpec } from '../support/observation-spec.ts';
+import { logLine, NOW, UNREACHABLE } from '../support/observation.ts';
 import { downgradedAll, planAndFormat, requirePlan } from '../support/planning.ts';
 import { RELEASES } from '../support/releases.ts';
-import { aSnap, NO_LEFTOVERS } from '../support/member-facts.ts';
 
 /**
  * Returns the messages that describe how `now` differs from a cluster in which all members crash-loop after a

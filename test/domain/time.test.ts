@@ -2,9 +2,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parseDuration } from '../../src/domain/time/duration.ts';
-import { formatDuration } from '../../src/messages/spans.ts';
+import { formatDuration } from '../../src/messages/time.ts';
 import { parseTimeOrDuration } from '../../src/domain/time/parse-time.ts';
-import { formatTimeError } from '../../src/messages/spans.ts';
+import { formatTimeError } from '../../src/messages/time.ts';
 
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { canonicalJson, sha256 } from '../../src/domain/common/canonical.ts';
+import { canonicalJson, sha256 } from '../../src/domain/common/canonical-json.ts';
 import {
   toCanonicalEntry,
   computeEntryHash,

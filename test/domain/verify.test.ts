@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { diagnose } from '../../src/domain/diagnosis/index.ts';
 import type { ClusterObservation, MemberFacts, NodeRow } from '../../src/domain/observation/observation.ts';
 import type { Plan } from '../../src/domain/plan/plan.ts';
+import { diagnose } from '../../src/domain/planner/triage.ts';
 import {
   createVerifyHistory,
   updateVerifyHistory,
@@ -11,8 +11,8 @@ import {
   type StartRecord,
 } from '../../src/domain/verification/index.ts';
 import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
-import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../support/observation.ts';
 import type { ObservationSpec } from '../support/observation-spec.ts';
+import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../support/observation.ts';
 import {
   deadMemberAhead,
   downgradedAll,

@@ -2,7 +2,7 @@
  * Tests a recovery from a terminal that is attached to the service, while the chat in which it was requested is down.
  */
 import { afterEach, describe, expect, test } from 'vitest';
-import { readVersion } from '../../src/cli/version.ts';
+import { readVersion } from '../../src/cli/installation.ts';
 import { runSimulator } from '../../src/simulator/run.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 import { closeAll, loadChatClusters, openService, openSlack, SLACK, type Cleanup } from './support/chat-world.ts';

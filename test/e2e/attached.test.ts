@@ -5,9 +5,10 @@ import { existsSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { readVersion } from '../../src/cli/version.ts';
+import { readVersion } from '../../src/cli/installation.ts';
 import { runSimulator } from '../../src/simulator/run.ts';
 import { only } from '../app/world.ts';
+import type { SlackServer } from '../support/slack/server.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 import { listDataKinds, launch, parseOutputLines, run } from './cli.ts';
 import {
@@ -19,7 +20,6 @@ import {
   type Cleanup,
   type RunningService,
 } from './support/chat-world.ts';
-import type { SlackServer } from '../support/slack/server.ts';
 
 const cleanup: Cleanup = [];
 let slack: SlackServer;

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { stopSimulator } from '../../src/simulator/ensure.ts';
 import { only, listData } from '../app/world.ts';
 import { launch, parseOutputLines, run } from './cli.ts';
-import { consoleTest } from './support/scene.ts';
+import { consoleTest } from './support/console-fixtures.ts';
 
 describe.skipIf(process.platform !== 'linux')('the console with a simulated cluster', () => {
   consoleTest('after a kill in mid-run, a new process with empty input finishes the run and exits', async ({ as }) => {

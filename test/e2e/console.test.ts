@@ -8,7 +8,7 @@ import { runSimulator, type Simulator } from '../../src/simulator/run.ts';
 import { only, listData } from '../app/world.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 import { listDataKinds, launch, parseOutputLines, run } from './cli.ts';
-import { consoleTest } from './support/scene.ts';
+import { consoleTest } from './support/console-fixtures.ts';
 import { readFileSync } from 'node:fs';
 import { openStore } from '../../src/adapters/sqlite/open-store.ts';
 import { aDraft, T0 } from '../contract/store-fixtures.ts';

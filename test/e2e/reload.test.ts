@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { beforeEach, expect, onTestFinished, test } from 'vitest';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 import { launch, run } from './cli.ts';
-import { bundleScript } from '../support/bundled.ts';
+import { bundleScript } from '../support/bundle-script.ts';
 
 const SERVICE = fileURLToPath(new URL('../support/reloading-process.ts', import.meta.url));
 const yaml = (name: string, key = 'key'): string => `clusters:

@@ -3,7 +3,7 @@
  * the window.
  */
 import { describe, expect } from 'vitest';
-import { consoleTest } from './support/scene.ts';
+import { consoleTest } from './support/console-fixtures.ts';
 import { openWindow } from './support/window.ts';
 
 /** Matches the abort button, which is shown only while a run is in progress. */

@@ -1,6 +1,6 @@
 /** Tests the built console in a real terminal with `TERM=dumb`. */
 import { describe, expect } from 'vitest';
-import { consoleTest } from './support/scene.ts';
+import { consoleTest } from './support/console-fixtures.ts';
 import { openWindow } from './support/window.ts';
 
 describe.skipIf(process.platform !== 'linux')('a terminal without cursor movement', { tags: 'long' }, () => {

@@ -14,7 +14,7 @@ import {
   SLACK,
   type Cleanup,
 } from './support/chat-world.ts';
-import { getLatestRevision } from './support/recorded.ts';
+import { getLatestRevision } from './support/recorder.ts';
 import { openBothPlatforms, recoverAcross, runCards } from './support/two-platforms.ts';
 
 const cleanup: Cleanup = [];

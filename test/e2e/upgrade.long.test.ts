@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect } from 'vitest';
 import { listData, only } from '../app/world.ts';
 import { launch, parseOutputLines, run } from './cli.ts';
-import { consoleTest } from './support/scene.ts';
+import { consoleTest } from './support/console-fixtures.ts';
 
 const UPGRADE_DUE = ['--scenario', 'upgrade-due'] as const;
 

@@ -3,11 +3,11 @@
  * never counts as verified.
  */
 import { expect, test } from 'vitest';
-import type { BackupPolicy } from '../../src/domain/observation/cluster.ts';
+import type { BackupPolicy } from '../../src/domain/observation/cluster-config.ts';
 import { requireRunId } from '../../src/domain/common/ids.ts';
-import { createEngineFixture, type EngineFixture } from '../support/engine.ts';
+import { createEngineFixture, type EngineFixture } from '../support/engine-fixture.ts';
 import { RUN } from '../support/planning.ts';
-import { formatExplanation } from '../support/why.ts';
+import { formatExplanation } from '../support/explanation.ts';
 
 /**
  * Creates a cluster in which m3 is dead and has a higher recorded API extension count. The rows of m1 and m2 match

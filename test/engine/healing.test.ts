@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { RUN } from '../support/planning.ts';
-import { createEngineFixture, type EngineFixture } from '../support/engine.ts';
-import { formatExplanation } from '../support/why.ts';
+import { createEngineFixture, type EngineFixture } from '../support/engine-fixture.ts';
+import { formatExplanation } from '../support/explanation.ts';
 
 const COMMAND = 'lxc config set cluster.healing_threshold 300';
 

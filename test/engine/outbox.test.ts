@@ -6,7 +6,7 @@ import { aCard, aDraft, anEntry, aRun, RUN_A } from '../contract/store-fixtures.
 import { SILENT_LOG } from '../support/silent-log.ts';
 import { createFakeTime, type FakeTime } from '../support/fake-clock.ts';
 import { createMemoryStore } from '../support/memory-store.ts';
-import { textExplanation } from '../support/why.ts';
+import { textExplanation } from '../support/explanation.ts';
 
 interface ChatCall {
   readonly verb: 'post' | 'edit';

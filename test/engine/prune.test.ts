@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { requireRunId } from '../../src/domain/common/ids.ts';
 import type { Run } from '../../src/domain/run/run.ts';
 import { listPrunableRuns } from '../../src/engine/completion/prune-backups.ts';
-import { createEngineFixture, type EngineFixture } from '../support/engine.ts';
+import { createEngineFixture, type EngineFixture } from '../support/engine-fixture.ts';
 import { RUN } from '../support/planning.ts';
 
 const DAY_MS = 86_400_000;

@@ -9,13 +9,13 @@
 import { parseArgs } from 'node:util';
 import { buildPrograms } from '../matrix/build.ts';
 import { removeDirectories } from '../lab/support/cluster.ts';
-import { FAILOVER_SCENARIOS } from '../matrix/lives.ts';
+import { FAILOVER_SCENARIOS } from '../matrix/failover-scenarios.ts';
 import { killConsoles } from '../lab/support/console.ts';
 import { printTestSummary } from '../support/failure-report.ts';
 import { readTimelineTail } from '../support/timeline-tail.ts';
 import { runBusy } from './busy.ts';
 import { FAULTS } from './cases.ts';
-import { runFailoverScenario } from './lives.ts';
+import { runFailoverScenario } from './run-failover.ts';
 import { type FaultReport, runFault } from './run-case.ts';
 import { openWorld, type World } from './world.ts';
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
 import { type Lab, startLab } from '../lab/lab.ts';
 import { newDirectory } from '../lab/support/cluster.ts';
-import { type TcpProxy, startTcpProxy } from './cable.ts';
+import { type TcpProxy, startTcpProxy } from './tcp-proxy.ts';
 
 export interface World {
   readonly lab: Lab;

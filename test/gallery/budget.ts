@@ -7,7 +7,7 @@ import type { Block, Inline, Message } from '../../src/chat/message.ts';
 import { gridLines, listItem } from '../../src/chat/table.ts';
 import { shortTime } from '../../src/messages/cards/values.ts';
 import { findDisplayName } from './people.ts';
-import type { CardSample } from './picture.ts';
+import type { CardSample } from './card-sample.ts';
 
 /** Number of characters that fit in a code block on a phone without wrapping. */
 const GRID_WIDTH = 36;

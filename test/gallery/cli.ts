@@ -9,9 +9,9 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { captureIncident, writeIncident } from './incident-page.ts';
 import { formatLineCount, renderGalleryPage } from './page.ts';
-import { buildCardSamples } from './pictures.ts';
-import { renderReadmePage } from './recovery-picture.ts';
-import { findChromium, takeScreenshots } from './shoot.ts';
+import { buildCardSamples } from './card-samples.ts';
+import { renderReadmePage } from './readme-image.ts';
+import { findChromium, takeScreenshots } from './screenshots.ts';
 
 const PLATFORMS = ['slack', 'discord'] as const;
 

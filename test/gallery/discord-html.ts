@@ -4,10 +4,10 @@
  */
 import { parseCustomId } from '../../src/adapters/discord/buttons.ts';
 import { renderPayload, type DiscordPayload } from '../../src/adapters/discord/render.ts';
-import { SAMPLE_TIME } from './looking.ts';
+import { SAMPLE_TIME } from './status-samples.ts';
 import { element, escapeHtml, replaceMatches } from './html.ts';
 import { findDisplayName } from './people.ts';
-import type { CardSample } from './picture.ts';
+import type { CardSample } from './card-sample.ts';
 
 const MARKUP =
   /```\n?([\s\S]*?)\n?```|`([^`\n]+)`|\\([^0-9A-Za-z\s])|<t:(\d+):R>|<@(\d+)>|\[((?:\\.|[^\]\n])*)\]\(<([^>\s]*)>\)|\*\*((?:\\.|[^*\n])+)\*\*/g;

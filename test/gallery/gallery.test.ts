@@ -14,8 +14,8 @@ import { getLineBudget, countCardLines } from './budget.ts';
 import { writeIncident } from './incident-page.ts';
 import { renderGalleryPage } from './page.ts';
 import { findDisplayName } from './people.ts';
-import type { CardSample } from './picture.ts';
-import { buildCardSamples } from './pictures.ts';
+import type { CardSample } from './card-sample.ts';
+import { buildCardSamples } from './card-samples.ts';
 
 const VIEWS = new URL('../../src/chat/views/', import.meta.url);
 /** Cards may mention only configured users and may not contain links. */

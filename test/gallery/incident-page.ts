@@ -4,9 +4,9 @@
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { asJson, asText, type Json } from '../support/chat-wire.ts';
+import { asJson, asText, type Json } from '../support/chat-http.ts';
 import { renderSample } from '../support/incident-sample.ts';
-import { openPage, withBrowser, type Send } from './shoot.ts';
+import { openPage, withBrowser, type Send } from './screenshots.ts';
 
 const PAGE = 'timeline.html';
 

@@ -5,8 +5,8 @@
 import { getLineBudget, countCardLines } from './budget.ts';
 import { discordBody, listDiscordPrompts } from './discord-html.ts';
 import { element, escapeHtml } from './html.ts';
-import { SAMPLE_TIME } from './looking.ts';
-import type { CardSample } from './picture.ts';
+import { SAMPLE_TIME } from './status-samples.ts';
+import type { CardSample } from './card-sample.ts';
 import { slackBody, listSlackPrompts, slackSummary } from './slack-html.ts';
 import type { ChatPlatform } from './stage.ts';
 import { getStyles } from './styles.ts';

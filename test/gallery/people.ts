@@ -1,5 +1,5 @@
 /** The users in the card samples, with their IDs on each platform. */
-import type { Person } from '../../src/domain/policy/person.ts';
+import type { Person } from '../../src/domain/common/person.ts';
 import type { ChatPlatform } from './stage.ts';
 
 /** Ada and Ben are operators, Ben and Cleo are approvers, Cleo may use break-glass, and Dan has read-only access. */

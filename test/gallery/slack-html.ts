@@ -3,10 +3,10 @@
  * their prompts. Like Slack, it uses only the JSON payload.
  */
 import { renderMessage } from '../../src/adapters/slack/render.ts';
-import { asJson, asList, asText, type Json } from '../support/chat-wire.ts';
+import { asJson, asList, asText, type Json } from '../support/chat-http.ts';
 import { element, escapeHtml, replaceMatches } from './html.ts';
 import { findDisplayName } from './people.ts';
-import type { CardSample } from './picture.ts';
+import type { CardSample } from './card-sample.ts';
 
 const MARKUP = /```\n?([\s\S]*?)\n?```|`([^`\n]+)`|<([^<>]+)>|\*([^*\n]+)\*/g;
 

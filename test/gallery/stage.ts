@@ -4,32 +4,32 @@
  * converting it to a platform payload.
  */
 import { COMMANDS } from '../../commands/index.ts';
-import { createInbound } from '../../src/app/inbound/inbound.ts';
-import { createChatApi } from '../../src/app/inbound/create-chat-api.ts';
-import { buildCommandDocs } from '../../src/app/parser/docs.ts';
-import { createCardRenderer } from '../../src/app/run/present.ts';
 import type { AppDeps, DoctorCheck } from '../../src/app/context/deps.ts';
-import type { ChatNote } from '../../src/app/incident/note.ts';
+import { createChatApi } from '../../src/app/inbound/create-chat-api.ts';
+import { createInbound } from '../../src/app/inbound/inbound.ts';
+import type { ChatNote } from '../../src/app/incident/chat-note.ts';
+import { buildCommandDocs } from '../../src/app/parser/help.ts';
+import { createCardRenderer } from '../../src/app/run/render-card.ts';
 import type { Message } from '../../src/chat/message.ts';
-import type { ApprovalPolicy, ClusterConfig } from '../../src/domain/observation/cluster.ts';
+import type { ApprovalPolicy, ClusterConfig } from '../../src/domain/observation/cluster-config.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
-import type { Person, Platform } from '../../src/domain/policy/person.ts';
+import type { Person, Platform } from '../../src/domain/common/person.ts';
 import type { Run } from '../../src/domain/run/run.ts';
-import { createRunner } from '../../src/engine/runner.ts';
 import { createFailpoints } from '../../src/engine/failpoints.ts';
+import { createRunner } from '../../src/engine/runner.ts';
 import { releaseTable } from '../../src/lxd/data/index.ts';
 import type { Address, ChatPort, RenderedMessage } from '../../src/ports/chat.ts';
 import type { Store } from '../../src/ports/store.ts';
 import type { Ids } from '../../src/ports/system.ts';
 import { aCluster } from '../support/cluster.ts';
-import { SILENT_LOG } from '../support/silent-log.ts';
-import { createFakeCluster, type FakeCluster } from '../support/fake-cluster.ts';
 import { deliverCards } from '../support/deliver-cards.ts';
 import { createFakeTime, type FakeTime } from '../support/fake-clock.ts';
-import { createFakeLocks } from '../support/markers.ts';
+import { createFakeCluster, type FakeCluster } from '../support/fake-cluster.ts';
+import { createFakeLocks } from '../support/fake-locks.ts';
 import { createMemoryStore } from '../support/memory-store.ts';
 import { RELEASES } from '../support/releases.ts';
-import { withCompiledScripts, withOutputs } from './answers.ts';
+import { SILENT_LOG } from '../support/silent-log.ts';
+import { withCompiledScripts, withOutputs } from './transports.ts';
 import { getPeople, type Role } from './people.ts';
 
 export type ChatPlatform = Exclude<Platform, 'console'>;

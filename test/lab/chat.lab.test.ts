@@ -7,7 +7,7 @@ import { closeAll, type Cleanup } from '../e2e/support/chat-world.ts';
 import { openBothPlatforms, recoverAcross } from '../e2e/support/two-platforms.ts';
 import { type Lab, startLab } from './lab.ts';
 import { readImpact, readWorkloadPids } from './support/cluster.ts';
-import { expectClusterRecovered } from './support/healed.ts';
+import { expectClusterRecovered } from './support/assertions.ts';
 
 let lab: Lab;
 const cleanup: Cleanup = [];

@@ -8,7 +8,7 @@ import { type Lab, startLab } from './lab.ts';
 import { journalContains } from './state.ts';
 import { cleanUpTest, readImpact, readWorkloadPids, newDirectory } from './support/cluster.ts';
 import { formatConsoleResult, requireLastData, runConsole } from './support/console.ts';
-import { expectClusterRecovered, expectHealthyStatus } from './support/healed.ts';
+import { expectClusterRecovered, expectHealthyStatus } from './support/assertions.ts';
 
 const MEMBERS = ['m1', 'm2', 'm3'];
 let lab: Lab;

@@ -5,7 +5,7 @@ import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { type Lab, startLab } from './lab.ts';
 import { cleanUpTest, newDirectory } from './support/cluster.ts';
 import { formatConsoleResult, requireLastData, runConsole } from './support/console.ts';
-import { expectClusterRecovered } from './support/healed.ts';
+import { expectClusterRecovered } from './support/assertions.ts';
 
 const LOCK_FILE = '/var/snap/lxd/common/lockstep/marker';
 const MEMBERS = ['m1', 'm2', 'm3'];

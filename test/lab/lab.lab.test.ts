@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Lab, candidateSlots, startLab } from './lab.ts';
 import { readNodeRows, isDaemonReady } from './state.ts';
-import { expectNothingLeft } from './support/traces.ts';
+import { expectNothingLeft } from './support/leftovers.ts';
 
 let lab: Lab;
 

@@ -4,7 +4,7 @@
  * result, and starts from the state that the previous test left.
  */
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import type { Strategy } from '../../src/domain/strategies/index.ts';
+import type { Strategy } from '../../src/domain/codes/strategy-names.ts';
 import { fetchPair, type Lab, startLab } from './lab.ts';
 import { REVISIONS, type Revision } from './machines.ts';
 import {
@@ -16,9 +16,9 @@ import {
   waitUntilSettled,
   withShortStops,
 } from './state.ts';
+import { expectClusterRecovered, expectHealthyStatus } from './support/assertions.ts';
 import { cleanUpTest, readImpact, readWorkloadPids, newDirectory } from './support/cluster.ts';
 import { formatConsoleResult, requireLastData, runConsole } from './support/console.ts';
-import { expectClusterRecovered, expectHealthyStatus } from './support/healed.ts';
 
 const [OLDER, NEWER] = ['502', '503'] as const satisfies readonly Revision[];
 const ALL = ['m1', 'm2', 'm3'];

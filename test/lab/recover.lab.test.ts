@@ -3,11 +3,12 @@
  * occur. Reported results are verified by reading database rows, processes and files on the members.
  */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import type { Strategy } from '../../src/domain/strategies/index.ts';
+import type { Strategy } from '../../src/domain/codes/strategy-names.ts';
 import { REPAIRS } from '../contract/cluster-expected.ts';
 import { type Lab, startLab } from './lab.ts';
 import { isScenarioName } from './scenarios.ts';
 import { allDaemonsReady, readHealingThreshold, readNodeRows, setHealing } from './state.ts';
+import { expectClusterRecovered, expectHealthyStatus } from './support/assertions.ts';
 import {
   cleanUpTest,
   readImpact,
@@ -24,8 +25,7 @@ import {
   requireLastData,
   runConsole,
 } from './support/console.ts';
-import { expectClusterRecovered, expectHealthyStatus } from './support/healed.ts';
-import { expectNothingLeft } from './support/traces.ts';
+import { expectNothingLeft } from './support/leftovers.ts';
 
 const ALL = ['m1', 'm2', 'm3'];
 

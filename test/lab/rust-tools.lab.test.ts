@@ -10,7 +10,7 @@ import type { ScenarioName } from './scenarios.ts';
 import { readHealingThreshold, setHealing } from './state.ts';
 import { cleanUpTest, readImpact, readWorkloadPids, newDirectory } from './support/cluster.ts';
 import { type ConsoleResult, formatConsoleResult, requireLastData, runConsole } from './support/console.ts';
-import { expectClusterRecovered, expectHealthyStatus } from './support/healed.ts';
+import { expectClusterRecovered, expectHealthyStatus } from './support/assertions.ts';
 
 const RULE = readFileSync(new URL('../../deploy/sudoers', import.meta.url), 'utf8');
 

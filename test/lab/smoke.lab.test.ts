@@ -9,7 +9,7 @@ import { waitForHeartbeats } from './state.ts';
 import { cleanUpTest, readImpact, readWorkloadPids, newDirectory, listLockstepFiles } from './support/cluster.ts';
 import { type ConsoleResult, listData, formatConsoleResult, requireLastData, runConsole } from './support/console.ts';
 import { MEMBERS } from './support/expected.ts';
-import { expectClusterRecovered, expectHealthyStatus } from './support/healed.ts';
+import { expectClusterRecovered, expectHealthyStatus } from './support/assertions.ts';
 
 const ALL = ['m1', 'm2', 'm3'];
 

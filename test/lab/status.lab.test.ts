@@ -5,7 +5,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { requireCluster } from '../contract/cluster.ts';
 import { EXPECTED, EXPECTED_UPDATES } from '../contract/cluster-expected.ts';
-import { fetchMemberUpdates } from '../contract/offers.ts';
+import { fetchMemberUpdates } from '../contract/available-updates.ts';
 import { type Lab, startLab } from './lab.ts';
 import { SCENARIO_NAMES, type ScenarioName } from './scenarios.ts';
 import { waitForHeartbeats } from './state.ts';
@@ -19,7 +19,7 @@ import {
   runConsole,
 } from './support/console.ts';
 import { MEMBERS } from './support/expected.ts';
-import { expectNothingLeft } from './support/traces.ts';
+import { expectNothingLeft } from './support/leftovers.ts';
 
 let lab: Lab;
 

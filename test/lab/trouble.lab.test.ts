@@ -15,8 +15,8 @@ import {
   getRunCardJson,
   runConsole,
 } from './support/console.ts';
-import { expectClusterRecovered, expectHealthyStatus } from './support/healed.ts';
-import { expectNothingLeft } from './support/traces.ts';
+import { expectClusterRecovered, expectHealthyStatus } from './support/assertions.ts';
+import { expectNothingLeft } from './support/leftovers.ts';
 
 let lab: Lab;
 let data: string;

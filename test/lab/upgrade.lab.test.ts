@@ -19,7 +19,7 @@ import {
   getRunCardJson,
   runConsole,
 } from './support/console.ts';
-import { expectClusterRecovered, expectHealthyStatus } from './support/healed.ts';
+import { expectClusterRecovered, expectHealthyStatus } from './support/assertions.ts';
 
 const [OLDER, NEWER] = ['502', '503'] as const satisfies readonly Revision[];
 /** Seconds between stopping and starting LXD, during which snapd copies data and writes security profiles. */

@@ -1,10 +1,10 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
+import type { StepParams } from '../../src/domain/codes/step-kinds.ts';
 import type { RunId } from '../../src/domain/common/ids.ts';
-import type { StepParams } from '../../src/domain/plan/step.ts';
 import { compileStepCheck, compileStep } from '../../src/lxd/compile.ts';
-import { compileUpdateCheck } from '../../src/lxd/probe/update-script.ts';
 import { compileProbe } from '../../src/lxd/probe/probe-script.ts';
+import { compileUpdateCheck } from '../../src/lxd/probe/update-script.ts';
 import { BACKUP_STEP, PATCH, REMOVE_PATCH_STEP, RUN, WRITE_PATCH_STEP } from '../support/step-members.ts';
 
 const STEP_PARAMS: readonly StepParams[] = [

@@ -2,13 +2,13 @@
  * Extracts the external commands from all member scripts and verifies that they match the list that `doctor` checks.
  */
 import { expect, test } from 'vitest';
-import type { StepParams } from '../../src/domain/plan/step.ts';
-import { buildReleaseLockScript, buildAcquireLockScript } from '../../src/lxd/shell/lease.ts';
-import { buildPruneBackupsScript } from '../../src/lxd/shell/prune.ts';
-import { buildStageScript, buildStagingProgressScript, buildUnstageScript } from '../../src/lxd/staging.ts';
+import type { StepParams } from '../../src/domain/codes/step-kinds.ts';
 import { compileStepCheck, compileStep } from '../../src/lxd/compile.ts';
 import { MEMBER_COMMANDS } from '../../src/lxd/member-commands.ts';
 import { compileProbe } from '../../src/lxd/probe/probe-script.ts';
+import { buildReleaseLockScript, buildAcquireLockScript } from '../../src/lxd/shell/lease.ts';
+import { buildPruneBackupsScript } from '../../src/lxd/shell/prune.ts';
+import { buildStageScript, buildStagingProgressScript, buildUnstageScript } from '../../src/lxd/staging.ts';
 import { BACKUP_STEP, PATCH, RUN } from '../support/step-members.ts';
 
 /** One example of each step kind. The mapped type requires an entry for every new kind. */

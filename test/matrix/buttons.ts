@@ -2,10 +2,10 @@
  * Chooses the button that a careful operator would click on a paused run. The operator checks the member before marking
  * a step as done.
  */
-import type { StepKind } from '../../src/domain/plan/step.ts';
+import type { StepKind } from '../../src/domain/codes/step-kinds.ts';
 import { listOpenSteps, type Run, type StepRecord } from '../../src/domain/run/run.ts';
+import type { ObservedMember, ObservedCluster } from './backend.ts';
 import type { PauseDecision } from './cases.ts';
-import type { ObservedMember, ObservedCluster } from './ground.ts';
 
 /** Step types whose effect can be seen on the member. Checking the others would require knowing what was sent. */
 const DONE_CHECKS: Readonly<Partial<Record<StepKind, (member: ObservedMember) => boolean>>> = {

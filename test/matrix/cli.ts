@@ -5,9 +5,9 @@
 import { parseArgs } from 'node:util';
 import { buildPrograms } from './build.ts';
 import { findSituations, listCases, type MatrixCase, type Selection } from './cases.ts';
-import { runOnLab } from './lab-ground.ts';
+import { runOnLab } from './lab-backend.ts';
 import { printReport, printSummary, type CaseResult } from './report.ts';
-import { runFailoverScenarios, runOnSimulators } from './rehearsals.ts';
+import { runFailoverScenarios, runOnSimulators } from './run-simulated.ts';
 
 const USAGE = `npm run matrix -- [--failpoints | --once] [--random N] [--seed S] [--strategy NAME] [--only NUMBERS] [--jobs J] [--lab]
   --failpoints  kill at every failpoint in every situation (--once: in one situation each)

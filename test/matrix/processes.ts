@@ -8,7 +8,7 @@ import { launch, type ProcessResult, type RunningProcess } from '../e2e/cli.ts';
 import { isManualOverride } from './buttons.ts';
 import { PROGRAMS } from './build.ts';
 import type { Kill } from './cases.ts';
-import type { MatrixBackend } from './ground.ts';
+import type { MatrixBackend } from './backend.ts';
 
 /** A process that runs longer than this is considered hung, which fails the case. */
 const PROCESS_TIMEOUT_MS = 400_000;

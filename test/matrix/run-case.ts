@@ -9,12 +9,12 @@ import type { Run } from '../../src/domain/run/run.ts';
 import { parseOutputLines, type ProcessResult } from '../e2e/cli.ts';
 import { chooseButton, isManualOverride, STOP } from './buttons.ts';
 import type { MatrixCase } from './cases.ts';
-import type { MatrixBackend } from './ground.ts';
-import { findFalseClaims, findAbortLeftovers, findFinalStateProblems } from './judge.ts';
+import type { MatrixBackend } from './backend.ts';
+import { findFalseClaims, findAbortLeftovers, findFinalStateProblems } from './outcome-checks.ts';
 import { runAndKill, computeHitNumber, clickRunButton, runCommandsAs } from './processes.ts';
-import { findBlindRepeats, findExecuted, OPERATOR_DECISION } from './witness.ts';
+import { findBlindRepeats, findExecuted, OPERATOR_DECISION } from './recorder.ts';
 import { readTimelineTail } from '../support/timeline-tail.ts';
-import { formatExplanation } from '../support/why.ts';
+import { formatExplanation } from '../support/explanation.ts';
 
 /** A run may need many pauses, because each click may resolve only one step on one member. */
 const MAX_PAUSES = 12;

@@ -2,7 +2,7 @@
  * The action line of the approval card must describe the steps, even if none of them changes the nodes table or a snap.
  */
 import { expect, test } from 'vitest';
-import { summarizePlan } from '../../src/messages/cards/brief.ts';
+import { summarizePlan } from '../../src/messages/cards/plan-summary.ts';
 import { downgradedAll, planAndFormat, requirePlan } from '../support/planning.ts';
 
 test.each([

@@ -1,6 +1,6 @@
 /** The summary lines of cards. */
 import { expect, test } from 'vitest';
-import { formatRefusedCommandTitle } from '../../src/messages/answers/not-done.ts';
+import { formatRefusedCommandTitle } from '../../src/messages/answers/refusal-titles.ts';
 import { INCIDENT_CARD } from '../../src/messages/cards/incident.ts';
 import { formatProbeProgress } from '../../src/messages/cards/status.ts';
 

@@ -3,8 +3,8 @@
  * release.
  */
 import { expect, test } from 'vitest';
-import type { VersionCheckReason } from '../../src/domain/message-params/move-verdict.ts';
-import { formatCheckReason } from '../../src/messages/move-verdicts.ts';
+import type { VersionCheckReason } from '../../src/domain/diagnosis/version-check-reasons.ts';
+import { formatCheckReason } from '../../src/messages/check-reasons.ts';
 
 test.each<readonly [VersionCheckReason, string]>([
   [{ of: 'no-version' }, 'This is neither a version such as 5.21.3 nor a snap revision such as 502.'],

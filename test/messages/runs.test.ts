@@ -1,7 +1,7 @@
 /** Run messages that no other test produces. */
 import { expect, test } from 'vitest';
 import { requireRunId } from '../../src/domain/common/ids.ts';
-import type { RunEvent } from '../../src/domain/message-params/run.ts';
+import type { RunEvent } from '../../src/domain/message-params/event-payloads.ts';
 import { formatRunEvents, formatRunEventsForCard } from '../../src/messages/runs/run.ts';
 
 const run = requireRunId('r4k2x9a');

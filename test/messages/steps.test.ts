@@ -1,6 +1,6 @@
 /** The one-line message for the outcome of a step. */
 import { expect, test } from 'vitest';
-import type { StepNote } from '../../src/domain/message-params/step.ts';
+import type { StepNote } from '../../src/domain/message-params/run-details.ts';
 import { formatStepNote } from '../../src/messages/runs/step.ts';
 
 const ANSWER: StepNote = { code: 'answer', status: 'done', values: { bytes: '10', consistent: 'yes' } };

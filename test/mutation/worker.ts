@@ -11,7 +11,7 @@ import { BroadcastChannel } from 'node:worker_threads';
 import fc from 'fast-check';
 import { type RunnerTestFile, type TestRunner, vi } from 'vitest';
 import { DomainRunner } from './domain-runner.ts';
-import { createTestPrioritizer } from './likely.ts';
+import { createTestPrioritizer } from './test-prioritizer.ts';
 import {
   type WorkerResponse,
   CHANNEL,

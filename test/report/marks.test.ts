@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { TIMELINE_KINDS, type TimelineKind } from '../../src/domain/timeline/timeline.ts';
 import { getShape, listLegendSymbols } from '../../src/report/svg/marks.ts';
-import { renderSvgReport } from '../../src/report/svg/picture.ts';
+import { renderSvgReport } from '../../src/report/svg/chart.ts';
 import { anEntry, aSubject, M1 } from './subjects.ts';
 
 function renderChart(kind: TimelineKind): string {

@@ -1,8 +1,12 @@
 /** Builders for small report subjects, and strict parsers for the CSV, HTML, SVG and Markdown exports. */
 import { requireClusterName, requireMemberName } from '../../src/domain/common/ids.ts';
 import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
-import { createReportSubject, type ReportSubject, type ReportSubjectInput } from '../../src/domain/timeline/subject.ts';
-import { anEntry as recorded } from '../support/entry.ts';
+import {
+  createReportSubject,
+  type ReportSubject,
+  type ReportSubjectInput,
+} from '../../src/domain/incident/report-subject.ts';
+import { anEntry as recorded } from '../support/timeline-entry.ts';
 import { NOW } from '../support/observation.ts';
 
 const HASH = 'a'.repeat(64);

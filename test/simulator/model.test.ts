@@ -1,6 +1,6 @@
 /** Tests the simulated LXD startup check. Each test restates behavior that was observed on real daemons in the lab. */
 import { describe, expect, test } from 'vitest';
-import { ALL, booted, downgraded, listImpactEvents, LOG_FILE, startTogether, STATE_FILE } from './histories.ts';
+import { ALL, booted, downgraded, listImpactEvents, LOG_FILE, startTogether, STATE_FILE } from './cluster-setups.ts';
 import { guardedPatch } from './simulation.ts';
 import type { Simulation, SimulationOptions } from './simulation.ts';
 

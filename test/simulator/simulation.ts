@@ -12,8 +12,8 @@ import type { Timing } from '../../src/simulator/model/timing.ts';
 import type { SimulatedMember } from '../../src/simulator/model/types.ts';
 import { PATCH_FILE } from '../../src/simulator/model/world.ts';
 import type { MemberDisk, Processes, World } from '../../src/simulator/model/world.ts';
-import { createScenarioActions } from '../../src/simulator/stage.ts';
-import type { ScenarioActions } from '../../src/simulator/stage.ts';
+import { createScenarioActions } from '../../src/simulator/scenario-actions.ts';
+import type { ScenarioActions } from '../../src/simulator/scenario-actions.ts';
 
 const START_MS = Date.parse('2026-11-23T04:00:00Z');
 

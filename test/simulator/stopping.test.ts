@@ -7,7 +7,7 @@ import { killDaemon, onDaemonProcessExit, onDaemonSignal } from '../../src/simul
 import { addChange, START_STEPS } from '../../src/simulator/model/snapd.ts';
 import { stopUnit } from '../../src/simulator/model/unit.ts';
 import { lxcfsPids } from '../../src/simulator/processes.ts';
-import { booted, downgraded, listImpactEvents, STATE_FILE } from './histories.ts';
+import { booted, downgraded, listImpactEvents, STATE_FILE } from './cluster-setups.ts';
 import type { Simulation } from './simulation.ts';
 
 describe('stopping', () => {

@@ -13,7 +13,7 @@ import { createClock } from '../../src/adapters/system/clock.ts';
 import { createTimers } from '../../src/adapters/system/timers.ts';
 import { requireCluster } from '../contract/cluster.ts';
 import { SILENT_LOG } from '../support/silent-log.ts';
-import { STORE_ACCESS } from '../../src/lxd/shell/store.ts';
+import { STORE_ACCESS } from '../../src/lxd/shell/store-access.ts';
 
 const OLD = '38767';
 const NEXT = '39480';

@@ -3,8 +3,8 @@
  * self-refresh.
  */
 import { describe, expect, test } from 'vitest';
-import { createSnapTools } from './snapshelf.ts';
-import { booted, listImpactEvents } from './histories.ts';
+import { createSnapTools } from './snap-tools.ts';
+import { booted, listImpactEvents } from './cluster-setups.ts';
 import type { Simulation } from './simulation.ts';
 
 const snapPath = (revision: string) => `/up/lxd_${revision}.snap`;

@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { onDaemonSignal } from '../../src/simulator/model/advance.ts';
-import { ALL, booted, listImpactEvents, LOG_FILE, STATE_FILE } from './histories.ts';
+import { ALL, booted, listImpactEvents, LOG_FILE, STATE_FILE } from './cluster-setups.ts';
 import type { Simulation } from './simulation.ts';
 
 describe('a member that was upgraded first', () => {

@@ -14,7 +14,7 @@ import { loadChatClusters } from '../e2e/support/chat-world.ts';
 import { realClock, realTimers } from '../support/ssh/system.ts';
 import { installJumpingClock } from './time.ts';
 import { findWatchState } from '../../src/app/watch/watch-once.ts';
-import type { WatchState } from '../../src/domain/watch/state.ts';
+import type { WatchState } from '../../src/domain/watch/watch-state.ts';
 
 export interface ServiceSetup {
   readonly configPath: string;

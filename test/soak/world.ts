@@ -13,7 +13,7 @@ import { buildLayout } from '../../src/simulator/host/layout.ts';
 import type { SimulatedCluster } from '../../src/simulator/model/types.ts';
 import { runSimulator, type Simulator } from '../../src/simulator/run.ts';
 import { DISCORD, openDiscord, openSlack, SLACK, type Cleanup } from '../e2e/support/chat-world.ts';
-import { buttonLabels } from '../e2e/support/sides.ts';
+import { buttonLabels } from '../e2e/support/platform-drivers.ts';
 import type { SlackServer } from '../support/slack/server.ts';
 import type { Delivery } from '../support/slack/types.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';

@@ -1,7 +1,7 @@
 /** Builders for cluster configurations and users, with defaults so that a test specifies only what matters to it. */
-import type { ApprovalPolicy, ClusterConfig, Member, Roles } from '../../src/domain/observation/cluster.ts';
+import type { ApprovalPolicy, ClusterConfig, Member, Roles } from '../../src/domain/observation/cluster-config.ts';
 import { requireClusterName, requireMemberName } from '../../src/domain/common/ids.ts';
-import type { Person } from '../../src/domain/policy/person.ts';
+import type { Person } from '../../src/domain/common/person.ts';
 
 function aMember(name: string, index = 1): Member {
   return { name: requireMemberName(name), host: `10.0.0.${index}`, port: 22 };

@@ -1,4 +1,4 @@
-import type { createCardRenderer } from '../../src/app/run/present.ts';
+import type { createCardRenderer } from '../../src/app/run/render-card.ts';
 import type { ChatPort } from '../../src/ports/chat.ts';
 import type { Card, Store } from '../../src/ports/store.ts';
 

@@ -3,19 +3,19 @@
  * file, and behaves as LXD does after a downgrade. The cluster responds to step scripts and probes, and tests can
  * inject a fault into any single step.
  */
+import type { StepKind } from '../../src/domain/codes/step-kinds.ts';
 import { buildPatchHeader } from '../../src/domain/common/ids.ts';
 import type { ClusterObservation, NodeRow } from '../../src/domain/observation/observation.ts';
-import type { StepKind } from '../../src/domain/plan/step.ts';
+import type { StepCatalog } from '../../src/engine/deps.ts';
+import { KEEP_STORE_BLOCKED } from '../../src/lxd/shell/store-access.ts';
+import type { Clock } from '../../src/ports/system.ts';
+import type { ExecOutcome, Transport } from '../../src/ports/transport.ts';
 import { BUILDS } from './builds.ts';
 import { applyFakeStep, isFakeStepDone, type FakeLxd, type FakeMember } from './fake-lxd.ts';
-import { buildFakeCheckScript, LOCK_LOST_PREFIX, requireFakeScript } from './order-text.ts';
-import type { ExecOutcome, Transport } from '../../src/ports/transport.ts';
-import type { Clock } from '../../src/ports/system.ts';
-import type { StepCatalog } from '../../src/engine/deps.ts';
+import { buildFakeCheckScript, LOCK_LOST_PREFIX, requireFakeScript } from './fake-scripts.ts';
+import { aSnap } from './member-facts.ts';
 import { buildBinaryFacts, type DaemonState, type MemberSpec } from './observation-spec.ts';
 import { buildObservation, UNREACHABLE } from './observation.ts';
-import { aSnap } from './member-facts.ts';
-import { KEEP_STORE_BLOCKED } from '../../src/lxd/shell/store.ts';
 
 const NEWER_EXTENSION_COUNT = 402;
 const HEARTBEAT_MS = 10_000;

@@ -3,18 +3,19 @@
  * values but no sentence, so rewording a message never changes one. A wording snapshot lists each distinct message once.
  */
 import { richTextToString } from '../../src/domain/common/rich-text.ts';
-import { checkVersionChange, type VersionCheckResult } from '../../src/domain/diagnosis/check-move.ts';
-import { diagnose, type Diagnosis } from '../../src/domain/diagnosis/index.ts';
-import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
+import { checkVersionChange, type VersionCheckResult } from '../../src/domain/diagnosis/check-version-change.ts';
+import type { Diagnosis } from '../../src/domain/diagnosis/index.ts';
 import type { Finding, FindingRemediation } from '../../src/domain/finding/finding.ts';
 import { formatNextCommand } from '../../src/domain/finding/remediation.ts';
+import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import type { Plan } from '../../src/domain/plan/plan.ts';
-import type { PlannerResult } from '../../src/domain/planner/answer.ts';
 import type { PlanInput } from '../../src/domain/planner/index.ts';
+import type { PlannerResult } from '../../src/domain/planner/planner-result.ts';
+import { diagnose } from '../../src/domain/planner/triage.ts';
+import { formatCheckReason } from '../../src/messages/check-reasons.ts';
 import { formatEvidence } from '../../src/messages/evidence.ts';
 import { formatFindingCause, formatRemediationText, formatFindingTitle } from '../../src/messages/findings/index.ts';
-import { formatCheckReason } from '../../src/messages/move-verdicts.ts';
-import { formatPlannerResult } from '../../src/messages/planned.ts';
+import { formatPlannerResult } from '../../src/messages/planner-result.ts';
 import { formatPlan } from '../../src/messages/plans/index.ts';
 import { formatStageTitle } from '../../src/messages/plans/stages.ts';
 import { planAndFormat } from './planning.ts';

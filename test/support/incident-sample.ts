@@ -6,8 +6,8 @@ import { createImageRenderer } from '../../src/adapters/image/resvg.ts';
 import { computeEntryHash, GENESIS_HASH } from '../../src/domain/timeline/timeline-chain.ts';
 import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import { renderHtmlReport } from '../../src/report/html.ts';
-import { createReportSubject, type ReportSubject } from '../../src/domain/timeline/subject.ts';
-import { renderSvgReport } from '../../src/report/svg/picture.ts';
+import { createReportSubject, type ReportSubject } from '../../src/domain/incident/report-subject.ts';
+import { renderSvgReport } from '../../src/report/svg/chart.ts';
 import {
   atMinute,
   CLUSTER,
@@ -17,8 +17,8 @@ import {
   SECOND_RUN,
   buildSampleIncident,
   buildSampleRun,
-} from './incident-cast.ts';
-import { buildStatusEvents, buildStepEvents, buildIncidentEvents, type SampleEvent } from './incident-story.ts';
+} from './incident-records.ts';
+import { buildStatusEvents, buildStepEvents, buildIncidentEvents, type SampleEvent } from './incident-events.ts';
 
 /**
  * Builds the report subject for the sample incident. `steps` is the number of steps per member and run, and controls

@@ -1,5 +1,5 @@
 /** Derives a member's facts from its build and daemon state. Used by `buildObservation`. */
-import { extractLogMessage } from '../../src/lxd/parse/raw-output.ts';
+import { extractLogMessage } from '../../src/lxd/parse/log-message.ts';
 import type {
   LogFact,
   MemberFacts,

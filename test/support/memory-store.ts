@@ -1,7 +1,7 @@
 /** The production store on an in-memory database, for suites that need to create many stores quickly. */
 import { migrate, wrapDatabase } from '../../src/adapters/sqlite/connection.ts';
 import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
-import { createStoreMethods } from '../../src/adapters/sqlite/store-over.ts';
+import { createStoreMethods } from '../../src/adapters/sqlite/store-methods.ts';
 import type { Store } from '../../src/ports/store.ts';
 
 /** A migrated, empty database. It is cached because the migrations take longer than most tests. */

@@ -3,7 +3,7 @@
  * member. `buildObservation({members: […]})` gives each member a build, a daemon state and a row in the nodes table,
  * and derives the dependent facts (readiness, log, table) as LXD would produce them. `facts` overrides any of these.
  */
-import { extractLogMessage } from '../../src/lxd/parse/raw-output.ts';
+import { extractLogMessage } from '../../src/lxd/parse/log-message.ts';
 import { type ClusterName, requireClusterName, requireMemberName } from '../../src/domain/common/ids.ts';
 import type {
   ClusterObservation,

@@ -2,22 +2,22 @@
  * Helpers that diagnose an observation and plan its recovery in one call, and the cluster scenarios that several suites
  * share.
  */
-import { diagnose } from '../../src/domain/diagnosis/index.ts';
+import type { RefusalCode } from '../../src/domain/codes/refusal-codes.ts';
 import { requireRunId } from '../../src/domain/common/ids.ts';
+import { richTextToString } from '../../src/domain/common/rich-text.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import type { Plan, PlanResult } from '../../src/domain/plan/plan.ts';
-import type { RefusalCode } from '../../src/domain/plan/refusal.ts';
-import type { PlannerResult } from '../../src/domain/planner/answer.ts';
 import { planRecovery, type PlanInput } from '../../src/domain/planner/index.ts';
+import type { PlannerResult } from '../../src/domain/planner/planner-result.ts';
+import { diagnose } from '../../src/domain/planner/triage.ts';
 import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
-import { formatPlannerResult } from '../../src/messages/planned.ts';
+import { formatPlannerResult } from '../../src/messages/planner-result.ts';
 import { formatExcludedFollowUp, formatPlan, type PlanText } from '../../src/messages/plans/index.ts';
 import { formatStageTitle } from '../../src/messages/plans/stages.ts';
 import { aCluster } from './cluster.ts';
-import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from './observation.ts';
 import type { MemberSpec, ObservationSpec } from './observation-spec.ts';
+import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from './observation.ts';
 import { RELEASES } from './releases.ts';
-import { richTextToString } from '../../src/domain/common/rich-text.ts';
 
 export const RUN = requireRunId('rtest01');
 

@@ -5,20 +5,20 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { COMMANDS } from '../../commands/index.ts';
-import { buildCommandDocs } from '../../src/app/parser/docs.ts';
+import { buildCommandDocs } from '../../src/app/parser/help.ts';
 import { usageText } from '../../src/cli/usage.ts';
+import { REFUSAL_CODES } from '../../src/domain/codes/refusal-codes.ts';
+import { STRATEGIES } from '../../src/domain/codes/strategy-names.ts';
+import { PROBLEM_CODES } from '../../src/domain/common/problem.ts';
 import { FINDING_KINDS } from '../../src/domain/finding/finding-kinds.ts';
 import { INCIDENT_ORIGINS, INCIDENT_SEVERITIES, INCIDENT_STATES } from '../../src/domain/incident/incident.ts';
-import { REFUSAL_CODES } from '../../src/domain/plan/refusal.ts';
-import { STRATEGIES } from '../../src/domain/strategies/index.ts';
-import { PROBLEM_CODES } from '../../src/domain/common/problem.ts';
 import { RUN_STATES, STEP_STATES } from '../../src/domain/run/run.ts';
 import { MEMBER_STATES, TIMELINE_KINDS } from '../../src/domain/timeline/timeline.ts';
 import { releaseTable } from '../../src/lxd/data/index.ts';
 import { MEMBER_COMMANDS } from '../../src/lxd/member-commands.ts';
-import { SCENARIOS } from '../../src/simulator/scenarios.ts';
-import { REPORT_SCHEMA } from '../../src/report/schema.ts';
 import { findMissingCommandEffect } from '../../src/messages/answers/doctor.ts';
+import { REPORT_SCHEMA } from '../../src/report/schema.ts';
+import { SCENARIOS } from '../../src/simulator/scenarios.ts';
 import { schemaRows } from './schema-rows.ts';
 
 const JSON_OUTPUT_PATH = fileURLToPath(new URL('../../src/domain/json-output.ts', import.meta.url));

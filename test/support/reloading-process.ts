@@ -4,7 +4,7 @@
  * does not support reloading.
  */
 import { openStore } from '../../src/adapters/sqlite/open-store.ts';
-import { createReloadQueue } from '../../src/cli/reloading.ts';
+import { createReloadQueue } from '../../src/cli/reload-queue.ts';
 import { createShutdownSignal } from '../../src/cli/signals.ts';
 import { loadConfig } from '../../src/config/load.ts';
 import { createMemoryLog } from './ssh/system.ts';

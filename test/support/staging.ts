@@ -3,8 +3,7 @@
  */
 import type { AppDeps } from '../../src/app/context/deps.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
-import type { UpdateCheckResult } from '../../src/domain/observation/offer.ts';
-import type { ClientSession, StagingStatus } from '../../src/domain/observation/staging.ts';
+import type { UpdateCheckResult, ClientSession, StagingStatus } from '../../src/domain/observation/snap-updates.ts';
 import { BUILDS, type BuildName } from './builds.ts';
 import { buildBinaryFacts } from './observation-spec.ts';
 import { stagedMemberSpec } from './staged.ts';

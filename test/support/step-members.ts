@@ -1,6 +1,6 @@
 /** Runs a step's script or postcondition check against a `FakeMemberRoot` directory and parses the result. */
+import type { PatchParams, StepParams } from '../../src/domain/codes/step-kinds.ts';
 import { requireRunId } from '../../src/domain/common/ids.ts';
-import type { PatchParams, StepParams } from '../../src/domain/plan/step.ts';
 import { compileStepCheck, compileStep } from '../../src/lxd/compile.ts';
 import {
   parseStepCheck,

@@ -8,8 +8,8 @@ import { createConnection, type Socket } from 'node:net';
 import { basename, join } from 'node:path';
 import type { Problem } from '../../domain/common/problem.ts';
 import type { RunState } from '../../domain/run/run.ts';
+import { ATTACH_ERRORS } from '../../messages/cli/console.ts';
 import type { ChatPort } from '../../ports/chat.ts';
-import { ATTACH_ERRORS } from '../../messages/cli/terminal.ts';
 import { CONSOLE_ADDRESS, type ConsoleBackend } from './session.ts';
 import {
   readFrames,
@@ -19,7 +19,7 @@ import {
   type ServiceFrame,
   type CommandOutcome,
   type ConsoleInput,
-} from './wire.ts';
+} from './protocol.ts';
 
 export interface AttachedService {
   readonly backend: ConsoleBackend;

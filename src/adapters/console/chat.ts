@@ -11,9 +11,9 @@ import type { Address, ChatPort, DeliveryResult, RenderedMessage } from '../../p
 import type { Clock } from '../../ports/system.ts';
 import { toVisibleLine } from '../../chat/visible.ts';
 import { padTo } from '../../chat/columns.ts';
-import { saveAttachments } from './files.ts';
-import { formatJsonLine } from './json.ts';
-import { createLiveCards, type LiveScreen } from './on-screen.ts';
+import { saveAttachments } from './attachments.ts';
+import { formatJsonLine } from './json-lines.ts';
+import { createLiveCards, type LiveScreen } from './live-cards.ts';
 import { renderCard, renderMessage, type Layout } from './render.ts';
 
 export interface Output {

@@ -6,7 +6,7 @@
  */
 import { createInterface, type Interface, type Key } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
-import { formatQuitHint, formatWaitInterrupted, formatInputCanceled } from '../../messages/cli/terminal.ts';
+import { formatQuitHint, formatWaitInterrupted, formatInputCanceled } from '../../messages/cli/console.ts';
 import type { ConsoleChat } from './chat.ts';
 import { complete, type CompletionSource } from './complete.ts';
 import type { TerminalOutput } from './output.ts';

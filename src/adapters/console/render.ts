@@ -7,7 +7,7 @@ import type { Block, Inline, Message } from '../../chat/message.ts';
 import { toVisibleLine, toVisibleLines } from '../../chat/visible.ts';
 import { SEVERITY_SYMBOLS, shortTime } from '../../messages/cards/values.ts';
 import { padTo, displayWidth } from '../../chat/columns.ts';
-import { keepTogether, wrap } from './columns.ts';
+import { keepTogether, wrap } from './word-wrap.ts';
 import type { Style } from './style.ts';
 import { renderTable } from './table.ts';
 

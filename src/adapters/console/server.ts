@@ -12,10 +12,10 @@ import type { HandleInbound } from '../../app/inbound/inbound.ts';
 import { problemData, problemMessage } from '../../chat/views/answers.ts';
 import type { RunId } from '../../domain/common/ids.ts';
 import type { Run } from '../../domain/run/run.ts';
+import { CONSOLE_INPUT_ERRORS } from '../../messages/cli/console.ts';
 import type { Address, ChatPort, DeliveryResult, RenderedMessage } from '../../ports/chat.ts';
 import type { Ids, Log } from '../../ports/system.ts';
-import { CONSOLE_INPUT_ERRORS } from '../../messages/cli/terminal.ts';
-import { saveAttachments } from './files.ts';
+import { saveAttachments } from './attachments.ts';
 import {
   readFrames,
   getConsoleSocketPaths,
@@ -23,7 +23,7 @@ import {
   type ConsoleFrame,
   type CommandOutcome,
   CONSOLE_FRAME,
-} from './wire.ts';
+} from './protocol.ts';
 
 /** The parts of the running service that attached consoles use. */
 export interface ConsoleHost {

@@ -6,13 +6,13 @@
 import type { HandleInbound, Inbound } from '../../app/inbound/inbound.ts';
 import { problemData, problemMessage } from '../../chat/views/answers.ts';
 import type { RunId } from '../../domain/common/ids.ts';
-import type { Person } from '../../domain/policy/person.ts';
 import type { Problem } from '../../domain/common/problem.ts';
+import type { Person } from '../../domain/common/person.ts';
+import { CONSOLE_INPUT_ERRORS } from '../../messages/cli/console.ts';
+import { raceWithAbort } from '../../ports/abortable.ts';
 import type { Address } from '../../ports/chat.ts';
 import type { Ids } from '../../ports/system.ts';
-import { CONSOLE_INPUT_ERRORS } from '../../messages/cli/terminal.ts';
 import type { ConsoleChat } from './chat.ts';
-import { raceWithAbort } from '../../ports/abortable.ts';
 
 /** The parts of a running Lockstep that a session uses. */
 export interface ConsoleBackend {

@@ -3,7 +3,7 @@
  * column shrinks first.
  */
 import { padTo, displayWidth } from '../../chat/columns.ts';
-import { wrap } from './columns.ts';
+import { wrap } from './word-wrap.ts';
 
 const GAP = 2;
 const MIN_COLUMN_WIDTH = 8;

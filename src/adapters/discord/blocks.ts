@@ -6,7 +6,7 @@ import type { Block, Inline } from '../../chat/message.ts';
 import { shortTime } from '../../messages/cards/values.ts';
 import { toVisibleLine } from '../../chat/visible.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { truncate } from '../chat-common/cut.ts';
+import { truncate } from '../chat-common/truncate.ts';
 import type { Atom, MessagePart } from './clamp.ts';
 import { formatBold, escapeLine, escapeText, toFenceLines, escapeLineStart, formatInlineCode } from './escape.ts';
 import { MAX_TABLE_WIDTH } from './limits.ts';

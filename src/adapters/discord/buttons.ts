@@ -7,7 +7,7 @@ import { ButtonStyle, ComponentType, type APIActionRowComponent, type APIButtonC
 import type { Action } from '../../chat/message.ts';
 import { toVisibleLine } from '../../chat/visible.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { truncate } from '../chat-common/cut.ts';
+import { truncate } from '../chat-common/truncate.ts';
 import { COMPONENT_LIMITS } from './limits.ts';
 
 /**

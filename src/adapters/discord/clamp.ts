@@ -2,7 +2,7 @@
  * Fits message parts into Discord's size limits by shortening the largest first, and describes what was omitted so that
  * the message can say so. The last part, which holds the next command to run, is never dropped.
  */
-import { fitParts, type PartSizer, type FitItem } from '../chat-common/budget.ts';
+import { fitParts, type PartSizer, type FitItem } from '../chat-common/size-budget.ts';
 import { FENCE_OVERHEAD, formatFencedPart, keepLeadingLines, type FencedPart } from '../chat-common/fenced.ts';
 import { truncateEscaped, escapeLine, escapeLineStart } from './escape.ts';
 import { DISCORD_DELIVERY } from '../../messages/discord/delivery.ts';

@@ -7,10 +7,10 @@ import { Client, Events, GatewayIntentBits, Options, type ClientOptions } from '
 import type { ChatStartResult } from '../../app/inbound/chat-api.ts';
 import { toVisibleLine } from '../../chat/visible.ts';
 import type { Log, Timers } from '../../ports/system.ts';
-import { truncate } from '../chat-common/cut.ts';
+import { truncate } from '../chat-common/truncate.ts';
 import { buildRestOptions, type RestOptions } from './api.ts';
 import { getErrorCode, getHttpStatus } from './errors.ts';
-import { TOKEN_REFUSED } from '../../messages/discord/refusals.ts';
+import { TOKEN_REFUSED } from '../../messages/discord/api-errors.ts';
 import { DISCORD_CONNECTION } from '../../messages/discord/connection.ts';
 
 export interface ConnectOptions {

@@ -5,13 +5,13 @@
 import type { Action } from '../../chat/message.ts';
 import type { Address, DeliveryResult, RenderedMessage } from '../../ports/chat.ts';
 import type { Log } from '../../ports/system.ts';
-import { createBoundedMap, type BoundedMap } from '../chat-common/bounded.ts';
+import { createBoundedMap, type BoundedMap } from '../chat-common/bounded-map.ts';
 import type { DiscordApi } from './api.ts';
-import { buildMessageBody, buildReplyReference, hasSameContent, buildNonceFields } from './body.ts';
+import { buildMessageBody, buildReplyReference, hasSameContent, buildNonceFields } from './request-body.ts';
 import { getErrorCode, toDeliveryFailure, isRejected, getFallbackKind } from './errors.ts';
-import type { DeliveryAttempt } from '../../messages/discord/refusals.ts';
-import { sendWithSizeFallback } from './fitting.ts';
-import { ERROR_CODES } from './refusals.ts';
+import type { DeliveryAttempt } from '../../messages/discord/api-errors.ts';
+import { sendWithSizeFallback } from './size-fallback.ts';
+import { ERROR_CODES } from './error-codes.ts';
 import { renderPayload } from './render.ts';
 import type { Replies } from './replies.ts';
 import { createThreads, type PostedMessage, type Threads } from './threads.ts';

@@ -4,15 +4,14 @@
  */
 import { ChannelType, type APIChannel, type APIGuildMember, type APIRole } from 'discord.js';
 import type { DoctorCheck } from '../../app/context/deps.ts';
+import { formatDuplicateCommandsHint, DISCORD_DOCTOR } from '../../messages/discord/doctor.ts';
+import { NO_SERVER, TOKEN_REFUSED } from '../../messages/discord/api-errors.ts';
 import type { DiscordApi } from './api.ts';
 import { getErrorCode, toDeliveryFailure, getHttpStatus } from './errors.ts';
 import { buildInviteUrl, canMentionAllRoles, listMissingPermissions } from './permissions.ts';
-import { ERROR_CODES } from './refusals.ts';
-import { NO_SERVER, TOKEN_REFUSED } from '../../messages/discord/refusals.ts';
+import { ERROR_CODES } from './error-codes.ts';
 import type { CommandJson } from './registration.ts';
-import { listOutdatedCommands } from './sync.ts';
-import { fetchOwnCommands } from './duplicate-commands.ts';
-import { formatDuplicateCommandsHint, DISCORD_DOCTOR } from '../../messages/discord/doctor.ts';
+import { listOutdatedCommands, fetchOwnCommands } from './command-sync.ts';
 
 export interface CheckDeps {
   readonly api: DiscordApi;

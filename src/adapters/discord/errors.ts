@@ -5,10 +5,10 @@
  */
 import { DiscordAPIError, HTTPError, RateLimitError } from 'discord.js';
 import { toVisibleLine } from '../../chat/visible.ts';
-import { truncate } from '../chat-common/cut.ts';
-import { transientFailure, type DeliveryFailure } from '../chat-common/refusals.ts';
-import { ERROR_RULES, type FallbackKind } from './refusals.ts';
-import { TOKEN_REFUSED, type DeliveryAttempt } from '../../messages/discord/refusals.ts';
+import { truncate } from '../chat-common/truncate.ts';
+import { transientFailure, type DeliveryFailure } from '../chat-common/error-table.ts';
+import { ERROR_RULES, type FallbackKind } from './error-codes.ts';
+import { TOKEN_REFUSED, type DeliveryAttempt } from '../../messages/discord/api-errors.ts';
 import { DISCORD_CONNECTION } from '../../messages/discord/connection.ts';
 
 /**

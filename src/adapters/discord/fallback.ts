@@ -6,9 +6,9 @@
 import { message, text } from '../../chat/build.ts';
 import type { Address, DeliveryResult, RenderedMessage } from '../../ports/chat.ts';
 import type { Log } from '../../ports/system.ts';
-import { createBoundedMap, type BoundedMap } from '../chat-common/bounded.ts';
+import { createBoundedMap, type BoundedMap } from '../chat-common/bounded-map.ts';
 import type { DiscordApi } from './api.ts';
-import { buildMessageBody } from './body.ts';
+import { buildMessageBody } from './request-body.ts';
 import { getErrorCode } from './errors.ts';
 import { renderPayload } from './render.ts';
 import type { Replies, Reply } from './replies.ts';

@@ -6,21 +6,26 @@ import { setMaxListeners } from 'node:events';
 import { Events, Status, type Client } from 'discord.js';
 import type { CommandShape, ChatAdapter, ChatApi } from '../../app/inbound/chat-api.ts';
 import type { Action } from '../../chat/message.ts';
+import { formatDuplicateCommandsHint } from '../../messages/discord/doctor.ts';
 import type { Clock, Log, Timers } from '../../ports/system.ts';
-import { createBoundedMap } from '../chat-common/bounded.ts';
+import { createBoundedMap } from '../chat-common/bounded-map.ts';
 import { createApi, type DiscordApi, type RestOptions } from './api.ts';
-import { checkDiscord, type ConfiguredChannel } from './doctor.ts';
+import { createChannelResolver } from './channel-resolver.ts';
 import { createConnection, type ConnectOptions } from './connect.ts';
 import { createMessageSender } from './deliver.ts';
+import { checkDiscord, type ConfiguredChannel } from './doctor.ts';
 import { toDeliveryFailure } from './errors.ts';
-import { createListener, listen, type ListenerDeps, type Listener } from './ingress.ts';
-import { createReplies } from './replies.ts';
+import { createListener, listen, type ListenerDeps, type Listener } from './listen.ts';
+import { fetchCurrentRoles } from './people.ts';
 import { buildRegistrationJson } from './registration.ts';
-import { fetchCurrentRoles } from './roles-now.ts';
-import { syncCommands, type SyncResult } from './sync.ts';
-import { deleteOwnCommands, fetchOwnCommands, type CommandScope } from './duplicate-commands.ts';
-import { formatDuplicateCommandsHint } from '../../messages/discord/doctor.ts';
-import { createChannelResolver } from './channel-resolver.ts';
+import { createReplies } from './replies.ts';
+import {
+  syncCommands,
+  type SyncResult,
+  deleteOwnCommands,
+  fetchOwnCommands,
+  type CommandScope,
+} from './command-sync.ts';
 
 export interface DiscordOptions {
   readonly token: string;

@@ -4,7 +4,7 @@
  * there and a forward has no text of its own.
  */
 import type { MessageContextMenuCommandInteraction, MessageSnapshot } from 'discord.js';
-import type { ChatNote } from '../../app/incident/note.ts';
+import type { ChatNote } from '../../app/incident/chat-note.ts';
 
 type TargetMessage = MessageContextMenuCommandInteraction['targetMessage'];
 type MessageContent = Pick<TargetMessage | MessageSnapshot, 'content' | 'embeds' | 'attachments' | 'components'>;

@@ -2,8 +2,10 @@
  * Maps Discord users and channels to Lockstep's model: roles become groups, and a thread becomes its parent channel
  * plus a thread ID. Also fetches a user's current roles.
  */
-import type { Person } from '../../domain/policy/person.ts';
+import type { Person } from '../../domain/common/person.ts';
 import type { Address } from '../../ports/chat.ts';
+import type { DiscordApi } from './api.ts';
+import { getHttpStatus } from './errors.ts';
 
 /** A server member's roles as discord.js provides them: a list of IDs, or a role manager with a cache. */
 type MemberRoles = readonly string[] | { readonly cache: ReadonlyMap<string, unknown> };
@@ -40,4 +42,21 @@ export interface ChannelLocation {
 /** Converts a channel to a reply address. A command entered in a thread is answered in that thread. */
 export function toAddress({ id, parentId }: ChannelLocation): Address {
   return { platform: 'discord', channel: parentId ?? id, user: null, thread: parentId === null ? null : id };
+}
+
+/**
+ * Fetches a user's current roles, to check whether an earlier approval is still valid. Returns no roles if the user has
+ * left the server, and null if the lookup fails. Never rejects.
+ */
+export async function fetchCurrentRoles(
+  api: Pick<DiscordApi, 'member'>,
+  guildId: string,
+  id: string,
+): Promise<readonly string[] | null> {
+  try {
+    const { roles } = await api.member(guildId, id);
+    return roles.map((role) => `discord:role:${role}`);
+  } catch (error) {
+    return getHttpStatus(error) === 404 ? [] : null;
+  }
 }

@@ -14,7 +14,7 @@ import {
 } from 'discord.js';
 import type { CommandShape } from '../../app/inbound/chat-api.ts';
 import type { Param } from '../../app/parser/command-definition.ts';
-import { truncate } from '../chat-common/cut.ts';
+import { truncate } from '../chat-common/truncate.ts';
 import { MAX_TEXT_INPUT_LENGTH } from '../chat-common/forms.ts';
 import { COMMAND_LIMITS } from './limits.ts';
 import { DISCORD_APP } from '../../messages/discord/app.ts';

@@ -5,9 +5,9 @@
 import type { ApplicationCommandOptionChoiceData } from 'discord.js';
 import type { Choice, CommandShape, SuggestRequest, ChatApi } from '../../app/inbound/chat-api.ts';
 import { toVisibleLine } from '../../chat/visible.ts';
-import type { Person } from '../../domain/policy/person.ts';
+import type { Person } from '../../domain/common/person.ts';
 import type { Log, Timers } from '../../ports/system.ts';
-import { truncate } from '../chat-common/cut.ts';
+import { truncate } from '../chat-common/truncate.ts';
 import { COMMAND_LIMITS, COMPONENT_LIMITS, INTERACTION_LIMITS } from './limits.ts';
 
 interface SuggestDeps {

@@ -6,13 +6,13 @@
 import { toVisibleLine } from '../../chat/visible.ts';
 import type { Address } from '../../ports/chat.ts';
 import type { Log } from '../../ports/system.ts';
-import { createBoundedMap, type BoundedMap } from '../chat-common/bounded.ts';
-import { truncate } from '../chat-common/cut.ts';
+import { createBoundedMap, type BoundedMap } from '../chat-common/bounded-map.ts';
+import { truncate } from '../chat-common/truncate.ts';
 import type { DiscordApi } from './api.ts';
 import { getErrorCode, getFallbackKind } from './errors.ts';
 import { unescapeMarkdown } from './escape.ts';
 import { THREAD_LIMITS } from './limits.ts';
-import { ERROR_CODES } from './refusals.ts';
+import { ERROR_CODES } from './error-codes.ts';
 
 /** The channel and summary of a message that Lockstep posted. */
 export interface PostedMessage {

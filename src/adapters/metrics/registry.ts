@@ -3,8 +3,8 @@
  * are collected on each scrape. Clusters and members that are no longer configured are not reported.
  */
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
-import { STRATEGIES, type Strategy } from '../../domain/strategies/index.ts';
-import type { Platform } from '../../domain/policy/person.ts';
+import { STRATEGIES, type Strategy } from '../../domain/codes/strategy-names.ts';
+import type { Platform } from '../../domain/common/person.ts';
 import { isRunInProgress, isEnded, RUN_STATES, type RunState } from '../../domain/run/run.ts';
 import { MEMBER_STATES } from '../../domain/timeline/timeline.ts';
 import type { ProbeMetrics, Metrics } from '../../ports/metrics.ts';

@@ -6,7 +6,7 @@ import type { Block, Inline } from '../../chat/message.ts';
 import { toVisibleLine } from '../../chat/visible.ts';
 import { shortTime } from '../../messages/cards/values.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { truncate } from '../chat-common/cut.ts';
+import { truncate } from '../chat-common/truncate.ts';
 import type { MessagePart } from './clamp.ts';
 import { formatBold, escapeText, toFenceLines, escapeLineStart, toLinkTarget, formatInlineCode } from './escape.ts';
 import { MAX_TABLE_WIDTH } from './limits.ts';

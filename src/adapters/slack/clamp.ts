@@ -4,7 +4,7 @@
  * the next command to run, is never dropped.
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { fitParts, type PartSizer, type FitItem } from '../chat-common/budget.ts';
+import { fitParts, type PartSizer, type FitItem } from '../chat-common/size-budget.ts';
 import { FENCE_OVERHEAD, formatFencedPart, keepLeadingLines, type FencedPart } from '../chat-common/fenced.ts';
 import { truncateEscaped } from './escape.ts';
 import { MESSAGE_LIMITS } from './limits.ts';

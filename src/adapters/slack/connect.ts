@@ -6,7 +6,7 @@
 import { App, HTTPReceiver, webApi, type Logger, type Receiver } from '@slack/bolt';
 import type { ChatStartResult } from '../../app/inbound/chat-api.ts';
 import type { Clock, Log, Timers } from '../../ports/system.ts';
-import type { DeliveryFailure } from '../chat-common/refusals.ts';
+import type { DeliveryFailure } from '../chat-common/error-table.ts';
 import { buildClientOptions, type SlackApi } from './api.ts';
 import { toDeliveryFailure } from './errors.ts';
 import { getString } from './json.ts';

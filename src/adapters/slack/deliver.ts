@@ -6,16 +6,16 @@
 import { randomUUID } from 'node:crypto';
 import type { Address, DeliveryResult, RenderedMessage } from '../../ports/chat.ts';
 import type { Log } from '../../ports/system.ts';
-import { createBoundedMap } from '../chat-common/bounded.ts';
+import { createBoundedMap } from '../chat-common/bounded-map.ts';
 import type { SlackApi } from './api.ts';
 import { getErrorCode, toDeliveryFailure, isRejected, getFallbackKind } from './errors.ts';
 import { sendFiles } from './files.ts';
-import { buildMentionBlocks, sendWithSizeFallback } from './fitting.ts';
+import { buildMentionBlocks, sendWithSizeFallback } from './size-fallback.ts';
 import { getRecord, getString } from './json.ts';
-import { postOnce } from './posting.ts';
+import { postOnce } from './post-once.ts';
 import type { Replies } from './replies.ts';
 import type { ActiveThreads } from './threads.ts';
-import { withMentionCommands } from './typable.ts';
+import { withMentionCommands } from './mention-commands.ts';
 import { createFallbacks, buildThreadParams, isUneditable, parseExternalId, getThreadTs } from './fallback.ts';
 import { SLACK_DELIVERY } from '../../messages/slack/delivery.ts';
 

@@ -3,7 +3,7 @@
  * how to fix the problem. Never rejects.
  */
 import type { DoctorCheck } from '../../app/context/deps.ts';
-import type { ClusterConfig } from '../../domain/observation/cluster.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { SlackApi } from './api.ts';
 import type { Connection } from './connect.ts';
 import { getErrorCode, toDeliveryFailure } from './errors.ts';

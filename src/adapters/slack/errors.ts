@@ -4,10 +4,10 @@
  */
 import { webApi } from '@slack/bolt';
 import { toVisibleLine } from '../../chat/visible.ts';
-import { truncate } from '../chat-common/cut.ts';
-import { transientFailure, type DeliveryFailure } from '../chat-common/refusals.ts';
+import { truncate } from '../chat-common/truncate.ts';
+import { transientFailure, type DeliveryFailure } from '../chat-common/error-table.ts';
 import { getString } from './json.ts';
-import { ERROR_RULES, type FallbackKind } from './refusals.ts';
+import { ERROR_RULES, type FallbackKind } from './error-codes.ts';
 import { SLACK_CONNECTION } from '../../messages/slack/connection.ts';
 
 /** Returns Slack's error code, or null if the response had none. */

@@ -2,18 +2,17 @@
  * Private replies, and fallbacks for channels where the bot cannot post: an ephemeral message, then the `response_url`
  * of the user's command, then a direct message. Rejects with Slack's error if every option fails.
  */
+import { SLACK_DELIVERY } from '../../messages/slack/delivery.ts';
 import type { Address, DeliveryResult, RenderedMessage } from '../../ports/chat.ts';
 import type { Log } from '../../ports/system.ts';
 import type { SlackApi } from './api.ts';
-import { formatDirectFilesNote, sendFilesDirectly, withoutImages, type NoThreadReason } from './direct-files.ts';
 import { getErrorCode, toDeliveryFailure, getFallbackKind } from './errors.ts';
 import { escapeText } from './escape.ts';
-import { sendFiles } from './files.ts';
-import { buildContextBlock, sendWithSizeFallback, type OutgoingCard } from './fitting.ts';
+import { formatDirectFilesNote, sendFilesDirectly, withoutImages, type NoThreadReason, sendFiles } from './files.ts';
+import { buildContextBlock, sendWithSizeFallback, type OutgoingCard } from './size-fallback.ts';
 import { getString, type Json } from './json.ts';
 import type { Replies } from './replies.ts';
 import type { ActiveThreads } from './threads.ts';
-import { SLACK_DELIVERY } from '../../messages/slack/delivery.ts';
 
 export interface Fallbacks {
   /** Sends a private reply as an ephemeral message, or else through the user's command, or else as a direct message. */

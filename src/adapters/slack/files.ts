@@ -3,13 +3,16 @@
  * the card. If a reply has no thread, because it is ephemeral or the bot is not in the channel, its files are sent by
  * direct message and the reply says so.
  */
-import type { FileAttachment } from '../../ports/chat.ts';
+import { message, mono, nextStepBlock, text } from '../../chat/build.ts';
+import type { Message } from '../../chat/message.ts';
+import { SLACK_DELIVERY, formatFileFallbackHint } from '../../messages/slack/delivery.ts';
+import type { FileAttachment, RenderedMessage } from '../../ports/chat.ts';
 import type { Log } from '../../ports/system.ts';
 import type { SlackApi } from './api.ts';
 import { toDeliveryFailure } from './errors.ts';
-import { escapeText, formatInlineCode } from './escape.ts';
+import { escapeText, formatInlineCode, truncateEscaped } from './escape.ts';
+import { getString } from './json.ts';
 import { MESSAGE_LIMITS } from './limits.ts';
-import { SLACK_DELIVERY } from '../../messages/slack/delivery.ts';
 
 interface UploadTarget {
   readonly channel: string;
@@ -44,6 +47,85 @@ export async function sendFiles(
   }
 }
 
-async function postNotice(api: SlackApi, { channel, thread }: UploadTarget, text: string): Promise<void> {
-  await api.call('chat.postMessage', { channel, thread_ts: thread, text, unfurl_links: false, unfurl_media: false });
+async function postNotice(api: SlackApi, { channel, thread }: UploadTarget, notice: string): Promise<void> {
+  await api.call('chat.postMessage', {
+    channel,
+    thread_ts: thread,
+    text: notice,
+    unfurl_links: false,
+    unfurl_media: false,
+  });
+}
+
+/** Why a reply has no thread for its files: the reply is ephemeral, or the bot is not a member of the channel. */
+export type NoThreadReason = 'private' | 'not-a-member';
+
+const USER_ID = /^[UW][A-Z0-9]{1,20}$/;
+/** Characters reserved in a message for the note about its files. */
+const MAX_NOTE_LENGTH = 600;
+
+/** Formats the `mrkdwn` note that says the files were sent by direct message. Returns nothing if there are no files. */
+export function formatDirectFilesNote(
+  files: readonly FileAttachment[],
+  user: string,
+  why: NoThreadReason,
+): readonly string[] {
+  if (files.length === 0) return [];
+  const mention = USER_ID.test(user) ? `<@${user}>` : null;
+  const note =
+    why === 'private'
+      ? SLACK_DELIVERY.sentPrivately(formatFileNames(files), files.length)
+      : SLACK_DELIVERY.sentWhileAbsent(formatFileNames(files), files.length, mention);
+  return [truncateEscaped(note, MAX_NOTE_LENGTH)];
+}
+
+/** Removes image blocks, which would otherwise claim that the image is in the thread. */
+export function withoutImages(input: Message): Message {
+  return { ...input, blocks: input.blocks.filter(({ kind }) => kind !== 'image') };
+}
+
+/**
+ * Sends files to a user by direct message. Returns a warning to show the user if the direct message cannot be posted,
+ * and otherwise null; upload failures are reported in the direct message itself.
+ *
+ * Passing a user ID as `channel` opens the conversation without an additional scope
+ * (https://docs.slack.dev/reference/methods/chat.postMessage, "Post to a DM").
+ */
+export async function sendFilesDirectly(
+  { api, log }: { readonly api: SlackApi; readonly log: Log },
+  user: string,
+  input: { readonly files: readonly FileAttachment[]; readonly why: NoThreadReason },
+): Promise<RenderedMessage | null> {
+  const { files } = input;
+  if (files.length === 0) return null;
+  const note = truncateEscaped(SLACK_DELIVERY.requestedFiles(formatFileNames(files)), MAX_NOTE_LENGTH);
+  try {
+    const response = await api.call('chat.postMessage', {
+      channel: user,
+      text: note,
+      unfurl_links: false,
+      unfurl_media: false,
+    });
+    const destination = { channel: getString(response, 'channel') ?? user, thread: getString(response, 'ts') ?? '' };
+    await sendFiles({ api, log }, destination, files);
+    return null;
+  } catch (error) {
+    const { reason } = toDeliveryFailure(error);
+    log.warn('files could not be given in a direct message', { files: files.length, reason });
+    return buildSendFailureNotice(input, reason);
+  }
+}
+
+function buildSendFailureNotice(
+  { files, why }: { readonly files: readonly FileAttachment[]; readonly why: NoThreadReason },
+  reason: string,
+): RenderedMessage {
+  const names = files.map(({ name }) => name).join(', ');
+  const next = formatFileFallbackHint(why === 'not-a-member');
+  const blocks = [text(SLACK_DELIVERY.couldNotSend(), mono(names), ` directly: ${reason}`), nextStepBlock(next)];
+  return { message: message(SLACK_DELIVERY.notSentDirectly(names), 'warning', blocks), data: null };
+}
+
+function formatFileNames(files: readonly FileAttachment[]): string {
+  return files.map(({ name }) => formatInlineCode(name)).join(', ');
 }

@@ -3,14 +3,14 @@
  * rejects.
  */
 import type { ChatApi } from '../../app/inbound/chat-api.ts';
-import type { Person } from '../../domain/policy/person.ts';
+import type { Person } from '../../domain/common/person.ts';
 import type { Log } from '../../ports/system.ts';
 import type { SlackApi } from './api.ts';
 import { toDeliveryFailure } from './errors.ts';
 import type { Json } from './json.ts';
 import { HOME_LIMITS } from './limits.ts';
 import { renderMessage } from './render.ts';
-import { withMentionCommands } from './typable.ts';
+import { withMentionCommands } from './mention-commands.ts';
 import type { Message } from '../../chat/message.ts';
 
 function buildHomeView(message: Message): Json {

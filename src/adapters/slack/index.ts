@@ -4,14 +4,14 @@
  */
 import { setMaxListeners } from 'node:events';
 import type { ChatAdapter } from '../../app/inbound/chat-api.ts';
-import type { ClusterConfig } from '../../domain/observation/cluster.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { Clock, Log, Timers } from '../../ports/system.ts';
 import { createApi } from './api.ts';
 import { checkSlack } from './doctor.ts';
 import { createConnection, type ReceiveMode } from './connect.ts';
 import { createMessageSender } from './deliver.ts';
 import { listen, type Listener } from './listen.ts';
-import { createSdkLogger } from './logger.ts';
+import { createSdkLogger } from './sdk-logger.ts';
 import { createPeople, extractGroupIds } from './people.ts';
 import { createReplies } from './replies.ts';
 import { createActiveThreads } from './threads.ts';

@@ -6,10 +6,10 @@
 import type { App } from '@slack/bolt';
 import type { Inbound } from '../../app/inbound/inbound.ts';
 import type { Choice, CommandShape, ChatApi } from '../../app/inbound/chat-api.ts';
-import type { Person } from '../../domain/policy/person.ts';
+import type { Person } from '../../domain/common/person.ts';
 import type { Log } from '../../ports/system.ts';
-import { createBoundedMap } from '../chat-common/bounded.ts';
-import { createPendingTasks } from '../chat-common/under-way.ts';
+import { createBoundedMap } from '../chat-common/bounded-map.ts';
+import { createPendingTasks } from '../chat-common/pending-tasks.ts';
 import type { SlackApi } from './api.ts';
 import { toDeliveryFailure } from './errors.ts';
 import {
@@ -33,10 +33,10 @@ import {
   type MentionEvent,
   type ShortcutEvent,
   type CommandEvent,
-} from './ingress.ts';
+} from './parse-events.ts';
 import { getString, type Json } from './json.ts';
 import type { People } from './people.ts';
-import { REINSTALL_HINT } from '../../messages/slack/refusals.ts';
+import { REINSTALL_HINT } from '../../messages/slack/api-errors.ts';
 import { SLASH_COMMAND, SHORTCUT_CALLBACK_ID } from './registration.ts';
 import type { Replies } from './replies.ts';
 import type { ActiveThreads } from './threads.ts';

@@ -6,9 +6,9 @@
  * so roles fail closed. If a refresh fails, the cached members stay valid for a limited time. Mentions and messages
  * include only a user ID, so the name is fetched once if the app has the scope for it.
  */
-import type { Person } from '../../domain/policy/person.ts';
+import type { Person } from '../../domain/common/person.ts';
 import type { Clock, Log } from '../../ports/system.ts';
-import { createBoundedMap } from '../chat-common/bounded.ts';
+import { createBoundedMap } from '../chat-common/bounded-map.ts';
 import type { SlackApi } from './api.ts';
 import { getErrorCode, toDeliveryFailure } from './errors.ts';
 import { getRecord, getString } from './json.ts';

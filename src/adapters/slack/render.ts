@@ -6,7 +6,7 @@
 import type { Message, Tone } from '../../chat/message.ts';
 import type { JsonOutput } from '../../domain/json-output.ts';
 import { formatFencedPart } from '../chat-common/fenced.ts';
-import { withToneIcon } from '../chat-common/first-line.ts';
+import { withToneIcon } from '../chat-common/tone-icon.ts';
 import { renderBlock } from './blocks.ts';
 import { renderButtons } from './buttons.ts';
 import { clampParts, type MessagePart } from './clamp.ts';

@@ -3,7 +3,7 @@
  * for any other thread Slack returns `ok` but shows nothing
  * (https://docs.slack.dev/reference/methods/chat.postEphemeral). For an unknown thread, the reply goes to the channel.
  */
-import { createBoundedMap } from '../chat-common/bounded.ts';
+import { createBoundedMap } from '../chat-common/bounded-map.ts';
 
 export interface ActiveThreads {
   markActive(channel: string, thread: string): void;

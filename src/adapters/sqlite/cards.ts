@@ -3,7 +3,7 @@
  * delivered. Rows hold references only, never rendered text.
  */
 import type { IncidentId, RunId } from '../../domain/common/ids.ts';
-import type { Platform } from '../../domain/policy/person.ts';
+import type { Platform } from '../../domain/common/person.ts';
 import type { Card, CardSubject, NewCard, Store } from '../../ports/store.ts';
 import type { Connection } from './connection.ts';
 

@@ -4,7 +4,7 @@
  * The policy has already authorized the user.
  */
 import type { Run } from '../../domain/run/run.ts';
-import type { RunEvent } from '../../domain/message-params/run.ts';
+import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import type { DecisionResult, Store } from '../../ports/store.ts';
 import { bumpRunCards } from './cards.ts';
 import type { Connection } from './connection.ts';

@@ -14,7 +14,7 @@ import type {
   Attribution,
 } from '../../domain/incident/incident.ts';
 import { findLeadUp, type IncidentCause, type IncidentOpening } from '../../domain/incident/lead-up.ts';
-import type { Platform } from '../../domain/policy/person.ts';
+import type { Platform } from '../../domain/common/person.ts';
 import type {
   Card,
   IncidentChangeResult,

@@ -21,7 +21,7 @@ import { acquireDirectoryLock, type DirectoryLock } from './directory-lock.ts';
 import { openHeadFile, type HeadFile } from './head-file.ts';
 import { countRuns, type RunCount } from './runs.ts';
 import { toStorageProblem } from './sqlite-problem.ts';
-import { createStoreMethods } from './store-over.ts';
+import { createStoreMethods } from './store-methods.ts';
 import { findHash, findHead } from './timeline.ts';
 
 export interface OpenStoreOptions {

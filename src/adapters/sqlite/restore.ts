@@ -12,7 +12,7 @@ import { StoreError, type Store } from '../../ports/store.ts';
 import { BACKUP_ERRORS } from '../../messages/storage.ts';
 import { createAudit } from './audit.ts';
 import { openConnection, type Connection } from './connection.ts';
-import { checkBackupFile, copyDatabase, buildInvalidBackupProblem, syncPath } from './copies.ts';
+import { checkBackupFile, copyDatabase, buildInvalidBackupProblem, syncPath } from './database-backup.ts';
 import {
   getDataFiles,
   chownToDirectoryOwner,
@@ -24,7 +24,7 @@ import { acquireDirectoryLock } from './directory-lock.ts';
 import { writeHeadFile } from './head-file.ts';
 import { isContentComplete } from './integrity.ts';
 import { toStorageProblem } from './sqlite-problem.ts';
-import { createStoreMethods } from './store-over.ts';
+import { createStoreMethods } from './store-methods.ts';
 
 interface RestoreRequest<T> {
   readonly from: string;

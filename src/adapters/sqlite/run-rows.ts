@@ -2,13 +2,14 @@
  * Maps runs to and from database rows. Queried fields are columns, the plan and compiled scripts are JSON, and steps
  * and approvals have their own tables. Callers are responsible for validating state transitions.
  */
+import type { Strategy } from '../../domain/codes/strategy-names.ts';
 import type { ClusterName, IncidentId, MemberName, RunId } from '../../domain/common/ids.ts';
-import { parseLegacyExplanation, parseLegacyStepNote } from '../../domain/timeline/older-texts.ts';
+import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
+import type { StepNote } from '../../domain/message-params/run-details.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
-import type { Strategy } from '../../domain/strategies/index.ts';
-import type { ApprovalRecord, CompiledStep, Run, RunState, StepRecord, StepState } from '../../domain/run/run.ts';
-import type { RunEvent } from '../../domain/message-params/run.ts';
-import type { StepNote } from '../../domain/message-params/step.ts';
+import type { CompiledStep } from '../../domain/plan/step.ts';
+import { parseLegacyExplanation, parseLegacyStepNote } from '../../domain/run/legacy-timeline-text.ts';
+import type { ApprovalRecord, Run, RunState, StepRecord, StepState } from '../../domain/run/run.ts';
 import type { Connection } from './connection.ts';
 
 interface RunRow {

@@ -2,10 +2,10 @@
  * The `timeline` table: appends hash-chained entries inside the caller's transaction and reads them back. The domain
  * layer defines the hash chain, and `head-file.ts` manages the head file.
  */
+import { canonicalJson } from '../../domain/common/canonical-json.ts';
 import type { ClusterName, IncidentId, MemberName, RunId } from '../../domain/common/ids.ts';
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
-import { canonicalJson } from '../../domain/common/canonical.ts';
-import type { EntryPayload } from '../../domain/message-params/entry.ts';
+import type { EntryPayload } from '../../domain/message-params/event-payloads.ts';
 import { computeEntryHash, GENESIS, type ChainLink } from '../../domain/timeline/timeline-chain.ts';
 import {
   pickExtras,

@@ -9,7 +9,7 @@ import { dirname } from 'node:path';
 import { type Result, err, ok } from '../../domain/common/result.ts';
 import { KNOWN_HOSTS_WRITE_ERRORS } from '../../messages/ssh/trust.ts';
 import { findHostEntries, checkHostKey, parseKeyType, formatKnownHostsName, parseKnownHosts } from './known-hosts.ts';
-import { formatErrorMessage, getErrorProperty } from './remote-text.ts';
+import { formatErrorMessage, getErrorProperty } from './error-text.ts';
 
 export interface NewKnownHost {
   readonly host: string;

@@ -17,7 +17,7 @@ import { raceWithAbort } from '../../ports/abortable.ts';
 import { type ConnectFailure, authFailed, unreachable } from './connect-failure.ts';
 import type { Credentials } from './credentials.ts';
 import type { HostCheck } from './host-check.ts';
-import { formatErrorMessage, getErrorProperty } from './remote-text.ts';
+import { formatErrorMessage, getErrorProperty } from './error-text.ts';
 
 export interface SshConnection {
   readonly client: Client;

@@ -4,7 +4,7 @@
  * hosts are cached here.
  */
 import type { Duplex } from 'node:stream';
-import type { SshSettings } from '../../domain/observation/cluster.ts';
+import type { SshSettings } from '../../domain/observation/cluster-config.ts';
 import { type Result, err } from '../../domain/common/result.ts';
 import type { Timers } from '../../ports/system.ts';
 import type { SshTarget } from '../../ports/transport.ts';
@@ -13,7 +13,7 @@ import { raceWithAbort } from '../../ports/abortable.ts';
 import { getStopReason, withTimeout } from './timeout.ts';
 import { type ConnectFailure, unreachable } from './connect-failure.ts';
 import { type SshConnection, type LoginSettings, logIn } from './connection.ts';
-import { type HandshakeLimiter, createHandshakeLimiter } from './handshake-slots.ts';
+import { type HandshakeLimiter, createHandshakeLimiter } from './handshake-limiter.ts';
 import { createJumpPool } from './jump.ts';
 import { type Endpoint, createLoginSettingsLoader } from './login-settings.ts';
 import { openSocket } from './socket.ts';

@@ -5,12 +5,12 @@
  */
 import ssh2, { type AnyAuthMethod, type AgentAuthMethod, type ParsedKey, type PublicKeyAuthMethod } from 'ssh2';
 import { assertNever } from '../../domain/common/assert-never.ts';
-import type { SshSettings } from '../../domain/observation/cluster.ts';
+import type { SshSettings } from '../../domain/observation/cluster-config.ts';
 import { type Result, err, ok } from '../../domain/common/result.ts';
 import { SSH_LOGIN_ERRORS } from '../../messages/ssh/login.ts';
 import { type ConnectFailure, authFailed } from './connect-failure.ts';
 import { parsePrivateKey } from './private-key.ts';
-import { formatErrorMessage, getErrorProperty } from './remote-text.ts';
+import { formatErrorMessage, getErrorProperty } from './error-text.ts';
 import { type FileContent, createCachedReader } from './stat-cache.ts';
 
 export interface Credentials {

@@ -16,7 +16,7 @@ import {
   findMalformedLine,
 } from './known-hosts.ts';
 
-import { formatErrorMessage } from './remote-text.ts';
+import { formatErrorMessage } from './error-text.ts';
 
 export interface HostCheck {
   /**

@@ -4,7 +4,7 @@
  */
 import type { Duplex } from 'node:stream';
 import ssh2, { type ServerHostKeyAlgorithm } from 'ssh2';
-import type { SshSettings } from '../../domain/observation/cluster.ts';
+import type { SshSettings } from '../../domain/observation/cluster-config.ts';
 import type { Timers } from '../../ports/system.ts';
 import { SSH_CONNECT_ERRORS } from '../../messages/ssh/connect.ts';
 import { HOST_KEY_ALGORITHMS, buildAlgorithms } from './algorithms.ts';
@@ -14,7 +14,7 @@ import { type ConnectFailure, unreachable } from './connect-failure.ts';
 import { parseHostKeyTypes } from './connection.ts';
 import { type Connector, createConnector } from './connector.ts';
 import { computeFingerprint, parseKeyType } from './known-hosts.ts';
-import { formatErrorMessage } from './remote-text.ts';
+import { formatErrorMessage } from './error-text.ts';
 
 export interface ScanTarget {
   /** Name of the host in messages, such as the member name. */

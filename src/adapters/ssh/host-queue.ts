@@ -13,7 +13,7 @@ import { type ConnectFailure, unreachable } from './connect-failure.ts';
 import type { SshConnection } from './connection.ts';
 import type { Connector } from './connector.ts';
 import { type OutputCollector, createOutputCollector } from './output.ts';
-import { createPriorityQueue, type Turn } from './queue.ts';
+import { createPriorityQueue, type Turn } from './priority-queue.ts';
 import { type CommandResult, runCommand } from './run-command.ts';
 
 export interface HostQueue {

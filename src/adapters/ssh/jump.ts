@@ -3,13 +3,13 @@
  * connection. The jump host's key is verified against the same known_hosts file as the members' keys.
  */
 import type { Duplex } from 'node:stream';
-import type { SshSettings } from '../../domain/observation/cluster.ts';
+import type { SshSettings } from '../../domain/observation/cluster-config.ts';
 import { type Result, err, ok } from '../../domain/common/result.ts';
 import { SSH_CONNECT_ERRORS, JUMP_HOST_ERRORS } from '../../messages/ssh/connect.ts';
 import { raceWithAbort } from '../../ports/abortable.ts';
 import { type ConnectFailure, unreachable } from './connect-failure.ts';
 import type { SshConnection } from './connection.ts';
-import { formatErrorMessage } from './remote-text.ts';
+import { formatErrorMessage } from './error-text.ts';
 
 export interface JumpHost {
   readonly user: string;

@@ -2,7 +2,7 @@
  * Loads the local prerequisites for an SSH login: a readable known_hosts file, and a key or an agent. The key is not
  * read if known_hosts is unusable. Parsed files are cached.
  */
-import type { SshSettings } from '../../domain/observation/cluster.ts';
+import type { SshSettings } from '../../domain/observation/cluster-config.ts';
 import { type Result, err, ok } from '../../domain/common/result.ts';
 import { HOST_KEY_ERRORS } from '../../messages/ssh/login.ts';
 import { authFailed, type ConnectFailure } from './connect-failure.ts';
@@ -10,7 +10,7 @@ import type { LoginSettings } from './connection.ts';
 import { createCredentialsLoader } from './credentials.ts';
 import { type CheckedHost, type HostCheck, createHostCheck, knownHostsUnreadable } from './host-check.ts';
 import { parseKnownHosts } from './known-hosts.ts';
-import { formatErrorMessage, getErrorProperty } from './remote-text.ts';
+import { formatErrorMessage, getErrorProperty } from './error-text.ts';
 import { createCachedReader } from './stat-cache.ts';
 
 export interface Endpoint extends CheckedHost {

@@ -8,7 +8,7 @@ import { formatDisconnectReason, formatCommandNotStarted } from '../../messages/
 import { getStopReason } from './timeout.ts';
 import type { SshConnection } from './connection.ts';
 import type { OutputCollector } from './output.ts';
-import { formatErrorMessage } from './remote-text.ts';
+import { formatErrorMessage } from './error-text.ts';
 
 type ExitStatus =
   | { readonly kind: 'exited'; readonly code: number }

@@ -2,7 +2,7 @@
 import { type Socket, connect } from 'node:net';
 import { type Result, err, ok } from '../../domain/common/result.ts';
 import { SSH_CONNECT_ERRORS } from '../../messages/ssh/connect.ts';
-import { formatErrorMessage, getErrorProperty } from './remote-text.ts';
+import { formatErrorMessage, getErrorProperty } from './error-text.ts';
 
 export async function openSocket(host: string, port: number, signal: AbortSignal): Promise<Result<Socket, string>> {
   if (signal.aborted) return err('stopped');

@@ -5,7 +5,7 @@
  */
 import { readFile } from 'node:fs/promises';
 import { assertNever } from '../../domain/common/assert-never.ts';
-import type { ClusterConfig, SshSettings } from '../../domain/observation/cluster.ts';
+import type { ClusterConfig, SshSettings } from '../../domain/observation/cluster-config.ts';
 import { TRUST_MESSAGES } from '../../messages/ssh/trust.ts';
 import { type NewKnownHost, appendKnownHosts } from './append-known-hosts.ts';
 import type { PresentedHostKey, ScanResult, ScanTarget } from './host-keys.ts';
@@ -18,7 +18,7 @@ import {
   formatKnownHostsName,
   parseKnownHosts,
 } from './known-hosts.ts';
-import { formatErrorMessage, getErrorProperty } from './remote-text.ts';
+import { formatErrorMessage, getErrorProperty } from './error-text.ts';
 
 export interface TrustOptions {
   readonly cluster: ClusterConfig;

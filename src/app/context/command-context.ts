@@ -3,8 +3,9 @@
  * (stored cards go through the outbox instead), and lets a handler wait for a run until the user detaches. A failed
  * delivery never fails the command.
  */
-import type { Person } from '../../domain/policy/person.ts';
 import type { RunId } from '../../domain/common/ids.ts';
+import type { Person } from '../../domain/common/person.ts';
+import { raceWithAbort } from '../../ports/abortable.ts';
 import type { Address, ChatPort, DeliveryResult, RenderedMessage } from '../../ports/chat.ts';
 import type { AppDeps } from './deps.ts';
 
@@ -99,4 +100,9 @@ async function deliverWithRetry(
   }
   if (delivery.kind !== 'delivered') deps.log.warn('an answer was not delivered', { reason: delivery.reason });
   return delivery;
+}
+
+export async function waitForRun(ctx: CommandContext, run: RunId): Promise<void> {
+  if (ctx.detached.aborted) return;
+  await raceWithAbort(ctx.deps.runs.settled(run), ctx.detached);
 }

@@ -3,19 +3,23 @@
  * prober declare only what this layer needs.
  */
 import type { CommandDoc } from '../../chat/views/help.ts';
-import type { ClusterConfig, Member } from '../../domain/observation/cluster.ts';
-import type { DoctorData } from '../../domain/json-output.ts';
 import type { MemberName, RunId } from '../../domain/common/ids.ts';
+import type { DoctorData } from '../../domain/json-output.ts';
+import type { ClusterConfig, Member } from '../../domain/observation/cluster-config.ts';
 import type { ClusterObservation, MemberObservation } from '../../domain/observation/observation.ts';
-import type { UpdateCheckResult } from '../../domain/observation/offer.ts';
-import type { ChannelHead, ClientSession, StagingStatus } from '../../domain/observation/staging.ts';
-import type { Platform } from '../../domain/policy/person.ts';
 import type { ReleaseTable } from '../../domain/observation/release.ts';
-import type { Run } from '../../domain/run/run.ts';
+import type {
+  UpdateCheckResult,
+  ChannelHead,
+  ClientSession,
+  StagingStatus,
+} from '../../domain/observation/snap-updates.ts';
 import type { LockOwnerArtifacts } from '../../domain/plan/take-over.ts';
+import type { Platform } from '../../domain/common/person.ts';
+import type { Run } from '../../domain/run/run.ts';
 import type { ChatPort } from '../../ports/chat.ts';
-import type { Metrics } from '../../ports/metrics.ts';
 import type { ImageRenderer } from '../../ports/image.ts';
+import type { Metrics } from '../../ports/metrics.ts';
 import type { Store } from '../../ports/store.ts';
 import type { Clock, Ids, Log, Timers } from '../../ports/system.ts';
 

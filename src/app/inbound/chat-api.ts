@@ -3,7 +3,7 @@
  * autocompletion are all generated from `commands`.
  */
 import type { Message } from '../../chat/message.ts';
-import type { Person } from '../../domain/policy/person.ts';
+import type { Person } from '../../domain/common/person.ts';
 import type { ChatPort } from '../../ports/chat.ts';
 import type { DoctorCheck } from '../context/deps.ts';
 import type { HandleInbound } from './inbound.ts';

@@ -3,20 +3,20 @@
  * that turns an exception into an `internal` problem.
  */
 import type { RunId } from '../../domain/common/ids.ts';
-import type { Person } from '../../domain/policy/person.ts';
+import type { Person } from '../../domain/common/person.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import { isDiskFullError, StoreError } from '../../ports/store.ts';
 import type { Address } from '../../ports/chat.ts';
-import { formatAskForRoleHint, formatNoViewableClusters, formatInternalError } from '../../messages/answers/door.ts';
-import { formatRefusedCommandTitle } from '../../messages/answers/not-done.ts';
-import { replyWithProblem, refuse } from '../context/answer.ts';
-import { buildClusterRefusal, findRoleRefusal, visibleClusters } from '../context/authorise.ts';
+import { formatAskForRoleHint, formatNoViewableClusters, formatInternalError } from '../../messages/answers/inbound.ts';
+import { formatRefusedCommandTitle } from '../../messages/answers/refusal-titles.ts';
+import { replyWithProblem, refuse } from '../context/error-replies.ts';
+import { buildClusterRefusal, findRoleRefusal, visibleClusters } from '../context/role-checks.ts';
 import { createCommandContext, type CommandContext } from '../context/command-context.ts';
-import { requireCluster } from '../context/clusters.ts';
+import { requireCluster } from '../context/cluster-lookup.ts';
 import type { AppDeps } from '../context/deps.ts';
-import { parseCommandToken } from '../context/line-button.ts';
+import { parseCommandToken } from '../tokens/command-button.ts';
 import { createRateLimiter, rateLimitProblem, type RateLimiter } from './rate-limit.ts';
-import { addChatNote, type ChatNote } from '../incident/note.ts';
+import { addChatNote, type ChatNote } from '../incident/chat-note.ts';
 import { parseFields, type Fields } from '../parser/parse-fields.ts';
 import { parseLine, type ParsedLine } from '../parser/parse.ts';
 import { handleButtonClick } from './button-click.ts';

@@ -4,7 +4,7 @@
  */
 import type { Problem } from '../../domain/common/problem.ts';
 import type { Clock } from '../../ports/system.ts';
-import { formatRateLimited } from '../../messages/answers/door.ts';
+import { formatRateLimited } from '../../messages/answers/inbound.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { suggest } from '../parser/suggest.ts';
 

@@ -1,24 +1,24 @@
 /** Dispatches the parsed arguments of the `incident` command to its use cases. */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import type { ClusterConfig } from '../../domain/observation/cluster.ts';
+import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 import { INCIDENT_TRANSITIONS, type IncidentChange } from '../../domain/incident/incident-machine.ts';
 import type { IncidentSeverity, IncidentState } from '../../domain/incident/incident.ts';
-import { formatPerson } from '../../domain/policy/person.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import { formatPerson } from '../../domain/common/person.ts';
 import {
   formatNoteExample,
   formatNoteRequiresText,
   formatOpenRequiresCluster,
   formatIncidentExpectsCluster,
 } from '../../messages/answers/incidents.ts';
-import { formatDefaultIncidentTitle } from '../../messages/incidents/opening.ts';
-import { replyWithProblem } from '../context/answer.ts';
-import { visibleClusters } from '../context/authorise.ts';
+import { formatDefaultIncidentTitle } from '../../messages/incidents/lifecycle.ts';
+import { replyWithProblem } from '../context/error-replies.ts';
+import { visibleClusters } from '../context/role-checks.ts';
 import type { CommandContext } from '../context/command-context.ts';
-import { chooseIncidentWithText, findChannelCluster, type IncidentAndText } from './incident-choice.ts';
-import { stripFillerWords, isIdPrefix, matchName, trimPunctuation, getTextAfterName } from '../parser/name-word.ts';
-import { isLoneDash } from '../parser/option-word.ts';
+import { stripFillerWords, isIdPrefix, matchName, trimPunctuation, getTextAfterName } from '../parser/match-name.ts';
+import { isLoneDash } from '../parser/option-token.ts';
+import { chooseIncidentWithText, findChannelCluster, type IncidentAndText } from './choose-incident.ts';
 import { changeIncident, listIncidents, addIncidentNote, openIncident } from './incidents.ts';
-import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 
 export interface IncidentArgs {
   readonly act: 'open' | 'ack' | 'mitigate' | 'resolve' | 'reopen' | 'lead' | 'note' | 'list';

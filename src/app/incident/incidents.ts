@@ -4,8 +4,9 @@
  */
 import type { Part } from '../../chat/build.ts';
 import { incidentAnswer, incidentData, incidentsData, incidentsMessage } from '../../chat/views/incident.ts';
-import type { ClusterConfig } from '../../domain/observation/cluster.ts';
 import { requireIncidentId } from '../../domain/common/ids.ts';
+import { lxdCommand, unprefixedCommand } from '../../domain/common/rich-text.ts';
+import type { Diagnosis } from '../../domain/diagnosis/types.ts';
 import type { IncidentChange } from '../../domain/incident/incident-machine.ts';
 import {
   REOPEN_GRACE_MS,
@@ -14,9 +15,9 @@ import {
   type IncidentSeverity,
 } from '../../domain/incident/incident.ts';
 import type { IncidentCause } from '../../domain/incident/lead-up.ts';
-import { formatPerson } from '../../domain/policy/person.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import { formatPerson } from '../../domain/common/person.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
-import type { OpenIncidentRequest } from '../../ports/store.ts';
 import {
   formatIncidentChanged,
   formatEntryNotFound,
@@ -26,18 +27,17 @@ import {
   formatIncidentOpened,
   formatOtherIncidentOpen,
 } from '../../messages/answers/incidents.ts';
-import { formatRefusedActionTitle } from '../../messages/answers/not-done.ts';
-import { announceEntry } from '../context/milestones.ts';
-import { replyWithProblem, refuse } from '../context/answer.ts';
-import { findRoleRefusal, visibleClusters } from '../context/authorise.ts';
-import type { CommandContext } from '../context/command-context.ts';
-import { requireCluster } from '../context/clusters.ts';
-import { findCardLink } from '../context/card-place.ts';
-import { listCardAddresses } from '../context/places.ts';
-import { lxdCommand, unprefixedCommand } from '../../domain/common/rich-text.ts';
-import type { Diagnosis } from '../../domain/diagnosis/types.ts';
+import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
 import { formatFindingTitle } from '../../messages/findings/index.ts';
-import { formatRecoveryIncidentTitle } from '../../messages/incidents/opening.ts';
+import { formatRecoveryIncidentTitle } from '../../messages/incidents/lifecycle.ts';
+import type { OpenIncidentRequest } from '../../ports/store.ts';
+import { replyWithProblem, refuse } from '../context/error-replies.ts';
+import { findRoleRefusal, visibleClusters } from '../context/role-checks.ts';
+import { findCardLink } from '../routing/card-link.ts';
+import { requireCluster } from '../context/cluster-lookup.ts';
+import type { CommandContext } from '../context/command-context.ts';
+import { announceEntry } from '../routing/announce.ts';
+import { listCardAddresses } from '../routing/card-addresses.ts';
 
 const MAX_LISTED = 50;
 const MAX_TITLE_LENGTH = 200;

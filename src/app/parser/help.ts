@@ -2,10 +2,10 @@
  * Builds help entries from the command definitions, and implements `help`, which lists all commands or shows one in
  * detail.
  */
-import { commandHelpMessage, helpData, helpMessage } from '../../chat/views/help.ts';
-import { visibleClusters } from '../context/authorise.ts';
+import { commandHelpMessage, helpData, helpMessage, type CommandDoc } from '../../chat/views/help.ts';
+import { visibleClusters } from '../context/role-checks.ts';
 import type { CommandContext } from '../context/command-context.ts';
-import { adaptExample } from './example.ts';
+import { formatParam, formatCommandUsage, type Command, adaptExample } from './command-definition.ts';
 
 export async function help(ctx: CommandContext, name: string | null): Promise<void> {
   const { docs, helpNotes } = ctx.deps;
@@ -17,4 +17,20 @@ export async function help(ctx: CommandContext, name: string | null): Promise<vo
   const cluster = visibleClusters(ctx.person, ctx.deps.clusters)[0]?.name ?? null;
   const examples = doc.examples.map((example) => adaptExample(example, cluster));
   await ctx.post({ message: commandHelpMessage({ ...doc, examples }), data: helpData([doc]) });
+}
+
+const ROLE_LABELS = { view: 'viewer', operate: 'operator', approve: 'approver' } as const;
+
+export function buildCommandDocs(commands: readonly Command[]): readonly CommandDoc[] {
+  return commands.map((command) => ({
+    name: command.name,
+    usage: formatCommandUsage(command),
+    summary: command.summary,
+    who: command.role === null ? 'anyone' : ROLE_LABELS[command.role],
+    params: Object.entries(command.params).map(([name, param]) => ({
+      shown: formatParam(name, param),
+      help: param.help,
+    })),
+    examples: command.examples,
+  }));
 }

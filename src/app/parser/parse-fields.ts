@@ -4,12 +4,11 @@
  */
 import type { Problem } from '../../domain/common/problem.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
-import { stripBidiOverrides } from './free-text.ts';
-import { buildVocabulary } from './parse.ts';
-import { parseValue, type Vocabulary } from './parse-value.ts';
-import { applyDefaults, type ParsedLine } from './place-arguments.ts';
 import { findCommand, type Command, type Param, type Value } from './command-definition.ts';
-import { unknownCommandProblem } from './unknown-command.ts';
+import { stripBidiOverrides } from './free-text.ts';
+import { parseValue, type Vocabulary } from './parse-value.ts';
+import { buildVocabulary, unknownCommandProblem } from './parse.ts';
+import { applyDefaults, type ParsedLine } from './assign-arguments.ts';
 
 /** Values by parameter name. A blank string counts as omitted. */
 export type Fields = Readonly<Record<string, string | number | boolean>>;

@@ -18,9 +18,9 @@ import {
   formatInvalidChoice,
   formatInvalidInteger,
   formatInvalidDuration,
-} from '../../messages/answers/lines.ts';
-import { isIdPrefix, matchName, trimPunctuation, type IdKind } from './name-word.ts';
-import { normalizeDashes } from './option-word.ts';
+} from '../../messages/answers/parse-errors.ts';
+import { isIdPrefix, matchName, trimPunctuation, type IdKind } from './match-name.ts';
+import { normalizeDashes } from './option-token.ts';
 import type { ParamType, Value } from './command-definition.ts';
 import { suggest } from './suggest.ts';
 import { unprefixedCommand } from '../../domain/common/rich-text.ts';

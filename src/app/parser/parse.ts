@@ -5,20 +5,20 @@
  */
 import type { Problem } from '../../domain/common/problem.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
-import { formatEmptyCommand } from '../../messages/answers/lines.ts';
-import { extractCommandText } from './line-start.ts';
-import { trimPunctuation } from './name-word.ts';
-import { findOption } from './option-word.ts';
-import type { Vocabulary } from './parse-value.ts';
-import { parseArguments } from './parse-words.ts';
-import type { ParsedLine } from './place-arguments.ts';
-import { findCommand, type Command } from './command-definition.ts';
-import { tokenize, type Token } from './tokenize.ts';
-import { unknownCommandProblem } from './unknown-command.ts';
 import { unprefixedCommand } from '../../domain/common/rich-text.ts';
+import { formatEmptyCommand, formatUnknownCommand } from '../../messages/answers/parse-errors.ts';
+import { findCommand, type Command } from './command-definition.ts';
+import { extractCommandText } from './command-text.ts';
+import { trimPunctuation } from './match-name.ts';
+import { findOption } from './option-token.ts';
+import type { Vocabulary } from './parse-value.ts';
+import { parseArguments } from './parse-arguments.ts';
+import type { ParsedLine } from './assign-arguments.ts';
 import { findQuestion } from './question.ts';
+import { suggest } from './suggest.ts';
+import { tokenize, type Token } from './tokenize.ts';
 
-export type { ParsedLine } from './place-arguments.ts';
+export type { ParsedLine } from './assign-arguments.ts';
 
 /** Optional context for the parser: the member lookup and the current time. */
 type ParserHints = Partial<Pick<Vocabulary, 'clustersOf' | 'now'>>;
@@ -87,4 +87,16 @@ function asksForHelp(command: Command, tokens: readonly Token[]): boolean {
 
 function emptyLineProblem(): Problem {
   return { code: 'empty', text: formatEmptyCommand(), next: unprefixedCommand('help') };
+}
+
+export function unknownCommandProblem(name: string, commands: readonly Command[]): Problem {
+  const word = trimPunctuation(name);
+  const synonymMatch = commands.find(({ suggestFor }) => suggestFor?.includes(word.toLowerCase()));
+  const names = commands.map((command) => command.name);
+  const suggestion = synonymMatch?.name ?? suggest(word, names);
+  return {
+    code: 'unknown-command',
+    text: formatUnknownCommand(name, suggestion),
+    next: unprefixedCommand(suggestion ?? 'help'),
+  };
 }

@@ -4,8 +4,8 @@
  */
 import type { Problem } from '../../domain/common/problem.ts';
 import { unprefixedCommand } from '../../domain/common/rich-text.ts';
-import { formatQuestionNotRun } from '../../messages/answers/lines.ts';
-import type { ParsedLine } from './place-arguments.ts';
+import { formatQuestionNotRun } from '../../messages/answers/parse-errors.ts';
+import type { ParsedLine } from './assign-arguments.ts';
 
 const QUESTION_MARK = /[?\u00bf\u061f\u203d\u2047-\u2049\u2753\u2754\ufe56\uff1f]|:(?:grey_)?question:/gu;
 

@@ -5,7 +5,7 @@
  */
 import type { Problem } from '../../domain/common/problem.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
-import { formatCommandTooLong } from '../../messages/answers/lines.ts';
+import { formatCommandTooLong } from '../../messages/answers/parse-errors.ts';
 
 /**
  * Maximum line length. It exceeds the limits of a Slack form (3,000), a Discord form (4,000) and a Discord option

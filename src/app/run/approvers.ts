@@ -4,22 +4,24 @@
  * entries.
  */
 import { z } from 'zod';
-import { type Person, toPrincipal } from '../../domain/policy/person.ts';
-import type { ApprovalScope, ApprovalStatus } from '../../domain/run/admission.ts';
-import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
-import type { ApprovalRecord, Run } from '../../domain/run/run.ts';
+import type { PlanView } from '../../chat/views/plan.ts';
+import { parseJson } from '../../domain/common/json.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import { requiresBreakGlass, type Plan } from '../../domain/plan/plan.ts';
 import {
   toApprovalStatus,
   evaluateApprovals,
   type GivenApproval,
   type ApprovalValidity,
 } from '../../domain/policy/approval-validity.ts';
-import type { AppDeps } from '../context/deps.ts';
-import { findCluster } from '../context/clusters.ts';
-import { parseJson } from '../../domain/common/json.ts';
-import { STORED_PLATFORM } from '../context/stored.ts';
-import type { ClusterConfig } from '../../domain/observation/cluster.ts';
+import { type Person, toPrincipal } from '../../domain/common/person.ts';
 import { getCanonicalPrincipal } from '../../domain/policy/policy.ts';
+import type { ApprovalScope, ApprovalStatus } from '../../domain/run/admission.ts';
+import type { ApprovalRecord, Run } from '../../domain/run/run.ts';
+import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
+import { findCluster } from '../context/cluster-lookup.ts';
+import type { AppDeps } from '../context/deps.ts';
+import { STORED_PLATFORM } from '../context/stored-schemas.ts';
 
 type ApproverDeps = Pick<AppDeps, 'store' | 'clusters' | 'clock'> & Partial<Pick<AppDeps, 'chats'>>;
 
@@ -156,4 +158,17 @@ export function getApproverIdentity(
   const existing = valid.find(({ by }) => getCanonicalPrincipal(cluster, by) === identity);
   if (existing !== undefined) return existing.by;
   return invalidated.some(({ record }) => record.by === identity) ? toPrincipal(person) : identity;
+}
+
+type ApprovalTerms = Pick<PlanView, 'required' | 'approvers' | 'allowRequester'>;
+
+/**
+ * Returns the approval requirements to show on a plan's card. If the cluster has been removed from the configuration,
+ * there are no approvers.
+ */
+export function getApprovalTerms(cluster: ClusterConfig | undefined, plan: Plan): ApprovalTerms {
+  if (cluster === undefined) return { required: 1, approvers: [], allowRequester: false };
+  const { approvals, roles } = cluster;
+  if (requiresBreakGlass(plan)) return { required: 1, approvers: approvals.breakGlass, allowRequester: true };
+  return { required: approvals.required, approvers: roles.approvers, allowRequester: approvals.allowRequester };
 }

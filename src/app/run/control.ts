@@ -2,16 +2,18 @@
  * Implements `abort`, `resume` and `wait`. An abort of an executing run is a request that takes effect before the next
  * step. A run that is not executing ends immediately.
  */
-import type { ClusterConfig } from '../../domain/observation/cluster.ts';
-import { formatPerson } from '../../domain/policy/person.ts';
-import { requiresApprover } from '../../domain/run/manual-override.ts';
-import type { Refusal, RefusalCode } from '../../domain/plan/refusal.ts';
-import { authorizeManualOverride } from '../../domain/policy/policy.ts';
-import { isEnded, listOpenSteps, acceptsDecision, type Run } from '../../domain/run/run.ts';
-import { STEP_TYPES } from '../../lxd/steps/index.ts';
-import { runData, runLineMessage } from '../../chat/views/run.ts';
 import { message, nextCommand, text } from '../../chat/build.ts';
-import { listUnrevertedChanges } from '../../domain/run/left-behind.ts';
+import { runData, runLineMessage } from '../../chat/views/run.ts';
+import type { RefusalCode } from '../../domain/codes/refusal-codes.ts';
+import { formatPerson } from '../../domain/common/person.ts';
+import { type RichText, lxdCommand } from '../../domain/common/rich-text.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import type { Refusal } from '../../domain/plan/refusal.ts';
+import { authorizeManualOverride } from '../../domain/policy/policy.ts';
+import { requiresApprover } from '../../domain/run/manual-override.ts';
+import { isEnded, listOpenSteps, acceptsDecision, type Run } from '../../domain/run/run.ts';
+import { listUnrevertedChanges } from '../../domain/run/unreverted-changes.ts';
+import { STEP_TYPES } from '../../lxd/steps/index.ts';
 import { toAccessRefusalReason } from '../../messages/access.ts';
 import {
   formatStoppedWaiting,
@@ -21,18 +23,16 @@ import {
   formatBlockingRunCommands,
 } from '../../messages/answers/control.ts';
 import { formatClusterNotConfigured } from '../../messages/answers/decisions.ts';
-import { formatRefusedActionTitle } from '../../messages/answers/not-done.ts';
-import { refuse } from '../context/answer.ts';
-import { buildClusterRefusal, findRoleRefusal } from '../context/authorise.ts';
-import type { CommandContext } from '../context/command-context.ts';
-import { ensureConsoleCard } from '../context/card-place.ts';
-import { findCluster } from '../context/clusters.ts';
-import { buildUserEntry } from '../context/entries.ts';
-import { announceLatestEntry } from '../context/milestones.ts';
-import { recordRefusal } from '../context/refused-attempt.ts';
-import { waitForRun } from '../context/wait.ts';
+import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
+import { findCluster } from '../context/cluster-lookup.ts';
+import { type CommandContext, waitForRun } from '../context/command-context.ts';
+import { refuse } from '../context/error-replies.ts';
+import { buildClusterRefusal, findRoleRefusal } from '../context/role-checks.ts';
+import { buildUserEntry } from '../context/user-entry.ts';
+import { announceLatestEntry } from '../routing/announce.ts';
+import { ensureConsoleCard } from '../routing/card-link.ts';
 import { cleanUpStagedFiles } from '../staging/cleanup.ts';
-import { type RichText, lxdCommand } from '../../domain/common/rich-text.ts';
+import { recordRefusal } from './refuse-decision.ts';
 import { resumeRun } from './resume.ts';
 
 /** States in which no step is executing, so the run can be aborted immediately. */

@@ -2,27 +2,26 @@
  * Implements `approve` and `reject` for both commands and buttons. Each decision is one transaction, and a fully
  * approved run is started.
  */
-import type { ClusterConfig } from '../../domain/observation/cluster.ts';
-import { formatPerson, toPrincipal } from '../../domain/policy/person.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import { formatPerson, toPrincipal } from '../../domain/common/person.ts';
 import { getCanonicalPrincipal } from '../../domain/policy/policy.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';
 import type { Run } from '../../domain/run/run.ts';
-import type { DecisionResult } from '../../ports/store.ts';
 import {
   formatNeedsAnotherApproval,
   formatRunRejected,
   formatApprovedAndStarting,
 } from '../../messages/answers/decisions.ts';
-import type { CommandContext } from '../context/command-context.ts';
-import { confirmDecision, ensureConsoleCard } from '../context/card-place.ts';
-import { findCluster } from '../context/clusters.ts';
-import { loadApprovalValidity, buildApproverMeta, getApproverIdentity } from './approvers.ts';
-import { buildUserEntry } from '../context/entries.ts';
-import { announceLatestEntry } from '../context/milestones.ts';
-import { waitForRun } from '../context/wait.ts';
-import { reapprove } from './reapprove.ts';
+import type { DecisionResult } from '../../ports/store.ts';
+import { confirmDecision, ensureConsoleCard } from '../routing/card-link.ts';
+import { findCluster } from '../context/cluster-lookup.ts';
+import { type CommandContext, waitForRun } from '../context/command-context.ts';
+import { buildUserEntry } from '../context/user-entry.ts';
+import { announceLatestEntry } from '../routing/announce.ts';
 import { cleanUpStagedFiles } from '../staging/cleanup.ts';
-import { type ApprovalOptions, findApprovalBlockers, findRejectionBlocker } from './may-decide.ts';
+import { loadApprovalValidity, buildApproverMeta, getApproverIdentity } from './approvers.ts';
+import { type ApprovalOptions, findApprovalBlockers, findRejectionBlocker } from './decision-checks.ts';
+import { reapprove } from './reapprove.ts';
 import { refuseDecision, refuseLateDecision, refuseUnconfigured } from './refuse-decision.ts';
 
 export interface ApproveRequest extends ApprovalOptions {

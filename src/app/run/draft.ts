@@ -2,30 +2,31 @@
  * Turns a plan into a run that awaits approval, storing its cards, buttons and timeline entries in one transaction. A
  * cluster can have only one active run, so a second one is refused.
  */
-import type { UpgradeCardContext } from '../../messages/cards/brief.ts';
 import type { RunId } from '../../domain/common/ids.ts';
-import type { ClusterConfig } from '../../domain/observation/cluster.ts';
+import { formatPerson, toPrincipal } from '../../domain/common/person.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { requiresBreakGlass, type Plan, type PlanResult } from '../../domain/plan/plan.ts';
 import type { Refusal } from '../../domain/plan/refusal.ts';
-import { formatPerson, toPrincipal } from '../../domain/policy/person.ts';
+import type { CompiledStep } from '../../domain/plan/step.ts';
 import { createRun } from '../../domain/run/new-run.ts';
-import { isScheduled, isPending, type CompiledStep, type Run } from '../../domain/run/run.ts';
+import { isScheduled, isPending, type Run } from '../../domain/run/run.ts';
 import { compileStep } from '../../lxd/compile.ts';
 import {
   type BlockingRunState,
   formatRunAlreadyActive,
   formatBlockingRunCommands,
 } from '../../messages/answers/control.ts';
-import { buildActionRecord } from '../context/action-token.ts';
-import { replyWithProblem, refuse } from '../context/answer.ts';
-import { buildClusterRefusal } from '../context/authorise.ts';
-import type { CommandContext } from '../context/command-context.ts';
-import { replyWithCardLink } from '../context/card-place.ts';
-import { buildUserEntry } from '../context/entries.ts';
-import { listCardAddresses } from '../context/places.ts';
-import { buildOpenIncidentRequest, type IncidentDetails } from '../incident/incidents.ts';
-import { saveRecommendation } from './recommendation.ts';
 import { formatLaterStartHint, formatStartTimeError } from '../../messages/answers/start-time.ts';
+import type { UpgradeCardContext } from '../../messages/cards/plan-summary.ts';
+import type { CommandContext } from '../context/command-context.ts';
+import { replyWithProblem, refuse } from '../context/error-replies.ts';
+import { buildClusterRefusal } from '../context/role-checks.ts';
+import { buildUserEntry } from '../context/user-entry.ts';
+import { buildOpenIncidentRequest, type IncidentDetails } from '../incident/incidents.ts';
+import { listCardAddresses } from '../routing/card-addresses.ts';
+import { replyWithCardLink } from '../routing/card-link.ts';
+import { buildActionRecord } from '../tokens/action-token.ts';
+import { saveRecommendation } from './recommendation.ts';
 
 export type AcceptedPlan = Extract<PlanResult, { kind: 'plan' }>;
 

@@ -2,22 +2,22 @@
  * Implements `approve` for a paused run that needs to be approved again. Once it has enough approvals, the retry that
  * was refused is executed.
  */
-import type { ClusterConfig } from '../../domain/observation/cluster.ts';
-import { formatPerson, toPrincipal } from '../../domain/policy/person.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import { formatPerson, toPrincipal } from '../../domain/common/person.ts';
 import { getCanonicalPrincipal } from '../../domain/policy/policy.ts';
 import { listPauseReasons } from '../../domain/run/admission.ts';
 import { buildDecisionPrompt, type ApprovalRecord, type Run } from '../../domain/run/run.ts';
-import type { RunEvent } from '../../domain/message-params/run.ts';
+import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import {
   formatAlreadyApproved,
   formatNeedsAnotherApproval,
   formatReapproved,
 } from '../../messages/answers/decisions.ts';
 import type { CommandContext } from '../context/command-context.ts';
-import { ensureConsoleCard } from '../context/card-place.ts';
-import { buildUserEntry } from '../context/entries.ts';
+import { ensureConsoleCard } from '../routing/card-link.ts';
+import { buildUserEntry } from '../context/user-entry.ts';
 import { checkApprovals, loadApprovalValidity, saveRenewalApprover } from './approvers.ts';
-import { announceLatestEntry } from '../context/milestones.ts';
+import { announceLatestEntry } from '../routing/announce.ts';
 import { refuseDecision } from './refuse-decision.ts';
 import { resumeRun } from './resume.ts';
 import { message, nextCommand, text } from '../../chat/build.ts';

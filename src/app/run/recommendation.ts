@@ -3,13 +3,13 @@
  * be rendered at any time. The record is written before the run, and is ignored if the run is never created.
  */
 import { z } from 'zod';
+import { STRATEGIES } from '../../domain/codes/strategy-names.ts';
 import type { RunId } from '../../domain/common/ids.ts';
-import type { UpgradeCardContext } from '../../messages/cards/brief.ts';
-import type { Alternative } from '../../domain/plan/plan.ts';
-import { STRATEGIES } from '../../domain/strategies/index.ts';
-import type { Store } from '../../ports/store.ts';
 import { parseJson } from '../../domain/common/json.ts';
-import { STORED_MEMBER, lenientArray } from '../context/stored.ts';
+import type { Alternative } from '../../domain/plan/plan.ts';
+import type { UpgradeCardContext } from '../../messages/cards/plan-summary.ts';
+import type { Store } from '../../ports/store.ts';
+import { STORED_MEMBER, lenientArray } from '../context/stored-schemas.ts';
 
 export interface Recommendation {
   readonly recommended: boolean;

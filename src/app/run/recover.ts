@@ -2,37 +2,41 @@
  * Implements `recover`: probes the cluster and produces a plan or a refusal. The plan is stored with its approval card,
  * or only shown with `--dry-run`. Nothing is executed until it is approved.
  */
-import type { ClusterConfig } from '../../domain/observation/cluster.ts';
+import { planData, planDetailMessage, planMessage } from '../../chat/views/plan.ts';
+import type { Strategy } from '../../domain/codes/strategy-names.ts';
 import { requireRunId } from '../../domain/common/ids.ts';
-import { type PlannerResult, listRefusalCodes } from '../../domain/planner/answer.ts';
+import { formatPerson } from '../../domain/common/person.ts';
+import { ok } from '../../domain/common/result.ts';
+import { lxdCommand } from '../../domain/common/rich-text.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import { computePlanDigest } from '../../domain/plan/digest.ts';
+import type { Plan } from '../../domain/plan/plan.ts';
+import type { Refusal } from '../../domain/plan/refusal.ts';
+import type { CompiledStep } from '../../domain/plan/step.ts';
+import { listLockOwners, withoutPreemptedLocks, type PreemptedRun } from '../../domain/plan/take-over.ts';
 import type { ProbeResult } from '../../domain/planner/inconclusive.ts';
 import { planRecovery, type PlanInput } from '../../domain/planner/index.ts';
-import { diagnose } from '../../domain/diagnosis/index.ts';
-import type { Plan } from '../../domain/plan/plan.ts';
-import type { Strategy } from '../../domain/strategies/index.ts';
-import type { Refusal } from '../../domain/plan/refusal.ts';
+import { type PlannerResult, listRefusalCodes } from '../../domain/planner/planner-result.ts';
+import { diagnose } from '../../domain/planner/triage.ts';
 import type { Run } from '../../domain/run/run.ts';
-import { listLockOwners, withoutPreemptedLocks, type PreemptedRun } from '../../domain/plan/take-over.ts';
 import { STEP_TYPES } from '../../lxd/steps/index.ts';
-import { formatRefusedActionTitle } from '../../messages/answers/not-done.ts';
-import { formatOfRequiresRollback } from '../../messages/answers/undo.ts';
-import { formatPlannerResult } from '../../messages/planned.ts';
-import { refuse, renderRefusal } from '../context/answer.ts';
-import { buildClusterRefusal, findRoleRefusal } from '../context/authorise.ts';
-import { compilePlan, submitForApproval, activeRunRefusal } from './draft.ts';
+import { formatOfRequiresRollback } from '../../messages/answers/control.ts';
+import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
+import { formatPlannerResult } from '../../messages/planner-result.ts';
+import { requireCluster } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
-import { requireCluster } from '../context/clusters.ts';
-import { buildUserEntry } from '../context/entries.ts';
+import { refuse, renderRefusal } from '../context/error-replies.ts';
+import { buildClusterRefusal, findRoleRefusal } from '../context/role-checks.ts';
+import { buildUserEntry } from '../context/user-entry.ts';
+import { buildIncidentDetails } from '../incident/incidents.ts';
 import { inspectCluster, type ClusterInspection } from '../status/inspect-cluster.ts';
 import { planningPolicy } from '../status/probe-cluster.ts';
+import { getApprovalTerms } from './approvers.ts';
+import { compilePlan, submitForApproval, activeRunRefusal, type AcceptedPlan } from './draft.ts';
 import { findRecommendation } from './recommendation.ts';
-import { ok } from '../../domain/common/result.ts';
-import { expireOverdueRuns } from './visible-runs.ts';
+import { findRollbackTarget } from './rollback-target.ts';
 import { resolveStartTime } from './start-time.ts';
-import { findRollbackTarget } from './undo.ts';
-import { lxdCommand } from '../../domain/common/rich-text.ts';
-import { showDryRun } from './dry-run.ts';
-import { buildIncidentDetails } from '../incident/incidents.ts';
+import { expireOverdueRuns } from './visible-runs.ts';
 
 export interface RecoverRequest {
   readonly strategy: Strategy | null;
@@ -184,4 +188,31 @@ async function checkBeforeProbe(
   if (request.of === null || request.strategy === 'rollback') return null;
   const reason = { code: 'strategy-not-available', text: formatOfRequiresRollback() } as const;
   return buildClusterRefusal(cluster, [reason], lxdCommand('help recover'));
+}
+
+async function showDryRun(
+  ctx: CommandContext,
+  cluster: ClusterConfig,
+  planned: AcceptedPlan,
+  compiled: readonly CompiledStep[],
+  reason: string | null,
+  answer: ClusterInspection['answer'],
+): Promise<void> {
+  const view = {
+    run: null,
+    plan: planned.plan,
+    compiled,
+    digest: computePlanDigest(planned.plan, compiled),
+    expiresAt: null,
+    recommended: planned.recommended,
+    alternatives: planned.alternatives,
+    requestedBy: formatPerson(ctx.person),
+    reason,
+    approvals: [],
+    ...getApprovalTerms(cluster, planned.plan),
+    now: ctx.deps.clock.nowMs(),
+    actions: [],
+  };
+  const root = await answer({ message: planMessage(view), data: planData(view) });
+  await ctx.post({ message: planDetailMessage(view), data: null }, ctx.address.thread ?? root);
 }

@@ -1,9 +1,10 @@
 /** Replies to denied decisions on a run, and records the attempts in the timeline and the run's thread. */
-import type { ClusterConfig } from '../../domain/observation/cluster.ts';
-import { buildReplanCommand } from '../../messages/cards/values.ts';
+import { canonicalJson } from '../../domain/common/canonical-json.ts';
+import { type RichText, lxdCommand } from '../../domain/common/rich-text.ts';
+import type { RunEventFields } from '../../domain/message-params/event-payloads.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { RefusalReason } from '../../domain/plan/refusal.ts';
 import type { Run } from '../../domain/run/run.ts';
-import type { DecisionResult } from '../../ports/store.ts';
 import {
   formatAlreadyApproved,
   buildApproveCommand,
@@ -11,12 +12,14 @@ import {
   formatClusterNotConfigured,
   formatNotAwaitingApproval,
 } from '../../messages/answers/decisions.ts';
-import { formatRefusedActionTitle } from '../../messages/answers/not-done.ts';
-import { refuse } from '../context/answer.ts';
-import { buildClusterRefusal } from '../context/authorise.ts';
+import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
+import { buildReplanCommand } from '../../messages/cards/values.ts';
+import type { DecisionResult } from '../../ports/store.ts';
+import { refuse } from '../context/error-replies.ts';
+import { buildClusterRefusal } from '../context/role-checks.ts';
 import type { CommandContext } from '../context/command-context.ts';
-import { recordRefusal } from '../context/refused-attempt.ts';
-import { type RichText, lxdCommand } from '../../domain/common/rich-text.ts';
+import { buildUserEntry } from '../context/user-entry.ts';
+import { announceEntry } from '../routing/announce.ts';
 
 type DecisionKind = 'approve' | 'reject';
 
@@ -69,4 +72,25 @@ export function refuseUnconfigured(ctx: CommandContext, run: Run, action: Decisi
     reasons: [{ code: 'not-allowed', text: formatClusterNotConfigured(run.cluster) }],
     next: formatReconfigureHint(),
   });
+}
+
+export async function recordRefusal(
+  ctx: CommandContext,
+  run: Run,
+  action: RunEventFields['refused']['act'],
+  refused: readonly RefusalReason[],
+): Promise<void> {
+  const reasons = refused.map(({ code }) => code);
+  const about = { cluster: run.cluster, run: run.id };
+  const entry = buildUserEntry(ctx, 'approval-refused', about, { code: 'refused', run: run.id, act: action, reasons });
+  const earlierEntries = await ctx.deps.store.listTimeline({ run: run.id });
+  const [added] = await ctx.deps.store.appendTimeline([entry], ctx.deps.clock.nowMs());
+  const isNew = !earlierEntries.some(
+    ({ kind, actor, says }) =>
+      kind === entry.kind && actor === entry.actor && canonicalJson(says ?? null) === canonicalJson(entry.says ?? null),
+  );
+  if (added === undefined || !isNew || ctx.address.platform === 'console') return;
+  // A private reply is ephemeral, so also post the denial in the run's thread, where it stays visible.
+  await announceEntry(ctx.deps, { kind: 'run', run: run.id }, added);
+  ctx.deps.outbox.kick();
 }

@@ -1,11 +1,10 @@
 /** Asks the engine to resume a paused run, and replies with a refusal if the admission check fails. */
 import { findApprovalRequest } from '../../domain/run/admission.ts';
-import { formatRefusedActionTitle } from '../../messages/answers/not-done.ts';
+import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
 import { formatRunNextSteps, formatRunEvents } from '../../messages/runs/run.ts';
-import { refuse } from '../context/answer.ts';
-import type { CommandContext } from '../context/command-context.ts';
+import { refuse } from '../context/error-replies.ts';
+import { type CommandContext, waitForRun } from '../context/command-context.ts';
 import type { RunControl } from '../context/deps.ts';
-import { waitForRun } from '../context/wait.ts';
 
 export async function resumeRun(
   ctx: CommandContext,

@@ -1,14 +1,14 @@
 /** Resolves `--at` to the start time of a run: a time in UTC, or the cluster's next change window. */
 import { err, ok, type Result } from '../../domain/common/result.ts';
-import type { ClusterConfig } from '../../domain/observation/cluster.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { parseTimeOrDuration } from '../../domain/time/parse-time.ts';
 import { findNextOpening } from '../../domain/policy/change-window.ts';
 import { checkChangeWindow } from '../../domain/policy/policy.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
-import { formatRefusedActionTitle } from '../../messages/answers/not-done.ts';
+import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
 import { formatStartTimeHint, type StartTimeError, formatStartTimeError } from '../../messages/answers/start-time.ts';
-import { renderProblem, renderRefusal } from '../context/answer.ts';
-import { buildClusterRefusal } from '../context/authorise.ts';
+import { renderProblem, renderRefusal } from '../context/error-replies.ts';
+import { buildClusterRefusal } from '../context/role-checks.ts';
 
 /** The `--at` keyword for the next change window. */
 export const WINDOW_KEYWORD = 'window';

@@ -1,9 +1,9 @@
 /** Loads runs on behalf of a user. Runs of clusters that the user may not view are treated as nonexistent. */
 import { RUN_ID_PATTERN, type RunId } from '../../domain/common/ids.ts';
 import type { Run } from '../../domain/run/run.ts';
-import { visibleClusters } from '../context/authorise.ts';
+import { visibleClusters } from '../context/role-checks.ts';
 import type { CommandContext } from '../context/command-context.ts';
-import { expirePlans } from './waiting.ts';
+import { expirePlans } from './pending-approvals.ts';
 
 /** Expires overdue approval requests. Call it before a lookup, so that an expired run cannot be approved. */
 export async function expireOverdueRuns(ctx: CommandContext): Promise<void> {

@@ -8,8 +8,8 @@ import { stagingInterruptedMessage } from '../../chat/views/staging.ts';
 import type { Store } from '../../ports/store.ts';
 import type { AppDeps } from '../context/deps.ts';
 import { parseJson } from '../../domain/common/json.ts';
-import { STORED_PLATFORM } from '../context/stored.ts';
-import type { ClusterConfig } from '../../domain/observation/cluster.ts';
+import { STORED_PLATFORM } from '../context/stored-schemas.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 
 type Deps = Pick<AppDeps, 'store' | 'clock' | 'clusters' | 'stager' | 'log' | 'chats'>;
 

@@ -4,7 +4,7 @@
  * that card.
  */
 import { probeFinishedMessage, probingMessage } from '../../chat/views/status.ts';
-import type { ClusterConfig } from '../../domain/observation/cluster.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { Diagnosis } from '../../domain/diagnosis/types.ts';
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
@@ -12,7 +12,7 @@ import { isTransientStoreError } from '../../ports/store.ts';
 import type { ProbeAttempt } from '../../messages/cards/status.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import type { AppDeps } from '../context/deps.ts';
-import { recordProbe } from './findings-memory.ts';
+import { recordProbe } from './record-probe.ts';
 import { probeCluster, type ProbePolicy, REPORT_POLICY } from './probe-cluster.ts';
 
 export interface ClusterInspection {

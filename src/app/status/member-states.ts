@@ -12,9 +12,9 @@ import type { Diagnosis, MemberAssessment } from '../../domain/diagnosis/types.t
 import type { StateObservation } from '../../domain/run/state-observation.ts';
 import { MEMBER_STATES, type MemberState, type NewTimelineEntry } from '../../domain/timeline/timeline.ts';
 import type { Store } from '../../ports/store.ts';
-import { formatMemberStateChange, formatRevisionChange } from '../../messages/looks.ts';
+import { formatMemberStateChange, formatRevisionChange } from '../../messages/probe-changes.ts';
 import { parseJson } from '../../domain/common/json.ts';
-import { lenientRecord } from '../context/stored.ts';
+import { lenientRecord } from '../context/stored-schemas.ts';
 
 export interface MemberStateSnapshot {
   /** End time of the probe, in ms since the epoch. */

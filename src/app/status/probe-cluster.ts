@@ -1,12 +1,12 @@
 /** Probes and diagnoses a cluster for a command, and retries while the result is inconclusive. Probes are read-only. */
-import { diagnose } from '../../domain/diagnosis/index.ts';
+import type { RefusalCode } from '../../domain/codes/refusal-codes.ts';
 import type { Diagnosis } from '../../domain/diagnosis/types.ts';
-import type { ClusterConfig } from '../../domain/observation/cluster.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { ClusterObservation, MemberObservation } from '../../domain/observation/observation.ts';
-import type { RefusalCode } from '../../domain/plan/refusal.ts';
 import { isProbeIncomplete, isRefusalInconclusive, type ProbeResult } from '../../domain/planner/inconclusive.ts';
+import { diagnose } from '../../domain/planner/triage.ts';
 import { RUN_PROBE_TIMEOUT_MS } from '../../engine/reprobe.ts';
-import { PROBE_TIMEOUT_MS } from '../../probe/probe.ts';
+import { PROBE_TIMEOUT_MS } from '../../probe/prober.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import type { AppDeps } from '../context/deps.ts';
 

@@ -6,9 +6,8 @@
 import type { MemberName } from '../../domain/common/ids.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import type { MemberAssessment } from '../../domain/diagnosis/types.ts';
-import type { UpdateCheckResult } from '../../domain/observation/offer.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
-import type { ChannelHead } from '../../domain/observation/staging.ts';
+import type { UpdateCheckResult, ChannelHead } from '../../domain/observation/snap-updates.ts';
 import type { UpgradeTargetError } from '../../messages/answers/upgrade.ts';
 
 interface Build {

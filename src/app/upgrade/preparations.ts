@@ -4,17 +4,17 @@
  */
 import type { ClusterName } from '../../domain/common/ids.ts';
 import { lxdCommand, richText } from '../../domain/common/rich-text.ts';
-import type { ClusterConfig } from '../../domain/observation/cluster.ts';
-import { formatPerson } from '../../domain/policy/person.ts';
-import { formatRefusedActionTitle } from '../../messages/answers/not-done.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import { formatPerson } from '../../domain/common/person.ts';
+import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
 import { STAGING_CARD } from '../../messages/cards/staging.ts';
-import { refuse } from '../context/answer.ts';
-import { buildClusterRefusal, findRoleRefusal, visibleClusters } from '../context/authorise.ts';
+import { refuse } from '../context/error-replies.ts';
+import { buildClusterRefusal, findRoleRefusal, visibleClusters } from '../context/role-checks.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import type { AppDeps } from '../context/deps.ts';
 import { message, text } from '../../chat/build.ts';
 import { isEnded } from '../../domain/run/run.ts';
-import { formatWhichRunTitle } from '../../messages/answers/which-run.ts';
+import { formatWhichRunTitle } from '../../messages/answers/run-selection.ts';
 import { listRecentRuns } from '../run/visible-runs.ts';
 
 const preparations = new WeakMap<AppDeps, Map<ClusterName, AbortController>>();

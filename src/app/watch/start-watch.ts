@@ -2,15 +2,15 @@
  * The background monitoring loop, which probes each cluster at its own interval with limited concurrency. A single
  * probe is handled in `watch-once.ts`. A failed probe is logged and retried in the next iteration.
  */
-import { type UpdateChecker, createUpdateChecker } from './ask-channel.ts';
+import { type UpdateChecker, createUpdateChecker } from './update-checker.ts';
 import { setMaxListeners } from 'node:events';
 import pLimit, { type LimitFunction } from 'p-limit';
-import type { ClusterConfig } from '../../domain/observation/cluster.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
 import { computeNextProbeDelay } from '../../domain/watch/schedule.ts';
-import { findCluster } from '../context/clusters.ts';
-import { findWatchSetting, getWatchPeriod, getWatchScope } from './settings.ts';
-import type { WatchDeps } from './deps.ts';
+import { findCluster } from '../context/cluster-lookup.ts';
+import { findWatchSetting, getWatchPeriod, getWatchScope } from './watch-settings.ts';
+import type { WatchDeps } from './watch-deps.ts';
 import { findWatchState, watchOnce, type CachedWatchState } from './watch-once.ts';
 
 export interface WatchOptions {

@@ -2,21 +2,21 @@
  * One monitoring pass over one cluster: probe, record changes, decide, notify and save the state. Notifications are
  * published before the state is saved and are idempotent, so a crash in between neither loses nor repeats one.
  */
-import type { ClusterConfig } from '../../domain/observation/cluster.ts';
-import { diagnose } from '../../domain/diagnosis/index.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import { diagnose } from '../../domain/planner/triage.ts';
 import { isRunInProgress } from '../../domain/run/run.ts';
-import { decideNotifications, type WatchConditions, resetAfterRecovery } from '../../domain/watch/decide.ts';
-import { type UpdateFinding, listUpdateFindings } from '../../domain/watch/offered.ts';
 import { type Assessment, assessDiagnosis, type Alert } from '../../domain/watch/assessment.ts';
-import { shouldPersistState, type WatchState } from '../../domain/watch/state.ts';
-import { parseWatchState } from './remembered.ts';
+import { decideNotifications, type WatchConditions, resetAfterRecovery } from '../../domain/watch/decide.ts';
+import { type UpdateFinding, listUpdateFindings } from '../../domain/watch/update-findings.ts';
+import { shouldPersistState, type WatchState } from '../../domain/watch/watch-state.ts';
 import type { Store } from '../../ports/store.ts';
-import { recordProbe } from '../status/findings-memory.ts';
-import type { UpdateChecker } from './ask-channel.ts';
-import type { WatchDeps } from './deps.ts';
-import { isMuted, type WatchSetting } from './settings.ts';
-import { publishNotification } from './speak.ts';
+import { recordProbe } from '../status/record-probe.ts';
+import { publishNotification } from './publish-notification.ts';
+import { parseWatchState } from './stored-state.ts';
+import type { UpdateChecker } from './update-checker.ts';
+import type { WatchDeps } from './watch-deps.ts';
+import { isMuted, type WatchSetting } from './watch-settings.ts';
 
 export interface CachedWatchState {
   readonly state: WatchState;

@@ -1,12 +1,12 @@
 /** What copies a run left on its members: where, how large, with which hash, and what they are good for. */
 import type { BackupData } from '../../domain/json-output.ts';
+import type { StepNote } from '../../domain/message-params/run-details.ts';
 import type { Run } from '../../domain/run/run.ts';
-import type { StepNote } from '../../domain/message-params/step.ts';
+import { BACKUP_TABLE } from '../../messages/cards/run.ts';
+import { isoTime } from '../../messages/cards/values.ts';
+import { formatDuration } from '../../messages/time.ts';
 import { code, table } from '../build.ts';
 import type { Block } from '../message.ts';
-import { formatDuration } from '../../messages/spans.ts';
-import { isoTime } from '../../messages/cards/values.ts';
-import { BACKUP_TABLE } from '../../messages/cards/run.ts';
 
 /** What a member says of its copy; null where it is none of that. */
 function parseBackupResult(note: StepNote | null): Pick<BackupData, 'bytes' | 'sha256' | 'restorable'> | null {

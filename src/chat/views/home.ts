@@ -4,7 +4,7 @@ import type { Run } from '../../domain/run/run.ts';
 import type { MemberState } from '../../domain/timeline/timeline.ts';
 import { divider, heading, message, mono, note, strong, text, time } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
-import { formatDuration } from '../../messages/spans.ts';
+import { formatDuration } from '../../messages/time.ts';
 import { formatRunState } from '../../messages/cards/values.ts';
 import { plural, listAll } from '../../messages/grammar.ts';
 import { HOME_PAGE } from '../../messages/cards/status.ts';

@@ -2,16 +2,29 @@
  * The approval card: what will happen on each member, its outage, what becomes of instances, what can't be undone, how it is
  * rolled back, who may approve and until when. Owns the card and its `data`.
  */
+import { isBreakGlass } from '../../domain/codes/strategy-names.ts';
 import type { PlanData } from '../../domain/json-output.ts';
-import { formatScheduledTime, formatDuration } from '../../messages/spans.ts';
-import { isBreakGlass } from '../../domain/strategies/index.ts';
 import { requiresBreakGlass, type Alternative, type Plan } from '../../domain/plan/plan.ts';
+import type { CompiledStep } from '../../domain/plan/step.ts';
 import type { InvalidatedApproval } from '../../domain/policy/approval-validity.ts';
-import type { ApprovalRecord, CompiledStep } from '../../domain/run/run.ts';
+import type { ApprovalRecord } from '../../domain/run/run.ts';
 import { formatInvalidatedApprovals } from '../../messages/access.ts';
+import { summarizePlan, type UpgradeCardContext } from '../../messages/cards/plan-summary.ts';
+import {
+  formatApprovalHeadline,
+  formatPatchConditions,
+  formatApprovalsNeeded,
+  formatNoApprovers,
+  formatRequester,
+  PLAN_CARD,
+} from '../../messages/cards/plan.ts';
+import { clockTime, isoTime } from '../../messages/cards/values.ts';
+import { listAll } from '../../messages/grammar.ts';
 import { formatPlan } from '../../messages/plans/index.ts';
 import { formatStageTitle } from '../../messages/plans/stages.ts';
 import { formatTakeover } from '../../messages/plans/take-over.ts';
+import { formatStrategySummary } from '../../messages/strategies.ts';
+import { formatScheduledTime, formatDuration } from '../../messages/time.ts';
 import {
   code,
   fields,
@@ -28,18 +41,6 @@ import {
   type Part,
 } from '../build.ts';
 import type { Action, Block, Message } from '../message.ts';
-import { clockTime, isoTime } from '../../messages/cards/values.ts';
-import { summarizePlan, type UpgradeCardContext } from '../../messages/cards/brief.ts';
-import { listAll } from '../../messages/grammar.ts';
-import {
-  formatApprovalHeadline,
-  formatPatchConditions,
-  formatApprovalsNeeded,
-  formatNoApprovers,
-  formatRequester,
-  PLAN_CARD,
-} from '../../messages/cards/plan.ts';
-import { formatStrategySummary } from '../../messages/strategies.ts';
 
 export interface PlanView {
   /** Null for a dry run. */

@@ -3,17 +3,38 @@
  * of runs. Owns their `data`.
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
+import { richTextToString, truncateRichText } from '../../domain/common/rich-text.ts';
 import type { RunData, RunsData } from '../../domain/json-output.ts';
-import { formatScheduledTime, formatDuration } from '../../messages/spans.ts';
 import { requiresBreakGlass } from '../../domain/plan/plan.ts';
+import { findApprovalRequest } from '../../domain/run/admission.ts';
 import { isScheduled, isEnded, type Run, type RunState } from '../../domain/run/run.ts';
+import { listStageRecords, getWorstStepState } from '../../domain/run/steps.ts';
+import {
+  formatRunHeadline,
+  formatMeasuredDowntime,
+  formatStageMembers,
+  formatRunDecision,
+  formatRunDuration,
+  formatRecordedCountChange,
+  formatRunsTitle,
+  RUN_CARD,
+} from '../../messages/cards/run.ts';
+import {
+  buildReplanCommand,
+  formatElapsed,
+  isoTime,
+  shortTime,
+  formatRunState,
+  STEP_LABELS,
+} from '../../messages/cards/values.ts';
+import { splitSentences } from '../../messages/grammar.ts';
 import { formatExcludedFollowUp } from '../../messages/plans/index.ts';
 import { formatStageTitle } from '../../messages/plans/stages.ts';
 import { formatRunEventsForCard } from '../../messages/runs/run.ts';
 import { formatStepNote } from '../../messages/runs/step.ts';
-import { backupBlocks, listBackups } from './backups.ts';
+import { formatScheduledTime, formatDuration } from '../../messages/time.ts';
+import { formatStrategySummary } from '../../messages/strategies.ts';
 import { takeFitting } from '../budget.ts';
-import { splitSentences } from '../../messages/grammar.ts';
 import {
   code,
   fields,
@@ -28,29 +49,8 @@ import {
   type Part,
 } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
+import { backupBlocks, listBackups } from './backups.ts';
 import { scriptBlocks } from './plan.ts';
-import {
-  buildReplanCommand,
-  formatElapsed,
-  isoTime,
-  shortTime,
-  formatRunState,
-  STEP_LABELS,
-} from '../../messages/cards/values.ts';
-import { listStageRecords, getWorstStepState } from '../../domain/run/progress.ts';
-import {
-  formatRunHeadline,
-  formatMeasuredDowntime,
-  formatStageMembers,
-  formatRunDecision,
-  formatRunDuration,
-  formatRecordedCountChange,
-  formatRunsTitle,
-  RUN_CARD,
-} from '../../messages/cards/run.ts';
-import { richTextToString, truncateRichText } from '../../domain/common/rich-text.ts';
-import { formatStrategySummary } from '../../messages/strategies.ts';
-import { findApprovalRequest } from '../../domain/run/admission.ts';
 
 export function runData(run: Run): RunData {
   return {

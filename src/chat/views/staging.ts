@@ -1,6 +1,6 @@
 /** Laying a snap ready on all members: one card that is edited as they go on. Has no data: the plan or the refusal follows. */
 import type { MemberName } from '../../domain/common/ids.ts';
-import type { StagingStatus } from '../../domain/observation/staging.ts';
+import type { StagingStatus } from '../../domain/observation/snap-updates.ts';
 import { fields, heading, message, nextCommand, note, text } from '../build.ts';
 import type { Action, Message } from '../message.ts';
 import { listAll, plural } from '../../messages/grammar.ts';

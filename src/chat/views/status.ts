@@ -12,12 +12,12 @@ import { truncateSentences, plural } from '../../messages/grammar.ts';
 import { heading, message, note, richTextParts, table, text } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { clockTime, isoTime } from '../../messages/cards/values.ts';
-import { formatDuration } from '../../messages/spans.ts';
+import { formatDuration } from '../../messages/time.ts';
 import { formatOutageHeadline, listMemberStates } from '../../messages/cards/headline.ts';
 import { memberRows } from './members.ts';
 import { STATUS_CARD, formatProbeProgress, type ProbeAttempt } from '../../messages/cards/status.ts';
-import type { StartedRun } from '../../domain/message-params/acts.ts';
-import { formatStartedRun } from '../../messages/acts.ts';
+import type { StartedRun } from '../../domain/message-params/actions.ts';
+import { formatStartedRun } from '../../messages/actions.ts';
 
 export interface StatusView {
   readonly cluster: string;

@@ -1,6 +1,6 @@
 /** The timeline as a card, and one entry as a line in a run's thread. */
 import type { TimelineData } from '../../domain/json-output.ts';
-import { getEntryPayloads } from '../../domain/timeline/older-texts.ts';
+import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
 import { orderTimeline, type OrderedEntry } from '../../domain/timeline/timeline-order.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { formatTimelineEntry } from '../../messages/runs/run.ts';
@@ -21,7 +21,7 @@ import {
   richTextParts,
 } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
-import { formatDuration } from '../../messages/spans.ts';
+import { formatDuration } from '../../messages/time.ts';
 import { isoTime, shortTime } from '../../messages/cards/values.ts';
 import { TIMELINE_CARD } from '../../messages/cards/timeline.ts';
 import { joinRichText, richTextToString } from '../../domain/common/rich-text.ts';

@@ -2,7 +2,7 @@
 import type { WatchData } from '../../domain/json-output.ts';
 import { heading, message, nextCommand, note, table } from '../build.ts';
 import type { Message } from '../message.ts';
-import { formatDuration } from '../../messages/spans.ts';
+import { formatDuration } from '../../messages/time.ts';
 import { isoTime, shortTime } from '../../messages/cards/values.ts';
 import { plural } from '../../messages/grammar.ts';
 import { STATUS_CARD } from '../../messages/cards/status.ts';

@@ -2,16 +2,15 @@
  * Rules for contradictory facts: every daemon reports ready but none can query the cluster database, or a daemon uses a
  * name that differs from its row in the nodes table.
  */
-import { type Finding, createFinding } from '../finding/finding.ts';
 import type { MemberName } from '../common/ids.ts';
-import type { LogFact } from '../observation/observation.ts';
+import { type Finding, createFinding } from '../finding/finding.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
-import { getErrorText } from './causes.ts';
-import { isRecentLine, pickNewestLine } from './log.ts';
+import type { LogFact } from '../observation/observation.ts';
+import { isRecentLine, pickNewestLine } from './log-analysis.ts';
 import { lacksQuorum } from './quorum.ts';
-import { getMemberTime, type ReachableMember, type DiagnosisContext } from './situation.ts';
-import { isMemberOnline } from './skew.ts';
-import { apiEvidence, logEvidence, memberNames, rowEvidence, snapEvidence } from './text.ts';
+import { getMemberTime, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
+import { isMemberOnline } from './version-skew.ts';
+import { getErrorText, apiEvidence, logEvidence, memberNames, rowEvidence, snapEvidence } from './rule-helpers.ts';
 
 export function contradictionRules(context: DiagnosisContext): readonly Finding[] {
   return [...checkDatabaseUnresponsive(context), ...checkOutdatedName(context)];

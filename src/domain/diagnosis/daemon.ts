@@ -6,13 +6,21 @@
 import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
 import type { LogFact } from '../observation/observation.ts';
-import { getErrorKey, toFailureLine, getErrorText } from './causes.ts';
-import { isStoppedByRefresh } from './changes.ts';
-import { isWrapperError, pickNewestLine } from './log.ts';
-import { findCurrentFatal, getMemberTime, type ReachableMember, type DiagnosisContext } from './situation.ts';
-import { getHeartbeatAgeMs, getOfflineThresholdMs } from './reach.ts';
-import { isClusterOperational, isMemberOnline } from './skew.ts';
-import { groupBy, logEvidence, memberNames, rowEvidence, snapEvidence } from './text.ts';
+import { isStoppedByRefresh } from './snap-changes.ts';
+import { isWrapperError, pickNewestLine } from './log-analysis.ts';
+import { getHeartbeatAgeMs, getOfflineThresholdMs } from './connectivity.ts';
+import { findCurrentFatal, getMemberTime, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
+import { isClusterOperational, isMemberOnline } from './version-skew.ts';
+import {
+  getErrorKey,
+  toFailureLine,
+  getErrorText,
+  groupBy,
+  logEvidence,
+  memberNames,
+  rowEvidence,
+  snapEvidence,
+} from './rule-helpers.ts';
 
 export function daemonRules(context: DiagnosisContext): readonly Finding[] {
   return [

@@ -6,7 +6,7 @@
 import { type Finding, createFinding } from '../finding/finding.ts';
 import type { NodeRow } from '../observation/observation.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
-import { findCurrentFatal, type DiagnosisContext } from './situation.ts';
+import { findCurrentFatal, type DiagnosisContext } from './diagnosis-context.ts';
 import {
   isAnyMemberOnline,
   findCommonCount,
@@ -14,8 +14,8 @@ import {
   getEffectiveCount,
   isMemberDown,
   listMeasuredMembers,
-} from './skew.ts';
-import { binaryEvidence, logEvidence, memberNames, rowEvidence } from './text.ts';
+} from './version-skew.ts';
+import { binaryEvidence, logEvidence, memberNames, rowEvidence } from './rule-helpers.ts';
 
 export function deadRowRules(context: DiagnosisContext): readonly Finding[] {
   const nodes = listMeasuredMembers(context);

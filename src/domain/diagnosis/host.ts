@@ -4,11 +4,11 @@
  */
 import { type Finding, createFinding } from '../finding/finding.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
-import { findNewestLine } from './log.ts';
-import { MAX_CLOCK_SKEW_MS } from './reach.ts';
-import type { ReachableMember, DiagnosisContext } from './situation.ts';
-import { isMemberOnline } from './skew.ts';
-import { apiEvidence, logEvidence, memberNames } from './text.ts';
+import { findNewestLine } from './log-analysis.ts';
+import { MAX_CLOCK_SKEW_MS } from './connectivity.ts';
+import type { ReachableMember, DiagnosisContext } from './diagnosis-context.ts';
+import { isMemberOnline } from './version-skew.ts';
+import { apiEvidence, logEvidence, memberNames } from './rule-helpers.ts';
 
 /** Required free space as a multiple of the database size: room for the backup, the database and one more copy. */
 const DISK_FACTOR = 3;

@@ -4,33 +4,38 @@
  * `in-step` (healthy) if there are none.
  */
 import { getFindingTraits } from '../finding/finding-kinds.ts';
-import { type Finding, sortFindings } from '../finding/finding.ts';
-import type { ClusterObservation } from '../observation/observation.ts';
-import type { ReleaseTable } from '../observation/release.ts';
-import { resolveRemediations } from '../planner/resolve-remediation.ts';
-import { snapChangeRules } from './changes.ts';
+import { type Finding, createFinding, sortFindings } from '../finding/finding.ts';
+import { buildNextCommand } from '../finding/remediation.ts';
+import { connectivityRules } from './connectivity.ts';
 import { contradictionRules } from './contradictions.ts';
 import { daemonRules } from './daemon.ts';
 import { deadRowRules } from './dead-row.ts';
-import { lockRules } from './held.ts';
+import {
+  findCurrentFatal,
+  type MemberContext,
+  type DiagnosisContext,
+  buildDiagnosisContext,
+} from './diagnosis-context.ts';
 import { hostRules } from './host.ts';
-import { incompleteRules } from './incomplete.ts';
+import { incompleteRules } from './incomplete-probe.ts';
 import { inventoryRules } from './inventory.ts';
-import { latentSkewRules } from './latent.ts';
+import { latentSkewRules } from './latent-skew.ts';
 import { leftoverRules } from './leftovers.ts';
+import { lockRules } from './lock-files.ts';
+import { isSkewFailure } from './log-analysis.ts';
 import { membershipRules } from './membership.ts';
-import { mixedVersionRules } from './mixed.ts';
+import { mixedVersionRules } from './mixed-versions.ts';
 import { quorumRules } from './quorum.ts';
-import { connectivityRules } from './reach.ts';
+import { memberNames, binaryEvidence, getInstalledBuild, rowEvidence } from './rule-helpers.ts';
 import { schemaRules } from './schema.ts';
-import { findCurrentFatal, type MemberContext, type DiagnosisContext, buildDiagnosisContext } from './situation.ts';
+import { snapChangeRules } from './snap-changes.ts';
 import { snapRules } from './snap.ts';
-import { staleCountRules } from './stale.ts';
-import { memberNames } from './text.ts';
+import { staleCountRules } from './stale-count.ts';
+import type { ClusterObservation } from '../observation/observation.ts';
+import type { ReleaseTable } from '../observation/release.ts';
 import type { Diagnosis, MemberAssessment } from './types.ts';
 import { checkUnexplainedOffline } from './unexplained.ts';
-import { reportHealthy, markOtherwiseHealthy } from './in-step.ts';
-import { isSkewFailure } from './log.ts';
+import { suggestCheckCommand } from './version-target.ts';
 
 export type { Diagnosis } from './types.ts';
 
@@ -56,18 +61,16 @@ const RULES: readonly Rule[] = [
   incompleteRules,
 ];
 
-/** Diagnoses a cluster. Deterministic, and never throws. */
-export function diagnose(observation: ClusterObservation, releases: ReleaseTable): Diagnosis {
+/** Applies every rule to the observation. Deterministic, and never throws. */
+export function runDiagnosisRules(observation: ClusterObservation, releases: ReleaseTable): Diagnosis {
   const context = buildDiagnosisContext(observation, releases);
   const ruleFindings = RULES.flatMap((rule) => rule(context));
   const all = [...ruleFindings, ...checkUnexplainedOffline(context, getExplainedMembers(context, ruleFindings))];
-  const diagnosis = {
+  return {
     findings: sortFindings(all.length === 0 ? [reportHealthy(context)] : all),
     rows: context.rows,
     members: context.members.map(toAssessment),
   };
-  const withRemediations = resolveRemediations({ observation, diagnosis, releases });
-  return { ...diagnosis, findings: markOtherwiseHealthy(withRemediations) };
 }
 
 /**
@@ -91,4 +94,29 @@ function getExplainedMembers(context: DiagnosisContext, ruleFindings: readonly F
 function toAssessment(node: MemberContext): MemberAssessment {
   const { observation: _, ...assessment } = node;
   return assessment;
+}
+
+function reportHealthy(context: DiagnosisContext): Finding {
+  const [first] = context.members;
+  if (first === undefined) return reportNoMembers(context);
+  return createFinding(
+    // No rule found a difference, so the first member's build represents all members.
+    { kind: 'in-step', members: memberNames(context.members), says: { runs: getInstalledBuild(first) } },
+    {
+      severity: 'info',
+      evidence: [...context.members.map(binaryEvidence), ...rowEvidence(context)],
+      command: suggestCheckCommand(context),
+    },
+  );
+}
+
+/**
+ * Handles a cluster without members. A validated configuration cannot produce one, but the diagnosis must always return
+ * a finding.
+ */
+function reportNoMembers(context: DiagnosisContext): Finding {
+  return createFinding(
+    { kind: 'probe-incomplete', members: [], says: { of: 'nobody' } },
+    { severity: 'warning', evidence: [], command: buildNextCommand('status', context.cluster) },
+  );
 }

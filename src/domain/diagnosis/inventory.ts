@@ -5,12 +5,17 @@
  * Comparisons with the table are skipped if it could not be read.
  */
 import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
-import type { NodeRow } from '../observation/observation.ts';
-import type { InventoryMismatch } from '../message-params/membership.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
+import type { InventoryMismatch } from '../message-params/finding-params.ts';
+import type { NodeRow } from '../observation/observation.ts';
 import { usesOldName } from './contradictions.ts';
-import { findCurrentFatal, type MemberContext, type ReachableMember, type DiagnosisContext } from './situation.ts';
-import { apiEvidence, logEvidence, memberNames, rowEvidence, sshEvidence } from './text.ts';
+import {
+  findCurrentFatal,
+  type MemberContext,
+  type ReachableMember,
+  type DiagnosisContext,
+} from './diagnosis-context.ts';
+import { apiEvidence, logEvidence, memberNames, rowEvidence, sshEvidence } from './rule-helpers.ts';
 
 export function inventoryRules(context: DiagnosisContext): readonly Finding[] {
   return [...checkInventory(context), ...checkOrphanedRaftNodes(context), ...checkOwnRow(context)];

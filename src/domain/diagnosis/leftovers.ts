@@ -4,9 +4,9 @@
  */
 import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
-import { isRecentLine, findNewestLine } from './log.ts';
-import { getMemberTime, type ReachableMember, type DiagnosisContext } from './situation.ts';
-import { logEvidence, memberNames, snapEvidence } from './text.ts';
+import { isRecentLine, findNewestLine } from './log-analysis.ts';
+import { getMemberTime, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
+import { logEvidence, memberNames, snapEvidence } from './rule-helpers.ts';
 
 export function leftoverRules(context: DiagnosisContext): readonly Finding[] {
   return [

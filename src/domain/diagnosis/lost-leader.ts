@@ -4,7 +4,7 @@
  * before any rule reads the logs, so that the diagnosis does not depend on which failure a probe happens to see last.
  */
 import type { ClusterObservation, LogFact, MemberFacts, MemberObservation } from '../observation/observation.ts';
-import { isFatal, isRecentLine, LEADER_EXITED, findNewestFatal, PEER_BEHIND } from './log.ts';
+import { isFatal, isRecentLine, LEADER_EXITED, findNewestFatal, PEER_BEHIND } from './log-analysis.ts';
 
 /** Errors that dqlite reports when the leader is lost before or during a transaction. */
 const LOST_LEADER = /: (?:no more rows available|not an error|no available dqlite leader server found)\b/;

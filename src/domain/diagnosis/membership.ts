@@ -4,9 +4,9 @@
  */
 import { type Finding, createFinding } from '../finding/finding.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
-import type { ReachableMember, DiagnosisContext } from './situation.ts';
-import { isClusterOperational, isMemberOnline } from './skew.ts';
-import { apiEvidence, memberNames, rowEvidence, snapEvidence } from './text.ts';
+import type { ReachableMember, DiagnosisContext } from './diagnosis-context.ts';
+import { isClusterOperational, isMemberOnline } from './version-skew.ts';
+import { apiEvidence, memberNames, rowEvidence, snapEvidence } from './rule-helpers.ts';
 
 export function membershipRules(context: DiagnosisContext): readonly Finding[] {
   return [

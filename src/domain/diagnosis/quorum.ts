@@ -6,13 +6,13 @@
 import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
 import type { RaftNode } from '../observation/observation.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
-import { isRecentLine, findNewestLine, WAITING_FOR_LEADER, getWaitReason } from './log.ts';
-import { getHeartbeatAgeMs, getOfflineThresholdMs } from './reach.ts';
-import { listFailedDials, classifyDialErrors } from './peers.ts';
-import { getMemberTime, type ReachableMember, type DiagnosisContext } from './situation.ts';
+import { isRecentLine, findNewestLine, WAITING_FOR_LEADER, getWaitReason } from './log-analysis.ts';
+import { getHeartbeatAgeMs, getOfflineThresholdMs } from './connectivity.ts';
+import { listFailedDials, classifyDialErrors } from './dial-errors.ts';
+import { getMemberTime, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
 import { isStandalone } from './membership.ts';
-import { isMemberOnline } from './skew.ts';
-import { logEvidence, memberNames, snapEvidence } from './text.ts';
+import { isMemberOnline } from './version-skew.ts';
+import { logEvidence, memberNames, snapEvidence } from './rule-helpers.ts';
 
 export function quorumRules(context: DiagnosisContext): readonly Finding[] {
   return [...checkQuorum(context), ...checkHeartbeats(context)];

@@ -5,10 +5,10 @@
  */
 import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
-import { findCurrentFatal, type ReachableMember, type DiagnosisContext } from './situation.ts';
-import { listComparedRows, listMeasuredMembers, type MeasuredMember } from './skew.ts';
-import { suggestCheckCommand } from './target.ts';
-import { binaryEvidence, logEvidence, memberNames, rowEvidence } from './text.ts';
+import { findCurrentFatal, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
+import { listComparedRows, listMeasuredMembers, type MeasuredMember } from './version-skew.ts';
+import { suggestCheckCommand } from './version-target.ts';
+import { binaryEvidence, logEvidence, memberNames, rowEvidence } from './rule-helpers.ts';
 
 export function schemaRules(context: DiagnosisContext): readonly Finding[] {
   return [...checkSchemaTooNew(context), ...checkSchemaInconsistent(context), ...checkLocalSchemaTooNew(context)];

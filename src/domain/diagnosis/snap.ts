@@ -5,10 +5,10 @@
 import { type Finding, createFinding } from '../finding/finding.ts';
 import { matchesChannel, parseReleaseVersion, findSnapTrack, findTrack } from '../observation/release.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
-import { getMemberTime, type ReachableMember, type DiagnosisContext } from './situation.ts';
-import { isMemberOnline, listMeasuredMembers } from './skew.ts';
-import { suggestCheckCommand } from './target.ts';
-import { groupBy, memberNames, toSingleLine, snapEvidence } from './text.ts';
+import { getMemberTime, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
+import { isMemberOnline, listMeasuredMembers } from './version-skew.ts';
+import { suggestCheckCommand } from './version-target.ts';
+import { groupBy, memberNames, toSingleLine, snapEvidence } from './rule-helpers.ts';
 
 export function snapRules(context: DiagnosisContext): readonly Finding[] {
   const differing = checkChannelsDiffer(context);

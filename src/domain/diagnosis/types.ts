@@ -2,18 +2,9 @@
  * The result types of a diagnosis: an assessment of each member, the chosen nodes table and the findings. The status
  * card, the planner and the JSON output read these types, so an unknown fact is always null, never a default value.
  */
-import type { Finding } from '../finding/finding.ts';
 import type { MemberName } from '../common/ids.ts';
-import type { NodeRow, NodesTable } from '../observation/observation.ts';
-
-/**
- * - `serving`: online; `/internal/ready` returns 200.
- * - `waiting`: running but not ready, waiting for other members' versions or for a leader.
- * - `crash-looping`: failing and being restarted.
- * - `stopped`: not running, and no start is scheduled.
- * - `unknown`: the facts are inconclusive.
- */
-export type DaemonPhase = 'serving' | 'waiting' | 'crash-looping' | 'stopped' | 'unknown';
+import type { Finding } from '../finding/finding.ts';
+import type { NodeRow, NodesTable, DaemonPhase } from '../observation/observation.ts';
 
 /**
  * The source of an installed binary's API extension count, most reliable first: measured in the binary, reported by its

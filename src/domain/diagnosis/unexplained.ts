@@ -1,13 +1,12 @@
 /** Fallback rule that runs after all other diagnosis rules. */
 import { type Finding, createFinding } from '../finding/finding.ts';
-import type { FindingData } from '../message-params/index.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
-import { getErrorText } from './causes.ts';
+import type { FindingData } from '../message-params/finding-params.ts';
 import { fatalEvidence, unitEvidence } from './daemon.ts';
-import { isSkewFailure, findDaemonStartTime, getWaitReason } from './log.ts';
-import { findCurrentFatal, getMemberTime, type ReachableMember, type DiagnosisContext } from './situation.ts';
-import { isClusterOperational, isMemberOnline } from './skew.ts';
-import { logEvidence, memberNames } from './text.ts';
+import { isSkewFailure, findDaemonStartTime, getWaitReason } from './log-analysis.ts';
+import { findCurrentFatal, getMemberTime, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
+import { isClusterOperational, isMemberOnline } from './version-skew.ts';
+import { getErrorText, logEvidence, memberNames } from './rule-helpers.ts';
 
 /**
  * Reports reachable members that are offline and that no other finding explains. Without this rule, a member could be

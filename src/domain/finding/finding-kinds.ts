@@ -2,7 +2,7 @@
  * All finding kinds, and the traits that determine how each is handled. Findings of equal severity are shown in table
  * order.
  */
-import type { RefusalCode } from '../plan/refusal.ts';
+import type { RefusalCode } from '../codes/refusal-codes.ts';
 
 interface FindingTraits {
   /**

@@ -1,10 +1,10 @@
 /** A finding is one result of a diagnosis: a kind with its message params, the evidence and a remediation. */
 import type { MemberName } from '../common/ids.ts';
-import type { ActionParams } from '../message-params/acts.ts';
-import type { FindingData } from '../message-params/index.ts';
+import type { ActionParams, NextCommand } from '../message-params/actions.ts';
 import type { EvidenceParams } from '../message-params/evidence.ts';
-import type { Remediation, NextCommand } from './remediation.ts';
+import type { FindingData } from '../message-params/finding-params.ts';
 import { FINDING_KINDS } from './finding-kinds.ts';
+import type { Remediation } from './remediation.ts';
 
 export type Severity = 'info' | 'warning' | 'critical';
 

@@ -3,15 +3,7 @@
  * decides how the command is displayed on each platform.
  */
 import type { ClusterName } from '../common/ids.ts';
-
-type CommandName = 'status' | 'explain' | 'recover' | 'check' | 'doctor' | 'upgrade';
-
-export interface NextCommand {
-  readonly name: CommandName;
-  readonly cluster: ClusterName | null;
-  /** For example `{ strategy: 'sql-live', 'dry-run': true }`. */
-  readonly options: Readonly<Record<string, string | true>>;
-}
+import type { CommandName, NextCommand } from '../message-params/actions.ts';
 
 export interface Remediation<Action = string> {
   /** The action to take. As text it has no final period, and may include shell commands to run on a member. */

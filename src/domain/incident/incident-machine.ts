@@ -6,6 +6,9 @@
  * acknowledged and mitigated the incident; the timeline retains that history.
  */
 import { assertNever } from '../common/assert-never.ts';
+import { err, ok, type Result } from '../common/result.ts';
+import type { IncidentEvent } from '../message-params/event-payloads.ts';
+import type { UnrenderedEntry } from '../timeline/timeline.ts';
 import {
   buildIncidentEntry,
   type Incident,
@@ -13,9 +16,6 @@ import {
   type IncidentState,
   type Attribution,
 } from './incident.ts';
-import { err, ok, type Result } from '../common/result.ts';
-import type { IncidentEvent } from '../message-params/incident.ts';
-import type { UnrenderedEntry } from '../timeline/timeline.ts';
 
 export type IncidentChange =
   /** `why` is a sentence for the timeline, or null. */

@@ -4,8 +4,8 @@
  * unresolved incident, and later problems join it.
  */
 import type { ClusterName, IncidentId, RunId } from '../common/ids.ts';
-import type { Platform } from '../policy/person.ts';
-import type { IncidentEvent } from '../message-params/incident.ts';
+import type { IncidentEvent } from '../message-params/event-payloads.ts';
+import type { Platform } from '../common/person.ts';
 import type { UnrenderedEntry } from '../timeline/timeline.ts';
 
 export const INCIDENT_STATES = ['open', 'acknowledged', 'mitigated', 'resolved'] as const;

@@ -1,7 +1,7 @@
 /** Message params for denied actions and invalidated approvals. The messages are in `src/messages`. */
+import type { Strategy } from '../codes/strategy-names.ts';
 import type { ClusterName } from '../common/ids.ts';
-import type { ChangeWindow } from '../observation/cluster.ts';
-import type { Strategy } from '../strategies/index.ts';
+import type { ChangeWindow } from '../observation/cluster-config.ts';
 
 export type AccessDenialParams =
   /** The user lacks the role. `nobody`: the configuration assigns the role to no one. */

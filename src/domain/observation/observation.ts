@@ -4,8 +4,7 @@
  * otherwise.
  */
 import type { ClusterName, MemberName } from '../common/ids.ts';
-import type { RunningInstance } from './instance.ts';
-import type { Member } from './cluster.ts';
+import type { Member } from './cluster-config.ts';
 
 /**
  * Whether a member responded to the probe, and if not, why. Only `answered` comes with facts. `garbled` means that the
@@ -397,3 +396,23 @@ export interface ClusterObservation {
   /** One entry per configured member, in configuration order. */
   readonly members: readonly MemberObservation[];
 }
+
+/** An instance found in a member's process table: a container's monitor process or a virtual machine's QEMU process. */
+export interface RunningInstance {
+  readonly pid: number;
+  readonly name: string;
+  /**
+   * The pid of the LXCFS process that provides the container's view of memory and load, or null if that process has
+   * exited. Absent for virtual machines and if it could not be determined.
+   */
+  readonly lxcfs?: number | null;
+}
+
+/**
+ * - `serving`: online; `/internal/ready` returns 200.
+ * - `waiting`: running but not ready, waiting for other members' versions or for a leader.
+ * - `crash-looping`: failing and being restarted.
+ * - `stopped`: not running, and no start is scheduled.
+ * - `unknown`: the facts are inconclusive.
+ */
+export type DaemonPhase = 'serving' | 'waiting' | 'crash-looping' | 'stopped' | 'unknown';

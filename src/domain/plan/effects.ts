@@ -1,6 +1,6 @@
 /** The parts of a plan that describe its impact, as opposed to its steps. */
 import type { MemberName, RunId } from '../common/ids.ts';
-import type { BackupPolicy } from '../observation/cluster.ts';
+import type { BackupPolicy } from '../observation/cluster-config.ts';
 import type {
   FollowUpParams,
   InstanceImpactParams,

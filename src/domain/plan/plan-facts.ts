@@ -4,10 +4,10 @@
  * momentary state of a crash-looping daemon) are excluded, because they would invalidate every approval. Replanning
  * covers the remaining conditions.
  */
-import { canonicalJson, sha256 } from '../common/canonical.ts';
+import { canonicalJson, sha256 } from '../common/canonical-json.ts';
 import type { Diagnosis, MemberAssessment } from '../diagnosis/types.ts';
+import type { PlanFact, ChangedFact } from '../message-params/plan.ts';
 import type { ClusterObservation, MemberFacts, MemberObservation } from '../observation/observation.ts';
-import type { PlanFact } from '../message-params/plan-fact.ts';
 
 /** Collects the facts from a probe. Facts that could not be read are omitted, so they never count as changed. */
 export function collectPlanFacts(observation: ClusterObservation, diagnosis: Diagnosis): readonly PlanFact[] {
@@ -30,11 +30,6 @@ export type StoredFacts = readonly PlanFact[] | Readonly<Record<string, string>>
 
 function isList(facts: StoredFacts | undefined): facts is readonly PlanFact[] {
   return Array.isArray(facts);
-}
-
-export interface ChangedFact {
-  readonly was: PlanFact;
-  readonly now: PlanFact;
 }
 
 /** Lists the facts that are present in both lists with different values. */

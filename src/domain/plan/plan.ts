@@ -3,14 +3,14 @@
  * and the steps within a stage run in parallel. `lxd/compile` turns each step into a shell script, which the plan's
  * digest also covers.
  */
+import { type Strategy, isBreakGlass } from '../codes/strategy-names.ts';
 import type { ClusterName, RunId } from '../common/ids.ts';
-import type { StoredFacts } from './plan-facts.ts';
-import type { PreemptedRun } from './take-over.ts';
-import type { PlanStage } from './step.ts';
 import type { Baseline } from './baseline.ts';
 import type { PlanEffects, ExcludedMember, MemberAutostart, UpgradeFacts, RollbackTarget } from './effects.ts';
+import type { StoredFacts } from './plan-facts.ts';
 import type { Refusal } from './refusal.ts';
-import { type Strategy, isBreakGlass } from '../strategies/index.ts';
+import type { PlanStage } from './step.ts';
+import type { PreemptedRun } from './take-over.ts';
 
 export interface Plan extends PlanEffects {
   readonly run: RunId | null;

@@ -3,7 +3,7 @@
  * runs hold locks and what those runs planned, and they remove those locks from the observation so that the planner
  * sees the cluster as it will be after the takeover.
  */
-import { findForeignLock } from '../diagnosis/held.ts';
+import { findForeignLock } from '../diagnosis/lock-files.ts';
 import { buildPatchHeader, requireRunId, type MemberName, type RunId } from '../common/ids.ts';
 import type { ClusterObservation, MemberObservation } from '../observation/observation.ts';
 

@@ -5,7 +5,7 @@
 import type { AutostartFacts } from '../observation/observation.ts';
 import type { MemberAutostart } from '../plan/effects.ts';
 import type { StrategyRules } from '../strategies/strategy.ts';
-import type { PlannerContext, ReachedMember } from '../strategies/shared/view.ts';
+import type { PlannerContext, ReachedMember } from '../strategies/shared/planner-context.ts';
 
 /** Maximum number of instance names per member that a plan stores. */
 const MAX_NAMES = 20;

@@ -3,11 +3,11 @@
  * timeouts, and crash-looping members are often caught between two states. The result only triggers another probe: an
  * inconclusive probe never permits a change.
  */
-import { isWrapperError, findNewestFatal, WAITING_FOR_LEADER } from '../diagnosis/log.ts';
+import type { RefusalCode } from '../codes/refusal-codes.ts';
+import { isWrapperError, findNewestFatal, WAITING_FOR_LEADER } from '../diagnosis/log-analysis.ts';
 import type { Diagnosis } from '../diagnosis/types.ts';
-import type { ClusterObservation, MemberFacts, MemberObservation } from '../observation/observation.ts';
 import type { Finding } from '../finding/finding.ts';
-import type { RefusalCode } from '../plan/refusal.ts';
+import type { ClusterObservation, MemberFacts, MemberObservation } from '../observation/observation.ts';
 
 export interface ProbeResult {
   readonly observation: ClusterObservation;

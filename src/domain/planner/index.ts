@@ -3,21 +3,29 @@
  * The rules are defined by each strategy. An explicitly requested strategy is either planned or refused, never replaced
  * by another.
  */
+import type { StepParams } from '../codes/step-kinds.ts';
+import type { Strategy } from '../codes/strategy-names.ts';
 import type { Baseline } from '../plan/baseline.ts';
-import type { Plan } from '../plan/plan.ts';
-import { type Strategy, STRATEGY_RULES } from '../strategies/index.ts';
 import { collectPlanFacts } from '../plan/plan-facts.ts';
+import type { Plan } from '../plan/plan.ts';
+import type { StepTraitsByKind, StepTraits } from '../plan/step-type.ts';
+import type { PlanStage, PlanStep } from '../plan/step.ts';
+import { STRATEGY_RULES } from '../strategies/index.ts';
+import {
+  buildPlannerContext,
+  type PlannerContext,
+  type StrategyInput,
+  type ReachedMember,
+} from '../strategies/shared/planner-context.ts';
 import { notApplicable, type Reason } from '../strategies/shared/reasons.ts';
+import type { StageDraft } from '../strategies/shared/stage-drafts.ts';
 import { buildCommonBinaryTargets } from '../strategies/shared/targets.ts';
-import { buildPlannerContext, type PlannerContext, type StrategyInput } from '../strategies/shared/view.ts';
-import type { StepTraitsByKind } from '../plan/step-type.ts';
 import { captureLxcfs } from '../verification/lxcfs.ts';
-import type { PlannerResult } from './answer.ts';
 import { predictAutostarts } from './autostart.ts';
-import { listAlternatives, findRecommendedStrategy } from './choose.ts';
-import { withFindingMessages } from './diagnosed.ts';
-import { selectRefusalRemediation } from './next.ts';
-import { numberStages } from './steps.ts';
+import type { PlannerResult } from './planner-result.ts';
+import { withFindingMessages } from './refusal-findings.ts';
+import { selectRefusalRemediation } from './refusal-remediation.ts';
+import { listAlternatives, findRecommendedStrategy } from './select-strategy.ts';
 
 export interface PlanInput extends StrategyInput {
   /** The strategy that the operator requested, or null to select the safest applicable one. */
@@ -108,5 +116,29 @@ function buildBaseline(context: PlannerContext, strategy: Strategy | null): Base
     })),
     lxcfs: context.reached.flatMap(({ member, facts }) => captureLxcfs(member, facts)),
     changes: context.reached.map(({ member, facts }) => ({ member, ids: facts.changes?.map(({ id }) => id) ?? [] })),
+  };
+}
+
+/**
+ * Converts stage drafts to numbered stages, dropping empty stages first. Each step gets its retry semantics and timeout
+ * from its step type.
+ */
+function numberStages(stepTypes: StepTraitsByKind, drafts: readonly StageDraft[]): readonly PlanStage[] {
+  return drafts
+    .filter(({ members }) => members.length > 0)
+    .map(({ members, paramsFor, after }, index) => ({
+      steps: members.map((member) => buildStep(stepTypes, index + 1, member, paramsFor(member))),
+      ...(after === undefined ? {} : { after }),
+    }));
+}
+
+function buildStep(stepTypes: StepTraitsByKind, stage: number, member: ReachedMember, params: StepParams): PlanStep {
+  const stepType: StepTraits = stepTypes[params.kind];
+  return {
+    id: `${stage}-${params.kind}`,
+    member: member.member,
+    call: params,
+    effect: stepType.effect,
+    timeoutMs: stepType.timeoutMs(params, member),
   };
 }

@@ -3,13 +3,13 @@
  * answer this, because the run has already changed the cluster. Instead, the plan's facts are compared with a fresh
  * probe, ignoring differences that the run's own steps explain.
  */
+import type { PatchParams, StepKind } from '../codes/step-kinds.ts';
 import type { MemberAssessment } from '../diagnosis/types.ts';
+import type { PlanFact } from '../message-params/plan.ts';
+import type { StepMismatchParams } from '../message-params/run-details.ts';
 import { listChangedFacts, getStoredFacts, collectPlanFacts } from '../plan/plan-facts.ts';
-import type { PatchParams, StepKind } from '../plan/step.ts';
 import type { Run } from '../run/run.ts';
 import { type RunStep, listRunSteps } from '../run/steps.ts';
-import type { StepMismatchParams } from '../message-params/misfit.ts';
-import type { PlanFact } from '../message-params/plan-fact.ts';
 import type { ProbeResult } from './inconclusive.ts';
 
 interface RemainingStepsContext extends ProbeResult {

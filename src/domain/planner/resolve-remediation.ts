@@ -2,12 +2,13 @@
  * Checks each recovery that a finding suggests against the planner, so that no finding suggests a command that is
  * already known to be refused.
  */
+import { type Strategy, STRATEGIES } from '../codes/strategy-names.ts';
 import type { Finding, FindingRemediation } from '../finding/finding.ts';
-import { type Strategy, STRATEGIES, STRATEGY_RULES } from '../strategies/index.ts';
-import { selectRefusalRemediation } from './next.ts';
+import { STRATEGY_RULES } from '../strategies/index.ts';
+import { buildPlannerContext, type PlannerContext, type StrategyInput } from '../strategies/shared/planner-context.ts';
 import type { Reason } from '../strategies/shared/reasons.ts';
-import { findRecommendedStrategy } from './choose.ts';
-import { buildPlannerContext, type PlannerContext, type StrategyInput } from '../strategies/shared/view.ts';
+import { selectRefusalRemediation } from './refusal-remediation.ts';
+import { findRecommendedStrategy } from './select-strategy.ts';
 
 type RemediationInput = Pick<StrategyInput, 'observation' | 'diagnosis' | 'releases'>;
 

@@ -2,14 +2,14 @@
  * Checks that an approved plan is still valid: its facts are unchanged, and replanning produces the same steps without
  * a refusal. Otherwise one difference is reported. Step timeouts are ignored in the comparison.
  */
-import { canonicalJson } from '../common/canonical.ts';
+import { canonicalJson } from '../common/canonical-json.ts';
 import type { Diagnosis } from '../diagnosis/types.ts';
-import type { Plan } from '../plan/plan.ts';
-import type { PlanStep } from '../plan/step.ts';
+import type { PlanChangeParams } from '../message-params/run-details.ts';
 import { listChangedFacts, getStoredFacts, collectPlanFacts } from '../plan/plan-facts.ts';
-import type { PlanChangeParams } from '../message-params/changed.ts';
+import type { Plan } from '../plan/plan.ts';
 import type { StepTraitsByKind } from '../plan/step-type.ts';
-import type { PlannerResult } from './answer.ts';
+import type { PlanStep } from '../plan/step.ts';
+import type { PlannerResult } from './planner-result.ts';
 import { planRecovery, type PlanInput } from './index.ts';
 
 export type RevalidationResult =

@@ -3,8 +3,8 @@
  * Each person counts once, even if the configuration has since linked several of their accounts. All functions are
  * pure.
  */
-import type { ClusterConfig } from '../observation/cluster.ts';
-import type { Person } from './person.ts';
+import type { ClusterConfig } from '../observation/cluster-config.ts';
+import type { Person } from '../common/person.ts';
 import { getApprovalAction, authorize, getCanonicalPrincipal } from './policy.ts';
 import type { ApprovalRecord, Run } from '../run/run.ts';
 import type { ApprovalStatus } from '../run/admission.ts';

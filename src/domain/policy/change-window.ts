@@ -2,7 +2,7 @@
  * Evaluates change windows (`days`, `from`, `to` and the time zone) for a timestamp that the caller provides. `days`
  * are the days on which the window opens, so `fri 22:00–02:00` is still open on Saturday at 01:00.
  */
-import type { ChangeWindow, Weekday } from '../observation/cluster.ts';
+import type { ChangeWindow, Weekday } from '../observation/cluster-config.ts';
 
 const WEEK: readonly Weekday[] = ['sun', 'mon', 'tue', 'wed', 'thu', 'fri', 'sat'];
 const MINUTES_PER_DAY = 24 * 60;

@@ -6,14 +6,14 @@
  * Operators and approvers can also view. If roles are omitted, the configuration makes everyone a viewer and grants
  * nothing else, so the cluster is read-only.
  */
-import { isWithinWindow } from './change-window.ts';
+import type { RefusalCode } from '../codes/refusal-codes.ts';
 import { assertNever } from '../common/assert-never.ts';
-import type { ClusterConfig } from '../observation/cluster.ts';
-import { toPrincipal, type Person } from './person.ts';
-import { requiresBreakGlass, type Plan } from '../plan/plan.ts';
-import type { RefusalCode } from '../plan/refusal.ts';
-import type { Run } from '../run/run.ts';
+import { toPrincipal, type Person } from '../common/person.ts';
 import type { AccessDenialParams } from '../message-params/access.ts';
+import type { ClusterConfig } from '../observation/cluster-config.ts';
+import { requiresBreakGlass, type Plan } from '../plan/plan.ts';
+import type { Run } from '../run/run.ts';
+import { isWithinWindow } from './change-window.ts';
 
 export type PolicyAction = 'view' | 'operate' | 'approve' | 'break-glass';
 

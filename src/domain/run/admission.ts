@@ -5,7 +5,7 @@
 import type { RunId } from '../common/ids.ts';
 import { changesMember, type StepTraitsByKind } from '../plan/step-type.ts';
 import type { ApprovalCountParams } from '../message-params/access.ts';
-import type { RunEvent } from '../message-params/run.ts';
+import type { RunEvent } from '../message-params/event-payloads.ts';
 import type { Run } from './run.ts';
 import { listRunSteps } from './steps.ts';
 

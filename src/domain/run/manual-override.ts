@@ -3,7 +3,7 @@
  * significant override requires an approver, and the run then ends as `accepted` instead of `succeeded`.
  */
 import { listOpenSteps, type Run, type StepRecord, type OperatorDecision } from './run.ts';
-import type { RunEvent } from '../message-params/run.ts';
+import type { RunEvent } from '../message-params/event-payloads.ts';
 import { findStepType, type StepTraitsByKind } from '../plan/step-type.ts';
 
 /** Returns the current records of the open steps that an operator decision applies to. */

@@ -2,11 +2,12 @@
  * A run is the execution of a plan. This module defines its states and stored records. `run-machine.ts` defines the
  * transitions.
  */
+import type { Strategy } from '../codes/strategy-names.ts';
 import type { ClusterName, IncidentId, MemberName, RunId } from '../common/ids.ts';
+import type { RunEvent } from '../message-params/event-payloads.ts';
+import type { StepNote } from '../message-params/run-details.ts';
 import type { Plan } from '../plan/plan.ts';
-import type { Strategy } from '../strategies/index.ts';
-import type { RunEvent } from '../message-params/run.ts';
-import type { StepNote } from '../message-params/step.ts';
+import type { CompiledStep } from '../plan/step.ts';
 
 /** `drafted` and `superseded` are legacy states that occur only in runs stored by older Lockstep versions. */
 export const RUN_STATES = [
@@ -29,13 +30,6 @@ export type RunState = (typeof RUN_STATES)[number];
 
 export const STEP_STATES = ['pending', 'started', 'done', 'failed', 'unknown'] as const;
 export type StepState = (typeof STEP_STATES)[number];
-
-/** A plan step with its compiled script. The script that was approved is exactly the one that is sent. */
-export interface CompiledStep {
-  readonly id: string;
-  readonly member: MemberName;
-  readonly text: string;
-}
 
 export interface StepRecord {
   readonly id: string;

@@ -1,6 +1,6 @@
 /** Joins a run's planned steps with their current records, and computes the run's progress through its stages. */
 import type { PlanStage, PlanStep } from '../plan/step.ts';
-import type { Run, StepRecord } from './run.ts';
+import type { Run, StepRecord, StepState } from './run.ts';
 
 /** A planned step with its record. The record is a snapshot: each commit returns a new run with new records. */
 export interface RunStep extends PlanStep {
@@ -34,4 +34,21 @@ export function requireStepRecord(run: Run, step: Step): StepRecord {
   const found = run.steps.find(({ id, member }) => id === step.id && member === step.member);
   if (found === undefined) throw new Error(`run ${run.id} has no record of ${step.key}`);
   return found;
+}
+
+/** Returns the index of the first unfinished stage, or the number of stages if all are done. */
+export function getCurrentStageIndex(run: Run): number {
+  const open = run.plan.stages.findIndex((stage) => getWorstStepState(listStageRecords(run, stage)) !== 'done');
+  return open === -1 ? run.plan.stages.length : open;
+}
+
+export function listStageRecords(run: Run, stage: PlanStage): readonly StepRecord[] {
+  const ids = new Set(stage.steps.map((step) => step.id));
+  return run.steps.filter((step) => ids.has(step.id));
+}
+
+export const STEP_STATES_WORST_FIRST = ['unknown', 'failed', 'started', 'pending', 'done'] as const;
+
+export function getWorstStepState(steps: readonly StepRecord[]): StepState {
+  return STEP_STATES_WORST_FIRST.find((state) => steps.some((step) => step.state === state)) ?? 'pending';
 }

@@ -1,15 +1,13 @@
-/**
- * Registry of all strategies, in order of preference. If several can be selected automatically, the first is
- * recommended.
- */
-import { alignRevision } from './align-revision/index.ts';
-import { patchInPlace } from './patch-in-place/index.ts';
-import { plannedDowngrade } from './planned-downgrade/index.ts';
-import { rollback } from './rollback/index.ts';
-import { sqlLive } from './sql-live/index.ts';
-import { stopPatchStart } from './stop-patch-start/index.ts';
+/** Registry of the rules of every strategy. */
+import type { Strategy } from '../codes/strategy-names.ts';
+import { alignRevision } from './align-revision.ts';
+import { patchInPlace } from './patch-in-place.ts';
+import { plannedDowngrade } from './planned-downgrade.ts';
+import { rollback } from './rollback.ts';
+import { sqlLive } from './sql-live.ts';
+import { stopPatchStart } from './stop-patch-start.ts';
 import type { StrategyRules } from './strategy.ts';
-import { unblockDeadRow } from './unblock-dead-row/index.ts';
+import { unblockDeadRow } from './unblock-dead-row.ts';
 import { upgrade } from './upgrade/index.ts';
 
 export const STRATEGY_RULES = {
@@ -21,17 +19,4 @@ export const STRATEGY_RULES = {
   rollback,
   'unblock-dead-row': unblockDeadRow,
   upgrade,
-} as const satisfies Record<string, StrategyRules>;
-
-export type Strategy = keyof typeof STRATEGY_RULES;
-
-export const STRATEGIES: readonly Strategy[] = Object.keys(STRATEGY_RULES).filter(isStrategy);
-
-/** Whether this version knows the strategy. A stored run may use one from a newer Lockstep. */
-export function isStrategy(name: string): name is Strategy {
-  return Object.hasOwn(STRATEGY_RULES, name);
-}
-
-export function isBreakGlass(strategy: Strategy): boolean {
-  return isStrategy(strategy) && STRATEGY_RULES[strategy].isBreakGlass === true;
-}
+} as const satisfies Record<Strategy, StrategyRules>;

@@ -1,10 +1,10 @@
 /** The interface that every strategy implements. Code that several strategies use is in `shared`. */
+import type { ManualCommandParams } from '../message-params/actions.ts';
 import type { ExcludedMember, PlanEffects, UpgradeFacts } from '../plan/effects.ts';
-import type { ManualCommandParams } from '../message-params/by-hand.ts';
-import type { StageDraft } from './shared/drafts.ts';
-import type { PlannedTargets } from './shared/targets.ts';
+import type { StageDraft } from './shared/stage-drafts.ts';
 import type { Reason } from './shared/reasons.ts';
-import type { PlannerContext } from './shared/view.ts';
+import type { PlannedTargets } from './shared/targets.ts';
+import type { PlannerContext } from './shared/planner-context.ts';
 
 export interface StrategyRules {
   /**
@@ -29,8 +29,6 @@ export interface StrategyRules {
    * strategy has no blockers.
    */
   readonly manualCommands?: (context: PlannerContext) => ManualCommandParams | null;
-  /** The strategy requires break-glass approval: one user from the break-glass list, with a reason. */
-  readonly isBreakGlass?: true;
   /** The strategy accepts `--to`. */
   readonly acceptsTarget?: true;
   /** The strategy honors `--instances stop`. */

@@ -3,7 +3,6 @@
  * configuration files. Ambiguous input is rejected with its possible meanings. Also defines the error types of duration
  * and time parsing.
  */
-import type { DurationError } from './duration-errors.ts';
 import { err, ok, type Result } from '../common/result.ts';
 
 const INVALID_DURATION: DurationError = { of: 'no-span' };
@@ -19,6 +18,21 @@ const UNITS: readonly { readonly names: RegExp; readonly ms: number }[] = [
 ];
 const VARIABLE_LENGTH_UNIT = /^(?:mos?|months?|y(?:rs?|ears?)?)$/;
 const PART = /^\s*(?:,|and\b)?\s*(\d{1,9})(?:[.,](\d{1,9}))?\s*([a-z]*)\.?/;
+
+export type DurationError =
+  | { readonly of: 'no-span' | 'empty' | 'no-fixed-length' }
+  /** The input, such as `2:10`, could be a time of day. */
+  | { readonly of: 'time-of-day'; readonly hours: number; readonly minutes: string }
+  | { readonly of: 'no-unit'; readonly count: string }
+  /** The input, such as `1.500`, is ambiguous: the separator could be a decimal point or a thousands separator. */
+  | { readonly of: 'thousands'; readonly whole: string; readonly decimals: string };
+
+export type TimeError =
+  | DurationError
+  | { readonly of: 'no-moment' | 'neither' | 'dotted-time' | 'twelve-hours' | 'zone-name' | 'no-time' | 'no-such-day' }
+  | { readonly of: 'in-the-past' | 'no-such-offset' | 'remark' | 'other-weekday' | 'not-at-night' }
+  /** The date, such as `12/11/2026`, is ambiguous. `one` and `other` are the two readings as ISO dates. */
+  | { readonly of: 'two-days'; readonly one: string; readonly other: string };
 
 /** Parses a duration such as `90s`, `2h30`, `1.5 h`, `7 days`, `1w` or `PT90M` into milliseconds. */
 export function parseDuration(text: string): Result<number, DurationError> {

@@ -3,9 +3,8 @@
  * 04:00`, `18.12.2026 04:00`. Times are UTC unless an offset is given. Omitted date parts resolve to the next or the
  * last occurrence. Ambiguous input is rejected with its possible meanings.
  */
-import { parseDuration } from './duration.ts';
 import { err, ok, type Result } from '../common/result.ts';
-import type { TimeError } from './duration-errors.ts';
+import { parseDuration, type TimeError } from './duration.ts';
 
 const DAY_MS = 86_400_000;
 const MONTHS = [

@@ -3,7 +3,7 @@
  * that was modified, removed or inserted. A truncated tail or an older copy of the whole timeline is still a valid
  * chain, and can be detected only with a head hash stored elsewhere (`expected`).
  */
-import { canonicalJson, sha256 } from '../common/canonical.ts';
+import { canonicalJson, sha256 } from '../common/canonical-json.ts';
 import { pickExtras, type TimelineEntry } from './timeline.ts';
 
 /** The previous hash of the first entry. */

@@ -2,9 +2,9 @@
  * Timeline entry types. The timeline is append-only and hash-chained, and each entry has both an event time and a
  * recording time. `timeline-chain.ts` computes and verifies the chain.
  */
-import type { FindingKind } from '../finding/finding-kinds.ts';
 import type { ClusterName, IncidentId, MemberName, RunId } from '../common/ids.ts';
-import type { EntryPayload, WatchEvent } from '../message-params/entry.ts';
+import type { FindingKind } from '../finding/finding-kinds.ts';
+import type { EntryPayload, WatchEvent } from '../message-params/event-payloads.ts';
 
 export const TIMELINE_KINDS = [
   'finding-appeared',

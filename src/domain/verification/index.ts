@@ -6,9 +6,9 @@
  * systemd's `NRestarts` is monitored for the duration of the verification, which spans at least two heartbeats, instead
  * of for a fixed minute.
  */
-import type { DaemonPhase, Diagnosis } from '../diagnosis/types.ts';
 import type { MemberName } from '../common/ids.ts';
-import type { ClusterObservation, MemberObservation } from '../observation/observation.ts';
+import type { Diagnosis } from '../diagnosis/types.ts';
+import type { DaemonPhase, ClusterObservation, MemberObservation } from '../observation/observation.ts';
 import type { MemberTarget } from '../plan/baseline.ts';
 import { checkCluster } from './cluster.ts';
 import { checkHost } from './host.ts';

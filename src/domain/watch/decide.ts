@@ -5,7 +5,7 @@
  */
 import type { MemberName } from '../common/ids.ts';
 import type { Assessment, Alert } from './assessment.ts';
-import type { Suspicion, WatchState } from './state.ts';
+import type { Suspicion, WatchState } from './watch-state.ts';
 
 /** How long upgraded members may wait for the others during a rolling refresh before the refresh counts as stuck. */
 export const REFRESH_GRACE_MS = 10 * 60_000;

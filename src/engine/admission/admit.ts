@@ -15,7 +15,7 @@ import { captureBaseline } from '../../domain/planner/index.ts';
 import { hasSentChange } from '../../domain/run/admission.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { listRunSteps } from '../../domain/run/steps.ts';
-import type { RunEvent } from '../../domain/message-params/run.ts';
+import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
 import { buildStartRecord } from '../../domain/verification/index.ts';
 import { STEP_TYPES } from '../../lxd/steps/index.ts';

@@ -2,18 +2,18 @@
  * The part of the admission check that probes the cluster to confirm that the plan, or its remaining steps, are still
  * valid.
  */
-import { canonicalJson } from '../../domain/common/canonical.ts';
+import { canonicalJson } from '../../domain/common/canonical-json.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
+import type { PlanChangeParams } from '../../domain/message-params/run-details.ts';
+import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { findPlanMismatch } from '../../domain/planner/remaining-steps.ts';
 import { mayRowsBeStale, revalidatePlan } from '../../domain/planner/revalidate.ts';
 import { hasSentChange } from '../../domain/run/admission.ts';
 import type { Run } from '../../domain/run/run.ts';
-import type { PlanChangeParams } from '../../domain/message-params/changed.ts';
-import type { RunEvent } from '../../domain/message-params/run.ts';
 import { STEP_TYPES } from '../../lxd/steps/index.ts';
-import { formatPlanChange, formatStillChecking } from '../../messages/changed.ts';
-import type { RunContext } from '../run-context.ts';
+import { formatPlanChange, formatStillChecking } from '../../messages/plan-changes.ts';
 import { reprobeCluster, buildPlanInput, type RunSnapshot } from '../reprobe.ts';
+import type { RunContext } from '../run-context.ts';
 
 const PROBE_INTERVAL_MS = 2_000;
 /**

@@ -3,7 +3,7 @@
  * state is in the database, so the wait continues after a restart.
  */
 import type { Run } from '../../domain/run/run.ts';
-import { getEntryPayloads } from '../../domain/timeline/older-texts.ts';
+import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
 import type { RunContext } from '../run-context.ts';
 import { endAsStale } from '../completion/finish-run.ts';
 import { checkStart } from './permission.ts';

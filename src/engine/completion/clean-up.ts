@@ -3,14 +3,15 @@
  * the lease. The only steps sent are the plan's own approved `remove-patch` and `tidy-upgrade` scripts. `remove-patch`
  * deletes only a file with this run's header.
  */
+import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import type { PlanStep } from '../../domain/plan/step.ts';
+import { isPartlyInstalled, listCleanupLeftovers } from '../../domain/run/unreverted-changes.ts';
 import type { Run } from '../../domain/run/run.ts';
-import type { RunEvent } from '../../domain/message-params/run.ts';
-import { computeExecTimeoutMs, type SendResult, sendCleanup, checkPostcondition } from '../send.ts';
-import { isPartlyInstalled, listCleanupLeftovers } from '../../domain/run/left-behind.ts';
-import { KEEP_STORE_BLOCKED } from '../../lxd/shell/store.ts';
-import type { RunContext } from '../run-context.ts';
 import { listRunSteps, type RunStep } from '../../domain/run/steps.ts';
+import { KEEP_STORE_BLOCKED } from '../../lxd/shell/store-access.ts';
+import { releaseLease } from '../lease/run-lease.ts';
+import type { RunContext } from '../run-context.ts';
+import { computeExecTimeoutMs, type SendResult, sendCleanup, checkPostcondition } from '../send.ts';
 
 /**
  * Removes the run's patch files and returns a warning for each that may remain. A successful removal is recorded only
@@ -57,7 +58,7 @@ async function waitForStepTimeout(context: RunContext, step: RunStep): Promise<v
 }
 
 /** Reverts any upgrade preparations that have not been cleaned up yet, and reports the members on which that failed. */
-export async function cleanUpUpgrade(context: RunContext, run: Run): Promise<readonly RunEvent[]> {
+async function cleanUpUpgrade(context: RunContext, run: Run): Promise<readonly RunEvent[]> {
   const steps = listRunSteps(run);
   const prepared = steps
     .filter(({ call, record }) => call.kind === 'prepare-upgrade' && record.attempts > 0)
@@ -87,4 +88,12 @@ async function sendUnlessDone(
   return check.kind === 'done'
     ? { kind: 'done', note: check.note, output: null }
     : sendCleanup(context, run, step, settings);
+}
+
+/**
+ * Performs the final cleanup on the members, whatever the run's outcome, and returns what could not be removed. The
+ * locks are released last, so that no other installation can interfere.
+ */
+export async function releaseMembers(context: RunContext, run: Run): Promise<readonly RunEvent[]> {
+  return [...(await cleanUpUpgrade(context, run)), ...(await releaseLease(context, run))];
 }

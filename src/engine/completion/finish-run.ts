@@ -2,19 +2,18 @@
  * Applies a run's outcome: cleans up on the members, then commits the new state with the reason, any unreverted changes
  * and the next command.
  */
-import { hasSentChange } from '../../domain/run/admission.ts';
-import { buildDecisionPrompt, type Run } from '../../domain/run/run.ts';
-import { STEP_TYPES } from '../../lxd/steps/index.ts';
-import type { RunEvent } from '../../domain/message-params/run.ts';
-import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
-import { listUnrevertedChanges } from '../../domain/run/left-behind.ts';
-import { removeOwnPatch } from './clean-up.ts';
-import { readLeaseNotice } from '../lease/run-lease.ts';
-import { releaseMembers } from './release-members.ts';
-import type { RunContext } from '../run-context.ts';
-import type { AdmissionDenial, RunOutcome } from '../outcome.ts';
-import { completeVerifiedRun } from './succeed.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
+import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
+import { hasSentChange } from '../../domain/run/admission.ts';
+import { listUnrevertedChanges } from '../../domain/run/unreverted-changes.ts';
+import { buildDecisionPrompt, type Run } from '../../domain/run/run.ts';
+import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
+import { STEP_TYPES } from '../../lxd/steps/index.ts';
+import { readLeaseNotice } from '../lease/run-lease.ts';
+import type { AdmissionDenial, RunOutcome } from '../outcome.ts';
+import type { RunContext } from '../run-context.ts';
+import { removeOwnPatch, releaseMembers } from './clean-up.ts';
+import { completeVerifiedRun } from './complete-verified.ts';
 
 export async function finishRun(context: RunContext, outcome: RunOutcome): Promise<Run> {
   switch (outcome.kind) {

@@ -3,7 +3,7 @@
  * in this installation's database are considered, and the newest and recent backups are kept. A failed removal is
  * reported and retried after the next run.
  */
-import type { BackupPolicy } from '../../domain/observation/cluster.ts';
+import type { BackupPolicy } from '../../domain/observation/cluster-config.ts';
 import type { RunId } from '../../domain/common/ids.ts';
 import { isEnded, type Run } from '../../domain/run/run.ts';
 import { MAX_PRUNED_RUNS } from '../../lxd/shell/prune.ts';

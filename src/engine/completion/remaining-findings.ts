@@ -3,7 +3,7 @@
  * text.
  */
 import type { Finding } from '../../domain/finding/finding.ts';
-import type { RunEvent } from '../../domain/message-params/run.ts';
+import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { formatFindingTitle } from '../../messages/findings/index.ts';
 
 const MAX_FINDINGS_SHOWN = 3;

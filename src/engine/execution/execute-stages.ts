@@ -7,14 +7,13 @@ import type { PlanStage } from '../../domain/plan/step.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { requireStepRecord, type RunStep } from '../../domain/run/steps.ts';
 import { formatStageTitle } from '../../messages/plans/stages.ts';
-import type { RunContext } from '../run-context.ts';
-import { extendLease, hasLease, computeStageLeaseMs, renewLease, VERIFY_LEASE_MS } from '../lease/run-lease.ts';
-import { listRemainingSteps, runSteps } from './execute-step.ts';
-import { type RunOutcome, buildStepFailureOutcome, buildLeaseFailureOutcome } from '../outcome.ts';
 import { finishRun } from '../completion/finish-run.ts';
+import { extendLease, hasLease, computeStageLeaseMs, renewLease, VERIFY_LEASE_MS } from '../lease/run-lease.ts';
+import { type RunOutcome, buildStepFailureOutcome, buildLeaseFailureOutcome } from '../outcome.ts';
+import type { RunContext } from '../run-context.ts';
+import { listRemainingSteps, runSteps } from './execute-step.ts';
+import { reviewPatch, prepareWaitRetry } from './retries.ts';
 import { verifyRun } from './verify.ts';
-import { reviewPatch } from './retry-patch.ts';
-import { prepareWaitRetry } from './retry-wait.ts';
 
 /** Returns the run once it has ended or paused, or in its current state if the process is shutting down. */
 export async function executeRun(context: RunContext): Promise<Run> {

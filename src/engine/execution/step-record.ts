@@ -1,12 +1,12 @@
 /** The two commits for each step: its intent before it is sent, and its outcome afterward. */
+import type { StepNote } from '../../domain/message-params/run-details.ts';
 import type { Run } from '../../domain/run/run.ts';
-import type { StepNote } from '../../domain/message-params/step.ts';
 import { getStateObservation } from '../../domain/run/state-observation.ts';
-import { STEP_TYPES } from '../../lxd/steps/index.ts';
-import type { SendResult } from '../send.ts';
-import type { RunContext } from '../run-context.ts';
-import { hasLease } from '../lease/run-lease.ts';
 import type { Step } from '../../domain/run/steps.ts';
+import { STEP_TYPES } from '../../lxd/steps/index.ts';
+import { hasLease } from '../lease/run-lease.ts';
+import type { RunContext } from '../run-context.ts';
+import type { SendResult } from '../send.ts';
 
 /** Returns null, and the step must not start, if an abort was requested or the run has no lease. */
 export async function recordIntent(context: RunContext, step: Step): Promise<Run | null> {

@@ -5,7 +5,7 @@
  */
 import { hasSentChange } from '../../domain/run/admission.ts';
 import type { Run } from '../../domain/run/run.ts';
-import type { RunEvent } from '../../domain/message-params/run.ts';
+import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { STEP_TYPES } from '../../lxd/steps/index.ts';
 import { formatStageTitle } from '../../messages/plans/stages.ts';
 import { admit } from '../admission/admit.ts';

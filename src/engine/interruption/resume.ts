@@ -3,25 +3,25 @@
  * is open, `retry` continues the run, and `done` accepts the cluster's current state provided that every step is done.
  * A decision that resumes the run is recorded only if the run is admitted.
  */
-import { listDecisionSteps, listManualOverrides, requiresApprover } from '../../domain/run/manual-override.ts';
+import { canonicalJson } from '../../domain/common/canonical-json.ts';
+import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import type { PlanStep } from '../../domain/plan/step.ts';
-import { acceptsDecision, type Run } from '../../domain/run/run.ts';
-import type { RunEvent } from '../../domain/message-params/run.ts';
-import { STEP_TYPES } from '../../lxd/steps/index.ts';
-import { canonicalJson } from '../../domain/common/canonical.ts';
 import { listPauseReasons } from '../../domain/run/admission.ts';
-import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
-import { admit } from '../admission/admit.ts';
-import { endAsStale, explainDenial, shouldEndAsStale, getNextStepAfterDenial } from '../completion/finish-run.ts';
-import type { AdmissionDenial } from '../outcome.ts';
-import type { RunContext } from '../run-context.ts';
-import { listUnrevertedChanges } from '../../domain/run/left-behind.ts';
-import { summarizeFindings } from '../completion/remaining-findings.ts';
-import { releaseMembers } from '../completion/release-members.ts';
-import { reprobeCluster } from '../reprobe.ts';
-import { preparePatchRetry } from '../execution/retry-patch.ts';
-import type { ResumeRequest } from '../deps.ts';
+import { listUnrevertedChanges } from '../../domain/run/unreverted-changes.ts';
+import { listDecisionSteps, listManualOverrides, requiresApprover } from '../../domain/run/manual-override.ts';
+import { acceptsDecision, type Run } from '../../domain/run/run.ts';
 import { listRunSteps, type RunStep } from '../../domain/run/steps.ts';
+import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
+import { STEP_TYPES } from '../../lxd/steps/index.ts';
+import { admit } from '../admission/admit.ts';
+import { releaseMembers } from '../completion/clean-up.ts';
+import { endAsStale, explainDenial, shouldEndAsStale, getNextStepAfterDenial } from '../completion/finish-run.ts';
+import { summarizeFindings } from '../completion/remaining-findings.ts';
+import type { ResumeRequest } from '../deps.ts';
+import { preparePatchRetry } from '../execution/retries.ts';
+import type { AdmissionDenial } from '../outcome.ts';
+import { reprobeCluster } from '../reprobe.ts';
+import type { RunContext } from '../run-context.ts';
 
 export async function applyOperatorDecision(context: RunContext, request: ResumeRequest): Promise<Run> {
   const run = await context.journal.read();

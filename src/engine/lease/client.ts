@@ -6,10 +6,10 @@
  * An unreachable member is not a conflict by itself, because another installation would need every member too. A member
  * that reports another owner is a conflict.
  */
-import type { ClusterConfig, Member } from '../../domain/observation/cluster.ts';
+import type { ClusterConfig, Member } from '../../domain/observation/cluster-config.ts';
 import type { MemberName, RunId } from '../../domain/common/ids.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
-import type { RunEvent } from '../../domain/message-params/run.ts';
+import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import type { LockOwnerArtifacts, PreemptedRun, ArtifactCode } from '../../domain/plan/take-over.ts';
 import {
   RELEASE_LOCK_KIND,

@@ -10,7 +10,7 @@ import { requireRunId, type MemberName, type RunId } from '../../domain/common/i
 import type { PlanStage } from '../../domain/plan/step.ts';
 import { leaseKey } from '../../domain/run/admission.ts';
 import { isEnded, type Run } from '../../domain/run/run.ts';
-import type { RunEvent } from '../../domain/message-params/run.ts';
+import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import type { Store } from '../../ports/store.ts';
 import type { RunContext } from '../run-context.ts';
 import type { LeaseHeld, LeaseLost, LeaseRefused, LeaseRenewal } from './client.ts';

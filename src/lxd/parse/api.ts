@@ -7,7 +7,7 @@ import { err, ok } from '../../domain/common/result.ts';
 import { clipText, decodeText, splitLines } from './bytes.ts';
 import { failedPart, getPartText, unparsable, type Parsed, type ProbeParts } from './part.ts';
 import { isRecord, parseJson } from '../../domain/common/json.ts';
-import { PROBE_READ_ERRORS } from '../../messages/unread.ts';
+import { PROBE_READ_ERRORS } from '../../messages/probe-errors.ts';
 
 const MAX_EXTENSIONS = 5000;
 const MAX_MEMBERS = 2000;

@@ -2,7 +2,7 @@
  * Matches a channel line of `snap info lxd`, as printed by canonical/snapd (cmd/snapd/cli/cmd_info.go). A channel that
  * follows a more stable one shows an arrow instead of a version and is skipped.
  */
-import type { ChannelHead } from '../../domain/observation/staging.ts';
+import type { ChannelHead } from '../../domain/observation/snap-updates.ts';
 import { ok } from '../../domain/common/result.ts';
 import { splitLines } from './bytes.ts';
 import { getPartText, unparsable, type Parsed, type ProbeParts } from './part.ts';

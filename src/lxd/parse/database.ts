@@ -8,7 +8,7 @@ import { decodeText, parseCount } from './bytes.ts';
 import { parseConfigTable, parseNodesTable, parseRaftTable, toClusterSettings, parseSchemaVersion } from './nodes.ts';
 import { failedPart, getPartText, type ProbeParts } from './part.ts';
 import { parseCsv, parseAsciiTables, parseSqlJson, type ResultTable } from './tables.ts';
-import { PROBE_READ_ERRORS } from '../../messages/unread.ts';
+import { PROBE_READ_ERRORS } from '../../messages/probe-errors.ts';
 
 export interface DatabaseFacts {
   readonly nodes: NodesTable | null;

@@ -5,7 +5,7 @@ import { MEMBER_COMMANDS } from '../member-commands.ts';
 import { clipText, decodeText, parseCount, splitLines } from './bytes.ts';
 import { parseLockLine, type LockLine } from './lease.ts';
 import { failedPart, getPartText, unparsable, type Parsed, type ProbeParts } from './part.ts';
-import { PROBE_READ_ERRORS } from '../../messages/unread.ts';
+import { PROBE_READ_ERRORS } from '../../messages/probe-errors.ts';
 
 export interface FileFacts {
   readonly stateFile: string | null;

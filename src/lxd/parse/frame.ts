@@ -5,7 +5,7 @@
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import { clipText, decodeLatin1, decodeText, parseCount } from './bytes.ts';
 import type { ProbePart, ProbeParts } from './part.ts';
-import { PROBE_READ_ERRORS } from '../../messages/unread.ts';
+import { PROBE_READ_ERRORS } from '../../messages/probe-errors.ts';
 
 export interface ProbeFrame {
   /** The member's clock when the probe started, in ms. Null if `date` did not print a number. */

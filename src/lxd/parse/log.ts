@@ -5,7 +5,7 @@
  */
 import type { LogFact } from '../../domain/observation/observation.ts';
 import { clipText, splitLines } from './bytes.ts';
-import { extractLogMessage, looksLikeError } from './raw-output.ts';
+import { extractLogMessage, looksLikeError } from './log-message.ts';
 import { parseTime } from './times.ts';
 
 export interface LogMatcher {

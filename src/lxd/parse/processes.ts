@@ -3,9 +3,8 @@
  * `PID/environ:NAME=VALUE`, and the `stat` file of each matched process. The start times in `stat` show which LXCFS a
  * container uses: the newest one that existed when the container started.
  */
-import type { RunningInstance } from '../../domain/observation/instance.ts';
-import type { InstanceFacts } from '../../domain/observation/observation.ts';
 import { ok } from '../../domain/common/result.ts';
+import type { RunningInstance, InstanceFacts } from '../../domain/observation/observation.ts';
 import { decodeLatin1, parseCount } from './bytes.ts';
 import { getPartText, type Parsed, type ProbeParts } from './part.ts';
 

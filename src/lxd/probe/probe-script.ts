@@ -6,7 +6,7 @@
  * The output consists of a header with a nonce, then the name, exit code and exact length of each part with its
  * contents, then an end line. This framing reveals truncated output and cannot be forged by anything a member prints.
  */
-import { NO_LXD_SCRIPT } from './absent.ts';
+import { NO_LXD_SCRIPT } from './no-lxd.ts';
 import { BINARY_SCRIPT } from './binary.ts';
 import { DAEMON_SCRIPT } from './daemon.ts';
 import { DISK_SCRIPT } from './disk.ts';

@@ -1,6 +1,6 @@
 /** Step that holds refreshes of the LXD snap. An existing hold is left unchanged. */
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
-import { READ_REFRESH_HOLD } from '../shell/hold.ts';
+import { READ_REFRESH_HOLD } from '../shell/refresh-hold.ts';
 import { shortTimeoutMs } from '../timeouts.ts';
 import type { ScriptBody } from '../shell/build.ts';
 import type { StepType } from './step-definition.ts';

@@ -3,9 +3,8 @@
  * traits, its script and its postcondition check. The script builder and the shared fragments are in `../shell/`, and
  * the read-only probe is in `../probe/`.
  */
-import type { StepKind } from '../../domain/plan/step.ts';
+import type { StepKind } from '../../domain/codes/step-kinds.ts';
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
-import type { StepType } from './step-definition.ts';
 import { askSnapd } from './ask-snapd.ts';
 import { awaitPatchConsumed } from './await-patch-consumed.ts';
 import { awaitReady } from './await-ready.ts';
@@ -25,6 +24,7 @@ import { releaseHold } from './release-hold.ts';
 import { removePatch } from './remove-patch.ts';
 import { runSql } from './run-sql.ts';
 import { start } from './start.ts';
+import type { StepType } from './step-definition.ts';
 import { stopNotReady } from './stop-not-ready.ts';
 import { stopPlain } from './stop-plain.ts';
 import { stopServing } from './stop-serving.ts';

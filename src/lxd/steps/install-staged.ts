@@ -6,7 +6,7 @@
  */
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
 import { FIND_SESSION, buildSnapState, buildSnapRequest, BLOCKED_RETRY_TIMEOUT_S } from '../shell/snapd.ts';
-import { STORE_ACCESS } from '../shell/store.ts';
+import { STORE_ACCESS } from '../shell/store-access.ts';
 import { CHECK_RESPONDING, COUNT_INSTANCES, UPGRADE_SETUP } from '../shell/upgrade.ts';
 import { waitTimeoutMs } from '../timeouts.ts';
 import { formatWaitSeconds, type ScriptBody } from '../shell/build.ts';

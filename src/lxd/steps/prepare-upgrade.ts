@@ -4,7 +4,7 @@
  */
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
 import { buildSnapState } from '../shell/snapd.ts';
-import { STORE_ACCESS } from '../shell/store.ts';
+import { STORE_ACCESS } from '../shell/store-access.ts';
 import { FIND_UNAVAILABLE, READ_TRACKING, UPGRADE_SETUP } from '../shell/upgrade.ts';
 import { type ScriptBody, encodeTarget } from '../shell/build.ts';
 import type { StepType } from './step-definition.ts';

@@ -1,6 +1,6 @@
 /** Step that releases the refresh hold if Lockstep placed it. Any other hold is kept. */
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
-import { READ_REFRESH_HOLD } from '../shell/hold.ts';
+import { READ_REFRESH_HOLD } from '../shell/refresh-hold.ts';
 import { shortTimeoutMs } from '../timeouts.ts';
 import type { ScriptBody } from '../shell/build.ts';
 import type { StepType } from './step-definition.ts';

@@ -4,12 +4,12 @@
  * not online. If the script is interrupted between sending and counting, the postcondition check decides the outcome.
  * By then the statements' deadline has passed, so they can no longer take effect.
  */
-import type { StepParamsOf } from '../../domain/plan/step-type.ts';
+import type { PatchParams } from '../../domain/codes/step-kinds.ts';
 import { RUN_ID_PATTERN } from '../../domain/common/ids.ts';
-import type { PatchParams } from '../../domain/plan/step.ts';
-import { DEADLINE_CLAUSE, buildRowCondition, MAX_PATCH_TTL_S } from '../shell/guard.ts';
-import { waitTimeoutMs } from '../timeouts.ts';
+import type { StepParamsOf } from '../../domain/plan/step-type.ts';
 import { formatBoundedInt, type ScriptBody, type LibraryPart } from '../shell/build.ts';
+import { DEADLINE_CLAUSE, buildRowCondition, MAX_PATCH_TTL_S } from '../shell/sql-guard.ts';
+import { waitTimeoutMs } from '../timeouts.ts';
 import type { StepType } from './step-definition.ts';
 
 type RunSqlParams = StepParamsOf<'run-sql'>;

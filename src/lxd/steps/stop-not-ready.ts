@@ -6,7 +6,7 @@
  */
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
 import { SERVICE_UNIT } from '../probe/prologue.ts';
-import { STOPPED_AND_DEACTIVATED_CHECK } from '../shell/stopped.ts';
+import { STOPPED_AND_DEACTIVATED_CHECK } from '../shell/stopped-check.ts';
 import { shortTimeoutMs } from '../timeouts.ts';
 import type { ScriptBody } from '../shell/build.ts';
 import type { StepType } from './step-definition.ts';

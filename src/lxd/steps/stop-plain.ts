@@ -1,6 +1,6 @@
 /** Step that runs `snap stop lxd`, which also shuts down the instances. */
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
-import { STOPPED_CHECK } from '../shell/stopped.ts';
+import { STOPPED_CHECK } from '../shell/stopped-check.ts';
 import { waitTimeoutMs } from '../timeouts.ts';
 import { formatWaitSeconds, type ScriptBody } from '../shell/build.ts';
 import type { StepType } from './step-definition.ts';

@@ -5,7 +5,7 @@
  * each start of LXD may launch a new one.
  */
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
-import { STOPPED_AND_DEACTIVATED_CHECK } from '../shell/stopped.ts';
+import { STOPPED_AND_DEACTIVATED_CHECK } from '../shell/stopped-check.ts';
 import { waitTimeoutMs } from '../timeouts.ts';
 import { formatWaitSeconds, type ScriptBody } from '../shell/build.ts';
 import type { StepType } from './step-definition.ts';

@@ -5,7 +5,7 @@
  */
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
 import { buildSnapState } from '../shell/snapd.ts';
-import { STORE_ACCESS } from '../shell/store.ts';
+import { STORE_ACCESS } from '../shell/store-access.ts';
 import { READ_TRACKING, RESTORE_SETTINGS, UPGRADE_SETUP } from '../shell/upgrade.ts';
 import { waitTimeoutMs } from '../timeouts.ts';
 import { formatWaitSeconds, type ScriptBody } from '../shell/build.ts';

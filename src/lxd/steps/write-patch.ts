@@ -3,14 +3,14 @@
  * with `ln`, which never overwrites, and a patch file from any other source is never touched. The statement has a
  * deadline, so that a forgotten file has no effect.
  */
+import type { PatchParams } from '../../domain/codes/step-kinds.ts';
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
-import type { PatchParams } from '../../domain/plan/step.ts';
 import { buildBackupCheck } from '../shell/backup-folder.ts';
-import { DEADLINE_CLAUSE, buildRowCondition, MAX_PATCH_TTL_S } from '../shell/guard.ts';
+import { formatBoundedInt, type ScriptBody } from '../shell/build.ts';
 import { formatThreshold } from '../shell/healing.ts';
 import { buildPatchVariables } from '../shell/patch-file.ts';
+import { DEADLINE_CLAUSE, buildRowCondition, MAX_PATCH_TTL_S } from '../shell/sql-guard.ts';
 import { estimateDatabaseReadMs, shortTimeoutMs } from '../timeouts.ts';
-import { formatBoundedInt, type ScriptBody } from '../shell/build.ts';
 import type { StepType } from './step-definition.ts';
 
 type WritePatchParams = StepParamsOf<'write-patch'>;

@@ -1,7 +1,7 @@
 /** What stands on the buttons of a run, and in what they ask before they do anything. */
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { Run, StepRecord } from '../../domain/run/run.ts';
-import { formatScheduledTime } from '../spans.ts';
+import { formatScheduledTime } from '../time.ts';
 
 interface ConfirmDialog {
   readonly title: string;

@@ -1,8 +1,9 @@
 /** What is answered to somebody who aborts a run, resumes it, waits for it, or asks for another beside it. */
+import { assertNever } from '../../domain/common/assert-never.ts';
 import type { ClusterName, RunId } from '../../domain/common/ids.ts';
-import type { Run, StepRecord } from '../../domain/run/run.ts';
-import { formatScheduledTime } from '../spans.ts';
 import { type RichText, lxdCommand, richText } from '../../domain/common/rich-text.ts';
+import type { Run, StepRecord } from '../../domain/run/run.ts';
+import { formatScheduledTime } from '../time.ts';
 
 type RunIdAndState = Pick<Run, 'id' | 'state'>;
 
@@ -51,4 +52,26 @@ export function formatBlockingRunCommands(run: RunId, blockingState: BlockingRun
     paused: richText`${lxdCommand(`resume ${run} retry`)}, or ${lxdCommand(`abort ${run}`)}`,
     appointed: richText`${lxdCommand(`abort ${run}`)}, which calls it off`,
   }[blockingState];
+}
+
+/** `rows-are-true`: it wrote what each LXD has. */
+export type RollbackBlocker = 'other-cluster' | 'not-over' | 'rows-are-true' | 'no-patch';
+
+export function formatRollbackBlocker({ id, state }: Pick<Run, 'id' | 'state'>, reason: RollbackBlocker): string {
+  switch (reason) {
+    case 'other-cluster':
+      return `${id} is a run on another cluster.`;
+    case 'not-over':
+      return `${id} is ${state}: only a run that succeeded, was accepted or aborted can be undone.`;
+    case 'rows-are-true':
+      return `After ${id} the rows record what each LXD has. Writing the old numbers back would block the cluster again.`;
+    case 'no-patch':
+      return `${id} wrote no patch. To go to another version: --strategy planned-downgrade or align-revision, with --to.`;
+    default:
+      return assertNever(reason);
+  }
+}
+
+export function formatOfRequiresRollback(): string {
+  return '--of names the run to undo and goes with --strategy rollback.';
 }

@@ -1,7 +1,7 @@
 /** What is answered to somebody who approves or rejects a run. */
 import type { RunId } from '../../domain/common/ids.ts';
 import type { Run } from '../../domain/run/run.ts';
-import { formatScheduledTime } from '../spans.ts';
+import { formatScheduledTime } from '../time.ts';
 import { type RichText, lxdCommand } from '../../domain/common/rich-text.ts';
 
 export function formatNeedsAnotherApproval(run: RunId): string {

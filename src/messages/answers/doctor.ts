@@ -1,9 +1,9 @@
 /** What to do about a check of `doctor` that a member fails. */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import type { ClusterConfig } from '../../domain/observation/cluster.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { MemberObservation, Reachability } from '../../domain/observation/observation.ts';
-import { LOCK_FILE_PATH } from '../../domain/diagnosis/held.ts';
-import { formatLockHolders } from '../markers.ts';
+import { LOCK_FILE_PATH } from '../../domain/diagnosis/lock-files.ts';
+import { formatLockHolders } from '../lock-holders.ts';
 
 type MemberAddress = Pick<MemberObservation, 'member' | 'host' | 'port'>;
 type FailedReach = Exclude<Reachability, { readonly kind: 'answered' }>;

@@ -1,8 +1,10 @@
 /** What is answered about incidents, and what stands on their buttons. */
 import type { ClusterName, IncidentId } from '../../domain/common/ids.ts';
+import type { Problem } from '../../domain/common/problem.ts';
+import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 import type { IncidentChange } from '../../domain/incident/incident-machine.ts';
 import type { Incident, IncidentState } from '../../domain/incident/incident.ts';
-import { didYouMean, quoteInput } from './lines.ts';
+import { didYouMean, quoteInput } from './parse-errors.ts';
 
 type IncidentRef = Pick<Incident, 'id' | 'cluster' | 'state'>;
 
@@ -107,4 +109,27 @@ function formatIncidentList(incidents: readonly IncidentRef[]): string {
     .slice(0, MAX_LISTED)
     .map(({ id, cluster, state }) => `${id} (${cluster}, ${state})`)
     .join(', ');
+}
+
+export function formatMessageHasNoText(): Pick<Problem, 'text' | 'next'> {
+  return {
+    text: 'That message has no words, so nothing was noted.',
+    next: unprefixedCommand('incident note <what it shows>'),
+  };
+}
+
+export function formatMessageClusterUnknown(): Pick<Problem, 'text' | 'next'> {
+  return {
+    text: 'It is not clear which cluster this message is about.',
+    next: 'Use it in the thread of a run or an incident, or in the channel of one cluster.',
+  };
+}
+
+export function formatMessageAdded(author: string): string {
+  return `Added a message of ${author}.`;
+}
+
+/** Behind a text that was cut. */
+export function formatTruncationSuffix(count: number): string {
+  return `… (${count} more characters)`;
 }

@@ -1,11 +1,11 @@
 /** Why a run can't be planned for that moment. */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { formatScheduledTime, formatTimeError } from '../spans.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
 import type { AccessDenialParams } from '../../domain/message-params/access.ts';
-import type { TimeError } from '../../domain/time/duration-errors.ts';
+import type { TimeError } from '../../domain/time/duration.ts';
 import { formatAccessDenied } from '../access.ts';
-import { quoteInput } from './lines.ts';
+import { formatScheduledTime, formatTimeError } from '../time.ts';
+import { quoteInput } from './parse-errors.ts';
 
 export type StartTimeError =
   | { readonly of: 'unread'; readonly typed: string; readonly fault: TimeError }

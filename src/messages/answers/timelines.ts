@@ -1,6 +1,6 @@
 /** What is answered where a timeline can't be shown as it was asked for. */
 import type { IncidentId } from '../../domain/common/ids.ts';
-import type { Hint } from '../advice.ts';
+import type { Hint } from '../hint.ts';
 
 /** `why`: as it was drawn in vain; null where nothing draws here. */
 export function formatImageRenderError(error: string | null): string {

@@ -1,6 +1,6 @@
 /** The short answers: help, a refusal, a check, a platform that is away. */
 import type { CheckData } from '../../domain/json-output.ts';
-import type { Platform } from '../../domain/policy/person.ts';
+import type { Platform } from '../../domain/common/person.ts';
 
 export const VERDICT_MESSAGES: Readonly<Record<CheckData['verdict'], string>> = {
   safe: 'can be done',

@@ -1,6 +1,6 @@
 /** An incident on its card and in a list. */
 import type { Incident } from '../../domain/incident/incident.ts';
-import { formatDuration } from '../spans.ts';
+import { formatDuration } from '../time.ts';
 
 export function formatIncidentsTitle(count: number, open: number): string {
   return `${count === 1 ? 'One incident' : `${count} incidents, the newest first`}; ${open} open`;

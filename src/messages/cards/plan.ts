@@ -1,6 +1,6 @@
 /** A plan on its card and in full. */
+import type { PatchParams } from '../../domain/codes/step-kinds.ts';
 import { requiresBreakGlass, type Plan } from '../../domain/plan/plan.ts';
-import type { PatchParams } from '../../domain/plan/step.ts';
 import { shortVersion } from './values.ts';
 
 /** Break-glass is loud from the first line on. */

@@ -1,16 +1,16 @@
 /** A run on its card, in full and in a list. */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { formatScheduledTime, formatDuration } from '../spans.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
+import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import { measuredDowntime } from '../../domain/run/downtime.ts';
 import { isEnded, type Run, type StepRecord, type StepState } from '../../domain/run/run.ts';
-import type { RunEvent } from '../../domain/message-params/run.ts';
-import { formatStageTitle } from '../plans/stages.ts';
+import { getCurrentStageIndex, STEP_STATES_WORST_FIRST, getWorstStepState } from '../../domain/run/steps.ts';
 import { lowercaseFirst, listAll } from '../grammar.ts';
+import { formatStageTitle } from '../plans/stages.ts';
+import { formatScheduledTime, formatDuration } from '../time.ts';
 import { formatApprovalHeadline } from './plan.ts';
 import { runNoun, formatDowntime, shortVersion } from './values.ts';
-import { getCurrentStageIndex, STEP_STATES_WORST_FIRST, getWorstStepState } from '../../domain/run/progress.ts';
 
 /** What is so, before any id. */
 export function formatRunHeadline(run: Run): string {

@@ -1,6 +1,6 @@
 /** How a cluster stands and stood: status, explanation, watch, and the page of the app. */
-import { computeAvailability, type AvailabilityHistory } from '../../domain/watch/history.ts';
-import { formatDuration } from '../spans.ts';
+import { computeAvailability, type AvailabilityHistory } from '../../domain/watch/availability.ts';
+import { formatDuration } from '../time.ts';
 import { plural, listAll } from '../grammar.ts';
 
 export function formatAvailability(history: AvailabilityHistory): string {

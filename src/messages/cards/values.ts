@@ -2,12 +2,12 @@
  * How values read: times, durations, lists, daemon phases, run and step states, strategies. One place, so that every card says
  * the same thing in the same words. Pure.
  */
-import type { DaemonStateData } from '../../domain/json-output.ts';
-import { formatDuration, formatScheduledTime } from '../spans.ts';
+import type { Strategy } from '../../domain/codes/strategy-names.ts';
 import type { Severity } from '../../domain/finding/finding.ts';
+import type { DaemonStateData } from '../../domain/json-output.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
-import type { Strategy } from '../../domain/strategies/index.ts';
 import { isScheduled, type Run, type RunState, type StepState } from '../../domain/run/run.ts';
+import { formatDuration, formatScheduledTime } from '../time.ts';
 
 /** A span that goes on: nobody needs its milliseconds. */
 export function formatElapsed(ms: number): string {

@@ -1,6 +1,6 @@
 /** What is said of a command line that can't be read. */
-import { didYouMean } from '../answers/lines.ts';
-import type { Hint } from '../advice.ts';
+import { didYouMean } from '../answers/parse-errors.ts';
+import type { Hint } from '../hint.ts';
 
 export const ARGUMENT_ERRORS = {
   /** `own`: how the console is opened here. */

@@ -1,5 +1,5 @@
 /** What `register` says of the commands in Discord. `scope`: a server, or null for every one. */
-import type { Hint } from '../advice.ts';
+import type { Hint } from '../hint.ts';
 
 export function formatNoDiscordToken(): Hint {
   return {

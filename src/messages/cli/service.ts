@@ -3,7 +3,7 @@ import { formatRunExplanation } from '../runs/run.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import { isScheduled, type Run, type RunState } from '../../domain/run/run.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
-import type { Hint } from '../advice.ts';
+import type { Hint } from '../hint.ts';
 
 export function formatNoChatConfigured(): Hint {
   return {

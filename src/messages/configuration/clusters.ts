@@ -1,6 +1,6 @@
 /** What is wrong with what a file says of clusters, their members and their people. */
-import { quoteForError } from '../../domain/common/shown.ts';
-import type { Hint } from '../advice.ts';
+import { quoteForError } from '../../domain/common/quoting.ts';
+import type { Hint } from '../hint.ts';
 
 /** What two members have in common that no two may. */
 export type DuplicateMemberField =

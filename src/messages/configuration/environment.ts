@@ -1,6 +1,6 @@
 /** What is wrong with variables: their file, their names, and the forms of tokens. Of a secret nothing is shown. */
-import { quoteForError } from '../../domain/common/shown.ts';
-import type { Hint } from '../advice.ts';
+import { quoteForError } from '../../domain/common/quoting.ts';
+import type { Hint } from '../hint.ts';
 
 type SlackTokenPrefix = 'xoxb-' | 'xapp-';
 const TOKEN_LOCATIONS: Readonly<Record<SlackTokenPrefix, string>> = {

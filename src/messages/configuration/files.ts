@@ -1,6 +1,6 @@
 /** What is wrong with files that the configuration names, and with itself as files. */
-import { quoteForError } from '../../domain/common/shown.ts';
-import type { Hint } from '../advice.ts';
+import { quoteForError } from '../../domain/common/quoting.ts';
+import type { Hint } from '../hint.ts';
 
 const UNREADABLE_REASONS: Readonly<Record<string, string>> = {
   'no-regular-file': 'it is not a regular file',

@@ -1,8 +1,8 @@
 /** What is wrong with a single value of the configuration. */
-import { quoteForError } from '../../domain/common/shown.ts';
-import type { DurationError } from '../../domain/time/duration-errors.ts';
-import type { Hint } from '../advice.ts';
-import { formatTimeError } from '../spans.ts';
+import { quoteForError } from '../../domain/common/quoting.ts';
+import type { DurationError } from '../../domain/time/duration.ts';
+import type { Hint } from '../hint.ts';
+import { formatTimeError } from '../time.ts';
 
 interface Bounds {
   /** As a person writes them: `1s`, `5m`. */

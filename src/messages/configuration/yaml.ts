@@ -1,6 +1,6 @@
 /** What is wrong with a file of clusters before it is about clusters: YAML, keys, and the kinds of values. */
-import { quoteForError } from '../../domain/common/shown.ts';
-import type { Hint } from '../advice.ts';
+import { quoteForError } from '../../domain/common/quoting.ts';
+import type { Hint } from '../hint.ts';
 
 /** What stands where something else is wanted. */
 export type FoundYamlValue =

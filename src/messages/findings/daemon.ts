@@ -1,16 +1,16 @@
 /** A member's own LXD: stopped, given up, hanging, failing. */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { formatDuration } from '../spans.ts';
+import { formatDuration } from '../time.ts';
 import { listTruncated, quoteOutput, joinSentences, inflect } from '../grammar.ts';
-import { explainStartupError } from './failures.ts';
+import { explainStartupError } from './startup-errors.ts';
 import {
   ENABLE_SOCKETS_COMMAND,
   FIND_OTHER_LXD_COMMAND,
   START_LXD_COMMAND,
   RESET_AND_START_LXD_COMMAND,
-} from './commands.ts';
+} from './shell-commands.ts';
 import type { FindingText, FindingMessages } from './types.ts';
-import type { FindingData } from '../../domain/message-params/index.ts';
+import type { FindingData } from '../../domain/message-params/finding-params.ts';
 
 type DaemonFindingKind =
   | 'daemon-down'

@@ -1,6 +1,6 @@
 /** What could not be read or told. */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import type { EssentialPart } from '../../domain/message-params/incomplete.ts';
+import type { EssentialPart } from '../../domain/message-params/finding-params.ts';
 import { listTruncated, inflect } from '../grammar.ts';
 import type { FindingMessages } from './types.ts';
 

@@ -1,18 +1,18 @@
 /** What is said of a finding. Whoever shows one asks here, so that a sentence is made where somebody reads it. */
 import type { Finding } from '../../domain/finding/finding.ts';
-import type { FindingData } from '../../domain/message-params/index.ts';
-import { formatAction } from '../acts.ts';
+import type { FindingData, FindingTitleData } from '../../domain/message-params/finding-params.ts';
+import { formatAction } from '../actions.ts';
 import { DAEMON_FINDING_MESSAGES } from './daemon.ts';
 import { HOST_FINDING_MESSAGES } from './host.ts';
 import { INCOMPLETE_FINDING_MESSAGES } from './incomplete.ts';
 import { LEFTOVER_FINDING_MESSAGES } from './leftovers.ts';
 import { MEMBERSHIP_FINDING_MESSAGES } from './membership.ts';
-import { UPDATE_FINDING_MESSAGES } from './offer.ts';
+import { UPDATE_FINDING_MESSAGES } from './available-update.ts';
 import { QUORUM_FINDING_MESSAGES } from './quorum.ts';
-import { CONNECTIVITY_FINDING_MESSAGES } from './reach.ts';
+import { CONNECTIVITY_FINDING_MESSAGES } from './connectivity.ts';
 import { SCHEMA_FINDING_MESSAGES } from './schema.ts';
 import { SNAP_FINDING_MESSAGES } from './snap.ts';
-import { STALE_COUNT_FINDING_MESSAGES } from './stale.ts';
+import { STALE_COUNT_FINDING_MESSAGES } from './stale-count.ts';
 import { VERSION_FINDING_MESSAGES } from './versions.ts';
 import type { FindingText, FindingMessages } from './types.ts';
 import { unprefixedCommand, type RichText, richTextToString, richText } from '../../domain/common/rich-text.ts';
@@ -38,12 +38,12 @@ function formatFindingText<K extends FindingData['kind']>(data: FindingData<K>):
 }
 
 /** One line, no remote text except names that were checked. */
-export function formatPlainFindingTitle(finding: Finding): string {
+export function formatPlainFindingTitle(finding: FindingData): string {
   return formatFindingText(finding).title;
 }
 
 /** The same where nothing else says that the cluster is in step. */
-export function formatFindingTitle(finding: Finding): string {
+export function formatFindingTitle(finding: FindingTitleData): string {
   const title = formatPlainFindingTitle(finding);
   return finding.besides === 'in-step' ? `In step. ${title}` : title;
 }

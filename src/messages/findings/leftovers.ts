@@ -1,6 +1,6 @@
 /** What somebody left on a member, or does there now: files that its next start takes, other binaries, another Lockstep. */
-import { LOCK_FILE_PATH } from '../../domain/diagnosis/held.ts';
-import { formatLockHolders } from '../markers.ts';
+import { LOCK_FILE_PATH } from '../../domain/diagnosis/lock-files.ts';
+import { formatLockHolders } from '../lock-holders.ts';
 import { listTruncated, joinSentences, inflect } from '../grammar.ts';
 import type { FindingMessages } from './types.ts';
 

@@ -1,8 +1,8 @@
 /** What a member is to the cluster, and whether configuration, table and hosts speak of the same members. */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import type { InventoryMismatch } from '../../domain/message-params/membership.ts';
+import type { InventoryMismatch } from '../../domain/message-params/finding-params.ts';
 import { formatCounts, listTruncated, joinSentences, inflect } from '../grammar.ts';
-import { RELOAD_LXD_COMMAND } from './commands.ts';
+import { RELOAD_LXD_COMMAND } from './shell-commands.ts';
 import type { FindingMessages } from './types.ts';
 
 type MembershipFindingKind =

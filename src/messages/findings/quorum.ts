@@ -1,8 +1,8 @@
 /** The database without a majority, without a leader, without a pulse, or without an answer. */
-import type { DialErrorKind } from '../../domain/message-params/database.ts';
-import { formatDuration } from '../spans.ts';
+import type { DialErrorKind } from '../../domain/message-params/finding-params.ts';
 import { listTruncated, quoteOutput, joinSentences, inflect } from '../grammar.ts';
-import { RELOAD_LXD_COMMAND } from './commands.ts';
+import { formatDuration } from '../time.ts';
+import { RELOAD_LXD_COMMAND } from './shell-commands.ts';
 import type { FindingText, FindingMessages } from './types.ts';
 
 interface DialErrorText {

@@ -1,6 +1,6 @@
 /** What snapd does to LXD, or may do. */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { formatDuration } from '../spans.ts';
+import { formatDuration } from '../time.ts';
 import { listTruncated, joinSentences, inflect } from '../grammar.ts';
 import type { FindingMessages } from './types.ts';
 

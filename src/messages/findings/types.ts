@@ -1,5 +1,5 @@
 /** What the words of a finding are made of, and what they are. */
-import type { FindingData } from '../../domain/message-params/index.ts';
+import type { FindingData } from '../../domain/message-params/finding-params.ts';
 
 export interface FindingText {
   /** One line, no remote text except names that were checked. */

@@ -1,9 +1,9 @@
 /** What members run and what the database records of it: in step, different, or about to be. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { SELF_REFRESH_S } from '../../domain/diagnosis/snap.ts';
-import type { BuildGroup } from '../../domain/message-params/versions.ts';
+import type { BuildGroup } from '../../domain/message-params/version-findings.ts';
 import { formatBuild, formatChannels, listTruncated, joinSentences, inflect } from '../grammar.ts';
-import { FIND_OTHER_LXD_COMMAND } from './commands.ts';
+import { FIND_OTHER_LXD_COMMAND } from './shell-commands.ts';
 import type { FindingMessages } from './types.ts';
 
 /** Groups named in a title. */

@@ -1,5 +1,5 @@
 /** The facts that a plan rests on: what each is called, and how its value reads. */
-import type { PlanFact } from '../../domain/message-params/plan-fact.ts';
+import type { PlanFact } from '../../domain/message-params/plan.ts';
 
 interface FactMessages<K extends PlanFact['of']> {
   readonly name: (about: string) => string;

@@ -2,12 +2,12 @@
 import type { ExcludedMember } from '../../domain/plan/effects.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { FollowUpParams, IrreversibleParams, RollbackParams } from '../../domain/message-params/plan.ts';
-import { buildRefreshCommand } from '../by-hand.ts';
+import { buildRefreshCommand } from '../manual-fixes.ts';
 import { listAll } from '../grammar.ts';
-import { formatUnknownCode } from '../later.ts';
-import { formatTargetBuild } from './build.ts';
+import { formatUnknownCode } from '../unknown-code.ts';
+import { formatTargetBuild } from './target-build.ts';
 import { formatPlanInstances } from './instances.ts';
-import { formatPlanDowntime } from './outage.ts';
+import { formatPlanDowntime } from './downtime.ts';
 import { formatPlanWarning } from './warnings.ts';
 
 export interface PlanText {

@@ -1,7 +1,7 @@
 /** What a plan does to instances: who runs how many, and which are shut down. */
 import type { InstanceImpactParams } from '../../domain/message-params/plan.ts';
 import { listAll, inflect } from '../grammar.ts';
-import { formatUnknownCode } from '../later.ts';
+import { formatUnknownCode } from '../unknown-code.ts';
 
 export function formatPlanInstances(instances: InstanceImpactParams): string {
   switch (instances.code) {

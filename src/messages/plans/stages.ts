@@ -1,8 +1,9 @@
 /** What the stages of a plan are called on its way from the approval to the end. */
+import type { StepParams } from '../../domain/codes/step-kinds.ts';
+import type { Strategy } from '../../domain/codes/strategy-names.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
-import type { PlanStage, StepParams } from '../../domain/plan/step.ts';
-import { formatUnknownCode } from '../later.ts';
-import type { Strategy } from '../../domain/strategies/index.ts';
+import type { PlanStage } from '../../domain/plan/step.ts';
+import { formatUnknownCode } from '../unknown-code.ts';
 
 export function formatStageTitle({ strategy }: Pick<Plan, 'strategy'>, { title, steps }: PlanStage): string {
   const [first] = steps;

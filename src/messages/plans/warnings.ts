@@ -2,9 +2,9 @@
 import type { MemberAutostart } from '../../domain/plan/effects.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { PlanWarningParams } from '../../domain/message-params/plan.ts';
-import { buildHealingCommand } from '../by-hand.ts';
+import { buildHealingCommand } from '../manual-fixes.ts';
 import { listAll } from '../grammar.ts';
-import { formatUnknownCode } from '../later.ts';
+import { formatUnknownCode } from '../unknown-code.ts';
 
 export function formatPlanWarning({ cluster, starts }: Plan, warning: PlanWarningParams): string {
   switch (warning.code) {

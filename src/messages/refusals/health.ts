@@ -1,5 +1,5 @@
 /** Reasons that lie in the state of the members. */
-import type { HealthRefusals } from '../../domain/message-params/refusals/health.ts';
+import type { HealthRefusals } from '../../domain/message-params/refusal-params.ts';
 import { listAll, inflect } from '../grammar.ts';
 import type { RefusalMessages } from './types.ts';
 

@@ -1,16 +1,13 @@
 /** Why a recovery is refused, for whoever asked for it. */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import type { RefusalParams } from '../../domain/message-params/refusals/index.ts';
+import type { RefusalParams } from '../../domain/message-params/refusal-params.ts';
 import { formatFindingTitle } from '../findings/index.ts';
-import { DEAD_ROW_REFUSALS } from './dead-row.ts';
 import { HEALTH_REFUSALS } from './health.ts';
 import { MEMBER_REFUSALS } from './members.ts';
-import { VERSION_CHANGE_REFUSALS } from './moves.ts';
-import { STRATEGY_REFUSALS } from './strategies.ts';
-import { ROLLBACK_REFUSALS } from './undo.ts';
-import { UPGRADE_REFUSALS } from './upgrade.ts';
-import { VERSION_REFUSALS } from './versions.ts';
+import { VERSION_CHANGE_REFUSALS, UPGRADE_REFUSALS } from './version-changes.ts';
+import { DEAD_ROW_REFUSALS, STRATEGY_REFUSALS, ROLLBACK_REFUSALS } from './strategies.ts';
 import type { RefusalMessages } from './types.ts';
+import { VERSION_REFUSALS } from './versions.ts';
 
 const REFUSAL_MESSAGES: RefusalMessages<RefusalParams['of']> = {
   finding: ({ finding, as }) => {

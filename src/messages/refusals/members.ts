@@ -1,8 +1,8 @@
 /** Reasons that lie in who the members are, and whether they could be read. */
-import { LOCK_FILE_PATH } from '../../domain/diagnosis/held.ts';
-import { formatLockHolders } from '../markers.ts';
-import type { MemberRefusals } from '../../domain/message-params/refusals/members.ts';
+import { LOCK_FILE_PATH } from '../../domain/diagnosis/lock-files.ts';
+import type { MemberRefusals } from '../../domain/message-params/refusal-params.ts';
 import { listAll, inflect } from '../grammar.ts';
+import { formatLockHolders } from '../lock-holders.ts';
 import type { RefusalMessages } from './types.ts';
 
 const PROBE_FAILURES = {

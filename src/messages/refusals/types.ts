@@ -1,5 +1,5 @@
 /** What the sentence of a reason is made of. */
-import type { RefusalParams } from '../../domain/message-params/refusals/index.ts';
+import type { RefusalParams } from '../../domain/message-params/refusal-params.ts';
 
 /** One function for each. */
 export type RefusalMessages<K extends RefusalParams['of']> = {

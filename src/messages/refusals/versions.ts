@@ -1,9 +1,9 @@
 /** Reasons that lie in what runs and what is recorded. */
-import type { VersionRefusals } from '../../domain/message-params/refusals/versions.ts';
-import { formatManualFix } from '../by-hand.ts';
+import { richTextToString } from '../../domain/common/rich-text.ts';
+import type { VersionRefusals } from '../../domain/message-params/refusal-params.ts';
+import { formatManualFix } from '../manual-fixes.ts';
 import { listAll, inflect } from '../grammar.ts';
 import type { RefusalMessages } from './types.ts';
-import { richTextToString } from '../../domain/common/rich-text.ts';
 
 export const VERSION_REFUSALS: RefusalMessages<keyof VersionRefusals> = {
   'count-unmeasured': ({ members }) =>

@@ -1,5 +1,5 @@
 /** What Markdown, HTML and the picture say around their content. Arguments come escaped and marked up. */
-import type { ReportSubject } from '../../domain/timeline/subject.ts';
+import type { ReportSubject } from '../../domain/incident/report-subject.ts';
 
 export const REPORT_PAGE = {
   generated: (at: string, generator: string) => `Made ${at} by ${generator}. All times are UTC.`,

@@ -2,12 +2,12 @@
  * What a report says besides its entries, as values: summary, impact, detection, what helped, what is left to do. Pure. Markdown and
  * HTML show the same sentences; all of them are plain text that the format has still to escape.
  */
-import { formatDuration } from '../spans.ts';
+import { formatDuration } from '../time.ts';
 import type { OrderedEntry } from '../../domain/timeline/timeline-order.ts';
-import { toVisibleLine } from '../../domain/common/visible.ts';
+import { toVisibleLine } from '../../domain/common/escape-text.ts';
 import { formatExcludedFollowUp, formatPlan } from '../plans/index.ts';
-import { buildSwimlanes, getOutageDuration, findOutages, getMemberDowntime } from '../../domain/timeline/lanes.ts';
-import type { ReportSubject } from '../../domain/timeline/subject.ts';
+import { buildSwimlanes, getOutageDuration, findOutages, getMemberDowntime } from '../../domain/incident/swimlanes.ts';
+import type { ReportSubject } from '../../domain/incident/report-subject.ts';
 import {
   isOneDay,
   formatDurationRange,
@@ -15,7 +15,7 @@ import {
   formatReportRange,
   formatReportRunSummary,
   formatReportEntryText,
-} from './phrases.ts';
+} from './common.ts';
 import { shortTime } from '../cards/values.ts';
 
 export type LabeledValue = readonly [label: string, value: string];

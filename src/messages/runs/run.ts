@@ -1,20 +1,4 @@
 /** What is told of a run: each thing a sentence or two, read one after the other. */
-import { LOCK_FILE_PATH } from '../../domain/diagnosis/held.ts';
-import { formatDuration, formatScheduledTime } from '../spans.ts';
-import { getEntryPayloads } from '../../domain/timeline/older-texts.ts';
-import { buildHealingCommand } from '../by-hand.ts';
-import type { Run } from '../../domain/run/run.ts';
-import type { EntryPayload } from '../../domain/message-params/entry.ts';
-import type { RunEventFields, RunEvent, RemediationCode } from '../../domain/message-params/run.ts';
-import { BREAK_GLASS_PREFIX, type TimelineEntry } from '../../domain/timeline/timeline.ts';
-import { formatAccessDenied, formatValidApprovalCount } from '../access.ts';
-import { formatPlanChange, formatPlanMismatch } from '../changed.ts';
-import { formatUnknownCode } from '../later.ts';
-import { formatAutoStarted, formatVerificationFailure } from './end.ts';
-import { formatStepNote } from './step.ts';
-import { shortTime } from '../cards/values.ts';
-import { listTruncated } from '../grammar.ts';
-import { formatNextCommand } from '../../domain/finding/remediation.ts';
 import {
   type RichText,
   lxdCommand,
@@ -23,6 +7,26 @@ import {
   richTextToString,
   richText,
 } from '../../domain/common/rich-text.ts';
+import { LOCK_FILE_PATH } from '../../domain/diagnosis/lock-files.ts';
+import { formatNextCommand } from '../../domain/finding/remediation.ts';
+import type {
+  EntryPayload,
+  RunEventFields,
+  RunEvent,
+  RemediationCode,
+} from '../../domain/message-params/event-payloads.ts';
+import type { Run } from '../../domain/run/run.ts';
+import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
+import { BREAK_GLASS_PREFIX, type TimelineEntry } from '../../domain/timeline/timeline.ts';
+import { formatAccessDenied, formatValidApprovalCount } from '../access.ts';
+import { buildHealingCommand } from '../manual-fixes.ts';
+import { shortTime } from '../cards/values.ts';
+import { formatPlanChange, formatPlanMismatch } from '../plan-changes.ts';
+import { listTruncated } from '../grammar.ts';
+import { formatUnknownCode } from '../unknown-code.ts';
+import { formatDuration, formatScheduledTime } from '../time.ts';
+import { formatAutoStarted, formatVerificationFailure } from './verification.ts';
+import { formatStepNote } from './step.ts';
 
 export function formatRunEvents(payload: readonly RunEvent[]): string {
   return payload

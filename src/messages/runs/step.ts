@@ -1,6 +1,6 @@
 /** What became of a step, in one line. */
-import type { StepNote } from '../../domain/message-params/step.ts';
-import { formatUnknownCode } from '../later.ts';
+import type { StepNote } from '../../domain/message-params/run-details.ts';
+import { formatUnknownCode } from '../unknown-code.ts';
 import { explainStepReason } from './reasons.ts';
 
 export function formatStepNote(note: StepNote): string {

@@ -1,8 +1,8 @@
 /** A member's lane: one bar per state, soft where nobody saw the moment of the change. Pure. */
 import type { MemberState } from '../../domain/timeline/timeline.ts';
 import { escapeXml } from '../escape-xml.ts';
-import type { Swimlane, StateSegment } from '../../domain/timeline/lanes.ts';
-import { STATE_LABELS } from '../../messages/report/phrases.ts';
+import type { Swimlane, StateSegment } from '../../domain/incident/swimlanes.ts';
+import { STATE_LABELS } from '../../messages/report/common.ts';
 import { round, estimateTextWidth, type Frame } from './frame.ts';
 import { hasPattern, renderHatch } from './hatch.ts';
 import { STATE_LETTER } from './palette.ts';

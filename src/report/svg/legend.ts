@@ -1,8 +1,8 @@
 /** The legend: what colours, patterns, letters and shapes mean, those that occur. Pure. */
 import type { OrderedEntry } from '../../domain/timeline/timeline-order.ts';
 import { MEMBER_STATES, type MemberState } from '../../domain/timeline/timeline.ts';
-import type { Swimlane } from '../../domain/timeline/lanes.ts';
-import { STATE_LABELS } from '../../messages/report/phrases.ts';
+import type { Swimlane } from '../../domain/incident/swimlanes.ts';
+import { STATE_LABELS } from '../../messages/report/common.ts';
 import { RIGHT, round, WIDTH, estimateTextWidth } from './frame.ts';
 import { listLegendSymbols } from './marks.ts';
 import { renderHatch } from './hatch.ts';

@@ -6,7 +6,7 @@ import { assertNever } from '../../domain/common/assert-never.ts';
 import type { OrderedEntry } from '../../domain/timeline/timeline-order.ts';
 import type { TimelineEntry, TimelineKind } from '../../domain/timeline/timeline.ts';
 import { escapeXml } from '../escape-xml.ts';
-import { getKindGroup, formatReportEntryText } from '../../messages/report/phrases.ts';
+import { getKindGroup, formatReportEntryText } from '../../messages/report/common.ts';
 import { renderShape, type MarkPosition, type Shape } from './shapes.ts';
 import { isoTime } from '../../messages/cards/values.ts';
 import { CHART_MESSAGES } from '../../messages/report/page.ts';

@@ -1,8 +1,8 @@
 /** Runs as bars with their end in words, and the words beside an incident's flags. Pure. */
 import type { Run } from '../../domain/run/run.ts';
 import { escapeXml } from '../escape-xml.ts';
-import type { ReportSubject } from '../../domain/timeline/subject.ts';
-import { formatReportRunSummary } from '../../messages/report/phrases.ts';
+import type { ReportSubject } from '../../domain/incident/report-subject.ts';
+import { formatReportRunSummary } from '../../messages/report/common.ts';
 import { round, estimateTextWidth, WIDTH, type Frame } from './frame.ts';
 import { getShape } from './marks.ts';
 

@@ -8,7 +8,7 @@ import { execFileSync } from 'node:child_process';
 import { Socket } from 'node:net';
 import { join } from 'node:path';
 import { shellQuote } from './shell-quote.ts';
-import type { ToolResult, ToolCall, ToolReply } from '../tools/answer.ts';
+import type { ToolResult, ToolCall, ToolReply } from '../tools/tool.ts';
 import { readText, requireHostTool } from './files.ts';
 
 export interface Broker {

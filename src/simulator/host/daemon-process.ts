@@ -13,7 +13,7 @@ import { DAEMON_CMDLINE } from '../processes.ts';
 import { shellQuote } from './shell-quote.ts';
 import { binaryPath } from './disk.ts';
 import type { SimulatorLayout } from './layout.ts';
-import { spawnScript } from './run-text.ts';
+import { spawnScript } from './run-script.ts';
 
 /**
  * The idle shell prints each signal that it receives, and exits with the code that it reads from standard input. End of

@@ -10,8 +10,8 @@ import { advance, onDaemonProcessExit, onDaemonSignal } from '../model/advance.t
 import type { SimulatedCluster, SimulatedMember } from '../model/types.ts';
 import { nextEventTime } from '../model/world.ts';
 import type { World } from '../model/world.ts';
-import { toolError } from '../tools/answer.ts';
-import type { ToolContext } from '../tools/answer.ts';
+import { toolError } from '../tools/tool.ts';
+import type { ToolContext } from '../tools/tool.ts';
 import { handleToolCall } from '../tools/index.ts';
 import { openBroker } from './broker.ts';
 import type { Broker } from './broker.ts';

@@ -19,12 +19,12 @@ import { COMMON_DIR } from '../model/world.ts';
 import type { MemberDisk, Processes, World } from '../model/world.ts';
 import { instanceCmdline, LXCFS_CMDLINE, lxcfsPids, SESSION_CMDLINE } from '../processes.ts';
 import type { Scenario } from '../scenarios.ts';
-import { bootCluster, createScenarioActions } from '../stage.ts';
+import { bootCluster, createScenarioActions } from '../scenario-actions.ts';
 import { createHostDisk, snapFileName } from './disk.ts';
 import { writeAtomic } from './files.ts';
 import type { SimulatorLayout } from './layout.ts';
 import { SNAP_BYTES, writeSnapFile } from './snap-files.ts';
-import { FORWARDED_TOOLS, writeFakeTools } from './stand-ins.ts';
+import { FORWARDED_TOOLS, writeFakeTools } from './fake-tools.ts';
 
 /** The maximum duration of a scenario's history. */
 const MAX_HISTORY_MS = 150_000;

@@ -15,7 +15,7 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Build } from '../model/types.ts';
-import type { SnapFiles } from '../tools/answer.ts';
+import type { SnapFiles } from '../tools/tool.ts';
 import { binaryPathInSnap, buildSnapYaml } from './disk.ts';
 import type { SimulatorLayout } from './layout.ts';
 import { compareVersions } from '../../domain/observation/release.ts';

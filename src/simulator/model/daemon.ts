@@ -22,7 +22,7 @@ import {
   schedule,
 } from './world.ts';
 import type { World } from './world.ts';
-import { formatGlobalDatabaseError, formatStartFailedError, formatWaitWarning } from './log-texts.ts';
+import { formatGlobalDatabaseError, formatStartFailedError, formatWaitWarning } from './log-messages.ts';
 
 export function startDaemon(world: World, member: SimulatedMember): void {
   const { state, timing } = world;

@@ -7,7 +7,7 @@ import { mapNodes, listNodeRows } from './tables.ts';
 import type { SimulatedCluster, SimulatedMember } from './types.ts';
 import { nextRandomInt, logFromLxd, requireBuild, schedule } from './world.ts';
 import type { World } from './world.ts';
-import { formatHeartbeatTime, formatOutOfDateWarning } from './log-texts.ts';
+import { formatHeartbeatTime, formatOutOfDateWarning } from './log-messages.ts';
 
 function nodeIsUp(member: SimulatedMember): boolean {
   return member.daemon?.dqliteUp === true && !member.faults.partitioned;

@@ -7,7 +7,7 @@
 import { executeSql, SqlError, type SqlDatabase } from './sql.ts';
 import { mapNodes, listNodeRows, getSchemaVersion } from './tables.ts';
 import type { Build, StartupOutcome } from './types.ts';
-import { formatBehindError, formatInconsistentError } from './log-texts.ts';
+import { formatBehindError, formatInconsistentError } from './log-messages.ts';
 
 export interface StartupCheckInput {
   readonly database: SqlDatabase;

@@ -3,7 +3,7 @@
  * 5.0 to 6.9.
  */
 import type { SqlDatabase, SqlRow, SqlTable } from './sql.ts';
-import { formatHeartbeatTime } from './log-texts.ts';
+import { formatHeartbeatTime } from './log-messages.ts';
 
 export interface SimulatedNodeRow {
   readonly id: number;

@@ -5,7 +5,7 @@
  */
 import type { Build, SimulatedCluster, Daemon, SimulationEvent, SimulatedMember } from './types.ts';
 import type { Timing } from './timing.ts';
-import { formatLxdLogLine } from './log-texts.ts';
+import { formatLxdLogLine } from './log-messages.ts';
 
 /** The files of one member, addressed by paths relative to its root, such as `var/snap/lxd/common/state`. */
 export interface MemberDisk {

@@ -8,7 +8,7 @@ import type { Daemon } from '../model/types.ts';
 import { startUnit } from '../model/unit.ts';
 import { writeJournal, requireBuild } from '../model/world.ts';
 import { runAutostartQuery } from './autostart.ts';
-import type { ToolContext } from './answer.ts';
+import type { ToolContext } from './tool.ts';
 import { listClusterMembers, buildServerInfo, setConfig } from './cluster-api.ts';
 
 export interface ApiRequest {

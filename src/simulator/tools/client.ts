@@ -3,8 +3,8 @@
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { hasKeys, parseJsonAs } from '../json.ts';
-import { toolOutput, toolError } from './answer.ts';
-import type { ToolResult, ToolCall, ToolReply, ToolContext } from './answer.ts';
+import { toolOutput, toolError } from './tool.ts';
+import type { ToolResult, ToolCall, ToolReply, ToolContext } from './tool.ts';
 import { sendApiRequest } from './api.ts';
 import type { ApiResult } from './api.ts';
 

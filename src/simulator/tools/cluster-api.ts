@@ -8,7 +8,7 @@ import { getConfigValue, listNodeRows } from '../model/tables.ts';
 import type { SimulatedNodeRow } from '../model/tables.ts';
 import { requireBuild } from '../model/world.ts';
 import type { World } from '../model/world.ts';
-import type { ToolContext } from './answer.ts';
+import type { ToolContext } from './tool.ts';
 
 export function buildServerInfo(context: ToolContext): Readonly<Record<string, unknown>> {
   const { world, member } = context;

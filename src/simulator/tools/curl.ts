@@ -5,8 +5,8 @@
 import { COMMON_DIR } from '../model/world.ts';
 import { sendApiRequest } from './api.ts';
 import type { ApiResult, PendingApiResult } from './api.ts';
-import { toolOutput, toolError } from './answer.ts';
-import type { ToolResult, ToolCall, ToolReply, ToolContext } from './answer.ts';
+import { toolOutput, toolError } from './tool.ts';
+import type { ToolResult, ToolCall, ToolReply, ToolContext } from './tool.ts';
 
 interface Transfer {
   socket: string | null;

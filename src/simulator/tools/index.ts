@@ -1,6 +1,6 @@
 /** Maps each command name to the fake tool that implements it. */
-import type { ToolCall, ToolReply, Tool, ToolContext } from './answer.ts';
-import { toolError } from './answer.ts';
+import type { ToolCall, ToolReply, Tool, ToolContext } from './tool.ts';
+import { toolError } from './tool.ts';
 import { curl } from './curl.ts';
 import { journalctl } from './journalctl.ts';
 import { kill } from './kill.ts';

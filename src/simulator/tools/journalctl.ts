@@ -2,8 +2,8 @@
  * A fake `journalctl` for the LXD daemon's unit, with the options and output formats that a probe or an operator uses.
  */
 import type { JournalEntry } from '../model/types.ts';
-import { toolOutput, toolError } from './answer.ts';
-import type { ToolCall, ToolReply, ToolContext } from './answer.ts';
+import { toolOutput, toolError } from './tool.ts';
+import type { ToolCall, ToolReply, ToolContext } from './tool.ts';
 
 const VALUE_OPTIONS: Readonly<Record<string, string>> = {
   '-u': 'unit',

@@ -1,8 +1,8 @@
 /** A fake `kill` program. It can signal only the member's simulated daemon, and never a process of the host. */
 import { killDaemon } from '../model/advance.ts';
 import { listProcesses } from '../processes.ts';
-import { toolOutput, toolError } from './answer.ts';
-import type { ToolCall, ToolReply, ToolContext } from './answer.ts';
+import { toolOutput, toolError } from './tool.ts';
+import type { ToolCall, ToolReply, ToolContext } from './tool.ts';
 
 export function kill(context: ToolContext, call: ToolCall): ToolReply {
   const args = [...call.argv];

@@ -1,10 +1,10 @@
 /** A fake `lxc` that supports `version`, `query`, `cluster list` and setting one configuration key. */
 import { hasKeys, parseJsonAs } from '../json.ts';
 import { requireBuild } from '../model/world.ts';
-import { mapReply, toolOutput, toolError } from './answer.ts';
-import type { ToolCall, ToolReply, ToolContext } from './answer.ts';
+import { mapReply, toolOutput, toolError } from './tool.ts';
+import type { ToolCall, ToolReply, ToolContext } from './tool.ts';
 import { callApi, formatClientVersion } from './client.ts';
-import { formatSqlRows } from './print-rows.ts';
+import { formatSqlRows } from './format-rows.ts';
 
 export function lxc(context: ToolContext, call: ToolCall): ToolReply {
   const [subcommand = '', ...rest] = call.argv;

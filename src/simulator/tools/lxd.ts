@@ -1,10 +1,10 @@
 /** A fake `lxd` that supports `version`, `sql`, `waitready` and the read-only `cluster` commands. */
 import { parseJsonAs } from '../json.ts';
 import { requireBuild } from '../model/world.ts';
-import { mapReply, toolOutput, toolError } from './answer.ts';
-import type { ToolCall, ToolReply, ToolContext } from './answer.ts';
+import { mapReply, toolOutput, toolError } from './tool.ts';
+import type { ToolCall, ToolReply, ToolContext } from './tool.ts';
 import { callApi, formatClientVersion, LXD_SOCKET_PATH } from './client.ts';
-import { isSqlResponse, formatSqlRows } from './print-rows.ts';
+import { isSqlResponse, formatSqlRows } from './format-rows.ts';
 
 function formatSqlOutput(json: string, format: string): string {
   const parsed = parseJsonAs(json, isSqlResponse);

@@ -2,8 +2,8 @@
  * A fake `pgrep` that searches the member's simulated processes, such as its daemon, LXCFS and instances. It never
  * lists processes of the host.
  */
-import { toolOutput, toolError } from './answer.ts';
-import type { ToolCall, ToolReply, ToolContext } from './answer.ts';
+import { toolOutput, toolError } from './tool.ts';
+import type { ToolCall, ToolReply, ToolContext } from './tool.ts';
 import { listProcesses } from '../processes.ts';
 
 export function pgrep(context: ToolContext, call: ToolCall): ToolReply {

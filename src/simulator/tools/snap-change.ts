@@ -4,8 +4,8 @@
  */
 import { addChange, findChangeInProgress, isChangeInProgress, formatRunningAppsError } from '../model/snapd.ts';
 import type { ChangeStep } from '../model/types.ts';
-import { toolOutput, toolError, snapError } from './answer.ts';
-import type { ToolReply, ToolContext } from './answer.ts';
+import { toolOutput, toolError, snapError } from './tool.ts';
+import type { ToolReply, ToolContext } from './tool.ts';
 import type { SnapArgs } from './snap-read.ts';
 
 interface ChangeSpec {

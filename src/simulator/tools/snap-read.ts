@@ -3,8 +3,8 @@ import { isChangeInProgress } from '../model/snapd.ts';
 import type { Change, ChangeStep, SimulatedMember } from '../model/types.ts';
 import { getChannelHead, requireBuild } from '../model/world.ts';
 import type { World } from '../model/world.ts';
-import { formatSnapTable, toolOutput, toolError, snapError, storeOfflineError } from './answer.ts';
-import type { ToolResult, ToolReply, ToolContext } from './answer.ts';
+import { formatSnapTable, toolOutput, toolError, snapError, storeOfflineError } from './tool.ts';
+import type { ToolResult, ToolReply, ToolContext } from './tool.ts';
 
 export interface SnapArgs {
   readonly verb: string;

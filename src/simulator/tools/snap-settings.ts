@@ -3,8 +3,8 @@
  * without a refresh.
  */
 import { addCompletedChange, findChangeInProgress } from '../model/snapd.ts';
-import { formatSnapTable, toolOutput, toolError, snapError } from './answer.ts';
-import type { ToolResult, ToolContext } from './answer.ts';
+import { formatSnapTable, toolOutput, toolError, snapError } from './tool.ts';
+import type { ToolResult, ToolContext } from './tool.ts';
 import type { SnapArgs } from './snap-read.ts';
 
 /** Prints the value of an option or, for a key prefix, a table of the options under that prefix. */

@@ -6,10 +6,10 @@
 import { abortChange, addCompletedChange, isChangeInProgress, buildRefreshSteps, START_STEPS } from '../model/snapd.ts';
 import type { ChangeStep, SimulatedMember } from '../model/types.ts';
 import { getChannelHead, requireBuild } from '../model/world.ts';
-import { toolOutput, toolError, storeOfflineError } from './answer.ts';
-import type { ToolResult, ToolCall, ToolReply, ToolContext } from './answer.ts';
+import { toolOutput, toolError, storeOfflineError } from './tool.ts';
+import type { ToolResult, ToolCall, ToolReply, ToolContext } from './tool.ts';
 import { startSnapChange } from './snap-change.ts';
-import { ack, download, install, known } from './snap-file.ts';
+import { ack, download, install, known } from './snap-install.ts';
 import { runReadOnlyCommand, type SnapArgs } from './snap-read.ts';
 import { get, set, switchSnap, unset } from './snap-settings.ts';
 

@@ -5,8 +5,8 @@
 import { executeSql, SqlError, type SqlDatabase, type SqlValue } from '../model/sql.ts';
 import { hasKeys, parseJsonAs } from '../json.ts';
 import { runAutostartQuery } from './autostart.ts';
-import { toolOutput, toolError } from './answer.ts';
-import type { ToolResult, ToolCall, ToolReply, ToolContext } from './answer.ts';
+import { toolOutput, toolError } from './tool.ts';
+import type { ToolResult, ToolCall, ToolReply, ToolContext } from './tool.ts';
 
 interface SqliteSession {
   headers: boolean;

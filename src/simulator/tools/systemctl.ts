@@ -8,8 +8,8 @@ import type { SimulatedMember } from '../model/types.ts';
 import { reloadUnit, startSockets, startUnit, stopUnit } from '../model/unit.ts';
 import { DAEMON_UNIT } from '../model/world.ts';
 import type { World } from '../model/world.ts';
-import { toolOutput, toolError } from './answer.ts';
-import type { ToolResult, ToolCall, ToolReply, ToolContext } from './answer.ts';
+import { toolOutput, toolError } from './tool.ts';
+import type { ToolResult, ToolCall, ToolReply, ToolContext } from './tool.ts';
 import { changeTimer, isTimerActive } from './timers.ts';
 
 const SOCKET = 'snap.lxd.daemon.unix.socket';

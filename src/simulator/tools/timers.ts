@@ -4,8 +4,8 @@
  */
 import type { SimulatedMember } from '../model/types.ts';
 import { schedule } from '../model/world.ts';
-import { toolOutput, toolError } from './answer.ts';
-import type { ToolResult, ToolContext } from './answer.ts';
+import { toolOutput, toolError } from './tool.ts';
+import type { ToolResult, ToolContext } from './tool.ts';
 
 function readUnit({ readFile, root }: ToolContext, unit: string): string | null {
   return readFile(`${root}/etc/systemd/system/${unit}`);

@@ -2,8 +2,8 @@
  * A fake `unsquashfs` 4.5 for the simulator's snap files. It extracts the named paths and silently skips those that the
  * snap does not contain.
  */
-import { toolOutput, toolError } from './answer.ts';
-import type { ToolResult, ToolCall, ToolContext } from './answer.ts';
+import { toolOutput, toolError } from './tool.ts';
+import type { ToolResult, ToolCall, ToolContext } from './tool.ts';
 
 export function unsquashfs({ snaps }: ToolContext, { argv }: ToolCall): ToolResult {
   const positional: string[] = [];

@@ -9,7 +9,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { installProxy, matchesNoProxy } from '../../../src/adapters/chat-common/proxy.ts';
 import { message } from '../../../src/chat/build.ts';
 import { TLS } from '../../support/tls.ts';
-import { closeAll, OPS, ADA, startDiscordFixture } from '../discord/support/live.ts';
+import { closeAll, OPS, ADA, startDiscordFixture } from '../discord/support/fixture.ts';
 import { startSlackFixture } from '../slack/support.ts';
 
 const cleanup: (() => Promise<void>)[] = [];

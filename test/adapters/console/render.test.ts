@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { displayWidth } from '../../../src/chat/columns.ts';
-import { wrap } from '../../../src/adapters/console/columns.ts';
+import { wrap } from '../../../src/adapters/console/word-wrap.ts';
 import { renderMessage } from '../../../src/adapters/console/render.ts';
 import { COLORED, PLAIN } from '../../../src/adapters/console/style.ts';
 import { renderTable } from '../../../src/adapters/console/table.ts';

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { createConnection } from '../../../src/adapters/discord/connect.ts';
 import { createTimers } from '../../../src/adapters/system/timers.ts';
 import type { Timers } from '../../../src/ports/system.ts';
-import { createRecordingLog, httpError } from './support/stand-ins.ts';
+import { createRecordingLog, httpError } from './support/fakes.ts';
 
 /** A fake of the parts of the discord.js client that the connection uses. */
 class FakeClient extends EventEmitter {

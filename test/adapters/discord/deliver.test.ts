@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import type { DiscordApi } from '../../../src/adapters/discord/api.ts';
-import { buildNonceFields } from '../../../src/adapters/discord/body.ts';
-import { createBoundedMap } from '../../../src/adapters/chat-common/bounded.ts';
+import { buildNonceFields } from '../../../src/adapters/discord/request-body.ts';
+import { createBoundedMap } from '../../../src/adapters/chat-common/bounded-map.ts';
 import { createMessageSender } from '../../../src/adapters/discord/deliver.ts';
 import type { DiscordPayload } from '../../../src/adapters/discord/render.ts';
 import { createReplies, type InteractionResponder } from '../../../src/adapters/discord/replies.ts';
 import { heading, message, text } from '../../../src/chat/build.ts';
 import type { Address, RenderedMessage } from '../../../src/ports/chat.ts';
 import { createFakeTime } from '../../support/fake-clock.ts';
-import { apiError, createFakeApi, createRecordingLog, httpError, type RecordedApiCall } from './support/stand-ins.ts';
+import { apiError, createFakeApi, createRecordingLog, httpError, type RecordedApiCall } from './support/fakes.ts';
 
 const CHANNEL_ADDRESS: Address = { platform: 'discord', channel: '42', user: null, thread: null };
 const THREAD_ADDRESS: Address = { ...CHANNEL_ADDRESS, thread: '1001' };

@@ -9,7 +9,7 @@ import {
   type PermissionContext,
 } from '../../../src/adapters/discord/permissions.ts';
 import { buildRegistrationJson } from '../../../src/adapters/discord/registration.ts';
-import { apiError, createFakeApi } from './support/stand-ins.ts';
+import { apiError, createFakeApi } from './support/fakes.ts';
 
 const ALL_PERMISSIONS = REQUIRED_PERMISSIONS.reduce((sum, { flag }) => sum | flag, 0n);
 const PERMISSION_CONTEXT: PermissionContext = {

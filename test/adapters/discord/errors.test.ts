@@ -2,7 +2,7 @@ import { RateLimitError } from 'discord.js';
 import { describe, expect, test } from 'vitest';
 import { toDeliveryFailure } from '../../../src/adapters/discord/errors.ts';
 import { DISCORD_CODES } from '../../support/discord/codes.ts';
-import { apiError, httpError } from './support/stand-ins.ts';
+import { apiError, httpError } from './support/fakes.ts';
 
 const IN_CHANNEL = { what: 'post', channel: '42', thread: null } as const;
 const IN_THREAD = { ...IN_CHANNEL, thread: '43' } as const;

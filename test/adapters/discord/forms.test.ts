@@ -19,7 +19,7 @@ import {
 import { toAddress, toPerson } from '../../../src/adapters/discord/people.ts';
 import { defineCommand, option, requiredArgument } from '../../../src/app/parser/command-definition.ts';
 import type { Action } from '../../../src/chat/message.ts';
-import { anyText } from './support/any-message.ts';
+import { anyText } from './support/message-arbitraries.ts';
 
 const recover = defineCommand({
   name: 'recover',

@@ -6,7 +6,7 @@ import {
   buildRegistrationJson,
   SLASH_COMMAND_NAME,
 } from '../../../src/adapters/discord/registration.ts';
-import { listOutdatedCommands, syncCommands } from '../../../src/adapters/discord/sync.ts';
+import { listOutdatedCommands, syncCommands } from '../../../src/adapters/discord/command-sync.ts';
 import {
   argument,
   defineCommand,

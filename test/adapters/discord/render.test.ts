@@ -16,7 +16,7 @@ import {
   time,
 } from '../../../src/chat/build.ts';
 import type { Message } from '../../../src/chat/message.ts';
-import { anyBytes, anyRendered, anyText, HOSTILE_STRINGS } from './support/any-message.ts';
+import { anyBytes, anyRendered, anyText, HOSTILE_STRINGS } from './support/message-arbitraries.ts';
 import { findActiveMarkup, readMarkdown } from './support/read-markdown.ts';
 import { findViolations } from './support/validate.ts';
 

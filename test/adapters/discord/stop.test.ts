@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { message } from '../../../src/chat/build.ts';
-import { ADA, closeAll, OPS, startDiscordFixture } from './support/live.ts';
+import { ADA, closeAll, OPS, startDiscordFixture } from './support/fixture.ts';
 
 afterEach(closeAll);
 

@@ -2,7 +2,7 @@
 import { webApi } from '@slack/bolt';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { toDeliveryFailure } from '../../../src/adapters/slack/errors.ts';
-import { ERROR_RULES } from '../../../src/adapters/slack/refusals.ts';
+import { ERROR_RULES } from '../../../src/adapters/slack/error-codes.ts';
 import type { Address, RenderedMessage } from '../../../src/ports/chat.ts';
 import { SLACK_CODES } from '../../support/slack/codes.ts';
 import { headingMessage, startSlackFixture, type SlackFixture, type SlackFixtureOptions } from './support.ts';

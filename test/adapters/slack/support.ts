@@ -11,7 +11,7 @@ import type { Inbound } from '../../../src/app/inbound/inbound.ts';
 import { defineCommand, option, requiredArgument } from '../../../src/app/parser/command-definition.ts';
 import type { ChatAdapter, ChatApi } from '../../../src/app/inbound/chat-api.ts';
 import type { Message } from '../../../src/chat/message.ts';
-import type { ClusterConfig } from '../../../src/domain/observation/cluster.ts';
+import type { ClusterConfig } from '../../../src/domain/observation/cluster-config.ts';
 import type { Log, LogFields } from '../../../src/ports/system.ts';
 import { startSlackServer, type SlackServer, type SlackServerOptions } from '../../support/slack/server.ts';
 

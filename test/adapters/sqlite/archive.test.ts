@@ -16,8 +16,8 @@ import { openStore, type SqliteStore } from '../../../src/adapters/sqlite/open-s
 import { requireClusterName, requireIncidentId, requireRunId } from '../../../src/domain/common/ids.ts';
 import { ADDRESS, aDraft, anEntry, aRun, RUN_A, T0 } from '../../contract/store-fixtures.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/temporary-directory.ts';
-import { archiveCommand } from '../../../src/cli/archive.ts';
-import { auditCommand } from '../../../src/cli/audit.ts';
+import { archiveCommand } from '../../../src/cli/archive-command.ts';
+import { auditCommand } from '../../../src/cli/audit-command.ts';
 
 const FIXTURE = fileURLToPath(new URL('../../fixtures/data/format-6', import.meta.url));
 const DAY = 86_400_000;

@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
 import { scanHostKeys } from '../../../src/adapters/ssh/host-keys.ts';
-import type { SshSettings } from '../../../src/domain/observation/cluster.ts';
+import type { SshSettings } from '../../../src/domain/observation/cluster-config.ts';
 import { requireStderr, requireStdout, useSshHarness } from '../../support/ssh/harness.ts';
 import { OPENSSH_TOOLS } from '../../support/ssh/openssh.ts';
 import { type Sshd, startSshd, findSshdSkipReason } from '../../support/ssh/sshd.ts';

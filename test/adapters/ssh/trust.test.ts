@@ -3,7 +3,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { createHostKeyScanner, scanHostKeys } from '../../../src/adapters/ssh/host-keys.ts';
 import { computeFingerprint } from '../../../src/adapters/ssh/known-hosts.ts';
 import { trustCluster } from '../../../src/adapters/ssh/trust.ts';
-import type { ClusterConfig } from '../../../src/domain/observation/cluster.ts';
+import type { ClusterConfig } from '../../../src/domain/observation/cluster-config.ts';
 import { requireClusterName } from '../../../src/domain/common/ids.ts';
 import { useSshHarness } from '../../support/ssh/harness.ts';
 import { generateTestKey, getSharedRsaKey } from '../../support/ssh/keys.ts';

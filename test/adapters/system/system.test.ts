@@ -3,7 +3,7 @@ import { getEventListeners } from 'node:events';
 import { describe, expect, test } from 'vitest';
 import { createClock } from '../../../src/adapters/system/clock.ts';
 import { createIds } from '../../../src/adapters/system/ids.ts';
-import { getOsUser } from '../../../src/adapters/system/os-user.ts';
+import { getOsUser } from '../../../src/adapters/system/process-identity.ts';
 import { createTimers } from '../../../src/adapters/system/timers.ts';
 import { INCIDENT_ID_PATTERN, RUN_ID_PATTERN } from '../../../src/domain/common/ids.ts';
 

@@ -5,7 +5,7 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { watchOnce, type CachedWatchState } from '../../../src/app/watch/watch-once.ts';
 import type { FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
-import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/state.ts';
+import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/watch-state.ts';
 import { aCluster } from '../../support/cluster.ts';
 import { BUILDS } from '../../support/builds.ts';
 import type { ObservationSpec } from '../../support/observation-spec.ts';

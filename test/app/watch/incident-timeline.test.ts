@@ -8,7 +8,7 @@ import { afterEach, expect, test } from 'vitest';
 import { watchOnce, type CachedWatchState } from '../../../src/app/watch/watch-once.ts';
 import type { IncidentId } from '../../../src/domain/common/ids.ts';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
-import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/state.ts';
+import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/watch-state.ts';
 import { TEXT_FORMATS } from '../../../src/report/formats.ts';
 import { READERS } from '../../report/readers.ts';
 import { aCluster } from '../../support/cluster.ts';

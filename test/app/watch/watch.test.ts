@@ -1,28 +1,28 @@
 /** Monitoring a fake cluster over a series of probes: what is stored and which notifications are posted. */
 import { expect, test } from 'vitest';
 import type { AppDeps } from '../../../src/app/context/deps.ts';
-import { createCardRenderer } from '../../../src/app/run/present.ts';
-import { recordProbe } from '../../../src/app/status/findings-memory.ts';
+import { createCardRenderer } from '../../../src/app/run/render-card.ts';
 import { loadMemberStates } from '../../../src/app/status/member-states.ts';
+import { recordProbe } from '../../../src/app/status/record-probe.ts';
 import { startWatch } from '../../../src/app/watch/start-watch.ts';
-import type { WatchDeps } from '../../../src/app/watch/deps.ts';
+import type { WatchDeps } from '../../../src/app/watch/watch-deps.ts';
 import { findWatchState, watchOnce, type CachedWatchState } from '../../../src/app/watch/watch-once.ts';
-import { saveWatchSetting, type WatchSetting } from '../../../src/app/watch/settings.ts';
-import { diagnose } from '../../../src/domain/diagnosis/index.ts';
-import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
+import { saveWatchSetting, type WatchSetting } from '../../../src/app/watch/watch-settings.ts';
 import { requireClusterName } from '../../../src/domain/common/ids.ts';
-import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/state.ts';
+import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
+import { diagnose } from '../../../src/domain/planner/triage.ts';
+import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/watch-state.ts';
 import type { ChatPort } from '../../../src/ports/chat.ts';
 import type { Store } from '../../../src/ports/store.ts';
+import { aRun } from '../../contract/store-fixtures.ts';
 import { aCluster } from '../../support/cluster.ts';
-import { SILENT_LOG } from '../../support/silent-log.ts';
-import { createManualTimers } from '../../support/ssh/system.ts';
 import { createFakeTime } from '../../support/fake-clock.ts';
 import { createMemoryStore } from '../../support/memory-store.ts';
 import { buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
 import { downgradedAll, downgradedOne } from '../../support/planning.ts';
 import { RELEASES } from '../../support/releases.ts';
-import { aRun } from '../../contract/store-fixtures.ts';
+import { SILENT_LOG } from '../../support/silent-log.ts';
+import { createManualTimers } from '../../support/ssh/system.ts';
 
 const CLUSTER = { ...aCluster(), watchEveryMs: 60_000, channels: { slack: 'C1', discord: null } };
 const HEALTHY = buildObservation({ members: threeMemberSpecs({}) });

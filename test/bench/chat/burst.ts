@@ -2,9 +2,9 @@
  * Sends 50 commands at once on each platform, each delivered twice, and collects the time to first response as measured
  * by the test servers.
  */
-import { COMMAND_MIX } from './answers.ts';
+import { COMMAND_MIX } from './replies.ts';
 import { within } from './drops.ts';
-import { CHANNELS, discordChannel, slackChannel, viewer, type ChatFixture } from './stage.ts';
+import { CHANNELS, discordChannel, slackChannel, viewer, type ChatFixture } from './chat-fixture.ts';
 
 export interface BurstResult {
   readonly commands: number;

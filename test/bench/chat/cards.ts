@@ -2,11 +2,11 @@
 import { renderPayload } from '../../../src/adapters/discord/render.ts';
 import { renderMessage } from '../../../src/adapters/slack/render.ts';
 import { openStore, type SqliteStore } from '../../../src/adapters/sqlite/open-store.ts';
-import { createCardRenderer } from '../../../src/app/run/present.ts';
+import { createCardRenderer } from '../../../src/app/run/render-card.ts';
 import type { RenderedMessage } from '../../../src/ports/chat.ts';
 import type { Card } from '../../../src/ports/store.ts';
 import { realClock } from '../../support/ssh/system.ts';
-import type { ChatFixture } from './stage.ts';
+import type { ChatFixture } from './chat-fixture.ts';
 
 export interface CardCheckResult {
   readonly cards: number;

@@ -4,8 +4,8 @@
  * disconnected and arrive when the session resumes.
  */
 import { DISCORD, SLACK } from '../../e2e/support/chat-world.ts';
-import { helpFor, type BenchCommand } from './answers.ts';
-import { CHANNELS, discordChannel, slackChannel, viewer, type ChatFixture } from './stage.ts';
+import { helpFor, type BenchCommand } from './replies.ts';
+import { CHANNELS, discordChannel, slackChannel, viewer, type ChatFixture } from './chat-fixture.ts';
 
 const DROPS = 20;
 const RECONNECT_TIMEOUT_MS = 15_000;

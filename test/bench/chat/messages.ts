@@ -1,8 +1,8 @@
 /** Types of the IPC messages between the benchmark and the Lockstep process under test. */
 import type { LogLevel } from '../../../src/adapters/system/log.ts';
 import type { HandleInbound } from '../../../src/app/inbound/inbound.ts';
-import type { ClusterConfig } from '../../../src/domain/observation/cluster.ts';
-import type { Platform } from '../../../src/domain/policy/person.ts';
+import type { ClusterConfig } from '../../../src/domain/observation/cluster-config.ts';
+import type { Platform } from '../../../src/domain/common/person.ts';
 
 export interface Setup {
   readonly clusters: readonly ClusterConfig[];

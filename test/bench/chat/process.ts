@@ -1,7 +1,7 @@
 /** Starts, queries and stops the Lockstep process under test. Every wait has a timeout. */
 import { fork, type ChildProcess } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import type { Platform } from '../../../src/domain/policy/person.ts';
+import type { Platform } from '../../../src/domain/common/person.ts';
 import type { FromLockstep, Handled, Setup, ToLockstep } from './messages.ts';
 
 const PROGRAM = fileURLToPath(new URL('lockstep.ts', import.meta.url));

@@ -9,7 +9,7 @@ import {
   runConsole,
 } from '../../lab/support/console.ts';
 import type { Lab } from '../../lab/lab.ts';
-import { startSampler, type ClusterSamples } from './watch.ts';
+import { startSampler, type ClusterSamples } from './sampler.ts';
 
 interface StageTime {
   readonly title: string;

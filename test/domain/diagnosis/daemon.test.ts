@@ -1,7 +1,7 @@
 /** Tests the findings and evidence for daemons that are down for reasons other than version skew. */
 import { describe, expect, test } from 'vitest';
 import { unitEvidence } from '../../../src/domain/diagnosis/daemon.ts';
-import { buildDiagnosisContext } from '../../../src/domain/diagnosis/situation.ts';
+import { buildDiagnosisContext } from '../../../src/domain/diagnosis/diagnosis-context.ts';
 import type { MemberFacts, UnitFacts } from '../../../src/domain/observation/observation.ts';
 import {
   diagnoseSpec,
@@ -9,7 +9,7 @@ import {
   requireSingleFinding,
   listFindingKinds,
   summarizeSpecFindings,
-} from '../../support/diagnosing.ts';
+} from '../../support/diagnosis.ts';
 import type { MemberSpec } from '../../support/observation-spec.ts';
 import { logLine, buildObservation, threeMemberSpecs } from '../../support/observation.ts';
 import { RELEASES } from '../../support/releases.ts';

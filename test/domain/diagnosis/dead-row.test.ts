@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import type { SnapFacts } from '../../../src/domain/observation/observation.ts';
-import { requireSingleFinding, listFindingKinds } from '../../support/diagnosing.ts';
+import { requireSingleFinding, listFindingKinds } from '../../support/diagnosis.ts';
 import type { MemberSpec, ObservationSpec } from '../../support/observation-spec.ts';
 import { NOW, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
 

@@ -13,7 +13,7 @@ import {
   requireSingleFinding,
   listFindingKinds,
   summarizeSpecFindings,
-} from '../../support/diagnosing.ts';
+} from '../../support/diagnosis.ts';
 import { buildBinaryFacts, type ObservationSpec } from '../../support/observation-spec.ts';
 import { logLine, NOW, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
 import { buildNextCommand } from '../../../src/domain/finding/remediation.ts';

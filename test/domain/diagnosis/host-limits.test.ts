@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import type { LockFacts, MemberFacts } from '../../../src/domain/observation/observation.ts';
-import { requireSingleFinding, listFindingKinds, summarizeSpecFindings } from '../../support/diagnosing.ts';
+import { requireSingleFinding, listFindingKinds, summarizeSpecFindings } from '../../support/diagnosis.ts';
 import type { ObservationSpec } from '../../support/observation-spec.ts';
 import { logLine, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
 

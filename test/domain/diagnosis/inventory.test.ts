@@ -9,7 +9,7 @@ import type {
   MemberObservation,
   RaftNode,
 } from '../../../src/domain/observation/observation.ts';
-import { diagnoseWithText, listFindingKinds } from '../../support/diagnosing.ts';
+import { diagnoseWithText, listFindingKinds } from '../../support/diagnosis.ts';
 import { memberAddressAt, type ObservationSpec } from '../../support/observation-spec.ts';
 import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
 

@@ -6,7 +6,7 @@ import {
   requireSingleFinding,
   listFindingKinds,
   summarizeSpecFindings,
-} from '../../support/diagnosing.ts';
+} from '../../support/diagnosis.ts';
 import { logLine, NOW, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
 
 function withM2Reach(reach: Reachability) {

@@ -1,6 +1,6 @@
 /** Positive and negative cases for inventory and membership findings. */
 import { describe, expect, test } from 'vitest';
-import { requireSingleFinding, listFindingKinds, summarizeSpecFindings } from '../../support/diagnosing.ts';
+import { requireSingleFinding, listFindingKinds, summarizeSpecFindings } from '../../support/diagnosis.ts';
 import { logLine, threeMemberSpecs } from '../../support/observation.ts';
 import { NO_LXD } from '../../support/member-facts.ts';
 

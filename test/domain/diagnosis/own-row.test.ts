@@ -1,7 +1,7 @@
 /** Tests the detection of a member whose cluster address is in no row of the nodes table. */
 import { describe, expect, test } from 'vitest';
 import type { MemberFacts } from '../../../src/domain/observation/observation.ts';
-import { requireSingleFinding, summarizeSpecFindings } from '../../support/diagnosing.ts';
+import { requireSingleFinding, summarizeSpecFindings } from '../../support/diagnosis.ts';
 import type { ObservationSpec } from '../../support/observation-spec.ts';
 import { logLine, threeMemberSpecs } from '../../support/observation.ts';
 

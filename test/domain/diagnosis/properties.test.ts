@@ -5,18 +5,18 @@
  */
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { checkVersionChange } from '../../../src/domain/diagnosis/check-move.ts';
+import { STRATEGIES } from '../../../src/domain/codes/strategy-names.ts';
+import { checkVersionChange } from '../../../src/domain/diagnosis/check-version-change.ts';
 import type { FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
 import { sortFindings } from '../../../src/domain/finding/finding.ts';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
-import { STRATEGIES } from '../../../src/domain/strategies/index.ts';
-import { diagnoseWithText } from '../../support/diagnosing.ts';
-import { arbitraryObservationSpec } from '../../support/any-observation.ts';
-import { realisticObservationSpec } from '../../support/lived-observation.ts';
+import { arbitraryObservationSpec } from '../../support/arbitrary-observation.ts';
+import { diagnoseWithText } from '../../support/diagnosis.ts';
+import { propertyRuns } from '../../support/long.ts';
 import { buildObservation } from '../../support/observation.ts';
 import { getPlannedRefusalCodes, planAndFormat } from '../../support/planning.ts';
+import { realisticObservationSpec } from '../../support/realistic-observation.ts';
 import { RELEASES } from '../../support/releases.ts';
-import { propertyRuns } from '../../support/long.ts';
 
 /**
  * Finding kinds that may name an unreachable member, because they concern connectivity or the member's row as read from

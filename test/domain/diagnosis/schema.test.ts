@@ -3,7 +3,7 @@
  * members.
  */
 import { describe, expect, test } from 'vitest';
-import { requireSingleFinding, listFindingKinds, summarizeSpecFindings } from '../../support/diagnosing.ts';
+import { requireSingleFinding, listFindingKinds, summarizeSpecFindings } from '../../support/diagnosis.ts';
 import { logLine, NOW, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
 import { aSnap } from '../../support/member-facts.ts';
 

@@ -1,6 +1,6 @@
 /** Positive and negative cases for each kind of version finding. */
 import { describe, expect, test } from 'vitest';
-import { requireSingleFinding, listFindingKinds, summarizeSpecFindings } from '../../support/diagnosing.ts';
+import { requireSingleFinding, listFindingKinds, summarizeSpecFindings } from '../../support/diagnosis.ts';
 import { logLine, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
 import { aSnap } from '../../support/member-facts.ts';
 

@@ -4,12 +4,12 @@
  */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { checkVersionChange } from '../../../src/domain/diagnosis/check-move.ts';
-import { diagnose } from '../../../src/domain/diagnosis/index.ts';
-import { STRATEGIES } from '../../../src/domain/strategies/index.ts';
-import { arbitraryObservationSpec } from '../../support/any-observation.ts';
-import { buildObservation } from '../../support/observation.ts';
+import { STRATEGIES } from '../../../src/domain/codes/strategy-names.ts';
+import { checkVersionChange } from '../../../src/domain/diagnosis/check-version-change.ts';
+import { diagnose } from '../../../src/domain/planner/triage.ts';
+import { arbitraryObservationSpec } from '../../support/arbitrary-observation.ts';
 import type { ObservationSpec } from '../../support/observation-spec.ts';
+import { buildObservation } from '../../support/observation.ts';
 import { getPlannedRefusalCodes, planAndFormat } from '../../support/planning.ts';
 import { RELEASES } from '../../support/releases.ts';
 

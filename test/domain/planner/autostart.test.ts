@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import type { Strategy } from '../../../src/domain/codes/strategy-names.ts';
 import type { ClusterObservation, MemberFacts } from '../../../src/domain/observation/observation.ts';
-import type { Strategy } from '../../../src/domain/strategies/index.ts';
 import { buildObservation, threeMemberSpecs } from '../../support/observation.ts';
 import { downgradedAll, planAndFormat, revertedWhileOnline, requirePlan, stoppedAll } from '../../support/planning.ts';
 

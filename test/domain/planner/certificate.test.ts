@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { STRATEGIES } from '../../../src/domain/strategies/index.ts';
-import { diagnoseWithText } from '../../support/diagnosing.ts';
+import { STRATEGIES } from '../../../src/domain/codes/strategy-names.ts';
+import { diagnoseWithText } from '../../support/diagnosis.ts';
 import { getPlannedRefusalCodes, downgradedAll, planAndFormat } from '../../support/planning.ts';
 
 const OTHER_CERTIFICATE = { facts: { clusterCertificate: 'bad'.padEnd(64, '0') } };

@@ -4,9 +4,9 @@
  */
 import { describe, expect, test } from 'vitest';
 import { buildPatchHeader } from '../../../src/domain/common/ids.ts';
-import { diagnose } from '../../../src/domain/diagnosis/index.ts';
 import { planRecovery } from '../../../src/domain/planner/index.ts';
 import { revalidatePlan } from '../../../src/domain/planner/revalidate.ts';
+import { diagnose } from '../../../src/domain/planner/triage.ts';
 import { logPatterns } from '../../../src/lxd/data/index.ts';
 import { parseLog } from '../../../src/lxd/parse/log.ts';
 import { STEP_TYPES } from '../../../src/lxd/steps/index.ts';

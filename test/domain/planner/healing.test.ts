@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import type { Strategy } from '../../../src/domain/codes/strategy-names.ts';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
 import type { Plan } from '../../../src/domain/plan/plan.ts';
-import type { Strategy } from '../../../src/domain/strategies/index.ts';
 import { buildObservation, threeMemberSpecs } from '../../support/observation.ts';
 import {
   getPlannedRefusalCodes,

@@ -3,9 +3,9 @@
  * binary.
  */
 import { expect, test } from 'vitest';
-import { checkVersionChange } from '../../../src/domain/diagnosis/check-move.ts';
-import { diagnose } from '../../../src/domain/diagnosis/index.ts';
+import { checkVersionChange } from '../../../src/domain/diagnosis/check-version-change.ts';
 import { listLtsSeriesBetween, findTrack } from '../../../src/domain/observation/release.ts';
+import { diagnose } from '../../../src/domain/planner/triage.ts';
 import { releaseTable as releases } from '../../../src/lxd/data/index.ts';
 import { BUILDS } from '../../support/builds.ts';
 import { buildObservation, threeMemberSpecs } from '../../support/observation.ts';

@@ -11,7 +11,7 @@ import {
   buildThreeMemberCluster,
   buildSnapFacts,
   type MemberOverrides,
-} from '../../support/moving.ts';
+} from '../../support/version-changes.ts';
 import { buildObservation } from '../../support/observation.ts';
 import { buildBinaryFacts } from '../../support/observation-spec.ts';
 import { downgradedAll, planAndFormat, revertedWhileOnline, stoppedAll } from '../../support/planning.ts';

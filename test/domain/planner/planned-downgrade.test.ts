@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import type { RefusalCode } from '../../../src/domain/codes/refusal-codes.ts';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
-import type { RefusalCode } from '../../../src/domain/plan/refusal.ts';
 import type { PlanInput } from '../../../src/domain/planner/index.ts';
+import { aSnap } from '../../support/member-facts.ts';
 import { buildObservation, threeMemberSpecs } from '../../support/observation.ts';
 import {
   getPlannedRefusalCodes,
@@ -10,7 +11,6 @@ import {
   requirePlan,
   stoppedAll,
 } from '../../support/planning.ts';
-import { aSnap } from '../../support/member-facts.ts';
 
 type MemberOverrides = Parameters<typeof threeMemberSpecs>[1];
 

@@ -1,10 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { diagnose } from '../../../src/domain/diagnosis/index.ts';
+import type { RefusalCode } from '../../../src/domain/codes/refusal-codes.ts';
+import type { Strategy } from '../../../src/domain/codes/strategy-names.ts';
 import type { ClusterObservation, MemberFacts } from '../../../src/domain/observation/observation.ts';
-import type { RefusalCode } from '../../../src/domain/plan/refusal.ts';
-import type { Strategy } from '../../../src/domain/strategies/index.ts';
 import type { PlanInput } from '../../../src/domain/planner/index.ts';
+import { diagnose } from '../../../src/domain/planner/triage.ts';
 import { releaseTable } from '../../../src/lxd/data/index.ts';
+import { aSnap, NO_LEFTOVERS } from '../../support/member-facts.ts';
 import { logLine, buildObservation, FOREIGN_LOCK, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
 import {
   getPlannedRefusalCodes,
@@ -15,7 +16,6 @@ import {
   requirePlan,
   stoppedAll,
 } from '../../support/planning.ts';
-import { aSnap, NO_LEFTOVERS } from '../../support/member-facts.ts';
 
 function onM2(facts: Partial<MemberFacts>): ClusterObservation {
   return downgradedAll({ m2: { facts } });

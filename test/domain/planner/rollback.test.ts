@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import type { RefusalCode } from '../../../src/domain/codes/refusal-codes.ts';
 import { requireRunId } from '../../../src/domain/common/ids.ts';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
-import type { RefusalCode } from '../../../src/domain/plan/refusal.ts';
 import type { PlanInput } from '../../../src/domain/planner/index.ts';
+import { NO_LEFTOVERS } from '../../support/member-facts.ts';
 import { buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
 import {
   getPlannedRefusalCodes,
@@ -11,7 +12,6 @@ import {
   planAndFormat,
   requirePlan,
 } from '../../support/planning.ts';
-import { NO_LEFTOVERS } from '../../support/member-facts.ts';
 
 const UNDO = { run: requireRunId('rfirst1'), count: 402 };
 const ownPatchFile = {

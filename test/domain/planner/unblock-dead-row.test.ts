@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
+import type { RefusalCode } from '../../../src/domain/codes/refusal-codes.ts';
 import type { ClusterObservation, MemberFacts, Reachability } from '../../../src/domain/observation/observation.ts';
-import type { PlanInput } from '../../../src/domain/planner/index.ts';
 import type { Plan } from '../../../src/domain/plan/plan.ts';
-import type { RefusalCode } from '../../../src/domain/plan/refusal.ts';
-import { logLine, NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
+import type { PlanInput } from '../../../src/domain/planner/index.ts';
 import type { MemberSpec } from '../../support/observation-spec.ts';
+import { logLine, NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
 import {
   getPlannedRefusalCodes,
   deadMemberAhead,

@@ -10,7 +10,7 @@ import {
   buildHealthyHistory,
   buildClusterList,
   listUnmetConditions,
-} from '../../support/judging.ts';
+} from '../../support/verification.ts';
 import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
 import { deadMemberAhead, downgradedAll, planAndFormat, requirePlan } from '../../support/planning.ts';
 

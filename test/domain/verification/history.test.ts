@@ -2,8 +2,8 @@
  * Tests the history that verification keeps across probes: new heartbeats and the time at which all members were ready.
  */
 import { describe, expect, test } from 'vitest';
-import { diagnose } from '../../../src/domain/diagnosis/index.ts';
 import type { ClusterObservation, MemberFacts, NodeRow } from '../../../src/domain/observation/observation.ts';
+import { diagnose } from '../../../src/domain/planner/triage.ts';
 import {
   createVerifyHistory,
   updateVerifyHistory,
@@ -11,11 +11,11 @@ import {
   computeVerifyTimeoutMs,
   type VerifyHistory,
 } from '../../../src/domain/verification/index.ts';
-import { buildFinalObservation } from '../../support/judging.ts';
-import { NOW, UNREACHABLE } from '../../support/observation.ts';
 import type { ObservationSpec } from '../../support/observation-spec.ts';
+import { NOW, UNREACHABLE } from '../../support/observation.ts';
 import { downgradedAll, planAndFormat, requirePlan } from '../../support/planning.ts';
 import { RELEASES } from '../../support/releases.ts';
+import { buildFinalObservation } from '../../support/verification.ts';
 
 const START = { heartbeats: { m1: 5, m2: 5, m3: null }, pids: {} };
 

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import type { MemberFacts, SnapChange } from '../../../src/domain/observation/observation.ts';
 import type { Plan } from '../../../src/domain/plan/plan.ts';
-import { buildFinalObservation, listUnmetConditions } from '../../support/judging.ts';
+import { buildFinalObservation, listUnmetConditions } from '../../support/verification.ts';
 import { buildObservation, threeMemberSpecs } from '../../support/observation.ts';
 import { downgradedAll, downgradedOne, planAndFormat, requirePlan } from '../../support/planning.ts';
 import { stagedMemberSpec } from '../../support/staged.ts';

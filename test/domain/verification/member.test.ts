@@ -1,13 +1,13 @@
 /** Tests the verification of a single member's daemon. */
 import { describe, expect, test } from 'vitest';
-import { diagnose } from '../../../src/domain/diagnosis/index.ts';
 import type { MemberFacts, UnitFacts } from '../../../src/domain/observation/observation.ts';
 import type { Plan } from '../../../src/domain/plan/plan.ts';
+import { diagnose } from '../../../src/domain/planner/triage.ts';
 import type { VerifyHistory } from '../../../src/domain/verification/index.ts';
-import { buildFinalObservation, buildHealthyHistory, listUnmetConditions } from '../../support/judging.ts';
 import { NOW, UNREACHABLE } from '../../support/observation.ts';
 import { planAndFormat, requirePlan, stoppedAll } from '../../support/planning.ts';
 import { RELEASES } from '../../support/releases.ts';
+import { buildFinalObservation, buildHealthyHistory, listUnmetConditions } from '../../support/verification.ts';
 
 const onM2 = (facts: Partial<MemberFacts>) => buildFinalObservation({ m2: { facts } });
 const UNIT: UnitFacts = {

@@ -13,8 +13,8 @@ import {
   type WatchNotification,
 } from '../../../src/domain/watch/decide.ts';
 import type { Assessment, Alert } from '../../../src/domain/watch/assessment.ts';
-import { INITIAL_WATCH_STATE, shouldPersistState, type WatchState } from '../../../src/domain/watch/state.ts';
-import { parseWatchState } from '../../../src/app/watch/remembered.ts';
+import { INITIAL_WATCH_STATE, shouldPersistState, type WatchState } from '../../../src/domain/watch/watch-state.ts';
+import { parseWatchState } from '../../../src/app/watch/stored-state.ts';
 import { aFinding } from '../../support/finding.ts';
 
 const MINUTE = 60_000;

@@ -4,12 +4,12 @@
  */
 import { loadConfig } from '../../../src/config/load.ts';
 import { startService, type Service } from '../../../src/cli/service.ts';
-import type { ClusterConfig } from '../../../src/domain/observation/cluster.ts';
+import type { ClusterConfig } from '../../../src/domain/observation/cluster-config.ts';
 import { startDiscordServer, type DiscordServer } from '../../support/discord/server.ts';
 import { startSlackServer, type SlackServer } from '../../support/slack/server.ts';
 import { createMemoryLog } from '../../support/ssh/system.ts';
 import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
-import { createRecorder, type Recorder } from './recorded.ts';
+import { createRecorder, type Recorder } from './recorder.ts';
 
 export const SLACK = { ada: 'U01ADA', ben: 'U01BEN', channel: 'C01OPS' } as const;
 export const DISCORD = {

@@ -9,7 +9,7 @@ import { runSimulator } from '../../../src/simulator/run.ts';
 import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { closeAll, type Cleanup } from './chat-world.ts';
 import { findMissingWords, toPlainText, findExtraWords, normalizeMessages, type NormalizedMessage } from './parity.ts';
-import { startConsoleDriver, startDiscordDriver, startSlackDriver, type PlatformDriver } from './sides.ts';
+import { startConsoleDriver, startDiscordDriver, startSlackDriver, type PlatformDriver } from './platform-drivers.ts';
 
 export interface ParityStory {
   readonly scenario: string;

@@ -5,8 +5,8 @@ import { toVisibleLine } from '../../../src/chat/visible.ts';
 import { shortTime } from '../../../src/messages/cards/values.ts';
 import type { JsonOutput } from '../../../src/domain/json-output.ts';
 import { DISCORD, SLACK } from './chat-world.ts';
-import { listRecordedData, getLatestRevision, type RecordedMessage } from './recorded.ts';
-import type { PlatformDriver } from './sides.ts';
+import { listRecordedData, getLatestRevision, type RecordedMessage } from './recorder.ts';
+import type { PlatformDriver } from './platform-drivers.ts';
 
 interface Difference {
   readonly what: string;

@@ -3,8 +3,8 @@
  * configured cluster.
  */
 import { expect } from 'vitest';
-import type { Platform } from '../../../src/domain/policy/person.ts';
-import type { ClusterConfig } from '../../../src/domain/observation/cluster.ts';
+import type { Platform } from '../../../src/domain/common/person.ts';
+import type { ClusterConfig } from '../../../src/domain/observation/cluster-config.ts';
 import type { DiscordServer } from '../../support/discord/server.ts';
 import type { SlackServer } from '../../support/slack/server.ts';
 import {
@@ -15,8 +15,8 @@ import {
   type Cleanup,
   type RunningService,
 } from './chat-world.ts';
-import { listRecordedData, getLatestRevision, type RecordedMessage } from './recorded.ts';
-import { createDiscordDriver, createSlackDriver, type PlatformDriver } from './sides.ts';
+import { listRecordedData, getLatestRevision, type RecordedMessage } from './recorder.ts';
+import { createDiscordDriver, createSlackDriver, type PlatformDriver } from './platform-drivers.ts';
 
 export interface DualPlatformService extends RunningService {
   readonly slack: SlackServer;

@@ -4,10 +4,10 @@
  * asserts it. Everything else is checked by the invariants.
  */
 import type fc from 'fast-check';
-import type { StepKind } from '../../../src/domain/plan/step.ts';
+import type { StepKind } from '../../../src/domain/codes/step-kinds.ts';
 import { isEnded, type Run } from '../../../src/domain/run/run.ts';
-import type { Fault } from './members.ts';
 import { isSending, flushEventLoop } from './gates.ts';
+import type { Fault } from './members.ts';
 import type { System } from './system.ts';
 
 export const OPERATORS = ['console:alice', 'console:dave'];

@@ -3,7 +3,7 @@
  * code.
  */
 import { join } from 'node:path';
-import { backUpDatabase } from '../../../src/adapters/sqlite/copies.ts';
+import { backUpDatabase } from '../../../src/adapters/sqlite/database-backup.ts';
 import { openStore } from '../../../src/adapters/sqlite/open-store.ts';
 import { restoreDatabase } from '../../../src/adapters/sqlite/restore.ts';
 import type { Store } from '../../../src/ports/store.ts';

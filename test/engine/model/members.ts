@@ -3,19 +3,20 @@
  * the test injects. Each step script must belong to a stored run's plan. A command whose connection was lost can still
  * take effect until its timeout expires.
  */
+import type { StepKind } from '../../../src/domain/codes/step-kinds.ts';
 import { assertNever } from '../../../src/domain/common/assert-never.ts';
-import type { RunnerDeps } from '../../../src/engine/deps.ts';
-import type { Run } from '../../../src/domain/run/run.ts';
-import type { ExecOutcome, ExecRequest, SshTarget, Transport } from '../../../src/ports/transport.ts';
-import type { PlanStep, StepKind } from '../../../src/domain/plan/step.ts';
-import type { Store } from '../../../src/ports/store.ts';
 import { requireMemberName } from '../../../src/domain/common/ids.ts';
-import type { FakeLocks } from '../../support/markers.ts';
+import type { PlanStep } from '../../../src/domain/plan/step.ts';
+import type { Run } from '../../../src/domain/run/run.ts';
+import type { RunnerDeps } from '../../../src/engine/deps.ts';
+import type { Store } from '../../../src/ports/store.ts';
+import type { Clock } from '../../../src/ports/system.ts';
+import type { ExecOutcome, ExecRequest, SshTarget, Transport } from '../../../src/ports/transport.ts';
 import type { FakeCluster } from '../../support/fake-cluster.ts';
-import { LOCK_LOST_PREFIX, buildFakeStepScript, requireFakeScript } from '../../support/order-text.ts';
+import type { FakeLocks } from '../../support/fake-locks.ts';
+import { LOCK_LOST_PREFIX, buildFakeStepScript, requireFakeScript } from '../../support/fake-scripts.ts';
 import type { Event } from './events.ts';
 import type { Gates } from './gates.ts';
-import type { Clock } from '../../../src/ports/system.ts';
 
 /**
  * Faults that can be injected into a step. With `late`, the response is lost and the command takes effect afterward.

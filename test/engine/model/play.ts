@@ -3,16 +3,16 @@
  * checks the invariants.
  */
 import fc from 'fast-check';
-import { verifyChain } from '../../../src/domain/timeline/timeline-chain.ts';
-import type { StepKind } from '../../../src/domain/plan/step.ts';
+import type { StepKind } from '../../../src/domain/codes/step-kinds.ts';
 import { isEnded } from '../../../src/domain/run/run.ts';
+import { verifyChain } from '../../../src/domain/timeline/timeline-chain.ts';
 import { aCluster } from '../../support/cluster.ts';
 import { COMMANDS, getOpeningCommands, STEP_KINDS } from './choices.ts';
 import { APPROVERS, BREAK_GLASS, OPERATORS, type Model } from './commands.ts';
-import { FAULTS, type Fault } from './members.ts';
-import { findViolations } from './invariants.ts';
-import { SCENARIOS, type Scenario, type ScenarioName } from './scenarios.ts';
 import type { Disk } from './disks.ts';
+import { findViolations } from './invariants.ts';
+import { FAULTS, type Fault } from './members.ts';
+import { SCENARIOS, type Scenario, type ScenarioName } from './scenarios.ts';
 import { createSystem, type System } from './system.ts';
 
 export interface ModelSetup {

@@ -5,10 +5,10 @@
  */
 import fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
-import { STRATEGIES } from '../../../src/domain/strategies/index.ts';
-import { play, sequences, MODEL_SETUP } from './play.ts';
-import { inMemory, onDisk } from './disks.ts';
+import { STRATEGIES } from '../../../src/domain/codes/strategy-names.ts';
 import { IS_LONG_SUITE } from '../../support/long.ts';
+import { inMemory, onDisk } from './disks.ts';
+import { play, sequences, MODEL_SETUP } from './play.ts';
 
 /**
  * The regular suites use a fixed seed. `npm run test:model` sets `MODEL_RUNS` and uses a new seed unless `MODEL_SEED`

@@ -11,7 +11,7 @@ import {
   arrangeAllCrashLooping,
   arrangeTwoReverted,
   arrangeAllStopped,
-} from '../../support/situations.ts';
+} from '../../support/cluster-states.ts';
 
 export interface Scenario {
   readonly prepare: (cluster: FakeCluster) => void;

@@ -3,18 +3,18 @@
  * members. The test controls the clock and the gates. A crash discards the process, while the store, the members and
  * the clock persist.
  */
-import { createFakeLocks, type FakeLocks } from '../../support/markers.ts';
+import { createFakeLocks, type FakeLocks } from '../../support/fake-locks.ts';
 import { COMMANDS } from '../../../commands/index.ts';
 import type { AppDeps } from '../../../src/app/context/deps.ts';
 import { createInbound, type HandleInbound } from '../../../src/app/inbound/inbound.ts';
 import { buildRunActions } from '../../../src/app/run/run-actions.ts';
-import type { ClusterConfig } from '../../../src/domain/observation/cluster.ts';
+import type { ClusterConfig } from '../../../src/domain/observation/cluster-config.ts';
 import type { Run } from '../../../src/domain/run/run.ts';
 import type { RunnerDeps } from '../../../src/engine/deps.ts';
 import { createFailpoints, FAILPOINTS } from '../../../src/engine/failpoints.ts';
 import { createOutbox, type Outbox } from '../../../src/outbox/outbox.ts';
 import { checkApprovals } from '../../../src/app/run/approvers.ts';
-import { createCardRenderer } from '../../../src/app/run/present.ts';
+import { createCardRenderer } from '../../../src/app/run/render-card.ts';
 import { createRunner, type Runner } from '../../../src/engine/runner.ts';
 import type { ChatPort } from '../../../src/ports/chat.ts';
 import type { Store } from '../../../src/ports/store.ts';
@@ -22,14 +22,14 @@ import type { Clock, Timers } from '../../../src/ports/system.ts';
 import { aPerson } from '../../support/cluster.ts';
 import { SILENT_LOG } from '../../support/silent-log.ts';
 import { createFakeCluster, type FakeCluster } from '../../support/fake-cluster.ts';
-import { makeKillable } from '../../support/mortal.ts';
+import { makeKillable } from '../../support/killable-port.ts';
 import { NOW } from '../../support/observation.ts';
 import { RELEASES } from '../../support/releases.ts';
 import type { Event } from './events.ts';
 import { createGates, createManualTimers, flushEventLoop, type Gates } from './gates.ts';
 import { createGatedProber, createGatedTransport, buildProbeEvent, type Members } from './members.ts';
-import { createRecordingStore } from './watched-store.ts';
-import { stopRestoredRuns } from '../../../src/app/run/restored.ts';
+import { createRecordingStore } from './recording-store.ts';
+import { stopRestoredRuns } from '../../../src/app/run/stop-restored-runs.ts';
 import type { LeaseClient } from '../../../src/engine/lease/client.ts';
 import type { Disk } from './disks.ts';
 

@@ -5,7 +5,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { SshSettings } from '../../../src/domain/observation/cluster.ts';
+import type { SshSettings } from '../../../src/domain/observation/cluster-config.ts';
 import { requireMemberName } from '../../../src/domain/common/ids.ts';
 import type { SshTarget } from '../../../src/ports/transport.ts';
 import { type TestKey, generateTestKey } from './keys.ts';

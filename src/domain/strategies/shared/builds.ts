@@ -3,7 +3,7 @@
  * architecture.
  */
 import { findTrack } from '../../observation/release.ts';
-import type { PlannerContext, ReachedMember } from './view.ts';
+import type { PlannerContext, ReachedMember } from './planner-context.ts';
 
 export interface Build {
   readonly version: string;

@@ -2,10 +2,18 @@
  * Plan effects that several strategies share: the impact on instances, common warnings, and the row changes and
  * rollback of a patch file. These are structured values, which `src/messages/plans` formats.
  */
-import { memberNames } from '../../diagnosis/text.ts';
-import type { InstanceImpactParams, PlanWarningParams } from '../../message-params/plan.ts';
+import { memberNames } from '../../diagnosis/rule-helpers.ts';
+import type {
+  InstanceImpactParams,
+  PlanWarningParams,
+  IrreversibleParams,
+  RollbackParams,
+} from '../../message-params/plan.ts';
+import { parseReleaseVersion } from '../../observation/release.ts';
+import type { PlanEffects } from '../../plan/effects.ts';
+import { isDevmode } from './manual-commands.ts';
 import { buildHealingWarnings } from './healing.ts';
-import type { PlannerContext, ReachedMember } from './view.ts';
+import type { PlannerContext, ReachedMember } from './planner-context.ts';
 
 export function listRunningInstanceCounts(
   context: PlannerContext,
@@ -36,4 +44,39 @@ export function buildCommonWarnings(
     ...buildHealingWarnings(context),
     ...(isStopped ? [] : [{ code: 'evidence-only' } as const]),
   ];
+}
+
+export function buildPatchEffects(context: PlannerContext): Pick<PlanEffects, 'irreversible' | 'rollback'> {
+  return { irreversible: listIrreversiblePatchChanges(context), rollback: buildPatchRollback(context) };
+}
+
+function listIrreversiblePatchChanges({ binary, stale }: PlannerContext): readonly IrreversibleParams[] {
+  if (binary === null) throw new Error('a patch was planned without a common binary');
+  const { version, extensions } = binary;
+  return [
+    {
+      code: 'rows',
+      rows: stale.map(({ name }) => name),
+      from: [...new Set(stale.map(({ apiExtensions }) => apiExtensions))],
+      to: extensions,
+    },
+    { code: 'data', to: { version: parseReleaseVersion(version) ?? version, extensions } },
+  ];
+}
+
+function buildPatchRollback(context: PlannerContext): RollbackParams {
+  return { code: 'forward', revision: findRetainedRevision(context), isDevmode: isDevmode(context.reached) };
+}
+
+/**
+ * Returns a newer revision (one with more API extensions) that every member still retains, or null if there is no
+ * common one.
+ */
+function findRetainedRevision(context: PlannerContext): string | null {
+  const target = context.binary?.extensions ?? 0;
+  const retained = context.reached.map(
+    ({ facts }) => facts.binaries.find(({ extensions }) => (extensions ?? 0) > target)?.revision ?? null,
+  );
+  const first = retained[0] ?? null;
+  return first !== null && retained.every((revision) => revision === first) ? first : null;
 }

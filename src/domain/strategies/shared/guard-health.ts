@@ -3,11 +3,12 @@
  * loop is caused by version skew, the database can reach a quorum, there is disk space for a backup, and no finding
  * blocks the change.
  */
-import { isSkewFailure, findNewestFatal } from '../../diagnosis/log.ts';
+import { isSkewFailure, findNewestFatal } from '../../diagnosis/log-analysis.ts';
+import { getFindingTraits, type FindingKind } from '../../finding/finding-kinds.ts';
 import type { SnapChange } from '../../observation/observation.ts';
 import { guardHealing } from './healing.ts';
 import { refuseMembersIf, refuseIf, type Reason } from './reasons.ts';
-import { inPhase, type PlannerContext } from './view.ts';
+import { inPhase, type PlannerContext } from './planner-context.ts';
 
 /**
  * Maximum clock difference between members, in ms. The SQL statement's expiry and LXD's heartbeats depend on the
@@ -162,4 +163,17 @@ function guardDisk(context: PlannerContext): readonly Reason[] {
       (members) => ({ of: 'disk-unread', members }),
     ),
   ];
+}
+
+/**
+ * A safety net for problems that the diagnosis found and no other guard covers. Any finding whose kind has a refusal
+ * code blocks database changes, so the planner honors new diagnosis rules automatically. `except` lists the findings
+ * that the strategy is meant to fix.
+ */
+export function guardFindings(context: PlannerContext, except: readonly FindingKind[] = []): readonly Reason[] {
+  return context.input.diagnosis.findings.flatMap((finding): readonly Reason[] => {
+    const { kind } = finding;
+    const code = getFindingTraits(kind).refusal;
+    return code === undefined || except.includes(kind) ? [] : [{ code, says: { of: 'finding', finding, as: 'title' } }];
+  });
 }

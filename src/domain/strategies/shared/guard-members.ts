@@ -3,10 +3,11 @@
  * host is the member that it is configured as, and the configuration, `nodes` and `raft_nodes` describe the same
  * cluster. Patching rows by ID on the wrong cluster is the worst mistake that Lockstep could make.
  */
+import { findForeignLock } from '../../diagnosis/lock-files.ts';
+import type { ManualCommandParams } from '../../message-params/actions.ts';
 import type { NodeRow } from '../../observation/observation.ts';
-import { guardForeignLocks } from './guard-held.ts';
 import { refuseMembersIf, refuseIf, type Reason } from './reasons.ts';
-import type { PlannerContext, ReachedMember } from './view.ts';
+import type { PlannerContext, ReachedMember } from './planner-context.ts';
 
 export function guardMembers(context: PlannerContext): readonly Reason[] {
   return [
@@ -142,4 +143,35 @@ function isDifferentMember({ facts, member }: ReachedMember, rows: readonly Node
 
 function listSortedAddresses(nodes: readonly { readonly address: string }[]): readonly string[] {
   return nodes.map(({ address }) => address).sort();
+}
+
+function guardForeignLocks(context: PlannerContext): readonly Reason[] {
+  const locks = listForeignLocks(context);
+  return [
+    ...refuseMembersIf(
+      context.reached,
+      ({ facts }) => findForeignLock(facts.marker) !== null,
+      'held-elsewhere',
+      (members) => ({ of: 'held', members, markers: locks }),
+    ),
+    ...refuseMembersIf(
+      context.reached,
+      ({ facts }) => facts.marker?.kind === 'unreadable',
+      'marker-unreadable',
+      (members) => ({ of: 'no-marker', members }),
+    ),
+  ];
+}
+
+export function buildManualUnlock(context: PlannerContext): ManualCommandParams | null {
+  const locks = listForeignLocks(context);
+  const [first] = locks;
+  if (first === undefined) return null;
+  const { installation, run } = first;
+  const until = Math.max(...locks.map((one) => one.until));
+  return { of: 'end-other-run', installation, run, until, cluster: context.input.cluster.name };
+}
+
+function listForeignLocks(context: PlannerContext): readonly NonNullable<ReturnType<typeof findForeignLock>>[] {
+  return context.reached.flatMap(({ facts }) => findForeignLock(facts.marker) ?? []);
 }

@@ -2,13 +2,12 @@
  * Guards for the strategies that use a patch file. All members must have the same binary, and at least one row must
  * record more API extensions than that binary has.
  */
-import { memberNames } from '../../diagnosis/text.ts';
-import { guardFindings } from './guard-findings.ts';
-import { guardHealth, guardLeftovers } from './guard-health.ts';
+import { memberNames } from '../../diagnosis/rule-helpers.ts';
+import { guardFindings, guardHealth, guardLeftovers } from './guard-health.ts';
 import { guardMembers } from './guard-members.ts';
 import { guardRollForward, guardLatentSkew, guardVersions } from './guard-versions.ts';
 import { refuseIf, dedupeReasons, type Reason } from './reasons.ts';
-import { inPhase, type PlannerContext } from './view.ts';
+import { inPhase, type PlannerContext } from './planner-context.ts';
 
 /**
  * Returns the blockers for any patch, followed by the strategy's own. `strategyGuard` is called only if there is

@@ -5,12 +5,12 @@
  */
 import type { NodeRow } from '../../observation/observation.ts';
 import { type Release, type Track, findTrack } from '../../observation/release.ts';
-import type { RefusalParams } from '../../message-params/refusals/index.ts';
+import type { RefusalParams } from '../../message-params/refusal-params.ts';
 import { groupBy } from './builds.ts';
-import { buildManualRollForward } from './by-hand.ts';
+import { buildManualRollForward } from './manual-commands.ts';
 import { listLatentSkewRows } from './live-rows.ts';
 import { refuseMembersIf, refuseIf, type Reason } from './reasons.ts';
-import { inPhase, isSameBinary, type PlannerContext, type ReachedMember } from './view.ts';
+import { inPhase, isSameBinary, type PlannerContext, type ReachedMember } from './planner-context.ts';
 
 export function guardVersions(context: PlannerContext): readonly Reason[] {
   return [

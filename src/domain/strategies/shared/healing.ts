@@ -6,8 +6,8 @@
  */
 import type { PlanWarningParams } from '../../message-params/plan.ts';
 import type { Reason } from './reasons.ts';
-import type { StageDraft } from './drafts.ts';
-import { inPhase, type PlannerContext, type ReachedMember } from './view.ts';
+import type { StageDraft } from './stage-drafts.ts';
+import { inPhase, type PlannerContext, type ReachedMember } from './planner-context.ts';
 
 /**
  * Returns the healing threshold in seconds, or null if healing is off. The live database takes precedence over dumps.

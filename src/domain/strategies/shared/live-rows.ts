@@ -3,11 +3,11 @@
  * member's row gets the API extension count of its running daemon. The row of a crash-looping or stopped member gets
  * the count of its installed binary. A waiting member is skipped, because it rewrites its own row within a minute.
  */
+import type { PatchParams } from '../../codes/step-kinds.ts';
 import type { NodeRow } from '../../observation/observation.ts';
-import type { PatchParams } from '../../plan/step.ts';
 import { groupBy } from './builds.ts';
 import { uniqueAscending } from './patch.ts';
-import { selectApprovedOrFirst, inPhase, type PlannerContext, type ReachedMember } from './view.ts';
+import { selectApprovedOrFirst, inPhase, type PlannerContext, type ReachedMember } from './planner-context.ts';
 
 export interface IncorrectRow {
   readonly member: ReachedMember;

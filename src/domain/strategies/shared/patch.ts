@@ -3,9 +3,9 @@
  * than the target, but only if the row still has the schema and one of the counts that the probe read. A row that has
  * changed since is left alone. The step that writes the statement adds its expiry time.
  */
-import type { PatchParams } from '../../plan/step.ts';
+import type { PatchParams } from '../../codes/step-kinds.ts';
 import { getHealingPatchParams } from './healing.ts';
-import type { PlannerContext } from './view.ts';
+import type { PlannerContext } from './planner-context.ts';
 
 /** Maximum TTL of a patch, in seconds. A leftover patch file without an expiry can take down a healthy cluster. */
 const MAX_PATCH_TTL_S = 900;

@@ -1,7 +1,7 @@
 /** Helpers that build refusal reasons, so that a guard needs only one expression per condition. */
+import type { RefusalCode } from '../../codes/refusal-codes.ts';
 import type { MemberName } from '../../common/ids.ts';
-import type { RefusalCode } from '../../plan/refusal.ts';
-import type { RefusalParams } from '../../message-params/refusals/index.ts';
+import type { RefusalParams } from '../../message-params/refusal-params.ts';
 
 export interface Reason {
   readonly code: RefusalCode;

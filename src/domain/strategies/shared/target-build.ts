@@ -3,11 +3,11 @@
  * Its API extension count must be measured on a member, and its revision must be known for each architecture. Otherwise
  * the result is a refusal reason, never a guess.
  */
-import { getCommonFixStatus } from '../../diagnosis/fix.ts';
+import { getCommonFixStatus } from '../../diagnosis/installed-binary.ts';
+import type { TargetRefusalParams } from '../../message-params/refusal-params.ts';
 import { listInstalledSeries, parseReleaseVersion, type Release, findTrack } from '../../observation/release.ts';
-import type { TargetRefusalParams } from '../../message-params/refusals/index.ts';
 import { findClusterTrack, isOffTrack } from './builds.ts';
-import type { PlannerContext, ReachedMember } from './view.ts';
+import type { PlannerContext, ReachedMember } from './planner-context.ts';
 
 export interface TargetBuild {
   /** The version as `snap list` prints it, or the release number. Null if the revision matches several releases. */

@@ -2,7 +2,7 @@
  * Verification targets: the expected API extension count and schema of each member, and the expected database schema.
  */
 import type { Baseline, MemberTarget } from '../../plan/baseline.ts';
-import type { PlannerContext } from './view.ts';
+import type { PlannerContext } from './planner-context.ts';
 
 export type PlannedTargets = Pick<Baseline, 'targets' | 'databaseSchema'>;
 

@@ -1,10 +1,10 @@
 /** The impact of an upgrade, as shown to approvers. */
-import { memberNames } from '../../diagnosis/text.ts';
+import { memberNames } from '../../diagnosis/rule-helpers.ts';
 import type { PlanEffects, UpgradeFacts } from '../../plan/effects.ts';
 import type { DowntimeCause, IrreversibleParams, PlanWarningParams } from '../../message-params/plan.ts';
 import { buildCommonWarnings, listRunningInstanceCounts } from '../shared/effects.ts';
-import { listStuckMembers, type VersionChange } from '../shared/move.ts';
-import type { PlannerContext } from '../shared/view.ts';
+import { listStuckMembers, type VersionChange } from '../shared/version-change.ts';
+import type { PlannerContext } from '../shared/planner-context.ts';
 import { planBatches, listVoters } from './order.ts';
 import { buildHostWarnings, losesHealing, listRemovedExtensions, listRemovedFeatures } from './preflight.ts';
 import { includesDowngrade, needsHold, requireStaged, requireStagedChange, listMembersToHold } from './target.ts';

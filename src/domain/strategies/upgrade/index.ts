@@ -1,5 +1,5 @@
 /** The `upgrade` strategy moves the whole cluster to the LXD version that is staged on its members, in a single run. */
-import { buildVersionChangeTargets } from '../shared/move.ts';
+import { buildVersionChangeTargets } from '../shared/version-change.ts';
 import type { StrategyRules } from '../strategy.ts';
 import { findUpgradeBlockers } from './preconditions.ts';
 import { buildUpgradeEffects, buildUpgradeFacts } from './effects.ts';

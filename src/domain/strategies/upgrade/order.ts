@@ -3,8 +3,8 @@
  * database accepts the new version. The last member is therefore upgraded alone, after all others have rejoined the
  * quorum.
  */
-import type { VersionChange } from '../shared/move.ts';
-import { listApprovedMembers, type PlannerContext, type ReachedMember } from '../shared/view.ts';
+import type { VersionChange } from '../shared/version-change.ts';
+import { listApprovedMembers, type PlannerContext, type ReachedMember } from '../shared/planner-context.ts';
 import type { RaftNode } from '../../observation/observation.ts';
 
 /** Members that are upgraded at the same time. */

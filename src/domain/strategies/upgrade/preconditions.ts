@@ -3,18 +3,17 @@
  * changes. Checks that need the staged snap come last, so that users do not wait for a download when the upgrade is
  * already known to be blocked.
  */
+import type { RefusalCode } from '../../codes/refusal-codes.ts';
 import { compareVersions, listLtsSeriesBetween, findTrack } from '../../observation/release.ts';
-import type { RefusalCode } from '../../plan/refusal.ts';
-import { guardFindings } from '../shared/guard-findings.ts';
-import { guardHealth } from '../shared/guard-health.ts';
+import { guardFindings, guardHealth } from '../shared/guard-health.ts';
 import { guardMembers } from '../shared/guard-members.ts';
-import { guardTargetSchema } from '../shared/guard-move.ts';
+import { guardTargetSchema } from '../shared/guard-version-change.ts';
 import { guardCounts, guardLatentSkew, guardRunning } from '../shared/guard-versions.ts';
-import type { VersionChange } from '../shared/move.ts';
+import { inPhase, type PlannerContext, type ReachedMember } from '../shared/planner-context.ts';
 import { refuseMembersIf, refuseIf, dedupeReasons, type Reason } from '../shared/reasons.ts';
-import { inPhase, type PlannerContext, type ReachedMember } from '../shared/view.ts';
-import { resolveStagedChange } from './target.ts';
+import type { VersionChange } from '../shared/version-change.ts';
 import { guardZfs } from './preflight.ts';
+import { resolveStagedChange } from './target.ts';
 
 /** From this version on, LXD does not start if a storage bucket is on a member's local disk. */
 const FIRST_VERSION_WITHOUT_LOCAL_BUCKETS = '6.8';

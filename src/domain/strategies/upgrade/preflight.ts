@@ -1,11 +1,11 @@
 /** Compares the staged snap's host requirements and removed features with what the cluster has and uses. */
-import { memberNames } from '../../diagnosis/text.ts';
+import { memberNames } from '../../diagnosis/rule-helpers.ts';
 import { compareVersions } from '../../observation/release.ts';
 import type { IrreversibleParams, PlanWarningParams } from '../../message-params/plan.ts';
 import { groupBy } from '../shared/builds.ts';
 import { findHealingThreshold } from '../shared/healing.ts';
 import type { Reason } from '../shared/reasons.ts';
-import type { PlannerContext, ReachedMember } from '../shared/view.ts';
+import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts';
 import { requireStaged } from './target.ts';
 
 /**

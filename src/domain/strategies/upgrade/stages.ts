@@ -1,9 +1,9 @@
 /** The stages of an upgrade: prepare all members first, then install the new snap batch by batch. */
-import { buildBackupStage, getPlanRunId, type StageDraft } from '../shared/drafts.ts';
+import { buildBackupStage, getPlanRunId, type StageDraft } from '../shared/stage-drafts.ts';
 import { withHealingDisabled } from '../shared/healing.ts';
-import { listStuckMembers, type VersionChange } from '../shared/move.ts';
-import { buildRowFixStages } from '../shared/move-stages.ts';
-import type { PlannerContext, ReachedMember } from '../shared/view.ts';
+import { listStuckMembers, type VersionChange } from '../shared/version-change.ts';
+import { buildRowFixStages } from '../shared/version-change-stages.ts';
+import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts';
 import { type UpgradeBatch, planBatches } from './order.ts';
 import { losesHealing } from './preflight.ts';
 import { requireStaged, requireStagedChange, listMembersToHold } from './target.ts';

@@ -3,10 +3,10 @@
  * measured on the member.
  */
 import type { MemberName } from '../../common/ids.ts';
-import { buildVersionChange, type VersionChange } from '../shared/move.ts';
+import { buildVersionChange, type VersionChange } from '../shared/version-change.ts';
 import { toTargetBuild, type AvailableBuild } from '../shared/target-build.ts';
 import { groupBy } from '../shared/builds.ts';
-import type { PlannerContext, ReachedMember } from '../shared/view.ts';
+import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts';
 
 type StagedSnapFacts = NonNullable<ReachedMember['facts']['staged']>;
 

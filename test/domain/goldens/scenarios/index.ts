@@ -6,7 +6,7 @@ import { PLANS } from './plans.ts';
 import { DEAD_ROW_REFUSALS } from './refusals-dead-row.ts';
 import { REFUSALS } from './refusals.ts';
 import { VERSIONS } from './versions.ts';
-import { DOWNGRADES_AND_ROLLBACKS } from './ways-back.ts';
+import { DOWNGRADES_AND_ROLLBACKS } from './downgrades-and-rollbacks.ts';
 
 export const SCENARIOS: readonly Scenario[] = [
   ...VERSIONS,

@@ -1,0 +1,35 @@
+/**
+ * Saves message attachments for the console and adds their paths to the message. A failed write is reported in the
+ * message and never fails the delivery.
+ */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Block, Message } from '../../chat/message.ts';
+import { formatFileSaveResult, formatFileNotSaved } from '../../messages/cli/console.ts';
+import type { FileAttachment } from '../../ports/chat.ts';
+
+/**
+ * Writes the files to `directory` and returns the message with one note per file. If `directory` is null, the files are
+ * listed but not saved.
+ */
+export function saveAttachments(message: Message, files: readonly FileAttachment[], directory: string | null): Message {
+  if (files.length === 0) return message;
+  return { ...message, blocks: [...message.blocks, ...files.map((file) => saveAttachment(file, directory))] };
+}
+
+function saveAttachment(file: FileAttachment, directory: string | null): Block {
+  if (directory === null) return note(formatFileNotSaved(file.name));
+  const path = join(directory, file.name);
+  try {
+    mkdirSync(directory, { recursive: true, mode: 0o700 });
+    writeFileSync(path, file.bytes, { mode: 0o600 });
+    return note(formatFileSaveResult(path, null));
+  } catch (error) {
+    const reason = error instanceof Error && 'code' in error ? String(error.code) : 'unknown';
+    return note(formatFileSaveResult(path, reason));
+  }
+}
+
+function note(text: string): Block {
+  return { kind: 'note', parts: [{ kind: 'plain', text }] };
+}

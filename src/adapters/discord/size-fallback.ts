@@ -1,0 +1,39 @@
+/**
+ * Sends a message and retries with less content if Discord rejects it. Rejected files are dropped and the reason is
+ * added to the message. A rejected body is reduced to the summary line and the buttons. Rejects with the last error.
+ */
+import type { RenderedMessage } from '../../ports/chat.ts';
+import type { Log } from '../../ports/system.ts';
+import { sendWithFallback } from '../chat-common/send-with-fallback.ts';
+import { getErrorCode, toDeliveryFailure, getFallbackKind } from './errors.ts';
+import type { DeliveryAttempt } from '../../messages/discord/api-errors.ts';
+
+export function sendWithSizeFallback<T>(
+  { log, attempt }: { readonly log: Log; readonly attempt: DeliveryAttempt },
+  rendered: RenderedMessage,
+  send: (rendered: RenderedMessage) => Promise<T>,
+): Promise<T> {
+  return sendWithFallback(rendered, send, (attempted, error) => {
+    const reduced = reduceMessage(attempted, error, attempt);
+    if (reduced !== null)
+      log.warn('Discord refused a part of a message; it is sent without that', { code: getErrorCode(error) });
+    return reduced;
+  });
+}
+
+function reduceMessage(rendered: RenderedMessage, error: unknown, attempt: DeliveryAttempt): RenderedMessage | null {
+  const { message, data, files = [] } = rendered;
+  const { kind, reason } = toDeliveryFailure(error, attempt);
+  // The missing permission may be Attach Files, so retry without the files.
+  if (files.length > 0 && kind === 'blocked') {
+    const names = files.map(({ name }) => name).join(', ');
+    const notice = { kind: 'plain', text: `Left out: ${names}. ${reason}` } as const;
+    return {
+      ...rendered,
+      message: { ...message, blocks: [...message.blocks, { kind: 'note', parts: [notice] }] },
+      files: [],
+    };
+  }
+  if (getFallbackKind(error) !== 'smaller' || message.blocks.length === 0) return null;
+  return { ...rendered, message: { ...message, blocks: [] }, data };
+}

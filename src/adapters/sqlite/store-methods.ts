@@ -1,0 +1,146 @@
+/**
+ * Implements the `Store` methods on one connection. Each write is one transaction, and the head file is updated after
+ * every commit that can append to the timeline. This module also manages the small `delivery` and `meta` tables.
+ */
+import { setTimeout } from 'node:timers/promises';
+import { StoreError, type Store } from '../../ports/store.ts';
+import {
+  bumpCard,
+  countPendingCards,
+  findCardAtMessage,
+  findCardRow,
+  insertCard,
+  listCardsBySubject,
+  listDueCards,
+} from './cards.ts';
+import { markDelivered, markDeliveryFailed } from './cards.ts';
+import type { Connection } from './connection.ts';
+import { decideRun } from './decide.ts';
+import type { HeadFile } from './head-file.ts';
+import {
+  storeIncidentChange,
+  findIncidentRow,
+  findOpenIncidentRow,
+  listIncidentRows,
+  openOrJoinIncident,
+} from './incidents.ts';
+import { findRunRow } from './run-rows.ts';
+import {
+  changeRunState,
+  insertDraftRun,
+  expireDueRuns,
+  findActionRow,
+  findActiveRunRow,
+  listRuns,
+  markAbortRequested,
+} from './runs.ts';
+import { writeStepIntent, writeStepOutcome } from './step-rows.ts';
+import { type ChainHead, findEntry, findHead, insertEntries, countEntries, listEntries } from './timeline.ts';
+
+const DAY_MS = 86_400_000;
+
+export function createStoreMethods(connection: Connection, headFile: HeadFile): Omit<Store, 'close'> {
+  const { read, commit } = toAsyncConnection(connection);
+  /** Commits `work`, then updates the head file. `getHead` derives the head from the result, which saves a query. */
+  const commitWithHead = <T>(work: () => T, getHead?: (value: T) => ChainHead | null): Promise<T> => {
+    let head: ChainHead | null = null;
+    const workAndHead = (): T => {
+      const value = work();
+      // Read the head inside the transaction, which already holds the lock.
+      head = getHead === undefined ? findHead(connection) : getHead(value);
+      return value;
+    };
+    return commit(workAndHead, () => {
+      if (head !== null) headFile.write(head);
+    });
+  };
+  return {
+    draftRun: (input) => commitWithHead(() => insertDraftRun(connection, input)),
+    findRun: (id) => read(() => findRunRow(connection, id)),
+    listRuns: (query) => read(() => listRuns(connection, query)),
+    findActiveRun: (cluster) => read(() => findActiveRunRow(connection, cluster)),
+    decide: (input) => commitWithHead(() => decideRun(connection, input)),
+    expireRuns: (now) => commitWithHead(() => expireDueRuns(connection, now)),
+    changeState: (change) => commitWithHead(() => changeRunState(connection, change)),
+    recordIntent: (change) => commitWithHead(() => writeStepIntent(connection, change)),
+    recordOutcome: (change) => commitWithHead(() => writeStepOutcome(connection, change)),
+    requestAbort: (input) => commitWithHead(() => markAbortRequested(connection, input)),
+    findAction: (tokenHash) => read(() => findActionRow(connection, tokenHash)),
+
+    openIncident: (open) => commitWithHead(() => openOrJoinIncident(connection, open)),
+    changeIncident: (input) => commitWithHead(() => storeIncidentChange(connection, input)),
+    findIncident: (id) => read(() => findIncidentRow(connection, id)),
+    findOpenIncident: (cluster) => read(() => findOpenIncidentRow(connection, cluster)),
+    listIncidents: (query) => read(() => listIncidentRows(connection, query)),
+
+    appendTimeline: (entries, recordedAt) =>
+      commitWithHead(
+        () => insertEntries(connection, entries, recordedAt),
+        (added) => added.at(-1) ?? null,
+      ),
+    findTimelineEntry: (sequence) => read(() => findEntry(connection, sequence)),
+    listTimeline: (query) => read(() => listEntries(connection, query)),
+    countTimeline: (query) => read(() => countEntries(connection, query)),
+    timelineHead: () => read(() => findHead(connection)),
+
+    addCard: (card) => commit(() => insertCard(connection, card)),
+    findCard: (id) => read(() => findCardRow(connection, id)),
+    listCards: (subject) => read(() => listCardsBySubject(connection, subject)),
+    findCardAt: (location) => read(() => findCardAtMessage(connection, location)),
+    dueCards: (now) => read(() => listDueCards(connection, now)),
+    pendingCards: () => read(() => countPendingCards(connection)),
+    touchCard: (id) => commit(() => bumpCard(connection, id)),
+    recordDelivery: (input) => commit(() => markDelivered(connection, input)),
+    recordDeliveryFailure: (input) => commit(() => markDeliveryFailed(connection, input)),
+
+    claimDelivery: (id, now) => commit(() => claimDeliveryId(connection, id, now)),
+    getMeta: (key) => read(() => findMeta(connection, key)),
+    setMeta: (key, value) => commit(() => writeMeta(connection, key, value)),
+  };
+}
+
+/** Total time to wait for another process's database lock before failing, and the delay between attempts, in ms. */
+const LOCK_WAIT_MS = 5_000;
+const LOCK_RETRY_DELAY_MS = 25;
+
+/** Wraps the connection in async functions, so that errors become rejections and are never thrown synchronously. */
+function toAsyncConnection(connection: Connection) {
+  return {
+    read: <T>(work: () => T): Promise<T> => retryWhileBusy(() => connection.read(work)),
+    commit: async <T>(work: () => T, after: () => void = () => {}): Promise<T> => {
+      const value = await retryWhileBusy(() => connection.commit(work));
+      after();
+      return value;
+    },
+  };
+}
+
+/**
+ * Retries `work` while the database is locked. This is safe because a transaction that failed on a lock changed
+ * nothing.
+ */
+async function retryWhileBusy<T>(work: () => T): Promise<T> {
+  for (let waited = 0; ; waited += LOCK_RETRY_DELAY_MS) {
+    try {
+      return work();
+    } catch (error) {
+      const isBusy = error instanceof StoreError && error.problem.code === 'data-busy';
+      if (!isBusy || waited >= LOCK_WAIT_MS) throw error;
+    }
+    await setTimeout(LOCK_RETRY_DELAY_MS);
+  }
+}
+
+function claimDeliveryId(connection: Connection, id: string, now: number): boolean {
+  connection.run('DELETE FROM delivery WHERE at < ?', now - DAY_MS);
+  return connection.run('INSERT INTO delivery (id, at) VALUES (?, ?) ON CONFLICT (id) DO NOTHING', id, now) === 1;
+}
+
+function findMeta(connection: Connection, key: string): string | null {
+  return connection.select<{ value: string }>('SELECT value FROM meta WHERE key = ?').get(key)?.value ?? null;
+}
+
+function writeMeta(connection: Connection, key: string, value: string): void {
+  const sql = 'INSERT INTO meta (key, value) VALUES (?, ?) ON CONFLICT (key) DO UPDATE SET value = excluded.value';
+  connection.run(sql, key, value);
+}

@@ -1,0 +1,26 @@
+/** Looks up the clusters that a command refers to. */
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import type { ClusterName } from '../../domain/common/ids.ts';
+import { visibleClusters } from './role-checks.ts';
+import type { CommandContext } from './command-context.ts';
+import type { AppDeps } from './deps.ts';
+
+/**
+ * Throws if the cluster is not configured. The parser accepts only configured names, so this means a bug or a run whose
+ * cluster was removed from the configuration.
+ */
+export function requireCluster(deps: AppDeps, name: string): ClusterConfig {
+  const cluster = findCluster(deps, name);
+  if (cluster === undefined) throw new Error(`cluster ${JSON.stringify(name)} is not configured`);
+  return cluster;
+}
+
+export function findCluster(deps: Pick<AppDeps, 'clusters'>, name: string | ClusterName): ClusterConfig | undefined {
+  return deps.clusters.find((cluster) => cluster.name === name);
+}
+
+/** Returns the named cluster or, if `name` is null, all clusters that the user may view. */
+export function selectClusters(ctx: CommandContext, name: string | null): readonly ClusterConfig[] {
+  if (name !== null) return [requireCluster(ctx.deps, name)];
+  return visibleClusters(ctx.person, ctx.deps.clusters);
+}

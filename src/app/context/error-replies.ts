@@ -1,0 +1,41 @@
+/** Renders and sends the two error replies that all command handlers share: refusals and problems. */
+import { problemData, problemMessage, refusalData, refusalMessage } from '../../chat/views/answers.ts';
+import type { RefusalCode } from '../../domain/codes/refusal-codes.ts';
+import type { Problem } from '../../domain/common/problem.ts';
+import type { Refusal } from '../../domain/plan/refusal.ts';
+import type { RenderedMessage } from '../../ports/chat.ts';
+import type { CommandContext } from './command-context.ts';
+
+export function renderRefusal(title: string, refusal: Refusal): RenderedMessage {
+  return { message: refusalMessage(title, refusal), data: refusalData(refusal) };
+}
+
+export function renderProblem(problem: Problem): RenderedMessage {
+  return { message: problemMessage(problem), data: problemData(problem) };
+}
+
+/**
+ * Refusals about the user or their input, which only that user sees. All other refusals concern the cluster or the run
+ * and are posted publicly.
+ */
+const PRIVATE_REFUSALS: ReadonlySet<RefusalCode> = new Set([
+  'not-allowed',
+  'own-approval',
+  'console-approval-disallowed',
+  'already-decided',
+  'ambiguous-run',
+  'ambiguous-incident',
+  'no-pending-run',
+  'confirm-stop',
+]);
+
+export async function refuse(ctx: CommandContext, title: string, refusal: Refusal): Promise<void> {
+  const isPrivate = refusal.reasons.every(({ code }) => PRIVATE_REFUSALS.has(code));
+  await (isPrivate ? ctx.replyPrivately(renderRefusal(title, refusal)) : ctx.post(renderRefusal(title, refusal)));
+}
+
+/** Posts internal and database errors publicly, and sends input errors only to the user who made them. */
+export async function replyWithProblem(ctx: CommandContext, problem: Problem): Promise<void> {
+  const isInternal = problem.code === 'internal' || problem.code.startsWith('data-');
+  await (isInternal ? ctx.post(renderProblem(problem)) : ctx.replyPrivately(renderProblem(problem)));
+}

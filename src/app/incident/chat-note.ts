@@ -1,0 +1,115 @@
+/**
+ * The "Add to LXD timeline" action, which saves a chat message as a timeline entry with its author, time and permalink,
+ * and determines which cluster it belongs to.
+ */
+import { message, nextCommand, text } from '../../chat/build.ts';
+import type { IncidentId, RunId } from '../../domain/common/ids.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import { formatPerson } from '../../domain/common/person.ts';
+import {
+  formatNoteAdded,
+  formatNoteNotAddedTitle,
+  formatMessageAdded,
+  formatTruncationSuffix,
+  formatMessageClusterUnknown,
+  formatMessageHasNoText,
+} from '../../messages/answers/incidents.ts';
+import { replyWithProblem, refuse } from '../context/error-replies.ts';
+import { findRoleRefusal, visibleClusters } from '../context/role-checks.ts';
+import type { CommandContext } from '../context/command-context.ts';
+import { findChannelCluster, findThreadCard } from './choose-incident.ts';
+
+/** A chat message to save in the timeline. All fields are untrusted input. */
+export interface ChatNote {
+  readonly text: string;
+  readonly author: string;
+  /** Null if the platform provides no permalink. */
+  readonly permalink: string | null;
+  /** When the message was written, in ms since the epoch. */
+  readonly writtenAt: number;
+  /** The message's ID. If the message is one of Lockstep's top-level cards, the ID identifies its incident or run. */
+  readonly messageId?: string;
+}
+
+/**
+ * Maximum length of the saved text. It is far above a normal chat message, and attached logs are only listed by name.
+ */
+const MAX_TEXT_LENGTH = 8_000;
+const MAX_AUTHOR_LENGTH = 100;
+const MAX_LINK_LENGTH = 500;
+
+export async function addChatNote(ctx: CommandContext, note: ChatNote): Promise<void> {
+  if (note.text.trim() === '') {
+    return replyWithProblem(ctx, { code: 'bad-argument', ...formatMessageHasNoText() });
+  }
+  const target = await findNoteTarget(ctx, note.messageId ?? null);
+  if (target === null) {
+    return replyWithProblem(ctx, { code: 'bad-argument', ...formatMessageClusterUnknown() });
+  }
+  const refusal = findRoleRefusal(ctx.person, 'operate', target.cluster);
+  if (refusal !== null) return refuse(ctx, formatNoteNotAddedTitle(), refusal);
+  const { deps } = ctx;
+  const author = note.author.slice(0, MAX_AUTHOR_LENGTH);
+  const [entry] = await deps.store.appendTimeline(
+    [
+      {
+        happenedAt: note.writtenAt,
+        kind: 'note',
+        cluster: target.cluster.name,
+        run: target.run,
+        incident: target.incident,
+        member: null,
+        actor: formatPerson(ctx.person),
+        text: formatMessageAdded(author),
+        evidence: truncateNote(note.text),
+        author,
+        ...(note.permalink === null ? {} : { link: note.permalink.slice(0, MAX_LINK_LENGTH) }),
+      },
+    ],
+    deps.clock.nowMs(),
+  );
+  const about = target.incident ?? target.run ?? target.cluster.name;
+  const content = formatNoteAdded(about, entry?.sequence ?? null);
+  await ctx.replyPrivately({
+    message: message(content, 'neutral', [text(content), nextCommand(`timeline ${about}`)]),
+    data: null,
+  });
+}
+
+/** Truncates long text and appends the number of omitted characters. The permalink leads to the full message. */
+function truncateNote(content: string): string {
+  if (content.length <= MAX_TEXT_LENGTH) return content;
+  return `${content.slice(0, MAX_TEXT_LENGTH).toWellFormed()}${formatTruncationSuffix(content.length - MAX_TEXT_LENGTH)}`;
+}
+
+interface NoteTarget {
+  readonly cluster: ClusterConfig;
+  readonly run: RunId | null;
+  /** If null, the store links the entry to the run's incident or to the cluster's open incident. */
+  readonly incident: IncidentId | null;
+}
+
+/**
+ * Finds what the message belongs to: the incident or run of its thread, otherwise the channel's cluster, otherwise the
+ * only visible cluster.
+ */
+async function findNoteTarget(ctx: CommandContext, messageId: string | null): Promise<NoteTarget | null> {
+  const clusters = visibleClusters(ctx.person, ctx.deps.clusters);
+  const thread = ctx.address.thread ?? messageId;
+  const card = await findThreadCard({ deps: ctx.deps, address: { ...ctx.address, thread } });
+  const subject = card?.subject ?? null;
+  if (subject?.kind === 'incident') {
+    const incident = await ctx.deps.store.findIncident(subject.incident);
+    const cluster = clusters.find(({ name }) => name === incident?.cluster);
+    return cluster === undefined ? null : { cluster, run: null, incident: subject.incident };
+  }
+  if (subject?.kind === 'run') {
+    const run = await ctx.deps.store.findRun(subject.run);
+    const cluster = clusters.find(({ name }) => name === run?.cluster);
+    return cluster === undefined ? null : { cluster, run: subject.run, incident: run?.incident ?? null };
+  }
+  const cluster = findChannelCluster(ctx, clusters) ?? (clusters.length === 1 ? clusters[0] : undefined);
+  if (cluster === undefined) return null;
+  const open = await ctx.deps.store.findOpenIncident(cluster.name);
+  return { cluster, run: null, incident: open?.id ?? null };
+}

@@ -1,0 +1,252 @@
+/**
+ * Resolves which incident a command refers to: by ID prefix, or by a cluster or run at the start of the text. Otherwise
+ * it is the incident of the current thread, that of the channel's cluster, or the only one in a matching state.
+ * Incidents of clusters that the user may not view are treated as nonexistent.
+ */
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import type { Incident, IncidentState } from '../../domain/incident/incident.ts';
+import type { Person } from '../../domain/common/person.ts';
+import { err, ok, type Result } from '../../domain/common/result.ts';
+import type { RenderedMessage } from '../../ports/chat.ts';
+import type { Card } from '../../ports/store.ts';
+import {
+  formatIncidentMentionedInText,
+  formatNoMatchingIncident,
+  formatIncidentNotFound,
+  formatAmbiguousIncidentPrefix,
+  formatAmbiguousIncident,
+  formatWhichIncidentTitle,
+} from '../../messages/answers/incidents.ts';
+import { renderProblem, renderRefusal } from '../context/error-replies.ts';
+import { visibleClusters } from '../context/role-checks.ts';
+import type { CommandContext } from '../context/command-context.ts';
+import type { AppDeps } from '../context/deps.ts';
+import {
+  stripFillerWords,
+  findIdsInText,
+  isCompleteId,
+  parseLeadingId,
+  matchId,
+  matchName,
+  getTextAfterName,
+} from '../parser/match-name.ts';
+import { isLoneDash } from '../parser/option-token.ts';
+import { suggest } from '../parser/suggest.ts';
+import { lxdCommand, unprefixedCommand } from '../../domain/common/rich-text.ts';
+
+export interface IncidentSelector {
+  /** The incident ID or ID prefix, as typed. */
+  readonly id: string | null;
+  readonly cluster: string | null;
+  /** The states that match when no ID is given. */
+  readonly fits: readonly IncidentState[];
+  /** The command to name in error replies, such as `incident ack`. */
+  readonly command: string;
+}
+
+export async function listVisibleIncidents(ctx: {
+  readonly deps: Pick<AppDeps, 'store' | 'clusters'>;
+  readonly person: Person;
+}): Promise<readonly Incident[]> {
+  const visible = new Set(visibleClusters(ctx.person, ctx.deps.clusters).map(({ name }) => name));
+  return (await ctx.deps.store.listIncidents({})).filter(({ cluster }) => visible.has(cluster));
+}
+
+export async function chooseIncident(
+  ctx: CommandContext,
+  selector: IncidentSelector,
+): Promise<Result<Incident, RenderedMessage>> {
+  const all = await listVisibleIncidents(ctx);
+  return selector.id === null ? chooseAmong(ctx, all, selector) : findByPrefix(all, selector.id, selector.command);
+}
+
+/** The selected incident, and the command's free text with any leading ID removed. */
+export interface IncidentAndText {
+  readonly incident: Incident;
+  readonly freeText: string | null;
+}
+
+/**
+ * Like `chooseIncident`, for commands that take free text. If the first word is a letters-only ID, a mistyped ID, a
+ * cluster or a run, no unrelated incident is selected. A note may still start with another cluster's name, as in
+ * `incident note lab is slow, too`.
+ */
+export async function chooseIncidentWithText(
+  ctx: CommandContext,
+  selector: IncidentSelector,
+  freeText: string | null,
+): Promise<Result<IncidentAndText, RenderedMessage>> {
+  if (selector.id !== null || selector.cluster !== null || freeText === null) {
+    return withText(await chooseIncident(ctx, selector), freeText);
+  }
+  const all = await listVisibleIncidents(ctx);
+  const first = parseLeadingId('incident', freeText, listIds(all));
+  const named = first?.kind === 'id' ? all.find(({ id }) => id === first.id) : undefined;
+  if (first?.kind === 'id' && named !== undefined) return ok({ incident: named, freeText: first.rest });
+  if (first?.kind === 'unknown') return err(unknownIncidentError(first.typed, first.near, selector.command));
+  const implied = await chooseAmong(ctx, all, selector);
+  const isNote = selector.command === 'incident note';
+  const other = isNote
+    ? undefined
+    : findIdsInText('incident', freeText, listIds(all)).find((id) => !implied.ok || id !== implied.value.id);
+  if (other !== undefined) return err(mentionedIncidentError(all, other, selector));
+  const scope = parseScope(ctx, freeText, isNote);
+  if (scope === null) return withText(implied, freeText);
+  const scoped = await chooseAmong(ctx, all.filter(scope.includes), { ...selector, of: scope.name });
+  if (selector.command === 'incident lead' || scope.rest === null) return withText(scoped, scope.rest);
+  if (!isNote) return withText(scoped, freeText);
+  if (!scoped.ok) return withText(scope.isLabel ? scoped : implied, freeText);
+  const isClear = scope.isLabel || !implied.ok || implied.value.id === scoped.value.id;
+  return isClear ? withText(scoped, freeText) : err(ambiguousIncidentError([implied.value, scoped.value], selector));
+}
+
+function withText(
+  chosen: Result<Incident, RenderedMessage>,
+  freeText: string | null,
+): Result<IncidentAndText, RenderedMessage> {
+  return chosen.ok ? ok({ incident: chosen.value, freeText }) : chosen;
+}
+
+/** The cluster or run named by the first word, as a filter on incidents. */
+interface IncidentScope {
+  readonly name: string;
+  /** True if the name is used as a label (`lab: …`), false if it may only start a sentence (`lab is slow`). */
+  readonly isLabel: boolean;
+  readonly includes: (incident: Incident) => boolean;
+  /** The text after the name, or null if there is none. */
+  readonly rest: string | null;
+}
+
+/**
+ * Reads a leading cluster name or run ID. In a note, `in lab the lights went out` is ordinary text, and only a form
+ * such as `on lab: …` selects the cluster.
+ */
+function parseScope(ctx: CommandContext, text: string, isNote: boolean): IncidentScope | null {
+  const { text: freeText, hadFiller } = stripFillerWords(text);
+  const [first = '', second = ''] = freeText.split(/\s+/, 2);
+  const clusters = visibleClusters(ctx.person, ctx.deps.clusters).map(({ name }) => name);
+  const cluster = matchName(clusters, first);
+  const run = cluster === null ? matchId('run', first) : null;
+  const read = cluster ?? run;
+  if (read === null || (run !== null && !isCompleteId('run', run.name))) return null;
+  const { name, consumed } = read;
+  if (isNote && hadFiller && !/[:,\uff1a]/.test(first) && !isLoneDash(second)) return null;
+  return {
+    name,
+    isLabel: run !== null || /[:,\uff1a]/.test(first) || isLoneDash(second),
+    includes: (incident) => (run === null ? incident.cluster === name : incident.runs.some((id) => id === name)),
+    rest: getTextAfterName(freeText, consumed),
+  };
+}
+
+async function chooseAmong(
+  ctx: CommandContext,
+  all: readonly Incident[],
+  selector: IncidentSelector & { readonly of?: string },
+): Promise<Result<Incident, RenderedMessage>> {
+  const ofCluster = all.filter(({ cluster }) => selector.cluster === null || cluster === selector.cluster);
+  const implied = selector.cluster === null ? await findImpliedIncident(ctx, ofCluster) : undefined;
+  const candidates = ofCluster.filter(({ state }) => selector.fits.includes(state));
+  const [first] = candidates;
+  if (implied !== undefined) return ok(implied);
+  // If all matching incidents are resolved, pick the newest.
+  if (first !== undefined && (candidates.length === 1 || candidates.every(({ state }) => state === 'resolved')))
+    return ok(first);
+  if (first === undefined) return err(noMatchingIncidentError(ofCluster, selector));
+  return err(ambiguousIncidentError(candidates, selector));
+}
+
+/** Builds the error for text that mentions an incident ID somewhere other than at its start. */
+function mentionedIncidentError(
+  all: readonly Incident[],
+  other: string,
+  { command }: IncidentSelector,
+): RenderedMessage {
+  if (!listIds(all).includes(other)) return unknownIncidentError(other, suggest(other, listIds(all)), command);
+  return renderRefusal(formatWhichIncidentTitle(), {
+    cluster: null,
+    reasons: [{ code: 'ambiguous-incident', text: formatIncidentMentionedInText(other) }],
+    next: unprefixedCommand(`${command} ${other}`),
+  });
+}
+
+function ambiguousIncidentError(candidates: readonly Incident[], { command }: IncidentSelector): RenderedMessage {
+  return renderRefusal(formatWhichIncidentTitle(), {
+    cluster: null,
+    reasons: [{ code: 'ambiguous-incident', text: formatAmbiguousIncident(candidates) }],
+    next: unprefixedCommand(`${command} ${candidates[0]?.id ?? ''}`.trim()),
+  });
+}
+
+/**
+ * Returns the incident of the current thread or of the thread's run. Falls back to the open incident of the channel's
+ * cluster.
+ */
+async function findImpliedIncident(ctx: CommandContext, all: readonly Incident[]): Promise<Incident | undefined> {
+  const card = await findThreadCard(ctx);
+  if (card?.subject.kind === 'incident') {
+    const { incident } = card.subject;
+    return all.find(({ id }) => id === incident);
+  }
+  if (card?.subject.kind === 'run') {
+    const { run } = card.subject;
+    return all.find(({ runs }) => runs.includes(run));
+  }
+  const open = all.filter(({ state }) => state !== 'resolved');
+  const cluster = findChannelCluster(ctx, visibleClusters(ctx.person, ctx.deps.clusters));
+  return cluster === undefined ? undefined : open.find((each) => each.cluster === cluster.name);
+}
+
+/** Returns the card at the root of the thread that the message came from. */
+export async function findThreadCard({
+  deps,
+  address,
+}: Pick<CommandContext, 'deps' | 'address'>): Promise<Card | null> {
+  const { platform, channel, thread } = address;
+  return thread === null ? null : deps.store.findCardAt({ platform, channel, externalId: thread });
+}
+
+export function findChannelCluster(
+  { address }: Pick<CommandContext, 'address'>,
+  clusters: readonly ClusterConfig[],
+): ClusterConfig | undefined {
+  if (address.platform === 'console') return undefined;
+  const { platform, channel } = address;
+  const implied = clusters.filter((cluster) => cluster.channels[platform] === channel);
+  return implied.length === 1 ? implied[0] : undefined;
+}
+
+function findByPrefix(all: readonly Incident[], id: string, command: string): Result<Incident, RenderedMessage> {
+  const matching = all.filter((each) => each.id === id || each.id.startsWith(id));
+  const exact = matching.find((each) => each.id === id) ?? matching[0];
+  if (exact !== undefined && (matching.length === 1 || exact.id === id)) return ok(exact);
+  if (exact !== undefined) {
+    const text = formatAmbiguousIncidentPrefix(id, matching);
+    return err(renderProblem({ code: 'ambiguous-incident', text, next: unprefixedCommand(`${command} ${exact.id}`) }));
+  }
+  return err(unknownIncidentError(id, suggest(id, listIds(all)), command));
+}
+
+function listIds(all: readonly Incident[]): readonly string[] {
+  return all.map(({ id }) => id);
+}
+
+function unknownIncidentError(id: string, suggestion: string | null, command: string): RenderedMessage {
+  return renderProblem({
+    code: 'unknown-incident',
+    text: formatIncidentNotFound(id, suggestion),
+    next: unprefixedCommand(suggestion === null ? 'incident list' : `${command} ${suggestion}`),
+  });
+}
+
+function noMatchingIncidentError(
+  all: readonly Incident[],
+  { fits, of }: IncidentSelector & { readonly of?: string },
+): RenderedMessage {
+  const [newest] = all;
+  return renderRefusal('No incident', {
+    cluster: null,
+    reasons: [{ code: 'no-pending-run', text: formatNoMatchingIncident(fits, newest, of) }],
+    next: newest === undefined ? lxdCommand('incident open <cluster> <title>') : lxdCommand('incident list'),
+  });
+}

@@ -1,0 +1,196 @@
+/**
+ * Assigns positional tokens to a command's arguments in order. Where an optional ID or name precedes free text, a token
+ * that names a run, incident or cluster fills the argument, regardless of surrounding punctuation. Quoted text, tokens
+ * after `--` and all other tokens go to the free text (`reject not tonight`).
+ */
+import type { Problem } from '../../domain/common/problem.ts';
+import { err, ok, type Result } from '../../domain/common/result.ts';
+import { unprefixedCommand } from '../../domain/common/rich-text.ts';
+import { formatMissingArgument, formatUnexpectedArgument } from '../../messages/answers/parse-errors.ts';
+import {
+  adaptExample,
+  formatCommandUsage,
+  type Command,
+  type Param,
+  type ParamType,
+  type Value,
+} from './command-definition.ts';
+import { extractFreeText } from './free-text.ts';
+import { isIdPrefix, matchId, matchName, type NameMatch } from './match-name.ts';
+import { isLoneDash } from './option-token.ts';
+import { badArgument, parseValue, type Vocabulary } from './parse-value.ts';
+import type { Token } from './tokenize.ts';
+
+export interface ParsedLine {
+  readonly command: Command;
+  readonly values: Readonly<Record<string, Value>>;
+}
+
+/**
+ * `literal` marks a token after `--`, which is never read as a name or ID. `endsOptions` marks the `--` itself, which
+ * is dropped at the start of an argument but kept inside free text, as in `ran lxc exec c1 -- reboot`.
+ */
+export type PositionalToken = Token & { readonly literal: boolean; readonly endsOptions: boolean };
+
+export interface PositionalInput {
+  /** The line that the tokens' offsets refer to. */
+  readonly text: string;
+  readonly tokens: readonly PositionalToken[];
+}
+
+export function assignArguments(
+  command: Command,
+  input: PositionalInput,
+  values: Record<string, Value>,
+  vocabulary: Vocabulary,
+): Result<ParsedLine, Problem> {
+  let rest = input.tokens;
+  const positionalParams = Object.entries(command.params).filter(([, param]) => param.place !== 'option');
+  for (const [index, [name, param]] of positionalParams.entries()) {
+    if (!appliesTo(param, values)) continue;
+    if (param.place === 'rest') {
+      values[name] = extractFreeText(input.text, dropOptionTerminator(rest));
+      rest = [];
+      continue;
+    }
+    const later = positionalParams.slice(index + 1).flatMap(([, other]) => (appliesTo(other, values) ? [other] : []));
+    const tokens = dropNoun(param.type, dropOptionTerminator(rest), vocabulary);
+    const [token] = tokens;
+    if (token === undefined) continue;
+    const match = matchFirstToken(param.type, tokens, vocabulary);
+    if (shouldSkipArgument(param, later, tokens, match)) continue;
+    const value = parseValue(name, param.type, match?.name ?? token.text, vocabulary);
+    if (!value.ok) return value;
+    values[name] = value.value;
+    rest = match === null ? tokens.slice(1) : getTokensAfterName(tokens, match);
+  }
+  const extra = rest.filter(({ endsOptions }) => !endsOptions);
+  if (extra.length > 0) return err(extraArgumentsProblem(command, input, extra));
+  return applyDefaults(command, values, vocabulary);
+}
+
+function appliesTo({ only }: Param, values: Readonly<Record<string, Value>>): boolean {
+  return only === undefined || only.of.includes(String(values[only.with] ?? ''));
+}
+
+/** Nouns that may precede a single-token text argument, as in `timeline run r4k2x9a`. */
+const NOUNS: ReadonlySet<string> = new Set(['cluster', 'run', 'incident']);
+
+function dropOptionTerminator(tokens: readonly PositionalToken[]): readonly PositionalToken[] {
+  return tokens[0]?.endsOptions === true ? tokens.slice(1) : tokens;
+}
+
+/** Drops a redundant noun before an ID or name, as in `approve run r4k2x9a` or `timeline incident i4k2x9a`. */
+function dropNoun(
+  type: ParamType,
+  tokens: readonly PositionalToken[],
+  vocabulary: Vocabulary,
+): readonly PositionalToken[] {
+  const [first, second] = tokens;
+  const noun = first === undefined || first.quoted ? '' : first.text.toLowerCase();
+  if (type.kind === 'text' && second !== undefined) return NOUNS.has(noun) ? tokens.slice(1) : tokens;
+  const isNoun = noun === type.kind;
+  return isNoun && matchFirstToken(type, tokens.slice(1), vocabulary) !== null ? tokens.slice(1) : tokens;
+}
+
+/** Returns the run, incident or cluster that the first token unambiguously names. */
+function matchFirstToken(
+  type: ParamType,
+  tokens: readonly PositionalToken[],
+  { clusters }: Vocabulary,
+): NameMatch | null {
+  const [token] = tokens;
+  if (token === undefined || token.literal) return null;
+  const match = matchByType(type, token.text, clusters);
+  if (!token.quoted || match === null) return match;
+  // A quoted token is free text, unless it is a complete ID, or a cluster name with more tokens after it.
+  const isNameAlone = match.consumed === token.text.length && !/\s\S/.test(token.text);
+  return isNameAlone && (type.kind === 'cluster' ? tokens.length > 1 : match.name.length === 7) ? match : null;
+}
+
+function matchByType({ kind }: ParamType, token: string, clusters: readonly string[]): NameMatch | null {
+  if (kind === 'run' || kind === 'incident') return matchId(kind, token);
+  return kind === 'cluster' ? matchName(clusters, token) : null;
+}
+
+/**
+ * Whether to skip an optional argument. It never takes a token that a later required argument needs (`resume retry`).
+ * Before free text it takes only an unambiguous name or ID. Elsewhere it also takes an ID prefix without a digit.
+ */
+function shouldSkipArgument(
+  param: Param,
+  later: readonly Param[],
+  tokens: readonly PositionalToken[],
+  match: NameMatch | null,
+): boolean {
+  if (param.required) return false;
+  if (tokens.length <= later.filter((other) => other.required).length) return true;
+  const { kind } = param.type;
+  if (later.length === 0 || match !== null || !(kind === 'run' || kind === 'incident' || kind === 'cluster'))
+    return false;
+  const beforeText = later.some(({ place }) => place === 'rest');
+  return beforeText || kind === 'cluster' || !isIdPrefix(kind, tokens[0]?.text.toLowerCase() ?? '');
+}
+
+/**
+ * Returns the tokens after the matched name, including the remainder of a token such as `r4k2x9a:wrong`. A lone dash
+ * after the name is dropped, like a colon.
+ */
+function getTokensAfterName(
+  [token, ...others]: readonly PositionalToken[],
+  { consumed }: NameMatch,
+): readonly PositionalToken[] {
+  if (token === undefined || consumed === token.text.length) {
+    const [next] = others;
+    const isDash = next !== undefined && others.length > 1 && !next.quoted && !next.literal && isLoneDash(next.text);
+    return isDash ? others.slice(1) : others;
+  }
+  return [{ ...token, text: token.text.slice(consumed), start: token.start + consumed }, ...others];
+}
+
+/** Sets omitted parameters to null and omitted flags to false. Returns a problem if a required parameter is missing. */
+export function applyDefaults(
+  command: Command,
+  values: Record<string, Value>,
+  { clusters }: Vocabulary,
+): Result<ParsedLine, Problem> {
+  for (const [name, param] of Object.entries(command.params)) {
+    if (values[name] !== undefined && values[name] !== null) continue;
+    if (param.required && param.type.kind === 'cluster' && clusters.length === 1) {
+      // Defaulting to the only cluster is safe, because commands that require a cluster only probe and plan.
+      values[name] = clusters[0] ?? null;
+      continue;
+    }
+    if (param.required) {
+      const { type, place, help } = param;
+      const missing =
+        type.kind === 'enum' ? { values: type.values } : { name: place === 'option' ? `--${name}` : name, help };
+      return err({
+        code: 'missing-argument',
+        text: formatMissingArgument(command.name, missing),
+        next: unprefixedCommand(
+          suggestExample(command, typeof values['cluster'] === 'string' ? values['cluster'] : (clusters[0] ?? null)),
+        ),
+      });
+    }
+    values[name] = param.type.kind === 'flag' ? false : null;
+  }
+  return ok({ command, values });
+}
+
+function suggestExample(command: Command, cluster: string | null): string {
+  const [example] = command.examples;
+  return example === undefined ? `help ${command.name}` : adaptExample(example, cluster);
+}
+
+function extraArgumentsProblem(
+  command: Command,
+  { text, tokens: all }: PositionalInput,
+  tokens: readonly PositionalToken[],
+): Problem {
+  const extra = tokens.map((token) => token.text).join(' ');
+  return badArgument({
+    text: formatUnexpectedArgument(command.name, extra, text.slice(all[0]?.start)),
+    next: unprefixedCommand(formatCommandUsage(command)),
+  });
+}

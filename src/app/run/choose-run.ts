@@ -1,0 +1,241 @@
+/** Resolves which run a command refers to: by ID prefix or, without an ID, the only run in a matching state. */
+import { findApprovalRequest } from '../../domain/run/admission.ts';
+import { isEnded, type Run, type RunState } from '../../domain/run/run.ts';
+import { err, ok, type Result } from '../../domain/common/result.ts';
+import type { RefusalReason } from '../../domain/plan/refusal.ts';
+import { isExpired } from '../../domain/policy/policy.ts';
+import type { RenderedMessage } from '../../ports/chat.ts';
+import {
+  formatNoMatchingRunInGroup,
+  formatNoMatchingRun,
+  formatRunNotFound,
+  formatNoRunTitle,
+  formatRunMentionedInText,
+  formatPlanIdentification,
+  formatAmbiguousRunPrefix,
+  formatAmbiguousRun,
+  formatWhichPlanTitle,
+  formatWhichRunTitle,
+} from '../../messages/answers/run-selection.ts';
+import { renderProblem, renderRefusal } from '../context/error-replies.ts';
+import { visibleClusters } from '../context/role-checks.ts';
+import type { CommandContext } from '../context/command-context.ts';
+import {
+  stripFillerWords,
+  findIdsInText,
+  isCompleteId,
+  parseLeadingId,
+  matchId,
+  matchName,
+  trimPunctuation,
+} from '../parser/match-name.ts';
+import { suggest } from '../parser/suggest.ts';
+import { unprefixedCommand } from '../../domain/common/rich-text.ts';
+import { expireOverdueRuns, findVisibleRun, listRecentRuns, listAllVisibleRuns } from './visible-runs.ts';
+
+/** The selected run, and the command's free text with any leading ID removed. */
+export interface RunAndText {
+  readonly run: Run;
+  readonly freeText: string | null;
+}
+
+export interface RunSelector {
+  /** The run ID or ID prefix, as typed. */
+  readonly id: string | null;
+  /** The states that match when no ID is given. */
+  readonly fits: readonly RunState[];
+  /** The command to name in error replies, such as `approve`. */
+  readonly command: string;
+}
+
+export async function chooseRun(ctx: CommandContext, selector: RunSelector): Promise<Result<Run, RenderedMessage>> {
+  await expireOverdueRuns(ctx);
+  if (selector.id === null) return chooseOnlyMatch(ctx, await listRecentRuns(ctx), selector, null);
+  return chooseRunById(ctx, selector.id, selector.command);
+}
+
+/** `id` is a complete ID or a prefix. */
+export async function chooseRunById(
+  ctx: CommandContext,
+  id: string,
+  command: string,
+): Promise<Result<Run, RenderedMessage>> {
+  const exact = await findVisibleRun(ctx, id);
+  return exact === null ? findByPrefix(await listAllVisibleRuns(ctx), id, command) : ok(exact);
+}
+
+/**
+ * Like `chooseRun`, for commands that take free text. If the first word is a letters-only ID, a mistyped ID or a
+ * cluster name, no unrelated run is selected.
+ */
+export async function chooseRunWithText(
+  ctx: CommandContext,
+  selector: RunSelector,
+  freeText: string | null,
+): Promise<Result<RunAndText, RenderedMessage>> {
+  if (selector.id !== null || freeText === null) {
+    const chosen = await chooseRun(ctx, selector);
+    return chosen.ok ? ok({ run: chosen.value, freeText }) : chosen;
+  }
+  await expireOverdueRuns(ctx);
+  const named = await findVisibleRun(ctx, trimPunctuation(freeText.split(/\s/, 1)[0] ?? '').toLowerCase());
+  const recent = await listRecentRuns(ctx);
+  const runs = named === null || recent.some(({ id }) => id === named.id) ? recent : [...recent, named];
+  const first = parseLeadingId(
+    'run',
+    freeText,
+    runs.map(({ id }) => id),
+  );
+  const leadingRun = first?.kind === 'id' ? runs.find(({ id }) => id === first.id) : undefined;
+  if (first?.kind === 'id' && leadingRun !== undefined) return ok({ run: leadingRun, freeText: first.rest });
+  if (first?.kind === 'unknown') return err(unknownRunError(first.typed, first.near, selector.command));
+  const chosen = chooseOnlyMatch(ctx, runs, selector, parseScope(ctx, freeText));
+  if (!chosen.ok) return chosen;
+  const ids = runs.map(({ id }) => id);
+  const other = findIdsInText('run', freeText, ids).find((id) => id !== chosen.value.id);
+  return other === undefined
+    ? ok({ run: chosen.value, freeText })
+    : err(mentionedRunError(selector, chosen.value, other, ids));
+}
+
+/** Builds the error for text that mentions a run other than the only matching one. */
+function mentionedRunError(selector: RunSelector, { id }: Run, other: string, ids: readonly string[]): RenderedMessage {
+  if (!ids.includes(other)) return unknownRunError(other, suggest(other, ids), selector.command);
+  return renderRefusal(formatWhichRunTitle(selector.command), {
+    cluster: null,
+    reasons: [{ code: 'ambiguous-run', text: formatRunMentionedInText(other, id) }],
+    next: unprefixedCommand(`${selector.command} ${id}`),
+  });
+}
+
+/** The cluster or incident named by the first word, as a filter on runs. */
+interface RunScope {
+  readonly name: string;
+  includes(run: Run): boolean;
+}
+
+function parseScope(ctx: CommandContext, freeText: string): RunScope | null {
+  const [first = ''] = stripFillerWords(freeText).text.split(/\s/, 1);
+  const clusters = visibleClusters(ctx.person, ctx.deps.clusters).map(({ name }) => name);
+  const cluster = matchName(clusters, first)?.name;
+  if (cluster !== undefined) return { name: cluster, includes: (run) => run.cluster === cluster };
+  const incident = matchId('incident', first)?.name;
+  if (incident === undefined || !isCompleteId('incident', incident)) return null;
+  return { name: incident, includes: (run) => run.incident === incident };
+}
+
+/** Selects the active run or, if all runs have ended, the newest one. */
+export async function chooseRunToWaitFor(
+  ctx: CommandContext,
+  id: string | null,
+): Promise<Result<Run, RenderedMessage>> {
+  const fits = ['approved', 'running', 'paused', 'awaiting-approval'] as const;
+  const chosen = await chooseRun(ctx, { id, fits, command: 'wait' });
+  if (chosen.ok || id !== null) return chosen;
+  const runs = await listRecentRuns(ctx);
+  const newest = runs[0];
+  return newest !== undefined && runs.every((run) => isEnded(run.state)) ? ok(newest) : chosen;
+}
+
+function findByPrefix(runs: readonly Run[], id: string, command: string): Result<Run, RenderedMessage> {
+  const matching = runs.filter((run) => run.id.startsWith(id));
+  const first = matching[0];
+  if (first !== undefined && matching.length === 1) return ok(first);
+  if (first !== undefined) {
+    return err(
+      renderProblem({
+        code: 'ambiguous-run',
+        text: formatAmbiguousRunPrefix(id, matching),
+        next: unprefixedCommand(`${command} ${first.id}`),
+      }),
+    );
+  }
+  const suggestion = suggest(
+    id,
+    runs.map((run) => run.id),
+  );
+  return err(unknownRunError(id, suggestion, command));
+}
+
+function unknownRunError(id: string, suggestion: string | null, command: string): RenderedMessage {
+  return renderProblem({
+    code: 'unknown-run',
+    text: formatRunNotFound(id, suggestion),
+    next: unprefixedCommand(suggestion === null ? 'runs' : `${command} ${suggestion}`),
+  });
+}
+
+function chooseOnlyMatch(
+  ctx: CommandContext,
+  runs: readonly Run[],
+  selector: RunSelector,
+  scope: RunScope | null,
+): Result<Run, RenderedMessage> {
+  const now = ctx.deps.clock.nowMs();
+  const fits = (run: Run): boolean =>
+    selector.fits.includes(run.state) || (selector.command === 'approve' && findApprovalRequest(run) !== undefined);
+  const all = runs.filter((run) => fits(run) && !isExpired(run, now));
+  const candidates = scope === null ? all : all.filter((run) => scope.includes(run));
+  if (scope !== null && candidates.length === 0 && all[0] !== undefined) {
+    return err(
+      renderRefusal(formatWhichRunTitle(selector.command), {
+        cluster: null,
+        reasons: [{ code: 'ambiguous-run', text: formatNoMatchingRunInGroup(scope.name, all) }],
+        next: unprefixedCommand(`${selector.command} ${all[0].id}`),
+      }),
+    );
+  }
+  const first = candidates[0];
+  const other =
+    first === undefined || !DECISION_COMMANDS.has(selector.command)
+      ? undefined
+      : findRecentlyDiscardedPlan(runs, first, now);
+  if (first !== undefined && other !== undefined) return err(ambiguousPlanError(selector, first, other));
+  if (first !== undefined && candidates.length === 1) return ok(first);
+  if (first === undefined) {
+    return err(
+      renderRefusal(formatNoRunTitle(selector.command), {
+        cluster: null,
+        reasons: [{ code: 'no-pending-run', text: formatNoMatchingRun(selector.fits, runs[0]) }],
+        next: unprefixedCommand('runs'),
+      }),
+    );
+  }
+  return err(
+    renderRefusal(formatWhichRunTitle(selector.command), {
+      cluster: null,
+      reasons: [{ code: 'ambiguous-run', text: formatAmbiguousRun(candidates) }],
+      next: unprefixedCommand(`${selector.command} ${first.id}`),
+    }),
+  );
+}
+
+const DECISION_COMMANDS: ReadonlySet<string> = new Set(['approve', 'reject']);
+/** How long after a plan ended a user might still be reading its card. */
+const RECENT_PLAN_MS = 15 * 60_000;
+
+/** Finds another plan for the same cluster that recently ended without starting. */
+function findRecentlyDiscardedPlan(runs: readonly Run[], { id, cluster }: Run, now: number): Run | undefined {
+  return runs.find(
+    (run) =>
+      run.id !== id &&
+      run.cluster === cluster &&
+      isEnded(run.state) &&
+      run.startedAt === null &&
+      now - (run.endedAt ?? run.expiresAt) < RECENT_PLAN_MS,
+  );
+}
+
+/**
+ * Requires an explicit ID if there were two plans within minutes, so that a user cannot decide on a plan that they have
+ * not read.
+ */
+function ambiguousPlanError(selector: RunSelector, pending: Run, other: Run): RenderedMessage {
+  const toReasons = (run: Run): readonly RefusalReason[] =>
+    formatPlanIdentification(run).map((text) => ({ code: 'ambiguous-run', text }));
+  return renderRefusal(formatWhichPlanTitle(selector.command), {
+    cluster: pending.cluster,
+    reasons: [...toReasons(pending), ...toReasons(other)],
+    next: unprefixedCommand(`${selector.command} ${pending.id}`),
+  });
+}

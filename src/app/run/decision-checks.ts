@@ -1,0 +1,98 @@
+/**
+ * Checks whether a user may approve or reject a run, based on its state, the policy, the change window and the number
+ * of instances that it stops.
+ */
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import { requiresBreakGlass } from '../../domain/plan/plan.ts';
+import type { RefusalReason } from '../../domain/plan/refusal.ts';
+import {
+  getApprovalAction,
+  authorize,
+  checkChangeWindow,
+  isSamePerson,
+  checkBreakGlassReason,
+} from '../../domain/policy/policy.ts';
+import { findApprovalRequest } from '../../domain/run/admission.ts';
+import { isPending, type Run } from '../../domain/run/run.ts';
+import { toAccessRefusalReason } from '../../messages/access.ts';
+import {
+  formatConfirmStopRequired,
+  formatSelfApprovalDenied,
+  formatNotAwaitingApproval,
+} from '../../messages/answers/decisions.ts';
+import type { CommandContext } from '../context/command-context.ts';
+
+/** The options that an approver can give with an approval. */
+export interface ApprovalOptions {
+  readonly confirmStop: number | null;
+  readonly breakGlass: string | null;
+}
+
+/**
+ * Returns the first rule that blocks the approval. A requester who lacks the role is also told that another user must
+ * approve their run.
+ */
+export function findApprovalBlockers(
+  ctx: CommandContext,
+  cluster: ClusterConfig,
+  run: Run,
+  request: ApprovalOptions,
+): readonly RefusalReason[] {
+  const renewal = findApprovalRequest(run);
+  const notPending = renewal === undefined ? checkPending(run) : null;
+  if (notPending !== null) return [notPending];
+  const action = getApprovalAction(run.plan, request.breakGlass);
+  const verdict = authorize({ person: ctx.person, action, cluster, requestedBy: run.requestedBy });
+  if (!verdict.allowed) {
+    const denial = toAccessRefusalReason(verdict.reason);
+    return action === 'break-glass' ? [denial] : [...findSelfApprovalReason(ctx, cluster, run, denial), denial];
+  }
+  const start = (renewal === undefined ? run.plan.startsAt : undefined) ?? ctx.deps.clock.nowMs();
+  const window = action === 'break-glass' || renewal?.isLeaseLost === false ? null : checkChangeWindow(cluster, start);
+  const refused = checkBreakGlassReason(run.plan, request.breakGlass) ?? window;
+  const reason = refused === null ? checkStopConfirmation(run, request.confirmStop) : toAccessRefusalReason(refused);
+  return reason === null ? [] : [reason];
+}
+
+function findSelfApprovalReason(
+  ctx: CommandContext,
+  cluster: ClusterConfig,
+  run: Run,
+  denial: RefusalReason,
+): readonly RefusalReason[] {
+  const isSelfApproval = isSamePerson(cluster, run.requestedBy, ctx.person) && !cluster.approvals.allowRequester;
+  if (!isSelfApproval || denial.code !== 'not-allowed') return [];
+  return [{ code: 'own-approval', text: formatSelfApprovalDenied() }];
+}
+
+function checkStopConfirmation(run: Run, confirmed: number | null): RefusalReason | null {
+  const stops = run.plan.instancesStopped;
+  if (confirmed === stops || (stops === 0 && confirmed === null)) return null;
+  return { code: 'confirm-stop', text: formatConfirmStopRequired(stops) };
+}
+
+/**
+ * Returns the reason that blocks a rejection, or null. Approvers and the requester may reject, as may break-glass
+ * approvers if the plan requires break-glass.
+ */
+export function findRejectionBlocker(ctx: CommandContext, cluster: ClusterConfig, run: Run): RefusalReason | null {
+  const notPending = checkPending(run);
+  if (notPending !== null) return notPending;
+  if (isSamePerson(cluster, run.requestedBy, ctx.person)) return null;
+  const verdict = authorize({ person: ctx.person, action: 'approve', cluster, requestedBy: run.requestedBy });
+  if (verdict.allowed || !requiresBreakGlass(run.plan))
+    return verdict.allowed ? null : toAccessRefusalReason(verdict.reason);
+  const breakGlassVerdict = authorize({
+    person: ctx.person,
+    action: 'break-glass',
+    cluster,
+    requestedBy: run.requestedBy,
+  });
+  return breakGlassVerdict.allowed ? null : toAccessRefusalReason(verdict.reason);
+}
+
+function checkPending(run: Run): RefusalReason | null {
+  if (isPending(run)) return null;
+  const code = run.state === 'expired' || run.state === 'stale' ? run.state : 'already-decided';
+  return { code, text: formatNotAwaitingApproval(run) };
+}

@@ -1,0 +1,41 @@
+/**
+ * Handles pending approval requests: posts one reminder halfway to the deadline, and a notice when the request expires.
+ */
+import type { Run } from '../../domain/run/run.ts';
+import { formatRunEvents } from '../../messages/runs/run.ts';
+import type { AppDeps } from '../context/deps.ts';
+import { announceLatestEntry, announceEntry } from '../routing/announce.ts';
+
+type Deps = Pick<AppDeps, 'store' | 'clock' | 'outbox'>;
+
+/** Expires overdue plans and announces the expiry in their threads. */
+export async function expirePlans(deps: Deps): Promise<void> {
+  const expired = await deps.store.expireRuns(deps.clock.nowMs());
+  for (const run of expired) await announceLatestEntry(deps, run, 'expired');
+  if (expired.length > 0) deps.outbox.kick();
+}
+
+export async function processPendingApprovals(deps: Deps): Promise<void> {
+  const now = deps.clock.nowMs();
+  await expirePlans(deps);
+  const waiting = await deps.store.listRuns({ states: ['awaiting-approval'] });
+  const halfExpired = waiting.filter(({ createdAt, expiresAt }) => now - createdAt >= (expiresAt - createdAt) / 2);
+  const reminded = await Promise.all(halfExpired.map((run) => remind(deps, run, now)));
+  if (reminded.includes(true)) deps.outbox.kick();
+}
+
+/** Posts the reminder. Returns false if this or an earlier process has already posted it. */
+async function remind({ store }: Deps, run: Run, now: number): Promise<boolean> {
+  const requests = (await store.listTimeline({ run: run.id })).filter(({ kind }) => kind === 'approval-asked');
+  if (requests.some(({ actor }) => actor === REMINDER_ACTOR)) return false;
+  const events = [{ code: 'still-waits', run: run.id, leftMs: run.expiresAt - now }] as const;
+  const about = { cluster: run.cluster, run: run.id, incident: run.incident, member: null };
+  const content = { actor: REMINDER_ACTOR, text: formatRunEvents(events), evidence: null, says: events };
+  const entry = { ...about, ...content, happenedAt: now, kind: 'approval-asked' } as const;
+  for (const appended of await store.appendTimeline([entry], now)) {
+    await announceEntry({ store }, { kind: 'run', run: run.id }, appended);
+  }
+  return true;
+}
+
+export const REMINDER_ACTOR = 'lockstep';

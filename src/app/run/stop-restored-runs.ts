@@ -1,0 +1,52 @@
+/**
+ * Stops the open runs in a restored database. Any of them may have been decided, resumed or ended after the backup, so
+ * none may continue on its old approval. A run that has changed nothing ends as `stale`, and any other is paused
+ * without its lease.
+ */
+import { hasSentChange, leaseKey, listPauseReasons } from '../../domain/run/admission.ts';
+import type { Run } from '../../domain/run/run.ts';
+import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
+import { STEP_TYPES } from '../../lxd/steps/index.ts';
+import type { StateChange, Store } from '../../ports/store.ts';
+import { formatRunEvents } from '../../messages/runs/run.ts';
+
+const STATES = ['running', 'paused', 'approved', 'awaiting-approval'] as const;
+
+/** Returns the stopped runs in their new state. */
+export async function stopRestoredRuns(store: Omit<Store, 'close'>, now: number): Promise<readonly Run[]> {
+  const stopped: Run[] = [];
+  await store.expireRuns(now);
+  const runs = await store.listRuns({ states: STATES });
+  for (const was of STATES) {
+    for (const run of runs.filter(({ state }) => state === was)) {
+      await store.setMeta(leaseKey(run.id), '0');
+      const changed = await store.changeState(buildStateChange(run, { code: 'restored', was }, now));
+      if (changed.ok) stopped.push(changed.value);
+    }
+  }
+  return stopped;
+}
+
+function buildStateChange(run: Run, restored: RunEvent<'restored'>, now: number): StateChange {
+  const to = hasSentChange(STEP_TYPES, run) ? 'paused' : 'stale';
+  const explanation: readonly RunEvent[] =
+    to === 'stale'
+      ? [restored, { code: 'draft-again', cluster: run.cluster, strategy: run.strategy }]
+      : [
+          { code: 'needs-approval' },
+          restored,
+          ...listPauseReasons(run).filter(({ code }) => code !== 'restored'),
+          { code: 'approve-again', run: run.id, isLeaseLost: true, retry: null },
+        ];
+  const events: readonly RunEvent[] = [{ code: 'about', run: run.id }, ...explanation];
+  const about = { cluster: run.cluster, run: run.id, incident: run.incident, member: null, actor: 'lockstep' };
+  const entry = {
+    ...about,
+    happenedAt: now,
+    kind: `run-${to}`,
+    text: formatRunEvents(events),
+    evidence: null,
+    says: events,
+  } as const;
+  return { run: run.id, from: [run.state], to, at: now, explanation, entries: [entry] };
+}

@@ -1,0 +1,247 @@
+/**
+ * Stores each cluster's findings from the last probe, so that the timeline gets an entry only when a finding appears or
+ * clears.
+ */
+import { z } from 'zod';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import type { Diagnosis } from '../../domain/diagnosis/types.ts';
+import { FINDING_KINDS, type FindingKind } from '../../domain/finding/finding-kinds.ts';
+import type { Finding } from '../../domain/finding/finding.ts';
+import type { ClusterName, MemberName } from '../../domain/common/ids.ts';
+import type { ClusterObservation } from '../../domain/observation/observation.ts';
+import { parseLegacyFindingKey } from '../../domain/run/legacy-timeline-text.ts';
+import { STEP_TYPES } from '../../lxd/steps/index.ts';
+import { listStateObservations, type StateObservation } from '../../domain/run/state-observation.ts';
+import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
+import { formatFindingTitle } from '../../messages/findings/index.ts';
+import { formatFindingCleared, formatProbeGap } from '../../messages/probe-changes.ts';
+import type { AppDeps } from '../context/deps.ts';
+import { toProbeSample } from './metric-samples.ts';
+import {
+  loadMemberStates,
+  memberStateEntries,
+  computeMemberStates,
+  withStepObservations,
+  revisionEntries,
+  saveMemberStates,
+  type MemberStateSnapshot,
+} from './member-states.ts';
+import { parseJson } from '../../domain/common/json.ts';
+import { STORED_MEMBER, lenientArray, lenientRecord } from '../context/stored-schemas.ts';
+
+/** A finding from the last probe. */
+interface StoredFinding {
+  /** Null if this Lockstep version does not know the kind. */
+  readonly kind: FindingKind | null;
+  readonly members: readonly MemberName[];
+  /** The finding's title at the time of that probe. */
+  readonly title: string;
+}
+
+/**
+ * Records how the findings and member states differ from the previous probe. A finding with log evidence gets the log
+ * line's timestamp. Any other finding is dated to the interval between the two probes.
+ */
+export function recordProbe(
+  deps: Pick<AppDeps, 'store' | 'clock' | 'metrics'>,
+  cluster: ClusterConfig,
+  diagnosis: Diagnosis,
+  observation: ClusterObservation,
+): Promise<void> {
+  deps.metrics?.recordProbe(toProbeSample(observation, diagnosis));
+  const previous = pendingWrites.get(deps.store)?.get(cluster.name) ?? Promise.resolve();
+  const write = previous.catch(() => undefined).then(() => recordChanges(deps, cluster, diagnosis, observation));
+  pendingWrites.set(
+    deps.store,
+    (pendingWrites.get(deps.store) ?? new Map<ClusterName, Promise<void>>()).set(cluster.name, write),
+  );
+  return write;
+}
+
+/**
+ * Serializes recording per cluster, because two concurrent probes would both be compared with the same previous state.
+ */
+const pendingWrites = new WeakMap<object, Map<ClusterName, Promise<void>>>();
+
+async function recordChanges(
+  deps: Pick<AppDeps, 'store' | 'clock'>,
+  cluster: ClusterConfig,
+  diagnosis: Diagnosis,
+  observation: ClusterObservation,
+): Promise<void> {
+  const { store } = deps;
+  const key = `findings:${cluster.name}`;
+  const names = cluster.members.map(({ name }) => name);
+  const previous = parseStoredFindings(await store.getMeta(key), names);
+  const members = await loadMemberStates(store, cluster.name);
+  const stepObservations = members === null ? [] : await loadStepObservations(store, cluster.name, members.at);
+  const states = withStepObservations(
+    computeMemberStates(observation, diagnosis),
+    stepObservations,
+    observation.startedAt,
+  );
+  const current = diagnosis.findings.map((finding): StoredFinding => {
+    return { kind: finding.kind, members: finding.members, title: formatFindingTitle(finding) };
+  });
+  const interval = { cluster: cluster.name, at: observation.endedAt, since: members?.at ?? null };
+  const entries = [
+    ...buildGapEntries(cluster, members, states.at),
+    ...previous
+      .filter((one) => one.kind !== 'in-step' && !containsFinding(current, one))
+      .map((one) => buildClearedEntry(interval, one)),
+    ...diagnosis.findings
+      .filter((finding) => !containsFinding(previous, finding))
+      .map((finding) => buildAppearedEntry(interval, finding)),
+    ...memberStateEntries(cluster.name, { before: members, now: states, observations: stepObservations }, names),
+    ...revisionEntries(cluster.name, members, states, names),
+  ];
+  if (entries.length > 0) await store.appendTimeline(entries, deps.clock.nowMs());
+  // Save after appending the entries, so that a crash in between duplicates an entry instead of losing it.
+  if (entries.length > 0) await store.setMeta(key, JSON.stringify(current));
+  await saveMemberStates(store, cluster.name, states);
+  if (entries.some(({ kind }) => kind === 'member-state')) await refreshIncidentCards(store, cluster.name);
+}
+
+/** Refreshes the cards of the open incident, which show the member states. */
+async function refreshIncidentCards(store: AppDeps['store'], cluster: ClusterName): Promise<void> {
+  const incident = await store.findOpenIncident(cluster);
+  if (incident === null) return;
+  for (const { id } of await store.listCards({ kind: 'incident', incident: incident.id })) await store.touchCard(id);
+}
+
+/**
+ * Returns the member states that steps have observed since the last probe. Every run starts with a probe, so only the
+ * newest run can have any.
+ */
+async function loadStepObservations(
+  store: Pick<AppDeps['store'], 'listRuns'>,
+  cluster: ClusterName,
+  at: number,
+): Promise<readonly StateObservation[]> {
+  const runs = await store.listRuns({ cluster, limit: 1 });
+  return runs.flatMap((run) => listStateObservations(STEP_TYPES, run)).filter((observed) => observed.at > at);
+}
+
+/**
+ * A longer interval between probes is recorded as a gap in which the state is unknown. Monitoring can back off to five
+ * periods, so a gap must also exceed `GAP_PERIODS` periods.
+ */
+const GAP_MS = 15 * 60_000;
+const GAP_PERIODS = 6;
+
+function buildGapEntries(
+  { name, watchEveryMs }: ClusterConfig,
+  members: MemberStateSnapshot | null,
+  at: number,
+): readonly NewTimelineEntry[] {
+  if (members === null || at - members.at <= Math.max(GAP_MS, GAP_PERIODS * (watchEveryMs ?? 0))) return [];
+  const text = formatProbeGap(name, at - members.at);
+  return [{ ...buildEntry({ cluster: name, at, since: null }, 'not-seen', text), since: members.at }];
+}
+
+/** Returns the titles of the findings from the last probe, or null if none has been recorded. */
+export async function findLastTitles(
+  store: Pick<AppDeps['store'], 'getMeta'>,
+  cluster: ClusterName,
+): Promise<readonly string[] | null> {
+  const text = await store.getMeta(`findings:${cluster}`);
+  return text === null ? null : parseStoredFindings(text, []).map(({ title }) => title);
+}
+
+/** Findings are equal if they have the same kind and members, even if the numbers in their titles differ. */
+function containsFinding(
+  findings: readonly Pick<StoredFinding, 'kind' | 'members'>[],
+  { kind, members }: Pick<StoredFinding, 'kind' | 'members'>,
+): boolean {
+  return findings.some(
+    (one) =>
+      one.kind === kind &&
+      one.members.length === members.length &&
+      one.members.every((member, index) => member === members[index]),
+  );
+}
+
+interface ProbeInterval {
+  readonly cluster: ClusterName;
+  /** End times of this probe and of the previous one, in ms since the epoch. */
+  readonly at: number;
+  readonly since: number | null;
+}
+
+function buildAppearedEntry(interval: ProbeInterval, finding: Finding): NewTimelineEntry {
+  return {
+    ...buildEntry(interval, 'finding-appeared', formatFindingTitle(finding)),
+    ...dateFinding(finding, interval),
+    finding: finding.kind,
+    members: finding.members,
+  };
+}
+
+/**
+ * How much older than the end of a probe a log line can be and still have been missed by it. The log is read earlier in
+ * the probe, and is dated by the member's clock.
+ */
+const LOG_TOLERANCE_MS = 60_000;
+
+/**
+ * Dates a finding by its earliest log line, or otherwise to the interval between the previous probe and this one. Log
+ * lines from before the previous probe are ignored, because they belong to an earlier occurrence.
+ */
+export function dateFinding(
+  { evidence }: Pick<Finding, 'evidence'>,
+  interval: Pick<ProbeInterval, 'at' | 'since'>,
+): Pick<NewTimelineEntry, 'happenedAt' | 'since'> {
+  const from = interval.since === null ? Number.NEGATIVE_INFINITY : interval.since - LOG_TOLERANCE_MS;
+  const logged = evidence.flatMap(({ source, at }) => (source === 'log' && at !== null && at >= from ? [at] : []));
+  if (logged.length > 0) return { happenedAt: Math.min(interval.at, ...logged) };
+  return { happenedAt: interval.at, ...sinceField(interval) };
+}
+
+function buildClearedEntry(interval: ProbeInterval, { kind, members, title }: StoredFinding): NewTimelineEntry {
+  return {
+    ...buildEntry(interval, 'finding-cleared', formatFindingCleared(title)),
+    ...sinceField(interval),
+    ...(kind === null ? {} : { finding: kind, members }),
+  };
+}
+
+function sinceField({ since }: Pick<ProbeInterval, 'since'>): { readonly since?: number } {
+  return since === null ? {} : { since };
+}
+
+function buildEntry(
+  interval: ProbeInterval,
+  kind: 'finding-appeared' | 'finding-cleared' | 'not-seen',
+  text: string,
+): NewTimelineEntry {
+  return {
+    happenedAt: interval.at,
+    kind,
+    cluster: interval.cluster,
+    run: null,
+    incident: null,
+    member: null,
+    actor: 'lockstep',
+    text,
+    evidence: null,
+  };
+}
+
+/** Parses the stored findings. An unreadable value counts as empty, which at worst causes a duplicate entry. */
+function parseStoredFindings(text: string | null, names: readonly MemberName[]): readonly StoredFinding[] {
+  const value = parseJson(text);
+  const legacy = Object.entries(LEGACY_TITLES.safeParse(value).data ?? {});
+  return (
+    STORED_FINDINGS.safeParse(value).data ??
+    legacy.map(([id, title]) => ({ ...parseLegacyFindingKey(id, names), title }))
+  );
+}
+
+const STORED_FINDINGS = lenientArray(
+  z.object({
+    kind: z.enum(FINDING_KINDS).nullable().catch(null),
+    members: lenientArray(STORED_MEMBER),
+    title: z.string(),
+  }),
+);
+const LEGACY_TITLES = lenientRecord(z.string());

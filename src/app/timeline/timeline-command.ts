@@ -1,0 +1,188 @@
+/**
+ * Implements `timeline`: shows the entries of an incident, a run, a cluster or everything that the user may view, as a
+ * card or as a file.
+ */
+import { fileMessage, timelineData, timelineMessage } from '../../chat/views/timeline.ts';
+import type { RunId } from '../../domain/common/ids.ts';
+import { unprefixedCommand } from '../../domain/common/rich-text.ts';
+import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
+import { formatUnknownTimelineSubject } from '../../messages/answers/parse-errors.ts';
+import { formatImageRenderError, buildNoteCommand, formatMaybeArchivedHint } from '../../messages/answers/timelines.ts';
+import type { FileAttachment, RenderedMessage } from '../../ports/chat.ts';
+import type { TimelineQuery } from '../../ports/store.ts';
+import { REPORT_FORMAT_INFO, type ReportFormat } from '../../report/formats.ts';
+import { replyWithProblem } from '../context/error-replies.ts';
+import { visibleClusters } from '../context/role-checks.ts';
+import { findCluster } from '../context/cluster-lookup.ts';
+import type { CommandContext } from '../context/command-context.ts';
+import { isStandaloneConsole } from '../routing/card-addresses.ts';
+import { chooseIncident, findThreadCard } from '../incident/choose-incident.ts';
+import { isIdPrefix, matchName, trimPunctuation } from '../parser/match-name.ts';
+import { suggest } from '../parser/suggest.ts';
+import { chooseRun } from '../run/choose-run.ts';
+import { renderExportFile, loadReportSubject, type ExportScope } from './timeline-export.ts';
+
+const MAX_CARD_ENTRIES = 100;
+/**
+ * Maximum number of entries in a file exported to a chat. Rendering blocks all other commands, so it must finish before
+ * users notice.
+ */
+const MAX_FILE_ENTRIES = 2_000;
+
+/** The resolved subject of the command, and the next command to suggest. */
+interface TimelineTarget extends Omit<ExportScope, 'entries'> {
+  /** An entry is included if it matches any of these queries. */
+  readonly queries: readonly TimelineQuery[];
+  readonly next: string;
+}
+
+/** The subject's newest entries, and the total number of entries. */
+interface LoadedTimeline extends ExportScope {
+  readonly all: number;
+}
+
+async function loadEntries({ deps }: CommandContext, target: TimelineTarget, limit: number): Promise<LoadedTimeline> {
+  const parts: TimelineEntry[] = [];
+  let total = 0;
+  for (const query of target.queries) {
+    parts.push(...(await deps.store.listTimeline({ ...query, limit })));
+    total += await deps.store.countTimeline(query);
+  }
+  const entries = parts.toSorted((a, b) => a.sequence - b.sequence).slice(-limit);
+  return { ...target, entries, all: total };
+}
+
+/**
+ * `about` is a cluster name, run ID or incident ID. Null selects the incident of the current thread, or otherwise
+ * everything. Without a format, the reply is a card, with a chart if one can be rendered.
+ */
+export async function showTimeline(
+  ctx: CommandContext,
+  about: string | null,
+  format: ReportFormat | null,
+): Promise<void> {
+  const target = await resolveTarget(ctx, about);
+  if (target === null) return;
+  await (format === null ? postCard(ctx, target) : postFile(ctx, target, format));
+}
+
+/** Returns null after replying with the reason why no subject was found. */
+async function resolveTarget(ctx: CommandContext, about: string | null): Promise<TimelineTarget | null> {
+  const card = about === null ? await findThreadCard(ctx) : null;
+  if (card?.subject.kind === 'incident') return resolveIncidentTarget(ctx, card.subject.incident);
+  if (about === null) return buildEverythingTarget(ctx);
+  const names = visibleClusters(ctx.person, ctx.deps.clusters).map((each) => each.name);
+  const named = matchName(names, about)?.name;
+  const cluster = named === undefined ? undefined : findCluster(ctx.deps, named);
+  if (cluster !== undefined) {
+    const { name } = cluster;
+    const queries = [{ cluster: name }];
+    return { kind: 'cluster', name, cluster: name, incident: null, queries, next: `status ${name}` };
+  }
+  const id = trimPunctuation(about).toLowerCase();
+  if (isIdPrefix('run', id)) return resolveRunTarget(ctx, id);
+  if (isIdPrefix('incident', id)) return resolveIncidentTarget(ctx, id);
+  const suggestion = suggest(trimPunctuation(about), names);
+  await replyWithProblem(ctx, {
+    code: 'unknown-cluster',
+    text: formatUnknownTimelineSubject(about, suggestion),
+    next: unprefixedCommand(`timeline ${suggestion ?? names[0] ?? ''}`.trim()),
+  });
+  return null;
+}
+
+async function resolveRunTarget(ctx: CommandContext, id: string): Promise<TimelineTarget | null> {
+  const chosen = await chooseRun(ctx, { id, fits: [], command: 'timeline' });
+  if (!chosen.ok) {
+    await replyNotFound(ctx, id, chosen.error);
+    return null;
+  }
+  const { cluster, id: run }: { readonly cluster: ExportScope['cluster']; readonly id: RunId } = chosen.value;
+  return { kind: 'run', name: run, cluster, incident: null, queries: [{ run }], next: `runs ${run}` };
+}
+
+async function resolveIncidentTarget(ctx: CommandContext, id: string): Promise<TimelineTarget | null> {
+  const chosen = await chooseIncident(ctx, { id, cluster: null, fits: [], command: 'timeline' });
+  if (!chosen.ok) {
+    await replyNotFound(ctx, id, chosen.error);
+    return null;
+  }
+  const incident = chosen.value;
+  const next = incident.state === 'resolved' ? `status ${incident.cluster}` : buildNoteCommand(incident.id);
+  const queries = [{ incident: incident.id }];
+  return { kind: 'incident', name: incident.id, cluster: incident.cluster, incident, queries, next };
+}
+
+/**
+ * Replies with the lookup error. For an unknown ID, adds a hint that it may have been archived, if any archive exists.
+ */
+async function replyNotFound(ctx: CommandContext, id: string, errorReply: RenderedMessage): Promise<void> {
+  const { data } = errorReply;
+  const isUnknown = data?.kind === 'problem' && (data.code === 'unknown-run' || data.code === 'unknown-incident');
+  if (!isUnknown) return ctx.replyPrivately(errorReply);
+  const notes = await ctx.deps.store.listTimeline({ cluster: null, kind: 'note' });
+  if (!notes.some(({ says }) => says?.some(({ code }) => code === 'archived'))) return ctx.replyPrivately(errorReply);
+  const { text, next } = formatMaybeArchivedHint(id);
+  await replyWithProblem(ctx, { code: data.code, text: `${data.text} ${text}`, next });
+}
+
+function buildEverythingTarget(ctx: CommandContext): TimelineTarget {
+  const visible = visibleClusters(ctx.person, ctx.deps.clusters).map(({ name }) => ({ cluster: name }));
+  const queries = [{ cluster: null }, ...visible];
+  return { kind: 'everything', name: 'everything', cluster: null, incident: null, queries, next: 'status' };
+}
+
+async function postCard(ctx: CommandContext, target: TimelineTarget): Promise<void> {
+  const shown = await loadEntries(ctx, target, MAX_CARD_ENTRIES);
+  const chart = await renderChart(ctx, shown);
+  const message = timelineMessage({
+    about: target.name,
+    entries: shown.entries,
+    omitted: shown.all - shown.entries.length,
+    next: target.next,
+    picture: chart?.name ?? null,
+  });
+  const data = timelineData(shown.entries);
+  await ctx.post(chart === null ? { message, data } : { message, data, files: [chart] });
+}
+
+/** Renders the chart. There is none for `everything`, because the clusters are unrelated. */
+async function renderChart({ deps }: CommandContext, target: ExportScope): Promise<FileAttachment | null> {
+  if (target.kind === 'everything' || target.entries.length === 0 || deps.picture === undefined) return null;
+  const file = await renderExportFile(deps, await loadReportSubject(deps, target), 'png');
+  if (file.ok) return file.value;
+  deps.log.warn('a picture could not be drawn', { reason: file.error });
+  return null;
+}
+
+async function postFile(ctx: CommandContext, target: TimelineTarget, format: ReportFormat): Promise<void> {
+  // A standalone console has no other users to block, so it exports all entries.
+  const isStandalone = isStandaloneConsole(ctx.deps.chats);
+  const exported = await loadEntries(ctx, target, isStandalone ? Number.MAX_SAFE_INTEGER : MAX_FILE_ENTRIES);
+  if (!isStandalone) await ctx.deps.timers.sleep(0);
+  const subject = await loadReportSubject(ctx.deps, exported);
+  if (!isStandalone) await ctx.deps.timers.sleep(0);
+  const file = await renderExportFile(ctx.deps, subject, format);
+  if (!file.ok) {
+    await replyWithProblem(ctx, {
+      code: 'internal',
+      text: formatImageRenderError(file.error),
+      next: unprefixedCommand(`timeline ${target.name === 'everything' ? '' : `${target.name} `}--format svg`),
+    });
+    return;
+  }
+  const { name, bytes } = file.value;
+  const message = fileMessage({
+    about: target.name,
+    format: REPORT_FORMAT_INFO[format].name,
+    file: name,
+    bytes: bytes.byteLength,
+    entries: subject.entries.length,
+    all: exported.all,
+    range: subject.range,
+    head: subject.head,
+    isImage: format === 'png',
+    next: target.next,
+  });
+  await ctx.post({ message, data: timelineData(exported.entries.slice(-MAX_CARD_ENTRIES)), files: [file.value] });
+}

@@ -1,0 +1,92 @@
+/**
+ * Loads the data for a timeline export and renders it as a file. Besides its own entries, an export includes the runs
+ * that they refer to and the member states, which are recorded per cluster. The formats are implemented in
+ * `src/report`.
+ */
+import type { ClusterName, RunId } from '../../domain/common/ids.ts';
+import type { Incident } from '../../domain/incident/incident.ts';
+import { err, ok, type Result } from '../../domain/common/result.ts';
+import type { Run } from '../../domain/run/run.ts';
+import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
+import type { FileAttachment } from '../../ports/chat.ts';
+import { buildReportFileName, REPORT_FORMAT_INFO, renderReport, type ReportFormat } from '../../report/formats.ts';
+import {
+  createReportSubject,
+  type ReportSubject,
+  type ReportSubjectKind,
+} from '../../domain/incident/report-subject.ts';
+import { renderSvgReport } from '../../report/svg/chart.ts';
+import type { AppDeps } from '../context/deps.ts';
+
+export interface ExportScope {
+  readonly kind: ReportSubjectKind;
+  /** The export's subject, such as `i4k2x9a`, `r4k2x9a`, `prod` or `everything`. */
+  readonly name: string;
+  /** Null if the export covers several clusters. */
+  readonly cluster: ClusterName | null;
+  readonly incident: Incident | null;
+  readonly entries: readonly TimelineEntry[];
+}
+
+type ExportDeps = Pick<AppDeps, 'store' | 'clock' | 'clusters' | 'codeVersion'>;
+
+/**
+ * Maximum number of member state entries of each kind to load from the cluster's timeline. Older states do not affect
+ * the range shown.
+ */
+const MAX_STATE_ENTRIES = 2_000;
+/**
+ * Number of entries to read past the subject's last one, because an entry recorded later can describe an earlier time.
+ */
+const LATE_ENTRIES = 100;
+
+export async function loadReportSubject(deps: ExportDeps, scope: ExportScope): Promise<ReportSubject> {
+  const { kind, name, cluster, incident, entries } = scope;
+  const ids = new Set<RunId>([...(incident?.runs ?? []), ...entries.flatMap(({ run }) => (run === null ? [] : [run]))]);
+  const runs = await Promise.all([...ids].map((id) => deps.store.findRun(id)));
+  const found = runs.filter((run) => run !== null);
+  return createReportSubject({
+    kind,
+    name,
+    cluster,
+    incident,
+    entries,
+    states: cluster === null ? [] : await loadStateEntries(deps, scope, found),
+    members: deps.clusters.find((each) => each.name === cluster)?.members.map((member) => member.name) ?? [],
+    runs: found,
+    head: await deps.store.timelineHead(),
+    madeAt: deps.clock.nowMs(),
+    generator: `Lockstep ${deps.codeVersion}`,
+  });
+}
+
+async function loadStateEntries(
+  { store }: ExportDeps,
+  { cluster, incident, entries }: ExportScope,
+  runs: readonly Run[],
+): Promise<readonly TimelineEntry[]> {
+  const isOngoing = incident?.state !== 'resolved' || runs.some(({ endedAt }) => endedAt === null);
+  const last = entries.at(-1);
+  const until = isOngoing || last === undefined ? {} : { until: last.sequence + LATE_ENTRIES };
+  const kinds = ['member-state', 'step-done'] as const;
+  const entriesByKind = await Promise.all(
+    kinds.map((kind) => store.listTimeline({ cluster, kind, limit: MAX_STATE_ENTRIES, ...until })),
+  );
+  return entriesByKind.flat();
+}
+
+/** Renders the export. The error is the reason why rendering failed, or null if no image renderer is available. */
+export async function renderExportFile(
+  { picture }: Pick<AppDeps, 'picture'>,
+  subject: ReportSubject,
+  format: ReportFormat,
+): Promise<Result<FileAttachment, string | null>> {
+  const name = buildReportFileName(subject, format);
+  const { mime } = REPORT_FORMAT_INFO[format];
+  if (format !== 'png') {
+    return ok({ name, mime, bytes: new TextEncoder().encode(renderReport(subject, format)) });
+  }
+  if (picture === undefined) return err(null);
+  const image = await picture.png(renderSvgReport(subject, 'light', 'bare'));
+  return image.ok ? ok({ name, mime, bytes: image.value }) : image;
+}

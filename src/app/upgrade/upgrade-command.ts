@@ -1,0 +1,356 @@
+/**
+ * Implements `upgrade`: probes the cluster, stages the same snap on every member, probes again to inspect the staged
+ * snap, and submits a plan for approval. None of these steps changes the running LXD.
+ */
+import { abortedMessage, previewMessage, stagedMessage, stagingMessage } from '../../chat/views/staging.ts';
+import type { RefusalCode } from '../../domain/codes/refusal-codes.ts';
+import { type MemberName, requireRunId, type RunId } from '../../domain/common/ids.ts';
+import { lxdCommand } from '../../domain/common/rich-text.ts';
+import type { UpgradePreviewData } from '../../domain/json-output.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import type { StagingStatus } from '../../domain/observation/snap-updates.ts';
+import type { PlanResult } from '../../domain/plan/plan.ts';
+import type { Refusal, RefusalReason } from '../../domain/plan/refusal.ts';
+import type { ProbeResult } from '../../domain/planner/inconclusive.ts';
+import { planRecovery } from '../../domain/planner/index.ts';
+import { predictDowntime } from '../../domain/run/downtime.ts';
+import type { Run } from '../../domain/run/run.ts';
+import { STEP_TYPES } from '../../lxd/steps/index.ts';
+import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
+import {
+  formatFixAndRetryHint,
+  type UpgradeTargetError,
+  formatUpgradeTargetHint,
+  formatUpgradeTargetError,
+  formatSnapFileMismatch,
+} from '../../messages/answers/upgrade.ts';
+import { STAGING_CARD } from '../../messages/cards/staging.ts';
+import { shortVersion } from '../../messages/cards/values.ts';
+import { formatPlannerResult } from '../../messages/planner-result.ts';
+import { formatStagingFailure } from '../../messages/staging.ts';
+import { raceWithAbort } from '../../ports/abortable.ts';
+import type { RenderedMessage } from '../../ports/chat.ts';
+import { requireCluster } from '../context/cluster-lookup.ts';
+import type { CommandContext } from '../context/command-context.ts';
+import { refuse, renderRefusal } from '../context/error-replies.ts';
+import { buildClusterRefusal, findRoleRefusal } from '../context/role-checks.ts';
+import { buildUserEntry } from '../context/user-entry.ts';
+import { compilePlan, submitForApproval, activeRunRefusal } from '../run/draft.ts';
+import { resolveStartTime } from '../run/start-time.ts';
+import { expireOverdueRuns } from '../run/visible-runs.ts';
+import { saveStagingCard, retainStagedFiles, cleanUpStagedFiles, whileStaging } from '../staging/cleanup.ts';
+import { inspectCluster, type ClusterInspection } from '../status/inspect-cluster.ts';
+import { planningPolicy, probeCluster } from '../status/probe-cluster.ts';
+import { buildCommandActions } from '../tokens/command-button.ts';
+import { chooseTracking, type Tracking } from './choose-channel.ts';
+import { chooseTarget, type UpgradeCandidates, type UpgradeTarget } from './choose-revision.ts';
+import { fetchUpgradeCandidates } from './fetch-candidates.ts';
+import { beginPreparation, endPreparation } from './preparations.ts';
+import { createProgressCard } from './progress-card.ts';
+
+export interface UpgradeRequest {
+  /** A version, revision or channel. Null selects the latest release in the tracked channel. */
+  readonly to: string | null;
+  readonly at: string | null;
+  readonly reason: string | null;
+}
+
+/**
+ * How long staged files are kept after staging fails on a member, so that the operator can fix it and retry without
+ * downloading again.
+ */
+const STAGED_RETENTION_MS = 30 * 60_000;
+
+/** Number of earlier runs to search for a comparable downtime. */
+const MAX_HISTORY_RUNS = 50;
+
+export async function upgrade(ctx: CommandContext, cluster: ClusterConfig, request: UpgradeRequest): Promise<void> {
+  const { deps } = ctx;
+  const roleRefusal = findRoleRefusal(ctx.person, 'operate', cluster);
+  if (roleRefusal !== null) return refuse(ctx, formatRefusalTitle(cluster), roleRefusal);
+  await expireOverdueRuns(ctx);
+  const activeRun = await deps.store.findActiveRun(cluster.name);
+  if (activeRun !== null) return refuse(ctx, formatRefusalTitle(cluster), activeRunRefusal(cluster, activeRun));
+  const startsAt = resolveStartTime({ cluster, at: request.at, now: deps.clock.nowMs() });
+  if (!startsAt.ok) return ctx.replyPrivately(startsAt.error);
+  const aborted = beginPreparation(deps, cluster.name);
+  if (aborted === null) {
+    const reason = { code: 'run-active', text: STAGING_CARD.already(cluster.name) } as const;
+    return refuse(ctx, formatRefusalTitle(cluster), buildClusterRefusal(cluster, [reason], lxdCommand('runs')));
+  }
+  const preparing = prepareAndCleanUp(ctx, cluster, { ...request, startsAt: startsAt.value, aborted });
+  if (ctx.address.platform !== 'console') return preparing;
+  // The console handles one line at a time. Return to the prompt when the user stops waiting, so that they can type
+  // `abort`.
+  preparing.catch((cause: unknown) => {
+    if (ctx.detached.aborted) deps.log.error('an upgrade could not be prepared', { cluster: cluster.name }, cause);
+  });
+  await raceWithAbort(preparing, ctx.detached);
+}
+
+async function prepareAndCleanUp(
+  ctx: CommandContext,
+  cluster: ClusterConfig,
+  request: PreparationRequest,
+): Promise<void> {
+  try {
+    await prepare(ctx, cluster, request);
+  } finally {
+    endPreparation(ctx.deps, cluster.name, request.aborted);
+    await cleanUpStagedFiles(ctx.deps);
+  }
+}
+
+/** Implements `--dry-run`: shows what can be determined without downloading the snap. */
+export async function previewUpgrade(ctx: CommandContext, cluster: ClusterConfig, to: string | null): Promise<void> {
+  const roleRefusal = findRoleRefusal(ctx.person, 'operate', cluster);
+  if (roleRefusal !== null) return refuse(ctx, formatRefusalTitle(cluster), roleRefusal);
+  const chosen = await chooseUpgrade(ctx, cluster, to);
+  if (chosen === null) return;
+  const { inspection, candidates, target } = chosen;
+  const tracking =
+    target.version === null ? null : chooseTracking(candidates, target, target.version, ctx.deps.releases);
+  if (tracking?.ok === false)
+    return refusePlan(ctx, cluster, noTargetRefusal(cluster, tracking.error), inspection.answer);
+  const data: UpgradePreviewData = {
+    kind: 'upgrade-preview',
+    cluster: cluster.name,
+    version: target.version,
+    channel: tracking?.value.channel ?? null,
+    hold: tracking?.value.hold ?? null,
+    members: inspection.observation.members.map(({ member, facts }) => {
+      const revision = target.revisions.get(member) ?? '';
+      return { name: member, revision, download: !facts?.binaries.some((binary) => binary.revision === revision) };
+    }),
+  };
+  const line = `upgrade ${cluster.name}${to === null ? '' : ` --to ${target.requestedChannel ?? target.to}`}`;
+  await inspection.answer({ message: previewMessage(data, formatTarget(target), line), data });
+}
+
+/** Repeats a run's original upgrade request, without its start time, which may have passed. */
+export function upgradeAgain(ctx: CommandContext, { cluster, plan, reason }: Run): Promise<void> {
+  return upgrade(ctx, requireCluster(ctx.deps, cluster), { to: plan.to ?? null, at: null, reason });
+}
+
+interface PreparationRequest extends UpgradeRequest {
+  readonly startsAt: number | null;
+  readonly aborted: AbortSignal;
+}
+
+interface UpgradeChoice {
+  readonly inspection: ClusterInspection;
+  readonly candidates: UpgradeCandidates;
+  readonly target: UpgradeTarget;
+}
+
+async function prepare(ctx: CommandContext, cluster: ClusterConfig, request: PreparationRequest): Promise<void> {
+  const chosen = await chooseUpgrade(ctx, cluster, request.to);
+  if (chosen === null) return;
+  await whileStaging(ctx.deps, cluster.name, () => stageAndPlan(ctx, chosen, request));
+  await saveStagingCard(ctx.deps.store, cluster.name, null);
+}
+
+/** Probes the cluster and chooses the target. Returns null after replying with a refusal. */
+async function chooseUpgrade(
+  ctx: CommandContext,
+  cluster: ClusterConfig,
+  to: string | null,
+): Promise<UpgradeChoice | null> {
+  const refusalFrom = (probed: ProbeResult): Refusal | null =>
+    findPreStagingRefusal(planForTarget(ctx, { ...probed, cluster }, { to, run: null }));
+  const inspection = await inspectCluster(
+    ctx,
+    cluster,
+    planningPolicy((probed) => listRefusalCodes(refusalFrom(probed))),
+  );
+  const refusal = refusalFrom(inspection);
+  if (refusal !== null) {
+    await refusePlan(ctx, cluster, refusal, inspection.answer);
+    return null;
+  }
+  const candidates = await fetchUpgradeCandidates(ctx.deps, inspection, to);
+  const target = chooseTarget(candidates);
+  if (target.ok) return { inspection, candidates, target: target.value };
+  await refusePlan(ctx, cluster, noTargetRefusal(cluster, target.error), inspection.answer);
+  return null;
+}
+
+function noTargetRefusal(cluster: ClusterConfig, reason: UpgradeTargetError): Refusal {
+  const code = reason.of === 'there-already' ? 'in-step' : 'unknown-version';
+  return buildClusterRefusal(
+    cluster,
+    [{ code, text: formatUpgradeTargetError(reason) }],
+    formatUpgradeTargetHint(cluster.name, reason),
+  );
+}
+
+function formatTarget({ version, to }: UpgradeTarget): string {
+  return version === null ? `revision ${to}` : `LXD ${shortVersion(version)}`;
+}
+
+/** Returns the planner's refusal without its `not-staged` reasons, or null if nothing else blocks the upgrade. */
+function findPreStagingRefusal(planned: PlanResult): Refusal | null {
+  if (planned.kind === 'plan') return null;
+  const reasons = planned.refusal.reasons.filter(({ code }) => code !== 'not-staged');
+  return reasons.length === 0 ? null : { ...planned.refusal, reasons };
+}
+
+function listRefusalCodes(refusal: Refusal | null): readonly RefusalCode[] {
+  return refusal?.reasons.map(({ code }) => code) ?? [];
+}
+
+type ProbedCluster = Pick<ClusterInspection, 'cluster' | 'observation' | 'diagnosis'>;
+
+function planForTarget(
+  { deps }: CommandContext,
+  { cluster, observation, diagnosis }: ProbedCluster,
+  options: { readonly to: string | null; readonly run: RunId | null } & Partial<Tracking>,
+): PlanResult {
+  return formatPlannerResult(
+    planRecovery(
+      {
+        observation,
+        diagnosis,
+        cluster,
+        releases: deps.releases,
+        strategy: 'upgrade',
+        ...options,
+        instances: 'keep',
+        confirmStop: 'at-approval',
+      },
+      STEP_TYPES,
+    ),
+  );
+}
+
+async function stageAndPlan(
+  ctx: CommandContext,
+  { inspection, candidates, target }: UpgradeChoice,
+  request: PreparationRequest,
+): Promise<void> {
+  const { deps, address } = ctx;
+  const { cluster } = inspection;
+  const { startsAt, reason, aborted } = request;
+  const card = createProgressCard(ctx, inspection, (id) => saveStagingCard(deps.store, cluster.name, { address, id }));
+  const endAborted = (): Promise<void> =>
+    card.end({ message: abortedMessage(cluster.name, String(aborted.reason)), data: null });
+  const targetLabel = formatTarget(target);
+  const buildView = (progress: ReadonlyMap<MemberName, StagingStatus>) => ({
+    cluster: cluster.name,
+    target: targetLabel,
+    progress,
+  });
+  const actions = buildCommandActions(deps.tokenKey, [{ label: 'Abort', line: `abort --staging ${cluster.name}` }]);
+  const onProgress = (progress: ReadonlyMap<MemberName, StagingStatus>): void => {
+    card.show({ message: stagingMessage(buildView(progress), actions), data: null, interim: true });
+  };
+  const staging = { cluster, revisions: target.revisions, onProgress, aborted };
+  const staged =
+    (aborted.aborted ? undefined : await deps.stager?.stage(staging)) ?? new Map<MemberName, StagingStatus>();
+  if (aborted.aborted) return endAborted();
+  const failed = findStagingRefusal(inspection, staged);
+  if (failed !== null) {
+    await retainStagedFiles(deps.store, cluster.name, deps.clock.nowMs() + STAGED_RETENTION_MS);
+    return refusePlan(ctx, cluster, failed, card.end);
+  }
+  const [version = ''] = [...staged.values()].flatMap((one) => (one.kind === 'ready' ? [one.version] : []));
+  const tracking = chooseTracking(candidates, target, version, deps.releases);
+  if (!tracking.ok) return refusePlan(ctx, cluster, noTargetRefusal(cluster, tracking.error), card.end);
+  const run = requireRunId(deps.ids.runId());
+  const planned = await planStaged(ctx, cluster, { to: target.to, ...tracking.value, run });
+  if (planned.kind === 'refusal') return refusePlan(ctx, cluster, withFixHint(cluster, planned.refusal), card.end);
+  const plan = startsAt === null ? planned.plan : { ...planned.plan, startsAt };
+  const sessions = (await deps.stager?.sessions(cluster)) ?? [];
+  const earlier = await deps.store.listRuns({ cluster: cluster.name, states: ['succeeded'], limit: MAX_HISTORY_RUNS });
+  if (aborted.aborted) return endAborted();
+  endPreparation(deps, cluster.name, aborted);
+  await card.end({ message: stagedMessage(buildView(staged)), data: null });
+  await submitForApproval(ctx, cluster, {
+    run,
+    planned: { ...planned, plan },
+    compiled: compilePlan(plan),
+    reason,
+    incident: null,
+    upgrade: { sessions, lastGapMs: predictDowntime(plan, earlier) },
+    refusalTitle: formatRefusalTitle(cluster),
+  });
+}
+
+async function planStaged(
+  ctx: CommandContext,
+  cluster: ClusterConfig,
+  options: Parameters<typeof planForTarget>[2],
+): Promise<PlanResult> {
+  const planFrom = (probed: ProbeResult): PlanResult => planForTarget(ctx, { ...probed, cluster }, options);
+  const policy = planningPolicy((probed) => {
+    const answer = planFrom(probed);
+    return answer.kind === 'refusal' ? listRefusalCodes(answer.refusal) : [];
+  });
+  return planFrom(await probeCluster(ctx, cluster, policy));
+}
+
+/**
+ * Unmet prerequisites of the new LXD version on the members. Each of these reasons includes the command that fixes it.
+ */
+const FIXABLE_CODES: ReadonlySet<RefusalCode> = new Set([
+  'base-missing',
+  'snapd-too-old',
+  'local-buckets',
+  'zfs-unsupported',
+]);
+
+function withFixHint(cluster: ClusterConfig, refusal: Refusal): Refusal {
+  const isFixable = refusal.reasons.every(({ code }) => FIXABLE_CODES.has(code));
+  return isFixable ? { ...refusal, next: formatFixAndRetryHint(cluster.name) } : refusal;
+}
+
+/**
+ * Returns a refusal if staging failed on a member, or if members of the same architecture have different snap files.
+ */
+function findStagingRefusal(
+  { cluster, diagnosis }: ClusterInspection,
+  staged: ReadonlyMap<MemberName, StagingStatus>,
+): Refusal | null {
+  const failures = [...staged].flatMap(([member, staging]) =>
+    staging.kind === 'refused' || staging.kind === 'no-answer' ? [formatStagingFailure(member, staging)] : [],
+  );
+  const [first] = failures;
+  if (first !== undefined) {
+    const reasons = failures.map(({ code, text }) => ({ code, text }));
+    return buildClusterRefusal(cluster, reasons, first.next);
+  }
+  const hashes = new Map<string, string>();
+  for (const { member, architecture } of diagnosis.members) {
+    const staging = staged.get(member);
+    if (staging?.kind !== 'ready') continue;
+    const key = architecture ?? '';
+    if ((hashes.get(key) ?? staging.sha256) !== staging.sha256)
+      return buildClusterRefusal(cluster, [fileMismatchReason(member)]);
+    hashes.set(key, staging.sha256);
+  }
+  return null;
+}
+
+function fileMismatchReason(member: MemberName): RefusalReason {
+  return { code: 'not-staged', text: formatSnapFileMismatch(member) };
+}
+
+async function refusePlan(
+  ctx: CommandContext,
+  cluster: ClusterConfig,
+  refusal: Refusal,
+  answer: (rendered: RenderedMessage) => Promise<unknown>,
+): Promise<void> {
+  const reason = {
+    code: 'plan-refused',
+    reasons: refusal.reasons.map(({ code }) => code),
+    strategy: 'upgrade',
+  } as const;
+  const entry = buildUserEntry(ctx, 'plan-refused', { cluster: cluster.name, run: null }, reason);
+  await ctx.deps.store.appendTimeline([entry], ctx.deps.clock.nowMs());
+  await answer(renderRefusal(formatRefusalTitle(cluster), refusal));
+}
+
+function formatRefusalTitle({ name }: ClusterConfig): string {
+  return formatRefusedActionTitle('upgrade', name);
+}

@@ -1,0 +1,264 @@
+/**
+ * Publishes monitoring notifications: opens an incident with its explanation, posts a warning or ends an incident.
+ * Everything goes through the store and the outbox, and repeating a notification has no effect.
+ */
+import { assertNever } from '../../domain/common/assert-never.ts';
+import { canonicalJson } from '../../domain/common/canonical-json.ts';
+import { requireIncidentId } from '../../domain/common/ids.ts';
+import type { Finding } from '../../domain/finding/finding.ts';
+import { formatNextCommand } from '../../domain/finding/remediation.ts';
+import {
+  INCIDENT_SEVERITIES,
+  REOPEN_GRACE_MS,
+  type Incident,
+  type IncidentSeverity,
+} from '../../domain/incident/incident.ts';
+import type { WatchEvent } from '../../domain/message-params/event-payloads.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import { CHATS } from '../../domain/common/person.ts';
+import type { NewTimelineEntry, TimelineEntry } from '../../domain/timeline/timeline.ts';
+import type { WatchNotification } from '../../domain/watch/decide.ts';
+import { formatEvidence } from '../../messages/evidence.ts';
+import { formatAlertResolved, formatAlertTitle, formatAlert, formatEarlyWarning } from '../../messages/watch.ts';
+import type { Address } from '../../ports/chat.ts';
+import { announceEntry } from '../routing/announce.ts';
+import { isStandaloneConsole } from '../routing/card-addresses.ts';
+import { dateFinding } from '../status/record-probe.ts';
+import type { WatchDeps } from './watch-deps.ts';
+
+const ACTOR = 'lockstep';
+const MAX_TITLE_LENGTH = 200;
+const MAX_EVIDENCE_LENGTH = 2_000;
+const MAX_EVIDENCE_LINES = 6;
+/** Number of recent entries to search for a duplicate. */
+const DEDUPE_WINDOW = 200;
+
+type NotificationOfKind<K extends WatchNotification['kind']> = Extract<WatchNotification, { readonly kind: K }>;
+
+export async function publishNotification(
+  deps: WatchDeps,
+  cluster: ClusterConfig,
+  notification: WatchNotification,
+): Promise<void> {
+  switch (notification.kind) {
+    case 'trouble':
+      await publishAlert(deps, cluster, notification);
+      break;
+    case 'warning':
+      await publishWarnings(deps, cluster, notification);
+      break;
+    case 'over':
+      await publishAllClear(deps, cluster, notification);
+      break;
+    default:
+      return assertNever(notification);
+  }
+  deps.outbox.kick();
+}
+
+/** Returns the cluster's channels or, in a standalone console, the console itself. */
+function listNotificationAddresses(
+  { chats }: Pick<WatchDeps, 'chats'>,
+  { channels }: ClusterConfig,
+): readonly Address[] {
+  const addresses = CHATS.flatMap((platform): Address[] => {
+    const channel = channels[platform];
+    return channel === null || !chats.has(platform) ? [] : [{ platform, channel, user: null, thread: null }];
+  });
+  if (addresses.length > 0 || !isStandaloneConsole(chats)) return addresses;
+  return [{ platform: 'console', channel: 'console', user: null, thread: null }];
+}
+
+async function publishAlert(
+  deps: WatchDeps,
+  cluster: ClusterConfig,
+  notification: NotificationOfKind<'trouble'>,
+): Promise<void> {
+  const incident = await openIncident(deps, cluster, notification);
+  if (incident === null) return;
+  const interval = { at: notification.badSince, since: notification.lastGood };
+  const entries = notification.troubles.map((alert): NewTimelineEntry => {
+    const { finding } = alert;
+    return {
+      ...buildEntry(cluster, incident, buildPayload('trouble', finding), formatAlert(alert, notification.stuck)),
+      ...dateFinding(finding, interval),
+      finding: alert.kind,
+      members: alert.members,
+      evidence: formatEvidenceLines(finding),
+    };
+  });
+  for (const entry of await appendOnce(deps, entries, notification.badSince)) {
+    await announceEntry(deps, { kind: 'incident', incident: incident.id }, entry);
+  }
+}
+
+/** Opens, joins or reopens an incident. Returns null if the cluster has no channel to post it in. */
+async function openIncident(
+  deps: WatchDeps,
+  cluster: ClusterConfig,
+  notification: NotificationOfKind<'trouble'>,
+): Promise<Incident | null> {
+  const [primary, ...others] = listNotificationAddresses(deps, cluster);
+  if (primary === undefined) {
+    deps.log.warn('the watch saw trouble and has no channel to say it in', { cluster: cluster.name });
+    return null;
+  }
+  const { platform, channel, thread } = primary;
+  const cardIn = (address: Address) => ({ id: deps.ids.messageId(), address });
+  const opened = await deps.store.openIncident({
+    incident: {
+      id: requireIncidentId(deps.ids.incidentId()),
+      cluster: cluster.name,
+      title: truncate(formatAlertTitle(notification), MAX_TITLE_LENGTH),
+      severity: getIncidentSeverity(notification),
+      origin: 'watch',
+      place: { platform, channel, thread },
+      opened: { at: deps.clock.nowMs(), by: ACTOR },
+    },
+    graceMs: REOPEN_GRACE_MS,
+    because: { findings: notification.troubles.map(({ kind }) => kind), since: notification.badSince },
+    card: cardIn(primary),
+    mirrors: others.map(cardIn),
+  });
+  return opened.kind === 'joined' ? escalateIncident(deps, opened.incident, notification) : opened.incident;
+}
+
+/**
+ * Raises the severity of an open incident if the alert is more severe. The resulting entry mentions the `notify` list
+ * again.
+ */
+async function escalateIncident(
+  deps: WatchDeps,
+  incident: Incident,
+  notification: NotificationOfKind<'trouble'>,
+): Promise<Incident> {
+  const severity = getIncidentSeverity(notification);
+  if (INCIDENT_SEVERITIES.indexOf(severity) >= INCIDENT_SEVERITIES.indexOf(incident.severity)) return incident;
+  const change = { kind: 'worsen', severity, why: formatAlertTitle(notification) } as const;
+  const moment = { at: deps.clock.nowMs(), by: ACTOR };
+  const changed = await deps.store.changeIncident({ incident: incident.id, change, moment });
+  if (changed.kind !== 'changed') return incident;
+  const entry = (await deps.store.listTimeline({ incident: incident.id, kind: 'incident-worsened' })).at(-1);
+  if (entry !== undefined) await announceEntry(deps, { kind: 'incident', incident: incident.id }, entry);
+  return changed.incident;
+}
+
+function getIncidentSeverity({ troubles, anyServes }: NotificationOfKind<'trouble'>): IncidentSeverity {
+  if (!anyServes) return 'critical';
+  return troubles.some(({ severity }) => severity === 'critical') ? 'major' : 'minor';
+}
+
+async function publishWarnings(
+  deps: WatchDeps,
+  cluster: ClusterConfig,
+  { warnings }: NotificationOfKind<'warning'>,
+): Promise<void> {
+  const open = await deps.store.findOpenIncident(cluster.name);
+  const now = deps.clock.nowMs();
+  const entries = warnings.map((warning): NewTimelineEntry => {
+    const code = warning.finding.way.command?.name === 'upgrade' ? 'offer' : 'warning';
+    return {
+      ...buildEntry(cluster, open, buildPayload(code, warning.finding), formatEarlyWarning(cluster.name, warning)),
+      happenedAt: now,
+      finding: warning.kind,
+      members: warning.members,
+    };
+  });
+  for (const entry of await appendOnce(deps, entries, now - REOPEN_GRACE_MS)) {
+    if (open !== null) await announceEntry(deps, { kind: 'incident', incident: open.id }, entry);
+    else await postEntry(deps, cluster, entry);
+  }
+}
+
+/** Posts the entry as a top-level message in each of the cluster's channels. */
+async function postEntry(deps: WatchDeps, cluster: ClusterConfig, { sequence }: TimelineEntry): Promise<void> {
+  const subject = { kind: 'timeline-entry', sequence } as const;
+  for (const address of listNotificationAddresses(deps, cluster)) {
+    await deps.store.addCard({ id: `watch-t${sequence}-${address.platform}`, subject, address, parent: null });
+  }
+}
+
+/**
+ * Resolves an incident that monitoring opened or that is mitigated. Any other incident only gets a note, and is left
+ * for a user to resolve.
+ */
+async function publishAllClear(
+  deps: WatchDeps,
+  cluster: ClusterConfig,
+  notification: NotificationOfKind<'over'>,
+): Promise<void> {
+  const incident = await deps.store.findOpenIncident(cluster.name);
+  if (incident === null) return;
+  const summary = formatAlertResolved(incident, notification);
+  if (incident.origin === 'watch' || incident.state === 'mitigated') {
+    const moment = { at: deps.clock.nowMs(), by: ACTOR };
+    await deps.store.changeIncident({ incident: incident.id, change: { kind: 'resolve', summary }, moment });
+    return;
+  }
+  const note: NewTimelineEntry = {
+    ...buildEntry(cluster, incident, { code: 'over' }, summary),
+    happenedAt: notification.goodSince,
+  };
+  for (const entry of await appendOnce(deps, [note], notification.goodSince)) {
+    await announceEntry(deps, { kind: 'incident', incident: incident.id }, entry);
+  }
+}
+
+function buildPayload(code: WatchEvent['code'], { way }: Finding): WatchEvent {
+  return way.command === null ? { code } : { code, advises: formatNextCommand(way.command) };
+}
+
+function buildEntry(
+  cluster: ClusterConfig,
+  incident: Incident | null,
+  payload: WatchEvent,
+  text: string,
+): NewTimelineEntry {
+  return {
+    happenedAt: 0,
+    kind: 'watch-said',
+    cluster: cluster.name,
+    run: null,
+    incident: incident?.id ?? null,
+    member: null,
+    actor: ACTOR,
+    text,
+    evidence: null,
+    says: [payload],
+  };
+}
+
+function formatEvidenceLines({ evidence }: Finding): string | null {
+  const lines = evidence
+    .slice(0, MAX_EVIDENCE_LINES)
+    .map((one) => `${one.member} [${one.source}] ${formatEvidence(one)}`);
+  return lines.length === 0 ? null : truncate(lines.join('\n'), MAX_EVIDENCE_LENGTH);
+}
+
+/**
+ * Appends the entries, except those already recorded since `from`, for example by an earlier process. Returns both the
+ * existing and the new entries.
+ */
+async function appendOnce(
+  { store, clock }: WatchDeps,
+  entries: readonly NewTimelineEntry[],
+  from: number,
+): Promise<readonly TimelineEntry[]> {
+  const [first] = entries;
+  if (first?.cluster == null) return [];
+  const recent = await store.listTimeline({ cluster: first.cluster, limit: DEDUPE_WINDOW });
+  const findExisting = (entry: NewTimelineEntry): TimelineEntry | undefined =>
+    recent.find((each) => each.recordedAt >= from && dedupeKey(each) === dedupeKey(entry));
+  const missing = entries.filter((entry) => findExisting(entry) === undefined);
+  const added = missing.length === 0 ? [] : await store.appendTimeline(missing, clock.nowMs());
+  return [...entries.flatMap((entry) => findExisting(entry) ?? []), ...added];
+}
+
+/** Returns a deduplication key that does not depend on the entry's wording. */
+function dedupeKey({ kind, says, finding, members }: NewTimelineEntry): string {
+  return canonicalJson({ kind, codes: says?.map(({ code }) => code), finding, members });
+}
+
+function truncate(text: string, maxLength: number): string {
+  return text.length > maxLength ? `${text.slice(0, maxLength - 1)}…` : text;
+}

@@ -1,0 +1,89 @@
+/**
+ * Checks which updates the snap store has for the members, at a low rate and a few members at a time. Results are
+ * persisted, so a restart repeats neither queries nor notifications. Probes never wait for a check, and use its result
+ * the next time.
+ */
+import pLimit from 'p-limit';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import type { ClusterName } from '../../domain/common/ids.ts';
+import type { ClusterObservation } from '../../domain/observation/observation.ts';
+import {
+  listDueForUpdateCheck,
+  type TrackingMember,
+  type UpdateCheckState,
+  withUpdateCheck,
+} from '../../domain/watch/update-checks.ts';
+import { parseUpdateState } from './stored-state.ts';
+import type { UpdateReader } from '../context/deps.ts';
+import type { WatchDeps } from './watch-deps.ts';
+
+export interface UpdateChecker {
+  /** Returns the known update state, including that from before a restart. */
+  loadState(cluster: ClusterName): Promise<UpdateCheckState>;
+  /** Starts a background check of the members that are due. Does nothing if a check of this cluster is in progress. */
+  check(cluster: ClusterConfig, observation: ClusterObservation): void;
+  /** Resolves when no check is in progress, which is soon after `stopping` fires. */
+  idle(): Promise<void>;
+}
+
+type UpdateCheckerDeps = Pick<WatchDeps, 'store' | 'clock' | 'log'>;
+
+/** Maximum number of members queried concurrently, across all clusters. */
+const MAX_CONCURRENCY = 4;
+
+export function createUpdateChecker(
+  deps: UpdateCheckerDeps,
+  reader: UpdateReader,
+  stopping: AbortSignal,
+): UpdateChecker {
+  const { store, clock, log } = deps;
+  const limit = pLimit(MAX_CONCURRENCY);
+  const states = new Map<ClusterName, UpdateCheckState>();
+  const inProgress = new Map<ClusterName, Promise<void>>();
+
+  async function loadState(cluster: ClusterName): Promise<UpdateCheckState> {
+    const state = states.get(cluster) ?? parseUpdateState(await store.getMeta(metaKey(cluster)));
+    states.set(cluster, state);
+    return state;
+  }
+
+  async function checkMember(cluster: ClusterConfig, follower: TrackingMember): Promise<void> {
+    const member = cluster.members.find(({ name }) => name === follower.member);
+    if (member === undefined || stopping.aborted) return;
+    const answer = await reader.read(cluster, member, stopping);
+    if (stopping.aborted) return;
+    if (answer.kind === 'unknown') {
+      log.info('what the channel offers could not be read', {
+        cluster: cluster.name,
+        member: member.name,
+        said: answer.text,
+      });
+    }
+    const state = withUpdateCheck(await loadState(cluster.name), follower, answer, clock.nowMs());
+    states.set(cluster.name, state);
+    await store.setMeta(metaKey(cluster.name), JSON.stringify(state));
+  }
+
+  async function checkDueMembers(cluster: ClusterConfig, observation: ClusterObservation): Promise<void> {
+    const due = listDueForUpdateCheck(await loadState(cluster.name), observation, clock.nowMs());
+    for (const follower of due) await limit(checkMember, cluster, follower);
+  }
+
+  return {
+    loadState,
+    check(cluster, observation) {
+      if (stopping.aborted || inProgress.has(cluster.name)) return;
+      const work = checkDueMembers(cluster, observation)
+        .catch((cause: unknown) => log.error('asking what the channel offers failed', { cluster: cluster.name }, cause))
+        .finally(() => inProgress.delete(cluster.name));
+      inProgress.set(cluster.name, work);
+    },
+    async idle() {
+      await Promise.all(inProgress.values());
+    },
+  };
+}
+
+function metaKey(cluster: ClusterName): string {
+  return `offers:${cluster}`;
+}

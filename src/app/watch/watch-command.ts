@@ -1,0 +1,141 @@
+/**
+ * Implements `watch on|off|list|mute`, which persists users' monitoring settings and shows the current ones. A mute
+ * ends after a duration (`2h`), at a time of day in UTC (`18:00`) or at a timestamp (`2026-11-23 18:00Z`).
+ */
+import { watchData, watchMessage, type WatchedCluster } from '../../chat/views/watch.ts';
+import { assertNever } from '../../domain/common/assert-never.ts';
+import { err, type Result } from '../../domain/common/result.ts';
+import { unprefixedCommand } from '../../domain/common/rich-text.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import { formatPerson } from '../../domain/common/person.ts';
+import { parseTimeOrDuration } from '../../domain/time/parse-time.ts';
+import { formatUnknownClusterBrief } from '../../messages/answers/parse-errors.ts';
+import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
+import { shortTime } from '../../messages/cards/values.ts';
+import {
+  formatMuted,
+  buildMuteEndProblem,
+  formatMonitoringState,
+  formatWatchNeedsCluster,
+  type MuteEndError,
+} from '../../messages/watch.ts';
+import { replyWithProblem, refuse } from '../context/error-replies.ts';
+import { findRoleRefusal, visibleClusters } from '../context/role-checks.ts';
+import type { CommandContext } from '../context/command-context.ts';
+import { findChannelCluster } from '../incident/choose-incident.ts';
+import { loadMemberStates } from '../status/member-states.ts';
+import {
+  findWatchSetting,
+  isMuted,
+  getWatchPeriod,
+  getWatchScope,
+  saveWatchSetting,
+  type WatchSetting,
+} from './watch-settings.ts';
+import { findWatchState } from './watch-once.ts';
+
+export interface WatchArgs {
+  readonly act: 'on' | 'off' | 'list' | 'mute';
+  readonly cluster: ClusterConfig | null;
+  readonly until: string | null;
+}
+
+export async function handleWatch(ctx: CommandContext, args: WatchArgs): Promise<void> {
+  const visible = visibleClusters(ctx.person, ctx.deps.clusters);
+  // Reject an unrecognized cluster name, which would otherwise turn monitoring on or off for the default cluster.
+  if (args.act !== 'mute' && args.until !== null) {
+    return replyWithProblem(ctx, {
+      code: 'unknown-cluster',
+      text: formatUnknownClusterBrief(args.until),
+      next: unprefixedCommand('watch list'),
+    });
+  }
+  if (args.act === 'list') return showSettings(ctx, args.cluster === null ? visible : [args.cluster]);
+  const cluster = args.cluster ?? findChannelCluster(ctx, visible) ?? (visible.length === 1 ? visible[0] : undefined);
+  if (cluster === undefined) {
+    return replyWithProblem(ctx, {
+      code: 'missing-argument',
+      text: formatWatchNeedsCluster(args.act),
+      next: unprefixedCommand(`watch ${args.act} ${visible[0]?.name ?? '<cluster>'}`),
+    });
+  }
+  const refusal = findRoleRefusal(ctx.person, 'operate', cluster);
+  if (refusal !== null) return refuse(ctx, formatRefusedActionTitle('change-watch', cluster.name), refusal);
+  switch (args.act) {
+    case 'on':
+      return updateSetting(ctx, cluster, { on: true }, formatMonitoringState(cluster.name, true));
+    case 'off':
+      return updateSetting(ctx, cluster, { on: false }, formatMonitoringState(cluster.name, false));
+    case 'mute':
+      return mute(ctx, cluster, args.until);
+    default:
+      return assertNever(args.act);
+  }
+}
+
+async function mute(ctx: CommandContext, cluster: ClusterConfig, text: string | null): Promise<void> {
+  const now = ctx.deps.clock.nowMs();
+  const until = text === null ? err({ of: 'missing' } as const) : parseMuteUntil(text, now);
+  if (!until.ok) {
+    const code = until.error.of === 'missing' ? 'missing-argument' : 'bad-argument';
+    return replyWithProblem(ctx, { code, ...buildMuteEndProblem(cluster.name, until.error) });
+  }
+  const summary = formatMuted(cluster.name, until.value - now, shortTime(until.value));
+  await updateSetting(ctx, cluster, { mutedUntil: until.value }, summary);
+}
+
+async function updateSetting(
+  ctx: CommandContext,
+  cluster: ClusterConfig,
+  change: Partial<Pick<WatchSetting, 'on' | 'mutedUntil'>>,
+  summary: string,
+): Promise<void> {
+  const before = await findWatchSetting(ctx.deps.store, cluster.name);
+  // Turning monitoring on or off also ends a mute.
+  const setting = { on: before.on, mutedUntil: null, ...change, by: formatPerson(ctx.person) };
+  await saveWatchSetting(ctx.deps.store, cluster.name, setting);
+  await postSettings(ctx, summary, [cluster]);
+}
+
+async function showSettings(ctx: CommandContext, clusters: readonly ClusterConfig[]): Promise<void> {
+  await postSettings(ctx, null, clusters);
+}
+
+async function postSettings(
+  ctx: CommandContext,
+  summary: string | null,
+  clusters: readonly ClusterConfig[],
+): Promise<void> {
+  const shown = await Promise.all(clusters.map((cluster) => loadWatchStatus(ctx, cluster)));
+  await ctx.post({ message: watchMessage(summary, shown), data: watchData(shown) });
+}
+
+async function loadWatchStatus({ deps }: CommandContext, cluster: ClusterConfig): Promise<WatchedCluster> {
+  const { store, clock } = deps;
+  const setting = await findWatchSetting(store, cluster.name);
+  const state = await findWatchState(store, cluster.name);
+  const incident = await store.findOpenIncident(cluster.name);
+  return {
+    cluster: cluster.name,
+    periodMs: getWatchPeriod(cluster, setting, getWatchScope(deps.chats)),
+    by: setting.by,
+    mutedUntil: isMuted(setting, clock.nowMs()) ? setting.mutedUntil : null,
+    lastLookAt: (await loadMemberStates(store, cluster.name))?.at ?? null,
+    inTrouble: state.told.length > 0,
+    flaps: state.flaps,
+    incident: incident?.id ?? null,
+  };
+}
+
+/** The longest allowed mute. For a longer one, turn monitoring off. */
+const MAX_MUTE_MS = 30 * 86_400_000;
+
+/**
+ * Parses the end of a mute. Returns a time after `now`, in ms since the epoch, or the reason why the input is invalid.
+ */
+export function parseMuteUntil(text: string, now: number): Result<number, MuteEndError> {
+  const timestamp = parseTimeOrDuration(text, now, 'next');
+  if (!timestamp.ok) return err({ of: 'unread', typed: text.trim(), fault: timestamp.error });
+  if (timestamp.value <= now) return err({ of: 'over' });
+  return timestamp.value - now > MAX_MUTE_MS ? err({ of: 'too-long' }) : timestamp;
+}

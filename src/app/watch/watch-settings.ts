@@ -1,0 +1,72 @@
+/**
+ * Determines whether a cluster is monitored, how often, and until when it is muted. Settings made with `watch` are
+ * persisted and override the configuration.
+ */
+import { z } from 'zod';
+import type { ClusterName } from '../../domain/common/ids.ts';
+import { parseJson } from '../../domain/common/json.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import type { Platform } from '../../domain/common/person.ts';
+import type { Store } from '../../ports/store.ts';
+import { isStandaloneConsole } from '../routing/card-addresses.ts';
+
+export interface WatchSetting {
+  /** The user's override, or null to follow the configuration. */
+  readonly on: boolean | null;
+  /** End of the mute, in ms since the epoch. */
+  readonly mutedUntil: number | null;
+  /** Description of the user who last changed the setting. */
+  readonly by: string | null;
+}
+
+/** Probe period of a cluster that a user turned on and that has no configured period. */
+const DEFAULT_PERIOD_MS = 60_000;
+
+const SETTING = z.object({
+  on: z.boolean().nullable().catch(null),
+  mutedUntil: z.number().nullable().catch(null),
+  by: z.string().nullable().catch(null),
+});
+
+const NO_OVERRIDE: WatchSetting = { on: null, mutedUntil: null, by: null };
+
+/** With `asked`, only clusters that a user turned on are monitored, regardless of the configuration. */
+type WatchScope = 'configured' | 'asked';
+
+/**
+ * A standalone console is a user's session rather than the service, so it monitors only clusters that were explicitly
+ * turned on.
+ */
+export function getWatchScope(chats: ReadonlyMap<Platform, unknown>): WatchScope {
+  return isStandaloneConsole(chats) ? 'asked' : 'configured';
+}
+
+/** Returns the probe period in ms, or null if the cluster is not monitored. */
+export function getWatchPeriod(
+  { watchEveryMs }: Pick<ClusterConfig, 'watchEveryMs'>,
+  { on }: WatchSetting,
+  scope: WatchScope,
+): number | null {
+  if (on ?? (scope === 'configured' && watchEveryMs !== null)) return watchEveryMs ?? DEFAULT_PERIOD_MS;
+  return null;
+}
+
+export function isMuted({ mutedUntil }: WatchSetting, now: number): boolean {
+  return mutedUntil !== null && now < mutedUntil;
+}
+
+export async function findWatchSetting(store: Pick<Store, 'getMeta'>, cluster: ClusterName): Promise<WatchSetting> {
+  return SETTING.safeParse(parseJson(await store.getMeta(metaKey(cluster)))).data ?? NO_OVERRIDE;
+}
+
+export async function saveWatchSetting(
+  store: Pick<Store, 'setMeta'>,
+  cluster: ClusterName,
+  setting: WatchSetting,
+): Promise<void> {
+  await store.setMeta(metaKey(cluster), JSON.stringify(setting));
+}
+
+function metaKey(cluster: ClusterName): string {
+  return `watch-setting:${cluster}`;
+}

@@ -1,0 +1,218 @@
+/** `lockstep console`: runs Lockstep with a terminal or pipe in place of a chat platform. */
+import { join } from 'node:path';
+import { COMMANDS } from '../../commands/index.ts';
+import { createConsoleChat, type ConsoleChat } from '../adapters/console/chat.ts';
+import { wrap } from '../adapters/console/word-wrap.ts';
+import { runInteractive } from '../adapters/console/interactive.ts';
+import { createOutput, type TerminalOutput } from '../adapters/console/output.ts';
+import { runPiped } from '../adapters/console/piped.ts';
+import { createSession, isPersonName, type ConsoleSession } from '../adapters/console/session.ts';
+import { createClock } from '../adapters/system/clock.ts';
+import { createLog } from '../adapters/system/log.ts';
+import { getOsUser } from '../adapters/system/process-identity.ts';
+import { createTimers } from '../adapters/system/timers.ts';
+import type { DoctorCheck } from '../app/context/deps.ts';
+import { startWatch } from '../app/watch/start-watch.ts';
+import { createLockstep, type Lockstep } from '../bootstrap.ts';
+import { hasChat } from '../config/tokens.ts';
+import { createFailpoints, type Failpoints } from '../engine/failpoints.ts';
+import { ARGUMENT_ERRORS } from '../messages/cli/arguments.ts';
+import {
+  formatExitEffect,
+  formatConsoleStopping,
+  formatGreeting,
+  formatConsoleHelpHint,
+} from '../messages/cli/console.ts';
+import { raceWithAbort } from '../ports/abortable.ts';
+import type { Log } from '../ports/system.ts';
+import { attachToService, UNSUCCESSFUL_STATES, reportLostOutput, printServiceHint } from './attached-console.ts';
+import { checkConfiguredChats } from './chats.ts';
+import { reportUsageError, printStderr } from './usage-error.ts';
+import { readVersion } from './installation.ts';
+import { runLocalChecks } from './local-checks.ts';
+import { buildHelpNotes, openSetup, printConfigurationHint, type Setup } from './setup.ts';
+import { parseOptions } from './options.ts';
+import { createShutdownSignal } from './signals.ts';
+import { isScreen, outputLayout } from './terminal.ts';
+
+const USAGE = 'lockstep console [--config FILE] [--data DIR] [--as NAME] [--json] [--scenario NAME] [--fresh]';
+/** Console edits are not throttled, because they are cheap and each one shows a step of the progress. */
+const MIN_EDIT_MS = 0;
+
+/**
+ * `failpoints` cannot be set from the command line. Only a test that runs this command in its own process passes them.
+ */
+export async function consoleCommand(args: readonly string[], failpoints = createFailpoints()): Promise<number> {
+  const types = {
+    config: 'string',
+    data: 'string',
+    as: 'string',
+    json: 'boolean',
+    scenario: 'string',
+    fresh: 'boolean',
+  } as const;
+  const parsed = parseOptions(args, types, USAGE);
+  if (!parsed.ok) return reportUsageError(parsed.error);
+  const { values, rest } = parsed.value;
+  if (rest.length > 0) {
+    return reportUsageError(ARGUMENT_ERRORS.unexpectedArgument('console', rest[0], USAGE));
+  }
+  if (values.as !== undefined && !isPersonName(values.as)) {
+    return reportUsageError(ARGUMENT_ERRORS.invalidName(values.as));
+  }
+  const attached = await attachToService(values);
+  if (attached !== null) return attached;
+  const opened = await openSetup(values);
+  if (!opened.ok) return opened.exitCode;
+  if (values.data === undefined && opened.setup.rehearsal !== null) printServiceHint();
+  if (values.scenario === undefined && opened.setup.rehearsal !== null) printConfigurationHint();
+  return runConsole(opened.setup, { json: values.json, name: values.as ?? getOsUser(), failpoints });
+}
+
+interface ConsoleOptions {
+  readonly json: boolean;
+  readonly name: string;
+  readonly failpoints: Failpoints;
+}
+
+async function runConsole(setup: Setup, options: ConsoleOptions): Promise<number> {
+  const interactive = process.stdin.isTTY && process.stdout.isTTY && !options.json;
+  const output = createOutput(process.stdout, interactive && isScreen());
+  const chat = createConsoleChat({
+    output,
+    clock: createClock(),
+    json: options.json,
+    filesDirectory: join(setup.dataDir, 'exports'),
+    layout: outputLayout,
+  });
+  const started = await openLockstep(setup, chat, { failpoints: options.failpoints, output });
+  if (!started.ok) return reportUsageError(started.error);
+  const lockstep = started.value;
+  const session = createSession({
+    backend: lockstep,
+    chat,
+    ids: lockstep.deps.ids,
+    name: options.name,
+    osUser: getOsUser(),
+    waitsForRuns: !interactive,
+  });
+  printGreeting(setup, session, { output: interactive ? output : null, json: options.json });
+  const watch = startWatch(lockstep.deps);
+  try {
+    return await runSession({ lockstep, session, chat, output, interactive, setup });
+  } finally {
+    await watch.stop();
+    await lockstep.stop();
+  }
+}
+
+interface OpenOptions {
+  readonly failpoints?: Failpoints;
+  /** The console output, which shares its terminal with the log. */
+  readonly output?: TerminalOutput;
+}
+
+export function openLockstep(
+  setup: Setup,
+  chat: ConsoleChat,
+  { failpoints = createFailpoints(), output }: OpenOptions = {},
+): ReturnType<typeof createLockstep> {
+  const { config, dataDir } = setup;
+  // Hide info logs, which would clutter the replies. Warnings and errors are still shown.
+  const level = config.logLevel === 'info' ? 'warn' : config.logLevel;
+  const screen = process.stderr.isTTY ? output?.screen : undefined;
+  const log = createLog({ level, ...(screen === undefined ? {} : { write: (line) => screen.print(line.trimEnd()) }) });
+  for (const secret of config.secrets) log.registerSecret(secret);
+  return createLockstep({
+    clusters: config.clusters,
+    dataDir,
+    agentSocket: config.agentSocket,
+    log,
+    codeVersion: readVersion(),
+    command: ['lockstep', ...process.argv.slice(2)].join(' '),
+    chats: [chat],
+    minEditMs: MIN_EDIT_MS,
+    helpNotes: buildHelpNotes(setup),
+    localChecks: async (store) => [...(await runLocalChecks(setup, store)), ...(await checkTokens(setup, log))],
+    failpoints,
+  });
+}
+
+/**
+ * Checks the chat platforms that have a token, for `doctor`. The console does not otherwise connect to them, and the
+ * simulator skips the check.
+ */
+function checkTokens({ config, rehearsal }: Setup, log: Log): Promise<readonly DoctorCheck[]> {
+  if (rehearsal !== null || !hasChat(config)) return Promise.resolve([]);
+  const system = { clock: createClock(), timers: createTimers(), log };
+  return checkConfiguredChats({ access: config, clusters: config.clusters, ...system });
+}
+
+interface SessionContext {
+  readonly lockstep: Lockstep;
+  readonly session: ConsoleSession;
+  readonly chat: ConsoleChat;
+  readonly output: TerminalOutput;
+  readonly interactive: boolean;
+  readonly setup: Setup;
+}
+
+async function runSession(context: SessionContext): Promise<number> {
+  const { lockstep, session, chat, output, interactive, setup } = context;
+  const stop = createShutdownSignal({ interrupts: !interactive });
+  const reconciled = lockstep.reconcile();
+  reconciled.catch(() => undefined);
+  if (interactive) {
+    const clusters = setup.config.clusters.map((cluster) => cluster.name);
+    const completion = { commands: COMMANDS, clusters };
+    const { stdin: input, stdout } = process;
+    await runInteractive({
+      input,
+      stdout,
+      output,
+      session,
+      chat,
+      completion,
+      stop,
+      exitNotice: formatExitEffect('own'),
+    });
+  } else {
+    await raceWithAbort(reconciled, stop);
+    await runPiped(process.stdin, session, stop);
+  }
+  if (stop.aborted) {
+    printStderr(`lockstep: ${formatConsoleStopping('own')}`);
+    return 130;
+  }
+  const code = await computeExitCode(lockstep, session, await reconciled);
+  return reportLostOutput(output) ? 1 : code;
+}
+
+/** Returns 1 if a run handled by this console was unsuccessful or a command threw, and 0 otherwise. */
+async function computeExitCode(
+  lockstep: Lockstep,
+  session: ConsoleSession,
+  reconciled: Awaited<ReturnType<Lockstep['reconcile']>>,
+): Promise<number> {
+  if (session.threw || lockstep.stranded.aborted) return 1;
+  const handled = new Set([...session.runs, ...reconciled.map((run) => run.id)]);
+  for (const id of handled) {
+    const run = await lockstep.store.findRun(id);
+    if (run !== null && UNSUCCESSFUL_STATES.has(run.state)) return 1;
+  }
+  return 0;
+}
+
+interface GreetingOptions {
+  /** Null if standard output is not interactive. */
+  readonly output: TerminalOutput | null;
+  readonly json: boolean;
+}
+
+function printGreeting(setup: Setup, session: ConsoleSession, { output, json }: GreetingOptions): void {
+  const { rehearsal, config } = setup;
+  const clusters = config.clusters.map((cluster) => cluster.name);
+  const line = formatGreeting({ version: readVersion(), clusters, name: session.name }, rehearsal?.scenario ?? null);
+  if (output !== null) output.print(wrap(`${line} ${formatConsoleHelpHint()}`, outputLayout().width).join('\n'));
+  else if (rehearsal !== null || !json) printStderr(line);
+}

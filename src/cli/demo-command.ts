@@ -1,0 +1,236 @@
+/**
+ * `lockstep demo`: an unattended walkthrough. It explains a cluster whose members were all downgraded, then plans a
+ * recovery, has a second user approve it, runs and verifies it, and exports the timeline. Only the members are
+ * simulated. It exits with 0 only if the cluster is healthy at the end.
+ */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { createConsoleChat } from '../adapters/console/chat.ts';
+import { wrap } from '../adapters/console/word-wrap.ts';
+import { createOutput, type TerminalOutput } from '../adapters/console/output.ts';
+import { createSession } from '../adapters/console/session.ts';
+import type { Style } from '../adapters/console/style.ts';
+import { createClock } from '../adapters/system/clock.ts';
+import { getOsUser } from '../adapters/system/process-identity.ts';
+import { renderExportFile, loadReportSubject } from '../app/timeline/timeline-export.ts';
+import type { Lockstep } from '../bootstrap.ts';
+import { requireClusterName } from '../domain/common/ids.ts';
+import type { JsonOutput } from '../domain/json-output.ts';
+import type { ClusterConfig } from '../domain/observation/cluster-config.ts';
+import {
+  DEMO_CHAPTERS,
+  type DemoChapter,
+  DEMO_INTRODUCTION,
+  formatDemoExportsIntro,
+  formatDemoInterrupted,
+  formatDemoFailed,
+  formatDemoResult,
+  formatTryItHint,
+} from '../messages/cli/demo.ts';
+import type { ChatPort, RenderedMessage } from '../ports/chat.ts';
+import { REPORT_FORMATS } from '../report/formats.ts';
+import { reportUsageError, printStderr } from './usage-error.ts';
+import { openLockstep } from './console-command.ts';
+import { trimForDemo } from './demo-cards.ts';
+import { makeDirectory } from './directory.ts';
+import { formatCliCommand } from './installation.ts';
+import { openConfigured, openWithoutClusters, type Setup } from './setup.ts';
+import { parseOptionsOnly } from './options.ts';
+import { createShutdownSignal } from './signals.ts';
+import { isScreen, outputLayout } from './terminal.ts';
+
+const USAGE = 'lockstep demo [--data DIR]';
+const SCENARIO = 'downgraded-all';
+
+export async function demoCommand(args: readonly string[]): Promise<number> {
+  const parsed = parseOptionsOnly(args, { data: 'string' } as const, USAGE);
+  if (!parsed.ok) return reportUsageError(parsed.error);
+  const base = openWithoutClusters(parsed.value.data);
+  if (!base.ok) return base.exitCode;
+  const stamp = new Date().toISOString().slice(0, 19).replace(/[:T]/g, '-');
+  const dir = join(base.setup.dataDir, 'demo', stamp);
+  const { ensureSimulator, stopSimulator } = await import('../simulator/ensure.ts');
+  const created = makeDirectory(dir);
+  if (!created.ok) return reportUsageError(created.error);
+  // Handle signals, so that interrupting the demo also stops its simulated cluster.
+  const stop = createShutdownSignal({ interrupts: true });
+  try {
+    const { config } = await ensureSimulator({ dir: join(dir, 'rehearsal'), scenario: SCENARIO });
+    const opened = openConfigured({ config, data: join(dir, 'data') });
+    if (!opened.ok) return opened.exitCode;
+    return await runDemo({ ...opened.setup, rehearsal: { scenario: SCENARIO, dir } }, stop);
+  } catch (error) {
+    reportUsageError(formatDemoFailed(error instanceof Error ? error.message : String(error)));
+    return 1;
+  } finally {
+    await stopSimulator(join(dir, 'rehearsal'));
+  }
+}
+
+const RULE_WIDTH = 72;
+
+interface Display {
+  readonly output: TerminalOutput;
+  readonly style: Style;
+  readonly width: number;
+}
+
+async function runDemo(setup: Setup, stop: AbortSignal): Promise<number> {
+  const clock = createClock();
+  const startedAt = clock.monotonicMs();
+  const { style, width } = outputLayout();
+  const display: Display = { output: createOutput(process.stdout, isScreen()), style, width: Math.min(width, 100) };
+  const chat = createConsoleChat({ output: display.output, clock, json: false, layout: outputLayout });
+  const outputs: JsonOutput[] = [];
+  const started = await openLockstep(setup, { ...chat, ...wrapChat(chat, outputs) }, { output: display.output });
+  if (!started.ok) return reportUsageError(started.error);
+  const lockstep = started.value;
+  const session = createSession({
+    backend: lockstep,
+    chat,
+    ids: lockstep.deps.ids,
+    name: 'alice',
+    osUser: getOsUser(),
+    waitsForRuns: true,
+  });
+  const keys = muteKeys();
+  try {
+    narrate(display, DEMO_INTRODUCTION);
+    await lockstep.reconcile();
+    await waitUntilReadable(lockstep, setup.config.clusters);
+    for (const [index, chapter] of DEMO_CHAPTERS.entries()) {
+      printChapter(display, chapter, index);
+      await session.line(`/as ${chapter.person}`, stop);
+      await session.line(chapter.line, stop);
+      if (stop.aborted) return reportInterrupted();
+    }
+    const healed = isRecovered(outputs);
+    await printSummary(display, lockstep, setup, { healed, tookMs: clock.monotonicMs() - startedAt });
+    return healed ? 0 : 1;
+  } finally {
+    keys.close();
+    await lockstep.stop();
+  }
+}
+
+const MAX_PROBES = 3;
+
+/**
+ * Waits until the cluster database can be read. The members have only just started, and on a busy machine the first
+ * probe can be too early to see the scenario.
+ */
+async function waitUntilReadable({ deps }: Lockstep, clusters: readonly ClusterConfig[]): Promise<void> {
+  for (const cluster of clusters) {
+    for (let attempt = 0; attempt < MAX_PROBES; attempt += 1) {
+      const { members } = await deps.prober.probe(cluster);
+      if (members.some(({ facts }) => facts !== null && facts.nodes !== null)) break;
+    }
+  }
+}
+
+function reportInterrupted(): number {
+  printStderr(`lockstep: ${formatDemoInterrupted()}`);
+  return 130;
+}
+
+/** Swallows keystrokes so that they do not garble the cards. Ctrl-C still ends the demo. */
+function muteKeys(): { close(): void } {
+  if (!process.stdin.isTTY) return { close: () => undefined };
+  const keys = createInterface({ input: process.stdin, terminal: true });
+  keys.on('SIGINT', () => process.kill(process.pid, 'SIGINT'));
+  return keys;
+}
+
+/** Wraps the chat to trim each message for the demo and to collect its data in `outputs`. */
+function wrapChat(chat: ChatPort, outputs: JsonOutput[]): Pick<ChatPort, 'post' | 'edit'> {
+  const intercept = (rendered: RenderedMessage, thread: string | null, isEdit: boolean): RenderedMessage | null => {
+    if (rendered.data !== null) outputs.push(rendered.data);
+    return trimForDemo(rendered, { thread, isEdit, isScreen: isScreen() });
+  };
+  return {
+    async post(address, rendered, nonce) {
+      const shown = intercept(rendered, address.thread, false);
+      if (shown !== null) await chat.post({ ...address, thread: null }, shown, nonce);
+      return { kind: 'delivered', externalId: nonce };
+    },
+    async edit(address, id, rendered) {
+      const shown = intercept(rendered, address.thread, true);
+      if (shown !== null) await chat.edit({ ...address, thread: null }, id, shown);
+      return { kind: 'delivered', externalId: id };
+    },
+  };
+}
+
+/**
+ * Whether the run succeeded, and the last status shows every member online with the API extension count and schema
+ * recorded in the cluster database.
+ */
+export function isRecovered(outputs: readonly JsonOutput[]): boolean {
+  const run = outputs.findLast((data) => data.kind === 'run');
+  const status = outputs.findLast((data) => data.kind === 'status');
+  if (run?.kind !== 'run' || status?.kind !== 'status' || run.state !== 'succeeded') return false;
+  const counts = new Set(status.members.map((member) => member.extensions));
+  return (
+    counts.size === 1 &&
+    status.members.every(
+      ({ daemon, row, extensions, schema }) =>
+        daemon === 'serving' && extensions !== null && row?.apiExtensions === extensions && row.schema === schema,
+    ) &&
+    status.findings.every((finding) => finding.severity !== 'critical')
+  );
+}
+
+function printChapter(display: Display, { title, narration, person, line }: DemoChapter, index: number): void {
+  const { output, style, width } = display;
+  const rule = `── ${index + 1} of ${DEMO_CHAPTERS.length}: ${title} `.padEnd(Math.min(width, RULE_WIDTH), '─');
+  output.print(`\n${style.strong(rule)}`);
+  narrate(display, narration);
+  output.print(wrap(`${person}> ${line}`, width).map(style.strong).join('\n'));
+}
+
+function narrate({ output, style, width }: Display, narration: string): void {
+  output.print(wrap(narration, width).map(style.faint).join('\n'));
+}
+
+interface DemoResult {
+  readonly healed: boolean;
+  readonly tookMs: number;
+}
+
+async function printSummary(
+  display: Display,
+  lockstep: Lockstep,
+  setup: Setup,
+  { healed, tookMs }: DemoResult,
+): Promise<void> {
+  const { output, style } = display;
+  const cluster = setup.config.clusters[0]?.name ?? '';
+  const files = await exportTimeline(lockstep, cluster, join(setup.dataDir, 'exports'));
+  output.print(`\n${style.strong(formatDemoResult(healed ? tookMs : null))}`);
+  const chart = files.find((path) => path.endsWith('.png')) ?? files.find((path) => path.endsWith('.svg'));
+  narrate(display, formatDemoExportsIntro());
+  output.print(chart ?? files.join('\n'));
+  narrate(display, formatTryItHint(formatCliCommand('console')));
+}
+
+/**
+ * Writes the same files as `timeline --format` to `dir`, in every format, and returns their paths. An image that cannot
+ * be rendered is skipped.
+ */
+export async function exportTimeline(lockstep: Lockstep, name: string, dir: string): Promise<readonly string[]> {
+  const { store, deps } = lockstep;
+  const cluster = requireClusterName(name);
+  const entries = await store.listTimeline({ cluster });
+  const subject = await loadReportSubject(deps, { kind: 'cluster', name, cluster, incident: null, entries });
+  mkdirSync(dir, { recursive: true, mode: 0o700 });
+  const paths: string[] = [];
+  for (const format of REPORT_FORMATS) {
+    const file = await renderExportFile(deps, subject, format);
+    if (!file.ok) continue;
+    const path = join(dir, `timeline-${name}.${format}`);
+    writeFileSync(path, file.value.bytes, { mode: 0o600 });
+    paths.push(path);
+  }
+  return paths;
+}

@@ -1,0 +1,45 @@
+/**
+ * `lockstep rehearsal`: runs a simulated cluster in its own process, until it gets a signal, `stopSimulator` is called
+ * or the cluster goes unused.
+ */
+import { findScenario, SCENARIOS } from '../simulator/scenarios.ts';
+import { SIMULATOR_ERRORS, formatSimulatorRunning } from '../messages/cli/console.ts';
+import { reportUsageError } from './usage-error.ts';
+import { reportUnknownScenario } from './setup.ts';
+import { parseOptionsOnly } from './options.ts';
+import { createShutdownSignal } from './signals.ts';
+
+const USAGE = 'lockstep rehearsal --scenario NAME --dir DIR [--series 5.21] [--fresh]';
+
+export async function rehearsalCommand(args: readonly string[]): Promise<number> {
+  const parsed = parseOptionsOnly(
+    args,
+    { scenario: 'string', dir: 'string', fresh: 'boolean', series: 'string' } as const,
+    USAGE,
+  );
+  if (!parsed.ok) return reportUsageError(parsed.error);
+  const { scenario, dir, fresh, series = '5.21' } = parsed.value;
+  if (scenario === undefined || dir === undefined) {
+    return reportUsageError(SIMULATOR_ERRORS.incomplete(USAGE));
+  }
+  if (findScenario(scenario) === undefined) {
+    return reportUnknownScenario(
+      scenario,
+      SCENARIOS.map(({ name }) => name),
+    );
+  }
+  if (series !== '5.21' && series !== '5.0') {
+    return reportUsageError(SIMULATOR_ERRORS.series(series));
+  }
+  const stop = createShutdownSignal({ interrupts: true });
+  const { runSimulator } = await import('../simulator/run.ts');
+  try {
+    const simulator = await runSimulator({ scenario, dir, fresh, series });
+    process.stdout.write(`${formatSimulatorRunning(scenario, simulator.config)}\n`);
+    stop.addEventListener('abort', () => void simulator.close(), { once: true });
+    await simulator.ended;
+    return 0;
+  } catch (error) {
+    return reportUsageError(SIMULATOR_ERRORS.failed(error instanceof Error ? error.message : String(error)));
+  }
+}

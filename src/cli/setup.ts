@@ -1,0 +1,210 @@
+/**
+ * Resolves command-line options to a `Setup`: loads the named configuration, or starts the simulator if none is named,
+ * and derives the help notes. All configuration problems are printed together, and the caller then exits with code 2.
+ */
+import { join, resolve } from 'node:path';
+import { openAudit } from '../adapters/sqlite/audit.ts';
+import { suggest } from '../app/parser/suggest.ts';
+import { loadConfig, type Config } from '../config/load.ts';
+import { formatConfigProblems } from '../config/problem.ts';
+import {
+  CONSOLE_STARTUP_ERRORS,
+  formatConfigErrorSummary,
+  formatSimulationNotice,
+  formatClustersFooter,
+  formatSimulatorFooter,
+} from '../messages/cli/console.ts';
+import { StoreError } from '../ports/store.ts';
+import { reportUsageError, printStderr, USAGE_EXIT } from './usage-error.ts';
+import { makeDirectory } from './directory.ts';
+import { formatCliCommand, expandBundledPaths } from './installation.ts';
+
+export interface Setup {
+  readonly config: Config;
+  /** The data directory of this process. */
+  readonly dataDir: string;
+  readonly rehearsal: { readonly scenario: string; readonly dir: string } | null;
+}
+
+export interface SetupOptions {
+  readonly config: string | undefined;
+  readonly data: string | undefined;
+  readonly scenario: string | undefined;
+  /** Restart the simulation from scratch instead of continuing from its saved state. */
+  readonly fresh: boolean;
+}
+
+export type SetupResult =
+  | { readonly ok: true; readonly setup: Setup }
+  | { readonly ok: false; readonly exitCode: number };
+
+/** Opens the configuration given with `--config`, or otherwise the simulator. */
+export async function openSetup(options: SetupOptions): Promise<SetupResult> {
+  if (options.config !== undefined && options.scenario !== undefined) {
+    return failed(reportUsageError(CONSOLE_STARTUP_ERRORS.conflictingOptions()));
+  }
+  if (options.config === undefined) return openSimulator(options);
+  return openConfigured(options);
+}
+
+/**
+ * Loads the configuration from `--config`, LOCKSTEP_CONFIG or ./clusters.yaml, in that order, and creates the data
+ * directory.
+ */
+export function openConfigured(options: Pick<SetupOptions, 'config' | 'data'>): SetupResult {
+  const opened = readConfigured(options);
+  if (!opened.ok) return opened;
+  const created = makeDirectory(opened.setup.dataDir);
+  return created.ok ? opened : failed(reportUsageError(created.error));
+}
+
+interface ReadOptions extends Pick<SetupOptions, 'config' | 'data'> {
+  /** Suppresses warnings whose configuration path ends with this suffix, because the command is about to fix them. */
+  readonly ignoreWarningsFor?: string;
+}
+
+/** Loads the configuration and returns its problems instead of printing them. */
+export function loadConfigured({ config, data }: Pick<SetupOptions, 'config' | 'data'>): ReturnType<typeof loadConfig> {
+  return loadConfig({
+    cwd: process.cwd(),
+    clusters: 'required',
+    ...(config === undefined ? {} : { clustersPath: config }),
+    ...(data === undefined ? {} : { dataDir: data }),
+  });
+}
+
+/** Loads the configuration and prints its problems, without creating the data directory. */
+export function readConfigured({ ignoreWarningsFor, ...options }: ReadOptions): SetupResult {
+  const loaded = loadConfigured(options);
+  if (!loaded.ok) return failed(reportConfigProblems(loaded.error));
+  const warnings = loaded.value.warnings.filter(
+    ({ where }) => ignoreWarningsFor === undefined || !where.endsWith(ignoreWarningsFor),
+  );
+  if (warnings.length > 0) process.stderr.write(expandBundledPaths(formatConfigProblems(warnings)));
+  return { ok: true, setup: { config: loaded.value, dataDir: loaded.value.dataDir, rehearsal: null } };
+}
+
+/** Loads the configuration without clusters, for commands that need only the data directory. */
+export function openWithoutClusters(data: string | undefined): SetupResult {
+  const loaded = loadConfig({
+    cwd: process.cwd(),
+    clusters: 'none',
+    ...(data === undefined ? {} : { dataDir: data }),
+  });
+  if (!loaded.ok) return failed(reportConfigProblems(loaded.error));
+  return { ok: true, setup: { config: loaded.value, dataDir: loaded.value.dataDir, rehearsal: null } };
+}
+
+/** Returns the data directory even if the cluster configuration is invalid, or null if it cannot be determined. */
+export function findDataDir(data: string | undefined): string | null {
+  if (data !== undefined) return resolve(data);
+  const loaded = loadConfig({ cwd: process.cwd(), clusters: 'none' });
+  return loaded.ok ? loaded.value.dataDir : null;
+}
+
+async function openSimulator({ data, scenario, fresh }: SetupOptions): Promise<SetupResult> {
+  const base = openWithoutClusters(data);
+  if (!base.ok) return base;
+  const { SCENARIOS, DEFAULT_SCENARIO } = await import('../simulator/scenarios.ts');
+  const name = scenario ?? DEFAULT_SCENARIO;
+  const names = SCENARIOS.map((each) => each.name);
+  if (!names.includes(name)) return failed(reportUnknownScenario(name, names));
+  const home = data === undefined ? join(base.setup.dataDir, 'rehearsal') : base.setup.dataDir;
+  const dir = join(home, data === undefined ? name : 'rehearsal');
+  const realClusters = data === undefined ? [] : findRealClusters(home);
+  if (realClusters.length > 0) {
+    const command = formatCliCommand(`console --config ${findConfiguration() ?? 'clusters.yaml'} --data ${home}`);
+    return failed(reportUsageError(CONSOLE_STARTUP_ERRORS.realData(home, realClusters, command)));
+  }
+  // With `--data` and no `--scenario`, continue the simulation that is running or saved in that directory.
+  const created = makeDirectory(dir);
+  if (!created.ok) return failed(reportUsageError(created.error));
+  const ready = await launchSimulator({ dir, scenario: scenario ?? (data === undefined ? name : null), fresh });
+  if (!ready.ok) return ready;
+  const loaded = loadConfig({
+    cwd: process.cwd(),
+    clusters: 'rehearsal',
+    clustersPath: ready.config,
+    dataDir: data === undefined ? join(dir, 'data') : home,
+  });
+  if (!loaded.ok) return failed(reportConfigProblems(loaded.error));
+  const { dataDir } = loaded.value;
+  return { ok: true, setup: { config: loaded.value, dataDir, rehearsal: { scenario: ready.scenario, dir } } };
+}
+
+/**
+ * Lists the real clusters in a data directory. The simulator would cancel their runs and write a simulated outage to
+ * their append-only timeline.
+ */
+function findRealClusters(dataDir: string): readonly string[] {
+  const reader = openAudit(dataDir);
+  // A missing database needs no protection, and an unreadable one cannot be opened for writing either.
+  if (!reader.ok) return [];
+  try {
+    return reader.value.listClusters().filter((name) => name !== SIMULATED_CLUSTER);
+  } catch (error) {
+    if (error instanceof StoreError) return [];
+    throw error;
+  } finally {
+    reader.value.close();
+  }
+}
+
+const SIMULATED_CLUSTER = 'rehearsal';
+
+/** Returns the path of the configuration that `lockstep start` would use, or null if there is no valid one. */
+function findConfiguration(): string | null {
+  const loaded = loadConfigured({ config: undefined, data: undefined });
+  return loaded.ok ? loaded.value.clustersPath : null;
+}
+
+/**
+ * Prints how to use the existing configuration when the console starts the simulator because `--config` was not given.
+ */
+export function printConfigurationHint(): void {
+  const path = findConfiguration();
+  if (path !== null) printStderr(formatSimulationNotice(formatCliCommand(`console --config ${path}`)));
+}
+
+type LaunchResult =
+  | { readonly ok: true; readonly config: string; readonly scenario: string }
+  | { readonly ok: false; readonly exitCode: number };
+
+interface LaunchOptions {
+  readonly dir: string;
+  readonly scenario: string | null;
+  readonly fresh: boolean;
+}
+
+async function launchSimulator({ dir, scenario, fresh }: LaunchOptions): Promise<LaunchResult> {
+  try {
+    const { ensureSimulator, stopSimulator } = await import('../simulator/ensure.ts');
+    if (fresh) await stopSimulator(dir);
+    const info = await ensureSimulator({ dir, scenario, fresh });
+    return { ok: true, config: info.config, scenario: info.scenario };
+  } catch (error) {
+    return failed(
+      reportUsageError(CONSOLE_STARTUP_ERRORS.simulatorFailed(error instanceof Error ? error.message : String(error))),
+    );
+  }
+}
+
+export function reportUnknownScenario(name: string, names: readonly string[]): number {
+  return reportUsageError(CONSOLE_STARTUP_ERRORS.unknownScenario(name, suggest(name, names)));
+}
+
+function reportConfigProblems(problems: Parameters<typeof formatConfigProblems>[0]): number {
+  process.stderr.write(expandBundledPaths(formatConfigProblems(problems)));
+  const errors = problems.filter((problem) => problem.severity === 'error').length;
+  printStderr(`lockstep: ${formatConfigErrorSummary(errors)}`);
+  return USAGE_EXIT;
+}
+
+function failed(exitCode: number): { readonly ok: false; readonly exitCode: number } {
+  return { ok: false, exitCode };
+}
+
+export function buildHelpNotes({ rehearsal, config }: Pick<Setup, 'rehearsal' | 'config'>): readonly string[] {
+  if (rehearsal === null) return [formatClustersFooter(config.clusters.map((cluster) => cluster.name))];
+  return [formatSimulatorFooter(rehearsal.scenario)];
+}

@@ -1,0 +1,119 @@
+/** Every kind of step, with its parameters. Both are stored in plans and covered by the approval digest. */
+import type { MemberName, RunId } from '../common/ids.ts';
+
+/**
+ * Parameters of the guarded SQL statement, which updates rows in the nodes table only if they still hold the values
+ * that the plan saw.
+ */
+export interface PatchParams {
+  readonly target: number;
+  readonly schema: number;
+  /** `nodes.id` of every row to change. */
+  readonly rowIds: readonly number[];
+  /** The distinct API extension counts that those rows currently record, in ascending order. */
+  readonly oldCounts: readonly number[];
+  /** The statement may raise the recorded count. A patch file only ever raises the row of a dead member. */
+  readonly mayRaise?: true;
+  /** TTL of the statement in seconds, counted from when it is written. At most 900. */
+  readonly lifetimeS: number;
+  /**
+   * Also set `cluster.healing_threshold` to 0, provided that it still has this value in seconds. Used for a patch file
+   * that is applied while no member is online.
+   */
+  readonly healingS?: number;
+}
+
+export type StepParams =
+  /** Hold refreshes of the LXD snap. Planned only for members that have no hold on it yet. */
+  | { readonly kind: 'hold-refreshes' }
+  /** Release the refresh hold that this run set. */
+  | { readonly kind: 'release-hold' }
+  /**
+   * Archive the database directory into the run's backup directory, and verify its size and hash. If `consistent` is
+   * false, the daemon may be running and the backup is for diagnosis only.
+   */
+  | { readonly kind: 'back-up'; readonly run: RunId; readonly consistent: boolean }
+  /** Stop an online daemon with SIGTERM. Instances keep running. */
+  | { readonly kind: 'stop-serving'; readonly waitS: number }
+  /** Stop a daemon that is not ready (crash-looping or waiting). */
+  | { readonly kind: 'stop-not-ready' }
+  /** Run `snap stop lxd`, which shuts down instances. Used only with `--instances stop`. */
+  | { readonly kind: 'stop-plain'; readonly waitS: number }
+  /** Create `patch.global.sql` with the guarded SQL statement. Fails if the file already exists. */
+  | { readonly kind: 'write-patch'; readonly run: RunId; readonly patch: PatchParams }
+  /** Wait up to `waitS` for LXD to delete the patch file. Deletion does not prove that the patch was applied. */
+  | { readonly kind: 'await-patch-consumed'; readonly waitS: number }
+  /** Remove this run's unconsumed patch file, identified by its header, and assert that no patch file remains. */
+  | { readonly kind: 'remove-patch'; readonly run: RunId }
+  /**
+   * Run the guarded SQL statements against the live database through this online member, each in its own transaction.
+   * The recorded API extension counts may go up or down, because each row is set to the count of its own daemon.
+   */
+  | { readonly kind: 'run-sql'; readonly run: RunId; readonly statements: readonly PatchParams[] }
+  /**
+   * Abort a snapd change that is stuck because LXD is waiting for other members, then wait up to `waitS` for snapd to
+   * restore the previous state. `revision` is the member's eventual target revision.
+   */
+  | { readonly kind: 'end-change'; readonly revision: string; readonly waitS: number }
+  /**
+   * Wait up to `waitS` until snapd would accept a change to this revision: no `lxc` session is open, no other change is
+   * in progress, and the snap store is reachable. All members are checked before any is changed, because a member that
+   * refused would be left on the old version.
+   */
+  | { readonly kind: 'ask-snapd'; readonly revision: string; readonly waitS: number }
+  /**
+   * Run `snap refresh --no-wait` to this revision, then wait up to `waitS` for all snapd changes to finish. If a change
+   * is already in progress, wait for it first. An existing refresh hold is kept.
+   */
+  | { readonly kind: 'refresh'; readonly revision: string; readonly waitS: number }
+  /** Assert that the revision is installed, snapd is idle, and LXD is not online. */
+  | { readonly kind: 'check-refreshed'; readonly revision: string }
+  /**
+   * Check before an upgrade that the staged file is the approved one and that snapd would accept it: no `lxc` session
+   * is open and no other change is in progress. Waits up to `waitS` and changes nothing.
+   */
+  | { readonly kind: 'check-staged'; readonly revision: string; readonly sha256: string; readonly waitS: number }
+  /**
+   * Save the settings that the upgrade must restore, keep a copy of the current snap file, register the staged file
+   * with snapd, and switch to `channel` if it differs. Also block snap store access, so that LXD cannot refresh itself
+   * during the upgrade. A timer on the member unblocks it regardless of the outcome.
+   */
+  | {
+      readonly kind: 'prepare-upgrade';
+      readonly member: MemberName;
+      readonly revision: string;
+      readonly channel?: string;
+    }
+  /**
+   * Run `snap install --no-wait` on the staged file, then wait up to `waitS` for LXD to respond, whether or not it is
+   * ready. The snapd change cannot finish while other members run an older version. With `settles`, wait for snapd to
+   * be idle instead, because this LXD is expected to fail until the nodes table is corrected.
+   */
+  | { readonly kind: 'install-staged'; readonly revision: string; readonly waitS: number; readonly settles?: true }
+  /**
+   * Check that LXD keeps responding on this member and that as many instances are running as before the installation.
+   */
+  | { readonly kind: 'check-upgraded'; readonly revision: string; readonly waitS: number }
+  /**
+   * Unblock snap store access, restore the cohort and the refresh hold, and remove the staged files. Also restore the
+   * channel if the member does not have `revision`. Waits up to `waitS`, because snapd runs one change at a time.
+   */
+  | { readonly kind: 'tidy-upgrade'; readonly revision: string; readonly waitS: number }
+  /** Run `systemctl start --no-block` on both LXD sockets and the service. */
+  | { readonly kind: 'start' }
+  /** Wait up to `waitS` for `/internal/ready` to return 200. With `timed`, also report when the API first responded. */
+  | { readonly kind: 'await-ready'; readonly waitS: number; readonly timed?: true }
+  /**
+   * Wait up to `waitS` until every storage pool and network that was available on the member before the upgrade is
+   * available again.
+   */
+  | { readonly kind: 'check-resources'; readonly member: MemberName; readonly waitS: number }
+  /**
+   * Change `cluster.healing_threshold` from `thresholdS` to 0 through an online member's API. The step is refused if
+   * the setting has any other value.
+   */
+  | { readonly kind: 'healing-off'; readonly thresholdS: number }
+  /** Restore `cluster.healing_threshold` from 0 to its original value, `thresholdS`. */
+  | { readonly kind: 'healing-back'; readonly thresholdS: number };
+
+export type StepKind = StepParams['kind'];

@@ -1,0 +1,25 @@
+/** The names of the strategies. They are public and stored with each run. The rules are in `domain/strategies`. */
+
+/** In order of preference: if several strategies can be selected automatically, the first is recommended. */
+export const STRATEGIES = [
+  'sql-live',
+  'patch-in-place',
+  'stop-patch-start',
+  'align-revision',
+  'planned-downgrade',
+  'rollback',
+  'unblock-dead-row',
+  'upgrade',
+] as const;
+
+export type Strategy = (typeof STRATEGIES)[number];
+
+/** Whether this version knows the strategy. A stored run may use one from a newer Lockstep. */
+export function isStrategy(name: string): name is Strategy {
+  return STRATEGIES.some((strategy) => strategy === name);
+}
+
+/** Whether the strategy requires break-glass approval: one user from the break-glass list, with a reason. */
+export function isBreakGlass(strategy: Strategy): boolean {
+  return strategy === 'unblock-dead-row';
+}

@@ -1,0 +1,150 @@
+/**
+ * Rules for members that Lockstep could not reach. This implies nothing about LXD on them, because a network partition
+ * looks the same as a dead host. If another member supplied a live nodes table, the finding includes the unreachable
+ * member's last heartbeat.
+ */
+import { type Evidence, type Finding, createFinding, type Severity } from '../finding/finding.ts';
+import type { Reachability } from '../observation/observation.ts';
+import type { FindingData } from '../message-params/finding-params.ts';
+import { buildNextCommand } from '../finding/remediation.ts';
+import type { MemberContext, DiagnosisContext } from './diagnosis-context.ts';
+import { isClusterOperational } from './version-skew.ts';
+import { memberNames, sshEvidence } from './rule-helpers.ts';
+
+/**
+ * Maximum tolerated clock skew. Above it, LXD logs a warning, heartbeat ages are meaningless, and Lockstep makes no
+ * changes.
+ */
+export const MAX_CLOCK_SKEW_MS = 5_000;
+
+/** LXD's default for `cluster.offline_threshold`. */
+const DEFAULT_OFFLINE_THRESHOLD_S = 20;
+
+export function connectivityRules(context: DiagnosisContext): readonly Finding[] {
+  return [
+    ...checkUnreachable(context),
+    ...checkAuthFailed(context),
+    ...checkHostKeys(context),
+    ...checkSudoRefused(context),
+  ];
+}
+
+function filterByReachability(
+  context: DiagnosisContext,
+  ...kinds: readonly Reachability['kind'][]
+): readonly MemberContext[] {
+  return context.members.filter((node) => kinds.includes(node.observation.reach.kind));
+}
+
+/** A connectivity problem is a warning while the cluster still works, and critical otherwise. */
+function getSeverity(context: DiagnosisContext): Severity {
+  return isClusterOperational(context) ? 'warning' : 'critical';
+}
+
+function checkUnreachable(context: DiagnosisContext): readonly Finding[] {
+  const affected = filterByReachability(context, 'unreachable', 'timed-out', 'lost');
+  if (affected.length === 0) return [];
+  const areAllUnreachable = affected.length === context.members.length;
+  const heartbeats = areAllUnreachable
+    ? []
+    : affected.map((node) => findLastHeartbeat(context, node)).filter((one) => one !== null);
+  return [
+    createFinding(
+      {
+        kind: 'member-unreachable',
+        members: memberNames(affected),
+        says: { isEverybody: areAllUnreachable, heard: heartbeats.map(({ says }) => says) },
+      },
+      {
+        severity: getSeverity(context),
+        evidence: [...affected.map(sshEvidence), ...heartbeats.map(({ evidence }) => evidence)],
+        command: buildNextCommand('status', context.cluster),
+      },
+    ),
+  ];
+}
+
+type LastHeartbeat = FindingData<'member-unreachable'>['says']['heard'][number];
+
+/** Returns the last heartbeat of an unreachable member according to the live nodes table, or null if unknown. */
+function findLastHeartbeat(
+  context: DiagnosisContext,
+  node: MemberContext,
+): { says: LastHeartbeat; evidence: Evidence } | null {
+  const rows = context.rows;
+  const age = getHeartbeatAgeMs(context, node);
+  if (rows === null || age === null) return null;
+  const agoS = Math.max(0, Math.round(age / 1000));
+  return {
+    says: { member: node.member, agoS, isLost: age > getOfflineThresholdMs(context) },
+    evidence: {
+      member: node.member,
+      source: 'row',
+      at: rows.at,
+      says: { shows: 'heartbeat', of: node.member, agoS, reader: rows.member, thresholdS: null },
+    },
+  };
+}
+
+/**
+ * Returns the age of the member's heartbeat at the time of the live table read. Null if there was no live read or the
+ * members' clocks are skewed. The leader writes heartbeats with its own clock, and the leader is not known here, so the
+ * median of the members' clocks is used instead.
+ */
+export function getHeartbeatAgeMs(context: DiagnosisContext, node: MemberContext): number | null {
+  const rows = context.rows;
+  const heartbeat = node.row?.heartbeatMs ?? null;
+  if (rows === null || rows.source !== 'live' || heartbeat === null) return null;
+  const offsets = context.reached.flatMap((one) => one.facts.clockOffsetMs ?? []).toSorted((a, b) => a - b);
+  const first = offsets[0] ?? 0;
+  if ((offsets.at(-1) ?? 0) - first > MAX_CLOCK_SKEW_MS) return null;
+  return rows.at + (offsets[Math.floor(offsets.length / 2)] ?? 0) - heartbeat;
+}
+
+export function getOfflineThresholdMs(context: DiagnosisContext): number {
+  const configured = context.reached
+    .map((node) => node.facts.settings?.offlineThresholdS ?? null)
+    .find((one) => one !== null);
+  return (configured ?? DEFAULT_OFFLINE_THRESHOLD_S) * 1000;
+}
+
+function checkAuthFailed(context: DiagnosisContext): readonly Finding[] {
+  const affected = filterByReachability(context, 'auth-failed');
+  return reportAccessDenied(
+    affected,
+    { kind: 'auth-failed', members: memberNames(affected), says: {} },
+    getSeverity(context),
+  );
+}
+
+function checkSudoRefused(context: DiagnosisContext): readonly Finding[] {
+  const affected = filterByReachability(context, 'sudo-refused');
+  return reportAccessDenied(
+    affected,
+    { kind: 'sudo-refused', members: memberNames(affected), says: {} },
+    getSeverity(context),
+  );
+}
+
+function checkHostKeys(context: DiagnosisContext): readonly Finding[] {
+  return (['changed', 'revoked', 'unknown', 'known-hosts-unreadable'] as const).flatMap((reason) => {
+    const affected = context.members.filter((node) => {
+      const { reach } = node.observation;
+      return reach.kind === 'host-key-refused' && reach.reason === reason;
+    });
+    const isCritical = reason === 'changed' || reason === 'revoked';
+    const findingData = { kind: 'host-key-changed', members: memberNames(affected), says: { reason } } as const;
+    return reportAccessDenied(affected, findingData, isCritical ? 'critical' : getSeverity(context));
+  });
+}
+
+function reportAccessDenied(
+  affected: readonly MemberContext[],
+  findingData: FindingData,
+  severity: Severity,
+): readonly Finding[] {
+  if (affected.length === 0) return [];
+  return [
+    createFinding(findingData, { severity, evidence: affected.map(sshEvidence), command: buildNextCommand('doctor') }),
+  ];
+}

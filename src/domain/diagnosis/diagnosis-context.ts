@@ -1,0 +1,139 @@
+/**
+ * Builds the input of the diagnosis rules: the observation, the chosen nodes table and an assessment of each member.
+ * Every rule group takes a `DiagnosisContext` and returns findings. This module produces no findings itself.
+ */
+import type { ClusterName } from '../common/ids.ts';
+import {
+  UNREADABLE_VERSION,
+  type ClusterObservation,
+  type LogFact,
+  type MemberFacts,
+  type MemberObservation,
+  type NodeRow,
+} from '../observation/observation.ts';
+import type { ReleaseTable } from '../observation/release.ts';
+import { hasDowngradeFix, getInstalledCount, getRunningCount } from './installed-binary.ts';
+import { isRecentLine, findNewestFatal, findUnrecognizedError } from './log-analysis.ts';
+import { relabelLostLeaderErrors } from './lost-leader.ts';
+import { getDaemonPhase } from './daemon-phase.ts';
+import { chooseNodesTable } from './nodes-table.ts';
+import type { ChosenNodesTable, MemberAssessment } from './types.ts';
+
+/** A configured member's assessment together with its raw observation. */
+export interface MemberContext extends MemberAssessment {
+  readonly observation: MemberObservation;
+}
+
+/** A member whose probe returned facts. */
+export interface ReachableMember extends MemberContext {
+  readonly facts: MemberFacts;
+}
+
+export interface DiagnosisContext {
+  readonly cluster: ClusterName;
+  readonly observation: ClusterObservation;
+  readonly releases: ReleaseTable;
+  readonly rows: ChosenNodesTable | null;
+  /** All configured members, in configuration order. */
+  readonly members: readonly MemberContext[];
+  /** The members whose probe returned facts. */
+  readonly reached: readonly ReachableMember[];
+}
+
+export function buildDiagnosisContext(rawObservation: ClusterObservation, releases: ReleaseTable): DiagnosisContext {
+  const observation = relabelLostLeaderErrors({
+    ...rawObservation,
+    members: rawObservation.members.map(dropFactsIfUnreachable),
+  });
+  const rows = chooseNodesTable(observation);
+  const assessed = observation.members.map((member) => ({
+    ...assessMember(member, observation.members, rows, releases),
+    observation: member,
+  }));
+  const members = assessed.map((node) => ({ ...node, hasFix: node.hasFix ?? getFixFromSameBuild(node, assessed) }));
+  const reached = members.flatMap((member) => {
+    const facts = member.observation.facts;
+    return facts === null ? [] : [{ ...member, facts }];
+  });
+  return { cluster: observation.cluster, observation, releases, rows, members, reached };
+}
+
+/**
+ * Returns the downgrade fix status of another member with the same revision and architecture, whose log may have
+ * revealed it.
+ */
+function getFixFromSameBuild(own: MemberAssessment, all: readonly MemberAssessment[]): boolean | null {
+  const same = all.filter(
+    (one) =>
+      one.hasFix !== null &&
+      one.revision !== null &&
+      one.revision === own.revision &&
+      one.architecture === own.architecture,
+  );
+  return same[0]?.hasFix ?? null;
+}
+
+/** Returns the time of the probe response on the member's clock, which is also the clock of its log lines. */
+export function getMemberTime(observation: MemberObservation): number {
+  return observation.at + (observation.facts?.clockOffsetMs ?? 0);
+}
+
+/** Discards a member's facts unless its probe succeeded. */
+function dropFactsIfUnreachable(member: MemberObservation): MemberObservation {
+  return member.reach.kind === 'answered' ? member : { ...member, facts: null };
+}
+
+function assessMember(
+  own: MemberObservation,
+  all: readonly MemberObservation[],
+  rows: ChosenNodesTable | null,
+  releases: ReleaseTable,
+): MemberAssessment {
+  const facts = own.facts;
+  const row = rows?.rows.find((one) => one.name === own.member) ?? null;
+  if (facts === null) return assessUnreachable(own, row);
+  const installed = getInstalledCount(own, all, releases);
+  return {
+    member: own.member,
+    reachable: true,
+    phase: getDaemonPhase(facts, getMemberTime(own)),
+    installed,
+    running: getRunningCount(facts),
+    row,
+    version: facts.snap === null || facts.snap.version === UNREADABLE_VERSION ? null : facts.snap.version,
+    revision: facts.snap?.revision ?? null,
+    architecture: facts.architecture,
+    hasFix: hasDowngradeFix(facts, installed, releases),
+    instances: facts.instances?.running.length ?? null,
+  };
+}
+
+function assessUnreachable(own: MemberObservation, row: NodeRow | null): MemberAssessment {
+  return {
+    member: own.member,
+    reachable: false,
+    phase: 'unknown',
+    installed: null,
+    running: null,
+    row,
+    version: null,
+    revision: null,
+    architecture: null,
+    hasFix: null,
+    instances: null,
+  };
+}
+
+/**
+ * Returns the log line that explains why the member is currently offline. Null if the member is online or was stopped
+ * cleanly, since any earlier failure is then irrelevant. For a failed unit the cause is returned regardless of its age.
+ */
+export function findCurrentFatal(node: ReachableMember): LogFact | null {
+  const { facts, phase } = node;
+  if (phase === 'serving') return null;
+  const hasFailed = facts.unit?.activeState === 'failed' || facts.stateFile === 'crashed';
+  const line = findNewestFatal(facts) ?? (phase === 'crash-looping' || hasFailed ? findUnrecognizedError(facts) : null);
+  if (line === null) return null;
+  if (phase === 'stopped') return hasFailed ? line : null;
+  return isRecentLine(line, getMemberTime(node.observation)) ? line : null;
+}

@@ -1,0 +1,141 @@
+/**
+ * Rules for essential facts that the probe could not read (`probe-incomplete`, `unknown-version`). Probe parts that are
+ * expected to fail in a member's state, such as the API of a waiting daemon, are not reported.
+ */
+import { type Evidence, type Finding, createFinding, type Severity } from '../finding/finding.ts';
+import { buildNextCommand } from '../finding/remediation.ts';
+import type { EssentialPart, FindingData } from '../message-params/finding-params.ts';
+import { isDatabaseUnresponsive } from './contradictions.ts';
+import { fatalEvidence } from './daemon.ts';
+import { isStandalone } from './membership.ts';
+import { lacksQuorum } from './quorum.ts';
+import { listConflictingReads } from './nodes-table.ts';
+import type { MemberContext, ReachableMember, DiagnosisContext } from './diagnosis-context.ts';
+import { isAnyMemberOnline, isClusterOperational, isMemberOnline } from './version-skew.ts';
+import { apiEvidence, binaryEvidence, memberNames, rowEvidence, snapEvidence, sshEvidence } from './rule-helpers.ts';
+
+export function incompleteRules(context: DiagnosisContext): readonly Finding[] {
+  return [
+    ...checkGarbledOutput(context),
+    ...checkBusyMembers(context),
+    ...checkMissingParts(context),
+    ...checkNodesTableRead(context),
+    ...checkConflictingReads(context),
+    ...checkUnknownVersion(context),
+  ];
+}
+
+function checkGarbledOutput(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.members.filter(
+    ({ observation }) =>
+      observation.reach.kind === 'garbled' || (observation.reach.kind === 'answered' && observation.facts === null),
+  );
+  const severity = isClusterOperational(context) ? 'warning' : 'critical';
+  return reportIncomplete(context, affected, { of: 'garbled' }, { severity, evidence: affected.map(sshEvidence) });
+}
+
+function checkBusyMembers(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.members.filter(({ observation }) => observation.reach.kind === 'busy');
+  return reportIncomplete(context, affected, { of: 'busy' }, { evidence: affected.map(sshEvidence) });
+}
+
+/** The essential parts of a probe, each with a test for whether it was read. */
+const ESSENTIALS: readonly (readonly [EssentialPart, (node: ReachableMember) => boolean])[] = [
+  ['snap', (node) => node.facts.snap !== null],
+  ['service', (node) => node.facts.unit !== null],
+  ['database', (node) => node.facts.leftovers !== null],
+];
+
+function checkMissingParts(context: DiagnosisContext): readonly Finding[] {
+  const incompleteMembers = context.reached
+    .filter((node) => node.facts.install === 'snap')
+    .map((node) => ({ ...node, lacks: ESSENTIALS.filter(([, has]) => !has(node)).map(([part]) => part) }))
+    .filter((node) => node.lacks.length > 0);
+  const parts = [...new Set(incompleteMembers.flatMap((node) => node.lacks))];
+  return reportIncomplete(
+    context,
+    incompleteMembers,
+    { of: 'parts', parts },
+    { evidence: incompleteMembers.flatMap(failedPartEvidence) },
+  );
+}
+
+function failedPartEvidence(node: ReachableMember): readonly Evidence[] {
+  return node.facts.failedParts.map((part) => snapEvidence(node, { shows: 'part', ...part }));
+}
+
+/**
+ * Reports that the nodes table could not be read at all, or only from a dump on disk even though a member is online.
+ */
+function checkNodesTableRead(context: DiagnosisContext): readonly Finding[] {
+  const clustered = context.reached.filter((node) => node.facts.install === 'snap' && !isStandalone(node));
+  if (context.rows?.source === 'live') return [];
+  const online = clustered.filter(isMemberOnline);
+  if (lacksQuorum(context) || isDatabaseUnresponsive(context)) return [];
+  if (context.rows !== null && online.length === 0) return [];
+  const affected = online.length > 0 ? online : clustered;
+  return reportIncomplete(
+    context,
+    affected,
+    { of: 'table', hasCopy: context.rows !== null },
+    {
+      severity: isAnyMemberOnline(context) ? 'warning' : 'critical',
+      evidence: affected.flatMap((node) => [...failedPartEvidence(node), ...fatalEvidence(node)]),
+    },
+  );
+}
+
+/**
+ * Members read the nodes table within seconds of each other. Different contents mean that the table was changing, or
+ * that there are two separate databases.
+ */
+function checkConflictingReads(context: DiagnosisContext): readonly Finding[] {
+  const others = listConflictingReads(context.observation, context.rows);
+  const affected = context.members.filter(
+    (node) => node.member === context.rows?.member || others.some((one) => one.member === node.member),
+  );
+  const evidence = [
+    ...rowEvidence(context),
+    ...others.flatMap((other) =>
+      rowEvidence({ ...context, rows: other }, other.rows).map((one) => ({ ...one, member: other.member })),
+    ),
+  ];
+  return reportIncomplete(context, others.length === 0 ? [] : affected, { of: 'tables-differ' }, { evidence });
+}
+
+function checkUnknownVersion(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.filter((node) => node.facts.install === 'snap' && node.installed === null);
+  if (affected.length === 0) return [];
+  return [
+    createFinding(
+      { kind: 'unknown-version', members: memberNames(affected), says: {} },
+      {
+        severity: 'warning',
+        evidence: affected.flatMap((node) => [binaryEvidence(node), ...runningVersionEvidence(node)]),
+        command: buildNextCommand('status', context.cluster),
+      },
+    ),
+  ];
+}
+
+function runningVersionEvidence(node: ReachableMember): readonly Evidence[] {
+  const { api } = node.facts;
+  return api === null
+    ? []
+    : [apiEvidence(node, { shows: 'running-version', extensions: api.extensions.length, version: api.version })];
+}
+
+function reportIncomplete(
+  context: DiagnosisContext,
+  affected: readonly MemberContext[],
+  params: FindingData<'probe-incomplete'>['says'],
+  { severity = 'warning', evidence }: { readonly severity?: Severity; readonly evidence: readonly Evidence[] },
+): readonly Finding[] {
+  if (affected.length === 0) return [];
+  return [
+    createFinding(
+      { kind: 'probe-incomplete', members: memberNames(affected), says: params },
+      { severity, evidence, command: buildNextCommand('status', context.cluster) },
+    ),
+  ];
+}

@@ -1,0 +1,125 @@
+/**
+ * Helpers that the diagnosis rules share for building message params and evidence. Findings include only the release
+ * number of a snap's version string. Other member output is untrusted, and is flattened to one line and truncated.
+ */
+import type { MemberName } from '../common/ids.ts';
+import type { Evidence } from '../finding/finding.ts';
+import type { EvidenceParams } from '../message-params/evidence.ts';
+import type { FailureLine } from '../message-params/finding-params.ts';
+import type { InstalledBuild } from '../message-params/version-findings.ts';
+import type { LogFact, NodeRow } from '../observation/observation.ts';
+import { parseReleaseVersion } from '../observation/release.ts';
+import type { MemberContext, ReachableMember, DiagnosisContext } from './diagnosis-context.ts';
+import type { MemberAssessment } from './types.ts';
+
+/** Maximum length of an evidence text, in characters. */
+const MAX_TEXT_LENGTH = 500;
+export function memberNames(members: readonly { readonly member: MemberName }[]): readonly MemberName[] {
+  return members.map((one) => one.member);
+}
+
+/** Returns a member's installed release and API extension count. Both are null if no member is given. */
+export function getInstalledBuild(assessment: MemberAssessment | undefined): InstalledBuild {
+  if (assessment === undefined) return { release: null, extensions: null };
+  return { release: getInstalledRelease(assessment), extensions: assessment.installed?.extensions ?? null };
+}
+
+/** Returns the member's release, such as `5.0.1`, or null if the snap's version string contains none. */
+export function getInstalledRelease(assessment: MemberAssessment): string | null {
+  return assessment.version === null ? null : parseReleaseVersion(assessment.version);
+}
+
+export function toSingleLine(text: string): string {
+  // Remove control characters, which could break the line, color a terminal or hide text.
+  const flat = text.replace(/[\p{Cc}\p{Cf}\u2028\u2029]+/gu, ' ').trim();
+  return flat.length > MAX_TEXT_LENGTH ? `${flat.slice(0, MAX_TEXT_LENGTH - 1)}…` : flat;
+}
+
+export function logEvidence(member: MemberName, line: LogFact): Evidence {
+  return { member, source: 'log', at: line.at, says: { shows: 'quote', text: line.text } };
+}
+
+export function sshEvidence(node: MemberContext): Evidence {
+  const { reach, at } = node.observation;
+  const params: EvidenceParams =
+    reach.kind === 'answered' ? { shows: 'answered' } : { shows: 'refused', kind: reach.kind, text: reach.text };
+  return { member: node.member, source: 'ssh', at, says: params };
+}
+
+export function snapEvidence(node: MemberContext, params: EvidenceParams): Evidence {
+  return { member: node.member, source: 'snap', at: node.observation.at, says: params };
+}
+
+export function apiEvidence(node: MemberContext, params: EvidenceParams): Evidence {
+  return { member: node.member, source: 'api', at: node.observation.at, says: params };
+}
+
+/** Builds evidence for the installed binary, including the source of its API extension count. */
+export function binaryEvidence(node: MemberContext): Evidence {
+  const { installed, version, revision, observation } = node;
+  const counted =
+    installed === null
+      ? null
+      : {
+          extensions: installed.extensions,
+          schema: installed.schema,
+          source: installed.source,
+          others: installed.disagreeing,
+        };
+  const params = { shows: 'build', version, revision, installed: counted } as const;
+  return { member: node.member, source: 'binary', at: observation.at, says: params };
+}
+
+/** Builds evidence for the running daemon's API extension count, if it is known. */
+export function runningEvidence(node: ReachableMember): readonly Evidence[] {
+  if (node.running === null) return [];
+  const { extensions } = node.running;
+  const params = { shows: 'running-build', extensions, exe: node.facts.process?.exe ?? null } as const;
+  const source = node.running.source === 'api' ? 'api' : 'binary';
+  return [{ member: node.member, source, at: node.observation.at, says: params }];
+}
+
+/**
+ * Builds evidence for the given rows, or for all rows by default. Rows from a dump name the member that holds the dump.
+ * Empty if there is no nodes table.
+ */
+export function rowEvidence(context: DiagnosisContext, selected?: readonly NodeRow[]): readonly Evidence[] {
+  const rows = context.rows;
+  if (rows === null) return [];
+  const dumpMember = rows.source === 'disk' ? rows.member : null;
+  return (selected ?? rows.rows).map((row) => {
+    const { name, schema, apiExtensions, state } = row;
+    // A row of an unconfigured member is attributed to the member that read the table.
+    const member = context.members.find((one) => one.member === name)?.member ?? rows.member;
+    return {
+      member,
+      source: 'row',
+      at: rows.at,
+      says: { shows: 'row', name, schema, apiExtensions, state, dumpOf: dumpMember },
+    };
+  });
+}
+
+/** Groups items by key, in order of first occurrence. */
+export function groupBy<T>(items: readonly T[], key: (item: T) => string): readonly (readonly T[])[] {
+  const groups = new Map<string, T[]>();
+  for (const item of items) groups.set(key(item), [...(groups.get(key(item)) ?? []), item]);
+  return [...groups.values()];
+}
+
+export function toFailureLine(line: LogFact): FailureLine {
+  const tool = line.pattern === 'tool_missing' ? line.captures.find((name) => name !== '') : undefined;
+  return { pattern: line.pattern, said: getErrorText(line), tool: tool ?? null };
+}
+
+/**
+ * Returns the line's innermost error, or else its full text, on a single line. The result is untrusted member output.
+ */
+export function getErrorText(line: LogFact): string {
+  return toSingleLine(line.said ?? line.text);
+}
+
+/** Returns a key for grouping the same error across members, ignoring numbers and addresses. */
+export function getErrorKey(line: LogFact): string {
+  return `${line.pattern} ${(line.said ?? '').replace(/[\d.:]+/g, '#')}`;
+}

@@ -1,0 +1,103 @@
+/**
+ * The format-independent content of an export: entries in chronological order, their runs and incident, the members,
+ * and the members' states before the first entry. Anything on which two export formats could disagree is decided here
+ * or in `swimlanes.ts`.
+ */
+import type { Incident } from './incident.ts';
+import type { Run } from '../run/run.ts';
+import { orderTimeline, type OrderedEntry } from '../timeline/timeline-order.ts';
+import { getReportedState, type TimelineEntry } from '../timeline/timeline.ts';
+
+export type ReportSubjectKind = 'incident' | 'run' | 'cluster' | 'everything';
+
+/** The last entry of the hash chain. */
+interface ChainHead {
+  readonly sequence: number;
+  readonly hash: string;
+}
+
+export interface ReportSubjectInput {
+  readonly kind: ReportSubjectKind;
+  /** For example `i4k2x9a`, `r4k2x9a`, `prod` or `everything`. */
+  readonly name: string;
+  /** Null if the export covers several clusters. */
+  readonly cluster: string | null;
+  /** When the export was generated (epoch ms). */
+  readonly madeAt: number;
+  /** For example `Lockstep 0.1.0`. */
+  readonly generator: string;
+  /** In any order. */
+  readonly entries: readonly TimelineEntry[];
+  /** In configuration order. Members that appear only in entries are appended. */
+  readonly members: readonly string[];
+  /** The runs that the entries refer to, in any order. */
+  readonly runs: readonly Run[];
+  readonly incident: Incident | null;
+  /** The head of the whole hash chain at export time. Null if the timeline is empty. */
+  readonly head: ChainHead | null;
+  /**
+   * The member state entries of the covered clusters, in any order. They may include entries that are not in `entries`.
+   */
+  readonly states: readonly TimelineEntry[];
+}
+
+/** Epoch ms, inclusive at both ends. */
+export interface TimeRange {
+  readonly from: number;
+  readonly to: number;
+}
+
+export interface ReportSubject extends Omit<ReportSubjectInput, 'entries' | 'states'> {
+  readonly entries: readonly OrderedEntry[];
+  /** In chronological order, without duplicates. */
+  readonly states: readonly TimelineEntry[];
+  /**
+   * From the first event to the last, or to the export time if the incident or run is still in progress. Null if there
+   * are no entries.
+   */
+  readonly range: TimeRange | null;
+}
+
+export function createReportSubject(input: ReportSubjectInput): ReportSubject {
+  const entries = orderTimeline(input.entries);
+  const states = orderTimeline([...input.states, ...input.entries])
+    .map(({ entry }) => entry)
+    .filter((entry) => getReportedState(entry) !== null);
+  return {
+    ...input,
+    entries,
+    states,
+    members: listMembers(input),
+    runs: [...input.runs].sort((a, b) => a.createdAt - b.createdAt || compare(a.id, b.id)),
+    range: getTimeRange(input, entries),
+  };
+}
+
+function listMembers({ members, entries }: ReportSubjectInput): readonly string[] {
+  const mentioned = entries.flatMap(({ member }) => (member === null ? [] : [member as string]));
+  const configured = new Set(members);
+  return [...members, ...[...new Set(mentioned)].filter((name) => !configured.has(name)).sort(compare)];
+}
+
+function getTimeRange(input: ReportSubjectInput, entries: readonly OrderedEntry[]): TimeRange | null {
+  const first = entries[0]?.entry;
+  const last = entries.at(-1)?.entry;
+  if (first === undefined || last === undefined) return null;
+  const to = isOngoing(input) ? Math.max(last.happenedAt, input.madeAt) : last.happenedAt;
+  return { from: first.happenedAt, to };
+}
+
+/**
+ * Returns whether the incident or run is still in progress, in which case the last observed states are assumed to
+ * persist.
+ */
+function isOngoing({ kind, incident, runs }: ReportSubjectInput): boolean {
+  if (kind === 'incident') return incident !== null && incident.state !== 'resolved';
+  return kind === 'run' && runs.some(({ endedAt }) => endedAt === null);
+}
+
+/** Compares by code unit, so that the order does not depend on the locale. */
+function compare(a: string, b: string): number {
+  if (a === b) return 0;
+  return a < b ? -1 : 1;
+}

@@ -1,0 +1,200 @@
+/**
+ * Computes each member's state over time and, from that, the cluster's outages, for the timeline chart and the impact
+ * summary. A probe observes a state but not when it began. The change happened between the last probe that saw the
+ * previous state (`since`) and the probe that saw the new one, so both bounds are kept.
+ */
+import { getReportedState, type MemberState, type TimelineEntry } from '../timeline/timeline.ts';
+import type { ReportSubject, TimeRange } from './report-subject.ts';
+
+export interface StateSegment {
+  readonly state: MemberState;
+  /** When the state was first observed (epoch ms). */
+  readonly from: number;
+  /**
+   * When the previous state was last observed. Equal to `from` if there is no earlier observation or the exact time is
+   * known.
+   */
+  readonly earliest: number;
+  /** When a different state was observed, or the end of the time range. */
+  readonly to: number;
+  /** The sequence number of the entry that reports the state. */
+  readonly sequence: number;
+}
+
+export interface Swimlane {
+  readonly cluster: string | null;
+  readonly member: string;
+  /** Oldest first and non-overlapping. There is no segment before the first probe. */
+  readonly segments: readonly StateSegment[];
+}
+
+/** The states that count as downtime. `unknown` counts as neither downtime nor uptime. */
+const DOWN_STATES: ReadonlySet<MemberState> = new Set([
+  'waiting',
+  'crash-looping',
+  'stopped',
+  'patched',
+  'unreachable',
+]);
+
+function isDownState(state: MemberState): boolean {
+  return DOWN_STATES.has(state);
+}
+
+/** Builds one swimlane per member, including members without any known state. */
+export function buildSwimlanes(subject: ReportSubject): readonly Swimlane[] {
+  const { range, members, states, cluster } = subject;
+  const byMember = new Map<string, TimelineEntry[]>();
+  for (const entry of states) {
+    const key = `${entry.cluster ?? ''}/${entry.member ?? ''}`;
+    const existing = byMember.get(key);
+    if (existing === undefined) byMember.set(key, [entry]);
+    else existing.push(entry);
+  }
+  if (cluster !== null)
+    return members.map((member) => buildSwimlane(cluster, member, byMember.get(`${cluster}/${member}`), range));
+  return [...byMember.values()].flatMap((entries) => {
+    const [first] = entries;
+    return first?.member == null ? [] : [buildSwimlane(first.cluster, first.member, entries, range)];
+  });
+}
+
+function buildSwimlane(
+  cluster: string | null,
+  member: string,
+  entries: readonly TimelineEntry[] | undefined,
+  range: TimeRange | null,
+): Swimlane {
+  if (range === null || entries === undefined) return { cluster, member, segments: [] };
+  const segments: StateSegment[] = [];
+  const changes = listStateChanges(entries).filter(({ happenedAt }) => happenedAt <= range.to);
+  for (const [at, { state, happenedAt, since, sequence }] of changes.entries()) {
+    const to = changes[at + 1]?.happenedAt ?? range.to;
+    if (to < range.from || (to === range.from && happenedAt < range.from)) continue;
+    const from = Math.max(happenedAt, range.from);
+    const known = segments.at(-1)?.from ?? range.from;
+    const earliest = Math.max(Math.min(since ?? from, from), Math.min(known, from));
+    segments.push({ state, from, earliest, to, sequence });
+  }
+  return { cluster, member, segments };
+}
+
+/**
+ * Returns only the entries that change the state. A step and the next probe may report the same state, and the first
+ * report marks its start.
+ */
+function listStateChanges(
+  entries: readonly TimelineEntry[],
+): readonly (TimelineEntry & { readonly state: MemberState })[] {
+  let previous: MemberState | null = null;
+  return entries.flatMap((entry) => {
+    const state = getReportedState(entry);
+    if (state === null || state === previous) return [];
+    previous = state;
+    return [{ ...entry, state }];
+  });
+}
+
+/** A period of downtime. Its bounds are only as precise as the probes: it lasted at least from `from` to `until`. */
+export interface Outage extends TimeRange {
+  /** The last time at which the outage was observed not to have started. */
+  readonly earliest: number;
+  /** The last time at which the outage was still observed. It ended between this time and `to`. */
+  readonly until: number;
+  /** Whether all members with a known state were offline. */
+  readonly whole: boolean;
+}
+
+/**
+ * Returns the periods in which at least one member was offline. A period is split wherever a partial outage becomes a
+ * full outage, or the reverse.
+ */
+export function findOutages(lanes: readonly Swimlane[]): readonly Outage[] {
+  const result: Outage[] = [];
+  for (const { from, to, earliest, until, out, known } of sweep(lanes)) {
+    if (out === 0) continue;
+    const whole = out === known;
+    const previous = result.at(-1);
+    if (previous !== undefined && previous.to === from && previous.whole === whole)
+      result[result.length - 1] = { ...previous, to, until };
+    else result.push({ from, to, earliest, until, whole });
+  }
+  return result;
+}
+
+interface Slice extends Omit<Outage, 'whole'> {
+  readonly out: number;
+  readonly known: number;
+}
+
+interface Transition {
+  /** The earliest time at which this transition can have happened. */
+  readonly earliest: number;
+  readonly out: number;
+  readonly known: number;
+}
+
+function sweep(lanes: readonly Swimlane[]): readonly Slice[] {
+  const transitions = new Map<number, Transition>();
+  const addTransition = (at: number, earliest: number, out: number, known: number): void => {
+    const existing = transitions.get(at) ?? { earliest, out: 0, known: 0 };
+    transitions.set(at, {
+      earliest: Math.min(existing.earliest, earliest),
+      out: existing.out + out,
+      known: existing.known + known,
+    });
+  };
+  for (const { segments } of lanes) {
+    for (const [index, { state, from, earliest, to }] of segments.entries()) {
+      if (state === 'unknown') continue;
+      addTransition(from, earliest, isDownState(state) ? 1 : 0, 1);
+      addTransition(to, segments[index + 1]?.earliest ?? to, isDownState(state) ? -1 : 0, -1);
+    }
+  }
+  const sorted = [...transitions.entries()].sort(([a], [b]) => a - b);
+  let [out, known] = [0, 0];
+  return sorted.flatMap(([from, begin], index) => {
+    out += begin.out;
+    known += begin.known;
+    const [to, end] = sorted[index + 1] ?? [];
+    if (to === undefined || end === undefined) return [];
+    return [{ from, to, earliest: begin.earliest, until: Math.max(from, end.earliest), out, known }];
+  });
+}
+
+/** The lower and upper bounds of a duration, in ms. They are equal if the exact start and end are known. */
+export interface DurationRange {
+  readonly least: number;
+  readonly most: number;
+}
+
+export function getOutageDuration(
+  outages: readonly Pick<Outage, 'from' | 'to' | 'earliest' | 'until'>[],
+): DurationRange {
+  let [min, max] = [0, 0];
+  for (const { from, to, earliest, until } of mergeAdjacent(outages)) {
+    min += Math.max(0, until - from);
+    max += to - earliest;
+  }
+  return { least: min, most: max };
+}
+
+/** Merges adjacent ranges, so that the uncertainty at their boundary is not counted. */
+function mergeAdjacent<T extends Pick<Outage, 'from' | 'to' | 'until'>>(ranges: readonly T[]): readonly T[] {
+  const result: T[] = [];
+  for (const range of ranges) {
+    const previous = result.at(-1);
+    if (previous?.to === range.from) result[result.length - 1] = { ...previous, to: range.to, until: range.until };
+    else result.push(range);
+  }
+  return result;
+}
+
+/** Returns how long the member was observed to be offline. */
+export function getMemberDowntime({ segments }: Swimlane): DurationRange {
+  return getOutageDuration(
+    segments.flatMap((segment, index) =>
+      isDownState(segment.state) ? [{ ...segment, until: segments[index + 1]?.earliest ?? segment.to }] : [],
+    ),
+  );
+}

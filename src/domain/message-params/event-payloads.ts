@@ -1,0 +1,312 @@
+/**
+ * Event payloads for runs, incidents and monitoring. They explain a run's state and form the content of timeline
+ * entries. A list of payloads is rendered in order by `src/messages`. Payloads are stored with runs and hashed with
+ * timeline entries, so a code must keep its meaning and fields may only be added.
+ */
+import type { RefusalCode } from '../codes/refusal-codes.ts';
+import type { Strategy } from '../codes/strategy-names.ts';
+import type { ClusterName, MemberName, RunId, IncidentId } from '../common/ids.ts';
+import type { ChangeWindow } from '../observation/cluster-config.ts';
+import type { ApprovalCountParams } from './access.ts';
+import type { NextCommand } from './actions.ts';
+import type {
+  PlanChangeParams,
+  UnmetCheckParams,
+  StartedInstances,
+  StepMismatchParams,
+  StepNote,
+} from './run-details.ts';
+
+/** An event that has no fields besides its code. */
+type NoFields = unknown;
+
+interface StepKey {
+  readonly id: string;
+  readonly member: MemberName;
+}
+
+/** What happened to the run. These payloads come first in a list, before the reasons. */
+interface LifecycleEvents {
+  about: { readonly run: RunId };
+  stands: {
+    readonly run: RunId;
+    readonly as:
+      | 'paused'
+      | 'stale'
+      | 'failed'
+      | 'aborted'
+      | 'aborted-before-start'
+      | 'never-started'
+      | 'accepted'
+      | 'rolled-back';
+  };
+  ended: { readonly run: RunId; readonly as: 'succeeded' | 'accepted'; readonly seconds: number };
+  approved: {
+    readonly run: RunId;
+    /** A prefix of the approved plan's digest. */
+    readonly digest: string;
+    /** The approver's reason for a break-glass approval. Null for a normal approval. */
+    readonly glass: string | null;
+  };
+  /** A new approval of a paused run. `by` is the approver's identity. `glass` is the break-glass reason, or null. */
+  reapproved: { readonly run: RunId; readonly digest: string; readonly by: string; readonly glass: string | null };
+  refused: {
+    readonly run: RunId;
+    readonly act: 'approve' | 'reject' | 'vouch';
+    readonly reasons: readonly RefusalCode[];
+  };
+  /** The run's scheduled start at `at` (epoch ms) is near. */
+  'starts-soon': { readonly run: RunId; readonly at: number };
+  'abort-asked': { readonly run: RunId };
+  /** The run was ended while no worker was executing it. `was` is its previous state. */
+  'ended-at-rest': { readonly run: RunId; readonly was: string };
+  /** `why` is the reason that the user gave. */
+  rejected: { readonly run: RunId; readonly why: string | null };
+  expired: { readonly run: RunId };
+  /** Planning was refused, and no run was created. If `strategy` is absent, the request was for a recovery. */
+  'plan-refused': { readonly reasons: readonly RefusalCode[]; readonly strategy?: Strategy };
+  drafted: { readonly run: RunId; readonly strategy: Strategy; readonly digest: string };
+  /**
+   * `needs` is the number of required approvals, or `glass` for one break-glass approval. `why` is the requester's
+   * reason.
+   */
+  'approval-asked': { readonly run: RunId; readonly needs: number | 'glass'; readonly why: string | null };
+  'still-waits': { readonly run: RunId; readonly leftMs: number };
+  /** Lockstep started while work was in progress. `run` is the unfinished run, if any. */
+  'lockstep-started': {
+    readonly version: string;
+    readonly run: { readonly id: RunId; readonly state: string } | null;
+  };
+  starts: { readonly run: RunId; readonly strategy: Strategy; readonly stages: number };
+  'taken-up': { readonly run: RunId; readonly open: number };
+  /** `steps` is empty if no step was unresolved. */
+  resumed: {
+    readonly run: RunId;
+    readonly by: string;
+    readonly verdict: 'retry' | 'done';
+    readonly steps: readonly StepKey[];
+  };
+  'step-sent': StepKey;
+  'step-settled': StepKey & { readonly note: StepNote };
+  'step-vouched': StepKey & { readonly by: string };
+  'stage-done': {
+    readonly stage: number;
+    readonly of: number;
+    readonly title: string;
+    readonly members: readonly MemberName[];
+  };
+  'patch-again': NoFields;
+  'wait-again': { readonly members: readonly MemberName[] };
+  /** These entries were moved from the timeline to an archive file. `hash` is the hash of the last archived entry. */
+  archived: {
+    readonly first: number;
+    readonly last: number;
+    readonly hash: string;
+    readonly file: string;
+    readonly sha256: string;
+  };
+  /** The backups of these runs were removed. `left` lists the members on which removal failed. */
+  pruned: { readonly runs: readonly RunId[]; readonly left: readonly MemberName[] };
+}
+
+/** The state of a step that a run reports as unresolved. */
+type UnresolvedStepState = 'pending' | 'started' | 'failed' | 'unknown' | 'done';
+
+/** Why a run is paused or has ended. */
+interface ReasonEvents {
+  'digest-differs': NoFields;
+  /** The plan no longer matches the cluster. */
+  changed: { readonly changed: Exclude<PlanChangeParams, { readonly of: 'refused' }> };
+  /** The remaining steps no longer match the cluster. */
+  misfit: { readonly misfit: StepMismatchParams };
+  /** A resume was refused, and nothing was sent to any member. */
+  'not-resumed': { readonly why: readonly RunEvent[] };
+  'needs-approval': NoFields;
+  'ready-to-resume': NoFields;
+  /** A weaker statement than `nothing-changed`, used if the run's record may be incomplete. */
+  'no-change-recorded': NoFields;
+  'other-version': { readonly did: 'drafted' | 'begun'; readonly by: string; readonly now: string };
+  'not-configured': { readonly cluster: ClusterName };
+  /**
+   * The run's worker failed. `problem` is the error message from Lockstep's database, or null for an internal error.
+   * `wasRunning`: the run had started.
+   */
+  'worker-lost': { readonly problem: string | null; readonly wasRunning: boolean };
+  'approval-expired': NoFields;
+  /** Lockstep was not running at the scheduled start time `at` (epoch ms). */
+  'start-missed': { readonly at: number };
+  /** Too few of the run's approvals are still valid. */
+  'approvals-lapsed': ApprovalCountParams;
+  'outside-window': { readonly cluster: ClusterName; readonly window: ChangeWindow };
+  'often-stopped': { readonly times: number };
+  /** Written by Lockstep 0.1.1 and earlier: the run's lease expired at `until` (epoch ms). */
+  'long-down': { readonly until: number };
+  /** The member has artifacts of a step that Lockstep's database has no record of. */
+  'unknown-traces': StepKey;
+  /** Lockstep's data directory may be an outdated copy. `problem` describes the evidence. */
+  'earlier-copy': { readonly problem: string };
+  /** Lockstep's data directory was restored from a backup. */
+  restored: { readonly was: 'running' | 'approved' | 'paused' | 'awaiting-approval' };
+  progress: {
+    /** The titles of the completed stages. `ahead` holds those of the remaining stages. */
+    readonly done: readonly string[];
+    readonly ahead: readonly string[];
+  };
+  'step-open': StepKey & {
+    readonly title: string;
+    readonly state: UnresolvedStepState;
+    readonly note: StepNote | null;
+  };
+  /** The patch file disappeared without taking effect, and the run will not write it again. */
+  'patch-spent': { readonly run: RunId; readonly cluster: ClusterName };
+  'end-missed': NoFields;
+  unmet: { readonly unmet: UnmetCheckParams };
+  more: { readonly count: number };
+  /** `by` is the display name of the user who aborted the run, or null if unknown. */
+  aborted: { readonly by: string | null; readonly when: 'before-start' | 'under-way' | 'at-rest' };
+  'end-accepted': { readonly by: string };
+  undone: { readonly by: RunId };
+  'nothing-changed': NoFields;
+}
+
+/**
+ * Events about the locks on members. The details of a lock's owner come from the lock file, and are null if it lacks
+ * them.
+ */
+interface LockEvents {
+  'held-by': {
+    readonly member: MemberName;
+    readonly installation: string | null;
+    readonly run: string | null;
+    readonly by: string | null;
+    readonly until: number | null;
+  };
+  'no-marker': { readonly member: MemberName };
+  /** The member could not be locked. `why` is the reason that the lock script reported. */
+  'not-marked': { readonly member: MemberName; readonly why: string };
+  silent: { readonly member: MemberName };
+  'marker-gone': { readonly members: readonly MemberName[] };
+  'marker-left': { readonly run: RunId; readonly members: readonly MemberName[] };
+  'taken-over': { readonly members: readonly MemberName[]; readonly wasApproved: boolean };
+  'lease-expired': { readonly until: number };
+  'lease-lost': NoFields;
+  'others-kept-out': { readonly until: number };
+}
+
+/** What a run leaves behind on the members. */
+interface LeftoverEvents {
+  'patch-gone': { readonly run: RunId; readonly member: MemberName };
+  'patch-unsure': { readonly run: RunId; readonly member: MemberName; readonly why: StepNote };
+  'refreshes-held': { readonly members: readonly MemberName[]; readonly isSure: boolean };
+  'healing-left-off': { readonly thresholdS: number };
+  /** A partial upgrade: the members that have and lack the new LXD, and the previous revision. */
+  'upgrade-split': {
+    readonly cluster: ClusterName;
+    readonly have: readonly MemberName[];
+    readonly lack: readonly MemberName[];
+    readonly revision: string | null;
+    /** The requested target of the upgrade. */
+    readonly to?: string | null;
+    readonly hasEnded?: boolean;
+  };
+  /** Members that are not back in their cohort yet, and members whose channel was restored without its branch. */
+  'settings-left': { readonly cohort: readonly MemberName[]; readonly branch: readonly MemberName[] };
+  /** Snap store access was deliberately left blocked until its timer unblocks it. */
+  'store-closed': { readonly members: readonly MemberName[] };
+  /** Snap store access may still be blocked on these members. */
+  'upgrade-left': { readonly members: readonly MemberName[] };
+}
+
+/**
+ * The cluster's state at the end of a run. Findings are stored as their rendered titles, because the format of finding
+ * params may change between versions.
+ */
+interface OutcomeEvents {
+  'only-file-gone': NoFields;
+  verified: {
+    readonly ready: number;
+    readonly all: number;
+    /** The excluded dead member, if any. */
+    readonly without: MemberName | null;
+    readonly holdsRefreshes: boolean;
+  };
+  'healing-back': { readonly thresholdS: number };
+  'instances-started': { readonly started: readonly StartedInstances[] };
+  'not-in-step': { readonly title: string; readonly next: string; readonly command?: NextCommand };
+  vouched: { readonly by: string; readonly steps: readonly StepKey[] };
+  found: {
+    readonly findings: readonly { readonly title: string; readonly severity: string }[];
+    /** The number of further findings that are not listed. */
+    readonly more: number;
+  };
+}
+
+/** Next steps for the user. These payloads come last in a list. */
+interface RemediationEvents {
+  /**
+   * The paused run needs an operator decision. `canBeDone` is whether a step can be marked as done, or null if unknown.
+   */
+  decide: { readonly run: RunId; readonly canBeDone: boolean | null };
+  /**
+   * The paused run is waiting for approval. If `isLeaseLost` is set, only new approvals count and the change window
+   * applies.
+   */
+  'approve-again': {
+    readonly run: RunId;
+    readonly isLeaseLost: boolean;
+    /** The retry that was refused and will be carried out once the run is approved. */
+    readonly retry: { readonly by: string; readonly step: string | null; readonly member: MemberName | null } | null;
+  };
+  'abort-and-plan': { readonly run: RunId; readonly cluster: ClusterName };
+  look: { readonly cluster: ClusterName };
+  recover: { readonly cluster: ClusterName };
+  /** A next step that an older Lockstep version stored as text. */
+  'way-text': { readonly text: string };
+}
+
+interface TextEvents {
+  /** `strategy` is absent in payloads from versions that did not support upgrades. */
+  'draft-again': { readonly cluster: ClusterName; readonly strategy?: Strategy };
+  /** The reason that a user gave for a rejection. */
+  reason: { readonly text: string };
+  /** Preformatted text, from another module or from an older Lockstep version. */
+  text: { readonly text: string };
+}
+
+export interface RunEventFields
+  extends LifecycleEvents,
+    ReasonEvents,
+    LockEvents,
+    LeftoverEvents,
+    OutcomeEvents,
+    RemediationEvents,
+    TextEvents {}
+
+export type RunEvent<Code extends keyof RunEventFields = keyof RunEventFields> = {
+  readonly [C in Code]: { readonly code: C } & RunEventFields[C];
+}[Code];
+
+export type RemediationCode = keyof RemediationEvents;
+
+/** The payload of a monitoring entry. The finding and its members are separate fields of the timeline entry. */
+export interface WatchEvent {
+  /** `trouble`: an alert. `over`: the alert has cleared. `offer`: an update is available. */
+  readonly code: 'trouble' | 'warning' | 'offer' | 'over';
+  /** The suggested command at the end of the entry's text. */
+  readonly advises?: string;
+}
+
+export type EntryPayload = RunEvent | IncidentEvent | WatchEvent;
+
+/** A copy of `IncidentSeverity`, which avoids an import cycle. */
+type IncidentEventSeverity = 'critical' | 'major' | 'minor';
+
+export type IncidentEvent = { readonly incident: IncidentId } & (
+  | { readonly code: 'incident-opened'; readonly severity: IncidentEventSeverity; readonly title: string }
+  | {
+      readonly code: 'incident-acknowledged' | 'incident-mitigated' | 'incident-resolved' | 'incident-reopened';
+      readonly why: string | null;
+    }
+  | { readonly code: 'incident-lead'; readonly who: string }
+  | { readonly code: 'incident-worsened'; readonly severity: IncidentEventSeverity; readonly why: string }
+);

@@ -1,0 +1,255 @@
+/**
+ * Message params for each finding kind: numbers, validated names and enums, from which `src/messages` builds the text.
+ * Untrusted member output is kept in separate fields that are documented as such. The params of version and schema
+ * findings are in `version-findings.ts`.
+ */
+import type { MemberName, ClusterName } from '../common/ids.ts';
+import type { LockFacts, Reachability } from '../observation/observation.ts';
+import type { SchemaFindingParams, UpdateFindingParams, NoParams, VersionFindingParams } from './version-findings.ts';
+
+type FindingParamsByKind = VersionFindingParams &
+  SchemaFindingParams &
+  DatabaseFindingParams &
+  DaemonFindingParams &
+  ConnectivityFindingParams &
+  MembershipFindingParams &
+  LeftoverFindingParams &
+  SnapFindingParams &
+  HostFindingParams &
+  IncompleteProbeParams &
+  UpdateFindingParams;
+
+type FindingDataKind = keyof FindingParamsByKind;
+
+/** The part of a finding that its messages are built from. `says` holds the message params. */
+export type FindingData<K extends FindingDataKind = FindingDataKind> = {
+  readonly [P in K]: {
+    readonly kind: P;
+    readonly members: readonly MemberName[];
+    readonly says: FindingParamsByKind[P];
+  };
+}[K];
+
+/** A log line that explains a failed start. */
+export interface FailureLine {
+  /** The id of the matching log pattern. */
+  readonly pattern: string;
+  /** The error text on one line. Untrusted member output. */
+  readonly said: string;
+  /** The missing program, if the error is about a missing program. */
+  readonly tool: string | null;
+}
+
+interface DaemonFindingParams {
+  'daemon-down':
+    | {
+        readonly of: 'stopped';
+        /** Stopped members for which the cluster still has a recent heartbeat. */
+        readonly heard: readonly MemberName[];
+      }
+    | { readonly of: 'starting'; readonly forMs: number | null; readonly isLeaderless: boolean }
+    | {
+        readonly of: 'hanging';
+        readonly forMs: number;
+        /** The subsystem that LXD is initializing. */
+        readonly at: 'networks' | 'storage';
+        /** The last log line. Untrusted member output. */
+        readonly said: string | null;
+      };
+  'unit-failed-or-disabled':
+    | {
+        /**
+         * systemd has stopped restarting the unit. If `why` is `versions` or `elsewhere`, another finding gives the
+         * cause. If it is `unread`, the log shows no cause.
+         */
+        readonly of: 'given-up';
+        readonly why: 'line' | 'versions' | 'elsewhere' | 'unread';
+        readonly line: FailureLine | null;
+      }
+    | { readonly of: 'switched-off'; readonly by: 'snap' | 'sockets' | null }
+    | { readonly of: 'not-after-reboot' }
+    | { readonly of: 'broken'; readonly revision: string };
+  'socket-missing': NoParams;
+  'crash-loop-other-cause': { readonly line: FailureLine | null };
+  /** `said`: the error text if it is the same on all members. Untrusted member output. */
+  'raft-damaged': { readonly said: string | null };
+}
+
+/**
+ * The category of the error that a member logs when it cannot connect to a peer. `nobody` means that the connection was
+ * refused.
+ */
+export type DialErrorKind = 'expired' | 'certificate' | 'forbidden' | 'names' | 'own-address' | 'network' | 'nobody';
+
+interface DatabaseFindingParams {
+  'quorum-lost':
+    | {
+        /** Enough voters are running, but they cannot find a leader. */
+        readonly of: 'apart';
+        readonly running: readonly MemberName[];
+        /** Null if the logs show no known dial error. */
+        readonly trouble: DialErrorKind | null;
+        /** The dial error on one line. Untrusted member output. */
+        readonly said: string | null;
+      }
+    | {
+        readonly of: 'missing';
+        /** Voters that are stopped. */
+        readonly stopped: readonly MemberName[];
+        readonly unseen: readonly MemberName[];
+        /** The number of voters known to be running. `needed` is the quorum size, and `voters` is the total. */
+        readonly running: number;
+        readonly needed: number;
+        readonly voters: number;
+        /**
+         * A member that could continue without the lost voters. Null if starting the stopped voters restores quorum.
+         */
+        readonly survivor: MemberName | null;
+      };
+  'heartbeat-stale': {
+    readonly ages: readonly { readonly member: MemberName; readonly ageMs: number }[];
+    readonly thresholdS: number;
+    readonly areOthersFresh: boolean;
+    /** Whether a recent start explains the stale heartbeats. */
+    readonly isStart: boolean;
+  };
+  'database-silent': {
+    /** The database error on one line. Untrusted member output. */
+    readonly said: string | null;
+    readonly isDisk: boolean;
+    /** Members with the spare role, whose copy of the database is not needed. */
+    readonly spares: readonly MemberName[];
+  };
+}
+
+interface HostFindingParams {
+  'clock-skew':
+    | {
+        /** Whether the clocks are skewed relative to the other members (`members`) or to Lockstep's host (`here`). */
+        readonly of: 'members' | 'here';
+        readonly offsets: readonly { readonly member: MemberName; readonly offsetMs: number }[];
+      }
+    | { readonly of: 'logged' };
+  'disk-low': {
+    readonly free: readonly { readonly member: MemberName; readonly bytes: number }[];
+    /** The required free space as a multiple of the database size. */
+    readonly factor: number;
+  };
+  'lxcfs-dead': NoParams;
+  'healing-on': { readonly thresholdS: number };
+}
+
+/** The parts of a probe that a diagnosis cannot do without. */
+export type EssentialPart = 'snap' | 'service' | 'database';
+
+interface IncompleteProbeParams {
+  'probe-incomplete': /** `nobody`: no member is configured. `behind`: the member fails its version check, and the other members' versions are unknown. `daemon`: the daemon's state is unclear. */
+    | { readonly of: 'nobody' | 'garbled' | 'busy' | 'tables-differ' | 'behind' | 'daemon' }
+    | { readonly of: 'parts'; readonly parts: readonly EssentialPart[] }
+    /** The nodes table could not be read live. `hasCopy`: a dump on disk was read instead. */
+    | { readonly of: 'table'; readonly hasCopy: boolean };
+  'unknown-version': NoParams;
+}
+
+interface LeftoverFindingParams {
+  'patch-left-over': NoParams;
+  'recovery-tarball': {
+    /** The members on which `lxd cluster edit` was run. */
+    readonly edited: readonly MemberName[];
+    /** Whether LXD is stopped on all reachable members. */
+    readonly isIdle: boolean;
+  };
+  'lxd-debug': NoParams;
+  'extension-bump-env': NoParams;
+  'held-elsewhere': {
+    readonly cluster: ClusterName;
+    readonly markers: readonly Extract<LockFacts, { readonly kind: 'held' }>[];
+  };
+  'marker-unreadable': NoParams;
+}
+
+/** A mismatch between the configuration, the nodes table and the hosts. */
+export type InventoryMismatch =
+  | {
+      readonly of:
+        | 'same-host'
+        | 'same-address'
+        | 'other-name'
+        | 'other-address'
+        | 'no-row'
+        | 'certificates'
+        | 'other-certificate';
+      readonly members: readonly MemberName[];
+    }
+  | { readonly of: 'unknown-rows'; readonly rows: number };
+
+interface MembershipFindingParams {
+  'lxd-missing': NoParams;
+  'not-a-snap': NoParams;
+  'not-clustered':
+    | { readonly of: 'alone' }
+    /** LXD was reinstalled on the member, and the cluster still has its row. */
+    | { readonly of: 'empty'; readonly serving: readonly MemberName[] };
+  /** `stuck`: the evacuated members that are offline. */
+  'member-evacuated': { readonly stuck: readonly MemberName[] };
+  'member-pending': NoParams;
+  'inventory-mismatch': { readonly misfits: readonly InventoryMismatch[]; readonly isOldCopy: boolean };
+  'own-row-missing': NoParams;
+  'raft-node-left-over': { readonly addresses: readonly string[]; readonly hasVote: boolean };
+  /** `oldNames`: the names that the daemons still use. */
+  'name-outdated': { readonly oldNames: readonly string[] };
+  'dead-row-blocks': {
+    readonly recorded: readonly number[];
+    readonly extensions: number;
+    readonly held: readonly MemberName[];
+    /** Whether members that are blocked by the row fail to start, rather than wait. */
+    readonly isFatal: boolean;
+    readonly mayBeGivenUp: boolean;
+  };
+}
+
+interface ConnectivityFindingParams {
+  'member-unreachable': {
+    readonly isEverybody: boolean;
+    /**
+     * Each member's last heartbeat, in seconds before the probe. `isLost`: the cluster considers the member offline.
+     */
+    readonly heard: readonly { readonly member: MemberName; readonly agoS: number; readonly isLost: boolean }[];
+  };
+  'auth-failed': NoParams;
+  'sudo-refused': NoParams;
+  'host-key-changed': { readonly reason: Extract<Reachability, { readonly kind: 'host-key-refused' }>['reason'] };
+}
+
+interface SnapFindingParams {
+  'refresh-in-progress':
+    | {
+        /** snapd has stopped LXD for the change. `change` is the snapd change id. */
+        readonly of: 'halted';
+        readonly change: string;
+        readonly forMs: number | null;
+        /** The start time as snapd prints it, used if `forMs` is unknown. Untrusted member output. */
+        readonly since: string | null;
+      }
+    | { readonly of: 'stuck'; readonly change: string; readonly forMs: number }
+    | { readonly of: 'moving'; readonly isUndoing: boolean };
+  'refresh-blocked-by-lxd': NoParams;
+  'refresh-failed': { readonly change: string; readonly agoMs: number | null };
+  'reboot-due': NoParams;
+  /** `home` is the channel of the rest of the cluster. Both values are untrusted member output. */
+  'channel-differs': { readonly channel: string; readonly home: string };
+  /** `track` is the track of the installed `release`. `channel` is untrusted member output. */
+  'channel-mismatch': { readonly channel: string; readonly release: string; readonly track: string };
+  /**
+   * Snap store access is blocked. `opensAt` is when Lockstep's timer unblocks it (epoch ms), or null if there is no
+   * timer.
+   */
+  'store-closed': { readonly opensAt: number | null; readonly isOverdue: boolean };
+  'auto-refresh-not-held':
+    | { readonly of: 'free'; readonly allServe: boolean }
+    /** Refreshes are held only until `until` (epoch ms). */
+    | { readonly of: 'for-now'; readonly until: number };
+}
+
+/** What a finding's title is built from. `besides` is set if the cluster is otherwise healthy. */
+export type FindingTitleData = FindingData & { readonly besides?: 'in-step' };

@@ -1,2 +1,0 @@
-/** Params of a finding whose messages need only its member list. */
-export type NoParams = Readonly<Record<string, never>>;

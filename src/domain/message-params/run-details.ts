@@ -1,0 +1,124 @@
+/**
+ * Message params that are embedded in run events: unmet checks of the final verification, step results, and the reasons
+ * why a plan no longer matches the cluster.
+ */
+import type { StepParams } from '../codes/step-kinds.ts';
+import type { Strategy } from '../codes/strategy-names.ts';
+import type { MemberName } from '../common/ids.ts';
+import type { DaemonPhase, Reachability } from '../observation/observation.ts';
+import type { ChangedFact } from './plan.ts';
+import type { RefusalParams } from './refusal-params.ts';
+
+/** The API extension count and schema version in a member's row. */
+interface RecordedVersion {
+  readonly extensions: number;
+  readonly schema: number;
+}
+
+type UnmetClusterCheck = { readonly member: null } & (
+  | { readonly code: 'no-live-rows' }
+  /** A schema version is null if it could not be read. */
+  | { readonly code: 'schema-changed'; readonly schema: number | null; readonly planned: number | null }
+  | { readonly code: 'healing'; readonly seconds: number | null; readonly before: number }
+);
+
+type UnmetMemberCheck = { readonly member: MemberName } & (
+  | {
+      readonly code:
+        | 'unreachable'
+        | 'old-process'
+        | 'no-live-read'
+        | 'restarts-unknown'
+        | 'changes-unknown'
+        | 'process-unknown'
+        | 'restarted'
+        | 'instances-unknown';
+    }
+  | { readonly code: 'not-ready'; readonly phase: DaemonPhase }
+  | { readonly code: 'row-differs'; readonly recorded: RecordedVersion; readonly planned: RecordedVersion }
+  /** API extension counts, null if unknown. */
+  | {
+      readonly code: 'count-differs';
+      readonly running: number | null;
+      readonly installed: number | null;
+      readonly planned: number;
+    }
+  /** The row of the excluded dead member. `extensions` is null if it has no row. */
+  | { readonly code: 'dead-row'; readonly extensions: number | null; readonly planned: number }
+  /** The member's status in LXD's cluster list, in lowercase. Untrusted member output. Null if no member lists it. */
+  | { readonly code: 'status'; readonly listed: string | null }
+  | { readonly code: 'heartbeat'; readonly advances: number; readonly isSinceReady: boolean }
+  | { readonly code: 'left-over'; readonly isRead: boolean }
+  /** `changes` holds snapd change ids. */
+  | { readonly code: 'snap-change'; readonly changes: readonly string[] }
+  | { readonly code: 'instances-ended'; readonly ended: number; readonly all: number }
+  /** The number of containers that lost their LXCFS. Null if LXCFS is not running at all. */
+  | { readonly code: 'lxcfs-ended'; readonly containers: number | null }
+);
+
+export type UnmetCheckParams = UnmetClusterCheck | UnmetMemberCheck;
+
+/** The instances started on one member: the first few names and the total count. */
+export interface StartedInstances {
+  readonly member: MemberName;
+  readonly names: readonly string[];
+  readonly all: number;
+}
+
+export type PlanChangeParams =
+  | ({ readonly of: 'other-fact' } & ChangedFact)
+  /** Legacy format: older Lockstep versions stored the changed fact as text. */
+  | { readonly of: 'fact'; readonly name: string; readonly was: string; readonly is: string }
+  | { readonly of: 'refused'; readonly says: RefusalParams }
+  /** A step that a new plan would add (`added`) or drop (`gone`). */
+  | {
+      readonly of: 'added' | 'gone';
+      readonly strategy: Strategy;
+      readonly call: StepParams;
+      readonly member: MemberName;
+    };
+
+export type StepMismatchParams =
+  | ({ readonly of: 'fact' } & ChangedFact)
+  | { readonly of: 'unreachable' | 'unknown-build'; readonly member: MemberName }
+  | { readonly of: 'revision'; readonly member: MemberName; readonly expected: string; readonly found: string }
+  | { readonly of: 'extensions'; readonly member: MemberName; readonly expected: number; readonly found: number }
+  | { readonly of: 'serving'; readonly member: MemberName }
+  | { readonly of: 'rows-changed' | 'rows-unknown' };
+
+export type StepNote =
+  /** The result line that the step's script printed last: a status, and values that are untrusted member output. */
+  | { readonly code: 'answer'; readonly status: string; readonly values: Readonly<Record<string, string>> }
+  /** The script exited without printing a result line. */
+  | { readonly code: 'exit'; readonly exit: number }
+  | {
+      readonly code:
+        | 'cut-off'
+        | 'no-answer'
+        | 'connection-lost'
+        | 'unreachable'
+        | 'login-refused'
+        | 'sudo-refused'
+        /** The step's outcome was not checked. */
+        | 'unseen';
+    }
+  | { readonly code: 'signal'; readonly signal: string }
+  | {
+      readonly code: 'host-key';
+      readonly reason: Extract<Reachability, { readonly kind: 'host-key-refused' }>['reason'];
+    }
+  /** The script was not sent, so it certainly did not run. */
+  | { readonly code: 'not-sent'; readonly why: StepNote }
+  /** The result of a postcondition check. `look-exit` means that the check itself exited without a result. */
+  | { readonly code: 'look'; readonly found: 'done' | 'not-done' }
+  | { readonly code: 'look-exit'; readonly exit: number }
+  /**
+   * The step's outcome was lost, and a postcondition check determined it (`looked`) or was inconclusive
+   * (`looked-in-vain`).
+   */
+  | { readonly code: 'looked' | 'looked-in-vain'; readonly look: StepNote }
+  | { readonly code: 'attempts'; readonly attempts: number }
+  /** The step was manually marked as done. `by` is the user's display name. */
+  | { readonly code: 'word'; readonly by: string }
+  /** A result that an older Lockstep version stored as text. */
+  | { readonly code: 'text'; readonly text: string };

@@ -1,0 +1,157 @@
+/**
+ * Message params for findings about LXD versions, recorded API extension counts, database schemas and available
+ * updates.
+ */
+import type { MemberName } from '../common/ids.ts';
+
+/** The LXD build installed on a member, as far as it is known. */
+export interface InstalledBuild {
+  /** For example `5.0.1`. Null if the snap's version string contains no release. */
+  readonly release: string | null;
+  readonly extensions: number | null;
+}
+
+/** Members that have the same build. */
+export interface BuildGroup {
+  readonly members: readonly MemberName[];
+  readonly build: InstalledBuild;
+  /** The API extension count of the running daemons if it differs from the installed build's, otherwise null. */
+  readonly running: number | null;
+}
+
+export interface VersionFindingParams {
+  'stale-counter': {
+    /** The build that all members run. */
+    readonly runs: InstalledBuild;
+    readonly extensions: number;
+    /** The higher API extension counts recorded in the cluster database, in ascending order. */
+    readonly recorded: readonly number[];
+    /** The number of rows with a higher count. */
+    readonly rows: number;
+    /** Whether the log shows a different cause for the current failure. */
+    readonly isBesides: boolean;
+  };
+  'stale-counter-while-serving': {
+    readonly serving: readonly MemberName[];
+    readonly extensions: number;
+    readonly recorded: readonly number[];
+    readonly rows: number;
+  };
+  'self-healing-version':
+    | {
+        readonly of: 'all';
+        readonly runs: InstalledBuild;
+        readonly recorded: readonly number[];
+        /** Members on which LXD must be started manually. */
+        readonly stopped: readonly MemberName[];
+        /** Whether a stopped member's unit has failed and must be reset first. */
+        readonly isReset: boolean;
+      }
+    | { readonly of: 'some' };
+  /** The cluster is healthy. `runs` is the build that all members run. */
+  'in-step': { readonly runs: InstalledBuild };
+  'mixed-binaries': {
+    /** Sorted by API extension count, lowest first. */
+    readonly groups: readonly BuildGroup[];
+    /** Members whose effective API extension count is lower than the highest. */
+    readonly lower: readonly MemberName[];
+    /** Whether all members in `lower` have the downgrade fix, and so wait instead of failing. */
+    readonly lowerWait: boolean;
+    readonly higher: readonly MemberName[];
+    /** A recorded API extension count that is higher than any member's. Null if there is none. */
+    readonly recorded: number | null;
+    /** Members whose effective API extension count differs from that of their installed binary. */
+    readonly replaced: readonly MemberName[];
+    /** If only a minority of members differs, the majority's build and whether changing to it is an upgrade. */
+    readonly shortest: { readonly build: InstalledBuild; readonly isForward: boolean } | null;
+  };
+  'upgrade-waiting':
+    | {
+        readonly of: 'unfinished';
+        readonly ahead: InstalledBuild;
+        /** The members being waited for. Empty if unknown. */
+        readonly behind: readonly MemberName[];
+        /**
+         * The members in `behind` that are online and about to refresh themselves. `channels` lists their channels,
+         * which are untrusted member output.
+         */
+        readonly refreshing: readonly MemberName[];
+        readonly channels: readonly string[];
+      }
+    | {
+        /** The waiting members are on a different track than all other members. */
+        readonly of: 'astray';
+        readonly ahead: InstalledBuild;
+        readonly others: readonly MemberName[];
+        readonly home: InstalledBuild;
+        /**
+         * The schema versions that the database would be converted from and to. Null if the schema would not change.
+         */
+        readonly schemas: { readonly from: number | null; readonly to: number | null } | null;
+      }
+    | {
+        /** All members have the new LXD, but some fail to start. */
+        readonly of: 'failing';
+        readonly others: readonly MemberName[];
+        readonly areStopped: boolean;
+      };
+  'same-count-different-version': {
+    readonly groups: readonly BuildGroup[];
+    readonly extensions: number;
+    /** Whether the releases or API extension names differ, rather than only the builds. */
+    readonly differ: boolean;
+    readonly namesDiffer: boolean;
+  };
+  'latent-skew': {
+    readonly counts: readonly { readonly member: MemberName; readonly runs: number; readonly recorded: number }[];
+    /** Whether any of these rows records a lower count than its member runs. */
+    readonly isRowLow: boolean;
+    /** Members whose start fails or waits because of these rows. */
+    readonly held: readonly MemberName[];
+  };
+  'running-differs-from-installed':
+    | { readonly of: 'replaced'; readonly countsDiffer: boolean }
+    /** An LXD process is running outside systemd's control. */
+    | { readonly of: 'orphan' }
+    /** The snap's service is down, but the cluster still receives the member's heartbeats. */
+    | { readonly of: 'another-package' };
+}
+
+/** Params of a finding whose messages need only its member list. */
+export type NoParams = Readonly<Record<string, never>>;
+
+/**
+ * How an available update's API extension count and schema version compare with those of the members. `unread`: a
+ * member's values could not be read. `unknown`: the update's values are unknown.
+ */
+export type UpdateDirection = 'same' | 'more' | 'fewer' | 'newer-schema' | 'older-schema' | 'unread' | 'unknown';
+
+export interface UpdateFindingParams {
+  'newer-in-channel': {
+    /** Null if the name contains characters that are not valid in a channel name. */
+    readonly channel: string | null;
+    readonly release: string | null;
+    readonly revision: string;
+    /** Null if the update's API extension count is unknown. */
+    readonly counted: {
+      readonly extensions: number;
+      readonly hasFix: boolean | null;
+      /** The release from which these values were taken, if no member has the binary to measure. */
+      readonly assumedOf: string | null;
+    } | null;
+    readonly direction: UpdateDirection;
+    /** Whether the update would upgrade the database schema, which is irreversible. Null if unknown. */
+    readonly raisesSchema: boolean | null;
+    /**
+     * The members that do not have the update yet, each with its installed build and whether its refreshes are held.
+     */
+    readonly behind: readonly { readonly member: MemberName; readonly has: InstalledBuild; readonly isHeld: boolean }[];
+  };
+}
+
+export interface SchemaFindingParams {
+  /** `schema` is the database's schema version. Null unless all affected members are known to have an older one. */
+  'schema-newer': { readonly schema: number | null };
+  'schema-inconsistent': NoParams;
+  'local-schema-newer': NoParams;
+}

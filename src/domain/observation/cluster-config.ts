@@ -1,0 +1,86 @@
+/**
+ * The configuration of a cluster: its members, SSH settings and access policy. `src/config` parses and validates it.
+ */
+import type { ClusterName, MemberName } from '../common/ids.ts';
+import type { CHATS } from '../common/person.ts';
+
+export interface Member {
+  /** The name as shown by `lxc cluster list`. */
+  readonly name: MemberName;
+  readonly host: string;
+  readonly port: number;
+}
+
+export interface SshSettings {
+  readonly user: string;
+  /** Absolute path of a private key, or null if the SSH agent is used. */
+  readonly keyPath: string | null;
+  readonly agent: boolean;
+  /** Absolute path of the known_hosts file. Unknown or changed host keys are rejected. */
+  readonly knownHostsPath: string;
+  /** Whether to run scripts through `sudo -n`. */
+  readonly sudo: boolean;
+  /** `[user@]host[:port]` of a jump host, or null. Its host key is checked against `knownHostsPath` too. */
+  readonly jump: string | null;
+  /** Connection timeout. */
+  readonly timeoutMs: number;
+}
+
+export interface Roles {
+  readonly viewers: readonly string[];
+  readonly operators: readonly string[];
+  readonly approvers: readonly string[];
+}
+
+export interface ApprovalPolicy {
+  /** The number of required approvals, at least 1. */
+  readonly required: number;
+  readonly allowRequester: boolean;
+  /** How long a run can wait for approval before it expires. */
+  readonly expiresMs: number;
+  /** Whether approvals from the console count. Console identities are asserted, not authenticated. */
+  readonly console: boolean;
+  /** Principals who may approve alone if they give a reason. */
+  readonly breakGlass: readonly string[];
+}
+
+export type Weekday = 'mon' | 'tue' | 'wed' | 'thu' | 'fri' | 'sat' | 'sun';
+
+export interface ChangeWindow {
+  readonly days: readonly Weekday[];
+  /** `HH:MM` in `timezone`. If `to` is earlier than `from`, the window spans midnight. */
+  readonly from: string;
+  readonly to: string;
+  readonly timezone: string;
+}
+
+/**
+ * Retention of backups on members. The backup of a finished run is removed only if it is outside the newest `keep`
+ * backups and older than `olderThanMs`.
+ */
+export interface BackupPolicy {
+  /** The number of newest backups to keep regardless of age, at least 1. */
+  readonly keep: number;
+  /** Backups younger than this are kept regardless of their number. */
+  readonly olderThanMs: number;
+}
+
+export interface ClusterConfig {
+  readonly name: ClusterName;
+  readonly description: string | null;
+  readonly members: readonly Member[];
+  readonly ssh: SshSettings;
+  readonly channels: Readonly<Record<(typeof CHATS)[number], string | null>>;
+  readonly roles: Roles;
+  /** Whether the "*" principal includes users from other organizations in a shared channel. */
+  readonly guests?: boolean;
+  /** Chat principals who are mentioned when an incident opens. */
+  readonly notify?: readonly string[];
+  readonly approvals: ApprovalPolicy;
+  readonly changeWindow: ChangeWindow | null;
+  readonly backups: BackupPolicy;
+  /** Linked identities: each entry lists all principals of one person. Absent if none are linked. */
+  readonly people?: readonly (readonly string[])[];
+  /** The monitoring interval, or null if monitoring is off. */
+  readonly watchEveryMs: number | null;
+}

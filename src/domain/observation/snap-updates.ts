@@ -1,0 +1,44 @@
+/**
+ * Types for preparing an upgrade: available updates, channel heads, the staging of a snap on a member, and open LXD
+ * client sessions.
+ */
+import type { MemberName } from '../common/ids.ts';
+
+/** The state of staging on one member. All strings are truncated, untrusted member output. */
+export type StagingStatus =
+  /** `bytes` of `of` bytes have been downloaded. `of` is 0 while the total size is unknown. */
+  | { readonly kind: 'under-way'; readonly bytes: number; readonly of: number }
+  | { readonly kind: 'ready'; readonly version: string; readonly sha256: string }
+  /** The staging script refused with a reason code, such as `disk-low`, and related values. */
+  | { readonly kind: 'refused'; readonly reason: string; readonly values: Readonly<Record<string, string>> }
+  | { readonly kind: 'no-answer'; readonly text: string };
+
+/** A user who is running the LXD client on a member. `user` and `command` are untrusted member output. */
+export interface ClientSession {
+  readonly member: MemberName;
+  readonly user: string;
+  /** The client subcommand, such as `exec` or `list`, or `unknown`. */
+  readonly command: string;
+}
+
+/** The newest revision in a channel, for the architecture of the queried member. */
+export interface ChannelHead {
+  /** For example `5.21/stable`. */
+  readonly channel: string;
+  readonly version: string;
+  readonly revision: string;
+}
+
+export type AvailableUpdate =
+  | { readonly kind: 'up-to-date' }
+  /**
+   * The build that the next refresh would install. snapd follows the channel, so it may be older than the installed
+   * build.
+   */
+  | { readonly kind: 'offered'; readonly version: string; readonly revision: string };
+
+/**
+ * The result of an update check. `unknown` means that snapd or the snap store did not respond, which implies nothing
+ * about the channel. `text` is truncated, untrusted member output.
+ */
+export type UpdateCheckResult = AvailableUpdate | { readonly kind: 'unknown'; readonly text: string };

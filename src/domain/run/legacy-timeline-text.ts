@@ -1,0 +1,65 @@
+/**
+ * Converts text stored by older Lockstep versions into structured values. This is the only module that parses
+ * Lockstep's own messages, and it does so only for legacy data.
+ */
+import type { MemberName } from '../common/ids.ts';
+import { FINDING_KINDS, type FindingKind } from '../finding/finding-kinds.ts';
+import type { StepNote } from '../message-params/run-details.ts';
+import type { EntryPayload, RunEvent } from '../message-params/event-payloads.ts';
+import type { RunState } from './run.ts';
+import type { TimelineEntry, TimelineKind } from '../timeline/timeline.ts';
+
+const RESULT_LINE = /^([a-z-]{1,20})((?: [a-z0-9-]{1,40}=\S{0,200})+)$/;
+
+/**
+ * Parses a legacy step note. Text such as `done bytes=10 sha256=… consistent=yes` is a script's result line. Any other
+ * text is kept verbatim.
+ */
+export function parseLegacyStepNote(text: string): StepNote {
+  const [, status, values = ''] = RESULT_LINE.exec(text) ?? [];
+  if (status === undefined) return { code: 'text', text };
+  const pairs = values.trim().split(' ');
+  const entries = pairs.map((pair) => [pair.slice(0, pair.indexOf('=')), pair.slice(pair.indexOf('=') + 1)] as const);
+  return { code: 'answer', status, values: Object.fromEntries(entries) };
+}
+
+/** Parses a legacy finding key such as `stale-counter@m1,m2`. `names` lists the known members. */
+export function parseLegacyFindingKey(
+  id: string,
+  names: readonly MemberName[],
+): { readonly kind: FindingKind | null; readonly members: readonly MemberName[] } {
+  const kind = id.slice(0, id.indexOf('@'));
+  const listed = `,${id.slice(kind.length + 1)},`;
+  return {
+    kind: FINDING_KINDS.find((candidate) => candidate === kind) ?? null,
+    members: names.filter((name) => listed.includes(`,${name},`)),
+  };
+}
+
+/** Parses the legacy explanation of a run's state. For a rejected run, the text is the reason that the user gave. */
+export function parseLegacyExplanation(text: string, state: RunState): readonly RunEvent[] {
+  return state === 'rejected' ? [{ code: 'reason', text }] : splitNextStep(text);
+}
+
+const KINDS_WITH_NEXT_STEP: ReadonlySet<TimelineKind> = new Set(['run-paused', 'run-stale', 'run-ended']);
+const BREAK_GLASS_APPROVAL = /^BREAK-GLASS approval of (r[0-9a-z]{6}), digest ([0-9a-f]{12}): (.*)$/s;
+
+/** Returns the payloads of an entry. For a legacy entry they are derived from its text. */
+export function getEntryPayloads({ kind, run, text, says }: TimelineEntry): readonly EntryPayload[] {
+  if (says !== undefined) return says;
+  if (KINDS_WITH_NEXT_STEP.has(kind)) return splitNextStep(text);
+  const [, , digest, breakGlassReason] = (kind === 'approval-given' ? BREAK_GLASS_APPROVAL.exec(text) : null) ?? [];
+  if (run === null || digest === undefined || breakGlassReason === undefined) return [{ code: 'text', text }];
+  return [{ code: 'approved', run, digest, glass: breakGlassReason }];
+}
+
+/** Splits off the next step, which legacy text has at the end after "Next:". */
+function splitNextStep(text: string): readonly RunEvent[] {
+  const [body = '', nextStep] = text.split(/\s*Next: (.*)/s);
+  return nextStep === undefined
+    ? [{ code: 'text', text }]
+    : [
+        { code: 'text', text: body },
+        { code: 'way-text', text: nextStep },
+      ];
+}

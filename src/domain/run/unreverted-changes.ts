@@ -1,0 +1,93 @@
+/** Lists the changes that a run made on its members and has not reverted, according to its step records. */
+import type { StepKind } from '../codes/step-kinds.ts';
+import type { MemberName } from '../common/ids.ts';
+import type { RunEvent } from '../message-params/event-payloads.ts';
+import type { Plan } from '../plan/plan.ts';
+import type { Run, StepRecord } from './run.ts';
+import { type RunStep, listRunSteps } from './steps.ts';
+
+type StepsOfKind = (kind: StepKind) => readonly RunStep[];
+
+/** If `isEnding` is set, the run can no longer be retried or aborted, so neither is suggested. */
+export function listUnrevertedChanges(run: Run, { isEnding }: { readonly isEnding: boolean }): readonly RunEvent[] {
+  const steps = listRunSteps(run);
+  const ofKind: StepsOfKind = (kind) => steps.filter(({ call }) => call.kind === kind);
+  return [
+    ...reportRemainingHolds(ofKind, { isEnding }),
+    ...reportHealingDisabled(run.plan, ofKind),
+    ...reportPartialUpgrade(run.plan, ofKind).map((event) => (isEnding ? { ...event, hasEnded: true } : event)),
+    ...listCleanupLeftovers(ofKind('tidy-upgrade').map(({ record }) => record)),
+  ];
+}
+
+/**
+ * Whether the members may have different versions: at least one install step was sent, and not all of them are done.
+ */
+export function isPartlyInstalled(run: Run): boolean {
+  const installing = listRunSteps(run).filter(({ call }) => call.kind === 'install-staged');
+  return installing.some(wasSent) && !installing.every(isDone);
+}
+
+/** Lists the settings that the `tidy-upgrade` steps reported as not restored. */
+export function listCleanupLeftovers(results: readonly Pick<StepRecord, 'member' | 'note'>[]): readonly RunEvent[] {
+  const membersReporting = (key: string, value: string): readonly MemberName[] =>
+    results.filter(({ note }) => note?.code === 'answer' && note.values[key] === value).map(({ member }) => member);
+  const [closed, cohort, branch] = [
+    membersReporting('store', 'closed'),
+    membersReporting('cohort', 'left'),
+    membersReporting('branch', 'lost'),
+  ];
+  return [
+    ...(closed.length === 0 ? [] : [{ code: 'store-closed', members: closed } as const]),
+    ...(cohort.length + branch.length === 0 ? [] : [{ code: 'settings-left', cohort, branch } as const]),
+  ];
+}
+
+/**
+ * Reports snap refresh holds that remain. A hold whose step was sent but did not complete is reported as uncertain.
+ * When an upgrade ends, its cleanup releases the hold on members where nothing was installed.
+ */
+function reportRemainingHolds(ofKind: StepsOfKind, { isEnding }: { readonly isEnding: boolean }): readonly RunEvent[] {
+  const untouched = isEnding ? ofKind('install-staged').filter((step) => !wasSent(step)) : [];
+  const released = [...ofKind('release-hold').filter(isDone), ...untouched].map(({ member }) => member);
+  const sent = ofKind('hold-refreshes').filter((step) => wasSent(step) && !released.includes(step.member));
+  return [true, false].flatMap((isSure): readonly RunEvent[] => {
+    const steps = sent.filter((step) => isDone(step) === isSure);
+    return steps.length === 0 ? [] : [{ code: 'refreshes-held', members: steps.map(({ member }) => member), isSure }];
+  });
+}
+
+/**
+ * Reports that automatic healing is still disabled. While members appear offline, only an operator may enable it again.
+ */
+function reportHealingDisabled({ healingS }: Plan, ofKind: StepsOfKind): readonly RunEvent[] {
+  if (healingS === undefined || ofKind('healing-back').some(isDone)) return [];
+  const setting = [...ofKind('healing-off'), ...ofKind('write-patch')];
+  return setting.some(wasSent) ? [{ code: 'healing-left-off', thresholdS: healingS }] : [];
+}
+
+/**
+ * Reports a partial upgrade. The upgraded members wait for the rest, and an operator must decide whether to continue or
+ * roll back.
+ */
+function reportPartialUpgrade(
+  { cluster, rollback, to }: Plan,
+  ofKind: StepsOfKind,
+): readonly RunEvent<'upgrade-split'>[] {
+  const installing = ofKind('install-staged');
+  const have = installing.filter(isDone).map(({ member }) => member);
+  const lack = installing.filter((step) => !isDone(step)).map(({ member }) => member);
+  const before = typeof rollback === 'string' || rollback.code !== 'old-file' ? [] : rollback.before;
+  const revision = before.find((one) => one.revision !== null)?.revision ?? null;
+  return have.length === 0 || lack.length === 0
+    ? []
+    : [{ code: 'upgrade-split', cluster, have, lack, revision, to: to ?? null }];
+}
+
+function isDone({ record }: RunStep): boolean {
+  return record.state === 'done';
+}
+
+function wasSent({ record }: RunStep): boolean {
+  return record.attempts > 0;
+}

@@ -1,0 +1,97 @@
+/**
+ * Guards for the strategies that bring members to one build. Mixed binaries are allowed, because these strategies fix
+ * them. The schema can never be downgraded, and LXD can be downgraded only within an LTS track.
+ */
+import { listInstalledSeries, findTrack } from '../../observation/release.ts';
+import { findClusterTrack, isOffTrack } from './builds.ts';
+import { guardFindings, guardHealth } from './guard-health.ts';
+import { guardRunning } from './guard-versions.ts';
+import type { VersionChange } from './version-change.ts';
+import { refuseMembersIf, refuseIf, type Reason } from './reasons.ts';
+import { inPhase, type PlannerContext } from './planner-context.ts';
+
+export function guardVersionChange(context: PlannerContext, change: VersionChange): readonly Reason[] {
+  return [
+    ...refuseMembersIf(
+      change.withoutRevision,
+      () => true,
+      'unknown-version',
+      (members) => ({ of: 'revision-unknown', members, version: change.target.version }),
+    ),
+    ...refuseMembersIf(
+      inPhase(context, 'stopped'),
+      () => true,
+      'strategy-not-available',
+      (members) => ({ of: 'start-first', members }),
+    ),
+    ...guardRunning(context),
+    ...guardTargetSchema(context, change),
+    ...guardSeries(context, change),
+    ...guardHealth(context),
+    ...guardFindings(context, ['mixed-binaries', 'same-count-different-version']),
+  ];
+}
+
+export function guardTargetSchema(
+  context: PlannerContext,
+  { target, changing, rowsAhead }: VersionChange,
+): readonly Reason[] {
+  const database = context.rows?.databaseSchema ?? null;
+  // Ignore the rows of members whose version changes. They describe the current build and are rewritten at the member's
+  // next start.
+  const staying = (context.rows?.rows ?? []).filter(({ id }) => !changing.some(({ member }) => member.row?.id === id));
+  const highest = Math.max(database ?? 0, ...staying.map(({ schema }) => schema));
+  const local = Math.max(
+    0,
+    ...context.reached.flatMap(({ facts, revision }) =>
+      facts.binaries.flatMap((one) => (one.revision === revision && one.localSchema !== null ? [one.localSchema] : [])),
+    ),
+  );
+  return [
+    ...refuseIf(database === null, 'probe-incomplete', { of: 'schema-unread' }),
+    ...refuseIf(highest > target.schema, 'schema-newer', {
+      of: 'target-schema-older',
+      schema: highest,
+      known: target.schema,
+    }),
+    ...refuseIf(target.localSchema !== null && local > target.localSchema, 'local-schema-newer', {
+      of: 'target-local-schema-older',
+      schema: local,
+      known: target.localSchema ?? 0,
+    }),
+    ...refuseIf(target.schema > highest && rowsAhead.length > 0, 'schema-inconsistent', { of: 'target-contradicts' }),
+  ];
+}
+
+/** All members must end up on one known track, and a downgrade is allowed only within an LTS track. */
+function guardSeries(context: PlannerContext, { target, changing, rowsAhead }: VersionChange): readonly Reason[] {
+  const present = listInstalledSeries(context.input.releases, context.reached);
+  const withoutTrack = context.reached.filter(
+    ({ version }) => version === null || findTrack(context.input.releases, version) === null,
+  );
+  const offTrack = context.reached.filter((member) => isOffTrack(context, member, target.series));
+  const returnsToTrack = offTrack.length > 0 && offTrack.every((one) => changing.some(({ member }) => member === one));
+  const isDowngrade =
+    rowsAhead.length > 0 || changing.some(({ member }) => (member.installed?.extensions ?? 0) > target.extensions);
+  return [
+    ...refuseMembersIf(
+      withoutTrack,
+      () => true,
+      'unknown-version',
+      (members) => ({ of: 'tracks-unknown', members }),
+    ),
+    ...refuseIf(
+      present.length > 1 && !(returnsToTrack && findClusterTrack(context) === target.series),
+      'crossing-tracks',
+      {
+        of: 'tracks-crossed',
+        tracks: present,
+      },
+    ),
+    ...refuseIf(target.series === null, 'unknown-version', { of: 'target-track-unknown' }),
+    ...refuseIf(isDowngrade && target.series !== null && !target.lts, 'crossing-tracks', {
+      of: 'track-no-lts',
+      track: target.series ?? '',
+    }),
+  ];
+}

@@ -1,0 +1,146 @@
+/**
+ * The planner's context: the facts and assessment of each configured member, plus values derived from all members (the
+ * common binary, the rows that are ahead of it, and each member's phase). This module only joins data and makes no
+ * decisions.
+ */
+import type { StepKind } from '../../codes/step-kinds.ts';
+import type { RunId } from '../../common/ids.ts';
+import { relabelLostLeaderErrors } from '../../diagnosis/lost-leader.ts';
+import type { ChosenNodesTable, Diagnosis, InstalledCount, MemberAssessment } from '../../diagnosis/types.ts';
+import type { ClusterConfig } from '../../observation/cluster-config.ts';
+import type { DaemonPhase, ClusterObservation, MemberFacts, NodeRow } from '../../observation/observation.ts';
+import type { ReleaseTable } from '../../observation/release.ts';
+import type { RollbackTarget } from '../../plan/effects.ts';
+import type { PlanStage } from '../../plan/step.ts';
+
+export interface StrategyInput {
+  readonly observation: ClusterObservation;
+  readonly diagnosis: Diagnosis;
+  readonly cluster: Pick<ClusterConfig, 'name' | 'backups'>;
+  readonly releases: ReleaseTable;
+  /** The target version or revision, for strategies that accept one. */
+  readonly to?: string | null;
+  /** For `upgrade`: the snap channel to track afterward, or null to keep the current one. */
+  readonly channel?: string | null;
+  /**
+   * For `upgrade`: refreshes must be held because the channel's latest revision is not the target. If unset, refreshes
+   * are held only for a downgrade.
+   */
+  readonly hold?: boolean;
+  /** For `rollback`: the run to undo. */
+  readonly undo?: RollbackTarget | null;
+  readonly instances: 'keep' | 'stop';
+  /**
+   * The number of instances that the user confirmed will stop. Null if unconfirmed, or `at-approval` if the approver
+   * will be asked to confirm it.
+   */
+  readonly confirmStop: number | 'at-approval' | null;
+  /** Null for a dry run. */
+  readonly run: RunId | null;
+  /**
+   * The approved plan, when replanning at the start of a run. Where any of several members would work, the approved one
+   * is kept.
+   */
+  readonly approved?: { readonly stages: readonly PlanStage[] };
+}
+
+interface PlannedMember extends MemberAssessment {
+  /** Null if the member did not respond to the probe. */
+  readonly facts: MemberFacts | null;
+}
+
+/** A member that responded to the probe. */
+export interface ReachedMember extends PlannedMember {
+  readonly facts: MemberFacts;
+}
+
+/** The properties of the LXD binary that is installed on every member. */
+interface CommonBinary {
+  readonly extensions: number;
+  readonly schema: number;
+  readonly version: string;
+}
+
+export interface PlannerContext {
+  readonly input: StrategyInput;
+  readonly members: readonly PlannedMember[];
+  readonly reached: readonly ReachedMember[];
+  readonly rows: ChosenNodesTable | null;
+  readonly binary: CommonBinary | null;
+  /** Rows that record more API extensions than the common binary has, in states that LXD's version check considers. */
+  readonly stale: readonly NodeRow[];
+}
+
+export function buildPlannerContext(input: StrategyInput): PlannerContext {
+  const observation = relabelLostLeaderErrors(input.observation);
+  const members = input.diagnosis.members.map((assessment) => joinMemberFacts(observation, assessment));
+  const reached = members.flatMap((member) => (member.facts === null ? [] : [{ ...member, facts: member.facts }]));
+  const rows = input.diagnosis.rows;
+  const binary = findCommonBinary(members);
+  return { input, members, reached, rows, binary, stale: listStaleRows(rows, binary) };
+}
+
+export function inPhase(context: PlannerContext, ...phases: readonly DaemonPhase[]): readonly ReachedMember[] {
+  return context.reached.filter((member) => phases.includes(member.phase));
+}
+
+/** Selects the candidate on which the approved plan runs this kind of step, or else the first candidate. */
+export function selectApprovedOrFirst(
+  { input }: PlannerContext,
+  kind: StepKind,
+  candidates: readonly ReachedMember[],
+): ReachedMember | null {
+  const steps = input.approved?.stages.flatMap((stage) => stage.steps) ?? [];
+  const approved = steps.find(({ call }) => call.kind === kind)?.member;
+  return candidates.find(({ member }) => member === approved) ?? candidates[0] ?? null;
+}
+
+/** Lists the members of each approved stage with this kind of step, in order. Empty before approval. */
+export function listApprovedMembers(
+  { input, reached }: PlannerContext,
+  kind: StepKind,
+): readonly (readonly ReachedMember[])[] {
+  return (input.approved?.stages ?? [])
+    .filter(({ steps }) => steps[0]?.call.kind === kind)
+    .map(({ steps }) => reached.filter(({ member }) => steps.some((step) => step.member === member)));
+}
+
+/** Compares the API extension count, schema and version, and also the extension names if they could be read. */
+export function isSameBinary(a: MemberAssessment, b: MemberAssessment): boolean {
+  if (a.installed === null || b.installed === null) return false;
+  return (
+    a.installed.extensions === b.installed.extensions &&
+    a.installed.schema === b.installed.schema &&
+    a.version === b.version &&
+    haveSameNames(a.installed, b.installed)
+  );
+}
+
+function haveSameNames(a: InstalledCount, b: InstalledCount): boolean {
+  if (a.names === null || b.names === null) return true;
+  return a.names.length === b.names.length && a.names.every((name, index) => name === b.names?.[index]);
+}
+
+export function findCommonBinary(members: readonly PlannedMember[]): CommonBinary | null {
+  const first = members[0];
+  if (first === undefined || first.installed === null || first.version === null) return null;
+  const { extensions, schema } = first.installed;
+  if (schema === null || !members.every((member) => isSameBinary(first, member))) return null;
+  return { extensions, schema, version: first.version };
+}
+
+/**
+ * Pending rows are never updated and cause their own refusal. Evacuated rows are included, because LXD's out-of-date
+ * check reads them.
+ */
+function listStaleRows(rows: ChosenNodesTable | null, binary: CommonBinary | null): readonly NodeRow[] {
+  if (rows === null || binary === null) return [];
+  return rows.rows.filter(
+    (row) => (row.state === 'created' || row.state === 'evacuated') && row.apiExtensions > binary.extensions,
+  );
+}
+
+function joinMemberFacts(observation: ClusterObservation, assessment: MemberAssessment): PlannedMember {
+  const observed = observation.members.find((one) => one.member === assessment.member);
+  return { ...assessment, facts: assessment.reachable ? (observed?.facts ?? null) : null };
+}

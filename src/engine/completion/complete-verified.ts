@@ -1,0 +1,118 @@
+/** Completes a verified run: prunes old backups, cleans up on the members, and records the result in one commit. */
+import { richTextToString } from '../../domain/common/rich-text.ts';
+import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
+import { type Plan, restoresHealing } from '../../domain/plan/plan.ts';
+import { listUnrevertedChanges } from '../../domain/run/unreverted-changes.ts';
+import { listManualOverrides } from '../../domain/run/manual-override.ts';
+import type { Run } from '../../domain/run/run.ts';
+import { listStartedInstances } from '../../domain/verification/started-instances.ts';
+import { isAdvisory } from '../../domain/watch/assessment.ts';
+import { STEP_TYPES } from '../../lxd/steps/index.ts';
+import { formatFindingAction, formatFindingTitle } from '../../messages/findings/index.ts';
+import { formatExcludedFollowUp } from '../../messages/plans/index.ts';
+import { formatMitigationReason } from '../../messages/runs/verification.ts';
+import type { RolledBackRun } from '../../ports/store.ts';
+import { createJournal } from '../journal.ts';
+import type { VerifiedOutcome } from '../outcome.ts';
+import type { RunSnapshot } from '../reprobe.ts';
+import type { RunContext } from '../run-context.ts';
+import { releaseMembers } from './clean-up.ts';
+import { pruneBackups } from './prune-backups.ts';
+import { summarizeFindings } from './remaining-findings.ts';
+
+/**
+ * The run ends as `accepted` instead of `succeeded` if a significant step was marked as done manually. The final state
+ * was verified, but Lockstep did not observe every step.
+ */
+export async function completeVerifiedRun(
+  context: RunContext,
+  { run, baseline, snapshot }: VerifiedOutcome,
+): Promise<Run> {
+  const { diagnosis } = snapshot;
+  const { journal, deps, id } = context;
+  await deps.failpoints.hit('before-end');
+  const seconds = Math.max(1, Math.round((deps.clock.nowMs() - (run.startedAt ?? run.createdAt)) / 1000));
+  const remainingSettings = listUnrevertedChanges(run, { isEnding: true }).filter(
+    ({ code }) => code === 'refreshes-held' || code === 'store-closed' || code === 'settings-left',
+  );
+  const holdsRefreshes = remainingSettings.some(({ code }) => code === 'refreshes-held');
+  const overrides = listManualOverrides(STEP_TYPES, run);
+  const state = overrides.length === 0 ? 'succeeded' : 'accepted';
+  const summary = [
+    ...buildVerifiedSummary(context, run, holdsRefreshes),
+    ...buildSideNotes({ ...run.plan, baseline }, snapshot),
+    ...remainingSettings,
+  ];
+  // Skip backup pruning if a member was excluded or a step was marked as done manually. The next fully observed run on
+  // all members prunes them.
+  if (run.plan.givenUp === undefined && state === 'succeeded') await pruneBackups(context);
+  const leftovers = await releaseMembers(context, run);
+  const undone = run.plan.undoes === undefined ? null : await deps.store.findRun(run.plan.undoes.run);
+  const transition = await journal.transition({
+    from: ['running'],
+    to: state,
+    explanation: overrides.length === 0 ? null : [...overrides, summarizeFindings(diagnosis.findings)],
+    // Mark the incident as mitigated only. An operator or monitoring decides when it is resolved.
+    mitigates: hasNoCriticalFindings(diagnosis) ? formatMitigationReason(id, state) : null,
+    undoes: undone === null ? null : buildRolledBackChange(context, undone),
+    entries: [
+      ...leftovers.map((one) => journal.entry('note', one)),
+      journal.entry('verified', summary),
+      journal.entry('run-ended', [{ code: 'ended', run: id, as: state, seconds }, ...summary, ...overrides]),
+    ],
+  });
+  if (undone !== null) await createJournal(deps, undone).publish();
+  return transition.run;
+}
+
+/** Builds the verification summary, including the required follow-up for an excluded member. */
+function buildVerifiedSummary({ cluster }: RunContext, { plan }: Run, holdsRefreshes: boolean): readonly RunEvent[] {
+  const ready = plan.baseline.targets.length;
+  if (ready === 0) return [{ code: 'only-file-gone' }];
+  const { givenUp } = plan;
+  const without = givenUp?.member ?? null;
+  const summary: RunEvent = { code: 'verified', ready, all: cluster.members.length, without, holdsRefreshes };
+  return givenUp === undefined ? [summary] : [summary, { code: 'text', text: formatExcludedFollowUp(givenUp) }];
+}
+
+/** Builds informational notes that do not affect the run's result. */
+function buildSideNotes(plan: Plan, { observation, diagnosis }: RunSnapshot): readonly RunEvent[] {
+  const started = listStartedInstances(plan.baseline, observation);
+  return [
+    ...(plan.healingS === undefined || !restoresHealing(plan)
+      ? []
+      : [{ code: 'healing-back', thresholdS: plan.healingS } as const]),
+    ...(started.length === 0 ? [] : [{ code: 'instances-started', started } as const]),
+    ...reportRemainingProblem(plan, diagnosis),
+  ];
+}
+
+/**
+ * Reports a problem that remains after the run. For example, `sql-live` on mixed binaries succeeds but leaves version
+ * skew, which needs another run.
+ */
+function reportRemainingProblem({ givenUp }: Plan, { findings }: RunSnapshot['diagnosis']): readonly RunEvent[] {
+  const open = findings.find(({ kind, severity }) => severity !== 'info' && !isAdvisory(kind));
+  if (open === undefined || givenUp !== undefined) return [];
+  const { command } = open.way;
+  return [
+    {
+      code: 'not-in-step',
+      title: formatFindingTitle(open),
+      next: richTextToString(formatFindingAction(open)),
+      ...(command === null ? {} : { command }),
+    },
+  ];
+}
+
+/** Whether no finding keeps a member offline. Warnings are allowed. */
+function hasNoCriticalFindings({ findings }: RunSnapshot['diagnosis']): boolean {
+  return findings.every(({ severity }) => severity !== 'critical');
+}
+
+/** Builds the state change for the run that this run rolled back. */
+function buildRolledBackChange({ deps, id }: RunContext, undone: Run): RolledBackRun {
+  const explanation: readonly RunEvent[] = [{ code: 'undone', by: id }];
+  const summary: readonly RunEvent[] = [{ code: 'stands', run: undone.id, as: 'rolled-back' }, ...explanation];
+  return { run: undone.id, explanation, entries: [createJournal(deps, undone).entry('run-ended', summary)] };
+}

@@ -1,0 +1,55 @@
+/** Why an approved plan is not the one for the cluster any more: one sentence. */
+import { assertNever } from '../domain/common/assert-never.ts';
+import type { PlanChangeParams, StepMismatchParams } from '../domain/message-params/run-details.ts';
+import { formatFactChange } from './plans/facts.ts';
+import { formatStepTypeTitle } from './plans/stages.ts';
+import { formatRefusalReason } from './refusals/index.ts';
+
+export function formatPlanChange(changed: PlanChangeParams): string {
+  switch (changed.of) {
+    case 'other-fact':
+      return formatFactChange(changed.was, changed.now);
+    case 'fact':
+      return `${changed.name} was ${changed.was} and is ${changed.is}.`;
+    case 'refused':
+      return formatRefusalReason(changed.says);
+    case 'added':
+      return `It would do this, too: ${formatStepTypeTitle(changed.strategy, changed.call)} (${changed.member}).`;
+    case 'gone':
+      return `It would no longer do this: ${formatStepTypeTitle(changed.strategy, changed.call)} (${changed.member}).`;
+    default:
+      return assertNever(changed);
+  }
+}
+
+/** Why the remaining steps of a partly executed plan cannot run. */
+export function formatPlanMismatch(mismatch: StepMismatchParams): string {
+  switch (mismatch.of) {
+    case 'fact':
+      return `The cluster has changed since the plan: ${formatFactChange(mismatch.was, mismatch.now)}`;
+    case 'unreachable':
+      return `${mismatch.member} did not answer, so the remaining steps could not be checked.`;
+    case 'unknown-build':
+      return `The LXD version on ${mismatch.member} could not be read, so the remaining steps could not be checked.`;
+    case 'rows-unknown':
+      return 'The cluster database could not be read, so it is unknown whether the patch is still needed.';
+    case 'revision':
+      return `${mismatch.member} has LXD revision ${mismatch.found}, but the plan expects ${mismatch.expected}.`;
+    case 'extensions':
+      return `LXD on ${mismatch.member} has ${mismatch.found} API extensions, but the patch is for ${mismatch.expected}.`;
+    case 'serving':
+      return `LXD on ${mismatch.member} is up, and the patch is only for a cluster that is down.`;
+    case 'rows-changed':
+      return 'The cluster database no longer has the API extension counts that the patch would correct.';
+    default:
+      return assertNever(mismatch);
+  }
+}
+
+export function formatStillChecking(run: string, limitS: number): string {
+  return `Checking whether ${run} can continue. The probes are inconclusive so far, so Lockstep repeats them for up to ${limitS} s.`;
+}
+
+export function formatPatchRetry(run: string): string {
+  return `${run}: LXD did not commit the patch, so it is being written again.`;
+}

@@ -1,0 +1,47 @@
+/** The planner's answer as a person reads it. */
+import type { FindingKind } from '../domain/finding/finding-kinds.ts';
+import type { Alternative, PlanResult } from '../domain/plan/plan.ts';
+import type { PlannerResult, StrategyOption, RefusalNextStep } from '../domain/planner/planner-result.ts';
+import { formatNextCommand } from '../domain/finding/remediation.ts';
+import { formatRefusalNextStep } from './actions.ts';
+import { formatRemediation } from './findings/index.ts';
+import { formatRefusalReason } from './refusals/index.ts';
+import { STRATEGY_MESSAGES } from './strategies.ts';
+import { unprefixedCommand, type RichText, lxdCommand } from '../domain/common/rich-text.ts';
+
+export function formatPlannerResult(answer: PlannerResult): PlanResult {
+  const alternatives = answer.alternatives.map(formatAlternative);
+  if (answer.kind === 'plan') return { ...answer, alternatives };
+  const { cluster, reasons, next } = answer;
+  return {
+    kind: 'refusal',
+    refusal: {
+      cluster,
+      reasons: reasons.map(({ code, says }) => ({ code, text: formatRefusalReason(says) })),
+      next: formatPlannerNextStep(next),
+    },
+    alternatives,
+  };
+}
+
+/** Their commands stand as `doctor` prints them. */
+const DOCTOR_FINDING_KINDS: ReadonlySet<FindingKind> = new Set([
+  'host-key-changed',
+  'auth-failed',
+  'sudo-refused',
+  'member-unreachable',
+]);
+
+function formatPlannerNextStep({ way, isFound }: RefusalNextStep): RichText {
+  const { act, command } = way;
+  if ('kind' in act)
+    return formatRemediation({ way }, DOCTOR_FINDING_KINDS.has(act.kind) ? unprefixedCommand : lxdCommand);
+  if (isFound) return formatRemediation({ way }, lxdCommand);
+  return formatRefusalNextStep(act, command === null ? '' : lxdCommand(formatNextCommand(command)));
+}
+
+function formatAlternative({ strategy, against }: StrategyOption): Alternative {
+  return against === null
+    ? { strategy, possible: true, why: STRATEGY_MESSAGES[strategy].rationale }
+    : { strategy, possible: false, why: formatRefusalReason(against) };
+}

@@ -1,0 +1,116 @@
+/**
+ * Probes a cluster: runs the probe script on all members in parallel and parses each response as it arrives. This
+ * module handles the fan-out, the nonce, timestamps and the cache of measured binaries. The script and its parsers are
+ * in `src/lxd`, and the transport handles connections.
+ */
+import type { ClusterConfig, Member } from '../domain/observation/cluster-config.ts';
+import type { ClusterObservation, MemberObservation, Reachability } from '../domain/observation/observation.ts';
+import type { ReleaseTable } from '../domain/observation/release.ts';
+import type { MeasuredBinary } from '../lxd/parse/binary.ts';
+import { parseFrame } from '../lxd/parse/frame.ts';
+import type { LogMatcher } from '../lxd/parse/log.ts';
+import { parseMember } from '../lxd/parse/member.ts';
+import { compileProbe } from '../lxd/probe/probe-script.ts';
+import type { Clock, Ids, Log } from '../ports/system.ts';
+import type { Transport } from '../ports/transport.ts';
+import { classifyExecFailure } from './reachability.ts';
+
+export interface ProberDeps {
+  readonly transport: Transport;
+  readonly clock: Clock;
+  readonly ids: Pick<Ids, 'token'>;
+  readonly log: Log;
+  readonly releases: ReleaseTable;
+  readonly patterns: readonly LogMatcher[];
+  /** The id of this Lockstep installation, used to tell its own locks from those of other installations. */
+  readonly installation?: string;
+}
+
+export interface ProbeOptions {
+  /** Called once per member, as soon as its probe succeeds or fails. */
+  readonly onMember?: (observation: MemberObservation) => void;
+  /** The timeout per member, including connecting. Defaults to 20 s. */
+  readonly timeoutMs?: number;
+  /** Run at low priority, so that steps queued for a member go first. */
+  readonly yields?: boolean;
+}
+
+export interface Prober {
+  /**
+   * Probes all members. Never rejects because of a member: one that does not respond yields an observation without
+   * facts.
+   */
+  probe(cluster: ClusterConfig, options?: ProbeOptions): Promise<ClusterObservation>;
+}
+
+/** The default probe timeout per member. */
+export const PROBE_TIMEOUT_MS = 20_000;
+const MAX_OUTPUT_BYTES = 4 * 1024 * 1024;
+
+/**
+ * Caches measured binaries per member. Entries are never shared between members, because a cache key is only as
+ * trustworthy as the member that reported it.
+ */
+type BinaryCache = Map<string, ReadonlyMap<string, MeasuredBinary>>;
+
+async function probeMember(
+  deps: ProberDeps,
+  cache: BinaryCache,
+  cluster: ClusterConfig,
+  member: Member,
+  { timeoutMs = PROBE_TIMEOUT_MS, yields = false }: ProbeOptions,
+): Promise<MemberObservation> {
+  const cacheKey = `${member.host}:${String(member.port)}`;
+  const knownBinaries = cache.get(cacheKey) ?? new Map<string, MeasuredBinary>();
+  const nonce = deps.ids
+    .token()
+    .replace(/[^A-Za-z0-9_-]/g, '')
+    .slice(0, 64);
+  const script = compileProbe({ nonce, knownBinaries: [...knownBinaries.keys()] });
+  const sentAt = deps.clock.nowMs();
+  const outcome = await deps.transport.exec(
+    { cluster: cluster.name, member, ssh: cluster.ssh },
+    { text: script, timeoutMs, maxOutputBytes: MAX_OUTPUT_BYTES, yields },
+  );
+  const receivedAt = deps.clock.nowMs();
+  const observation = { member: member.name, host: member.host, port: member.port, at: receivedAt };
+  const withoutFacts = (reach: Reachability): MemberObservation => ({ ...observation, reach, facts: null });
+  const reach = classifyExecFailure(outcome);
+  if (reach !== null || outcome.kind !== 'exited') return withoutFacts(reach ?? { kind: 'lost', text: outcome.kind });
+  const frame = parseFrame(outcome.stdout, nonce);
+  if (!frame.ok) return withoutFacts({ kind: 'garbled', text: frame.error.text });
+  const { releases, patterns, installation } = deps;
+  const installationOption = installation === undefined ? {} : { installation };
+  const parsed = parseMember(frame.value, {
+    receivedAt,
+    sentAt,
+    knownBinaries,
+    releases,
+    patterns,
+    ...installationOption,
+  });
+  cache.set(cacheKey, parsed.measured);
+  return { ...observation, reach: { kind: 'answered' }, facts: parsed.facts };
+}
+
+export function createProber(deps: ProberDeps): Prober {
+  const cache: BinaryCache = new Map();
+  return {
+    async probe(cluster: ClusterConfig, options: ProbeOptions = {}): Promise<ClusterObservation> {
+      const startedAt = deps.clock.nowMs();
+      const members = await Promise.all(
+        cluster.members.map(async (member) => {
+          const observation = await probeMember(deps, cache, cluster, member, options);
+          deps.log.debug('member probed', {
+            cluster: cluster.name,
+            member: member.name,
+            reach: observation.reach.kind,
+          });
+          options.onMember?.(observation);
+          return observation;
+        }),
+      );
+      return { cluster: cluster.name, configured: cluster.members, startedAt, endedAt: deps.clock.nowMs(), members };
+    },
+  };
+}

@@ -1,0 +1,218 @@
+/**
+ * The picture of a timeline as SVG: one lane per member, above them the outage, the incident, findings, runs, approvals and notes
+ * as marks, below them the axis (UTC) and a legend. Pure. No script and nothing from elsewhere; every entry is in it, with its words
+ * as a title.
+ */
+import {
+  buildSwimlanes,
+  getOutageDuration,
+  findOutages,
+  type Swimlane,
+  type Outage,
+} from '../../domain/incident/swimlanes.ts';
+import type { ReportSubject, TimeRange } from '../../domain/incident/report-subject.ts';
+import { CHART_MESSAGES } from '../../messages/report/page.ts';
+import { formatDurationRange, formatReportRange, formatReportTitle } from '../../messages/report/common.ts';
+import { escapeXml } from '../escape-xml.ts';
+import {
+  computeTicks,
+  truncateToWidth,
+  buildFrame,
+  computePlotRange,
+  RIGHT,
+  round,
+  padRange,
+  TOP,
+  WIDTH,
+  estimateTextWidth,
+  type Frame,
+} from './frame.ts';
+import { renderGradientDefinitions, renderLaneBars } from './lane-bars.ts';
+import { renderLegend } from './legend.ts';
+import { renderRasterMarks, renderMark, getChartRow, type ChartRow } from './marks.ts';
+import { buildStyleSheet, type Theme } from './palette.ts';
+import { renderMilestoneLabels, renderRunBars } from './runs-row.ts';
+
+/** More members than this make no picture that anybody reads. */
+const MAX_LANES = 64;
+const ROW_HEIGHT: Readonly<Record<Exclude<ChartRow, 'member'>, number>> = {
+  incident: 30,
+  finding: 22,
+  run: 26,
+  approval: 22,
+  note: 22,
+};
+const ROW_LABEL: Readonly<Record<Exclude<ChartRow, 'member'>, string>> = {
+  incident: 'incident',
+  finding: 'findings',
+  run: 'runs',
+  approval: 'approvals',
+  note: 'notes',
+};
+const ROWS = ['incident', 'finding', 'run', 'approval', 'note'] as const;
+
+/**
+ * `bare` leaves the words of single entries out: for a program that makes pixels of it. `embedded` shows no title: it stands under
+ * one.
+ */
+export type Detail = 'whole' | 'bare' | 'embedded';
+const TITLE_HEIGHT = 32;
+
+export function renderSvgReport(subject: ReportSubject, theme: Theme = 'auto', detail: Detail = 'whole'): string {
+  const plotRange = computePlotRange(subject);
+  const shown = padRange(plotRange, subject.madeAt);
+  const all = buildSwimlanes({ ...subject, range: shown });
+  const lanes = all.slice(0, MAX_LANES);
+  const names = lanes.map((lane) => nameOf(lane, subject));
+  const frame = buildFrame(shown, Math.max(0, ...names.map((name) => name.length)));
+  const rows = renderRows(subject, lanes, frame, detail);
+  const left = all.length - lanes.length;
+  const key = renderLegend({ lanes, entries: subject.entries, y: rows.bottom + 58 });
+  const height = key.bottom + 14;
+  const above = detail === 'embedded' ? TITLE_HEIGHT : 0;
+  const more = `${formatOlderEntriesNotice(subject, plotRange)}${left > 0 ? CHART_MESSAGES.notDrawn(left) : ''}`;
+  return [
+    `<svg xmlns="http://www.w3.org/2000/svg" class="lt" viewBox="0 ${above} ${WIDTH} ${height - above}" width="${WIDTH}" height="${height - above}" role="img" aria-labelledby="lt-title lt-desc">`,
+    `<title id="lt-title">${escapeXml(formatReportTitle(subject))}</title>`,
+    `<desc id="lt-desc">${escapeXml(CHART_MESSAGES.description(formatReportRange(subject), more))}</desc>`,
+    `<style>${buildStyleSheet(theme)}</style>`,
+    `<defs>${renderGradientDefinitions(lanes)}</defs>`,
+    `<rect width="${WIDTH}" height="${height}" class="lt-page"/>`,
+    above > 0
+      ? ''
+      : `<text x="20" y="30" class="lt-head lt-ink">${escapeXml(truncateToWidth(formatReportTitle(subject), WIDTH - 60, 18))}</text>`,
+    `<text x="20" y="50" class="lt-faint">${escapeXml(`${formatReportRange(subject)} Times are UTC.${more}`)}</text>`,
+    ...renderGrid(frame, rows),
+    ...rows.parts,
+    key.text,
+    '</svg>\n',
+  ].join('\n');
+}
+
+function formatOlderEntriesNotice({ entries }: ReportSubject, { from }: TimeRange): string {
+  const count = entries.filter(({ entry }) => entry.happenedAt < from).length;
+  if (count === 0) return '';
+  return CHART_MESSAGES.older(count);
+}
+
+function nameOf({ cluster, member }: Swimlane, subject: ReportSubject): string {
+  return subject.cluster === null ? `${cluster ?? '?'}/${member}` : member;
+}
+
+interface Rows {
+  readonly parts: readonly string[];
+  /** Where the rows above the lanes begin, where the lanes do, and where they end. */
+  readonly top: number;
+  readonly bottom: number;
+}
+
+function renderRows(subject: ReportSubject, lanes: readonly Swimlane[], frame: Frame, detail: Detail): Rows {
+  const parts: string[] = [];
+  const middle = new Map<string, { readonly y: number; readonly height: number }>();
+  const outages = listVisibleOutages(subject, frame);
+  let y = TOP;
+  const laneKey = new Set(lanes.map(({ cluster, member }) => `${cluster ?? ''}/${member}`));
+  const keyOf = (entry: ReportSubject['entries'][number]['entry']): string => {
+    const lane = `${entry.cluster ?? ''}/${entry.member ?? ''}`;
+    const row = getChartRow(entry, laneKey.has(lane));
+    return row === 'member' ? lane : row;
+  };
+  const used = new Set<string>(subject.entries.map(({ entry }) => keyOf(entry)));
+  for (const row of ROWS) {
+    if (!used.has(row) && (row !== 'run' || subject.runs.length === 0)) continue;
+    const height = ROW_HEIGHT[row];
+    middle.set(row, { y: y + height / 2, height });
+    parts.push(renderRowLabel(frame, ROW_LABEL[row], y + height / 2, 'lt-faint'));
+    if (row === 'run') parts.push(renderRunBars(subject, frame, { y, height }));
+    y += height;
+  }
+  const [laneHeight, gap] = lanes.length <= 8 ? [28, 7] : [20, 5];
+  y += 4;
+  parts.push(renderRowLabel(frame, 'outage', y + 9, 'lt-faint'), renderOutageRow(outages, frame, y));
+  y += 24;
+  const lanesTop = y;
+  const bars: string[] = [];
+  for (const lane of lanes) {
+    const box = { y, height: laneHeight };
+    middle.set(`${lane.cluster ?? ''}/${lane.member}`, { y: y + laneHeight / 2, height: laneHeight });
+    const name = nameOf(lane, subject);
+    bars.push(renderRowLabel(frame, truncateToWidth(name, frame.left - 24), y + laneHeight / 2, 'lt-ink lt-strong'));
+    bars.push(
+      `<rect x="${frame.left}" y="${y}" width="${WIDTH - frame.left - RIGHT}" height="${laneHeight}" class="lt-lane"/>`,
+      renderLaneBars(lane, frame, box),
+    );
+    y += laneHeight + gap;
+  }
+  const shades = outages.map(({ from, to }) => renderShade(frame.x(from), frame.x(to), lanesTop - 4, y - gap + 4));
+  const placed = subject.entries.map((each) => {
+    const key = keyOf(each.entry);
+    const place = middle.get(key) ?? { y: TOP, height: 20 };
+    return { ...each, place: { x: frame.x(each.entry.happenedAt), ...place, isLane: laneKey.has(key) } };
+  });
+  const marks = detail === 'bare' ? renderRasterMarks(placed) : placed.map((each) => renderMark(each, each.place));
+  const incident = middle.get('incident');
+  if (incident !== undefined) parts.push(renderMilestoneLabels(subject, frame, incident.y));
+  return { parts: [...shades, ...parts, ...bars, ...marks], top: TOP, bottom: y };
+}
+
+/** With their whole length, also those of which the picture has only the end. */
+function listVisibleOutages(subject: ReportSubject, { range }: Frame): readonly Outage[] {
+  const from = Math.min(range.from, subject.range?.from ?? range.from);
+  return findOutages(buildSwimlanes({ ...subject, range: { from, to: range.to } })).filter(({ to }) => to > range.from);
+}
+
+function renderRowLabel(frame: Frame, text: string, y: number, kind: string): string {
+  return `<text x="${frame.left - 12}" y="${round(y + 4)}" text-anchor="end" class="${kind}">${escapeXml(text)}</text>`;
+}
+
+function renderShade(left: number, right: number, top: number, bottom: number): string {
+  return `<rect x="${left}" y="${top}" width="${round(Math.max(0.6, right - left))}" height="${bottom - top}" class="lt-some"/>`;
+}
+
+/** A thin bar while some don't serve, a full one with words while none does; pale where it may not have begun, or have ended already. */
+function renderOutageRow(outages: readonly Outage[], frame: Frame, y: number): string {
+  return outages
+    .map((outage) => {
+      const { from, until, earliest, to, whole } = outage;
+      const duration = formatDurationRange(getOutageDuration([outage]));
+      const title = `<title>${whole ? CHART_MESSAGES.totalOutage() : CHART_MESSAGES.partialOutage()}: ${duration}</title>`;
+      const attributes = whole
+        ? `y="${y}" height="18" rx="2" class="lt-whole"`
+        : `y="${y + 6}" height="6" class="lt-bad"`;
+      const uncertain = [toPixelRange(frame, earliest, from), toPixelRange(frame, until, to)]
+        .filter(({ width }) => width >= 0.5)
+        .map(({ x, width }) => `<rect x="${x}" width="${width}" ${attributes} opacity="0.4"/>`);
+      const certain = toPixelRange(frame, from, until);
+      const bar = `<rect x="${certain.x}" width="${Math.max(0.8, certain.width)}" ${attributes}/>`;
+      return `<g>${title}${uncertain.join('')}${bar}${whole ? renderOutageLabel(duration, certain, y) : ''}</g>`;
+    })
+    .join('');
+}
+
+interface PixelRange {
+  readonly x: number;
+  readonly width: number;
+}
+
+function toPixelRange({ x }: Frame, from: number, to: number): PixelRange {
+  return { x: x(from), width: round(x(to) - x(from)) };
+}
+
+function renderOutageLabel(duration: string, { x, width }: PixelRange, y: number): string {
+  const caption = [CHART_MESSAGES.totalOutageFor(duration), duration].find(
+    (text) => estimateTextWidth(text, 11) + 8 < width,
+  );
+  if (caption === undefined) return '';
+  return `<text x="${round(x + width / 2)}" y="${y + 13}" text-anchor="middle" class="lt-small lt-whole-ink">${caption}</text>`;
+}
+
+function renderGrid(frame: Frame, { top, bottom }: Rows): readonly string[] {
+  return computeTicks(frame.range, Math.floor((WIDTH - frame.left) / 88)).map(({ at, label, date }) => {
+    const x = frame.x(at);
+    const under =
+      date === null
+        ? ''
+        : `<text x="${x}" y="${bottom + 32}" text-anchor="middle" class="lt-small lt-faint">${date}</text>`;
+    return `<path d="M${x} ${top}V${bottom + 4}" class="lt-s-grid"/><text x="${x}" y="${bottom + 18}" text-anchor="middle" class="lt-small lt-ink">${label}</text>${under}`;
+  });
+}

@@ -1,0 +1,50 @@
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { createCardRenderer } from '../../src/app/run/render-card.ts';
+import { processPendingApprovals } from '../../src/app/run/pending-approvals.ts';
+import { aCluster } from '../support/cluster.ts';
+import { downgradedAll } from '../support/planning.ts';
+import { createWorld, type World } from './world.ts';
+
+const MINUTE = 60_000;
+const roles = { viewers: ['*'], operators: ['console:alice'], approvers: ['console:bob', 'slack:U2'] };
+
+let world: World;
+beforeEach(async () => {
+  world = createWorld({ observation: downgradedAll(), clusters: [aCluster({ roles })] });
+  await world.type('alice', 'recover prod');
+});
+afterEach(() => world.close());
+
+async function advanceMinutes(minutes: number) {
+  world.clock.now += minutes * MINUTE;
+  await processPendingApprovals(world.deps);
+  return (await world.store.listTimeline({})).filter(({ actor }) => actor === 'lockstep').map(({ text }) => text);
+}
+
+test('approvers get one reminder halfway through the approval timeout, and a notice when it expires', async () => {
+  const noticesAfter = async (minutes: number) =>
+    (await advanceMinutes(minutes)).filter((text) => /still waits|expired/.test(text));
+  expect(await noticesAfter(7)).toEqual([]);
+  const reminded = await noticesAfter(1);
+  expect(reminded).toEqual([expect.stringMatching(/^r\w+ still waits for approval, for 7 min( 0 s)? more\.$/)]);
+  expect(await noticesAfter(1)).toEqual(reminded);
+  expect(await noticesAfter(6)).toEqual([...reminded, expect.stringContaining('expired: nobody approved it in time')]);
+  expect((await noticesAfter(20)).length).toBe(2);
+});
+
+test('the reminder mentions the approvers, but no one after the run has been decided', async () => {
+  await advanceMinutes(8);
+  const { sequence } = (await world.store.listTimeline({})).findLast(({ kind }) => kind === 'approval-asked')!;
+  const presenter = createCardRenderer(world.deps);
+  const subject = { kind: 'timeline-entry', sequence } as const;
+  expect((await presenter.render(subject))?.calls).toEqual(['slack:U2']);
+  await world.type('bob', 'reject');
+  expect((await presenter.render(subject))?.calls).toEqual([]);
+});
+
+test('a plan that expires during a command also gets the expiry notice in its thread', async () => {
+  world.clock.now += 16 * MINUTE;
+  await world.type('alice', 'runs');
+  const { sequence } = (await world.store.listTimeline({ kind: 'expired' }))[0];
+  expect(await world.store.listCards({ kind: 'timeline-entry', sequence })).toHaveLength(1);
+});

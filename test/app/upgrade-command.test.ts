@@ -1,0 +1,242 @@
+/**
+ * The `upgrade` command: choosing the revision, staging it on every member with one progress card, planning, and
+ * removing the staged files.
+ */
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { retainStagedFiles, cleanUpStagedFiles, whileStaging } from '../../src/app/staging/cleanup.ts';
+import type { RunId } from '../../src/domain/common/ids.ts';
+import type { UpdateCheckResult, ChannelHead, StagingStatus } from '../../src/domain/observation/snap-updates.ts';
+import { BUILDS } from '../support/builds.ts';
+import { aCluster } from '../support/cluster.ts';
+import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
+import { anAvailableUpdate, SNAP_HASH, withStaged } from '../support/staging.ts';
+import { createWorld, only, type Line, type World } from './world.ts';
+
+let world: World;
+/** The staged snaps in order, as `member:revision` (for example `m1:32455`). */
+let staged: string[];
+let removed: number;
+let updates: Record<string, UpdateCheckResult>;
+let heads: ChannelHead[];
+/** Returns the staging result for a member. */
+let stage: (member: string) => StagingStatus;
+let unstageSucceeds: boolean;
+let downloading: (aborted: AbortSignal) => Promise<unknown>;
+
+beforeEach(() => {
+  [staged, removed, heads, unstageSucceeds] = [[], 0, [], true];
+  downloading = async () => undefined;
+  updates = { m1: anAvailableUpdate('5.21.3'), m2: anAvailableUpdate('5.21.3'), m3: anAvailableUpdate('5.21.3') };
+  stage = () => ({ kind: 'ready', version: BUILDS['5.21.3'].version, sha256: SNAP_HASH });
+  world = createWorld({
+    observation: buildObservation({ members: threeMemberSpecs({ build: '5.21.2' }) }),
+    clusters: [aCluster()],
+    staging: {
+      offers: {
+        read: async (_cluster, { name }) => updates[name] ?? { kind: 'unknown', text: 'the store did not answer' },
+        channels: async () => heads,
+      },
+      stager: {
+        async stage({ revisions, onProgress, aborted }) {
+          onProgress(new Map([...revisions.keys()].map((name) => [name, { kind: 'under-way', bytes: 5e7, of: 1e8 }])));
+          await downloading(aborted);
+          const state = new Map([...revisions].map(([name]) => [name, stage(name)]));
+          for (const [name, revision] of revisions) staged.push(`${name}:${revision}`);
+          onProgress(state);
+          world.observation = withStaged(world.observation, '5.21.3');
+          return state;
+        },
+        sessions: async () => [],
+        unstage: async ({ members }) => {
+          removed += 1;
+          return unstageSucceeds ? [] : members.map(({ name }) => name);
+        },
+      },
+    },
+  });
+});
+afterEach(() => world.close());
+
+function summaries(lines: readonly Line[]): readonly string[] {
+  return lines.map(({ message }) => message.summary);
+}
+
+test('stages the newest revision of the channel on every member and requests approval', async () => {
+  const lines = await world.type('alice', 'upgrade prod --reason "monthly update"');
+  expect(staged).toEqual(['m1:32455', 'm2:32455', 'm3:32455']);
+  expect(summaries(lines)[0]).toBe('prod: getting LXD 5.21.3 ready, 0 of 3 staged');
+  const plan = only(lines, 'plan');
+  expect(plan.strategy).toBe('upgrade');
+  expect(await world.store.findRun(plan.run as RunId)).toMatchObject({ reason: 'monthly update', incident: null });
+  expect(removed).toBe(0);
+});
+
+test.each([
+  { moment: 'before', inconclusive: 1 },
+  { moment: 'after', inconclusive: 2 },
+])('retries an inconclusive probe $moment staging, and stages the snap only once', async ({ inconclusive }) => {
+  let probes = 0;
+  let completeObservation = world.observation;
+  world.beforeProbe = async () => {
+    probes += 1;
+    if (probes === inconclusive + 1) world.observation = completeObservation;
+    if (probes !== inconclusive) return;
+    completeObservation = world.observation;
+    world.observation = buildObservation({
+      members: threeMemberSpecs({ build: '5.21.2' }, { m2: { facts: { disk: null } } }),
+    });
+  };
+  expect(only(await world.type('alice', 'upgrade prod'), 'plan').strategy).toBe('upgrade');
+  expect({ probes, staged: staged.length }).toEqual({ probes: 3, staged: 3 });
+});
+
+test('shows staging progress by editing a single card', async () => {
+  const lines = await world.type('alice', 'upgrade prod');
+  const ids = lines.filter(({ message }) => /staged|lies ready/.test(message.summary)).map(({ id }) => id);
+  expect(new Set(ids).size).toBe(1);
+  expect(ids.length).toBeGreaterThan(1);
+});
+
+describe('staged files are removed', () => {
+  test.each(['reject', 'abort'])('after %s', async (command) => {
+    await world.type('alice', 'upgrade prod');
+    await world.type(command === 'reject' ? 'bob' : 'alice', command);
+    await cleanUpStagedFiles(world.deps);
+    await cleanUpStagedFiles(world.deps);
+    expect(removed).toBe(1);
+  });
+
+  test('if the command fails before a plan exists', async () => {
+    world.beforeProbe = async () => {
+      if (staged.length > 0) throw new Error('killed');
+    };
+    const lines = await world.type('alice', 'upgrade prod');
+    expect(removed).toBe(1);
+    const end = lines.find(({ message }) => message.summary.includes('was broken off. Nothing that runs was changed.'));
+    expect(end?.id).toBe(lines[0]?.id);
+  });
+
+  test('a few minutes later from a member that was unreachable at first', async () => {
+    await world.type('alice', 'upgrade prod');
+    unstageSucceeds = false;
+    await world.type('bob', 'reject');
+    await cleanUpStagedFiles(world.deps);
+    await cleanUpStagedFiles(world.deps);
+    expect(removed).toBe(1);
+    world.clock.now += 11 * 60_000;
+    unstageSucceeds = true;
+    await cleanUpStagedFiles(world.deps);
+    await cleanUpStagedFiles(world.deps);
+    expect(removed).toBe(2);
+  });
+});
+
+test('reports a member that has no room for the snap, and keeps the files on the other members for 30 minutes', async () => {
+  stage = (member) =>
+    member === 'm2'
+      ? {
+          kind: 'refused',
+          reason: 'disk-low',
+          values: { place: 'snapd', need: '300000000', free: '100000000' },
+        }
+      : { kind: 'ready', version: '5.21.3', sha256: SNAP_HASH };
+  const refusal = only(await world.type('alice', 'upgrade prod'), 'refusal');
+  expect(refusal.reasons).toEqual([
+    { code: 'disk-low', text: 'm2 has no room below /var/lib/snapd: 200 MB more are needed.' },
+  ]);
+  expect(refusal.next).toContain('Make room on m2');
+  expect([removed, await world.store.listRuns({})]).toEqual([0, []]);
+  world.clock.now += 31 * 60_000;
+  await cleanUpStagedFiles(world.deps);
+  expect(removed).toBe(1);
+});
+
+test('refuses the upgrade if members downloaded different files for the same revision', async () => {
+  stage = (member) => ({ kind: 'ready', version: '5.21.3', sha256: member === 'm3' ? 'b'.repeat(64) : SNAP_HASH });
+  const refusal = only(await world.type('alice', 'upgrade prod'), 'refusal');
+  expect(refusal.reasons[0]?.text).toContain('m3 was given another file');
+});
+
+test('refuses a concurrent second upgrade with run-active', async () => {
+  const refusalCodes = [];
+  world.beforeProbe = async () => {
+    world.beforeProbe = () => Promise.resolve();
+    refusalCodes.push(only(await world.type('alice', 'upgrade prod'), 'refusal').reasons[0].code);
+  };
+  await world.type('alice', 'upgrade prod');
+  expect(refusalCodes).toEqual(['run-active']);
+  expect(staged.length).toBe(3);
+});
+
+test('stages nothing if the cluster cannot be upgraded or the user is not authorized', async () => {
+  world.observation = buildObservation({
+    members: threeMemberSpecs({ build: '5.21.2' }, { m2: { reach: { kind: 'unreachable', text: 'EHOSTUNREACH' } } }),
+  });
+  expect(only(await world.type('alice', 'upgrade prod'), 'refusal').reasons[0]?.code).toBe('member-unreachable');
+  expect(only(await world.type('eve', 'upgrade prod'), 'refusal').reasons[0]?.code).toBe('not-allowed');
+  expect(staged).toEqual([]);
+});
+
+test('staging waits for a cleanup in progress, and no cleanup runs during staging', async () => {
+  const order = [];
+  const unstage = async () => {
+    await new Promise((resolve) => setImmediate(resolve));
+    order.push('unstaged');
+    return [];
+  };
+  const deps = { ...world.deps, stager: { unstage } };
+  await retainStagedFiles(world.store, 'prod', 0);
+  await Promise.all([
+    cleanUpStagedFiles(deps),
+    whileStaging(deps, 'prod', async () => {
+      await cleanUpStagedFiles(deps);
+      order.push('staged');
+    }),
+  ]);
+  expect(order).toEqual(['unstaged', 'staged']);
+  // The staged files are still recorded in the database, so the next cleanup removes them if no plan needs them.
+  await cleanUpStagedFiles(deps);
+  expect(order).toEqual(['unstaged', 'staged', 'unstaged']);
+});
+
+test('a dry run shows the target and channel without downloading or storing anything', async () => {
+  heads = [{ channel: '6/stable', version: '6.6-4c5d6e7', revision: '38700' }];
+  const lines = await world.type('alice', 'upgrade prod --to 6.6 --dry-run');
+  expect(only(lines, 'upgrade-preview')).toMatchObject({
+    version: '6.6-4c5d6e7',
+    channel: '6/stable',
+    hold: false,
+    members: ['m1', 'm2', 'm3'].map((name) => ({ name, revision: '38700', download: true })),
+  });
+  expect([staged, removed, await world.store.listRuns({})]).toEqual([[], 0, []]);
+});
+
+test('holds refreshes if the target is not the head of the channel, and says so on the card', async () => {
+  updates = { m1: anAvailableUpdate('5.21.4'), m2: anAvailableUpdate('5.21.4'), m3: anAvailableUpdate('5.21.4') };
+  const lines = await world.type('alice', 'upgrade prod --to 32455');
+  expect((await world.store.findRun(only(lines, 'plan').run)).plan.upgrade).toMatchObject({ hold: true });
+  expect(JSON.stringify(lines)).toMatch(/5\.21\/stable(, in cohort)?, held/);
+});
+
+describe('aborting staging', () => {
+  test.each(['abort', 'abort --staging prod'])('with %s creates no plan and removes the files', async (line) => {
+    let wasAborted = false;
+    downloading = async (aborted) => {
+      await world.type('alice', line);
+      wasAborted = aborted.aborted;
+    };
+    const lines = await world.type('alice', 'upgrade prod');
+    expect(summaries(lines).some((summary) => summary.includes('staging aborted by'))).toBe(true);
+    expect([wasAborted, removed, await world.store.listRuns({})]).toEqual([true, 1, []]);
+  });
+
+  test('is not allowed for a viewer', async () => {
+    downloading = () => world.type('vera', 'abort --staging prod');
+    await world.type('alice', 'upgrade prod');
+    expect(await world.store.listRuns({})).toHaveLength(1);
+  });
+
+  test('is refused if no staging is in progress', async () => {
+    expect(only(await world.type('alice', 'abort --staging prod'), 'refusal').reasons[0].code).toBe('no-pending-run');
+  });
+});

@@ -1,0 +1,63 @@
+/**
+ * Tests the benchmarks' own calculations. Only the waiting time that verification requires may be subtracted from
+ * Lockstep's overhead.
+ */
+import { expect, test } from 'vitest';
+import { checkReplies, helpFor } from './chat/replies.ts';
+import { computeRecoveryTimes } from './recovery/recovery-times.ts';
+import { quantile } from './stats.ts';
+
+const NAMES = ['m1', 'm2'];
+
+function beats(at: number, m1: number, m2: number): { at: number; heartbeats: Readonly<Record<string, number>> } {
+  return { at, heartbeats: { m1, m2 } };
+}
+
+test('verification is satisfied by two heartbeats since the approval, the last after all members were ready', () => {
+  const watched = {
+    readyAt: { m1: 101_000, m2: 102_000 },
+    sightings: [beats(101_500, 50_000, 50_000), beats(103_000, 102_900, 102_950), beats(113_000, 112_900, 112_950)],
+  };
+  expect(computeRecoveryTimes(watched, NAMES, 100_000)).toEqual({
+    readyAt: 102_000,
+    onlineAt: 103_000,
+    ruleAt: 113_000,
+  });
+});
+
+test("waits for the slower member's second heartbeat, and for one after the last member was ready", () => {
+  const watched = {
+    readyAt: { m1: 101_000, m2: 104_000 },
+    sightings: [
+      beats(101_500, 101_200, 90_000),
+      beats(103_000, 102_900, 102_950),
+      beats(108_000, 107_900, 102_950),
+      beats(118_000, 117_900, 117_950),
+    ],
+  };
+  expect(computeRecoveryTimes(watched, NAMES, 100_000)).toEqual({
+    readyAt: 104_000,
+    onlineAt: 104_000,
+    ruleAt: 118_000,
+  });
+});
+
+test('throws if the cluster was never observed to be healthy', () => {
+  const watched = { readyAt: { m1: 101_000 }, sightings: [beats(101_500, 101_200, 90_000)] };
+  expect(() => computeRecoveryTimes(watched, NAMES, 100_000)).toThrow('never observed to be healthy');
+});
+
+test('the p99 is the second largest of 100 values and the largest of 50', () => {
+  const values = Array.from({ length: 100 }, (_, n) => 100 - n);
+  expect([quantile(values, 0.5), quantile(values, 0.99)]).toEqual([50, 99]);
+  expect(quantile(values.slice(0, 50), 0.99)).toBe(100);
+});
+
+test('reports both a missing reply and an unexpected reply', () => {
+  const typed = [helpFor('status'), helpFor('runs')];
+  expect(checkReplies('here', typed, ['⚪ runs: Lists.', '⚪ status: Asks.'])).toEqual([]);
+  expect(checkReplies('here', typed, ['⚪ runs: Lists.', '⚪ runs: Lists.'])).toEqual([
+    'here: no reply to "help status"',
+    'here: unexpected reply "⚪ runs: Lists."',
+  ]);
+});

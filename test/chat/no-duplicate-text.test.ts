@@ -1,0 +1,82 @@
+/** A card states each fact once: the body does not repeat the summary, and an explanation does not repeat a reason. */
+import { expect, test } from 'vitest';
+import { renderPayload } from '../../src/adapters/discord/render.ts';
+import { problemMessage, refusalMessage } from '../../src/chat/views/answers.ts';
+import { entryMessage } from '../../src/chat/views/timeline.ts';
+import { runMessage } from '../../src/chat/views/run.ts';
+import type { Message } from '../../src/chat/message.ts';
+import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
+import { anApproval, anEntry, aRun, T0 } from '../contract/store-fixtures.ts';
+import { textExplanation } from '../support/explanation.ts';
+import { unprefixedCommand } from '../../src/domain/common/rich-text.ts';
+
+function countOccurrences(message: Message, needle: string): number {
+  return JSON.stringify(message.blocks).split(needle).length - 1;
+}
+
+function buildEntry(text: string, kind: TimelineEntry['kind'] = 'run-ended'): TimelineEntry {
+  return { ...anEntry(text, { kind }), sequence: 1, recordedAt: T0, hash: 'a', previousHash: 'b' };
+}
+
+test('Discord shows a first paragraph that equals the summary only in the first line', () => {
+  const { content, embeds } = renderPayload({
+    message: problemMessage({
+      code: 'unknown-command',
+      text: 'There is no command "staus".',
+      next: unprefixedCommand('help'),
+    }),
+    data: null,
+  });
+  expect(content).toContain('There is no command');
+  expect(JSON.stringify(embeds)).not.toContain('There is no command');
+  expect(JSON.stringify(embeds)).toContain('/lxd help');
+});
+
+test('a truncated summary is repeated in full in the body', () => {
+  const text = `It begins ${'so '.repeat(300)}and ends.`;
+  const { content, embeds } = renderPayload({
+    message: problemMessage({ code: 'internal', text, next: unprefixedCommand('help') }),
+    data: null,
+  });
+  expect(content).not.toContain('and ends');
+  expect(JSON.stringify(embeds)).toContain('and ends');
+});
+
+test('the reason for a rejection is shown once', () => {
+  const approvals = [anApproval('console:bob', { decision: 'reject', reason: 'not before the backup' })];
+  const run = aRun({ state: 'rejected', explanation: [{ code: 'reason', text: 'not before the backup' }], approvals });
+  expect(countOccurrences(runMessage({ run, now: T0, actions: [] }), 'not before the backup')).toBe(1);
+  const other = { ...run, explanation: textExplanation('something else') };
+  expect(countOccurrences(runMessage({ run: other, now: T0, actions: [] }), 'something else')).toBe(1);
+});
+
+test('a long entry from an older Lockstep version is summarized by its first sentences, with the next command shown separately', () => {
+  const details = `Writing failed on m1: exit code 7. ${'Nobody knows more about it. '.repeat(6)}`;
+  const rendered = entryMessage(buildEntry(`r1 is paused. ${details}Next: /lxd resume r1 retry`, 'run-paused'));
+  expect(rendered.summary).toBe(
+    'r1 is paused. Writing failed on m1: exit code 7. Nobody knows more about it. Nobody knows more about it. Nobody knows more about it.',
+  );
+  expect(rendered.tone).toBe('danger');
+  expect(countOccurrences(rendered, 'exit code 7')).toBe(1);
+  expect(rendered.blocks.at(-1)).toMatchObject({
+    parts: [{ text: 'Next: ' }, { kind: 'plain', text: '/lxd resume r1 retry' }],
+  });
+});
+
+test('a short entry is used as its own summary', () => {
+  expect(entryMessage(buildEntry('r1 succeeded.'))).toMatchObject({ summary: 'r1 succeeded.', tone: 'neutral' });
+});
+
+test('the heading and the first reason of a refusal appear once', () => {
+  const refusal = {
+    cluster: 'prod',
+    reasons: [{ code: 'disk-low', text: 'm2 has no room' }],
+    next: unprefixedCommand('help'),
+  };
+  const sent = JSON.stringify(renderPayload({ message: refusalMessage('Not recovering prod', refusal), data: null }));
+  expect(sent.match(/Not recovering prod|m2 has no room|\/lxd help/g)).toEqual([
+    'Not recovering prod',
+    'm2 has no room',
+    '/lxd help',
+  ]);
+});

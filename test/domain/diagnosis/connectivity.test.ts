@@ -1,0 +1,116 @@
+/**
+ * Tests findings for unreachable members: the age of their last cluster heartbeat, and which clock the age is measured
+ * against.
+ */
+import { describe, expect, test } from 'vitest';
+import type { ClusterSettings, Reachability } from '../../../src/domain/observation/observation.ts';
+import { requireSingleFinding, summarizeSpecFindings } from '../../support/diagnosis.ts';
+import type { ObservationSpec } from '../../support/observation-spec.ts';
+import { NOW, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
+
+function settings(offlineThresholdS: number | null): ClusterSettings {
+  return { offlineThresholdS, healingThresholdS: null, shutdownTimeoutMin: null };
+}
+
+function findingForUnreachableM3(heartbeatAgo: number | null, spec: Partial<ObservationSpec> = {}) {
+  const heartbeatMs = heartbeatAgo === null ? null : NOW - heartbeatAgo;
+  const members = threeMemberSpecs({}, { m3: { reach: UNREACHABLE } });
+  return requireSingleFinding({ members, row: { m3: { heartbeatMs } }, ...spec }, 'member-unreachable');
+}
+
+/** Returns three members: m1 and m2 with the given clock offsets in ms, and m3 unreachable. */
+function withClocks(m1: number | null, m2: number | null): ObservationSpec['members'] {
+  const each = { m1: { facts: { clockOffsetMs: m1 } }, m2: { facts: { clockOffsetMs: m2 } } };
+  return threeMemberSpecs({}, { ...each, m3: { reach: UNREACHABLE } });
+}
+
+describe('unreachable member', () => {
+  test('is reported with the SSH error and the last heartbeat', () => {
+    expect(findingForUnreachableM3(4_000)).toMatchObject({
+      severity: 'warning',
+      title: 'm3 does not answer over SSH',
+      cause:
+        'Lockstep got no answer from m3, so nothing is known about LXD there: unreachable is not down. ' +
+        'It may be the host, its network, or the way from here to it. ' +
+        'The cluster still heard of m3 4 s before: LXD runs there, the way from here is broken. ' +
+        "The other findings are about the members that answered; no change is made while a member can't be asked.",
+      evidence: [
+        { member: 'm3', source: 'ssh', at: NOW, text: 'unreachable: connect EHOSTUNREACH' },
+        { member: 'm3', source: 'row', at: NOW, text: 'last heartbeat 4 s before the read by m1' },
+      ],
+    });
+  });
+
+  test.each([
+    [20_000, 'still heard of m3 20 s before'],
+    [20_001, 'has not heard of m3 for 20 s either'],
+    [61_400, 'has not heard of m3 for 61 s either'],
+    [-2_000, 'still heard of m3 0 s before'],
+  ])('describes a last heartbeat that is %i ms old', (ago, expected) => {
+    expect(findingForUnreachableM3(ago).cause).toContain(expected);
+  });
+
+  test('uses the offline threshold from any member that reports one', () => {
+    const members = threeMemberSpecs(
+      {},
+      {
+        m1: { facts: { settings: settings(null) } },
+        m2: { facts: { settings: settings(60) } },
+        m3: { reach: UNREACHABLE },
+      },
+    );
+    expect(findingForUnreachableM3(50_000, { members }).cause).toContain('still heard of m3 50 s before');
+    expect(findingForUnreachableM3(61_000, { members }).cause).toContain('has not heard of m3 for 61 s');
+  });
+
+  test('omits the heartbeat if it is unknown or comes from a dump on disk', () => {
+    expect(findingForUnreachableM3(null).cause).not.toContain('heard');
+    expect(findingForUnreachableM3(4_000, { source: 'disk' }).cause).not.toContain('heard');
+  });
+
+  test('measures heartbeat age against the median of the known member clocks', () => {
+    expect(findingForUnreachableM3(30_000, { members: withClocks(-3_000, -3_000) }).cause).toContain('for 27 s either');
+    expect(findingForUnreachableM3(30_000, { members: withClocks(null, 3_000) }).cause).toContain('for 33 s either');
+    expect(findingForUnreachableM3(30_000, { members: withClocks(4_000, -1_000) }).cause).toContain('for 34 s either');
+    expect(findingForUnreachableM3(30_000, { members: withClocks(null, null) }).cause).toContain('for 30 s either');
+  });
+
+  test.each([
+    [-2_500, 2_500, true],
+    [-2_500, 2_501, false],
+    [4_000, 8_000, true],
+    [-8_000, -2_000, false],
+  ])('decides whether clock offsets of %i and %i ms allow reporting the heartbeat age: %j', (m1, m2, isReported) => {
+    expect(findingForUnreachableM3(30_000, { members: withClocks(m1, m2) }).cause.includes('heard')).toBe(isReported);
+  });
+
+  test('uses the plural for several members, and is critical if no member is reachable', () => {
+    const two = threeMemberSpecs({ reach: UNREACHABLE }, { m1: {} }).map((one) =>
+      one.name === 'm1' ? { name: 'm1' } : one,
+    );
+    expect(requireSingleFinding({ members: two }, 'member-unreachable').title).toBe('m2 and m3 do not answer over SSH');
+    const all = requireSingleFinding({ members: threeMemberSpecs({ reach: UNREACHABLE }) }, 'member-unreachable');
+    expect(all).toMatchObject({
+      severity: 'critical',
+      title: 'No member can be reached: m1, m2 and m3 do not answer',
+      cause:
+        'Lockstep got no answer from m1, m2 and m3, so nothing is known about LXD there: unreachable is not down. ' +
+        'It may be the host, its network, or the way from here to it.',
+    });
+    const only = requireSingleFinding({ members: [{ name: 'm1', reach: UNREACHABLE }] }, 'member-unreachable');
+    expect(only.title).toBe('No member can be reached: m1 does not answer');
+  });
+
+  test.each<readonly [Reachability, string]>([
+    [{ kind: 'auth-failed', text: '' }, 'auth-failed'],
+    [{ kind: 'sudo-refused', text: '' }, 'sudo-refused'],
+    [{ kind: 'host-key-refused', reason: 'unknown', text: '' }, 'host-key-changed'],
+    [{ kind: 'host-key-refused', reason: 'known-hosts-unreadable', text: '' }, 'host-key-changed'],
+    [{ kind: 'lost', text: '' }, 'member-unreachable'],
+  ])('reports %o as a warning while other members are online, and otherwise as critical', (reach, kind) => {
+    expect(summarizeSpecFindings({ members: threeMemberSpecs({}, { m3: { reach } }) })).toEqual([`warning ${kind} m3`]);
+    expect(summarizeSpecFindings({ members: threeMemberSpecs({ daemon: 'stopped' }, { m3: { reach } }) })).toContain(
+      `critical ${kind} m3`,
+    );
+  });
+});

@@ -1,0 +1,271 @@
+/**
+ * Tests findings for members with different builds: which member is the outlier, what happens to older and newer
+ * members, and which differences are harmless.
+ */
+import { describe, expect, test } from 'vitest';
+import type { BinaryFacts, MemberFacts, SnapFacts } from '../../../src/domain/observation/observation.ts';
+import { requireSingleFinding, listFindingKinds, summarizeSpecFindings } from '../../support/diagnosis.ts';
+import { buildBinaryFacts, type MemberSpec, type ObservationSpec } from '../../support/observation-spec.ts';
+import { logLine, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
+import { aSnap } from '../../support/member-facts.ts';
+
+type Spec = Omit<MemberSpec, 'name'>;
+
+function buildMembers(...specs: readonly Spec[]): ObservationSpec['members'] {
+  return specs.map((one, index) => ({ ...one, name: `m${index + 1}` }));
+}
+
+/** Returns the spec of an online member with the given snap version, revision and binary facts. */
+function build(
+  version: string,
+  revision: string,
+  overrides: Partial<BinaryFacts> = {},
+  facts: Partial<MemberFacts> = {},
+): Spec {
+  const path = `/snap/lxd/${revision}/bin/lxd`;
+  const binary = { ...buildBinaryFacts('5.0.2'), revision, path, ...overrides };
+  const snap: SnapFacts = aSnap({ version, revision, tracking: null });
+  const process = { pid: 1, exe: path, extensions: binary.extensions };
+  return { facts: { binaries: [binary], snap, process, api: null, ...facts } };
+}
+
+describe('mixed-binaries', () => {
+  test('reports equal counts with different schema versions, and suggests the shortest fix', () => {
+    const members = buildMembers({}, {}, build('5.0.2-x', '503', { schema: 61 }));
+    const finding = requireSingleFinding({ members, databaseSchema: 61 }, 'mixed-binaries');
+    expect(finding.members).toEqual(['m3']);
+    expect(finding.title).toBe(
+      'Members run different LXDs: m1 and m2 have 5.0.2 (318 API extensions), m3 has 5.0.2 (318 API extensions)',
+    );
+    expect(finding.extensionsMissing).toEqual([]);
+    expect(finding.cause).toBe(
+      'The members do not have the same LXD, and LXD only starts when all of them count the same API extensions. ' +
+        'Their numbers of extensions are equal, but their database schemas are not. ' +
+        'A change to the database would only move the failure to the other side: the binaries must be made equal first. ' +
+        'Bringing m3 to 5.0.2 (318 API extensions) is the shortest way; no SQL is needed.',
+    );
+  });
+
+  test('explains the next restart of a member that has not restarted since its refresh', () => {
+    const members = threeMemberSpecs({}, { m3: { build: '5.0.4', runs: '5.0.2' } });
+    const { cause } = requireSingleFinding({ members, rows: 318 }, 'mixed-binaries');
+    expect(cause).toContain(
+      'What runs now counts the same on all of them; the next restart of m3 brings up the installed LXD, and then the numbers differ.',
+    );
+    expect(cause).not.toContain('database schemas are not');
+  });
+
+  test.each<readonly [string, ObservationSpec['members'], string]>([
+    [
+      'older',
+      buildMembers({}, {}, { build: '5.0.1' }),
+      'Rolling forward m3 to 5.0.2 (318 API extensions) is the shortest way',
+    ],
+    [
+      'newer',
+      buildMembers({ build: '5.0.1' }, { build: '5.0.1' }, {}),
+      'Bringing m3 to 5.0.1 (313 API extensions) is the shortest way',
+    ],
+  ])('suggests aligning a single %s member with the others', (_, members, expected) => {
+    expect(requireSingleFinding({ members }, 'mixed-binaries').cause).toContain(expected);
+  });
+
+  test('suggests no shortest fix if the members are split evenly or none is online', () => {
+    const evenSplit = buildMembers({}, {}, { build: '5.0.1' }, { build: '5.0.1' });
+    expect(requireSingleFinding({ members: evenSplit }, 'mixed-binaries')).toMatchObject({ members: ['m3', 'm4'] });
+    expect(requireSingleFinding({ members: evenSplit }, 'mixed-binaries').cause).not.toContain('shortest way');
+    const down = threeMemberSpecs({ daemon: 'crash-looping' }, { m3: { build: '5.0.1', daemon: 'crash-looping' } });
+    expect(requireSingleFinding({ members: down }, 'mixed-binaries').cause).not.toContain('shortest way');
+  });
+
+  test('lists at most four builds', () => {
+    const builds = ['5.0.0', '5.0.1', '5.0.2', '5.0.4'] as const;
+    const four = requireSingleFinding(
+      { members: buildMembers(...builds.map((one) => ({ build: one }))) },
+      'mixed-binaries',
+    );
+    expect(four.title).toBe(
+      'Members run different LXDs: m1 has 5.0.0 (306 API extensions), m2 has 5.0.1 (313 API extensions), m3 has 5.0.2 (318 API extensions), m4 has 5.0.4 (340 API extensions)',
+    );
+    const five = [{ build: '5.21.2' }, ...builds.map((one) => ({ build: one }))] as const;
+    expect(requireSingleFinding({ members: buildMembers(...five) }, 'mixed-binaries').title).toBe(
+      'Members run different LXDs: m2 has 5.0.0 (306 API extensions), m3 has 5.0.1 (313 API extensions), m4 has 5.0.2 (318 API extensions), m5 has 5.0.4 (340 API extensions) and others',
+    );
+  });
+
+  test('lists a member that still runs its previous build separately', () => {
+    const members = buildMembers({}, {}, { runs: '5.0.1' });
+    expect(requireSingleFinding({ members, rows: { m3: 313 } }, 'mixed-binaries').title).toBe(
+      'Members run different LXDs: m3 has 5.0.2 (318 API extensions), still running 313, m1 and m2 have 5.0.2 (318 API extensions)',
+    );
+  });
+
+  test('says that older members will wait only if all of them have the upstream fix', () => {
+    const cause = (...lower: readonly Spec[]): string =>
+      requireSingleFinding({ members: buildMembers({ build: '5.21.5' }, ...lower) }, 'mixed-binaries').cause;
+    expect(cause({ build: '5.21.4' }, { build: '5.21.4' })).toContain(
+      'On their next restart m2 and m3 (lower) find themselves behind and wait without serving.',
+    );
+    expect(cause({ build: '5.21.4' }, { build: '5.21.3' })).toContain(
+      'behind and exit and are restarted over and over.',
+    );
+    expect(cause({ build: '5.21.3' }, { build: '5.21.3' })).toContain(
+      'behind and exit and are restarted over and over.',
+    );
+    expect(cause({ build: '5.21.3' })).toContain(
+      'On its next restart m2 (lower) finds itself behind and exits and is restarted over and over.',
+    );
+    expect(cause({ build: '5.21.4' })).toContain(
+      'On its next restart m2 (lower) finds itself behind and waits without serving.',
+    );
+  });
+
+  test('says that newer members will wait, or fail if the recorded count exceeds theirs', () => {
+    const members = buildMembers({}, {}, { build: '5.0.1' });
+    expect(requireSingleFinding({ members }, 'mixed-binaries').cause).toContain(
+      'A higher member that restarts while a lower row is in the table (m1 and m2) waits for the others.',
+    );
+    expect(requireSingleFinding({ members, rows: { m3: 319 } }, 'mixed-binaries').cause).toContain(
+      "The database records 319, more than any of them has, so m1 and m2 can't start either.",
+    );
+  });
+});
+
+describe('upgrade-waiting', () => {
+  test('warns that the other members may refresh themselves, unless their builds are sideloaded', () => {
+    const ahead = { ...build('5.0.2-b', 'x3', { extensions: 334 }), daemon: 'waiting' } as const;
+    const findingText = (revision: string): string => {
+      const { title, cause } = requireSingleFinding(
+        { members: buildMembers(ahead, build('5.0.2-a', revision), build('5.0.2-a', revision)) },
+        'upgrade-waiting',
+      );
+      return `${title} ${cause}`;
+    };
+    expect(findingText('502')).toMatch(/m2 and m3 may refresh themselves within 40 s.*is not the installed revision/);
+    expect(findingText('x2')).not.toMatch(/refresh themselves|acts by itself/);
+  });
+
+  test('is the only finding while the older members run their installed build', () => {
+    const unfinished = buildMembers({ daemon: 'waiting' }, { build: '5.0.1' }, { build: '5.0.1' });
+    expect(listFindingKinds({ members: unfinished })).toEqual(['upgrade-waiting']);
+    const stale = buildMembers({ daemon: 'waiting' }, { build: '5.0.1' }, { build: '5.0.1', runs: '5.0.0' });
+    expect(listFindingKinds({ members: stale, rows: { m3: 306 } })).toContain('mixed-binaries');
+  });
+
+  test('names only the older members as being waited for', () => {
+    const members = buildMembers({ daemon: 'waiting' }, {}, { build: '5.0.1' });
+    const { title, cause, next } = requireSingleFinding({ members }, 'upgrade-waiting');
+    expect(title).toMatch(/^m1 is ahead .* and waits for m3\b/);
+    expect(`${title} ${cause} ${next}`).not.toContain('m2');
+  });
+
+  test('is critical if no older member is online or the live nodes table is unavailable', () => {
+    const members = buildMembers({ daemon: 'waiting' }, { build: '5.0.1' }, { build: '5.0.1' });
+    expect(summarizeSpecFindings({ members })).toEqual(['warning upgrade-waiting m1']);
+    expect(requireSingleFinding({ members, source: 'disk' }, 'upgrade-waiting').severity).toBe('critical');
+    const stopped = buildMembers(
+      { daemon: 'waiting' },
+      { build: '5.0.1', daemon: 'stopped' },
+      build('git-1', 'x1', { extensions: null }),
+    );
+    expect(requireSingleFinding({ members: stopped, source: 'live' }, 'upgrade-waiting').severity).toBe('critical');
+  });
+
+  test('takes the missing extensions from the first older member, not from a stopped up-to-date one', () => {
+    const members = buildMembers({ daemon: 'waiting' }, { daemon: 'stopped' }, { build: '5.0.1' });
+    expect(requireSingleFinding({ members }, 'upgrade-waiting').extensionsMissing).toEqual([
+      '5.0_314',
+      '5.0_315',
+      '5.0_316',
+      '5.0_317',
+      '5.0_318',
+    ]);
+  });
+
+  test('is detected from the log if the nodes table is unavailable and the other members are unreachable', () => {
+    const withLog = (...log: ReturnType<typeof logLine>[]): ObservationSpec => ({
+      members: buildMembers({ daemon: 'waiting', facts: { log } }, { reach: UNREACHABLE }),
+      rows: null,
+    });
+    const waits = logLine('ahead_wait_old', 'blocked', 'Wait for other cluster nodes', 5_000);
+    expect(requireSingleFinding(withLog(waits), 'upgrade-waiting')).toMatchObject({
+      members: ['m1'],
+      title: 'm1 is ahead with 5.0.2 (318 API extensions) and waits for the other members',
+      // A recovery would also need facts from the unreachable member.
+      next: expect.stringMatching(/: status prod$/),
+    });
+    expect(listFindingKinds(withLog())).not.toContain('upgrade-waiting');
+    expect(listFindingKinds(withLog(waits, logLine('no_leader', 'blocked', 'no known leader', 1_000)))).not.toContain(
+      'upgrade-waiting',
+    );
+    expect(listFindingKinds(withLog(logLine('misaligned_wait_new', 'blocked', 'Wait for other')))).not.toContain(
+      'upgrade-waiting',
+    );
+  });
+
+  test('is not reported if another member is newer than the waiting one', () => {
+    const members = buildMembers({ build: '5.0.1', daemon: 'waiting' }, { build: '5.0.0' }, { build: '5.0.2' });
+    expect(listFindingKinds({ members })).not.toContain('upgrade-waiting');
+  });
+
+  test("is detected from a lower recorded count only if that row's member responded", () => {
+    const members = threeMemberSpecs({ daemon: 'waiting' }, { m3: { daemon: 'stopped' } });
+    expect(listFindingKinds({ members, rows: { m3: 313 }, source: 'live' })).toContain('upgrade-waiting');
+    const withUnreachable = threeMemberSpecs({ daemon: 'waiting' }, { m3: { reach: UNREACHABLE } });
+    expect(listFindingKinds({ members: withUnreachable, rows: { m3: 313 }, source: 'live' })).not.toContain(
+      'upgrade-waiting',
+    );
+    expect(listFindingKinds({ members, rows: 318, source: 'live' })).not.toContain('upgrade-waiting');
+  });
+});
+
+describe('same-count-different-version', () => {
+  const summarize = (...specs: readonly Spec[]): readonly string[] =>
+    summarizeSpecFindings({ members: buildMembers(...specs) }).filter((one) => one.includes('same-count'));
+
+  test('reports the first of two members as the outlier, assuming that the last is newer', () => {
+    expect(summarize({ build: '5.0.1' }, { build: '5.2' })).toEqual(['warning same-count-different-version m1']);
+  });
+
+  test('reports several builds of one release together', () => {
+    const members = buildMembers(build('5.0.2-a', '510'), build('5.0.2-b', '511'), build('5.0.2-c', '512'));
+    expect(requireSingleFinding({ members }, 'same-count-different-version')).toMatchObject({
+      severity: 'info',
+      title: 'In step. Members are in step, but run different builds of one release: m1 and m2 differ',
+      cause:
+        'LXD compares numbers of API extensions, not versions, and these builds have the same number, so its own check sees no difference. ' +
+        'The members start and serve side by side. ' +
+        'The next refresh of one of them can bring a real difference; one revision on all members avoids that.',
+    });
+  });
+
+  test('is reported for two revisions with the same version and architecture', () => {
+    expect(summarize(build('5.0.2-a', '510'), build('5.0.2-a', '511'), build('5.0.2-a', '511'))).toEqual([
+      'info same-count-different-version m1',
+    ]);
+    expect(summarize(build('5.0.2-a', '510'), build('5.0.2-a', '510'))).toEqual([]);
+  });
+
+  test('ignores different revisions across architectures, but not different versions', () => {
+    const arm = { architecture: 'aarch64' };
+    expect(summarize(build('5.0.2-a', '510'), build('5.0.2-a', '610', {}, arm))).toEqual([]);
+    expect(summarize(build('5.0.2-a', '510'), build('5.0.2-a', '610', {}, arm), build('5.0.2-b', '511'))).toEqual([
+      'info same-count-different-version m3',
+    ]);
+    expect(summarize(build('5.0.2-a', '510'), build('5.0.2-b', '610', {}, arm))).toEqual([
+      'info same-count-different-version m1',
+    ]);
+  });
+
+  test('is a warning if the extension lists are known to differ', () => {
+    const names = buildBinaryFacts('5.0.2').names ?? [];
+    const other = [...names.slice(1), 'something_else'];
+    expect(summarize(build('5.0.2-a', '510'), build('5.0.2-b', '511', { names: other }))).toEqual([
+      'warning same-count-different-version m1',
+    ]);
+    const unknown = { extensions: 325, names: null };
+    expect(summarize(build('5.0.2-a', '510', unknown), build('5.0.2-b', '511', { ...unknown, names }))).toEqual([
+      'info same-count-different-version m1',
+    ]);
+  });
+});

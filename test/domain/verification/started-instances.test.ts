@@ -1,0 +1,99 @@
+/** Tests the report of instances that started during a run. */
+import { expect, test } from 'vitest';
+import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
+import type { Baseline } from '../../../src/domain/plan/baseline.ts';
+import { listStartedInstances } from '../../../src/domain/verification/started-instances.ts';
+import { formatAutoStarted } from '../../../src/messages/runs/verification.ts';
+import { buildFinalObservation } from '../../support/verification.ts';
+import { UNREACHABLE } from '../../support/observation.ts';
+import { downgradedAll, planAndFormat, requirePlan } from '../../support/planning.ts';
+
+type Running = readonly (readonly [pid: number, name: string])[];
+
+function instances(list: Running) {
+  return { facts: { instances: { running: list.map(([pid, name]) => ({ pid, name })) } } };
+}
+
+function buildBaseline(byMember: Readonly<Record<string, Running>> = {}): Baseline {
+  const members = Object.fromEntries(Object.entries(byMember).map(([name, list]) => [name, instances(list)]));
+  return requirePlan(planAndFormat(downgradedAll(members))).baseline;
+}
+
+function running(byMember: Readonly<Record<string, Running>>): ClusterObservation {
+  return buildFinalObservation(
+    Object.fromEntries(Object.entries(byMember).map(([name, list]) => [name, instances(list)])),
+  );
+}
+
+function formatStartedSince(...args: Parameters<typeof listStartedInstances>): string {
+  return formatAutoStarted(listStartedInstances(...args));
+}
+
+const numbered = (count: number): Running => Array.from({ length: count }, (_, index) => [index + 1, `c${index + 1}`]);
+
+test('reports nothing if no instance started', () => {
+  expect(formatStartedSince(buildBaseline(), buildFinalObservation())).toBe('');
+  const web: Running = [[7, 'web']];
+  expect(formatStartedSince(buildBaseline({ m1: web }), running({ m1: web }))).toBe('');
+  expect(formatStartedSince(buildBaseline({ m1: web }), buildFinalObservation())).toBe('');
+});
+
+test('names a started instance and its member', () => {
+  const observation = running({
+    m1: [
+      [7, 'web'],
+      [8, 'db'],
+    ],
+  });
+  expect(formatStartedSince(buildBaseline({ m1: [[7, 'web']] }), observation)).toBe(
+    '1 instance runs that did not before, which is LXD’s own doing: m1: db.',
+  );
+});
+
+test('treats the same PID on another member as a different process', () => {
+  expect(formatStartedSince(buildBaseline({ m1: [[7, 'web']] }), running({ m2: [[7, 'db']] }))).toBe(
+    '1 instance runs that did not before, which is LXD’s own doing: m2: db.',
+  );
+});
+
+test('counts instances across members and skips members that are unreachable or could not be read', () => {
+  const observation = running({
+    m1: [
+      [7, 'web'],
+      [8, 'db'],
+    ],
+    m3: [[9, 'ci']],
+  });
+  expect(formatStartedSince(buildBaseline(), observation)).toBe(
+    '3 instances run that did not before, which is LXD’s own doing: m1: web, db; m3: ci.',
+  );
+  const partial = buildFinalObservation({
+    m1: instances([[7, 'web']]),
+    m2: { reach: UNREACHABLE },
+    m3: { facts: { instances: null } },
+  });
+  expect(formatStartedSince(buildBaseline(), partial)).toContain('doing: m1: web.');
+});
+
+test('treats all instances as new on a member that has no baseline', () => {
+  expect(formatStartedSince({ ...buildBaseline(), instances: [] }, running({ m1: [[7, 'web']] }))).toContain(
+    'm1: web.',
+  );
+});
+
+test('shows ten names per member and counts the rest', () => {
+  const ten = numbered(10)
+    .map(([, name]) => name)
+    .join(', ');
+  expect(formatStartedSince(buildBaseline(), running({ m1: numbered(10) }))).toBe(
+    `10 instances run that did not before, which is LXD’s own doing: m1: ${ten}.`,
+  );
+  expect(formatStartedSince(buildBaseline(), running({ m1: numbered(13) }))).toBe(
+    `13 instances run that did not before, which is LXD’s own doing: m1: ${ten} and 3 more.`,
+  );
+});
+
+test('truncates a name to the maximum length that LXD allows', () => {
+  const observation = running({ m1: [[7, 'x'.repeat(64)]] });
+  expect(formatStartedSince(buildBaseline(), observation)).toContain(`m1: ${'x'.repeat(63)}.`);
+});
