@@ -1,13 +1,14 @@
-# Shared by .ci/run and .ci/full: the unprivileged clone, stages with time limits, and the closing report.
+# Shared by .ci/run and .ci/full: the unprivileged clone, stages with timeouts, and the final report.
 # shellcheck shell=bash
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 CI_USER=lockstep-ci
-# Random kills and faults are the same in every run, so that a commit has one verdict.
+# A fixed seed makes random kills and faults repeatable, so a commit always gets the same result.
 SEED=1
 INSTALL_AND_DEMO='cd / && rm -rf "$HOME/installed" && npm install -g --prefix "$HOME/installed" "$HOME"/lockstep-*.tgz &&
   "$HOME/installed/bin/lockstep" demo'
 PACK='npm run --silent package >/dev/null && mv lockstep-*.tgz "$HOME"'
-# With the heading and the counts this stays within the last 60 lines. A failure report (test/support/failure-report.ts) is shorter.
+# Log lines shown for a failed stage. With the heading and the totals they fit in the last 60 lines of output.
+# A failure report (test/support/failure-report.ts) is shorter than this.
 FAILURE_LINES=55
 
 PASSED=0 FAILED=0 SUMMARY='' FIRST_FAILED='' RUNNING=''
@@ -20,7 +21,7 @@ prepare() {
   trap finish EXIT
   trap 'FAILED=$((FAILED + 1)); echo "Interrupted."; exit 1' INT TERM
   if [ "$(id -u)" != 0 ]; then
-    echo "Real LXD daemons need root: run this as root on a Debian 12 machine of its own." >&2
+    echo "Real LXD daemons require root. Run this as root on a dedicated Debian 12 machine." >&2
     FAILED=1
     exit 1
   fi
@@ -33,7 +34,7 @@ prepare() {
 }
 
 create_clone() {
-  # The account's home only has to exist, for sshd. Each run sets a $HOME of its own.
+  # sshd only requires that the account's home directory exists. Each run sets its own $HOME.
   if id "$CI_USER" >/dev/null 2>&1; then
     usermod --home / "$CI_USER" >/dev/null || return
   else
@@ -45,8 +46,8 @@ create_clone() {
 # stage NAME SECONDS RUNNER COMMAND: counts as one test. RUNNER is on_host, as_user or as_root.
 stage() { run_stage single "$@"; }
 
-# test_stage NAME SECONDS RUNNER COMMAND: counts the tests of its line "WORD: N passed, N failed". It fails without such a line, and
-# a skipped test is a failure too: this machine has everything that a test needs.
+# test_stage NAME SECONDS RUNNER COMMAND: reads the test counts from the output line "WORD: N passed, N failed". The stage fails if that
+# line is missing. A skipped test also fails it, because the CI machine has every test dependency.
 test_stage() { run_stage counted "$@"; }
 
 run_stage() {
@@ -82,7 +83,7 @@ run_stage() {
   return 1
 }
 
-# Runs for at most $LIMIT seconds. The pid is noted, so that an interrupted run ends what it started and nothing else.
+# Runs a command for at most $LIMIT seconds. Records its PID so that an interrupted run kills only what it started.
 supervise() {
   local status=0
   timeout -k 20 "$LIMIT" "$@" </dev/null &
@@ -92,12 +93,12 @@ supervise() {
   return "$status"
 }
 
-# In a PID namespace of its own, so that whatever it leaves running ends with it, daemons included.
+# Runs a command in a new PID namespace, so that any processes it leaves behind, including daemons, exit with it.
 contained() { supervise unshare --fork --pid --kill-child --mount-proc "$@"; }
 
 on_host() { supervise bash -c "$1"; }
 
-# In the clone, unprivileged. Node's own headers save a download where the machine has them.
+# Runs a command in the clone as the unprivileged user. Uses local Node.js headers, if present, to avoid a download.
 as_user() {
   local node_dir=
   [ -e /usr/include/node/node.h ] && node_dir=/usr
@@ -105,7 +106,7 @@ as_user() {
     ${node_dir:+npm_config_nodedir=$node_dir} npm_config_yes=true NO_COLOR=1 bash -c "$1"
 }
 
-# In the clone. It belongs to root meanwhile: git and npm treat another user's checkout differently.
+# Runs a command in the clone as root. Root owns the clone meanwhile, because git and npm treat another user's checkout differently.
 as_root() {
   local status=0
   chown -R root: "$CLONE"

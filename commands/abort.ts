@@ -7,10 +7,10 @@ import { abortOnlyPreparation, abortPreparation, listPreparing } from '../src/ap
 
 export const abort = defineCommand({
   name: 'abort',
-  summary: 'Stops a run after the step that is under way. What is done stays done.',
+  summary: 'Stop a run after its current step. Completed steps are not rolled back.',
   params: {
-    run: argument({ kind: 'run' }, 'Which run; without it the only one under way.'),
-    staging: option({ kind: 'cluster' }, 'Instead of a run: the download for an upgrade of this cluster.'),
+    run: argument({ kind: 'run' }, 'Run ID. Optional if only one run is active.'),
+    staging: option({ kind: 'cluster' }, 'Cancel the upgrade download on this cluster instead of a run.'),
   },
   role: 'operate',
   examples: ['abort', 'abort r4k2x9a', 'abort --staging prod'],
@@ -20,7 +20,7 @@ export const abort = defineCommand({
     if (staging !== null) return abortPreparation(ctx, requireCluster(ctx.deps, staging));
     if (run === null && listPreparing(ctx).length > 0) return abortOnlyPreparation(ctx);
     const fits = ['awaiting-approval', 'approved', 'running', 'paused'] as const;
-    const chosen = await chooseRun(ctx, { id: run, fits, command: 'abort' });
+    const chosen = await chooseRun(ctx, { id: run, acceptedStates: fits, command: 'abort' });
     if (!chosen.ok) await ctx.replyPrivately(chosen.error);
     else await abortRun(ctx, chosen.value);
   },

@@ -5,30 +5,30 @@ import { chooseRun } from '../src/app/run/choose-run.ts';
 
 export const approve = defineCommand({
   name: 'approve',
-  summary: 'Approves a run that waits for it, and starts or continues it.',
+  summary: 'Approve a pending run. It starts or resumes once it has enough approvals.',
   params: {
-    run: argument({ kind: 'run' }, 'Which run; without it the only one that waits for approval.'),
+    run: argument({ kind: 'run' }, 'Run ID. Optional if only one run is awaiting approval.'),
     'confirm-stop': option(
       { kind: 'int', min: 0, max: 100_000 },
-      'The number of instances that the plan stops, where it stops any.',
+      'Confirm the number of instances that the plan stops. Required if it stops any.',
     ),
     'break-glass': option(
       { kind: 'text', placeholder: '"reason"' },
-      'Approve alone, for those who are named for it; some plans take nothing else. Loud.',
+      'Approve alone (break-glass approvers only). Some plans require it. Flagged in the audit log.',
     ),
-    'no-wait': option({ kind: 'flag' }, 'Return at once; the run goes on. A trailing & means the same.'),
+    'no-wait': option({ kind: 'flag' }, 'Return immediately while the run continues. Same as a trailing &.'),
   },
   role: 'approve',
   examples: [
     'approve',
     'approve r4k2x9a',
     'approve r4k2x9a --confirm-stop 4',
-    'approve r4k2x9a --break-glass "m3 burnt down"',
+    'approve r4k2x9a --break-glass "m3 hardware failure"',
   ],
   suggestFor: ['yes', 'ok', 'lgtm'],
   isDecision: () => true,
   handle: async (ctx, values) => {
-    const chosen = await chooseRun(ctx, { id: values.run, fits: ['awaiting-approval'], command: 'approve' });
+    const chosen = await chooseRun(ctx, { id: values.run, acceptedStates: ['awaiting-approval'], command: 'approve' });
     if (!chosen.ok) {
       await ctx.replyPrivately(chosen.error);
       return;

@@ -4,12 +4,12 @@ import { defineCommand, requiredArgument, requiredOption } from '../src/app/pars
 
 export const check = defineCommand({
   name: 'check',
-  summary: 'Before a change: would moving to that version strand the cluster? Names the safe order.',
+  summary: 'Check whether a version change would break the cluster, and show the safe order.',
   params: {
-    cluster: requiredArgument({ kind: 'cluster' }, 'which cluster.'),
+    cluster: requiredArgument({ kind: 'cluster' }, 'The cluster to check.'),
     to: requiredOption(
       { kind: 'text', placeholder: '<version|revision>' },
-      'the version or snap revision, such as 5.21.2.',
+      'The target version or snap revision, such as 5.21.2.',
     ),
   },
   role: 'view',

@@ -4,7 +4,7 @@ import { defineCommand } from '../src/app/parser/command-definition.ts';
 
 export const doctor = defineCommand({
   name: 'doctor',
-  summary: 'Checks SSH, host keys, sudo, clocks, disk and database, and says what to do where one fails.',
+  summary: "Check SSH, host keys, sudo, clocks, disk space and Lockstep's database, and suggest fixes.",
   params: {},
   role: 'view',
   examples: ['doctor'],

@@ -7,8 +7,8 @@ import { explain as explainClusters } from '../src/app/status/status-command.ts'
 
 export const explain = defineCommand({
   name: 'explain',
-  summary: 'Says why: the cause, the evidence, the API extensions by name, what each member does next, what to do.',
-  params: { cluster: argument({ kind: 'cluster' }, 'Which cluster; without it every one.') },
+  summary: "Explain a cluster's problems: cause, evidence, effect of the next restart and how to fix them.",
+  params: { cluster: argument({ kind: 'cluster' }, 'Cluster name. Default: all clusters.') },
   role: 'view',
   examples: ['explain prod'],
   suggestFor: ['why', 'reason', 'cause'],

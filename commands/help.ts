@@ -4,8 +4,8 @@ import { argument, defineCommand } from '../src/app/parser/command-definition.ts
 
 export const help = defineCommand({
   name: 'help',
-  summary: 'Lists the commands, or shows one in full.',
-  params: { command: argument({ kind: 'command' }, 'Which command; without it all.') },
+  summary: 'List the commands, or show help for one command.',
+  params: { command: argument({ kind: 'command' }, 'Command name. Omit to list all commands.') },
   role: null,
   examples: ['help', 'help recover'],
   handle: (ctx, { command }) => showHelp(ctx, command),

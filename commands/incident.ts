@@ -6,32 +6,32 @@ import { INCIDENT_SEVERITIES } from '../src/domain/incident/incident.ts';
 
 export const incident = defineCommand({
   name: 'incident',
-  summary: 'What is wrong with a cluster, from open to resolved. Everybody may list; changing one takes an operator.',
+  summary: 'Open, update, resolve or list incidents. Changes require the operator role.',
   params: {
     act: requiredArgument(
       { kind: 'enum', values: ['open', 'ack', 'mitigate', 'resolve', 'reopen', 'lead', 'note', 'list'] },
-      'what to do.',
+      'The action to perform.',
     ),
     incident: argument(
       { kind: 'incident' },
-      'Which incident; without it the one of this thread, or the only one that fits.',
+      'Incident ID. Default: the incident of this thread, or the only one that matches.',
       { with: 'act', of: ['ack', 'mitigate', 'resolve', 'reopen', 'lead', 'note'] },
     ),
-    cluster: argument({ kind: 'cluster' }, 'With open and list: which cluster.', {
+    cluster: argument({ kind: 'cluster' }, 'Cluster name (open and list only).', {
       with: 'act',
       of: ['open', 'list'],
     }),
-    text: restOfLine('text', 'The title, who leads, the note, or the summary.'),
-    severity: option({ kind: 'enum', values: INCIDENT_SEVERITIES }, 'With open; major without it.'),
-    ago: option({ kind: 'duration' }, 'With note: how long ago it happened.'),
-    corrects: option({ kind: 'int', min: 1, max: 999_999_999 }, 'With note: the number of the entry that it corrects.'),
+    text: restOfLine('text', 'The title, incident lead, note or summary, depending on the action.'),
+    severity: option({ kind: 'enum', values: INCIDENT_SEVERITIES }, 'Incident severity (open only). Default: major.'),
+    ago: option({ kind: 'duration' }, 'How long ago the event happened, such as 20m (note only).'),
+    corrects: option({ kind: 'int', min: 1, max: 999_999_999 }, 'Number of the timeline entry to correct (note only).'),
   },
   role: 'view',
   examples: [
-    'incident open prod "no member answers" --severity critical',
+    'incident open prod "no member responds" --severity critical',
     'incident ack',
     'incident note "the rack was moved" --ago 20m',
-    'incident resolve i4k2x9a "refresh was taken back"',
+    'incident resolve i4k2x9a "refresh was reverted"',
     'incident list',
   ],
   suggestFor: ['note', 'ack', 'resolve'],

@@ -8,29 +8,32 @@ import { STRATEGIES } from '../src/domain/codes/strategy-names.ts';
 
 export const recover = defineCommand({
   name: 'recover',
-  summary: 'Looks again, plans the way back and asks for approval. Changes nothing by itself.',
+  summary: 'Create a recovery plan and request approval. Nothing changes until it is approved.',
   params: {
-    cluster: requiredArgument({ kind: 'cluster' }, 'which cluster.'),
-    strategy: option({ kind: 'enum', values: STRATEGIES }, 'Another way than the recommended one.'),
+    cluster: requiredArgument({ kind: 'cluster' }, 'The cluster to recover.'),
+    strategy: option({ kind: 'enum', values: STRATEGIES }, 'Override the recommended strategy.'),
     to: option(
       { kind: 'text', placeholder: '<version|revision>' },
-      'With --strategy planned-downgrade or align-revision: where to.',
+      'Target version or revision, for --strategy planned-downgrade or align-revision.',
     ),
-    of: option({ kind: 'run' }, 'With --strategy rollback: the run to undo.'),
+    of: option({ kind: 'run' }, 'ID of the run to roll back, for --strategy rollback.'),
     instances: option(
       { kind: 'enum', values: ['keep', 'stop'] },
-      'Whether instances keep running (default) or may be stopped.',
+      'Keep instances running (default), or allow the plan to stop them.',
     ),
     at: option(
       { kind: 'moment', or: [WINDOW_KEYWORD] },
-      'Approved now, run then: a moment in UTC, or the next change window.',
+      'Approve now and start later: a time in UTC, or "window" for the next maintenance window.',
     ),
-    reason: option({ kind: 'text', placeholder: '"text"' }, 'Why; stands on the card and in the timeline.'),
+    reason: option(
+      { kind: 'text', placeholder: '"text"' },
+      'Reason for the request. Shown to approvers and recorded in the timeline.',
+    ),
     'take-over': option(
       { kind: 'flag' },
-      'Also where another Lockstep holds the cluster whose host is gone; takes a break-glass approval.',
+      'Take over the lock of another Lockstep whose host is gone. Requires break-glass approval.',
     ),
-    'dry-run': option({ kind: 'flag' }, 'Show the plan, ask for nothing.'),
+    'dry-run': option({ kind: 'flag' }, 'Show the plan without requesting approval.'),
   },
   role: 'operate',
   form: ['cluster', 'strategy', 'reason'],

@@ -5,17 +5,17 @@ import { chooseRunWithText } from '../src/app/run/choose-run.ts';
 
 export const reject = defineCommand({
   name: 'reject',
-  summary: 'Rejects a run that waits for approval.',
+  summary: 'Reject a run that is awaiting approval.',
   params: {
-    run: argument({ kind: 'run' }, 'Which run; without it the only one that waits for approval.'),
-    why: restOfLine('why', 'Why, for the card and the timeline.'),
+    run: argument({ kind: 'run' }, 'Run ID. Optional if only one run is awaiting approval.'),
+    why: restOfLine('why', 'Reason for the rejection. Shown in the chat and recorded in the timeline.'),
   },
   role: 'approve',
-  examples: ['reject', 'reject r4k2x9a wait for the night'],
+  examples: ['reject', 'reject r4k2x9a wait until tonight'],
   suggestFor: ['no', 'deny'],
   isDecision: () => true,
   handle: async (ctx, { run, why }) => {
-    const selector = { id: run, fits: ['awaiting-approval'], command: 'reject' } as const;
+    const selector = { id: run, acceptedStates: ['awaiting-approval'], command: 'reject' } as const;
     const chosen = await chooseRunWithText(ctx, selector, why);
     if (!chosen.ok) await ctx.replyPrivately(chosen.error);
     else await rejectRun(ctx, chosen.value.run, chosen.value.freeText, null);

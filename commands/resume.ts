@@ -5,16 +5,16 @@ import { chooseRun } from '../src/app/run/choose-run.ts';
 
 export const resume = defineCommand({
   name: 'resume',
-  summary: 'Goes on with a paused run: sends a step again, or takes it as done.',
+  summary: 'Resume a paused run by retrying a step or marking it as done.',
   params: {
-    run: argument({ kind: 'run' }, 'Which run; without it the only paused one.'),
+    run: argument({ kind: 'run' }, 'Run ID. Optional if only one run is paused.'),
     step: argument(
       { kind: 'text', placeholder: 'step' },
-      'Which step, as step or step@member; without it every open one.',
+      'The step, as step or step@member. Default: all steps that failed or have an unknown result.',
     ),
     verdict: requiredArgument(
       { kind: 'enum', values: ['retry', 'done'] },
-      'retry sends it again; done says that you looked and it is done, which takes an approver who did not ask for the run.',
+      'retry: run the step again. done: you verified it (requires an approver other than the requester).',
     ),
   },
   role: 'operate',
@@ -22,7 +22,7 @@ export const resume = defineCommand({
   suggestFor: ['continue', 'retry'],
   isDecision: () => true,
   handle: async (ctx, { run, step, verdict }) => {
-    const chosen = await chooseRun(ctx, { id: run, fits: ['paused'], command: 'resume' });
+    const chosen = await chooseRun(ctx, { id: run, acceptedStates: ['paused'], command: 'resume' });
     if (!chosen.ok) {
       await ctx.replyPrivately(chosen.error);
       return;

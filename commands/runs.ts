@@ -4,10 +4,10 @@ import { showRuns, showRunScripts } from '../src/app/run/show-runs.ts';
 
 export const runs = defineCommand({
   name: 'runs',
-  summary: 'Lists the runs, or shows one with its steps and the ends of their outputs.',
+  summary: 'List recent runs, or show one run with its steps and their last lines of output.',
   params: {
-    run: argument({ kind: 'run' }, 'Which run; without it the list.'),
-    text: option({ kind: 'flag' }, 'The exact text of every step, in full.'),
+    run: argument({ kind: 'run' }, 'Run ID. Omit to list recent runs.'),
+    text: option({ kind: 'flag' }, 'Show the full script of every step.'),
   },
   role: 'view',
   examples: ['runs', 'runs r4k2x9a', 'runs r4k2x9a --text'],

@@ -4,12 +4,12 @@ import { showStatus } from '../src/app/status/status-command.ts';
 
 export const status = defineCommand({
   name: 'status',
-  summary: 'Reads every member and says how the cluster stands; explains what is wrong in the thread.',
+  summary: 'Show cluster health. Any problems are explained in the thread.',
   params: {
-    cluster: argument({ kind: 'cluster' }, 'Which cluster; without it every one.'),
+    cluster: argument({ kind: 'cluster' }, 'Cluster name. Default: all clusters.'),
     since: option(
       { kind: 'duration', orSince: true },
-      'Also show what the timeline holds of that span, such as 7d, or since a moment.',
+      'Also show the history for a duration, such as 7d, or since a given time.',
     ),
   },
   role: 'view',

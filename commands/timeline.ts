@@ -4,13 +4,16 @@ import { showTimeline } from '../src/app/timeline/timeline-command.ts';
 
 export const timeline = defineCommand({
   name: 'timeline',
-  summary: 'What is on record: what was found, who asked for what, who approved, what was done.',
+  summary: 'Show the history of findings, requests, approvals and changes.',
   params: {
     about: argument(
       { kind: 'text', placeholder: 'about' },
-      'A cluster, a run or an incident; without it the incident of this thread, or everything.',
+      'Cluster name, run ID or incident ID. Default: the incident of this thread, or the full timeline.',
     ),
-    format: option({ kind: 'enum', values: ['md', 'json', 'csv', 'html', 'svg', 'png'] }, 'The whole of it as a file.'),
+    format: option(
+      { kind: 'enum', values: ['md', 'json', 'csv', 'html', 'svg', 'png'] },
+      'Export the timeline as a file in this format.',
+    ),
   },
   role: 'view',
   examples: ['timeline prod', 'timeline r4k2x9a', 'timeline i4k2x9a', 'timeline i4k2x9a --format md'],

@@ -6,19 +6,22 @@ import { previewUpgrade, upgrade as upgradeCluster } from '../src/app/upgrade/up
 
 export const upgrade = defineCommand({
   name: 'upgrade',
-  summary: 'Lays another LXD ready on every member, and asks for approval to change all of them in one act.',
+  summary: 'Stage a new LXD version on all members and request approval to upgrade.',
   params: {
-    cluster: requiredArgument({ kind: 'cluster' }, 'which cluster.'),
+    cluster: requiredArgument({ kind: 'cluster' }, 'The cluster to upgrade.'),
     to: option(
       { kind: 'text', placeholder: '<version|revision|channel>' },
-      'Where to; without it the newest of the channel that the members track.',
+      'Target version, revision or channel. Default: the latest release in the tracked channel.',
     ),
     at: option(
       { kind: 'moment', or: [WINDOW_KEYWORD] },
-      'Approved now, run then: a moment in UTC, or the next change window.',
+      'Approve now and start later: a time in UTC, or "window" for the next maintenance window.',
     ),
-    reason: option({ kind: 'text', placeholder: '"text"' }, 'Why; stands on the card and in the timeline.'),
-    'dry-run': option({ kind: 'flag' }, 'Show the target and the channel. Downloads nothing.'),
+    reason: option(
+      { kind: 'text', placeholder: '"text"' },
+      'Reason for the request. Shown to approvers and recorded in the timeline.',
+    ),
+    'dry-run': option({ kind: 'flag' }, 'Show the target version and channel without downloading anything.'),
   },
   role: 'operate',
   form: ['cluster', 'to', 'at', 'reason'],

@@ -5,8 +5,8 @@ import { chooseRunToWaitFor } from '../src/app/run/choose-run.ts';
 
 export const wait = defineCommand({
   name: 'wait',
-  summary: 'Waits until a run ends or needs a person, and shows how it stands.',
-  params: { run: argument({ kind: 'run' }, 'Which run; without it the only one under way.') },
+  summary: 'Wait until a run ends or needs attention, then show its state.',
+  params: { run: argument({ kind: 'run' }, 'Run ID. Optional if only one run is active.') },
   role: 'view',
   examples: ['wait', 'wait r4k2x9a'],
   handle: async (ctx, { run }) => {

@@ -5,12 +5,14 @@ import { handleWatch } from '../src/app/watch/watch-command.ts';
 
 export const watch = defineCommand({
   name: 'watch',
-  summary:
-    'Looks at clusters in the background and opens an incident when one falls out of step. Changing it takes an operator.',
+  summary: 'Monitor clusters and open an incident when one is unhealthy. Changes require the operator role.',
   params: {
-    act: requiredArgument({ kind: 'enum', values: ['on', 'off', 'list', 'mute'] }, 'what to do.'),
-    cluster: argument({ kind: 'cluster' }, 'Which cluster; without it that of this channel, with list every one.'),
-    until: restOfLine('until', 'With mute: its end, as 2h, 18:00 (UTC) or 2026-11-23T18:00Z.'),
+    act: requiredArgument({ kind: 'enum', values: ['on', 'off', 'list', 'mute'] }, 'The action to perform.'),
+    cluster: argument(
+      { kind: 'cluster' },
+      'Cluster name. Default: the cluster of this channel, or all clusters for list.',
+    ),
+    until: restOfLine('until', 'When to unmute, such as 2h, 18:00 (UTC) or 2026-11-23T18:00Z (mute only).'),
   },
   role: 'view',
   examples: ['watch list', 'watch on prod', 'watch mute prod 2h', 'watch off prod'],

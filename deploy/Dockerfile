@@ -1,7 +1,7 @@
 FROM node:24-slim AS build
 WORKDIR /opt/lockstep
 COPY . .
-# The first npm builds it, the second leaves out what only building needs.
+# The first npm ci builds Lockstep. The second removes the development dependencies.
 RUN npm ci && npm ci --omit=dev && chmod +x dist/src/cli.js
 
 FROM node:24-slim
@@ -12,15 +12,15 @@ COPY --from=build /opt/lockstep/package.json /opt/lockstep/LICENSE /opt/lockstep
 COPY --from=build /opt/lockstep/deploy /opt/lockstep/deploy
 COPY --from=build /opt/lockstep/node_modules /opt/lockstep/node_modules
 COPY --from=build /opt/lockstep/dist /opt/lockstep/dist
-# Tokens are files of /etc/lockstep, each named like its variable.
+# Each token is read from a file in /etc/lockstep that is named after its environment variable.
 ENV CREDENTIALS_DIRECTORY=/etc/lockstep \
   LOCKSTEP_CONFIG=/etc/lockstep/clusters.yaml \
   LOCKSTEP_DATA=/var/lib/lockstep \
   LOCKSTEP_METRICS_PORT=9464
 VOLUME /var/lib/lockstep
-# By number, so that Kubernetes can tell that it is not root.
+# Use a numeric ID so that Kubernetes can verify runAsNonRoot.
 USER 10001:10001
-# The first start of a new version may have to bring years of data up to date, and answers nobody meanwhile.
+# The first start after an upgrade may have to migrate years of data. Lockstep does not respond during the migration.
 HEALTHCHECK --interval=60s --timeout=10s --start-period=600s \
   CMD ["node", "-e", "fetch('http://127.0.0.1:9464/healthz').then(({ ok }) => process.exit(ok ? 0 : 1), () => process.exit(1))"]
 ENTRYPOINT ["lockstep"]

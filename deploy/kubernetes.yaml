@@ -1,12 +1,12 @@
-# One Lockstep that Kubernetes keeps alive: kubectl apply -f kubernetes.yaml. What it reads comes from a Secret named lockstep, with the
-# files clusters.yaml, known_hosts and key, and one for each token, named like its variable. docs/operation.md says how to make it.
+# Runs a single Lockstep instance: kubectl apply -f kubernetes.yaml. Requires a Secret named lockstep with the files clusters.yaml,
+# known_hosts and key, plus one file per token, named after its environment variable. docs/operation.md shows how to create it.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: lockstep
   labels: {app.kubernetes.io/name: lockstep}
 spec:
-  # Never more: a second one would find the data in use and wait.
+  # Do not scale up: only one process can use the data directory, and a second one would wait for it.
   replicas: 1
   serviceName: lockstep
   selector:
@@ -15,7 +15,7 @@ spec:
     metadata:
       labels: {app.kubernetes.io/name: lockstep}
     spec:
-      # A run drains to the end of its current step before the process ends; the longest, a refresh, may take 15 minutes.
+      # On shutdown, an active run finishes its current step first. The longest step, a snap refresh, can take 15 minutes.
       terminationGracePeriodSeconds: 960
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -28,7 +28,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: lockstep
-          # Yours.
+          # Replace with your own image.
           image: registry.example.com/lockstep
           args: [start, --wait]
           env:
@@ -40,7 +40,7 @@ spec:
               valueFrom: {fieldRef: {fieldPath: status.podIP}}
           ports:
             - {name: metrics, containerPort: 9464}
-          # Ten minutes: the first start of a new version may have to bring years of data up to date, and answers nobody meanwhile.
+          # Allow ten minutes: the first start after an upgrade may have to migrate years of data, and does not respond meanwhile.
           livenessProbe:
             httpGet: {path: /healthz, port: metrics}
             periodSeconds: 60
@@ -73,7 +73,7 @@ spec:
         resources:
           requests: {storage: 2Gi}
 ---
-# For whoever reads its metrics; also while it is not connected to a chat.
+# Exposes the metrics, even while Lockstep is not ready because it is disconnected from a chat platform.
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,4 +1,4 @@
-# Alerts about Lockstep and the clusters that it watches. For each, docs/operation.md says what to do.
+# Alerts for Lockstep and the clusters it monitors. docs/operation.md has a runbook entry for each.
 groups:
   - name: lockstep
     rules:
@@ -7,29 +7,29 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: Lockstep gives no metrics
-          description: Nobody watches the clusters. Look at it on its host with systemctl status lockstep.
+          summary: Lockstep is down or cannot be scraped
+          description: Prometheus has no metrics from Lockstep, so its LXD clusters may be unmonitored. Run `systemctl status lockstep` on the Lockstep host.
           runbook: docs/operation.md#alerts
 
       - alert: LockstepClusterOutOfStep
-        # A cluster that is not watched keeps what somebody's last look saw.
+        # Only alert on monitored clusters. For the others, the metric keeps the result of the last manual probe.
         expr: lockstep_cluster_in_step == 0 and lockstep_watch_period_seconds > 0
-        # A refresh that goes round takes up to 10 minutes.
+        # A normal snap refresh takes up to 10 minutes to reach all members.
         for: 15m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.cluster }} is not in step"
-          description: "A member does not serve or does not answer, or versions differ. Type: explain {{ $labels.cluster }}"
+          summary: "{{ $labels.cluster }} is unhealthy"
+          description: "An LXD cluster member is offline or unreachable, or there is version skew. For a diagnosis, send Lockstep this chat command: explain {{ $labels.cluster }}"
           runbook: docs/operation.md#alerts
 
       - alert: LockstepNotLooking
-        # A member that does not answer makes looks rarer, down to every fifth period.
-        expr: time() - lockstep_last_look_timestamp_seconds > 10 * lockstep_watch_period_seconds + 300
+        # While a member is unreachable, probes back off to as little as one every five intervals.
+        expr: time() - lockstep_last_probe_timestamp_seconds > 10 * lockstep_watch_period_seconds + 300
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Nobody has looked at {{ $labels.cluster }} for {{ $value | humanizeDuration }}"
-          description: "It is watched, and still no look ends. Type: status {{ $labels.cluster }}"
+          summary: "Lockstep has not probed {{ $labels.cluster }} for {{ $value | humanizeDuration }}"
+          description: "Monitoring is enabled, but no probe is completing, so the cluster's metrics are stale. Send Lockstep this chat command: status {{ $labels.cluster }}"
           runbook: docs/operation.md#alerts
 
       - alert: LockstepRunPaused
@@ -37,16 +37,16 @@ groups:
         for: 15m
         labels: {severity: critical}
         annotations:
-          summary: "A run ({{ $labels.strategy }}) is paused and waits for a person"
-          description: "Its card says why. Type: runs"
+          summary: "A Lockstep run ({{ $labels.strategy }}) is paused and needs an operator decision"
+          description: "The run's chat message shows the reason and the next steps. To find the run, send Lockstep this chat command: runs"
           runbook: docs/operation.md#alerts
 
       - alert: LockstepRunFailed
         expr: increase(lockstep_runs_ended_total{outcome="failed"}[1h]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "A run ({{ $labels.strategy }}) failed within the last hour"
-          description: "Type: runs"
+          summary: "A Lockstep run ({{ $labels.strategy }}) failed in the last hour"
+          description: "To find the run and see which step failed, send Lockstep this chat command: runs"
           runbook: docs/operation.md#alerts
 
       - alert: LockstepChatDisconnected
@@ -55,15 +55,15 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Lockstep is not connected to {{ $labels.platform }}"
-          description: Plans and incidents are not seen there. Type lockstep doctor on its host.
+          description: Approval requests and incidents cannot be posted to this platform. Run `lockstep doctor` on the Lockstep host.
           runbook: docs/operation.md#alerts
 
       - alert: LockstepCardsWaiting
         expr: lockstep_oldest_waiting_card_seconds > 900
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.platform }} has not taken a message for {{ $value | humanizeDuration }}"
-          description: The bot may lack a permission, or is not in the channel. Type lockstep doctor on its host.
+          summary: "A Lockstep message to {{ $labels.platform }} has been undelivered for {{ $value | humanizeDuration }}"
+          description: The bot may be missing a permission or may not be in the channel. Run `lockstep doctor` on the Lockstep host.
           runbook: docs/operation.md#alerts
 
       - alert: LockstepConfigRefused
@@ -71,8 +71,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Lockstep refused a changed configuration
-          description: The one from before still counts. Type lockstep reload on its host to read what is wrong.
+          summary: Lockstep failed to reload its configuration
+          description: The previous configuration is still active. Run `lockstep reload` on the Lockstep host to see the errors.
           runbook: docs/operation.md#alerts
 
       - alert: LockstepSlow
@@ -80,6 +80,6 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: Lockstep answers late
-          description: Its host is busy, or its disk is slow.
+          summary: Lockstep is responding slowly
+          description: Event loop lag (p99) is above 1 s. Check the Lockstep host for high CPU load or a slow disk.
           runbook: docs/operation.md#alerts

@@ -1,11 +1,20 @@
-# The Slack app of Lockstep over HTTP, for hosts that Slack can reach: put your own address in the three places with example.net.
-# Then: "Basic Information", "Signing Secret" → SLACK_SIGNING_SECRET; "Install App" → SLACK_BOT_TOKEN; SLACK_PORT behind your TLS proxy.
-# usergroups:read is for roles given to user groups, users:read for names in exports, files:write for exports themselves, channels:read
-# and groups:read (names and membership of channels, no messages) for `lockstep doctor`, which looks whether the bot is in each cluster's
-# channel; the rest is needed.
+# Slack app manifest for Lockstep in HTTP mode, for hosts that Slack can reach.
+#
+# 1. Replace lockstep.example.net with your own address in the three URLs below.
+# 2. At api.slack.com/apps, select "Create New App" > "From a manifest" and paste this file.
+# 3. Copy "Basic Information" > "Signing Secret" to SLACK_SIGNING_SECRET.
+# 4. Under "Install App", install the app and set the bot token as SLACK_BOT_TOKEN.
+# 5. Set SLACK_PORT to the port that your TLS proxy forwards to.
+#
+# Optional scopes (all others are required):
+#   usergroups:read              roles assigned to user groups
+#   users:read                   user names in exports
+#   files:write                  uploading exports and images
+#   channels:read, groups:read   `lockstep doctor` checks that the bot is in each cluster's channel
+#                                (gives access to channel names and membership, not to messages)
 display_information:
   name: Lockstep
-  description: Keeps the members of LXD clusters in step
+  description: Monitor, recover and upgrade LXD clusters
   background_color: "#2c3e50"
 features:
   app_home:
@@ -18,14 +27,14 @@ features:
   slash_commands:
     - command: /lxd
       url: https://lockstep.example.net/slack/events
-      description: Says why a cluster is out of step, and brings it back
+      description: Check, recover or upgrade an LXD cluster
       usage_hint: status | explain | check | recover | approve | reject | help
       should_escape: false
   shortcuts:
     - name: Add to LXD timeline
       type: message
       callback_id: lockstep-add-to-timeline
-      description: Keeps this message in the timeline of the cluster
+      description: Save this message to the cluster timeline
 oauth_config:
   scopes:
     bot:

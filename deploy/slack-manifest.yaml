@@ -1,11 +1,19 @@
-# The Slack app of Lockstep, Socket Mode (outbound connections alone): api.slack.com/apps, "Create New App", "From a manifest".
-# Then: "Basic Information", "App-Level Tokens", a token with connections:write → SLACK_APP_TOKEN; "Install App" → SLACK_BOT_TOKEN.
-# usergroups:read is for roles given to user groups, users:read for names in exports, files:write for exports themselves, channels:read
-# and groups:read (names and membership of channels, no messages) for `lockstep doctor`, which looks whether the bot is in each cluster's
-# channel; the rest is needed.
+# Slack app manifest for Lockstep in Socket Mode, which needs only outbound connections.
+#
+# 1. At api.slack.com/apps, select "Create New App" > "From a manifest" and paste this file.
+# 2. Under "Basic Information" > "App-Level Tokens", create a token with the scope connections:write.
+#    Set it as SLACK_APP_TOKEN.
+# 3. Under "Install App", install the app and set the bot token as SLACK_BOT_TOKEN.
+#
+# Optional scopes (all others are required):
+#   usergroups:read              roles assigned to user groups
+#   users:read                   user names in exports
+#   files:write                  uploading exports and images
+#   channels:read, groups:read   `lockstep doctor` checks that the bot is in each cluster's channel
+#                                (gives access to channel names and membership, not to messages)
 display_information:
   name: Lockstep
-  description: Keeps the members of LXD clusters in step
+  description: Monitor, recover and upgrade LXD clusters
   background_color: "#2c3e50"
 features:
   app_home:
@@ -17,14 +25,14 @@ features:
     always_online: true
   slash_commands:
     - command: /lxd
-      description: Says why a cluster is out of step, and brings it back
+      description: Check, recover or upgrade an LXD cluster
       usage_hint: status | explain | check | recover | approve | reject | help
       should_escape: false
   shortcuts:
     - name: Add to LXD timeline
       type: message
       callback_id: lockstep-add-to-timeline
-      description: Keeps this message in the timeline of the cluster
+      description: Save this message to the cluster timeline
 oauth_config:
   scopes:
     bot:

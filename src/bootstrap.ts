@@ -32,7 +32,9 @@ import { createRunner, type Runner } from './engine/runner.ts';
 import { LXD_STEP_CATALOG } from './engine/step-catalog.ts';
 import { logPatterns, releaseTable } from './lxd/data/index.ts';
 import { createOutbox, type Outbox } from './outbox/outbox.ts';
+import { withTimeout } from './ports/abortable.ts';
 import type { ChatPort } from './ports/chat.ts';
+import { META_KEYS } from './ports/meta-keys.ts';
 import type { Metrics } from './ports/metrics.ts';
 import type { Ids, Log, Timers } from './ports/system.ts';
 import type { Transport } from './ports/transport.ts';
@@ -72,11 +74,11 @@ export interface Lockstep {
    * Fires when a run's worker has failed and the failure could not be recorded. Only a new process can recover that
    * run.
    */
-  readonly stranded: AbortSignal;
+  readonly orphanedRuns: AbortSignal;
   runsIdle(): Promise<void>;
   /** Resolves when pending cards have been delivered, on all platforms or only on `platform`. */
   outboxIdle(platform?: Platform): Promise<void>;
-  /** Waits for the steps in flight and records their results, then closes everything. Idempotent. */
+  /** Waits for the run steps in progress and records their results, then closes everything. Idempotent. */
   stop(): Promise<void>;
 }
 
@@ -110,7 +112,7 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
     log,
     minEditMs: options.minEditMs,
   });
-  const stranded = new AbortController();
+  const orphanedRuns = new AbortController();
   const runner = createRunner({
     store,
     transport,
@@ -127,7 +129,7 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
     checkApprovals: (run, scope) => checkApprovals({ store, clusters, chats, clock }, run, scope),
     onChange: () => outbox.kick(),
     notify: createRunNotifier({ store, chats, ids, log }),
-    onOrphaned: () => stranded.abort(),
+    onOrphaned: () => orphanedRuns.abort(),
   });
   const stager = createStager({ connect, timers });
   const deps: AppDeps = {
@@ -153,7 +155,7 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
     helpNotes: options.helpNotes,
     ...(metrics === undefined ? {} : { metrics }),
   };
-  return ok(assemble({ deps, store, runner, stager, outbox, transport, timers, stranded: stranded.signal }));
+  return ok(assemble({ deps, store, runner, stager, outbox, transport, timers, orphanedRuns: orphanedRuns.signal }));
 }
 
 /** Wraps the store so that each step outcome is counted in the metrics after it has been recorded. */
@@ -182,7 +184,7 @@ interface Components {
   readonly outbox: Outbox;
   readonly transport: Transport;
   readonly timers: Timers;
-  readonly stranded: AbortSignal;
+  readonly orphanedRuns: AbortSignal;
 }
 
 /**
@@ -194,22 +196,22 @@ const OUTBOX_DRAIN_TIMEOUT_MS = 3_000;
  * How long shutdown waits for the cleanup of staged files from an earlier process, which can outlast a short command.
  */
 const CLEANUP_TIMEOUT_MS = 10_000;
-/** How long shutdown waits for a delivery that hangs. */
+/** How long shutdown waits for a chat delivery that hangs. */
 const DELIVERY_TIMEOUT_MS = 10_000;
 
-function assemble({ deps, store, runner, stager, outbox, transport, timers, stranded }: Components): Lockstep {
+function assemble({ deps, store, runner, stager, outbox, transport, timers, orphanedRuns }: Components): Lockstep {
   let stopping: Promise<void> | null = null;
   let cleanup: Promise<void> = Promise.resolve();
   return {
     handle: createInbound(deps, COMMANDS),
     deps,
     store,
-    stranded,
+    orphanedRuns,
     async reconcile() {
       await recordRestart(deps);
       outbox.kick();
       cleanup = cleanUpStagedFiles(deps).catch((cause: unknown) => {
-        deps.log.error('what was staged could not be looked after', {}, cause);
+        deps.log.error('staged file cleanup failed', {}, cause);
       });
       const head = store.checkHead();
       return runner.reconcile(head.ok ? null : { code: 'earlier-copy', problem: head.problem.text });
@@ -219,9 +221,9 @@ function assemble({ deps, store, runner, stager, outbox, transport, timers, stra
     outboxIdle: (platform) => outbox.idle(platform),
     stop() {
       stopping ??= (async () => {
-        await Promise.all([runner.stop(), waitAtMost(timers, CLEANUP_TIMEOUT_MS, cleanup).then(() => stager.close())]);
-        await waitAtMost(timers, OUTBOX_DRAIN_TIMEOUT_MS, outbox.idle());
-        await waitAtMost(timers, DELIVERY_TIMEOUT_MS, outbox.stop());
+        await Promise.all([runner.stop(), withTimeout(timers, CLEANUP_TIMEOUT_MS, cleanup).then(() => stager.close())]);
+        await withTimeout(timers, OUTBOX_DRAIN_TIMEOUT_MS, outbox.idle());
+        await withTimeout(timers, DELIVERY_TIMEOUT_MS, outbox.stop());
         await transport.close();
         await store.close();
       })();
@@ -230,23 +232,17 @@ function assemble({ deps, store, runner, stager, outbox, transport, timers, stra
   };
 }
 
-async function waitAtMost(timers: Timers, ms: number, work: Promise<void>): Promise<void> {
-  const timeout = new AbortController();
-  await Promise.race([work, timers.sleep(ms, timeout.signal)]);
-  timeout.abort();
-}
-
 /**
- * Adapts the runner for the app. Runs continue in the background after their command returns. They reject only if the
- * store is broken, and their record is then left unchanged.
+ * Adapts the engine's runner for the app. Runs continue in the background after their command returns. A run's promise
+ * rejects only if Lockstep's database is broken, and the stored run is then left unchanged.
  */
 function createRunControl(runner: Runner, log: Log): RunControl {
   return {
     begin(run: RunId) {
-      runner.start(run).catch((cause: unknown) => log.error('a run stopped', { run }, cause));
+      runner.start(run).catch((cause: unknown) => log.error('run execution failed', { run }, cause));
     },
     release(run: RunId) {
-      runner.release(run).catch((cause: unknown) => log.error('markers were not taken away', { run }, cause));
+      runner.release(run).catch((cause: unknown) => log.error('failed to release locks', { run }, cause));
     },
     settled: (run) => runner.settled(run),
     resume: (request) => runner.resume(request),
@@ -258,21 +254,21 @@ function createRunControl(runner: Runner, log: Log): RunControl {
  * installations see this ID in our lock files.
  */
 async function ensureInstallationId(store: SqliteStore, ids: Ids): Promise<string> {
-  const existing = await store.getMeta('installation');
+  const existing = await store.getMeta(META_KEYS.installation);
   if (existing !== null) return existing;
   const host = getHostName()
     .replace(/[^A-Za-z0-9.-]+/g, '-')
     .replace(/^[.-]+/, '')
     .slice(0, 40);
   const created = `${host === '' ? 'lockstep' : host}-${ids.messageId().slice(1, 9)}`;
-  await store.setMeta('installation', created);
+  await store.setMeta(META_KEYS.installation, created);
   return created;
 }
 
 async function ensureTokenKey(store: SqliteStore, ids: Ids): Promise<string> {
-  const existing = await store.getMeta('token-key');
+  const existing = await store.getMeta(META_KEYS.tokenKey);
   if (existing !== null) return existing;
   const created = `${ids.token()}${ids.token()}`;
-  await store.setMeta('token-key', created);
+  await store.setMeta(META_KEYS.tokenKey, created);
   return created;
 }

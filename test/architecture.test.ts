@@ -96,6 +96,27 @@ const APP_MODULES = [
   'inbound',
 ];
 
+/** The layers of `domain`, lowest first. Each may import only the ones listed before it. */
+const DOMAIN_LAYERS = [
+  'common',
+  'time',
+  'codes',
+  'observation',
+  'message-params',
+  'finding',
+  'timeline',
+  'diagnosis',
+  'plan',
+  'run',
+  'verification',
+  'policy',
+  'strategies',
+  'planner',
+  'watch',
+  'incident',
+  'json-output',
+];
+
 const ADAPTER_IMPORTS = ['ports', 'domain', 'lxd', 'chat', 'app', 'messages'];
 /** Code shared by the Slack and Discord adapters. */
 const CHAT_COMMON = 'adapters/chat-common';
@@ -182,16 +203,16 @@ describe('architecture rules', () => {
     expect(violations).toEqual([]);
   });
 
-  test('each submodule of app imports only the submodules listed before it', () => {
-    const getAppModuleIndex = (path: string): number =>
-      APP_MODULES.indexOf(/^src\/app\/([a-z]+)\//.exec(path)?.[1] ?? '');
-    const files = SOURCES.filter((file) => getModule(file.path) === 'app');
-    expect(files.filter(({ path }) => getAppModuleIndex(path) === -1).map(({ path }) => path)).toEqual([]);
+  test.each([
+    ['app', APP_MODULES],
+    ['domain', DOMAIN_LAYERS],
+  ])('each submodule of %s imports only the submodules listed before it', (name, layers) => {
+    const getLayer = (path: string): number => layers.indexOf(path.split('/')[2]?.replace(/\.ts$/, '') ?? '');
+    const files = SOURCES.filter((file) => getModule(file.path) === name);
+    expect(files.filter(({ path }) => getLayer(path) === -1).map(({ path }) => path)).toEqual([]);
     const violations = files.flatMap((file) =>
       listModuleImports(file)
-        .filter(
-          ({ moduleName, path }) => moduleName === 'app' && getAppModuleIndex(path) > getAppModuleIndex(file.path),
-        )
+        .filter(({ moduleName, path }) => moduleName === name && getLayer(path) > getLayer(file.path))
         .map(({ path }) => `${file.path} imports ${path}`),
     );
     expect(violations).toEqual([]);

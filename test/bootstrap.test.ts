@@ -44,5 +44,5 @@ test('logs no warning when the timeline matches the last recorded entry', async 
 
 test('reports a deleted database at startup, without waiting for an audit', async () => {
   rmSync(join(folder.path, 'lockstep.db'));
-  expect((await warningsAtStart()).join()).toContain('entry 1 had been recorded');
+  expect((await warningsAtStart()).join()).toContain('entry 1 was recorded');
 });

@@ -1,7 +1,7 @@
 /**
- * npm installs every optional package that could run, and compiles better-sqlite3 12 for a Node.js that uses 13: a minute or more for
- * nothing wherever its binary can't be downloaded. `engines` in the lockfile leaves it out of a checkout. Elsewhere npm reads no
- * lockfile, and this runs before any package is built.
+ * Removes better-sqlite3 12 on Node.js 22 and later, which use version 13. npm installs every compatible optional package, and would
+ * spend a minute or more compiling the unused driver if its binary cannot be downloaded. In a checkout, `engines` in the lockfile
+ * excludes it. Other installs ignore the lockfile, so this script removes the package before npm builds anything.
  */
 import { rmSync } from 'node:fs';
 import { createRequire } from 'node:module';

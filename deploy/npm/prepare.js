@@ -1,6 +1,6 @@
 /**
- * Compiles Lockstep into `dist`. npm runs this after an install in a checkout, and before it packs one or takes one from a git URL.
- * An install without the development packages has no compiler: what was built before stays as it is.
+ * Compiles Lockstep into `dist`. npm runs this after an install in a checkout, and before packing or installing from a git URL.
+ * An install without development dependencies has no compiler, so it keeps the existing build.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, rmSync } from 'node:fs';
@@ -11,12 +11,12 @@ import { fileURLToPath } from 'node:url';
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 
 const NOT_BUILT = `Lockstep is not built yet, and the compiler is not installed.
-Next: npm ci, which builds it; after that "npm ci --omit=dev" leaves out what only development needs.
+Next: run "npm ci" to build it, then "npm ci --omit=dev" to remove the development dependencies.
 `;
 
-/** npm hands "global" on to the install in its clone, which then has no packages, and links that clone where Lockstep should stand. */
-const NOT_FROM_GIT = `npm can't build Lockstep from a git URL with -g.
-Next: clone it, and there: npm ci && npm run package && npm install -g ./lockstep-*.tgz
+/** npm passes "global" to the install in its temporary clone, so the clone gets no dependencies and is linked as the installed package. */
+const NOT_FROM_GIT = `npm cannot build Lockstep from a git URL with -g.
+Next: clone the repository and run this in it: npm ci && npm run package && npm install -g ./lockstep-*.tgz
 `;
 
 function findCompiler() {

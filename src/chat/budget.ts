@@ -1,23 +1,23 @@
 /**
- * How long a card may be before nobody reads it: lines at the width of a phone, from the first line to the buttons. What does not fit is
- * one press away. Pure.
+ * Line budgets that keep cards readable on a phone. Lines are counted at phone width, from the title to the buttons.
+ * Content that does not fit belongs in a Details view.
  */
 import { displayWidth } from './columns.ts';
 
-/** Characters in a line of a chat on a phone. */
+/** Approximate number of characters per line in a chat app on a phone. */
 export const PHONE_WIDTH = 44;
 
 export const MAX_CARD_LINES = {
-  status: 12,
+  status: 14,
   incident: 10,
-  plan: 14,
+  plan: 17,
   run: 10,
   milestone: 2,
   refusal: 6,
   doctor: 12,
 } as const;
 
-/** Lines that a paragraph takes there. */
+/** Counts the lines that a paragraph wraps to at phone width. */
 export function countPhoneLines(text: string): number {
   let lines = 1;
   let used = 0;
@@ -34,7 +34,7 @@ export function countPhoneLines(text: string): number {
   return lines;
 }
 
-/** As many of the first texts as fit into so many lines, and always the first. */
+/** Returns the leading texts that fit in the given number of lines. The first text is always included. */
 export function takeFitting(texts: readonly string[], lines: number): readonly string[] {
   let left = lines;
   return texts.filter((text, index) => {

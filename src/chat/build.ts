@@ -1,7 +1,4 @@
-/**
- * Small builders for the message model, so that a view reads like what it says. Pure; a bare string is plain text and is escaped
- * by whoever renders it.
- */
+/** Builders for the platform-neutral message model. A bare string is plain text, which the renderer escapes. */
 import type { Action, Block, Inline, Message, Tone } from './message.ts';
 import { type RichText, toSegments } from '../domain/common/rich-text.ts';
 
@@ -19,7 +16,7 @@ export function strong(content: string): Inline {
   return { kind: 'strong', text: content };
 }
 
-/** People and groups as the configuration names them, in a row: mentions where the platform has such an account. */
+/** Lists configured users and groups. Each is rendered as a mention if it has an account on the platform. */
 export function people(
   principals: readonly string[],
   maxShown: number = principals.length,
@@ -28,13 +25,13 @@ export function people(
   const shown = principals.slice(0, maxShown);
   const more = principals.length - shown.length;
   const named = shown.map((principal): Part => {
-    return principal === '*' ? 'everybody' : { kind: 'user', principal, name: principal };
+    return principal === '*' ? 'anyone' : { kind: 'user', principal, name: principal };
   });
   const all: readonly Part[] = more === 0 ? named : [...named, `${more} more`];
   return all.flatMap((part, index) => (index === 0 ? [part] : [index === all.length - 1 ? ` ${last} ` : ', ', part]));
 }
 
-/** ms since the epoch. */
+/** Builds a timestamp from ms since the epoch. */
 export function time(at: number): Inline {
   return { kind: 'time', at };
 }
@@ -55,7 +52,7 @@ export function code(content: string, title: string | null = null): Block {
   return { kind: 'code', text: content, title };
 }
 
-/** A code block of which the first lines may stand for the whole. */
+/** Builds a code block that a renderer may collapse to its first lines. */
 export function foldedCode(content: string, title: string): Block {
   return { kind: 'code', text: content, title, fold: true };
 }
@@ -64,7 +61,7 @@ export function table(columns: readonly string[], rows: readonly (readonly strin
   return { kind: 'table', columns, rows };
 }
 
-/** Pairs of label and value; a null value is left out. */
+/** Builds a list of labeled values, omitting those whose value is null. */
 export function fields(pairs: readonly (readonly [string, readonly Part[] | string | null])[]): Block {
   return {
     kind: 'fields',
@@ -77,18 +74,18 @@ export function fields(pairs: readonly (readonly [string, readonly Part[] | stri
 
 export const divider: Block = { kind: 'divider' };
 
-/** The last line of every reply: what one could type now. */
+/** Builds the last line of a reply, which suggests the commands to run next. */
 export function nextCommand(...commands: readonly string[]): Block {
   const shown = commands.flatMap((command, index): Part[] => [index === 0 ? '' : ' or ', mono(`/lxd ${command}`)]);
   return text('Next: ', ...shown.filter((part) => part !== ''));
 }
 
-/** The same, in words that somebody else chose. */
+/** Builds the `Next:` line of a reply from rich text. */
 export function nextStepBlock(content: RichText): Block {
   return text('Next: ', ...richTextParts(content));
 }
 
-/** The commands that one could type stand out. */
+/** Converts rich text to message parts, with commands in monospace. */
 export function richTextParts(content: RichText): readonly Part[] {
   return toSegments(content).map((piece) => (typeof piece === 'string' ? piece : mono(`/lxd ${piece.line}`)));
 }

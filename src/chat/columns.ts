@@ -1,7 +1,7 @@
-/** Columns of a fixed-width face: how wide text is as a terminal draws it, and padding. Pure. */
+/** Measures and pads text for monospace columns. */
 import stringWidth from 'fast-string-width';
 
-/** East Asian signs and emoji take two columns, whatever they are made of; combining marks take none. */
+/** Returns the display width in terminal columns. East Asian characters and emoji count as 2, combining marks as 0. */
 export function displayWidth(text: string): number {
   return stringWidth(text);
 }

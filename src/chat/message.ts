@@ -1,13 +1,16 @@
 /**
- * The neutral message model: what Lockstep wants to say, before any platform renders it. Owns the types alone. Remote output
- * travels only in `code` blocks; `plain` is always escaped by the renderer. Renderers clamp to their limits and say what was cut.
+ * Types of the platform-neutral message model. Output from members must be placed in `code` blocks. Renderers always
+ * escape `plain` text, truncate to their platform's limits, and say what they truncated.
  */
 export type Inline =
-  /** `since`: the text is the time that has passed since then (ms since the epoch), and counts on where a message is drawn again. */
+  /**
+   * If `since` (ms since the epoch) is set, the text is the time elapsed since then, and a renderer that redraws the
+   * message may update it.
+   */
   | { readonly kind: 'plain'; readonly text: string; readonly since?: number }
   | { readonly kind: 'strong'; readonly text: string }
   | { readonly kind: 'mono'; readonly text: string }
-  /** ms since the epoch, UTC. */
+  /** A timestamp, in ms since the epoch. */
   | { readonly kind: 'time'; readonly at: number }
   | { readonly kind: 'user'; readonly principal: string; readonly name: string }
   | { readonly kind: 'link'; readonly text: string; readonly url: string };
@@ -30,10 +33,10 @@ export type Block =
       readonly kind: 'code';
       readonly text: string;
       readonly title: string | null;
-      /** May be shown by its first lines; another command shows the whole. */
+      /** The renderer may show only the first lines, because another command shows the full text. */
       readonly fold?: true;
     }
-  /** Small print. */
+  /** Secondary text in a small font. */
   | { readonly kind: 'note'; readonly parts: readonly Inline[] }
   | { readonly kind: 'divider' }
   | { readonly kind: 'image'; readonly alt: string; readonly file: string };
@@ -41,13 +44,13 @@ export type Block =
 export interface Action {
   readonly label: string;
   readonly style: 'primary' | 'danger' | 'plain';
-  /** Opaque one-use token; its meaning is in the store, only its hash is kept there. */
+  /** Opaque single-use token. Lockstep's database stores its hash and the action that it stands for. */
   readonly token: string;
-  /** Asked before the click counts; null where none is needed. */
+  /** Confirmation dialog shown before the click takes effect. Null if none is needed. */
   readonly confirm: { readonly title: string; readonly text: string } | null;
-  /** Words that the click needs besides: a form where the platform has one, the rest of the line at the console. */
+  /** Extra text that the action needs. Chat platforms ask for it in a form; the console reads the rest of the line. */
   readonly ask?: InputPrompt;
-  /** What does the same when it is typed, without what stands before a command. */
+  /** The equivalent typed command, without the `/lxd` prefix. */
   readonly command?: string;
 }
 
@@ -58,7 +61,7 @@ export interface InputPrompt {
 }
 
 export interface Message {
-  /** One line that stands for the whole: push notification, screen reader, log. */
+  /** One-line summary for push notifications, screen readers and logs. */
   readonly summary: string;
   readonly tone: Tone;
   readonly blocks: readonly Block[];

@@ -1,6 +1,6 @@
 /**
- * A table of the neutral model where there is little room: columns of a fixed-width face where all of it fits the narrowest window,
- * else a list, one line per row, that a client can break where it likes. Pure; takes visible text.
+ * Lays out a table for a narrow screen: as a monospace grid if it fits, otherwise as a list with one wrappable line per
+ * row. Cells must already have their control characters escaped.
  */
 import { padTo, displayWidth } from './columns.ts';
 
@@ -9,7 +9,7 @@ const LETTER = /\p{L}/u;
 
 type Row = readonly string[];
 
-/** Null when it is wider than that. */
+/** Returns the lines of the grid, or null if the grid would be wider than `width`. */
 export function gridLines(columns: Row, rows: readonly Row[], width: number): readonly string[] | null {
   const grid = columns.some((column) => column.trim() !== '') ? [columns, ...rows] : rows;
   const count = Math.max(0, ...grid.map((row) => row.length));
@@ -27,7 +27,10 @@ export function gridLines(columns: Row, rows: readonly Row[], width: number): re
   );
 }
 
-/** What stands for a row in a list: its first cell, and the others; a bare number is told by its column's name. */
+/**
+ * Converts a row to a list item: its first non-empty cell and the rest. A cell without letters is prefixed with its
+ * column name.
+ */
 export function listItem(columns: Row, row: Row): { readonly head: string; readonly rest: string } {
   const first = row.findIndex((cell) => cell.trim() !== '');
   const rest = row.flatMap((cell, at) => {

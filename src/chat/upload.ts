@@ -1,7 +1,7 @@
-/** How long an upload may take: a picture through a slow line is no lost connection. Pure. */
+/** Computes upload timeouts from file size, so that a slow upload is not mistaken for a lost connection. */
 
 const MIN_UPLOAD_TIMEOUT_MS = 10_000;
-/** 512 kbit/s, what a bad line still has. */
+/** The slowest supported connection: 512 kbit/s. */
 const BYTES_PER_MS = 64;
 export const MAX_UPLOAD_TIMEOUT_MS = 180_000;
 

@@ -1,2 +1,5 @@
-/** The one escaper for text that goes to people, where the renderers look for it. It is pure and stands in the domain, since exports need it as well. */
+/**
+ * Re-exports the control character escaping for renderers. It is defined in the domain layer because exports also use
+ * it.
+ */
 export { toVisibleLine, toVisibleLines } from '../domain/common/escape-text.ts';

@@ -56,7 +56,7 @@ export async function archiveCommand(args: readonly string[]): Promise<number> {
   try {
     return printReport(result.archive, name, format);
   } catch (error) {
-    // The records in an unverified file can be malformed.
+    // Report an exception as a malformed archive only if the file's hash could not be verified.
     if (recorded !== null) throw error;
     printStderr(`lockstep: ${formatArchiveError(file, { kind: 'unreadable', reason: 'malformed' })}`);
     return 1;

@@ -1,5 +1,6 @@
 /**
- * `lockstep audit verify`: verifies the whole hash chain. It works while another process is using the data directory.
+ * `lockstep audit verify`: verifies the timeline's whole hash chain. It works while another process is using the data
+ * directory.
  */
 import { assertNever } from '../domain/common/assert-never.ts';
 import { verifyArchives, type ArchivesVerdict } from '../adapters/sqlite/archive-audit.ts';
@@ -49,7 +50,7 @@ export async function auditCommand(args: readonly string[]): Promise<number> {
 async function verifyWith(reader: AuditReader, archives: string, expect: string | undefined): Promise<number> {
   const initialVerdict = reader.auditVerify(expect === undefined ? {} : { expect });
   const archivesVerdict = await verifyArchivedEntries(reader, initialVerdict, archives, expect);
-  // The expected hash may be in an archive.
+  // If the `--expect` hash was found in an archive, verify the database again without expecting it there.
   const verdict =
     archivesVerdict?.kind === 'whole' && archivesVerdict.hasExpected ? reader.auditVerify() : initialVerdict;
   process.stdout.write(`${formatChainCheckResult(verdict)}\n`);
@@ -88,8 +89,8 @@ function formatArchivesVerdict(verdict: ArchivesVerdict, archives: string): stri
 }
 
 /**
- * Checks the head file even if the chain is broken. In that case a read error is ignored, because the damage has
- * already been reported.
+ * Checks the head file, which records the timeline's last hash outside the database. If the hash chain is broken, a
+ * read error is ignored, because the damage has already been reported.
  */
 function checkHeadFile(reader: AuditReader, verdict: AuditVerdict): ReturnType<AuditReader['checkHead']> {
   try {

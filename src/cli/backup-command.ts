@@ -16,6 +16,7 @@ import {
   formatBackupVerificationFailed,
   formatRestoreResult,
 } from '../messages/cli/records.ts';
+import { META_KEYS } from '../ports/meta-keys.ts';
 import { reportUsageError, printStderr } from './usage-error.ts';
 import { readVersion } from './installation.ts';
 import { openWithoutClusters } from './setup.ts';
@@ -61,7 +62,7 @@ export async function restoreCommand(args: readonly string[]): Promise<number> {
     command: `lockstep restore ${file}`,
     nowMs,
     async prepare(store) {
-      await store.setMeta('lockstep-version', readVersion());
+      await store.setMeta(META_KEYS.codeVersion, readVersion());
       return stopRestoredRuns(store, nowMs);
     },
   });

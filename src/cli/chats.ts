@@ -9,6 +9,7 @@ import type { Config } from '../config/load.ts';
 import type { ClusterConfig } from '../domain/observation/cluster-config.ts';
 import type { RestOptions } from '../adapters/discord/api.ts';
 import { installProxy } from '../adapters/chat-common/proxy.ts';
+import { withTimeout } from '../ports/abortable.ts';
 import type { Clock, Log, Timers } from '../ports/system.ts';
 import { formatChatTimeoutHint } from '../messages/cli/service.ts';
 
@@ -111,14 +112,4 @@ export async function stopChats(chats: readonly ChatAdapter[], timers: Timers): 
       ),
     ),
   );
-}
-
-/** Resolves to null if `work` takes longer than `ms`. The work is abandoned, not canceled. */
-async function withTimeout<T>(timers: Timers, ms: number, work: Promise<T>): Promise<T | null> {
-  const timeout = new AbortController();
-  try {
-    return await Promise.race([work, timers.sleep(ms, timeout.signal).then(() => null)]);
-  } finally {
-    timeout.abort();
-  }
 }

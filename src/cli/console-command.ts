@@ -36,7 +36,9 @@ import { createShutdownSignal } from './signals.ts';
 import { isScreen, outputLayout } from './terminal.ts';
 
 const USAGE = 'lockstep console [--config FILE] [--data DIR] [--as NAME] [--json] [--scenario NAME] [--fresh]';
-/** Console edits are not throttled, because they are cheap and each one shows a step of the progress. */
+/**
+ * Card edits at the console are not throttled, because they are cheap and each one shows a step of a run's progress.
+ */
 const MIN_EDIT_MS = 0;
 
 /**
@@ -194,7 +196,7 @@ async function computeExitCode(
   session: ConsoleSession,
   reconciled: Awaited<ReturnType<Lockstep['reconcile']>>,
 ): Promise<number> {
-  if (session.threw || lockstep.stranded.aborted) return 1;
+  if (session.threw || lockstep.orphanedRuns.aborted) return 1;
   const handled = new Set([...session.runs, ...reconciled.map((run) => run.id)]);
   for (const id of handled) {
     const run = await lockstep.store.findRun(id);

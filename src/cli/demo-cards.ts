@@ -4,7 +4,7 @@
  */
 import type { RenderedMessage } from '../ports/chat.ts';
 
-/** Number of blocks to keep from an explanation: what happened, why and what to do. The details follow them. */
+/** Number of blocks to keep from an `explain` card: what happened, why and what to do. The later blocks are details. */
 const EXPLANATION_BLOCKS = 3;
 
 interface MessagePosition {

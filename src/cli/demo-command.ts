@@ -105,9 +105,9 @@ async function runDemo(setup: Setup, stop: AbortSignal): Promise<number> {
       await session.line(chapter.line, stop);
       if (stop.aborted) return reportInterrupted();
     }
-    const healed = isRecovered(outputs);
-    await printSummary(display, lockstep, setup, { healed, tookMs: clock.monotonicMs() - startedAt });
-    return healed ? 0 : 1;
+    const recovered = isRecovered(outputs);
+    await printSummary(display, lockstep, setup, { recovered, tookMs: clock.monotonicMs() - startedAt });
+    return recovered ? 0 : 1;
   } finally {
     keys.close();
     await lockstep.stop();
@@ -117,8 +117,8 @@ async function runDemo(setup: Setup, stop: AbortSignal): Promise<number> {
 const MAX_PROBES = 3;
 
 /**
- * Waits until the cluster database can be read. The members have only just started, and on a busy machine the first
- * probe can be too early to see the scenario.
+ * Waits until the simulated cluster's database can be read. The members have only just started, and on a busy machine
+ * the first probe can be too early to see the simulated failure.
  */
 async function waitUntilReadable({ deps }: Lockstep, clusters: readonly ClusterConfig[]): Promise<void> {
   for (const cluster of clusters) {
@@ -163,8 +163,8 @@ function wrapChat(chat: ChatPort, outputs: JsonOutput[]): Pick<ChatPort, 'post' 
 }
 
 /**
- * Whether the run succeeded, and the last status shows every member online with the API extension count and schema
- * recorded in the cluster database.
+ * Whether the demo's recovery run succeeded, and the last status shows every member online with the API extension count
+ * and schema recorded in the cluster database.
  */
 export function isRecovered(outputs: readonly JsonOutput[]): boolean {
   const run = outputs.findLast((data) => data.kind === 'run');
@@ -194,7 +194,7 @@ function narrate({ output, style, width }: Display, narration: string): void {
 }
 
 interface DemoResult {
-  readonly healed: boolean;
+  readonly recovered: boolean;
   readonly tookMs: number;
 }
 
@@ -202,12 +202,12 @@ async function printSummary(
   display: Display,
   lockstep: Lockstep,
   setup: Setup,
-  { healed, tookMs }: DemoResult,
+  { recovered, tookMs }: DemoResult,
 ): Promise<void> {
   const { output, style } = display;
   const cluster = setup.config.clusters[0]?.name ?? '';
   const files = await exportTimeline(lockstep, cluster, join(setup.dataDir, 'exports'));
-  output.print(`\n${style.strong(formatDemoResult(healed ? tookMs : null))}`);
+  output.print(`\n${style.strong(formatDemoResult(recovered ? tookMs : null))}`);
   const chart = files.find((path) => path.endsWith('.png')) ?? files.find((path) => path.endsWith('.svg'));
   narrate(display, formatDemoExportsIntro());
   output.print(chart ?? files.join('\n'));

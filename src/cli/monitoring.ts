@@ -9,6 +9,7 @@ import type { ChatAdapter } from '../app/inbound/chat-api.ts';
 import { findWatchSetting, getWatchPeriod, getWatchScope } from '../app/watch/watch-settings.ts';
 import type { ClusterConfig } from '../domain/observation/cluster-config.ts';
 import type { Platform } from '../domain/common/person.ts';
+import { META_KEYS } from '../ports/meta-keys.ts';
 import type { Metrics } from '../ports/metrics.ts';
 import type { Clock, Log, Timers } from '../ports/system.ts';
 import { formatServiceNotReady, formatEventLoopStalled } from '../messages/cli/service.ts';
@@ -22,7 +23,7 @@ export interface MonitoringOptions {
   readonly log: Log;
 }
 
-/** The parts of a running service that the endpoints read. */
+/** The parts of a running service that the health and metrics endpoints read. */
 interface MonitoredService {
   readonly store: Pick<SqliteStore, 'countRuns' | 'dueCards' | 'getMeta'>;
   readonly clusters: readonly ClusterConfig[];
@@ -38,12 +39,12 @@ export interface MonitoringServer {
   heartbeat(): void;
   /** Records whether the last configuration reload was applied. */
   reloaded(isApplied: boolean): void;
-  /** Marks the service as shutting down, so that its stopped loop does not fail `/healthz`. */
+  /** Marks the service as shutting down, so that its stopped periodic loop does not fail `/healthz`. */
   markShuttingDown(): void;
   stop(): Promise<void>;
 }
 
-/** The service is unhealthy if its loop, which normally runs every 15 s, stalls for this long. */
+/** The service is unhealthy if its periodic loop, which normally runs every 15 s, stalls for this long. */
 const STALL_TIMEOUT_MS = 180_000;
 
 export function startMonitoringServer(options: MonitoringOptions): MonitoringServer {
@@ -64,7 +65,7 @@ export function startMonitoringServer(options: MonitoringOptions): MonitoringSer
     pages: {
       '/healthz': healthz,
       '/readyz': () => {
-        if (isShuttingDown) return { status: 503, text: 'Ending.\n' };
+        if (isShuttingDown) return { status: 503, text: 'Shutting down.\n' };
         return service === null ? { status: 503, text: `${formatServiceNotReady()}\n` } : readyPage(service);
       },
       '/metrics': async () => ({
@@ -98,7 +99,7 @@ const EMPTY_GAUGES: ScrapeData = { clusters: [], runs: [], cards: [], chats: [] 
  */
 async function readyPage({ store, chats }: MonitoredService): Promise<EndpointResponse> {
   // Throws if the database cannot be read.
-  await store.getMeta('installation');
+  await store.getMeta(META_KEYS.installation);
   const lines = chats.map(({ platform, isUp }) => `${platform}: ${isUp() ? 'connected' : 'not connected'}\n`);
   return { status: chats.some(({ isUp }) => isUp()) ? 200 : 503, text: lines.join('') };
 }
@@ -137,8 +138,8 @@ interface PendingAges {
 }
 
 /**
- * Tracks how long cards have been pending. The store does not record this, so the age counts from the first scrape that
- * saw the card.
+ * Tracks how long cards have been waiting for delivery. Lockstep's database does not record this, so the age counts
+ * from the first metrics scrape that saw the card.
  */
 function createPendingAges(clock: Pick<Clock, 'monotonicMs'>): PendingAges {
   const firstSeenAt = new Map<Platform, ReadonlyMap<string, number>>();

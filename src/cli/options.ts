@@ -40,7 +40,7 @@ export function parseOptions<const T extends OptionTypes>(
         parsed.values[name] ?? (type === 'boolean' ? false : undefined),
       ]),
     );
-    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- parsed by these very types
+    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- parsed with the same types
     return ok({ values: values as OptionValues<T>, rest: parsed.positionals });
   } catch (error) {
     return err(toProblem(error, args, Object.keys(types), usage));

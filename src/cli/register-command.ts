@@ -42,13 +42,16 @@ export async function registerWithDiscord(discord: NonNullable<Tokens['discord']
   const { registerCommands } = await import('../adapters/discord/index.ts');
   const registered = await registerCommands({ ...discord, commands: COMMANDS, rest });
   if (!registered.ok) return reportDiscordError(registered.reason, 'lockstep register');
-  const { synced, twins } = registered.value;
+  const { synced, duplicatesHint } = registered.value;
   process.stdout.write(`${formatRegistrationResult(synced, discord.guildId)}\n`);
-  if (twins !== null) process.stdout.write(`${twins}\n`);
+  if (duplicatesHint !== null) process.stdout.write(`${duplicatesHint}\n`);
   return 0;
 }
 
-/** Removes duplicate command registrations from the given scope. Refuses to clear the configured scope. */
+/**
+ * Removes duplicate slash commands from a Discord scope (`global` or a server ID). Refuses to clear the scope that
+ * Lockstep is configured to use.
+ */
 export async function clearDiscordScope(
   discord: NonNullable<Tokens['discord']>,
   where: string,

@@ -51,15 +51,18 @@ export function createReloadQueue(options: ReloadQueueOptions): ReloadQueue {
       const canceled = result.ok ? await reviewScheduled(running) : [];
       report({ ok: result.ok, lines: [...result.lines, ...canceled.map(formatScheduledRunCanceled)] });
     } catch (cause) {
-      log.error('the configuration could not be reloaded', {}, cause);
+      log.error('configuration reload failed', {}, cause);
       report({ ok: false, lines: [formatReloadFailed(true)] });
     }
   }
 
-  /** A failure here does not undo the reload, because scheduled runs are checked again before they start. */
+  /**
+   * Cancels the scheduled runs that the new configuration forbids. A failure does not undo the reload, because
+   * scheduled runs are checked again before they start.
+   */
   function reviewScheduled({ lockstep }: NonNullable<typeof service>): Promise<readonly Run[]> {
     return lockstep.reviewScheduled().catch((cause: unknown) => {
-      log.error('the scheduled runs could not be checked after a reload', {}, cause);
+      log.error('failed to check scheduled runs after reload', {}, cause);
       return [];
     });
   }
@@ -74,7 +77,7 @@ export function createReloadQueue(options: ReloadQueueOptions): ReloadQueue {
     try {
       writeReloadStatus(dataDir, { pid: process.pid, count, ok, lines });
     } catch (cause) {
-      log.warn('what became of a reload could not be noted', { reason: String(cause) });
+      log.warn('failed to write reload status', { reason: String(cause) });
     }
   }
 

@@ -7,7 +7,10 @@ import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 const RELOAD_STATUS = z.object({
-  /** PID of the service, which shows that it handles SIGHUP. An older Lockstep version would exit on that signal. */
+  /**
+   * PID of the service that wrote this file and therefore handles SIGHUP. An older Lockstep version would exit on that
+   * signal.
+   */
   pid: z.number(),
   /** Number of reload attempts by this process. */
   count: z.number(),

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import type { SqliteStore } from '../adapters/sqlite/open-store.ts';
 import type { RetentionPolicy } from '../config/clusters-schema.ts';
 import { OPEN_STATES } from '../domain/run/run.ts';
+import { DAY_MS } from '../domain/time/units.ts';
 import type { Log } from '../ports/system.ts';
 import { REPORT_FORMATS } from '../report/formats.ts';
 
@@ -19,7 +20,7 @@ export interface RetentionOptions {
 }
 
 /** Archiving starts once records are this far past their retention period, which yields about one archive per month. */
-const MONTH_MS = 30 * 86_400_000;
+const MONTH_MS = 30 * DAY_MS;
 
 export async function applyRetention(options: RetentionOptions): Promise<void> {
   const { runsMs, exportsMs } = options.policy;
@@ -31,10 +32,10 @@ async function archiveOldRecords({ store, nowMs, log }: RetentionOptions, before
   for (let due = before - MONTH_MS; ; due = before) {
     const outcome = await store.archive({ before, due, now: nowMs });
     if (outcome.kind === 'broken') {
-      log.error('the timeline is not whole, so nothing of it is archived', { sequence: outcome.sequence });
+      log.error('timeline hash chain is broken; skipping archiving', { sequence: outcome.sequence });
     }
     if (outcome.kind !== 'archived') return;
-    log.info('the beginning of the timeline was archived', { ...outcome.archived });
+    log.info('archived old timeline entries', { ...outcome.archived });
   }
 }
 
@@ -49,7 +50,7 @@ async function removeExports({ store, log }: RetentionOptions, before: number): 
     return statSync(join(directory, file)).mtimeMs < before;
   });
   for (const file of expired) rmSync(join(directory, file), { force: true });
-  if (expired.length > 0) log.info('old exports were removed', { count: expired.length });
+  if (expired.length > 0) log.info('removed old exports', { count: expired.length });
 }
 
 /** Returns the IDs of open incidents and runs, and the names of their clusters. */

@@ -17,6 +17,7 @@ import { cleanUpStagedFiles } from '../app/staging/cleanup.ts';
 import { processPendingApprovals } from '../app/run/pending-approvals.ts';
 import { startWatch } from '../app/watch/start-watch.ts';
 import { disconnectedMessage } from '../chat/views/disconnected.ts';
+import { DAY_MS } from '../domain/time/units.ts';
 import { platformName } from '../messages/cards/answers.ts';
 import { toVisibleLine } from '../chat/visible.ts';
 import type { Config } from '../config/load.ts';
@@ -72,7 +73,6 @@ export interface Service {
 
 const APPROVAL_INTERVAL_MS = 15_000;
 const CLEANUP_INTERVAL_MS = 60_000;
-const DAY_MS = 24 * 3_600_000;
 
 export async function startService(options: ServiceOptions): Promise<Result<Service, Problem>> {
   const { config, log, observed } = options;
@@ -98,7 +98,7 @@ export async function startService(options: ServiceOptions): Promise<Result<Serv
   observed?.attach({ store: lockstep.store, clusters: config.clusters, chats });
   const stopping = new AbortController();
   const reconciled = lockstep.reconcile();
-  reconciled.catch((cause: unknown) => log.error('what an earlier process left could not be taken up', {}, cause));
+  reconciled.catch((cause: unknown) => log.error('failed to recover runs after restart', {}, cause));
   const api = createChatApi(lockstep.deps, COMMANDS, lockstep.handle);
   consoles.open({
     handle: lockstep.handle,
@@ -166,8 +166,8 @@ function formatChatStart({ chat, started }: ChatStart): string {
 }
 
 /**
- * Announces a platform's outage on the connected platforms, in the channels of clusters that use both, because users
- * there may be waiting for someone on the other platform.
+ * Announces a chat platform's outage on the platforms that are connected. It posts in the channels of clusters that use
+ * both Slack and Discord, where users may be waiting for someone on the disconnected platform.
  */
 async function announcePlatformOutage(
   { chat: late, started }: ChatStart,
@@ -175,7 +175,7 @@ async function announcePlatformOutage(
   options: ServiceOptions,
 ): Promise<void> {
   if (started.kind === 'ready') return;
-  options.log.warn('a platform is not connected', { platform: late.platform, reason: started.reason });
+  options.log.warn('chat platform is not connected', { platform: late.platform, reason: started.reason });
   const shared = options.config.clusters.filter(
     ({ channels }) => CHATS.filter((chat) => channels[chat] !== null).length > 1,
   );
@@ -204,7 +204,7 @@ interface Schedule {
 async function runPeriodicTasks({ store, deps }: Lockstep, schedule: Schedule, onHeartbeat: () => void): Promise<void> {
   const logTimelineHead = async (): Promise<void> => {
     const head = await store.timelineHead();
-    if (head !== null) schedule.log.info('the head of the timeline', { sequence: head.sequence, hash: head.hash });
+    if (head !== null) schedule.log.info('timeline head', { sequence: head.sequence, hash: head.hash });
   };
   const approvals = (): Promise<void> => processPendingApprovals(deps).finally(onHeartbeat);
   await Promise.all([
@@ -219,7 +219,7 @@ async function repeatEvery(ms: number, work: () => Promise<void>, { timers, log,
     try {
       await work();
     } catch (cause) {
-      log.error('what comes with the clock could not be done', {}, cause);
+      log.error('periodic task failed', {}, cause);
     }
     await timers.sleep(ms, signal);
   }

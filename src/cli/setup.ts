@@ -59,7 +59,10 @@ export function openConfigured(options: Pick<SetupOptions, 'config' | 'data'>): 
 }
 
 interface ReadOptions extends Pick<SetupOptions, 'config' | 'data'> {
-  /** Suppresses warnings whose configuration path ends with this suffix, because the command is about to fix them. */
+  /**
+   * Suppresses warnings about settings whose key path ends with this suffix, because the calling command is about to
+   * fix them.
+   */
   readonly ignoreWarningsFor?: string;
 }
 
@@ -133,12 +136,12 @@ async function openSimulator({ data, scenario, fresh }: SetupOptions): Promise<S
 }
 
 /**
- * Lists the real clusters in a data directory. The simulator would cancel their runs and write a simulated outage to
- * their append-only timeline.
+ * Lists the real clusters recorded in a data directory. If the simulator used that directory, it would cancel their
+ * runs and write a simulated outage to their append-only timeline.
  */
 function findRealClusters(dataDir: string): readonly string[] {
   const reader = openAudit(dataDir);
-  // A missing database needs no protection, and an unreadable one cannot be opened for writing either.
+  // A missing database has no real clusters to protect, and the simulator could not write to an unreadable one.
   if (!reader.ok) return [];
   try {
     return reader.value.listClusters().filter((name) => name !== SIMULATED_CLUSTER);

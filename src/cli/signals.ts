@@ -18,7 +18,8 @@ export function createShutdownSignal({ interrupts, onHangup }: SignalOptions): A
   const signals = interrupts ? (['SIGINT', 'SIGTERM', 'SIGHUP'] as const) : (['SIGTERM', 'SIGHUP'] as const);
   for (const name of signals) {
     process.on(name, () => {
-      // If the terminal was closed, standard input has stopped being a TTY.
+      // Closing the terminal also sends SIGHUP. In that case standard input has stopped being a TTY, and the process
+      // shuts down.
       if (name === 'SIGHUP' && onHangup !== undefined && isatty(0) === hasTerminal) return onHangup();
       if (controller.signal.aborted) process.exit(130);
       controller.abort();

@@ -56,7 +56,7 @@ async function serve(setup: Setup, { wait, ...paths }: StartOptions): Promise<nu
   const { config, dataDir } = setup;
   const log = createLog({ level: config.logLevel });
   for (const secret of config.secrets) log.registerSecret(secret);
-  // All parts of the service share these two arrays, and a reload updates them in place.
+  // All parts of the service share `clusters` and `notes`, and a reload updates both arrays in place.
   const clusters = [...config.clusters];
   const notes = [...buildHelpNotes(setup)];
   let latest = setup;
@@ -149,7 +149,7 @@ async function runUntilStopped(service: Service, systemd: SystemdStatus, stop: A
     const failure = await Promise.race([
       waitForAbort(stop).then(() => null),
       waitForRejection(service.reconciled).then(formatOrphanedRunError),
-      waitForAbort(service.lockstep.stranded).then(() => formatOrphanedRunError(null)),
+      waitForAbort(service.lockstep.orphanedRuns).then(() => formatOrphanedRunError(null)),
     ]);
     if (failure !== null) {
       printStderr(`lockstep: ${failure.text}`);
@@ -160,7 +160,7 @@ async function runUntilStopped(service: Service, systemd: SystemdStatus, stop: A
   } finally {
     await systemd.stopping();
     await service.stop();
-    print('Ended.');
+    print('Stopped.');
   }
 }
 

@@ -15,14 +15,15 @@ export interface SystemdStatus {
   /** Reports that startup is delayed by a transient problem. */
   waiting(reason: string): void;
   ready(): void;
-  /** Pings the watchdog and updates the status line after an iteration of the service's loop. */
+  /** Pings the systemd watchdog and updates the status line after an iteration of the service's periodic loop. */
   heartbeat(store: Pick<Store, 'listRuns'>): Promise<void>;
   /** Reports the shutdown, and resolves once the notification has been sent. */
   stopping(): Promise<void>;
 }
 
 /**
- * How much each failed attempt extends systemd's start timeout, in microseconds. The next attempt comes much sooner.
+ * How much each failed startup attempt with `--wait` extends systemd's start timeout, in microseconds. The next attempt
+ * comes much sooner.
  */
 const START_EXTENSION_US = 60_000_000;
 
@@ -42,7 +43,8 @@ export function createSystemdStatus(supervisor: SystemdSettings | null, log: Log
       try {
         status = formatActiveRuns(await store.listRuns({ states: OPEN_STATES }));
       } catch {
-        // Keep the previous status and still ping the watchdog, because a restart would not fix a full disk.
+        // If the runs cannot be read, keep the previous status and still ping the watchdog, because a restart would not
+        // fix a full disk.
       }
       // A ping during shutdown would re-arm the systemd watchdog, and no further pings would follow.
       if (!isShuttingDown) await notifier.heartbeat(status);

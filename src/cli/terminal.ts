@@ -6,8 +6,8 @@ import { readTerminal } from '../config/terminal.ts';
 const PIPE_WIDTH = 100;
 
 export function outputLayout(): Layout {
-  const { hasColours } = readTerminal(process.stdout);
-  return { width: outputWidth(), style: hasColours ? COLORED : PLAIN };
+  const { hasColors } = readTerminal(process.stdout);
+  return { width: outputWidth(), style: hasColors ? COLORED : PLAIN };
 }
 
 /** Whether standard output is a terminal that can be redrawn. */

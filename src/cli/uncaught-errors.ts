@@ -39,14 +39,13 @@ export function installUncaughtErrorHandlers(
   handleChatError: (error: unknown) => boolean = () => false,
 ): void {
   process.on('unhandledRejection', (cause) => {
-    log.error('a promise was rejected and nobody listened', {}, cause);
+    log.error('unhandled promise rejection', {}, cause);
     handleChatError(cause);
   });
   process.on('uncaughtException', (error) => {
-    if (isConnectionFailure(error)) return log.warn('a connection failed and nobody listened', { text: error.message });
-    if (handleChatError(error))
-      return log.error('the library of a chat failed; that chat alone is connected anew', {}, error);
-    log.error('an error that nobody expected; this process ends', {}, error);
+    if (isConnectionFailure(error)) return log.warn('unhandled connection error', { text: error.message });
+    if (handleChatError(error)) return log.error('chat library failed; reconnecting that platform', {}, error);
+    log.error('uncaught exception; exiting', {}, error);
     process.exit(1);
   });
 }

@@ -28,7 +28,7 @@ import { FLAG, tryParseField, parseValidItems } from './yaml-schema.ts';
 
 export interface HostContext extends BaseDirs {
   readonly files: ConfigFiles;
-  /** SSH_AUTH_SOCK, or null. */
+  /** Path of the SSH agent's socket (SSH_AUTH_SOCK), or null. */
   readonly agentSocket: string | null;
 }
 

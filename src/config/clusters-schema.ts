@@ -13,6 +13,7 @@ import type {
   Roles,
   SshSettings,
 } from '../domain/observation/cluster-config.ts';
+import { DAY_MS } from '../domain/time/units.ts';
 import { CONFIG_VALUE_ERRORS } from '../messages/configuration/values.ts';
 import { expandPath } from './paths.ts';
 import {
@@ -33,7 +34,7 @@ import {
 } from './values.ts';
 import { FLAG, integer, orDefaults, section, TEXT, textAs } from './yaml-schema.ts';
 
-/** The directories against which paths in the file are resolved. */
+/** The directories against which paths in `clusters.yaml` are resolved. */
 export interface BaseDirs {
   readonly home: string;
   /** Directory that contains clusters.yaml. */
@@ -85,7 +86,7 @@ const CHANGE_WINDOW: z.ZodType<ChangeWindow> = section({
 
 const BACKUPS: z.ZodType<BackupPolicy> = section({
   keep: integer(1, 1000).default(5),
-  olderThan: durationSchema('1d', '3650d').default(30 * 86_400_000),
+  olderThan: durationSchema('1d', '3650d').default(30 * DAY_MS),
 }).transform(({ keep, olderThan }) => ({ keep, olderThanMs: olderThan }));
 
 const CHANNELS: z.ZodType<ClusterConfig['channels']> = section({
@@ -94,7 +95,7 @@ const CHANNELS: z.ZodType<ClusterConfig['channels']> = section({
 });
 
 const RETENTION: z.ZodType<RetentionPolicy> = section({
-  // The minimum retention preserves the history that monitoring and `status --since` rely on.
+  // Runs are kept for at least 30 days, which preserves the history that monitoring and `status --since` rely on.
   runs: orNull(durationSchema('30d', '3650d')),
   exports: orNull(durationSchema('1d', '3650d')),
 }).transform(({ runs, exports }) => ({ runsMs: runs, exportsMs: exports }));
@@ -160,7 +161,7 @@ export function pathSchema({ base, home }: BaseDirs): z.ZodType<string> {
 }
 
 function durationSchema(min: string, max: string): z.ZodType<number> {
-  return textAs((text) => parseBoundedDuration(text, { least: min, most: max }));
+  return textAs((text) => parseBoundedDuration(text, { min, max }));
 }
 
 function orNull<Value>(schema: z.ZodType<Value>): z.ZodType<Value | null> {

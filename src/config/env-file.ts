@@ -29,10 +29,10 @@ interface Assignment {
 }
 
 /**
- * Parses the text of a `.env` file. `foreign` lists the positions of invalid UTF-8 bytes, which are errors except on
+ * Parses the text of a `.env` file. `invalidUtf8` lists the positions of invalid UTF-8 bytes, which are errors except on
  * comment lines.
  */
-export function parseEnvFile(file: string, text: string, foreign: readonly TextPosition[] = []): EnvFile {
+export function parseEnvFile(file: string, text: string, invalidUtf8: readonly TextPosition[] = []): EnvFile {
   const problems: ConfigProblem[] = [];
   const report = (line: number, where: string, hint: Hint): void => {
     problems.push({ severity: 'error', file, line, where, ...hint });
@@ -46,7 +46,7 @@ export function parseEnvFile(file: string, text: string, foreign: readonly TextP
     const previousLine = lines.get(name);
     if (previousLine !== undefined) report(line, name, YAML_ERRORS.duplicate(previousLine));
     if (openQuote !== null) report(line, name, ENVIRONMENT_ERRORS.unclosedQuote(openQuote));
-    const invalidByte = foreign.find((each) => each.line >= line && each.line < line + source.split('\n').length);
+    const invalidByte = invalidUtf8.find((each) => each.line >= line && each.line < line + source.split('\n').length);
     if (invalidByte !== undefined) report(invalidByte.line, name, YAML_ERRORS.invalidEncoding(invalidByte.column));
     lines.set(name, line);
     values.set(name, parseValue(name, source.replace(/^[^=]*=\s*/, '')));

@@ -133,7 +133,7 @@ function getErrorCode(error: unknown): string {
   return error instanceof Error && 'code' in error ? String(error.code) : 'unknown error';
 }
 
-/** Determines a group's members from the contents of `/etc/passwd` and `/etc/group`. */
+/** The contents of `/etc/passwd` and `/etc/group`, from which a group's members are determined. */
 export interface AccountTables {
   readonly passwd: string;
   readonly group: string;
@@ -143,8 +143,8 @@ export interface GroupMembers {
   /** The group's name, or its numeric ID if it has no local name. */
   readonly name: string;
   /**
-   * Members other than root, the file's owner and the user running Lockstep. Null if the members cannot be determined
-   * locally.
+   * Members of the file's group other than root, the file's owner and the user running Lockstep. Null if the members
+   * cannot be determined locally.
    */
   readonly people: readonly string[] | null;
 }

@@ -38,11 +38,17 @@ export interface LoadOptions {
   readonly env?: Environment;
   /** Directory against which relative paths on the command line are resolved. */
   readonly cwd: string;
-  /** Path from the command line, which must exist. Defaults to `.env` in `cwd`, which is optional. */
+  /**
+   * Path of the environment file from the command line, which must exist. Defaults to `.env` in `cwd`, which is
+   * optional.
+   */
   readonly envFile?: string;
-  /** Path from the command line. Defaults to LOCKSTEP_CONFIG, then to `clusters.yaml` in `cwd`. */
+  /**
+   * Path of the cluster configuration from the command line. Defaults to LOCKSTEP_CONFIG, then to `clusters.yaml` in
+   * `cwd`.
+   */
   readonly clustersPath?: string;
-  /** Path from the command line. Defaults to LOCKSTEP_DATA, then to the user's state directory. */
+  /** Data directory from the command line. Defaults to LOCKSTEP_DATA, then to the user's state directory. */
   readonly dataDir?: string;
   /**
    * `none` skips clusters.yaml, for commands that need no clusters. `rehearsal` is for the simulator: it skips the file
@@ -60,7 +66,7 @@ export interface Config extends Tokens {
   /** Absolute path of the data directory. */
   readonly dataDir: string;
   readonly logLevel: ConfiguredLogLevel;
-  /** SSH_AUTH_SOCK, or null. */
+  /** Path of the SSH agent's socket (SSH_AUTH_SOCK), or null. */
   readonly agentSocket: string | null;
   /** Listen address of the metrics server, or null if it is disabled. */
   readonly metrics: MetricsAddress | null;
@@ -110,8 +116,8 @@ export function loadConfig(options: LoadOptions): Result<Config, readonly Config
 }
 
 /**
- * Lists the security-sensitive files whose write permissions must be checked. Private keys are checked with their
- * cluster instead.
+ * Lists the security-sensitive files whose write permissions must be checked. SSH private keys are checked separately,
+ * in `key-file.ts`.
  */
 function listSensitiveFiles(
   options: LoadOptions,
@@ -156,7 +162,7 @@ function readEnvSource(options: LoadOptions, files: ConfigFiles, problems: Confi
   const path = resolve(options.cwd, file);
   const content = files.read(path);
   if (content.kind === 'text') {
-    const parsed = parseEnvFile(file, content.text, content.foreign);
+    const parsed = parseEnvFile(file, content.text, content.invalidUtf8);
     problems.push(...parsed.problems);
     const info = files.inspect(path);
     if (info.kind === 'file' && (info.mode & 0o077) !== 0 && parsed.values.size > 0) {

@@ -42,6 +42,6 @@ function compare(a: string, b: string): number {
 
 /** Replaces control characters, so that escape sequences quoted from a file cannot affect the terminal. */
 function replaceControlCharacters(line: string): string {
-  // oxlint-disable-next-line no-control-regex -- control characters are what is looked for
+  // oxlint-disable-next-line no-control-regex -- the pattern must match control characters
   return `${line.slice(0, -1).replace(/[\u0000-\u001f\u007f-\u009f\u2028\u2029\u202a-\u202e\u2066-\u2069]/g, '\u{fffd}')}\n`;
 }

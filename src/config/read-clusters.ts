@@ -34,27 +34,27 @@ export interface ClustersFile {
   /** Absolute path of the file. */
   readonly path: string;
   readonly text: string;
-  readonly foreign?: TextFile['foreign'];
+  readonly invalidUtf8?: TextFile['invalidUtf8'];
 }
 
 export function readClusters(source: ClustersFile, machine: Omit<HostContext, 'base'>): ClustersResult {
-  const { reading, root, firstErrorLine } = readYaml(source.file, source.text, source.foreign);
+  const { reading, root, firstErrorLine } = readYaml(source.file, source.text, source.invalidUtf8);
   if (root === null) return { ...NO_CLUSTERS, problems: reading.problems };
   const validation: ParseContext = { ...reading, problems: [], missingKeys: [] };
   const hostContext: HostContext = { ...machine, base: dirname(source.path) };
   const result = readRoot(validation, buildField(validation, root, { where: '', line: 1 }), hostContext);
   if (firstErrorLine === null)
     return { ...result, problems: [...reading.problems, ...validation.problems, ...validation.missingKeys] };
-  // Content after a syntax error may have been misparsed, so report only syntax errors for that part.
+  // Content after a syntax error may have been misparsed, so keep only the validation problems from earlier lines.
   const earlierProblems = validation.problems.filter(
     (problem) => problem.line === null || problem.line < firstErrorLine,
   );
   return { ...result, problems: [...reading.problems, ...earlierProblems] };
 }
 
-function readRoot(reading: ParseContext, rootField: Field, hostContext: HostContext): Omit<ClustersResult, 'problems'> {
-  const sections = validateField(reading, rootField, clustersFileSchema(hostContext));
-  checkRules(reading, rootField, hostContext);
+function readRoot(context: ParseContext, rootField: Field, hostContext: HostContext): Omit<ClustersResult, 'problems'> {
+  const sections = validateField(context, rootField, clustersFileSchema(hostContext));
+  checkRules(context, rootField, hostContext);
   const outlines = readClusterOutlines(rootField, hostContext);
   if (sections === null) return { ...NO_CLUSTERS, outlines };
   const people = sections.people.size === 0 ? {} : { people: [...sections.people.values()] };

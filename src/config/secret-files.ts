@@ -75,8 +75,8 @@ function readSecretFile(
 }
 
 /**
- * Reads a systemd credential. An empty credential counts as unset, because the unit supplies an empty one when the
- * source file is missing.
+ * Reads a systemd credential. An empty credential counts as unset, because Lockstep's unit file supplies an empty one
+ * when the secret's file is missing.
  */
 function readSystemdCredential(
   name: string,

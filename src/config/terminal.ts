@@ -5,7 +5,7 @@
 import { WriteStream } from 'node:tty';
 
 export interface Terminal {
-  readonly hasColours: boolean;
+  readonly hasColors: boolean;
   /** Whether the terminal supports cursor movement, so that lines can be redrawn. */
   readonly hasCursor: boolean;
 }
@@ -16,7 +16,7 @@ export function readTerminal({ isTTY }: { readonly isTTY: boolean }, environment
   const env = NO_COLOR === undefined || NO_COLOR === '' ? withoutNoColor : environment;
   const canUseColor = isTTY || env['FORCE_COLOR'] !== undefined;
   return {
-    hasColours: canUseColor && WriteStream.prototype.getColorDepth(env) > 1,
+    hasColors: canUseColor && WriteStream.prototype.getColorDepth(env) > 1,
     hasCursor: isTTY && env['TERM'] !== 'dumb',
   };
 }

@@ -14,21 +14,21 @@ import { CLUSTER_CONFIG_ERRORS } from '../messages/configuration/clusters.ts';
 
 export interface DurationBounds {
   /** Bounds are written as in the configuration, such as `1s` or `5m`. */
-  readonly least: string;
-  readonly most: string;
+  readonly min: string;
+  readonly max: string;
 }
 
 /** Parses a duration to ms and checks its bounds. A number without a unit is rejected as ambiguous. */
 export function parseBoundedDuration(text: string, bounds: DurationBounds): Result<number, Hint> {
   const ms = parseDuration(text);
   if (!ms.ok) return err(CONFIG_VALUE_ERRORS.duration(text, ms.error, bounds));
-  const isWithin = ms.value >= requireDurationMs(bounds.least) && ms.value <= requireDurationMs(bounds.most);
+  const isWithin = ms.value >= requireDurationMs(bounds.min) && ms.value <= requireDurationMs(bounds.max);
   return isWithin ? ms : err(CONFIG_VALUE_ERRORS.duration(text, null, bounds));
 }
 
 function requireDurationMs(text: string): number {
   const bound = parseDuration(text);
-  if (!bound.ok) throw new Error(`a bound that is no span of time: ${text}`);
+  if (!bound.ok) throw new Error(`invalid duration bound: ${text}`);
   return bound.value;
 }
 

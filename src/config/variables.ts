@@ -45,8 +45,8 @@ export interface EnvSource {
 }
 
 /**
- * Collects the known variables. An empty value counts as unset, because it is usually an unfilled line from the example
- * file.
+ * Collects the known variables. An empty value counts as unset, because it is usually an unfilled line from
+ * `.env.example`.
  */
 export function collectVariables(environment: Environment, source: EnvSource): Variables {
   const variables = new Map<VariableName, Variable>();

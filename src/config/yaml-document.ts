@@ -38,8 +38,8 @@ export interface YamlDocument {
   readonly firstErrorLine: number | null;
 }
 
-/** Parses YAML text. `foreign` lists the positions of invalid UTF-8 bytes, which are errors except in comments. */
-export function readYaml(file: string, text: string, foreign: readonly TextPosition[] = []): YamlDocument {
+/** Parses YAML text. `invalidUtf8` lists the positions of invalid UTF-8 bytes, which are errors except in comments. */
+export function readYaml(file: string, text: string, invalidUtf8: readonly TextPosition[] = []): YamlDocument {
   const lines = new LineCounter();
   const context: ParseContext = { file, lines, problems: [], missingKeys: [] };
   const document = parse(text, context);
@@ -52,7 +52,7 @@ export function readYaml(file: string, text: string, foreign: readonly TextPosit
     if (!reportedLines.has(line)) reportSyntax(context, line, error, causes.get(line));
     reportedLines.add(line);
   }
-  for (const position of foreign) if (isInValue(context, document, position)) reportInvalidUtf8(context, position);
+  for (const position of invalidUtf8) if (isInValue(context, document, position)) reportInvalidUtf8(context, position);
   rejectUnsupportedFeatures(context, document);
   const brokenFrom = document.errors.map((error) => getLineAt(context, error.pos[0]));
   if (!isMap(document.contents) && brokenFrom.length === 0) reportInvalidRoot(context, document.contents === null);
@@ -72,7 +72,7 @@ function parse(text: string, context: ParseContext): Document.Parsed | null {
     return parseDocument(text, {
       lineCounter: context.lines,
       prettyErrors: false,
-      // `yaml-fields.ts` reports duplicate keys instead, with both line numbers.
+      // Turn off the parser's duplicate key check. `yaml-fields.ts` reports duplicates with both line numbers.
       uniqueKeys: false,
       schema: 'core',
       version: '1.2',

@@ -32,14 +32,14 @@ function reportIssue(parseContext: ParseContext, root: Field, issue: z.core.$Zod
       reportError(parseContext, line, where, YAML_ERRORS.unknownKey(key, validKeys, findClosestName(key, validKeys)));
     }
   } else if (!isAlias(field.value)) {
-    // Aliases are skipped because `readYaml` has already reported them.
+    // YAML aliases are skipped because `readYaml` has already reported them as unsupported.
     reportError(parseContext, field.line, field.where, explainIssue(issue, describeValue(field.value)));
   }
 }
 
 function explainIssue(issue: z.core.$ZodIssue, found: FoundYamlValue): Hint {
   if (issue.code === 'custom') return { text: issue.message, next: String(issue.params?.['next']) };
-  if (issue.code !== 'invalid_type') throw new Error(`no advice for an issue of the kind ${issue.code}`);
+  if (issue.code !== 'invalid_type') throw new Error(`no hint for validation issue ${issue.code}`);
   return issue.expected === 'array' ? YAML_ERRORS.expectedList(found) : YAML_ERRORS.expectedMap(found);
 }
 
@@ -73,7 +73,7 @@ export const TEXT: z.ZodType<string> = withParser(z.unknown(), (value) => {
   const raw = isScalar(value) ? getScalarText(value) : null;
   if (raw === null) return err(YAML_ERRORS.expectedString(describeValue(value), recoverSplitValue(value)));
   const line = stripQuotes(raw.trim().replace(/\s*\n\s*/g, ' '));
-  // oxlint-disable-next-line no-control-regex -- control characters are what is refused
+  // oxlint-disable-next-line no-control-regex -- the pattern must match control characters
   return line === '' || /[\u0000-\u001f\u007f]/.test(line) ? err(YAML_ERRORS.emptyText()) : ok(line);
 });
 
@@ -107,9 +107,7 @@ export function integer(min: number, max: number): z.ZodType<number> {
   return withParser(z.unknown(), (value) => {
     const raw = isScalar(value) ? value.value : null;
     const result = boundedInt.safeParse(typeof raw === 'string' && /^\s*\d{1,9}\s*$/.test(raw) ? Number(raw) : raw);
-    return result.success
-      ? ok(result.data)
-      : err(YAML_ERRORS.expectedInteger(describeValue(value), { least: min, most: max }));
+    return result.success ? ok(result.data) : err(YAML_ERRORS.expectedInteger(describeValue(value), { min, max }));
   });
 }
 

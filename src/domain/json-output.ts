@@ -107,9 +107,9 @@ export interface PlanData {
     | readonly {
         readonly member: string;
         readonly instances: readonly string[];
-        /** The number of further instances that are known but not listed. */
+        /** The number of further autostart instances that are known but not listed in `instances`. */
         readonly more: number;
-        /** Whether the probe's list was truncated, so that more instances may exist. */
+        /** Whether the probe's list of autostart instances was truncated, so that more instances may exist. */
         readonly cut: boolean;
       }[]
     | null;
@@ -148,7 +148,7 @@ export interface RunData {
   readonly cluster: string;
   readonly strategy: Strategy;
   readonly state: RunState;
-  /** The scheduled start time, which may be in the past. Null if the run starts on approval. */
+  /** The run's scheduled start time, which may be in the past. Null if the run starts on approval. */
   readonly startsAt: string | null;
   readonly steps: readonly { readonly id: string; readonly member: string; readonly state: StepState }[];
   /** The backups that the run's steps created. Like `outputs`, present only for `runs <id>`. */
@@ -258,10 +258,12 @@ export interface WatchData {
     readonly on: boolean;
     /** Null if monitoring is off. */
     readonly everySeconds: number | null;
-    /** Who overrode the monitoring setting. Null if the configured value applies. */
+    /** Who overrode the cluster's configured monitoring setting. Null if the configured value applies. */
     readonly setBy: string | null;
     /** Null if alerts are not muted. */
     readonly mutedUntil: string | null;
+    readonly lastProbeAt: string | null;
+    /** Deprecated alias of `lastProbeAt`. */
     readonly lastLookAt: string | null;
     /** Whether an alert was sent and has not cleared yet. */
     readonly inTrouble: boolean;

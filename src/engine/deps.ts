@@ -1,5 +1,5 @@
 /** Types for the dependencies that the composition root passes to the engine. */
-import type { ClusterName, MemberName, RunId } from '../domain/common/ids.ts';
+import type { ClusterName, RunId } from '../domain/common/ids.ts';
 import type { StepNote } from '../domain/message-params/run-details.ts';
 import type { ClusterConfig } from '../domain/observation/cluster-config.ts';
 import type { ClusterObservation } from '../domain/observation/observation.ts';
@@ -55,26 +55,13 @@ export interface RunnerDeps {
   readonly checkApprovals: (run: Run, scope: ApprovalScope) => Promise<ApprovalStatus>;
   /** Called after each commit that changes the content of a card. */
   readonly onChange: () => void;
-  /** Posts a message to the threads of the run's cards immediately, without writing to the database. Never throws. */
+  /**
+   * Posts a message to the threads of the run's chat cards immediately, without writing to the database. Never throws.
+   */
   readonly notify: (run: RunId, message: string) => void;
   /**
    * Called when a run's worker has failed and the failure could not be recorded. Only a new process can recover the
    * run.
    */
   readonly onOrphaned: (run: RunId) => void;
-}
-
-export interface ResumeRequest {
-  readonly run: RunId;
-  readonly verdict: 'retry' | 'done';
-  /** The step ID, or null for every step that failed or has an unknown outcome. */
-  readonly step: string | null;
-  readonly member: MemberName | null;
-  /** Display name of the user who made the decision. */
-  readonly by: string;
-  /**
-   * Set if the user may override only steps that verification checks again. The engine enforces this too, because a
-   * different step may be open by now.
-   */
-  readonly onlyLight?: true;
 }

@@ -9,11 +9,15 @@ import type { RunEvent } from '../domain/message-params/event-payloads.ts';
 import type { NewTimelineEntry, TimelineEntry, TimelineKind } from '../domain/timeline/timeline.ts';
 import type { StateChange, RolledBackRun } from '../ports/store.ts';
 import { formatRunEvents } from '../messages/runs/run.ts';
+import { announceEntry } from '../ports/thread-replies.ts';
 import type { RunnerDeps } from './deps.ts';
 
 const ACTOR = 'lockstep';
 
-/** Kinds of entries that are posted in the thread, in addition to the entry that completes each stage. */
+/**
+ * Kinds of timeline entries that are posted in the run's chat thread, in addition to the entry that completes each
+ * stage.
+ */
 const MILESTONES: ReadonlySet<TimelineKind> = new Set([
   'run-started',
   'run-stale',
@@ -28,7 +32,7 @@ interface EntryDetails {
   readonly member?: MemberName;
   readonly evidence?: string | null;
   readonly actor?: string;
-  /** The member state that the step proved. */
+  /** The member state, such as online or stopped, that a completed step proved. */
   readonly stateObservation?: StateObservation | null;
 }
 
@@ -78,7 +82,7 @@ export function createJournal(deps: RunnerDeps, run: Run): Journal {
     for (const entry of await store.listTimeline({ run: run.id, after: published })) {
       if (entry.sequence <= published) continue;
       published = entry.sequence;
-      if (isMilestone(entry)) await addMilestoneCards(deps, run, entry);
+      if (isMilestone(entry)) await announceEntry(deps, { kind: 'run', run: run.id }, entry);
     }
     deps.onChange();
   }
@@ -108,7 +112,7 @@ export function createJournal(deps: RunnerDeps, run: Run): Journal {
     },
     async read() {
       const current = await store.findRun(run.id);
-      if (current === null) throw new Error(`run ${run.id} is not in the store`);
+      if (current === null) throw new Error(`run ${run.id} is not in the database`);
       return current;
     },
     transition: ({ to, from, explanation = null, mitigates = null, undoes = null, entries }) =>
@@ -134,16 +138,4 @@ function isMilestone(entry: TimelineEntry): boolean {
   if (entry.actor !== ACTOR && entry.kind !== 'run-resumed') return false;
   if (entry.says?.some(({ code }) => code === 'starts-soon')) return true;
   return MILESTONES.has(entry.kind) || (entry.kind === 'step-done' && entry.member === null);
-}
-
-/**
- * Adds a reply for the entry under each public card of the run. The card IDs are deterministic, so repeating the call
- * adds nothing.
- */
-async function addMilestoneCards({ store }: RunnerDeps, run: Run, entry: TimelineEntry): Promise<void> {
-  const subject = { kind: 'timeline-entry', sequence: entry.sequence } as const;
-  for (const card of await store.listCards({ kind: 'run', run: run.id })) {
-    if (card.address.user !== null) continue;
-    await store.addCard({ id: `${card.id}-t${entry.sequence}`, subject, address: card.address, parent: card.id });
-  }
 }

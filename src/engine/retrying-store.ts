@@ -13,7 +13,7 @@ export interface StoreRetryOptions {
   readonly until: () => number;
   /** Aborted on shutdown. Retries then stop, and the next process continues from the stored state. */
   readonly draining: AbortSignal;
-  /** Called once when the errors have lasted for `NOTIFY_AFTER_MS`. */
+  /** Called once when database errors have lasted for `NOTIFY_AFTER_MS`. */
   readonly onUnavailable: (error: StoreError, since: number) => void;
   /** Called when no calls are being retried anymore, if `onUnavailable` was called. */
   readonly onRecovered: (since: number) => void;

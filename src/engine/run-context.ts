@@ -19,6 +19,9 @@ export interface RunContext {
 interface Lease {
   /** Expiry time of the granted lease, in ms. It is 0 before admission and after the lease is released or lost. */
   until: number;
-  /** Like `until`, but kept after release, because the final commit is retried until this time. */
+  /**
+   * The lease's expiry time like `until`, but kept after release, because the run's final database commit is retried
+   * until this time.
+   */
   lastUntil: number;
 }

@@ -5,18 +5,18 @@
  */
 import type { RunId } from '../domain/common/ids.ts';
 import type { RunEvent } from '../domain/message-params/event-payloads.ts';
+import type { ResumeRequest } from '../domain/run/manual-override.ts';
 import { isEnded, type Run } from '../domain/run/run.ts';
 import { formatDatabaseRecovered, formatDatabaseBlocked } from '../messages/runs/database-writes.ts';
-import { startApprovedRun } from './admission/first-start.ts';
 import { awaitStart, isStartInFuture, reviewScheduled } from './admission/scheduled-start.ts';
 import { releaseMembers } from './completion/clean-up.ts';
-import type { ResumeRequest, RunnerDeps } from './deps.ts';
-import { executeRun } from './execution/execute-stages.ts';
+import type { RunnerDeps } from './deps.ts';
 import { recoverApprovedRun, recoverRunningRun, type CrashRecoveryOptions } from './interruption/crash-recovery.ts';
 import { applyOperatorDecision } from './interruption/resume.ts';
 import { handleWorkerFailure } from './interruption/worker-failure.ts';
 import { createJournal } from './journal.ts';
 import { revokeLease } from './lease/run-lease.ts';
+import { admitAndExecuteRun, executeRun } from './lifecycle.ts';
 import { createRetryingStore } from './retrying-store.ts';
 import type { RunContext } from './run-context.ts';
 
@@ -36,7 +36,7 @@ export interface Runner {
   resume(request: ResumeRequest): Promise<Run>;
   /**
    * Recovers every approved or running run at startup, and resolves when each has ended or paused. `staleStoreWarning`
-   * says why the database may be an older copy. If it is set, no run continues automatically.
+   * says why Lockstep's database may be an older copy. If it is set, no run continues automatically.
    */
   reconcile(staleStoreWarning?: RunEvent | null): Promise<readonly Run[]>;
   /**
@@ -79,7 +79,7 @@ export function createRunner(deps: RunnerDeps): Runner {
       return await task();
     } catch (cause) {
       if (draining.signal.aborted) throw cause;
-      deps.log.error('a run lost its worker', { run: id }, cause);
+      deps.log.error('run worker failed', { run: id }, cause);
       try {
         const context = await loadRunContext(id);
         return 'state' in context ? context : await handleWorkerFailure(context, cause);
@@ -125,11 +125,7 @@ export function createRunner(deps: RunnerDeps): Runner {
       scheduleStart(context);
       return found;
     }
-    const { isOwner, run } = await startApprovedRun(context, found);
-    // The run lost its worker to a database failure, and an operator requested an abort. Nothing else in this process
-    // would handle it.
-    const isAbandoned = run.state === 'running' && run.abortRequestedBy !== null;
-    return isOwner || isAbandoned ? executeRun(context) : run;
+    return admitAndExecuteRun(context, found);
   }
 
   /**
@@ -144,7 +140,7 @@ export function createRunner(deps: RunnerDeps): Runner {
       .finally(() => scheduled.delete(id))
       .then((isDue) => (isDue ? ensureWorker(id, () => startOne(id)) : undefined))
       .catch((cause: unknown) => {
-        if (!draining.signal.aborted) deps.log.error('a run did not start at its time', { run: id }, cause);
+        if (!draining.signal.aborted) deps.log.error('scheduled run failed to start', { run: id }, cause);
       });
   }
 
@@ -179,7 +175,8 @@ export function createRunner(deps: RunnerDeps): Runner {
       if ('state' in context) return context;
       const found = await loadPaused(context);
       if (found.state !== 'paused' || resuming.has(found.id) || draining.signal.aborted) return found;
-      // Do not await between the check above and this claim, or two resumes could both pass.
+      // Do not await between checking `resuming` and adding the run to it, or two concurrent resumes could both
+      // proceed.
       resuming.add(found.id);
       const applying = applyOperatorDecision(context, request).finally(() => resuming.delete(found.id));
       const continueRun = async (): Promise<Run> => {
@@ -187,7 +184,7 @@ export function createRunner(deps: RunnerDeps): Runner {
         return resumed.state === 'running' ? executeRun(context) : resumed;
       };
       ensureWorker(found.id, continueRun).catch((cause: unknown) => {
-        deps.log.error('a resumed run stopped', { run: found.id }, cause);
+        deps.log.error('resumed run failed', { run: found.id }, cause);
       });
       return applying;
     },
@@ -207,7 +204,7 @@ export function createRunner(deps: RunnerDeps): Runner {
       return reviewed.filter(({ state }) => state === 'stale');
     },
     release(id) {
-      // A resume may still be in its admission check.
+      // Wait for any worker of this run first: a resume may still be in its admission check.
       const busy = active.get(id);
       const release = (): Promise<Run> => ensureWorker(id, () => releaseOne(id));
       return busy === undefined ? release() : busy.then(release, release);
@@ -264,6 +261,6 @@ async function stopUnconfiguredRun(deps: RunnerDeps, run: Run): Promise<Run> {
 
 async function requireRun(deps: RunnerDeps, id: RunId): Promise<Run> {
   const run = await deps.store.findRun(id);
-  if (run === null) throw new Error(`run ${id} is not in the store`);
+  if (run === null) throw new Error(`run ${id} is not in the database`);
   return run;
 }

@@ -14,7 +14,7 @@ import type { ExecOutcome, ExecOutput, ExecRequest } from '../ports/transport.ts
 import type { PostconditionResult } from './deps.ts';
 import type { RunContext } from './run-context.ts';
 
-/** Maximum length of the recorded output. */
+/** Maximum length of the script output that is recorded for a step. */
 const MAX_OUTPUT_CHARS = 2_000;
 const CHECK_TIMEOUT_MS = 30_000;
 const SUDO_REFUSED: StepNote = { code: 'sudo-refused' };
@@ -37,8 +37,8 @@ export function sendStep(context: RunContext, run: Run, step: PlanStep): Promise
 }
 
 /**
- * Sends a step that only reverts the run's own preparations, outside the plan's order. `settings` are shell lines that
- * are prepended to its script.
+ * Sends a step that only reverts the run's own changes, such as its patch file or upgrade settings, outside the plan's
+ * order. `settings` are shell lines that are prepended to its script.
  */
 export function sendCleanup(context: RunContext, run: Run, step: PlanStep, settings: string = ''): Promise<SendResult> {
   return sendWithPrefix(`${buildLockGuard(context, step, { isCleanup: true })}${settings}`, context, run, step);
@@ -46,7 +46,7 @@ export function sendCleanup(context: RunContext, run: Run, step: PlanStep, setti
 
 async function sendWithPrefix(prefix: string, context: RunContext, run: Run, step: PlanStep): Promise<SendResult> {
   const text = run.compiled.find(({ id, member }) => id === step.id && member === step.member)?.text;
-  if (text === undefined) throw new Error(`run ${run.id} has no text of ${step.id}@${step.member}`);
+  if (text === undefined) throw new Error(`run ${run.id} has no script for step ${step.id}@${step.member}`);
   const timeoutMs = computeExecTimeoutMs(context, step);
   const outcome = await exec(context, step, {
     text: `${prefix}${text}`,

@@ -22,14 +22,17 @@ export const BEGIN_LINE = 'lockstep-begin\n';
  * input. Throws if the script contains NUL, which a shell variable cannot hold.
  */
 export function buildEnvelope(text: string, { sudo }: { readonly sudo: boolean }): Envelope {
-  if (text.includes('\0')) throw new Error('a text for a shell cannot hold a NUL byte');
+  if (text.includes('\0')) throw new Error('a shell script cannot contain a NUL byte');
   const input = new TextEncoder().encode(text.replace(/\n+$/, ''));
   const length = String(input.length);
   const script = `LC_ALL=C;t=$(head -c ${length});[ \${#t} = ${length} ]&&echo ${BEGIN_LINE.trim()}&&eval "$t"</dev/null`;
   return { command: `env LC_ALL=C ${sudo ? 'sudo -n -- ' : ''}sh -c '${script}'`, input };
 }
 
-/** Returns the number of bytes that an envelope command expects on standard input, or null for any other command. */
+/**
+ * Returns the number of bytes that a command from `buildEnvelope` expects on standard input, or null for any other
+ * command.
+ */
 export function parseEnvelopeLength(command: string): number | null {
   const length = /^env LC_ALL=C (?:sudo -n -- )?sh -c 'LC_ALL=C;t=\$\(head -c (\d{1,9})\);/.exec(command)?.[1];
   return length === undefined ? null : Number(length);

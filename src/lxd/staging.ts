@@ -12,7 +12,7 @@ import { SNAP_STATE, buildSnapState, FIND_SESSION } from './shell/snapd.ts';
 import { KEEP_STORE_BLOCKED, STORE_ACCESS } from './shell/store-access.ts';
 import { READ_TRACKING, RESTORE_SETTINGS, UPGRADE_SETUP } from './shell/upgrade.ts';
 
-/** The result kinds of the staging scripts. */
+/** The names that identify the staging scripts in their `lockstep-result` output line. */
 export const STAGE_KIND = 'stage';
 export const STAGING_PROGRESS_KIND = 'staging-progress';
 const CANCEL_STAGING_KIND = 'cancel-staging';
@@ -25,7 +25,10 @@ export const UNSTAGE_KIND = 'unstage';
 export const STAGING_TIMEOUT_S = 1800;
 const MAX_TIMEOUT_S = 7200;
 const SHORT_TIMEOUT_S = 20;
-/** The unstaging timeout in seconds. It allows for several snapd requests if settings must be restored. */
+/**
+ * The timeout for removing the staged files, in seconds. It allows for several snapd requests if the member's snap
+ * settings must be restored.
+ */
 const UNSTAGE_TIMEOUT_S = 120;
 const RESTORE_WAIT_S = 30;
 
@@ -46,8 +49,8 @@ export interface StageRequest {
 }
 
 /**
- * Sets the staging paths and defines `in_use`, which is true if a run has prepared the upgrade and a lock file exists.
- * Preparations without a lock file are left over from a run that is gone, and block nothing.
+ * Sets the staging paths and defines `in_use`, which is true if a run has executed `prepare-upgrade` and a lock file
+ * exists. Preparations without a lock file are left over from a run that is gone, and block nothing.
  */
 const STAGING_PATHS = `folder="${STAGING_DIR}" snaps="$R/var/lib/snapd/snaps"
 in_use() { [ -e "$folder/prepared" ] && [ -e "$C/lockstep/marker" ]; }
@@ -79,8 +82,8 @@ check_room() {
 `;
 
 /**
- * `whole` tests that the snap file has the revision and size recorded in `staged`, and sets `$sum` to the recorded
- * hash.
+ * `whole` tests that the staged snap file has the revision and size recorded in the `staged` metadata file, and sets
+ * `$sum` to the recorded hash.
  */
 const CHECK_STAGED_FILE = `whole() {
   sum= bytes=
@@ -173,9 +176,9 @@ finish_done
 }
 
 /**
- * Builds a script that removes the staged files unless a run is using them, and undoes the preparations of a run that
- * did not clean up. It is unknown how far that run got, so unblocking the snap store is left to the timer. The result
- * is `waiting` while the cohort of an aborted upgrade cannot be restored yet.
+ * Builds a script that removes the staged files unless a run is using them, and restores the snap settings changed by a
+ * run that did not clean up. It is unknown how far that run got, so unblocking the snap store is left to the systemd
+ * timer that it set. The result is `waiting` while the cohort of an aborted upgrade cannot be restored yet.
  */
 export function buildUnstageScript(): string {
   return buildScript(UNSTAGE_KIND, UNSTAGE_TIMEOUT_S, {

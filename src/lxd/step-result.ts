@@ -1,12 +1,13 @@
 /**
- * Parses the output of a step script or postcondition check. The result line and the exit code must agree, otherwise
- * the outcome is unknown. The values come from the member, so they are truncated and must be treated as untrusted.
+ * Parses the output of a step script or postcondition check. Its last line, `lockstep-result KIND status=…`, must agree
+ * with the exit code, otherwise the outcome is unknown. The values in that line come from the member, so they are
+ * truncated and must be treated as untrusted.
  */
 import { EXIT_CODES } from './shell/build.ts';
 import { clipText, decodeText } from './parse/bytes.ts';
 
 export type StepStatus = keyof typeof EXIT_CODES;
-export type PostconditionResult = 'done' | 'not-done' | 'cannot-tell';
+export type StepCheckStatus = 'done' | 'not-done' | 'cannot-tell';
 
 /** The exit codes of a script that was killed by its timeout. */
 const TIMEOUT_EXIT_CODES: readonly number[] = [124, 125, 137];
@@ -44,7 +45,7 @@ function isStatus(word: string): word is StepStatus {
   return Object.hasOwn(EXIT_CODES, word);
 }
 
-/** `kind` is the result kind that the script was built with. */
+/** `kind` is the name that the script prints after `lockstep-result`, as passed to `buildMemberScript`. */
 export function parseStepResult(kind: string, stdout: Uint8Array, exitCode: number): StepResult {
   const line = findResultLine(stdout);
   if (line !== undefined && line.kind === kind && isStatus(line.status) && EXIT_CODES[line.status] === exitCode) {
@@ -54,7 +55,7 @@ export function parseStepResult(kind: string, stdout: Uint8Array, exitCode: numb
 }
 
 /** Parses the output of a postcondition check. Anything other than a clear `done` or `not-done` is `cannot-tell`. */
-export function parseStepCheck(kind: string, stdout: Uint8Array, exitCode: number): PostconditionResult {
+export function parseStepCheck(kind: string, stdout: Uint8Array, exitCode: number): StepCheckStatus {
   const line = findResultLine(stdout);
   if (exitCode !== 0 || line?.kind !== kind) return 'cannot-tell';
   return line.status === 'done' || line.status === 'not-done' ? line.status : 'cannot-tell';

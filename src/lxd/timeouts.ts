@@ -4,7 +4,10 @@
 import type { StepMemberInfo } from '../domain/plan/step-type.ts';
 
 const SLACK_MS = 15_000;
-/** Ample for a few commands. If a step's outcome is lost, the engine waits this long before it sends the step again. */
+/**
+ * The timeout of a step that only runs a few commands. If the step's outcome is lost, the engine waits this long before
+ * it sends the step again.
+ */
 const SHORT_TIMEOUT_MS = 25_000;
 /** Allows for three attempts to change a cluster setting. LXD notifies every member before it responds. */
 const SETTING_TIMEOUT_MS = 75_000;

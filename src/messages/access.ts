@@ -1,4 +1,4 @@
-/** Why somebody may not, or not now; and what approvals are worth that were given. */
+/** Messages and next steps for denied actions, and messages for approvals that are no longer valid. */
 import { assertNever } from '../domain/common/assert-never.ts';
 import { type RichText, lxdCommand, richText } from '../domain/common/rich-text.ts';
 import type {
@@ -20,30 +20,31 @@ export function formatAccessDenied(params: AccessDenialParams): string {
     case 'no-role':
       return joinSentences(
         params.role === 'viewer'
-          ? `You may not view cluster ${params.cluster}.`
+          ? `You do not have permission to view cluster ${params.cluster}.`
           : `You are not an ${params.role} of cluster ${params.cluster}.`,
-        params.nobody ? 'Nobody is named for that in the configuration.' : null,
+        params.nobody ? 'The configuration does not assign this role to anyone.' : null,
       );
     case 'not-for-glass':
-      return `You are not named for break-glass approvals of cluster ${params.cluster}.`;
+      return `You are not a break-glass approver of cluster ${params.cluster}.`;
     case 'own':
       return joinSentences(
-        `You asked for this run, so ${params.what === 'word' ? 'another approver has to say so' : 'somebody else has to approve it'}.`,
-        params.nobody ? 'Nobody else is named for that in the configuration.' : null,
+        `You requested this run, so another approver must ${params.what === 'word' ? 'confirm this manual override' : 'approve it'}.`,
+        params.nobody ? 'No other approver is configured.' : null,
       );
     case 'console':
-      return `Cluster ${params.cluster} takes no approvals from the console, where a name is only asserted. Approve in chat.`;
+      return `Cluster ${params.cluster} does not accept approvals from the console, where identities are not verified. Approve in chat.`;
     case 'takes-glass':
-      return `Approving ${params.what === 'take-over' ? 'a take-over' : params.what} takes break-glass, with a reason in words; it is recorded under your name.`;
+      return `Approving ${params.what === 'take-over' ? 'a takeover' : params.what} requires break-glass with a written reason, which is recorded under your name.`;
     case 'window':
-      return `Cluster ${params.cluster} may only be changed ${formatMaintenanceWindow(params.window)}.`;
+      return `Changes to cluster ${params.cluster} are allowed only on ${formatMaintenanceWindow(params.window)}.`;
     default:
       return assertNever(params);
   }
 }
 
 function formatMaintenanceWindow({ days, from, to, timezone }: ChangeWindow): string {
-  return `${days.join(', ')} from ${from} to ${to} (${timezone})`;
+  const names = days.map((day) => day.charAt(0).toUpperCase() + day.slice(1));
+  return `${names.join(', ')} from ${from} to ${to} (${timezone})`;
 }
 
 export function formatInvalidatedApprovals(lapsed: readonly InvalidApprovalParams[]): string {
@@ -55,38 +56,38 @@ export function formatInvalidatedApprovals(lapsed: readonly InvalidApprovalParam
 function formatInvalidationReason({ why, cluster }: InvalidApprovalParams): string {
   switch (why) {
     case 'same-person':
-      return 'approved already, as another account';
+      return 'has already approved from another account';
     case 'requester':
-      return 'is who asked for this run';
+      return 'requested this run';
     case 'console':
-      return 'approved on the console, which this cluster does not take';
+      return 'approved from the console, which this cluster does not allow';
     case 'no-approver':
-      return `is no approver of cluster ${cluster} any more`;
+      return `is no longer an approver of cluster ${cluster}`;
     case 'not-for-glass':
-      return `is not named for break-glass approvals of cluster ${cluster} any more`;
+      return `is no longer a break-glass approver of cluster ${cluster}`;
     case 'unconfirmed':
-      return 'could not be confirmed as an approver, because the chat platform did not answer';
+      return 'could not be confirmed as an approver because the chat platform did not respond';
     default:
       return assertNever(why);
   }
 }
 
 export function formatValidApprovalCount({ lapsed, counting, required }: ApprovalCountParams): string {
-  const summary = `Only ${counting} of ${required} approvals count now.`;
+  const summary = `Valid approvals: ${counting} of ${required} required.`;
   return joinSentences(lapsed.length === 0 ? null : formatInvalidatedApprovals(lapsed), summary);
 }
 
 export function formatAccessDeniedHint(cluster: string, reasons: readonly RefusalReason[]): RichText {
   const code = reasons[0]?.code;
   if (code === 'own-approval') {
-    // Who that is stands with the reason.
+    // The refusal reason already lists the other approvers, if there are any.
     return reasons.every(({ named }) => named === undefined)
-      ? `Name another approver of cluster ${cluster} in the configuration.`
-      : 'Ask one of them to approve.';
+      ? `Add another approver for cluster ${cluster} to the configuration.`
+      : 'Ask one of these approvers to approve.';
   }
-  if (code === 'console-approval-disallowed') return 'Approve in chat, where the person is known.';
+  if (code === 'console-approval-disallowed') return 'Approve in chat, where your identity is verified.';
   if (code === 'outside-change-window') {
-    return 'Wait for the window, or let a person named for break-glass approve with --break-glass "reason".';
+    return 'Wait for the maintenance window, or ask a break-glass approver to approve with --break-glass "reason".';
   }
-  return richText`Ask a person who may, or type ${lxdCommand(`status ${cluster}`)}.`;
+  return richText`Ask a user who has permission, or check the cluster with ${lxdCommand(`status ${cluster}`)}.`;
 }

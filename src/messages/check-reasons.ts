@@ -1,73 +1,73 @@
-/** The reasons of a check before a move to another LXD. */
+/** Formats the reasons that `check` gives for its verdict on an upgrade or downgrade. */
 import { assertNever } from '../domain/common/assert-never.ts';
 import { SELF_REFRESH_S } from '../domain/diagnosis/snap.ts';
 import type { VersionCheckReason } from '../domain/diagnosis/version-check-reasons.ts';
 import { formatFindingTitle } from './findings/index.ts';
-import { formatChannels, listTruncated } from './grammar.ts';
+import { formatChannels, listTruncated, inflect } from './grammar.ts';
 
 export function formatCheckReason(reason: VersionCheckReason): string {
   switch (reason.of) {
     case 'no-version':
-      return 'This is neither a version such as 5.21.3 nor a snap revision such as 502.';
+      return 'The target is neither a version such as 5.21.3 nor a snap revision such as 502.';
     case 'unlisted':
-      return 'This version is neither in the table of releases nor on a member, so its number of API extensions is not known.';
+      return "This version is not in Lockstep's release table or on any member, so its API extension count is unknown.";
     case 'unmeasured':
-      return `This release is newer than Lockstep's table. Its API extensions and schema are measured before approval by: upgrade ${reason.cluster} --to ${reason.to}`;
+      return `This release is newer than Lockstep's release table. To read its API extension count and schema before approval, run: upgrade ${reason.cluster} --to ${reason.to}`;
     case 'same-track':
-      return `It is ${reason.isDown ? 'a downgrade within the LTS track' : 'an upgrade within the track'} ${reason.series}, which LXD supports. Each member that has it may wait until all have it.`;
+      return `This is ${reason.isDown ? 'a downgrade within LTS track' : 'an upgrade within track'} ${reason.series}, which LXD supports. Each member that gets this version may wait until all members have it.`;
     case 'no-binary':
-      return 'No member that answered keeps this revision with a binary that could be read, so its number of API extensions is not known.';
+      return 'No reachable member has a readable binary of this revision, so its API extension count is unknown.';
     case 'several-binaries':
-      return 'Members have different binaries under this revision: revisions are numbered per architecture.';
+      return 'This revision refers to different binaries on different members, because revisions are numbered per architecture.';
     case 'several-architectures':
-      return 'The members have different architectures, and a revision exists for one of them only: ask for a version instead.';
+      return 'The members have different architectures, and a revision applies to only one of them. Specify a version instead.';
     case 'other-count':
-      return `The build of ${reason.version} on the members has ${reason.extensions} API extensions, not the ${reason.usual} of the release.`;
+      return `The build of ${reason.version} on the members has ${reason.extensions} API extensions, but the release has ${reason.usual}.`;
     case 'not-downloaded':
-      return 'Not every member keeps this revision: snapd must download it there first.';
+      return 'Some members do not have this revision, so snapd must download it first.';
     case 'schema-unread':
-      return 'The database schema of that binary could not be read.';
+      return 'The database schema version of the target binary could not be read.';
     case 'schema-older':
-      return `The database has schema ${reason.present} and that version knows ${reason.known} at most: LXD would refuse to start on every member. A schema never goes back, so there is no way to that version.`;
+      return `The cluster database has schema ${reason.present}, but the target supports only up to schema ${reason.known}, so LXD would refuse to start on every member. A schema cannot be downgraded, which rules out this version.`;
     case 'local-schema-older':
-      return `The members' local databases have schema ${reason.present} and that version knows ${reason.known} at most: each member would refuse to open its own.`;
+      return `The members' local databases have schema ${reason.present}, but the target supports only up to schema ${reason.known}, so no member could open its local database.`;
     case 'inconsistent':
-      return `That version has the newer schema (${reason.schema}) but fewer API extensions (${reason.extensions} instead of ${reason.recorded}): LXD calls this inconsistent and no member would start.`;
+      return `The target has a newer schema (${reason.schema}) but fewer API extensions (${reason.extensions} instead of ${reason.recorded}). LXD treats this as inconsistent, so no member would start.`;
     case 'no-record':
-      return "What the cluster has recorded could not be read, so the target can't be compared with it.";
+      return 'The versions recorded in the cluster database could not be read, so the target cannot be compared with them.';
     case 'upgrade':
-      return `It has ${reason.extensions} API extensions, ${reason.recorded} are recorded: an upgrade. Move all members side by side: each that is done waits for the rest, and the cluster is back when the last one is done.`;
+      return `This is an upgrade from ${reason.recorded} to ${reason.extensions} API extensions. Refresh all members in parallel: each upgraded member waits for the rest, and the cluster is back online when the last one finishes.`;
     case 'others-follow':
-      return `LXD does not wait for you: within ${SELF_REFRESH_S} s after the first member has it, the others refresh themselves to the head of ${formatChannels(reason.channels)}, whatever is held. Where that is another release, the cluster is split.`;
+      return `Within ${SELF_REFRESH_S} s after the first member is upgraded, the others refresh themselves to the latest revision in ${formatChannels(reason.channels)}, even if snap refreshes are held. If that is a different release, the cluster ends up with version skew.`;
     case 'same-count':
-      return `It has ${reason.extensions} API extensions, as recorded: members can be moved in any order, and none waits for another.`;
+      return `The target has ${reason.extensions} API extensions, the same as recorded in the cluster database. Members can be refreshed in any order, and none will wait for another.`;
     case 'loss':
-      return `Clients lose ${reason.count} API extensions${reason.names.length > 0 ? `: ${listTruncated(reason.names)}` : ''}. Changes that the newer LXD made to its data are not undone.`;
+      return `Clients lose ${reason.count} API ${inflect(reason.count, 'extension', 'extensions')}${reason.names.length > 0 ? `: ${listTruncated(reason.names)}` : ''}. Data changes made by the newer LXD are not reverted.`;
     case 'lower-waits':
-      return `It has ${reason.extensions} API extensions, ${reason.recorded} are recorded: a downgrade. That version waits and corrects its own row, so move all members side by side; the cluster is back within a minute after the last one.`;
+      return `This is a downgrade from ${reason.recorded} to ${reason.extensions} API extensions. The target version corrects its own recorded count and waits for the others, so refresh all members in parallel. The cluster is back online within a minute after the last one.`;
     case 'lower-unclear':
-      return `It has ${reason.extensions} API extensions, ${reason.recorded} are recorded, and whether that build waits or fails in that case is not known.`;
+      return `This is a downgrade from ${reason.recorded} to ${reason.extensions} API extensions, and it is unknown whether the target build waits or fails in that case.`;
     case 'lower-fails':
-      return `It has ${reason.extensions} API extensions, ${reason.recorded} are recorded: every member would think it is outdated, exit, and be restarted for ever. None could correct the record for the others.`;
+      return `The target has ${reason.extensions} API extensions, but the cluster database records ${reason.recorded}. Every member would consider itself outdated and crash-loop, and none could correct the recorded count for the others.`;
     case 'planned-downgrade':
-      return `If it has to be: recover ${reason.cluster} --strategy planned-downgrade --to ${reason.to} does it in one approved run, with the correction of the record.`;
+      return `If you must downgrade, use "recover ${reason.cluster} --strategy planned-downgrade --to ${reason.to}". It downgrades all members and corrects the recorded count in one approved run.`;
     case 'track-unknown':
-      return 'Whether that stays in the track of the members could not be told.';
+      return 'Lockstep cannot tell whether the target is on the same track as the members.';
     case 'no-lts':
-      return `LXD supports a downgrade within an LTS track only, and ${reason.series} is not one: the counts alone do not make it safe.`;
+      return `LXD supports downgrades only within an LTS track, and ${reason.series} is not one. The API extension counts alone do not make this downgrade safe.`;
     case 'leaves-track':
       return (
-        `That leaves the track: from ${reason.from} to ${reason.to}. ` +
+        `This changes the track from ${reason.from} to ${reason.to}. ` +
         (reason.isDown
-          ? `LXD does not support a downgrade across tracks.`
-          : `There is no way back, and it is not judged here: read the release notes, and move a test cluster first.`)
+          ? `LXD does not support downgrades across tracks.`
+          : `It cannot be rolled back, and this check does not assess it. Read the release notes and upgrade a test cluster first.`)
       );
     case 'no-answer':
-      return `${listTruncated(reason.members)} did not answer: the others would wait for a member that may not be moved.`;
+      return `${listTruncated(reason.members)} did not respond. The other members would wait for any member that cannot be refreshed.`;
     case 'to-settle':
-      return `To settle first: ${formatFindingTitle(reason.finding)}.`;
+      return `Resolve this first: ${formatFindingTitle(reason.finding)}.`;
     case 'old-copy':
-      return 'The recorded numbers come from a copy on disk, since nobody could be asked.';
+      return 'The recorded counts come from a copy on disk, because the live database could not be queried.';
     default:
       return assertNever(reason);
   }

@@ -1,4 +1,7 @@
-/** The words of a timeline entry. They are stored with it: what was said then is what is read for ever. */
+/**
+ * Builds the text of timeline entries. The text is stored with the entry, so rewording a message does not change past
+ * entries.
+ */
 import type { NewTimelineEntry, UnrenderedEntry } from '../domain/timeline/timeline.ts';
 import { listAll } from './grammar.ts';
 import { formatIncidentEvent, isIncidentEvent } from './incidents/lifecycle.ts';
@@ -9,7 +12,7 @@ export function addEntryText(entry: UnrenderedEntry): NewTimelineEntry {
   return { ...entry, text: isIncidentEvent(says) ? formatIncidentEvent(says) : formatRunEvents([says]), says: [says] };
 }
 
-/** `entries 4…7 and 9`, `entry 4`: the numbers of entries, oldest first. */
+/** Formats ascending entry numbers with ranges collapsed, such as `entries 4…7 and 9` or `entry 4`. */
 export function formatEntryNumbers(numbers: readonly number[]): string {
   const ranges: { readonly from: number; to: number }[] = [];
   for (const number of numbers) {

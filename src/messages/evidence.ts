@@ -1,10 +1,10 @@
-/** Lines of evidence: what was read, and where it comes from. */
+/** Formats the evidence lines of a finding: what the probe read, and from which source. */
 import { LOCK_FILE_PATH } from '../domain/diagnosis/lock-files.ts';
 import { formatLockHolders } from './lock-holders.ts';
 import { toSingleLine } from '../domain/diagnosis/rule-helpers.ts';
 import type { Evidence } from '../domain/finding/finding.ts';
 import type { EvidenceParams, EvidenceParamsByKind } from '../domain/message-params/evidence.ts';
-import { formatMebibytes } from './grammar.ts';
+import { formatMebibytes, inflect } from './grammar.ts';
 
 export function formatEvidence({ says }: Pick<Evidence, 'says'>): string {
   return toSingleLine(formatEvidenceLine(says));
@@ -16,44 +16,45 @@ function formatEvidenceLine<K extends keyof EvidenceParamsByKind>(params: Eviden
 
 const SOURCES = {
   binary: 'read from the binary',
-  api: 'as its daemon says',
-  peer: 'as on a member with the same revision',
+  api: 'reported by the daemon',
+  peer: 'taken from a member with the same revision',
   table: 'assumed from the release table',
 } as const;
 
 const EVIDENCE_MESSAGES: { readonly [K in keyof EvidenceParamsByKind]: (params: EvidenceParams<K>) => string } = {
   quote: ({ text }) => text,
-  answered: () => 'answered',
+  answered: () => 'responded',
   refused: ({ kind, text }) => `${kind}: ${text}`,
   part: ({ part, reason, text }) => `${part}: ${reason}: ${text}`,
 
   build: ({ version, revision, installed }) => {
     const build = `${version ?? 'unknown version'} (rev ${revision ?? 'unknown'})`;
-    if (installed === null) return `${build}: number of extensions unknown`;
+    if (installed === null) return `${build}: API extension count unknown`;
     const { extensions, schema } = installed;
-    return `${build}: ${extensions} extensions, schema ${schema ?? 'unknown'}${formatSourceNote(installed)}`;
+    return `${build}: ${extensions} API extensions, schema ${schema ?? 'unknown'}${formatSourceNote(installed)}`;
   },
   'running-build': ({ extensions, exe }) =>
-    `running daemon: ${extensions} extensions${exe === null ? '' : ` (${exe})`}`,
+    `running daemon: ${extensions} API extensions${exe === null ? '' : ` (${exe})`}`,
   'running-version': ({ extensions, version }) =>
-    `running daemon: ${version ?? 'unknown version'}, ${extensions} extensions`,
+    `running daemon: ${version ?? 'unknown version'}, ${extensions} API extensions`,
   bump: ({ count }) => `LXD_ARTIFICIALLY_BUMP_API_EXTENSIONS=${count}`,
 
   row: ({ name, schema, apiExtensions, state, dumpOf }) =>
     `${name}: schema ${schema}, api_extensions ${apiExtensions}${state === 'created' ? '' : `, ${state}`}` +
-    (dumpOf === null ? '' : ` (dump on disk of ${dumpOf})`),
-  'row-addresses': ({ rows }) => `row of ${rows.map(({ name, address }) => `${name}: ${address}`).join('; ')}`,
+    (dumpOf === null ? '' : ` (from the on-disk dump on ${dumpOf})`),
+  'row-addresses': ({ rows }) =>
+    `address recorded for ${rows.map(({ name, address }) => `${name}: ${address}`).join('; ')}`,
   'database-schema': ({ schema }) => `database schema ${schema}`,
   heartbeat: ({ of, agoS, reader, thresholdS }) =>
     thresholdS === null
-      ? `last heartbeat ${agoS} s before the read by ${reader}`
-      : `${of}: heartbeat ${agoS} s before the read by ${reader}, threshold ${thresholdS} s`,
+      ? `last heartbeat ${agoS} s old when read through ${reader}`
+      : `${of}: heartbeat ${agoS} s old when read through ${reader}, threshold ${thresholdS} s`,
   'raft-node': ({ id, address, role }) => `raft node ${id}: ${address}, ${role}`,
   'not-clustered': () => 'not clustered',
   certificate: ({ hash }) => `cluster certificate ${hash.slice(0, 16)}…`,
-  'own-address': ({ address }) => `own cluster address ${address}`,
-  'own-name': ({ name }) => `its daemon calls itself ${name}`,
-  'other-name': ({ configured, name }) => `configured as ${configured}, its own member name is ${name}`,
+  'own-address': ({ address }) => `local cluster address ${address}`,
+  'own-name': ({ name }) => `daemon reports member name ${name}`,
+  'other-name': ({ configured, name }) => `configured as ${configured}, but reports member name ${name}`,
   healing: ({ thresholdS }) => `cluster.healing_threshold ${thresholdS}`,
 
   'configured-host': ({ host, port }) => `configured as ${host} port ${port}`,
@@ -61,40 +62,41 @@ const EVIDENCE_MESSAGES: { readonly [K in keyof EvidenceParamsByKind]: (params: 
     [
       `unit ${active ?? 'unknown'} (${sub ?? 'unknown'})`,
       `result ${result ?? 'unknown'}`,
-      `restarts ${restarts ?? '?'} then ${restartsLater ?? '?'}`,
+      `restart count ${restarts ?? '?'} then ${restartsLater ?? '?'}`,
       `state file ${stateFile === null ? 'unknown' : JSON.stringify(stateFile)}`,
       `ready: ${ready}`,
     ].join(', '),
   orphan: ({ active, pid, exe }) => `unit ${active}, process ${pid} ${exe ?? ''}`,
-  'stopped-voter': ({ active }) => `unit ${active ?? 'unknown'}, a voter`,
+  'stopped-voter': ({ active }) => `unit ${active ?? 'unknown'}, database voter`,
   clock: ({ offsetMs }) =>
-    `clock ${(Math.abs(offsetMs) / 1000).toFixed(1)} s ${offsetMs < 0 ? 'behind' : 'ahead'} against this machine`,
+    `clock ${(Math.abs(offsetMs) / 1000).toFixed(1)} s ${offsetMs < 0 ? 'behind' : 'ahead of'} the Lockstep host`,
   disk: ({ databaseBytes, freeBytes, neededBytes }) =>
-    `database ${formatMebibytes(databaseBytes)}, free ${formatMebibytes(freeBytes)}, needed ${formatMebibytes(neededBytes)}`,
-  'no-lxcfs': ({ instances }) => `${instances} running instances, no LXCFS process`,
-  marker: ({ marker }) => `marker: ${formatLockHolders([marker])}`,
-  'no-marker': () => `${LOCK_FILE_PATH} is no marker`,
+    `database ${formatMebibytes(databaseBytes)}, free ${formatMebibytes(freeBytes)}, required ${formatMebibytes(neededBytes)}`,
+  'no-lxcfs': ({ instances }) =>
+    `${instances} running ${inflect(instances, 'instance', 'instances')}, no LXCFS process`,
+  marker: ({ marker }) => `locked by ${formatLockHolders([marker])}`,
+  'no-marker': () => `${LOCK_FILE_PATH} is not a valid lock file`,
   'patch-file': ({ text }) => `patch.global.sql: ${text}`,
   file: ({ name }) => `${name} exists`,
-  'lxd-debug': ({ exe }) => `lxd.debug is in place; running ${exe ?? 'unknown'}`,
+  'lxd-debug': ({ exe }) => `lxd.debug exists; running ${exe ?? 'unknown'}`,
 
   'no-lxd': () => 'no lxd found',
-  'not-the-snap': () => 'lxd outside the snap',
+  'not-the-snap': () => 'lxd is installed outside the snap',
   tracking: ({ channel, held }) => `tracking ${channel}${held ? ', held' : ''}`,
   'not-held': ({ channel }) => `not held, tracking ${channel ?? 'unknown'}`,
   'held-until': ({ until }) => `held until ${new Date(until).toISOString()}`,
   'store-closed': ({ access }) => `store.access is ${access}`,
-  broken: ({ text }) => `broken: ${text ?? 'snapd does not say why'}`,
+  broken: ({ text }) => `broken: ${text ?? 'snapd gives no reason'}`,
   change: ({ id, status, text }) => `change ${id} ${status}: ${text}`,
   offered: ({ version, revision, channel }) =>
     `snap refresh --list: lxd ${version} (rev ${revision}), tracking ${channel}`,
   installed: ({ version, revision, extensions, held }) => {
-    const count = extensions === null ? 'number of extensions unknown' : `${extensions} extensions`;
+    const count = extensions === null ? 'API extension count unknown' : `${extensions} API extensions`;
     return `${version} (rev ${revision}): ${count}, refreshes ${held ? 'held' : 'not held'}`;
   },
 };
 
-/** Only where the number was not simply read out of the binary. */
+/** Names the source of an API extension count. Empty if the count was read from the binary and no other source disagrees. */
 function formatSourceNote({ source, others }: NonNullable<EvidenceParamsByKind['build']['installed']>): string {
   const conflicts = others.map((other) => `${other.extensions} ${SOURCES[other.source]}`);
   if (conflicts.length > 0) return ` (${SOURCES[source]}; but ${conflicts.join(', ')})`;

@@ -1,54 +1,54 @@
-/** Lists, counts and other small pieces that sentences share. */
+/** Formatting helpers that messages share: lists, plurals, quotations and truncation. */
 import type { InstalledBuild } from '../domain/message-params/version-findings.ts';
 
-/** Names shown in a list before "and N more". */
+/** Maximum number of names in a list. A longer list is cut and ends with "and N more". */
 const MAX_NAMES = 6;
 
-/** `m1`, `m1 and m2`, `m1, m2 and m3`. */
+/** Joins names as `m1`, `m1 and m2` or `m1, m2 and m3`. A long list ends with "and N more". */
 export function listTruncated(items: readonly string[], last = 'and'): string {
   if (items.length > MAX_NAMES) {
     return `${items.slice(0, MAX_NAMES - 1).join(', ')} and ${items.length - MAX_NAMES + 1} more`;
   }
-  const end = items.at(-1) ?? 'nobody';
+  const end = items.at(-1) ?? 'none';
   return items.length < 2 ? end : `${items.slice(0, -1).join(', ')} ${last} ${end}`;
 }
 
-/** `m1, m2 and m3`, however many there are. */
+/** Joins names as `m1, m2 and m3`, without truncating the list. */
 export function listAll(items: readonly string[]): string {
-  if (items.length < 2) return items[0] ?? 'nobody';
+  if (items.length < 2) return items[0] ?? 'none';
   return `${items.slice(0, -1).join(', ')} and ${items.at(-1) ?? ''}`;
 }
 
-/** `runs` for one, `run` for several. */
+/** Chooses the singular or plural form for a count, such as `runs` or `run`. The count is not included. */
 export function inflect(count: number, singular: string, pluralForm: string): string {
   return count === 1 ? singular : pluralForm;
 }
 
-/** `5.0.1 (313 API extensions)`, or what of it is known. */
+/** Formats a build as `5.0.1 (313 API extensions)`, omitting any part that is unknown. */
 export function formatBuild({ release, extensions }: InstalledBuild): string {
   if (release !== null) return extensions === null ? release : `${release} (${extensions} API extensions)`;
   return extensions === null ? 'an unknown release' : `a build with ${extensions} API extensions`;
 }
 
-/** Those that are there, one after the other. */
+/** Joins sentences with spaces, skipping nulls. */
 export function joinSentences(...all: readonly (string | null)[]): string {
   return all.filter((singular) => singular !== null).join(' ');
 }
 
-/** `5.21/stable`, or `their channel` where none is known. */
+/** Lists snap channels, such as `5.21/stable`. Returns `their channel` if none is known. */
 export function formatChannels(channels: readonly string[]): string {
   return channels.length === 0 ? 'their channel' : listTruncated(channels, 'or');
 }
 
-/** `318`, or `402 and 433`. */
+/** Joins counts as `318` or `402 and 433`. */
 export function formatCounts(counts: readonly number[]): string {
   return counts.join(' and ');
 }
 
-/** Characters of a quoted line. */
+/** Maximum length of a quotation, in characters. */
 const MAX_QUOTE_LENGTH = 160;
 
-/** In quotation marks: it is a member's own text. */
+/** Quotes output from a member, truncating it if it is too long. */
 export function quoteOutput(output: string): string {
   return `“${output.length > MAX_QUOTE_LENGTH ? `${output.slice(0, MAX_QUOTE_LENGTH - 1)}…` : output}”`;
 }
@@ -61,12 +61,15 @@ export function plural(count: number, singular: string, pluralForm: string = `${
   return `${count} ${count === 1 ? singular : pluralForm}`;
 }
 
-/** As it stands within a sentence; what begins with a name keeps its letters. */
+/** Lowercases the first letter of a title for use inside a sentence. A leading acronym such as `LXD` is unchanged. */
 export function lowercaseFirst(title: string): string {
   return /^[A-Z][a-z]/.test(title) ? title.charAt(0).toLowerCase() + title.slice(1) : title;
 }
 
-/** As many whole sentences as so many characters take; where not even one does, its beginning and an ellipsis. */
+/**
+ * Truncates text to the whole sentences that fit the character limit. If the first sentence is too long, cuts it and
+ * adds an ellipsis.
+ */
 export function truncateSentences(text: string, maxLength: number): string {
   if (text.length <= maxLength) return text;
   let result = '';
@@ -76,7 +79,7 @@ export function truncateSentences(text: string, maxLength: number): string {
     result = extended;
   }
   if (result !== '') return result;
-  // Not in the middle of a word.
+  // Cut at a word boundary.
   return `${text
     .slice(0, maxLength - 2)
     .replace(/[\s,;:]+\S*$/, '')
@@ -85,8 +88,14 @@ export function truncateSentences(text: string, maxLength: number): string {
 
 const SENTENCE_SEGMENTER = new Intl.Segmenter('en', { granularity: 'sentence' });
 
+/**
+ * The segmenter does not split before a lowercase word, but a sentence can start with a member name such as `m1`. An
+ * ellipsis or a common abbreviation does not end a sentence.
+ */
+const BEFORE_LOWERCASE_SENTENCE = /(?<=[^.\s]\.)(?<!\b(?:e\.g|i\.e|etc|vs|approx)\.) (?=[a-z0-9])/;
+
 export function splitSentences(text: string): readonly string[] {
   return [...SENTENCE_SEGMENTER.segment(text)]
-    .map(({ segment }) => segment.trim())
+    .flatMap(({ segment }) => segment.trim().split(BEFORE_LOWERCASE_SENTENCE))
     .filter((sentence) => sentence !== '');
 }

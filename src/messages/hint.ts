@@ -1,4 +1,4 @@
-/** What is wrong, and what to do: a sentence each. */
+/** A problem (`text`) and how to fix it (`next`), each as one sentence. */
 export interface Hint {
   readonly text: string;
   readonly next: string;

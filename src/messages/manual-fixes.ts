@@ -1,4 +1,4 @@
-/** The exact commands that a person types on the members, with what they do. */
+/** Formats manual fixes: what to do, and the exact commands to run on the members. */
 import { assertNever } from '../domain/common/assert-never.ts';
 import { type RichText, lxdCommand, richText } from '../domain/common/rich-text.ts';
 import { LOCK_FILE_PATH } from '../domain/diagnosis/lock-files.ts';
@@ -10,19 +10,19 @@ import { listAll } from './grammar.ts';
 export function formatManualFix(fix: ManualCommandParams): RichText {
   switch (fix.of) {
     case 'roll-forward':
-      return `Roll ${listAll(fix.members)} forward to ${fix.version}${formatAllAtOnce(fix.members)}: ${formatRefreshCommands(fix)}`;
+      return `Upgrade ${listAll(fix.members)} to ${fix.version}${formatAllAtOnce(fix.members)}. ${formatRefreshCommands(fix)}`;
     case 'roll-back':
-      return `Put ${listAll(fix.members)} back to ${fix.version}, the track of the others: ${formatRefreshCommands(fix)}`;
+      return `Roll ${listAll(fix.members)} back to ${fix.version}, on the same track as the other members. ${formatRefreshCommands(fix)}`;
     case 'sql': {
       const commands = fix.statements.map((statement) => `sudo lxd sql global "${buildUpdateStatement(statement)}"`);
-      return `On ${fix.member}${fix.isFirst ? ', before anything else' : ''}: ${commands.join(' && ')}`;
+      return `${fix.isFirst ? 'Before anything else, run' : 'Run'} this on ${fix.member}: ${commands.join(' && ')}`;
     }
     case 'remove-dead':
-      return `Bring ${fix.dead} back; or, if it is gone for good, on ${fix.serving}: lxc cluster remove --force ${fix.dead}`;
+      return `Bring ${fix.dead} back. If it is permanently lost, run this on ${fix.serving} instead: lxc cluster remove --force ${fix.dead}`;
     case 'start':
       return `Start LXD on ${listAll(fix.members)}${formatAllAtOnce(fix.members)}: ${fix.isReset ? RESET_AND_START_LXD_COMMAND : START_LXD_COMMAND}`;
     case 'end-other-run':
-      return richText`On ${fix.installation}: ${lxdCommand(`wait ${fix.run}`)}, or ${lxdCommand(`abort ${fix.run}`)}; or wait until ${shortTime(fix.until)}, as ${LOCK_FILE_PATH} there says. If that host is gone for good: ${lxdCommand(`recover ${fix.cluster} --take-over`)}`;
+      return richText`On ${fix.installation}, run ${lxdCommand(`wait ${fix.run}`)} or ${lxdCommand(`abort ${fix.run}`)}, or wait until the lock (${LOCK_FILE_PATH}) expires at ${shortTime(fix.until)}. If that host is permanently gone, run: ${lxdCommand(`recover ${fix.cluster} --take-over`)}`;
     default:
       return assertNever(fix);
   }
@@ -32,7 +32,7 @@ function formatAllAtOnce(members: readonly string[]): string {
   return members.length > 1 ? ', all at the same time' : '';
 }
 
-/** Revisions are per architecture: without one for this architecture, say which version to find. */
+/** Lists the refresh commands. Revisions differ per architecture, so an unknown revision is shown as N with the version to look up. */
 function formatRefreshCommands({
   version,
   refreshes,
@@ -42,22 +42,22 @@ function formatRefreshCommands({
 }) {
   return refreshes
     .map(({ members, revision, architecture, isDevmode }) => {
-      const revisionNote = `, with the revision of ${version} for ${architecture ?? 'its architecture'}`;
-      return `on ${listAll(members)}: ${buildRefreshCommand(revision, isDevmode)}${revision === null ? revisionNote : ''}`;
+      const revisionNote = `, where N is the revision of ${version} for ${architecture ?? 'that architecture'}`;
+      return `On ${listAll(members)}: ${buildRefreshCommand(revision, isDevmode)}${revision === null ? revisionNote : ''}`;
     })
-    .join('; ');
+    .join('. ');
 }
 
 export function buildRefreshCommand(revision: string | null, isDevmode: boolean): string {
   return `sudo snap refresh lxd --no-wait --revision=${revision ?? 'N'}${isDevmode ? ' --devmode' : ''}`;
 }
 
-/** On a member that serves. */
+/** The command that sets the healing threshold. It must be run on an online member. */
 export function buildHealingCommand(thresholdS: number): string {
   return `lxc config set cluster.healing_threshold ${thresholdS}`;
 }
 
-/** Without a deadline: a person types it now. */
+/** Builds the UPDATE statement. Unlike a patch file it has no deadline guard, because the operator runs it immediately. */
 function buildUpdateStatement({ target, schema, rowIds, oldCounts }: CountUpdateParams): string {
   return (
     `UPDATE nodes SET api_extensions=${target} WHERE schema=${schema} ` +

@@ -1,4 +1,4 @@
-/** Why an approved plan is not the one for the cluster any more: one sentence. */
+/** Explains, in one sentence, why an approved plan no longer matches the cluster. */
 import { assertNever } from '../domain/common/assert-never.ts';
 import type { PlanChangeParams, StepMismatchParams } from '../domain/message-params/run-details.ts';
 import { formatFactChange } from './plans/facts.ts';
@@ -10,25 +10,25 @@ export function formatPlanChange(changed: PlanChangeParams): string {
     case 'other-fact':
       return formatFactChange(changed.was, changed.now);
     case 'fact':
-      return `${changed.name} was ${changed.was} and is ${changed.is}.`;
+      return `${changed.name} was ${changed.was} and is now ${changed.is}.`;
     case 'refused':
       return formatRefusalReason(changed.says);
     case 'added':
-      return `It would do this, too: ${formatStepTypeTitle(changed.strategy, changed.call)} (${changed.member}).`;
+      return `A new plan would add this step: ${formatStepTypeTitle(changed.strategy, changed.call)} (${changed.member}).`;
     case 'gone':
-      return `It would no longer do this: ${formatStepTypeTitle(changed.strategy, changed.call)} (${changed.member}).`;
+      return `A new plan would omit this step: ${formatStepTypeTitle(changed.strategy, changed.call)} (${changed.member}).`;
     default:
       return assertNever(changed);
   }
 }
 
-/** Why the remaining steps of a partly executed plan cannot run. */
+/** Explains why the remaining steps of a partly executed plan cannot run. */
 export function formatPlanMismatch(mismatch: StepMismatchParams): string {
   switch (mismatch.of) {
     case 'fact':
-      return `The cluster has changed since the plan: ${formatFactChange(mismatch.was, mismatch.now)}`;
+      return `The cluster has changed since the plan was created. ${formatFactChange(mismatch.was, mismatch.now)}`;
     case 'unreachable':
-      return `${mismatch.member} did not answer, so the remaining steps could not be checked.`;
+      return `${mismatch.member} did not respond, so the remaining steps could not be checked.`;
     case 'unknown-build':
       return `The LXD version on ${mismatch.member} could not be read, so the remaining steps could not be checked.`;
     case 'rows-unknown':
@@ -38,7 +38,7 @@ export function formatPlanMismatch(mismatch: StepMismatchParams): string {
     case 'extensions':
       return `LXD on ${mismatch.member} has ${mismatch.found} API extensions, but the patch is for ${mismatch.expected}.`;
     case 'serving':
-      return `LXD on ${mismatch.member} is up, and the patch is only for a cluster that is down.`;
+      return `LXD on ${mismatch.member} is online, and the patch is only for a cluster that is down.`;
     case 'rows-changed':
       return 'The cluster database no longer has the API extension counts that the patch would correct.';
     default:
@@ -47,9 +47,9 @@ export function formatPlanMismatch(mismatch: StepMismatchParams): string {
 }
 
 export function formatStillChecking(run: string, limitS: number): string {
-  return `Checking whether ${run} can continue. The probes are inconclusive so far, so Lockstep repeats them for up to ${limitS} s.`;
+  return `Checking whether run ${run} can continue. The probes are inconclusive so far, so Lockstep repeats them for up to ${limitS} s.`;
 }
 
 export function formatPatchRetry(run: string): string {
-  return `${run}: LXD did not commit the patch, so it is being written again.`;
+  return `Run ${run}: LXD did not commit the patch, so it is being written again.`;
 }

@@ -1,4 +1,4 @@
-/** The planner's answer as a person reads it. */
+/** Turns the planner's result (a plan or a refusal, with alternatives) into display text. */
 import type { FindingKind } from '../domain/finding/finding-kinds.ts';
 import type { Alternative, PlanResult } from '../domain/plan/plan.ts';
 import type { PlannerResult, StrategyOption, RefusalNextStep } from '../domain/planner/planner-result.ts';
@@ -24,7 +24,7 @@ export function formatPlannerResult(answer: PlannerResult): PlanResult {
   };
 }
 
-/** Their commands stand as `doctor` prints them. */
+/** Findings whose next command is shown without the `/lxd` prefix, as `doctor` prints it. */
 const DOCTOR_FINDING_KINDS: ReadonlySet<FindingKind> = new Set([
   'host-key-changed',
   'auth-failed',
@@ -32,16 +32,16 @@ const DOCTOR_FINDING_KINDS: ReadonlySet<FindingKind> = new Set([
   'member-unreachable',
 ]);
 
-function formatPlannerNextStep({ way, isFound }: RefusalNextStep): RichText {
+function formatPlannerNextStep({ way, isFromFinding }: RefusalNextStep): RichText {
   const { act, command } = way;
   if ('kind' in act)
     return formatRemediation({ way }, DOCTOR_FINDING_KINDS.has(act.kind) ? unprefixedCommand : lxdCommand);
-  if (isFound) return formatRemediation({ way }, lxdCommand);
+  if (isFromFinding) return formatRemediation({ way }, lxdCommand);
   return formatRefusalNextStep(act, command === null ? '' : lxdCommand(formatNextCommand(command)));
 }
 
-function formatAlternative({ strategy, against }: StrategyOption): Alternative {
-  return against === null
+function formatAlternative({ strategy, blocker }: StrategyOption): Alternative {
+  return blocker === null
     ? { strategy, possible: true, why: STRATEGY_MESSAGES[strategy].rationale }
-    : { strategy, possible: false, why: formatRefusalReason(against) };
+    : { strategy, possible: false, why: formatRefusalReason(blocker) };
 }

@@ -1,15 +1,15 @@
-/** What the timeline says of looks: what changed since the one before. */
+/** Timeline entries for what changed between one probe and the next. */
 import { formatDuration } from './time.ts';
 import type { MemberState } from '../domain/timeline/timeline.ts';
 
 const MEMBER_STATE_MESSAGES: Readonly<Record<MemberState, string>> = {
-  serving: 'serves',
-  waiting: 'waits for the others',
-  'crash-looping': 'starts and fails again and again',
+  serving: 'is online',
+  waiting: 'is waiting for the other members',
+  'crash-looping': 'is crash-looping',
   stopped: 'is stopped',
-  patched: 'has a correction waiting for its next start',
-  unreachable: 'does not answer',
-  unknown: 'is in a state that the facts do not tell',
+  patched: 'has a database patch pending for its next start',
+  unreachable: 'is unreachable',
+  unknown: 'is in an unknown state',
 };
 
 export function formatMemberStateChange(member: string, state: MemberState): string {
@@ -22,7 +22,7 @@ interface InstalledRevision {
 }
 
 export function formatRevisionChange(member: string, from: InstalledRevision, to: InstalledRevision): string {
-  return `${member} went from ${formatInstalledRevision(from)} to ${formatInstalledRevision(to)}.`;
+  return `${member} changed from ${formatInstalledRevision(from)} to ${formatInstalledRevision(to)}.`;
 }
 
 function formatInstalledRevision({ revision, version }: InstalledRevision): string {
@@ -30,10 +30,10 @@ function formatInstalledRevision({ revision, version }: InstalledRevision): stri
 }
 
 export function formatProbeGap(cluster: string, forMs: number): string {
-  return `Nobody looked at ${cluster} for ${formatDuration(forMs)}: what was so in between is not known.`;
+  return `${cluster} was not probed for ${formatDuration(forMs)}, so its state during that time is unknown.`;
 }
 
-/** `title`: what the finding was called then. */
+/** `title` is the title that the finding had when it was recorded. */
 export function formatFindingCleared(title: string): string {
-  return `No longer so: ${title}`;
+  return `Cleared: ${title}`;
 }

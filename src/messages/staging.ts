@@ -1,4 +1,4 @@
-/** Why a member did not take the snap that was to lie ready there, and what a person can do. */
+/** Explains why the snap could not be staged on a member, and what to do next. */
 import type { MemberName } from '../domain/common/ids.ts';
 import type { StagingStatus } from '../domain/observation/snap-updates.ts';
 import type { RefusalReason } from '../domain/plan/refusal.ts';
@@ -12,14 +12,14 @@ interface StagingFailureText {
   readonly next: RichText;
 }
 
-const RETRY_HINT = 'then ask for the upgrade again: what is there already stays for half an hour';
+const RETRY_HINT = 'then request the upgrade again. Files that are already staged are kept for 30 min';
 
 export function formatStagingFailure(member: MemberName, staging: StagingFailure): StagingFailureText {
   if (staging.kind === 'no-answer') {
     return {
       code: 'member-unreachable',
-      text: `${member} did not answer: ${staging.text}.`,
-      next: `Look at ${member}, ${RETRY_HINT}.`,
+      text: `${member} did not respond: ${staging.text}.`,
+      next: `Check ${member}, ${RETRY_HINT}.`,
     };
   }
   const { reason, values } = staging;
@@ -27,39 +27,39 @@ export function formatStagingFailure(member: MemberName, staging: StagingFailure
     case 'disk-low':
       return {
         code: 'disk-low',
-        text: `${member} has no room below /var/lib/${values['place'] ?? 'lockstep'}${formatMissingSpace(values)}.`,
-        next: `Make room on ${member}, ${RETRY_HINT}.`,
+        text: `${member} does not have enough free space in /var/lib/${values['place'] ?? 'lockstep'}${formatMissingSpace(values)}.`,
+        next: `Free up disk space on ${member}, ${RETRY_HINT}.`,
       };
     case 'change-in-progress':
       return {
         code: 'refresh-in-progress',
-        text: `snapd on ${member} is at work on LXD (change ${values['change'] ?? '?'}).`,
-        next: `Wait for its end on ${member}, ${RETRY_HINT}.`,
+        text: `A snap change of LXD is in progress on ${member} (change ${values['change'] ?? '?'}).`,
+        next: `Wait for that change to finish on ${member}, ${RETRY_HINT}.`,
       };
     case 'no-revision':
       return {
         code: 'not-staged',
-        text: `The store does not give revision ${values['revision'] ?? '?'} to ${member}.`,
-        next: 'Name another one with --to.',
+        text: `The snap store does not offer revision ${values['revision'] ?? '?'} to ${member}.`,
+        next: 'Choose another revision with --to.',
       };
     case 'in-use':
       return {
         code: 'not-staged',
-        text: `A run holds what lies ready on ${member}.`,
-        next: richText`End that run first: ${lxdCommand('runs')}`,
+        text: `The staged snap on ${member} is in use by another run.`,
+        next: richText`Finish or abort that run first: ${lxdCommand('runs')}`,
       };
     case 'download':
     case 'too-slow':
       return {
         code: 'not-staged',
-        text: `The download on ${member} did not come to its end.`,
-        next: `Look whether ${member} reaches the store: snap download lxd; ${RETRY_HINT}.`,
+        text: `The download on ${member} did not finish.`,
+        next: `Check that ${member} can reach the snap store (snap download lxd), ${RETRY_HINT}.`,
       };
     default:
       return {
         code: 'not-staged',
-        text: `${member} could not lay the snap ready (${reason}).`,
-        next: `Look at /var/lib/lockstep on ${member}, ${RETRY_HINT}.`,
+        text: `The snap could not be staged on ${member} (${reason}).`,
+        next: `Check /var/lib/lockstep on ${member}, ${RETRY_HINT}.`,
       };
   }
 }
@@ -68,5 +68,5 @@ const MB = 1_000_000;
 
 function formatMissingSpace({ need, free }: Readonly<Record<string, string>>): string {
   const missing = Number(need) - Number(free);
-  return missing > 0 ? `: ${Math.ceil(missing / MB)} MB more are needed` : '';
+  return missing > 0 ? `: it needs ${Math.ceil(missing / MB)} MB more` : '';
 }

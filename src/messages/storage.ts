@@ -1,37 +1,37 @@
-/** What is wrong with Lockstep's own data: its directory, its database, copies of it, and the driver that reads it. */
+/** Errors about Lockstep's own storage: the data directory, the database, backups and the SQLite driver. */
 import type { Hint } from './hint.ts';
 
 export const STORAGE_ERRORS = {
   other: (dataDir: string, error: string): Hint => ({
-    text: `The database in ${dataDir} answered ${error}.`,
-    next: 'Look at the log for the cause, and start Lockstep again once it is gone: what was committed is kept.',
+    text: `Lockstep's database in ${dataDir} returned an error: ${error}.`,
+    next: 'Check the log for the cause, fix it and restart Lockstep. Committed data is preserved.',
   }),
   full: (dataDir: string): Hint => ({
-    text: `There is no room left to write in ${dataDir}; the last change was not made.`,
-    next: `Free space on that file system (df -h ${dataDir}), then start Lockstep again.`,
+    text: `No disk space is left in ${dataDir}. The last change was not saved.`,
+    next: `Free up space on that file system (df -h ${dataDir}), then restart Lockstep.`,
   }),
   busy: (dataDir: string): Hint => ({
-    text: `Another process holds the database in ${dataDir}, so nothing can be written; the last change was not made.`,
-    next: `Wait for its end, as that of a backup, or find it: fuser -v ${dataDir}/lockstep.db. Then do it again.`,
+    text: `Lockstep's database in ${dataDir} is locked by another process. The last change was not saved.`,
+    next: `Wait for that process (a backup, for example) to finish, then try again. To find it: fuser -v ${dataDir}/lockstep.db`,
   }),
-  /** `why`: the system's or SQLite's own word. */
+  /** `reason` is the error code from the operating system or SQLite. */
   unwritable: (dataDir: string, reason: string): Hint => ({
-    text: `Lockstep can't write in the data directory ${dataDir} (${reason}).`,
-    next: `Give the user who runs Lockstep that directory (ls -ld ${dataDir}), or name another one with --data DIR or LOCKSTEP_DATA.`,
+    text: `Cannot write to the data directory ${dataDir} (${reason}).`,
+    next: `Make the directory writable by the user that runs Lockstep (ls -ld ${dataDir}), or choose another with --data DIR or LOCKSTEP_DATA.`,
   }),
-  /** `why`: null where it is another program's. */
+  /** `reason` is the SQLite error, or null if the database belongs to another application. */
   corrupt: (dataDir: string, reason: string | null): Hint => ({
-    text: `The database in ${dataDir} is damaged or is not one of Lockstep's (${reason ?? 'it carries the mark of another program'}).`,
-    next: `Stop Lockstep, then put a backup back: lockstep restore FILE --data ${dataDir}. Without one, move ${dataDir} away as a whole and begin anew.`,
+    text: `The database in ${dataDir} is corrupt or is not a Lockstep database (${reason ?? 'it has the application ID of another program'}).`,
+    next: `Stop Lockstep and restore a backup: lockstep restore FILE --data ${dataDir}. If you have no backup, move all of ${dataDir} elsewhere and start with an empty directory.`,
   }),
-  /** `writer`: the version that wrote it, where it says so. */
+  /** `writer` is the Lockstep version that wrote the database, if the database records it. */
   newer: (dataDir: string, format: number, maxSupported: number, writer: string | undefined): Hint => ({
-    text: `The database in ${dataDir} has format ${format}, written by Lockstep ${writer ?? 'of a later version'}; this Lockstep knows formats up to ${maxSupported}.`,
-    next: `Start Lockstep ${writer ?? 'of that later version'} or newer on it, or restore a backup from before the upgrade, or name another directory with --data DIR.`,
+    text: `The database in ${dataDir} has schema version ${format}, written by ${writer === undefined ? 'a newer Lockstep' : `Lockstep ${writer}`}. This Lockstep supports schema versions up to ${maxSupported}.`,
+    next: `Use ${writer === undefined ? 'that version of Lockstep' : `Lockstep ${writer}`} or newer, restore a backup from before the upgrade, or choose another directory with --data DIR.`,
   }),
   absent: (dataDir: string): Hint => ({
-    text: `There is no database of Lockstep in ${dataDir}.`,
-    next: 'Name the data directory that Lockstep runs on with --data DIR or LOCKSTEP_DATA.',
+    text: `No Lockstep database was found in ${dataDir}.`,
+    next: "Specify Lockstep's data directory with --data DIR or LOCKSTEP_DATA.",
   }),
 } as const;
 
@@ -42,92 +42,98 @@ interface DirectoryOwner {
   readonly startedAt: string;
 }
 
-/** `holder`: undefined where it can't be told. */
+/** `holder` is the process that holds the directory lock, or undefined if it cannot be identified. */
 export function formatDataDirInUse(dataDir: string, holder: DirectoryOwner | undefined): Hint {
   const who =
     holder === undefined
       ? 'another process'
       : `process ${holder.pid} on ${holder.host} (${holder.command}), running since ${holder.startedAt}`;
-  const stop = holder === undefined ? 'Stop that process' : `Stop it (kill ${holder.pid})`;
+  const stop = holder === undefined ? 'Stop that process' : `Stop that process (kill ${holder.pid})`;
   return {
     text: `The data directory ${dataDir} is in use by ${who}.`,
-    next: `${stop}, or wait for its end, or name another directory with --data DIR or LOCKSTEP_DATA.`,
+    next: `${stop}, wait for it to exit, or choose another directory with --data DIR or LOCKSTEP_DATA.`,
   };
 }
 
 export const BACKUP_ERRORS = {
   alreadyExists: (path: string): Hint => ({
-    text: `There is a file ${path} already.`,
-    next: 'Name another one, or remove it.',
+    text: `The file ${path} already exists.`,
+    next: 'Choose another file name, or remove the existing file.',
   }),
   unwritable: (path: string, reason: string): Hint => ({
-    text: `${path} can’t be written (${reason}).`,
-    next: 'Name a file in a folder that is there and that this user may write to.',
+    text: `Cannot write ${path} (${reason}).`,
+    next: 'Choose a path in an existing directory that this user can write to.',
   }),
   notABackup: (path: string): Hint => ({
-    text: `${path} is damaged, or no copy of Lockstep's data; nothing was changed.`,
-    next: 'Take another one that "lockstep backup" made.',
+    text: `${path} is corrupt or is not a Lockstep backup. Nothing was changed.`,
+    next: 'Use another file created by "lockstep backup".',
   }),
   missing: (path: string): Hint => ({
-    text: `There is no file ${path}.`,
-    next: 'Name a file that "lockstep backup" made.',
+    text: `The file ${path} does not exist.`,
+    next: 'Specify a file created by "lockstep backup".',
   }),
   broken: (path: string): Hint => ({
-    text: `The timeline in ${path} is damaged or was changed; nothing was restored.`,
-    next: 'Take an older copy. To look at this one, put it into a directory of its own as lockstep.db and type "lockstep audit verify --data DIR".',
+    text: `The timeline in ${path} is corrupt or was modified. Nothing was restored.`,
+    next: 'Use an older backup. To inspect this one, copy it to an empty directory as lockstep.db and run "lockstep audit verify --data DIR".',
   }),
 } as const;
 
-/** Entries by their numbers: what was noted beside the database, and what it holds. Null where only the mismatch was kept. */
+/**
+ * A difference between the last timeline entry according to timeline-head.json (`noted`) and according to the database
+ * (`found`). Both are sequence numbers.
+ */
 export interface HeadMismatch {
   readonly of: 'ahead' | 'differs' | 'missing' | 'unreadable';
   readonly noted: number;
   readonly found: number;
 }
 
-/** `note`: the file that a person removes once it is settled. */
+/**
+ * Reports a timeline that does not match its recorded head. `mismatch` is null if its details were not saved. `note`
+ * is the file that an operator removes after resolving the mismatch.
+ */
 export function formatTimelineHeadMismatch(dataDir: string, mismatch: HeadMismatch | null, note: string): Hint {
   return {
-    text: `The timeline in ${dataDir} is not the one that was last written: ${formatHeadMismatch(mismatch)}.`,
-    next: `Compare with the newest export or log line (lockstep audit verify --expect HASH) and look for the newer lockstep.db; once that is settled, remove ${note} (it is written when Lockstep opens the directory).`,
+    text: `The timeline in ${dataDir} does not match what Lockstep last wrote: ${formatHeadMismatch(mismatch)}.`,
+    next: `Check the timeline against the hash in the latest export or log line (lockstep audit verify --expect HASH) and look for a newer lockstep.db. When this is resolved, remove ${note} (Lockstep creates this file when it opens the directory).`,
   };
 }
 
 function formatHeadMismatch(mismatch: HeadMismatch | null): string {
-  if (mismatch === null) return 'an earlier opening noted a mismatch';
+  if (mismatch === null) return 'a mismatch was detected when the database was opened earlier';
   const { of, noted, found } = mismatch;
   return {
-    ahead: `entry ${noted} had been recorded, the database ends at entry ${found} (a cut tail, or an older copy)`,
-    differs: `entry ${noted} has another hash than the one that was noted`,
-    missing: `timeline-head.json was missing while the database held ${found} entries`,
-    unreadable: `timeline-head.json could not be read while the database held ${found} entries`,
+    ahead: `entry ${noted} was recorded, but the database ends at entry ${found} (it was truncated or replaced by an older copy)`,
+    differs: `the hash of entry ${noted} differs from the recorded hash`,
+    missing: `timeline-head.json was missing although the database contained ${found} entries`,
+    unreadable: `timeline-head.json could not be read although the database contained ${found} entries`,
   }[of];
 }
 
 interface Driver {
   readonly name: string;
   readonly node: string;
-  /** Compiled while it is installed. */
+  /** True if the driver is compiled from source during installation. */
   readonly isBuilt: boolean;
 }
 
 export function formatDriverMissing({ name, node, isBuilt }: Driver): Hint {
   const how = isBuilt
-    ? ' On Node.js 20 that needs g++, make, python3 and a way to nodejs.org; from 22 on nothing is compiled.'
+    ? ' On Node.js 20 this requires g++, make, python3 and access to nodejs.org. Node.js 22 and later need no compilation.'
     : '';
   return {
     text: `The SQLite driver for Node.js ${node} (${name}) is not installed.`,
-    next: `Install Lockstep again with this Node.js: "npm ci" in a checkout, else the command that installed it.${how}`,
+    next: `Reinstall Lockstep with this Node.js version: run "npm ci" in a checkout, or repeat the original install command.${how}`,
   };
 }
 
-/** `home`: the folder that it is installed below. */
+/** `home` is the directory whose node_modules contains the driver. */
 export function formatDriverIncompatible({ name, node, isBuilt }: Driver, reason: string, home: string): Hint {
   const build = isBuilt
     ? `cd ${home} && npm rebuild ${name}`
     : `cd ${home}/node_modules/${name} && npm run build-release`;
   return {
     text: `The SQLite driver (${name}) does not work with Node.js ${node}: ${reason}`,
-    next: `${build} (it needs g++, make and python3)`,
+    next: `${build} (requires g++, make and python3)`,
   };
 }

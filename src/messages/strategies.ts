@@ -1,46 +1,46 @@
-/** What a strategy is for somebody who doesn't know its name. */
+/** Plain-language descriptions of the strategies, for readers who do not know them by name. */
 import { type Strategy, isStrategy } from '../domain/codes/strategy-names.ts';
 
 interface StrategyText {
-  /** On the card of a plan and of a run. */
+  /** What the strategy does. Shown after its name on plan and run cards. */
   readonly summary: string;
-  /** Among the other ways: why somebody would take it, or not. */
+  /** Why an operator would or would not choose the strategy. Shown in the list of alternatives. */
   readonly rationale: string;
 }
 
 export const STRATEGY_MESSAGES: Readonly<Record<Strategy, StrategyText>> = {
   'sql-live': {
-    summary: 'correct the recorded numbers through the member that still serves',
-    rationale: 'Stops nothing and touches no instance: the rows are corrected where LXD serves.',
+    summary: 'correct the recorded API extension counts through an online member',
+    rationale: 'Corrects the counts in the live database. No service is stopped and no instance is affected.',
   },
   'patch-in-place': {
-    summary: 'correct the recorded numbers with a one-time file on one member; nothing is stopped',
-    rationale: 'Stops nothing and touches no instance.',
+    summary:
+      'correct the recorded API extension counts with a one-time patch file on every crash-looping member, without stopping anything',
+    rationale: 'No service is stopped and no instance is affected.',
   },
   'stop-patch-start': {
-    summary: 'stop LXD on all members, correct the recorded numbers, start all together',
-    rationale: 'The classical runbook: it stops every daemon first, so it does more than is needed.',
+    summary: 'stop LXD on all members, correct the recorded API extension counts, and start all members together',
+    rationale: 'The traditional runbook. It stops every daemon first, which is more disruptive than necessary.',
   },
   'align-revision': {
-    summary: 'bring every member to the same LXD revision',
-    rationale: 'Refreshes the members that differ, side by side; instances keep running.',
+    summary: 'put all members on the same LXD revision',
+    rationale: 'Refreshes the members that differ, in parallel. Instances keep running.',
   },
   'planned-downgrade': {
-    summary: 'take the whole cluster to a lower version, together',
-    rationale: 'Takes every member lower together; only for somebody who wants that.',
+    summary: 'downgrade all members together',
+    rationale: 'Downgrades all members together. Use it only if you intend to downgrade.',
   },
-  rollback: { summary: 'undo what an earlier run did', rationale: 'Undoes that run.' },
+  rollback: { summary: 'undo an earlier run', rationale: 'Undoes the specified run.' },
   'unblock-dead-row': {
-    summary: 'correct the record of a dead member that blocks the others',
-    rationale:
-      'Break-glass: it gives the unreachable member up, and takes the approval of somebody who is named for that.',
+    summary: 'correct the recorded API extension count of a dead member that blocks the others',
+    rationale: 'Excludes the unreachable member. Requires approval from a break-glass approver.',
   },
   upgrade: {
-    summary: 'take the whole cluster to another LXD, together',
-    rationale: 'Takes every member to the LXD that lies ready there, together.',
+    summary: 'move all members to another LXD version together',
+    rationale: 'Installs the staged LXD version on all members together.',
   },
 };
 
 export function formatStrategySummary(strategy: Strategy): string {
-  return isStrategy(strategy) ? STRATEGY_MESSAGES[strategy].summary : 'known only to a later Lockstep';
+  return isStrategy(strategy) ? STRATEGY_MESSAGES[strategy].summary : 'a strategy from a newer Lockstep version';
 }

@@ -1,8 +1,8 @@
-/** Spans of time, and why a text is none. */
+/** Formats durations and scheduled times, and the errors from parsing them. */
 import { assertNever } from '../domain/common/assert-never.ts';
 import type { TimeError } from '../domain/time/duration.ts';
 
-/** `850 ms`, `12 s`, `3 min 20 s`, `2 h 5 min`, `3 d 4 h`: the two largest units that matter. */
+/** Formats a duration in at most two units: `850 ms`, `12 s`, `3 min 20 s`, `2 h 5 min`, `3 d 4 h`. */
 export function formatDuration(ms: number): string {
   if (ms < 1000) return `${Math.max(0, Math.round(ms))} ms`;
   const seconds = Math.round(ms / 1000);
@@ -18,53 +18,56 @@ function joinUnits(large: number, unit: string, small: number, smallUnit: string
 
 const WEEKDAYS = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'];
 
-/** A moment that was agreed on, ms UTC: `Tue 2026-12-29 02:00Z`. It is read again as it stands. */
+/**
+ * Formats a scheduled time (ms since the epoch) as `Tue 2026-12-29 02:00Z`. The time parser must accept this format,
+ * because it is used in suggested commands.
+ */
 export function formatScheduledTime(at: number): string {
   const date = new Date(at);
   return `${WEEKDAYS[date.getUTCDay()] ?? ''} ${date.toISOString().slice(0, 16).replace('T', ' ')}Z`;
 }
 
-/** The end of a sentence that begins with the text. */
+/** Explains why a duration or time is invalid. The result completes a sentence that starts with the user's input. */
 export function formatTimeError(error: TimeError): string {
   switch (error.of) {
     case 'no-span':
-      return 'is no span of time';
+      return 'is not a valid duration';
     case 'empty':
       return 'is empty';
     case 'no-fixed-length':
-      return 'has no fixed length: write days or weeks';
+      return 'has no fixed length: use days or weeks';
     case 'time-of-day':
-      return `could be a time of day: write a span as ${error.hours}h${error.minutes}m`;
+      return `could be a time of day: for a duration, use ${error.hours}h${error.minutes}m`;
     case 'no-unit':
-      return `has no unit: ${['s', 'm', 'h'].map((unit) => `${error.count}${unit}`).join(', ')} or ${error.count}d`;
+      return `has no unit: use ${['s', 'm', 'h'].map((unit) => `${error.count}${unit}`).join(', ')} or ${error.count}d`;
     case 'thousands':
-      return `could be ${error.whole}.${error.decimals} or ${error.whole}${error.decimals}`;
+      return `is ambiguous: use ${error.whole}.${error.decimals} or ${error.whole}${error.decimals}`;
     case 'no-moment':
-      return 'is no moment';
+      return 'is not a valid time';
     case 'neither':
-      return 'is neither a span of time nor a moment';
+      return 'is not a valid duration or time';
     case 'dotted-time':
-      return 'could be a time of day: write it as in 18:00';
+      return 'could be a time of day: use a colon, as in 18:00';
     case 'twelve-hours':
-      return 'has a clock of 12 hours: write it with 24, in UTC, as in 18:00';
+      return 'is in 12-hour format: use 24-hour time in UTC, as in 18:00';
     case 'zone-name':
-      return 'has a time zone by name: write its offset, as in 18:00+01:00, or UTC';
+      return 'has a time zone name: use UTC or an offset, as in 18:00+01:00';
     case 'no-time':
-      return 'has no time of day: write one behind it, as in 04:00';
+      return 'has no time of day: add one after the date, as in 04:00';
     case 'no-such-day':
-      return 'is no day of the calendar';
+      return 'is not a valid date';
     case 'in-the-past':
-      return 'is in the past: for a time from now, write 2h';
+      return 'is in the past: for a time from now, use a duration such as 2h';
     case 'no-such-offset':
-      return 'has an invalid UTC offset: write it as in 18:00+01:00';
+      return 'has an invalid UTC offset: use the format 18:00+01:00';
     case 'remark':
-      return 'has text in parentheses that is not understood: write the time in UTC or with its offset, as in 18:00+01:00';
+      return 'has unrecognized text in parentheses: use UTC or an offset, as in 18:00+01:00';
     case 'not-at-night':
-      return 'says tonight, but names a time during the day: use the 24-hour clock, as in 22:00';
+      return 'says tonight, but names a time during the day: use 24-hour time, as in 22:00';
     case 'other-weekday':
       return 'names a weekday that does not match its date: leave one of them out';
     case 'two-days':
-      return `could be ${error.one} or ${error.other}: write one of them`;
+      return `is ambiguous: use ${error.one} or ${error.other}`;
     default:
       return assertNever(error);
   }

@@ -1,6 +1,6 @@
 /**
- * What a later Lockstep stored and this one has no words for: somebody went back to an earlier version. Its code is shown, so that the
- * rest can be read.
+ * Formats a stored code that this version does not know, which can happen after Lockstep is downgraded. Showing the raw
+ * code keeps the rest of the message readable.
  */
 export function formatUnknownCode(payload: object): string {
   const code: unknown = 'code' in payload ? payload.code : 'kind' in payload ? payload.kind : null;

@@ -1,4 +1,4 @@
-/** What the watch says by itself, and what is answered to whoever turns it on, off or quiet. */
+/** Monitoring alerts, and replies to the `watch` commands that enable, disable and mute monitoring. */
 import { assertNever } from '../domain/common/assert-never.ts';
 import type { Problem } from '../domain/common/problem.ts';
 import { unprefixedCommand, richText } from '../domain/common/rich-text.ts';
@@ -13,15 +13,15 @@ import { formatDuration, formatTimeError } from './time.ts';
 
 type NotificationOfKind<K extends WatchNotification['kind']> = Extract<WatchNotification, { readonly kind: K }>;
 
-/** What it is called in one line. */
-export function formatAlertTitle({ troubles: [first], stuck }: NotificationOfKind<'trouble'>): string {
+/** Returns the one-line title of an alert. */
+export function formatAlertTitle({ alerts: [first], stuck }: NotificationOfKind<'trouble'>): string {
   if (stuck !== null) return formatStalledUpgrade(stuck);
-  return first === undefined ? 'Out of step' : formatFindingTitle(first.finding);
+  return first === undefined ? 'Cluster is unhealthy' : formatFindingTitle(first.finding);
 }
 
-/** `m2 and m3 have been waiting for m1 for 14 min` */
+/** Describes a stalled upgrade, such as `m2 and m3 have been waiting for m1 for 14 min`. */
 function formatStalledUpgrade({ waiting, waitingFor, forMs }: StuckRefresh): string {
-  const others = waitingFor.length === 0 ? 'the others' : listAll(waitingFor);
+  const others = waitingFor.length === 0 ? 'the other members' : listAll(waitingFor);
   const minutes = formatDuration(Math.floor(forMs / 60_000) * 60_000);
   return `${listAll(waiting)} ${waiting.length === 1 ? 'has' : 'have'} been waiting for ${others} for ${minutes}`;
 }
@@ -31,38 +31,43 @@ export function formatAlert({ kind, finding }: Alert, stuck: StuckRefresh | null
   return `${first}${formatFindingTitle(finding)}. ${formatFindingCause(finding)} ${formatRemediationText(finding)}`;
 }
 
-/** What comes to no member by itself is an offer, and no trouble ahead. */
+/**
+ * Formats an early warning. An available update that no member would install automatically is not labeled as a warning.
+ */
 export function formatEarlyWarning(cluster: string, warning: Alert): string {
   const isAvailableUpdate = warning.severity === 'info' && warning.finding.way.command?.name === 'upgrade';
-  return `${cluster}${isAvailableUpdate ? '' : ', before it becomes trouble'}: ${formatAlert(warning, null)}`;
+  return `${cluster}${isAvailableUpdate ? '' : ' (early warning)'}: ${formatAlert(warning, null)}`;
 }
 
 export function formatAlertResolved(
   { runs, title }: Incident,
   { badSince, goodSince }: NotificationOfKind<'over'>,
 ): string {
-  const duration = badSince === null ? '' : ` after ${formatDuration(goodSince - badSince)} out of step`;
-  const runsNote = runs.length === 0 ? '' : ` Runs meanwhile: ${runs.join(', ')}.`;
-  return `Every member serves and is in step again${duration}; seen twice. ${title}.${runsNote}`;
+  const duration = badSince === null ? '' : ` after ${formatDuration(goodSince - badSince)}`;
+  const runsNote = runs.length === 0 ? '' : ` Runs during the incident: ${runs.join(', ')}.`;
+  return `All members are online and healthy again${duration}, confirmed by two probes. Original alert: ${title}.${runsNote}`;
 }
 
 export function formatMonitoringState(cluster: string, isOn: boolean): string {
-  return isOn ? `${cluster} is watched.` : `${cluster} is not watched any more.`;
+  return `Monitoring is ${isOn ? 'on' : 'off'} for ${cluster}.`;
 }
 
-/** `until`: that moment, as it is shown. */
+/** Confirms that alerts are muted. `until` is the formatted end time. */
 export function formatMuted(cluster: string, leftMs: number, until: string): string {
-  return `The watch says nothing of ${cluster} for ${formatDuration(leftMs)}, until ${until}; it goes on looking, and what it sees is on record.`;
+  return `Alerts for ${cluster} are muted for ${formatDuration(leftMs)}, until ${until}. Lockstep keeps probing and records the results.`;
 }
 
 export function formatWatchNeedsCluster(action: string): string {
-  return `watch ${action} needs the cluster that it is about.`;
+  return `watch ${action} requires a cluster name.`;
 }
 
-/** Why a silence can't end then; `missing`: no end was given. */
+/**
+ * Why the end time of a mute is invalid. `missing`: none was given. `over`: it is in the past. `unread`: it could not
+ * be parsed.
+ */
 export type MuteEndError =
   | { readonly of: 'missing' | 'over' | 'too-long' }
-  | { readonly of: 'unread'; readonly typed: string; readonly fault: TimeError };
+  | { readonly of: 'unread'; readonly typed: string; readonly error: TimeError };
 
 export function buildMuteEndProblem(cluster: string, error: MuteEndError): Pick<Problem, 'text' | 'next'> {
   return {
@@ -74,13 +79,13 @@ export function buildMuteEndProblem(cluster: string, error: MuteEndError): Pick<
 function formatMuteEndError(error: MuteEndError): string {
   switch (error.of) {
     case 'missing':
-      return 'watch mute needs its end.';
+      return 'watch mute requires a duration or an end time.';
     case 'over':
-      return 'That moment is over.';
+      return 'That time is in the past.';
     case 'too-long':
-      return 'A silence lasts 30 days at most.';
+      return 'Alerts can be muted for at most 30 days.';
     case 'unread':
-      return `${quoteInput(error.typed)} ${formatTimeError(error.fault)}.`;
+      return `${quoteInput(error.typed)} ${formatTimeError(error.error)}.`;
     default:
       return assertNever(error);
   }

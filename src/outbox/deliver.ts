@@ -1,10 +1,12 @@
 /**
- * Delivers a single card to its chat: resolves the parent's thread, throttles edits, drops outdated cards, backs off
- * after failures and records the result. Chat and renderer errors are handled here and never thrown.
+ * Delivers a single card to its chat: resolves the thread of its parent card, throttles edits, drops outdated cards,
+ * backs off after failures and records the result. Chat and renderer errors are handled here and never thrown.
  */
 import { assertNever } from '../domain/common/assert-never.ts';
 import type { Platform } from '../domain/common/person.ts';
 import { isEnded } from '../domain/run/run.ts';
+import { computeBackoffMs } from '../domain/time/backoff.ts';
+import { DAY_MS } from '../domain/time/units.ts';
 import { formatUndeliveredReason } from '../messages/deliveries.ts';
 import type { Address, ChatPort, DeliveryResult } from '../ports/chat.ts';
 import type { CardPresenter } from '../ports/card-presenter.ts';
@@ -41,13 +43,14 @@ export interface NextAttempt {
    * revision.
    */
   readonly inMs: number;
-  /** Whether the card, or its parent, is blocked until an administrator fixes something. */
+  /** Whether delivery of the card, or of its parent card, is blocked until a chat administrator fixes something. */
   readonly isStuck: boolean;
 }
 
 export interface Deliverer {
   /**
-   * `pending` lists all cards of this round. `stuck` holds the ids of those already found to be blocked in this round.
+   * `pending` lists all cards of the current delivery round. `stuck` holds the IDs of those already found to be blocked
+   * in this round.
    */
   deliver(card: Card, pending: readonly Card[], stuck: ReadonlySet<string>): Promise<NextAttempt>;
 }
@@ -119,7 +122,7 @@ export function createDeliverer(deps: Omit<OutboxDeps, 'minEditMs'>, minEditMs: 
     if (parent.externalId !== null) {
       return { kind: 'here', address: { ...card.address, thread: await resolveThread(parent) } };
     }
-    // If the parent was never posted and is not pending, its thread will never exist.
+    // If the parent card was never posted and is not pending, its thread will never exist.
     return pending.some(({ id }) => id === parent.id) ? { kind: 'later', parent: parent.id } : { kind: 'gone' };
   }
 
@@ -138,10 +141,10 @@ export function createDeliverer(deps: Omit<OutboxDeps, 'minEditMs'>, minEditMs: 
       if (card.externalId === null) return await chat.post(address, rendered, card.id);
       const edited = await chat.edit(address, card.externalId, rendered);
       if (edited.kind !== 'gone' || !(await isStillRelevant(store, card.subject, clock.nowMs()))) return edited;
-      log.warn('a card can not be changed any more and is posted anew', { card: card.id, reason: edited.reason });
+      log.warn('card cannot be edited, posting it again', { card: card.id, reason: edited.reason });
       return await chat.post(address, rendered, `${card.id}-${card.revision}`);
     } catch (cause) {
-      log.error('a card could not be rendered or sent', { card: card.id }, cause);
+      log.error('failed to render or send card', { card: card.id }, cause);
       return { kind: 'retry', afterMs: 0, reason: formatUndeliveredReason('fault') };
     }
   }
@@ -158,12 +161,16 @@ export function createDeliverer(deps: Omit<OutboxDeps, 'minEditMs'>, minEditMs: 
       case 'gone':
         return dropCard(card, delivery.reason);
       case 'blocked':
-        return scheduleRetry(card, delivery, computeBackoff(card, BLOCKED_BACKOFF_MS, MAX_BLOCKED_BACKOFF_MS));
+        return scheduleRetry(
+          card,
+          delivery,
+          computeBackoffMs(card.attempts, BLOCKED_BACKOFF_MS, MAX_BLOCKED_BACKOFF_MS),
+        );
       case 'retry':
         return scheduleRetry(
           card,
           delivery,
-          Math.max(delivery.afterMs, computeBackoff(card, RETRY_BACKOFF_MS, MAX_RETRY_BACKOFF_MS)),
+          Math.max(delivery.afterMs, computeBackoffMs(card.attempts, RETRY_BACKOFF_MS, MAX_RETRY_BACKOFF_MS)),
         );
       default:
         return assertNever(delivery);
@@ -177,24 +184,19 @@ export function createDeliverer(deps: Omit<OutboxDeps, 'minEditMs'>, minEditMs: 
   ): Promise<NextAttempt> {
     const { platform, channel } = card.address;
     failed.set(card.id, { revision: card.revision, isBlocked: kind === 'blocked', platform, channel });
-    log.warn('a card was not delivered and is tried again', { card: card.id, attempts: card.attempts, pause, reason });
+    log.warn('card delivery failed, will retry', { card: card.id, attempts: card.attempts, pause, reason });
     await store.recordDeliveryFailure({ card: card.id, notBefore: clock.nowMs() + pause, gone: false, reason });
     return { inMs: pause, isStuck: kind === 'blocked' };
   }
 
   async function dropCard(card: Card, reason: string): Promise<NextAttempt> {
     failed.delete(card.id);
-    log.warn('a card can not be delivered and is given up', { card: card.id, reason });
+    log.warn('card cannot be delivered, dropping it', { card: card.id, reason });
     await store.recordDeliveryFailure({ card: card.id, notBefore: 0, gone: true, reason });
     return DONE;
   }
 
   return { deliver };
-}
-
-/** Exponential backoff: the delay doubles after each failure. */
-function computeBackoff({ attempts }: Card, initialMs: number, maxMs: number): number {
-  return Math.min(initialMs * 2 ** Math.min(attempts, 10), maxMs);
 }
 
 /** Returns whether the subject is a running run, whose card shows progress. */
@@ -203,18 +205,21 @@ async function isInProgress(store: Store, subject: CardSubject): Promise<boolean
 }
 
 /**
- * A card is not posted if its subject ended more than this long ago (a long weekend). The timeline still has the
- * information.
+ * A card is not posted if its run or incident ended more than this long ago (a long weekend). The timeline still has
+ * the information.
  */
-const MAX_CARD_AGE_MS = 4 * 24 * 3_600_000;
+const MAX_CARD_AGE_MS = 4 * DAY_MS;
 
-/** Returns whether the subject is still active or ended recently enough for its card to be posted. */
+/**
+ * Returns whether a card's subject (a run, incident or timeline entry) is still active or ended recently enough for the
+ * card to be posted.
+ */
 async function isStillRelevant(store: Store, subject: CardSubject, now: number): Promise<boolean> {
   const endedAt = await loadEndTime(store, subject);
   return endedAt === null || now - endedAt < MAX_CARD_AGE_MS;
 }
 
-/** Returns when the subject ended, or null if it has not ended. */
+/** Returns when a card's subject (a run, incident or timeline entry) ended, or null if it has not ended. */
 async function loadEndTime(store: Store, subject: CardSubject): Promise<number | null> {
   switch (subject.kind) {
     case 'run': {

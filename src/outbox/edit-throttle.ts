@@ -11,7 +11,9 @@ export interface EditThrottle {
   recordDelivery(card: Card, now: number): void;
 }
 
-/** A card that was edited within this time counts as active and takes a share of the edit rate. */
+/**
+ * A card that was edited within this time counts as active and takes a share of the chat platform's edit rate limit.
+ */
 const ACTIVE_WINDOW_MS = 30_000;
 
 interface LastDelivery {

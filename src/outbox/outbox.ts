@@ -99,7 +99,7 @@ function createWorker(deps: OutboxDeps, deliverer: Deliverer, platform: Platform
       return next.inMs;
     } catch (cause) {
       if (stopping.signal.aborted) return null;
-      deps.log.error('the outbox could not use the store', {}, cause);
+      deps.log.error('outbox cannot access the database', {}, cause);
       return STORE_RETRY_MS;
     }
   }

@@ -29,7 +29,7 @@ export interface RenderedMessage {
   readonly data: JsonOutput | null;
   readonly files?: readonly FileAttachment[];
   /**
-   * The principals to mention when the card is first posted. Edits mention no one. Each platform uses only its own
+   * The principals to mention when the message is first posted. Edits mention no one. Each platform uses only its own
    * principals.
    */
   readonly calls?: readonly string[];

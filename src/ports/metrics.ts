@@ -19,7 +19,7 @@ export interface ProbeMetrics {
   /**
    * Whether every member is online and no finding marks the cluster as unhealthy. Also false if the state is unknown.
    */
-  readonly isInStep: boolean;
+  readonly isHealthy: boolean;
   readonly members: readonly { readonly member: MemberName; readonly state: MemberState }[];
   readonly findings: readonly { readonly kind: FindingKind; readonly severity: Severity }[];
 }

@@ -90,7 +90,7 @@ export interface OpenIncidentRequest {
   readonly because?: IncidentCause;
   /** A card to add, unless the incident already has a public card in that channel. */
   readonly card: { readonly id: string; readonly address: Address } | null;
-  /** Cards to add in the same way in channels on other platforms. */
+  /** Cards to add in channels on other chat platforms, under the same condition as `card`. */
   readonly mirrors?: readonly { readonly id: string; readonly address: Address }[];
 }
 
@@ -140,7 +140,7 @@ export interface StepChange {
   readonly at: number;
   readonly exitCode: number | null;
   readonly note: StepNote | null;
-  /** At most 2 kB. */
+  /** The step's output, at most 2 kB. */
   readonly output: string | null;
   /** The user who manually marked the step as done. Absent if Lockstep observed the outcome. */
   readonly takenBy?: string;
@@ -210,11 +210,11 @@ export interface Store {
     readonly required: number;
     readonly entries: readonly NewTimelineEntry[];
     /**
-     * The button's token, consumed in the same transaction once the run is decided. Until then, further approvers can
-     * click the same button.
+     * The hash of the clicked button's token, which is consumed in the same transaction once the run is decided. Until
+     * then, further approvers can click the same button.
      */
     readonly tokenHash: string | null;
-    /** Stored in the same transaction, and only if the decision is recorded. */
+    /** A `meta` table entry that is stored in the same transaction, and only if the decision is recorded. */
     readonly meta?: { readonly key: string; readonly value: string };
   }): Promise<DecisionResult>;
   /**
@@ -261,7 +261,7 @@ export interface Store {
   changeIncident(input: {
     readonly incident: IncidentId;
     readonly change: IncidentChange;
-    readonly moment: Attribution;
+    readonly attribution: Attribution;
   }): Promise<IncidentChangeResult>;
   findIncident(id: IncidentId): Promise<Incident | null>;
   /** Returns the cluster's unresolved incident, if any. */
@@ -280,8 +280,8 @@ export interface Store {
   appendTimeline(entries: readonly NewTimelineEntry[], recordedAt: number): Promise<readonly TimelineEntry[]>;
   findTimelineEntry(sequence: number): Promise<TimelineEntry | null>;
   /**
-   * Returns entries oldest first. With a limit, returns only the newest entries. An incident's entries include its
-   * lead-up.
+   * Returns entries oldest first. With a limit, returns only the newest entries. An incident's entries include the
+   * earlier ones that led up to it.
    */
   listTimeline(query: TimelineQuery): Promise<readonly TimelineEntry[]>;
   countTimeline(query: Omit<TimelineQuery, 'limit'>): Promise<number>;

@@ -39,7 +39,7 @@ export interface ExecOutput {
 }
 
 /**
- * The outcome of an exec. If several apply, the first in this list is reported.
+ * The outcome of an exec. If several apply, the first variant of this union is reported.
  *
  * Only `exited` and `signalled` describe what the remote command did. `timed-out` and `lost` mean **unknown**: the
  * command may still be running. `host-key-refused`, `auth-failed` and `unreachable` mean that nothing was sent.

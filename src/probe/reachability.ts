@@ -44,9 +44,9 @@ function classifyExit(outcome: Extract<ExecOutcome, { kind: 'exited' }>): Reacha
 }
 
 /**
- * Detects a sudo refusal in any language. Lockstep asks sudo for English messages, but a wrapper may not pass that
- * setting on. If there is no probe output and the last line on stderr comes from sudo, then sudo ran nothing. "unable
- * to resolve host" is excluded because it is only a warning.
+ * Detects a sudo refusal in any language. Lockstep asks sudo for English messages, but a wrapper around sudo may not
+ * pass the locale setting on. If there is no probe output and the last line on stderr comes from sudo, then sudo ran
+ * nothing. "unable to resolve host" is excluded because it is only a warning.
  */
 function endsWithSudoError({ code, stdout }: Extract<ExecOutcome, { kind: 'exited' }>, stderr: string): boolean {
   return code === 1 && stdout.length === 0 && /(?:^|\n)sudo(?:-rs)?: (?!unable to resolve host)[^\n]+\s*$/.test(stderr);

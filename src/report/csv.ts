@@ -1,6 +1,6 @@
 /**
- * A timeline as CSV (RFC 4180) for a spreadsheet: one row per entry. Pure. A cell that a spreadsheet would take for a formula
- * begins with an apostrophe, and so does one that began with an apostrophe; `uncell` takes it away again.
+ * Renders a timeline as CSV (RFC 4180), one row per entry. To prevent formula injection, a cell that a spreadsheet
+ * would evaluate is prefixed with an apostrophe, as is a cell that already starts with one. `unescapeCell` reverses this.
  */
 import type { OrderedEntry } from '../domain/timeline/timeline-order.ts';
 import { toVisibleLine, toVisibleLines } from '../domain/common/escape-text.ts';
@@ -33,7 +33,10 @@ export const CSV_COLUMNS = [
   'hash',
 ] as const;
 
-/** Without it, Excel on Windows shows `BÃ¼ro`. Programs that split by column need none, so there is one only where it matters. */
+/**
+ * The byte order mark. Without it, Excel on Windows shows `Büro` as `BÃ¼ro`. Other tools do not need it, so it is added
+ * only to non-ASCII output.
+ */
 const BOM = '\ufeff';
 
 export function renderCsvReport({ entries }: ReportSubject): string {
@@ -68,7 +71,10 @@ function toRow({ entry, lateMs, correctedBy }: OrderedEntry): readonly string[] 
   ];
 }
 
-/** Also what stands behind blanks, in full width, or behind a `;`, where many spreadsheets split. */
+/**
+ * Characters that start a formula, including full-width forms. They also count after whitespace and after `;`, which
+ * many spreadsheets treat as a separator.
+ */
 const FORMULA_CHARS = '=+\\-@|%＝＋－＠';
 const FORMULA = new RegExp(`^[\\s']*[${FORMULA_CHARS}]|^'|;[\\s']*[${FORMULA_CHARS}]`, 'u');
 const SPLIT = new RegExp(`;(?=[\\s']*[${FORMULA_CHARS}])`, 'gu');
@@ -79,7 +85,7 @@ function escapeCell(text: string): string {
   return /[",\r\n;]|^\s|\s$/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;
 }
 
-/** A cell's text as it was, from what a CSV reader gives. */
+/** Restores the original text of a parsed CSV cell by removing the formula escaping. */
 export function unescapeCell(text: string): string {
   return text.startsWith("'") ? text.slice(1).replace(SPLIT_SAFE, ';') : text;
 }

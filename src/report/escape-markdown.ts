@@ -1,12 +1,12 @@
 /**
- * Text of others inside Markdown, as GitHub, GitLab and plain CommonMark read it: nothing of it is markup, ends a row, makes a link
- * or names a person. Pure.
+ * Escapes untrusted text for Markdown (GitHub, GitLab and CommonMark), so that it cannot add markup, end a table row,
+ * create a link or mention a user.
  */
 import { toVisibleLine, toVisibleLines } from '../domain/common/escape-text.ts';
 
 const MARKUP = /[\\`*_{}[\]<>|#!~&@$]/g;
 
-/** One line, and no character of it is Markdown. */
+/** Returns the text as a single line with all Markdown syntax escaped. */
 export function escapeMarkdown(text: string): string {
   return toVisibleLine(text)
     .replace(MARKUP, '\\$&')
@@ -18,7 +18,7 @@ export function escapeMarkdown(text: string): string {
     .trim();
 }
 
-/** A fence that the text can't close. */
+/** Wraps text in a code fence that is longer than any run of backticks in the text, so the text cannot close it. */
 export function fenceMarkdown(text: string, language: string): readonly string[] {
   const lines = toVisibleLines(text);
   const longest = Math.max(0, ...lines.flatMap((line) => [...line.matchAll(/`+/g)].map((match) => match[0].length)));

@@ -1,4 +1,4 @@
-/** Text of others inside SVG and HTML, in element content and in quoted attributes. Pure. */
+/** Escapes untrusted text for SVG and HTML, both in element content and in quoted attributes. */
 import { toVisibleLine, toVisibleLines } from '../domain/common/escape-text.ts';
 
 const ENTITY: Readonly<Record<string, string>> = {
@@ -9,17 +9,17 @@ const ENTITY: Readonly<Record<string, string>> = {
   "'": '&#39;',
 };
 
-/** One line. */
+/** Returns the text as a single escaped line. */
 export function escapeXml(text: string): string {
   return encodeEntities(toVisibleLine(text));
 }
 
-/** Several lines, for `pre`. */
+/** Escapes text and keeps its line breaks, for use in a `pre` element. */
 export function escapeXmlLines(text: string): string {
   return encodeEntities(toVisibleLines(text).join('\n'));
 }
 
-/** XML has no form at all for the two last code points of the plane. */
+/** Escapes XML special characters. U+FFFE and U+FFFF cannot be represented in XML, so they become U+FFFD. */
 function encodeEntities(text: string): string {
   return text.replace(/[\ufffe\uffff]/g, '\ufffd').replace(/[&<>"']/g, (char) => ENTITY[char] ?? '');
 }

@@ -1,4 +1,6 @@
-/** What a run sent to its members, each text once. */
+/**
+ * Lists the scripts that a run sent to its members. Members that received the same script in the same step are grouped.
+ */
 import type { Run } from '../domain/run/run.ts';
 
 export function listExecutedScripts({ steps, compiled }: Run): readonly ExecutedScript[] {
@@ -15,7 +17,7 @@ export function listExecutedScripts({ steps, compiled }: Run): readonly Executed
   return [...groups.values()];
 }
 
-/** One text, and each member that it was sent to. */
+/** One script, with the step record of each member that received it. */
 export interface ExecutedScript {
   readonly id: string;
   readonly text: string;

@@ -1,4 +1,6 @@
-/** The formats by name: what each is called, how its file ends, and what makes its text. PNG is made elsewhere, from the SVG. Pure. */
+/**
+ * The report formats, with their display names, MIME types and renderers. The image adapter renders PNG from the SVG.
+ */
 import { assertNever } from '../domain/common/assert-never.ts';
 import { renderCsvReport } from './csv.ts';
 import { renderHtmlReport } from './html.ts';
@@ -17,8 +19,8 @@ export const REPORT_FORMAT_INFO: Readonly<Record<ReportFormat, { readonly name: 
   json: { name: 'JSON', mime: 'application/json' },
   csv: { name: 'CSV', mime: 'text/csv' },
   html: { name: 'an HTML page', mime: 'text/html' },
-  svg: { name: 'an SVG picture', mime: 'image/svg+xml' },
-  png: { name: 'a picture', mime: 'image/png' },
+  svg: { name: 'an SVG image', mime: 'image/svg+xml' },
+  png: { name: 'a PNG image', mime: 'image/png' },
 };
 
 export function renderReport(subject: ReportSubject, format: TextFormat): string {
@@ -38,7 +40,10 @@ export function renderReport(subject: ReportSubject, format: TextFormat): string
   }
 }
 
-/** `timeline-i4k2x9a-20261123-044000.md`: characters that every platform takes, and no two moments the same. */
+/**
+ * Builds a file name such as `timeline-i4k2x9a-20261123-044000.md`. It uses only portable characters and includes the
+ * time, so that successive exports get different names.
+ */
 export function buildReportFileName(
   { name, madeAt }: Pick<ReportSubject, 'name' | 'madeAt'>,
   format: ReportFormat,

@@ -1,4 +1,6 @@
-/** The page's own style and script, the same in every export; and the policy that lets this script run and no other. Pure. */
+/**
+ * The static style sheet and script of the HTML report, and the Content Security Policy that allows only that script.
+ */
 import { sha256 } from '../domain/common/canonical-json.ts';
 
 export const PAGE_STYLE = `

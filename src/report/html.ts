@@ -1,6 +1,7 @@
 /**
- * A report as one HTML page that needs nothing else: no request, no font, no script from elsewhere; it works from a file, prints, and
- * is used with the keyboard. Pure. Text of others is escaped; the policy in its head lets only its own script run.
+ * Renders a report as a self-contained HTML page that loads no external resources. The page works from a local file, is
+ * printable and supports keyboard navigation. Untrusted text is escaped, and the Content Security Policy allows only
+ * the page's own script.
  */
 import type { Run } from '../domain/run/run.ts';
 import type { OrderedEntry } from '../domain/timeline/timeline-order.ts';
@@ -54,7 +55,7 @@ export function renderHtmlReport(subject: ReportSubject): string {
     ...renderSection('detection', 'Detection', renderList(buildReportDetection(subject))),
     ...renderSection('timeline', 'Timeline', renderTimeline(subject)),
     ...renderSection('commands', 'Commands run', renderCommands(subject.runs)),
-    ...renderSection('helped', 'What helped', renderList(buildReportResolution(subject), REPORT_PAGE.noResolution())),
+    ...renderSection('helped', 'Resolution', renderList(buildReportResolution(subject), REPORT_PAGE.noResolution())),
     ...renderSection('left', REPORT_PAGE.openItems(), renderList(listOpenItems(subject), REPORT_PAGE.noOpenItems())),
     '</main>',
     `<footer><p>${formatChainHeadFooter(subject, (text) => `<code>${text}</code>`)}</p></footer>`,
@@ -69,7 +70,7 @@ function renderSection(id: string, title: string, lines: readonly string[]): rea
   return [`<section aria-labelledby="h-${id}"><h2 id="h-${id}">${title}</h2>`, ...lines, '</section>'];
 }
 
-function renderList(lines: readonly string[], none = 'Nothing.'): readonly string[] {
+function renderList(lines: readonly string[], none = 'None.'): readonly string[] {
   if (lines.length === 0) return [`<p>${none}</p>`];
   return ['<ul>', ...lines.map((line) => `<li>${escape(line)}</li>`), '</ul>'];
 }
@@ -99,17 +100,17 @@ function renderTimeline({ entries, members, range }: ReportSubject): readonly st
   const kinds = new Set(entries.map(({ entry }) => getKindGroup(entry.kind)));
   const shown = KIND_GROUPS.filter((kind) => kinds.has(kind));
   return [
-    '<form id="filter" hidden><fieldset><legend>Show</legend>',
+    '<form id="filter" hidden><fieldset><legend>Filter</legend>',
     `<label>Member <select id="member"><option value="">all</option><option value="-">${REPORT_PAGE.noMember()}</option>${members.map((name) => `<option>${escape(name)}</option>`).join('')}</select></label>`,
     ...shown.map(
       (kind) => `<label class="k"><input type="checkbox" name="kind" value="${kind}" checked> ${kind}</label>`,
     ),
-    '<label>Words <input type="search" id="words" autocomplete="off"></label>',
-    '<button type="reset">Everything</button></fieldset></form>',
+    '<label>Search <input type="search" id="words" autocomplete="off"></label>',
+    '<button type="reset">Reset</button></fieldset></form>',
     `<p id="count" role="status">${entries.length} ${entries.length === 1 ? 'entry' : 'entries'}.</p>`,
     '<div class="wide" tabindex="0" role="region" aria-label="Entries">',
     `<table id="timeline"${isOneDay(range) ? ' class="one-day"' : ''}><thead><tr>`,
-    ...['#', 'When', 'Kind', 'Who', 'Member', 'What'].map(renderColumnHeader),
+    ...['#', 'Time', 'Kind', 'Actor', 'Member', 'Event'].map(renderColumnHeader),
     '</tr></thead><tbody>',
     ...entries.map(renderRow),
     '</tbody></table></div>',
@@ -165,7 +166,7 @@ function renderCommands(runs: readonly Run[]): readonly string[] {
   });
 }
 
-/** Paper leaves the date out where all of it is of one day. */
+/** Wraps the date in its own element, so that the print style can hide it when the report covers a single day. */
 function renderRowTime(at: number): string {
   const [date = '', rest = ''] = shortTime(at).split(' ');
   return `<time datetime="${isoTime(at)}"><span class="d">${date} </span>${rest}</time>`;

@@ -1,6 +1,7 @@
 /**
- * A report as JSON, with everything that the chain covers, so that another program can check it. Pure. The form is that of
- * `schema.ts`: what is unknown is null, never absent, but for the extras of an entry, which are part of its hash.
+ * Renders a report as JSON in the format that `schema.ts` defines. The output includes every field that the hash chain
+ * covers, so another program can verify it. Unknown values are null rather than absent, except for the optional fields
+ * of an entry, whose presence affects its hash.
  */
 import type { Incident, Attribution } from '../domain/incident/incident.ts';
 import type { Run } from '../domain/run/run.ts';

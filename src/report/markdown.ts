@@ -1,6 +1,7 @@
 /**
- * A post-incident report as Markdown: what the record knows is filled in, what only people know has its place. Pure. All text of
- * entries and of members is escaped, quotations and commands stand in fences that they can't close.
+ * Renders a post-incident report as Markdown, with recorded facts filled in and placeholders for the authors to
+ * complete. Text from entries and members is escaped. Quoted output and scripts go in code fences that they cannot
+ * close.
  */
 import type { Run } from '../domain/run/run.ts';
 import type { OrderedEntry } from '../domain/timeline/timeline-order.ts';
@@ -37,7 +38,7 @@ export function renderMarkdownReport(subject: ReportSubject): string {
     ...renderSection('Detection', renderList(buildReportDetection(subject))),
     ...renderSection('Timeline', renderTimeline(subject.entries)),
     ...renderSection('Commands run', renderCommands(subject.runs)),
-    ...renderSection('What helped', [...renderList(buildReportResolution(subject)), '', TO_FILL_IN]),
+    ...renderSection('Resolution', [...renderList(buildReportResolution(subject)), '', TO_FILL_IN]),
     ...renderSection('Follow-ups', [
       ...listOpenItems(subject).map((line) => `- [ ] ${escape(line)}`),
       ...REPORT_PAGE.followUps().map((line) => `- [ ] ${line}`),

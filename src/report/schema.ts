@@ -1,6 +1,6 @@
 /**
- * The JSON export's schema (JSON Schema 2020-12), documented field by field: what programs may rely on. A test holds every export
- * against it. A change that takes a field away, or gives it another meaning, raises `version`.
+ * The JSON Schema (2020-12) of the JSON export, which is the contract for other programs. A test validates every export
+ * against it. Removing a field or changing its meaning requires a new `version`.
  */
 import { STRATEGIES } from '../domain/codes/strategy-names.ts';
 import { FINDING_KINDS } from '../domain/finding/finding-kinds.ts';
@@ -21,75 +21,87 @@ const RUN_ID: Schema = { type: 'string', pattern: '^r[0-9a-z]{6}$' };
 const INCIDENT_ID: Schema = { type: 'string', pattern: '^i[0-9a-z]{6}$' };
 
 const MILESTONE = strictObject({
-  at: withDescription(TIME, 'When it was done.'),
-  by: withDescription(TEXT, 'Who did it, as described then.'),
+  at: withDescription(TIME, 'When the action was taken.'),
+  by: withDescription(TEXT, 'Who took the action, as displayed at that time.'),
 });
 
 const ENTRY = strictObject(
   {
-    sequence: withDescription(NUMBER, 'Its number in the chain; the order of recording.'),
-    happenedAt: withDescription(TIME, 'When it happened, or was first seen to be so. Entries stand in this order.'),
-    recordedAt: withDescription(TIME, 'When it was written down.'),
-    kind: withDescription(oneOf(TIMELINE_KINDS), 'What it is.'),
+    sequence: withDescription(NUMBER, 'Position of the entry in the hash chain, in order of recording.'),
+    happenedAt: withDescription(
+      TIME,
+      'When the event happened or was first observed. Entries are sorted by this field.',
+    ),
+    recordedAt: withDescription(TIME, 'When the entry was recorded.'),
+    kind: withDescription(oneOf(TIMELINE_KINDS), 'Type of the event.'),
     cluster: nullable(TEXT),
     run: nullable(RUN_ID),
     incident: nullable(INCIDENT_ID),
     member: nullable(TEXT),
-    actor: withDescription(TEXT, 'Who: a person as described, or lockstep.'),
-    text: withDescription(TEXT, 'One or two sentences.'),
-    evidence: withDescription(nullable(TEXT), 'Remote output or a quotation, at most 2 kB. Not to be trusted.'),
+    actor: withDescription(TEXT, 'Display name of the user who caused the event, or "lockstep".'),
+    text: withDescription(TEXT, 'Description of the event in one or two sentences.'),
+    evidence: withDescription(nullable(TEXT), 'Output from a member or a quoted message, at most 2 kB. Untrusted.'),
     hash: withDescription(HASH, 'SHA-256 over previousHash and the canonical form of the entry.'),
     previousHash: withDescription(
       HASH,
-      'Hash of the entry before it in the chain, which need not be part of this export.',
+      'Hash of the previous entry in the chain. That entry may not be in this export.',
     ),
-    lateMs: withDescription(nullable(COUNT), 'How long after it happened it was recorded; null when it is not late.'),
-    correctedBy: withDescription(list(NUMBER), 'Numbers of the entries that correct it, oldest first.'),
+    lateMs: withDescription(
+      nullable(COUNT),
+      'Delay between the event and its recording in ms, or null if it was not recorded late.',
+    ),
+    correctedBy: withDescription(list(NUMBER), 'Sequence numbers of the entries that correct this one, oldest first.'),
   },
   {
     since: withDescription(
       TIME,
-      'Last moment at which it was seen not to be so yet. Absent when the moment itself is known.',
+      'Time of the last observation before the event. Absent if the exact time of the event is known.',
     ),
-    corrects: withDescription(NUMBER, 'Number of the entry that this one corrects.'),
+    corrects: withDescription(NUMBER, 'Sequence number of the entry that this one corrects.'),
     state: withDescription(
       oneOf(MEMBER_STATES),
-      'What the member does from then on: of member-state, and of step-done where the step saw it.',
+      'New state of the member. Set on member-state entries, and on step-done entries if the step observed the state.',
     ),
-    finding: withDescription(oneOf(FINDING_KINDS), 'Of finding-appeared and finding-cleared.'),
-    members: withDescription(list(TEXT), 'Members that a finding is about.'),
+    finding: withDescription(
+      oneOf(FINDING_KINDS),
+      'Type of the finding. Set on finding-appeared and finding-cleared entries.',
+    ),
+    members: withDescription(list(TEXT), 'Members affected by the finding.'),
     includes: withDescription(
       list(NUMBER),
-      'Of incident-opened and incident-reopened: numbers of the entries that were on record before it and led to it. They are part of this export.',
+      'Sequence numbers of the earlier entries that led to the incident, which are included in this export. Set on incident-opened and incident-reopened entries.',
     ),
     says: withDescription(
       list({ type: 'object', properties: { code: TEXT }, required: ['code'] }),
-      'What the text says, as codes with their values. A later version may add some.',
+      'Structured form of the text: message codes with their parameters. Later versions may add codes.',
     ),
-    author: withDescription(TEXT, 'Who wrote the message that a note quotes. Not to be trusted.'),
-    link: withDescription(TEXT, 'Where that message stands. Not to be trusted.'),
+    author: withDescription(TEXT, 'Author of the chat message that a note quotes. Untrusted.'),
+    link: withDescription(TEXT, 'Link to the quoted chat message. Untrusted.'),
   },
 );
 
 const SEGMENT = strictObject({
   state: oneOf(MEMBER_STATES),
-  earliest: withDescription(TIME, 'Last moment at which it was seen not to be so yet; it began between this and from.'),
-  from: withDescription(TIME, 'First moment at which it was seen so.'),
-  to: withDescription(TIME, 'When something else was seen, or the end of the range.'),
-  sequence: withDescription(NUMBER, 'Entry that tells it.'),
+  earliest: withDescription(
+    TIME,
+    'Time of the last observation before this state. The state began between "earliest" and "from".',
+  ),
+  from: withDescription(TIME, 'When this state was first observed.'),
+  to: withDescription(TIME, 'When a different state was first observed, or the end of the range.'),
+  sequence: withDescription(NUMBER, 'Sequence number of the entry that recorded this state.'),
 });
 
 const STEP = strictObject({
   id: TEXT,
   member: TEXT,
   state: oneOf(STEP_STATES),
-  attempts: withDescription(COUNT, 'How often it was sent.'),
+  attempts: withDescription(COUNT, 'Number of times the step was sent to the member.'),
   startedAt: nullable(TIME),
   endedAt: nullable(TIME),
   exitCode: nullable({ type: 'integer' }),
-  note: withDescription(nullable(TEXT), 'What became of it, in one line.'),
-  output: withDescription(nullable(TEXT), 'Tail of its output, at most 2 kB. Not to be trusted.'),
-  command: withDescription(nullable(TEXT), 'The text that was approved and sent to the member.'),
+  note: withDescription(nullable(TEXT), 'One-line summary of the result.'),
+  output: withDescription(nullable(TEXT), 'End of the output of the step, at most 2 kB. Untrusted.'),
+  command: withDescription(nullable(TEXT), 'The script that was approved and sent to the member.'),
 });
 
 const RUN = strictObject({
@@ -97,7 +109,7 @@ const RUN = strictObject({
   cluster: TEXT,
   strategy: oneOf(STRATEGIES),
   state: oneOf(RUN_STATES),
-  digest: withDescription(HASH, 'SHA-256 of the plan and its texts: what was approved.'),
+  digest: withDescription(HASH, 'SHA-256 of the plan and its scripts. Approvals are bound to this digest.'),
   reason: nullable(TEXT),
   requestedBy: TEXT,
   createdAt: TIME,
@@ -114,62 +126,68 @@ const INCIDENT = strictObject({
   title: TEXT,
   severity: oneOf(INCIDENT_SEVERITIES),
   state: oneOf(INCIDENT_STATES),
-  lead: withDescription(nullable(TEXT), 'Who leads; null while nobody does.'),
-  origin: withDescription(oneOf(INCIDENT_ORIGINS), 'Who opened it: a person, a recovery, or the watch.'),
+  lead: withDescription(nullable(TEXT), 'The incident lead, or null if none is assigned.'),
+  origin: withDescription(
+    oneOf(INCIDENT_ORIGINS),
+    'What opened the incident: a user, a recovery request or monitoring.',
+  ),
   opened: MILESTONE,
   acknowledged: nullable(MILESTONE),
   mitigated: nullable(MILESTONE),
   resolved: nullable(MILESTONE),
-  reopens: withDescription(COUNT, 'How often it was opened again.'),
-  summary: withDescription(nullable(TEXT), 'What a person said of it at the end.'),
+  reopens: withDescription(COUNT, 'Number of times the incident was reopened.'),
+  summary: withDescription(nullable(TEXT), 'Summary entered by the user who resolved the incident.'),
   runs: list(RUN_ID),
 });
 
 export const REPORT_SCHEMA: Schema = {
   $schema: 'https://json-schema.org/draft/2020-12/schema',
-  title: 'A timeline as Lockstep exports it',
+  title: 'Lockstep timeline export',
   ...strictObject({
     format: { const: REPORT_FORMAT },
     version: { const: 1 },
     about: strictObject({
       kind: oneOf(['incident', 'run', 'cluster', 'everything']),
-      name: withDescription(TEXT, 'Id of the incident or the run, name of the cluster, or everything.'),
-      cluster: withDescription(nullable(TEXT), 'Null when it is about several.'),
+      name: withDescription(TEXT, 'Incident ID, run ID, cluster name, or "everything".'),
+      cluster: withDescription(nullable(TEXT), 'Cluster name, or null if the export covers several clusters.'),
     }),
     madeAt: TIME,
-    generator: withDescription(TEXT, 'Lockstep and its version.'),
+    generator: withDescription(TEXT, 'Name and version of the program that generated the export.'),
     range: withDescription(
       nullable(strictObject({ from: TIME, to: TIME })),
-      'From the first thing that happened to the last, or to madeAt while it goes on; null without entries.',
+      'From the first event to the last, or to madeAt if the subject is still ongoing. Null if there are no entries.',
     ),
     head: withDescription(
       nullable(strictObject({ sequence: NUMBER, hash: HASH })),
-      'Last entry of the whole chain when this was made, to be kept elsewhere: lockstep audit verify --expect HASH.',
+      'Last entry of the entire hash chain at the time of the export. Store it separately and check it with: lockstep audit verify --expect HASH.',
     ),
     incident: nullable(INCIDENT),
-    members: withDescription(list(TEXT), 'In configuration order.'),
+    members: withDescription(list(TEXT), 'Member names, in configuration order.'),
     lanes: withDescription(
       list(strictObject({ cluster: nullable(TEXT), member: TEXT, segments: list(SEGMENT) })),
-      'What each member did over time. Nothing is said of times that no segment covers.',
+      'State history of each member. The state is unknown for times that no segment covers.',
     ),
     outages: withDescription(
       list(
         strictObject({
-          earliest: withDescription(TIME, 'Last moment at which it had not begun yet.'),
-          from: withDescription(TIME, 'First moment at which it was seen to be so.'),
-          until: withDescription(TIME, 'Last moment at which it was still so; it ended between this and to.'),
-          to: withDescription(TIME, 'When it was seen to be over, or the end of the range.'),
+          earliest: withDescription(TIME, 'Last time at which the outage was known not to have started.'),
+          from: withDescription(TIME, 'When the outage was first observed.'),
+          until: withDescription(
+            TIME,
+            'Last time at which the outage was known to be ongoing. It ended between "until" and "to".',
+          ),
+          to: withDescription(TIME, 'When the outage was observed to be over, or the end of the range.'),
           whole: { type: 'boolean' },
         }),
       ),
-      'Times in which at least one member was seen not to serve; whole when none of those that were seen served.',
+      'Periods in which at least one member was observed to be down. "whole" is true if no observed member was online.',
     ),
-    runs: withDescription(list(RUN), 'Oldest first.'),
+    runs: withDescription(list(RUN), 'Runs, oldest first.'),
     entries: list(ENTRY),
   }),
 };
 
-/** Every one of `properties`, perhaps some of `optional`, nothing else. */
+/** Builds an object schema that requires all of `properties`, allows `optional` and rejects any other property. */
 function strictObject(
   properties: Readonly<Record<string, Schema>>,
   optional: Readonly<Record<string, Schema>> = {},

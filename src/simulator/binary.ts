@@ -13,9 +13,12 @@ export interface LxdBinarySpec {
   readonly names: readonly string[];
   readonly globalSchema: number;
   readonly localSchema: number;
-  /** Embedded in the file as text, so that binaries with the same API extension count differ. */
+  /**
+   * The LXD version. It is embedded in the fake binary as text, so that binaries with the same API extension count
+   * differ.
+   */
   readonly version: string;
-  /** The load address of the segment. Defaults to 0x400000. */
+  /** The load address of the binary's single ELF segment. Defaults to 0x400000. */
   readonly loadAddress?: number;
   /** Whether to mark the file as a position-independent executable. */
   readonly pie?: boolean;
@@ -64,8 +67,8 @@ function writeHeaders(file: DataView, loadAddress: number, pie: boolean): void {
 }
 
 /**
- * Assigns a file offset to each name. Like Go's linker, it sorts the strings by length and packs them without
- * separators.
+ * Assigns a file offset to each API extension name. Like Go's linker, it sorts the strings by length and packs them
+ * without separators.
  */
 function assignOffsets(names: readonly string[], from: number): ReadonlyMap<string, number> {
   const offsets = new Map<string, number>();
@@ -81,7 +84,7 @@ function assignOffsets(names: readonly string[], from: number): ReadonlyMap<stri
 export function buildLxdBinary(spec: LxdBinarySpec): Uint8Array {
   const { names, loadAddress = 0x400000 } = spec;
   if (names[0] !== FIRST_NAME || names.length <= 50 || new Set(names).size !== names.length) {
-    throw new Error('not a list of API extensions');
+    throw new Error('invalid list of API extensions');
   }
   const texts = new TextEncoder().encode(`lxd ${spec.version}\n${buildSchemaStatements(spec)}`);
   const textsAt = ELF_HEADER_BYTES + PROGRAM_HEADER_BYTES;

@@ -11,7 +11,7 @@ export type Series = '5.21' | '5.0';
 
 function createBuild(revision: string, version: string, release: string): Build {
   const entry = findRelease(releaseTable, release);
-  if (entry === null) throw new Error(`the release table has no ${release}`);
+  if (entry === null) throw new Error(`release ${release} is not in the release table`);
   const { extensions, schema, localSchema, hasFix } = entry;
   return { revision, version, release, extensions, schema, localSchema: localSchema ?? 0, hasFix };
 }
@@ -23,7 +23,7 @@ export interface SeriesBuilds {
   readonly lower: Build;
   /** The build that precedes `lower`. */
   readonly older: Build;
-  /** A build in another channel. */
+  /** A build in a snap channel other than the tracked one. */
   readonly other?: { readonly channel: string; readonly build: Build };
 }
 
@@ -31,7 +31,10 @@ export function allBuilds({ higher, lower, older, other }: SeriesBuilds): readon
   return [higher, lower, older, ...(other === undefined ? [] : [other.build])];
 }
 
-/** `fixed` selects a pair of builds that both have the upstream fix. Such a pair exists only in the 5.21 series. */
+/**
+ * `fixed` selects a pair of builds that both have LXD's version skew fix (canonical/lxd#15314). Such a pair exists only
+ * in the 5.21 series.
+ */
 export function getSeriesBuilds(series: Series, pair: 'plain' | 'fixed'): SeriesBuilds {
   if (pair === 'fixed') {
     return {

@@ -14,7 +14,7 @@ import type { SimulatorInfo } from './host/saved-state.ts';
 
 export interface EnsureOptions {
   readonly dir: string;
-  /** Null selects the scenario that is running or saved in the directory, or else the default scenario. */
+  /** Null selects the scenario that is running or saved in `dir`, or else the default scenario. */
   readonly scenario: string | null;
   readonly series?: Series;
   /** Discard the saved state of the scenario. This does not stop a running simulator. */
@@ -74,12 +74,12 @@ export async function ensureSimulator(options: EnsureOptions): Promise<EnsuredSi
     if (info !== null) return { ...info, started: true };
     await sleep(POLL_INTERVAL_MS);
   }
-  throw new Error(`the rehearsal did not start: ${readFileSync(logFile, 'utf8').trim().slice(-500)}`);
+  throw new Error(`the simulator did not start: ${readFileSync(logFile, 'utf8').trim().slice(-500)}`);
 }
 
 /**
- * Stops the simulator in the directory. Returns true if one was running and its process has exited; a removed info file
- * is not enough.
+ * Stops the simulator in `dir`. Returns true if one was running and its process has exited; the removal of its
+ * `rehearsal.json` is not enough.
  */
 export async function stopSimulator(dir: string): Promise<boolean> {
   const layout = buildLayout(resolve(dir));

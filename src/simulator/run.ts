@@ -68,14 +68,15 @@ const CLUSTER_NAME = 'rehearsal';
  * already running in the directory.
  */
 export async function runSimulator(options: SimulatorOptions): Promise<Simulator> {
-  if (process.platform !== 'linux') throw new Error('it needs Linux, since the members’ scripts run on this machine');
+  if (process.platform !== 'linux')
+    throw new Error('the simulator requires Linux, because it runs the member scripts on this machine');
   const scenario = findScenario(options.scenario);
-  if (scenario === undefined) throw new Error(`there is no scenario ${options.scenario}`);
+  if (scenario === undefined) throw new Error(`unknown scenario ${options.scenario}`);
   const series = options.series ?? '5.21';
   const layout = buildLayout(resolve(options.dir));
   mkdirSync(layout.dir, { recursive: true, mode: 0o700 });
   const other = findRunningSimulator(layout);
-  if (other !== null) throw new Error(`one runs in ${layout.dir} already, as process ${String(other.pid)}`);
+  if (other !== null) throw new Error(`a simulator is already running in ${layout.dir} (PID ${String(other.pid)})`);
   rmSync(layout.stopFile, { force: true });
   const saved = loadSimulation(layout);
   const isSame = saved?.scenario === scenario.name && saved.series === series;
@@ -111,8 +112,9 @@ async function startSimulator(startup: StartupContext): Promise<Simulator> {
   const servers = await openServers(startup, () => {
     activeAt = Date.now();
   });
-  const places = listEndpoints(state, servers);
-  const saveState = (): void => saveSimulation(layout, { version: 1, scenario: scenario.name, series, places, state });
+  const endpoints = listEndpoints(state, servers);
+  const saveState = (): void =>
+    saveSimulation(layout, { version: 1, scenario: scenario.name, series, places: endpoints, state });
   const simulation = startLiveSimulation(layout, state, () => {
     const now = Date.now();
     if (servers.some((server) => server.running() > 0)) activeAt = now;
@@ -138,7 +140,7 @@ async function startSimulator(startup: StartupContext): Promise<Simulator> {
     finish();
     return ended;
   }
-  const info = writeConnectionFiles(startup, places);
+  const info = writeConnectionFiles(startup, endpoints);
   return { info, config: layout.config, world: simulation.world, ended, close };
 }
 
@@ -150,18 +152,20 @@ function listEndpoints(state: SimulatedCluster, servers: readonly MemberServer[]
   }));
 }
 
-/** Writes the configuration files and then the info file, so that a client that sees the info file can connect. */
+/**
+ * Writes the configuration files and then `rehearsal.json`, so that a client that sees `rehearsal.json` can connect.
+ */
 function writeConnectionFiles(
   { layout, scenario, series, state }: StartupContext,
-  places: readonly MemberEndpoint[],
+  endpoints: readonly MemberEndpoint[],
 ): SimulatorInfo {
   const changed = new Set(state.members.filter((one) => one.faults.hostKeyChanged).map((one) => one.name));
-  writeKnownHosts(layout, places, changed);
+  writeKnownHosts(layout, endpoints, changed);
   writeClustersConfig(
     layout,
     CLUSTER_NAME,
-    places,
-    `Rehearsal "${scenario.name}", not production; --fresh begins it anew`,
+    endpoints,
+    `Simulated cluster "${scenario.name}", not production; --fresh resets it`,
   );
   const info: SimulatorInfo = {
     pid: process.pid,
@@ -169,7 +173,7 @@ function writeConnectionFiles(
     scenario: scenario.name,
     series,
     config: layout.config,
-    members: places,
+    members: endpoints,
   };
   writeInfo(layout, info);
   return info;
@@ -206,7 +210,7 @@ async function openServer(
         onText(member.name, input ?? command);
         return spawnScript(layout, member.name, command, member.faults.delayMs / 1000);
       }
-      return { refusal: `rehearsal: refused, a path of LXD’s own does not hang on LOCKSTEP_ROOT: ${path}` };
+      return { refusal: `simulator: script refused because an LXD path is not prefixed with LOCKSTEP_ROOT: ${path}` };
     },
   });
 }

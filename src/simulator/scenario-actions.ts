@@ -20,7 +20,7 @@ export interface ScenarioActions {
   readonly names: readonly string[];
   member(name: string): SimulatedMember;
   /** Advances the simulated time by this many seconds. */
-  pass(seconds: number): void;
+  advanceSeconds(seconds: number): void;
   /** Runs `snap refresh lxd --revision=…` on the members in parallel. */
   refresh(names: readonly string[], revision: string): void;
   /** Runs `snap stop lxd` on the members in parallel, which also stops their instances. */
@@ -51,7 +51,7 @@ export function createScenarioActions(world: World, builds: SeriesBuilds): Scena
     builds,
     names: state.members.map((member) => member.name),
     member: (name) => requireMember(state, name),
-    pass: (seconds) => advance(world, state.now + seconds * 1000),
+    advanceSeconds: (seconds) => advance(world, state.now + seconds * 1000),
     refresh(names, revision) {
       forEachMember(names, (member) => {
         const steps = buildRefreshSteps(revision);
@@ -106,5 +106,5 @@ export function bootCluster(actions: ScenarioActions): void {
     startSockets(member);
     startUnit(actions.world, member);
   }
-  actions.pass(20);
+  actions.advanceSeconds(20);
 }

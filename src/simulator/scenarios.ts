@@ -1,6 +1,7 @@
 /**
  * The simulator's scenarios. Each is a short history that is played on a healthy cluster before Lockstep first probes
- * it. The names and end states match those of the lab, which uses real daemons, so that the two can be compared.
+ * it. The names and end states match those of the lab tests, which use real LXD daemons, so that the two can be
+ * compared.
  */
 import type { ScenarioActions } from './scenario-actions.ts';
 
@@ -10,23 +11,25 @@ export interface Scenario {
   readonly summary: string;
   /** The number of members. Defaults to 3. */
   readonly size?: number;
-  /** `fixed` uses releases that have the upstream fix, regardless of the requested series. */
+  /**
+   * `fixed` uses releases that have LXD's version skew fix (canonical/lxd#15314), regardless of the requested series.
+   */
   readonly pair?: 'fixed';
   /** Start the cluster on the older build instead of the newer one. */
   readonly from?: 'lower';
   /** Plays the scenario on a healthy cluster. It may take at most 100 s of simulated time. */
-  readonly happen: (actions: ScenarioActions) => void;
+  readonly play: (actions: ScenarioActions) => void;
 }
 
 /** Downgrades every member, so that all of them fail the startup check and crash-loop. */
 function downgradeAll(actions: ScenarioActions): void {
   actions.refresh(actions.names, actions.builds.lower.revision);
-  actions.pass(60);
+  actions.advanceSeconds(60);
 }
 
 function downgradeLast(actions: ScenarioActions): void {
   actions.refresh(['m3'], actions.builds.lower.revision);
-  actions.pass(40);
+  actions.advanceSeconds(40);
 }
 
 const MIB = 1024 ** 2;
@@ -34,164 +37,165 @@ const MIB = 1024 ** 2;
 export const SCENARIOS: readonly Scenario[] = [
   {
     name: 'downgraded-all',
-    summary: 'every member was put on an older release; all crash-loop on a counter that is too high',
-    happen: downgradeAll,
+    summary: 'all members were downgraded and are crash-looping because the recorded API extension count is too high',
+    play: downgradeAll,
   },
-  { name: 'healthy', summary: 'three members in step', happen: () => undefined },
+  { name: 'healthy', summary: 'a healthy cluster with three members', play: () => undefined },
   {
     name: 'upgraded',
-    summary: 'three members in step after an upgrade; each still keeps the release of before',
+    summary: 'a healthy cluster after an upgrade; each member still has the previous revision installed',
     from: 'lower',
-    happen(actions) {
+    play(actions) {
       actions.refresh(actions.names, actions.builds.higher.revision);
-      actions.pass(60);
+      actions.advanceSeconds(60);
     },
   },
   {
     name: 'downgraded-one',
-    summary: 'one of three was put on an older release and crash-loops; the other two serve',
-    happen: downgradeLast,
+    summary: 'one of three members was downgraded and is crash-looping; the other two are online',
+    play: downgradeLast,
   },
   {
     name: 'downgraded-minority-patched',
-    summary: 'one was put on an older release and patched by hand: green today, stuck at the next restart of another',
-    happen(actions) {
+    summary:
+      'one member was downgraded and patched manually; all are online, but any other member will hang when it restarts',
+    play(actions) {
       downgradeLast(actions);
       actions.writePatch('m3', `UPDATE nodes SET api_extensions=${String(actions.builds.lower.extensions)};\n`);
-      actions.pass(30);
+      actions.advanceSeconds(30);
     },
   },
   {
     name: 'upgrade-waiting',
-    summary: 'one of three was upgraded and waits for the others',
+    summary: 'one of three members was upgraded and is waiting for the others',
     from: 'lower',
-    happen(actions) {
+    play(actions) {
       actions.refresh(['m1'], actions.builds.higher.revision);
-      actions.pass(40);
+      actions.advanceSeconds(40);
     },
   },
   {
     name: 'stale-while-serving',
-    summary: 'two of three went ahead and were put back: their rows stayed high, they crash-loop; the third serves',
+    summary: 'two of three members were upgraded, then rolled back, and are crash-looping; the third is online',
     from: 'lower',
-    happen(actions) {
+    play(actions) {
       actions.sql(
         `UPDATE nodes SET api_extensions=${String(actions.builds.higher.extensions)} WHERE name IN ('m2','m3')`,
       );
       actions.restart(['m2', 'm3']);
-      actions.pass(40);
+      actions.advanceSeconds(40);
     },
   },
   {
     name: 'stopped-all',
-    summary: 'every member was stopped and put on an older release; nothing runs',
-    happen(actions) {
+    summary: 'all members were stopped and then downgraded; LXD is not running on any of them',
+    play(actions) {
       actions.snapStop(actions.names);
-      actions.pass(10);
+      actions.advanceSeconds(10);
       actions.swapRevision(actions.names, actions.builds.lower.revision);
-      actions.pass(30);
+      actions.advanceSeconds(30);
     },
   },
   {
     name: 'quorum-lost',
-    summary: 'two of three members are stopped; the third has no leader',
-    happen(actions) {
+    summary: 'two of three members are stopped, so the cluster has no quorum and no leader',
+    play(actions) {
       actions.snapStop(['m2', 'm3']);
-      actions.pass(40);
+      actions.advanceSeconds(40);
     },
   },
   {
     name: 'schema-newer',
-    summary: 'the database schema is above what the binaries know; one member crash-loops on it',
-    happen(actions) {
+    summary: 'the database schema is newer than the installed LXD supports; one member is crash-looping',
+    play(actions) {
       const schema = String(actions.builds.higher.schema + 1);
       actions.sql(`INSERT INTO schema (version, updated_at) VALUES (${schema}, strftime('%s','now'))`);
       actions.sql(`UPDATE nodes SET schema=${schema}`);
       actions.restart(['m3']);
-      actions.pass(40);
+      actions.advanceSeconds(40);
     },
   },
   {
     name: 'partition',
-    summary: 'one member is cut off: connections to it are never answered',
-    happen(actions) {
+    summary: 'one member is cut off by a network partition; connections to it hang',
+    play(actions) {
       actions.member('m3').faults.partitioned = true;
-      actions.pass(40);
+      actions.advanceSeconds(40);
     },
   },
   {
     name: 'leftover-patch',
-    summary: 'a healthy cluster with a forgotten patch.global.sql on one member',
-    happen(actions) {
+    summary: 'a healthy cluster with a leftover patch.global.sql on one member',
+    play(actions) {
       actions.writePatch('m2', `UPDATE nodes SET api_extensions=${String(actions.builds.lower.extensions)};\n`);
-      actions.pass(5);
+      actions.advanceSeconds(5);
     },
   },
   {
     name: 'bad-patch',
-    summary: 'as downgraded-all, and a hand-written patch with a mistake on one member fails at every start',
-    happen(actions) {
+    summary: 'like downgraded-all, and one member has an invalid hand-written patch that fails on every start',
+    play(actions) {
       downgradeAll(actions);
       actions.writePatch('m1', `UPDATE knots SET api_extensions=${String(actions.builds.lower.extensions)};\n`);
-      actions.pass(15);
+      actions.advanceSeconds(15);
     },
   },
   {
     name: 'disk-full',
-    summary: 'a healthy cluster with next to no free space on one member',
-    happen(actions) {
+    summary: 'a healthy cluster with almost no free disk space on one member',
+    play(actions) {
       actions.member('m2').faults.freeBytes = MIB;
     },
   },
   {
     name: 'host-key-changed',
-    summary: 'a healthy cluster, one member of which shows another host key than the known one',
-    happen(actions) {
+    summary: 'a healthy cluster in which the SSH host key of one member has changed',
+    play(actions) {
       actions.member('m2').faults.hostKeyChanged = true;
     },
   },
   {
     name: 'slow-member',
-    summary: 'a healthy cluster, one member of which starts everything 4 s late',
-    happen(actions) {
+    summary: 'a healthy cluster in which one member delays every command by 4 s',
+    play(actions) {
       actions.member('m2').faults.delayMs = 4000;
     },
   },
   {
     name: 'clock-offset',
-    summary: 'a healthy cluster, one clock of which is 90 s ahead',
-    happen(actions) {
+    summary: 'a healthy cluster in which the clock of one member is 90 s ahead',
+    play(actions) {
       actions.member('m3').faults.clockOffsetMs = 90_000;
     },
   },
   {
     name: 'mixed-binaries',
-    summary: 'two members were put on an older release and the third on one older still; all crash-loop',
-    happen(actions) {
+    summary: 'two members were downgraded to one release and the third to an even older one; all are crash-looping',
+    play(actions) {
       actions.refresh(['m1', 'm2'], actions.builds.lower.revision);
       actions.refresh(['m3'], actions.builds.older.revision);
-      actions.pass(60);
+      actions.advanceSeconds(60);
     },
   },
   {
     name: 'sudo-refused',
-    summary: 'a healthy cluster, and sudo asks for a password on one member',
-    happen(actions) {
+    summary: 'a healthy cluster in which sudo requires a password on one member',
+    play(actions) {
       actions.member('m2').faults.sudoRefused = true;
     },
   },
   {
     name: 'auto-refresh-not-held',
-    summary: 'a healthy cluster whose members may be refreshed at any time',
-    happen(actions) {
+    summary: 'a healthy cluster without a refresh hold, so snapd may refresh its members at any time',
+    play(actions) {
       for (const name of actions.names) actions.member(name).held = false;
     },
   },
   {
     name: 'newer-in-channel',
-    summary: 'a healthy cluster; the channel has a newer release that counts more, and refreshes are held',
+    summary: 'a healthy cluster; the channel has a newer release with more API extensions, and refreshes are held',
     from: 'lower',
-    happen(actions) {
+    play(actions) {
       actions.release(actions.builds.higher.revision);
     },
   },
@@ -200,85 +204,89 @@ export const SCENARIOS: readonly Scenario[] = [
     summary: 'a healthy cluster; the channel has a newer release with the same database schema, ready for an upgrade',
     pair: 'fixed',
     from: 'lower',
-    happen(actions) {
+    play(actions) {
       actions.release(actions.builds.higher.revision);
     },
   },
   {
     name: 'left-behind',
-    summary: 'members refreshed themselves past one with an open session; it was restarted since, and nobody serves',
+    summary:
+      'an open session kept one member from refreshing with the others; it was then restarted, and no member is online',
     pair: 'fixed',
     from: 'lower',
-    happen(actions) {
+    play(actions) {
       actions.release(actions.builds.higher.revision);
       actions.openSession('m3');
       actions.refresh(['m1'], actions.builds.higher.revision);
-      actions.pass(60);
+      actions.advanceSeconds(60);
       actions.closeSessions('m3');
       actions.restart(['m3']);
-      actions.pass(20);
+      actions.advanceSeconds(20);
     },
   },
   {
     name: 'evacuated',
-    summary: 'one member is evacuated; the others serve',
-    happen(actions) {
+    summary: 'one member is evacuated; the others are online',
+    play(actions) {
       actions.evacuate('m3');
-      actions.pass(5);
+      actions.advanceSeconds(5);
     },
   },
   {
     name: 'refresh-in-progress',
-    summary: 'a healthy cluster; snapd on one member is in the middle of a refresh',
-    happen(actions) {
+    summary: 'a healthy cluster with a snap refresh in progress on one member',
+    play(actions) {
       actions.pendingChange('m2');
-      actions.pass(5);
+      actions.advanceSeconds(5);
     },
   },
   {
     name: 'dead-row',
-    summary: 'one member went ahead and died; the other two were restarted and crash-loop on its record alone',
+    summary:
+      'one member was upgraded and died; the other two were restarted and crash-loop because of its database row',
     from: 'lower',
-    happen(actions) {
+    play(actions) {
       actions.member('m3').faults.partitioned = true;
       actions.sql(`UPDATE nodes SET api_extensions=${String(actions.builds.higher.extensions)} WHERE name='m3'`);
-      actions.pass(5);
+      actions.advanceSeconds(5);
       actions.restart(['m1', 'm2']);
-      actions.pass(70);
+      actions.advanceSeconds(70);
     },
   },
   {
     name: 'dead-row-waiting',
-    summary: 'one member died before an upgrade; the other two were upgraded and wait for it for ever',
+    summary: 'one member died before an upgrade; the other two were upgraded and wait for it indefinitely',
     from: 'lower',
-    happen(actions) {
+    play(actions) {
       actions.member('m3').faults.partitioned = true;
       actions.refresh(['m1', 'm2'], actions.builds.higher.revision);
-      actions.pass(90);
+      actions.advanceSeconds(90);
     },
   },
   {
     name: 'self-healing',
-    summary: 'one member was put from 5.21.5 on 5.21.4: it waits, nothing crash-loops, no patch is due',
+    summary:
+      'one member was downgraded from 5.21.5 to 5.21.4; it waits instead of crash-looping, and no patch is needed',
     pair: 'fixed',
-    happen(actions) {
+    play(actions) {
       actions.refresh(['m3'], actions.builds.lower.revision);
-      actions.pass(40);
+      actions.advanceSeconds(40);
     },
   },
   {
     name: 'healing-on',
-    summary: 'as downgraded-all, in a cluster that heals itself: LXD would start instances of silent members elsewhere',
-    happen(actions) {
+    summary:
+      'like downgraded-all, with cluster healing enabled: LXD would start the instances of offline members elsewhere',
+    play(actions) {
       actions.sql(`INSERT INTO config (key, value) VALUES ('cluster.healing_threshold', '300')`);
       downgradeAll(actions);
     },
   },
   {
     name: 'large',
-    summary: 'as downgraded-all, with sixteen members',
+    summary: 'like downgraded-all, with 16 members',
     size: 16,
-    happen: downgradeAll,
+    play: downgradeAll,
   },
 ];
 

@@ -8,7 +8,7 @@
  * - n: refused, the user lacks the role
  * - o: refused, the user requested the run
  * - c: refused, approvals from the console are disabled
- * - w: refused, outside the change window
+ * - w: refused, outside the maintenance window
  * - g: refused, a break-glass reason is required
  * - e: refused, the run has expired
  */
@@ -42,7 +42,7 @@ const ROLES: Roles = {
   approvers: ['slack:UAPPR', 'slack:UBOTH', 'slack:UREQ', 'console:carl', 'slack:group:S1'],
 };
 
-/** A change window that is closed during the tests, whose clock is set to a Monday. */
+/** A maintenance window that is closed during the tests, whose clock is set to a Monday. */
 const CLOSED_WINDOW: ClusterConfig['changeWindow'] = { days: ['sun'], from: '01:00', to: '02:00', timezone: 'UTC' };
 
 export const POLICIES = {

@@ -25,7 +25,7 @@ import { RELEASES } from '../support/releases.ts';
 import { SILENT_LOG } from '../support/silent-log.ts';
 import type { Row, InitialState } from './authorization-table.ts';
 
-const KEY = 'a key of the test';
+const KEY = 'test key';
 const OBSERVATION = downgradedAll();
 
 export interface Attempt {
@@ -162,7 +162,7 @@ async function createRun(
 ): Promise<Run> {
   const { store, clock } = fixture;
   const drafted = await store.draftRun(await getDraft(requester, options, stage));
-  if (!drafted.ok) throw new Error('the run could not be drafted');
+  if (!drafted.ok) throw new Error('the run could not be planned');
   const run = drafted.value;
   if (stage.startsWith('pending')) return run;
   const at = clock.now;
@@ -226,7 +226,7 @@ async function getDraft(requester: Person, options: ClusterOptions, stage: Initi
   const permissiveOptions = { ...options, roles: { operators: ['*'] } };
   await fixture.handlerFor(permissiveOptions, store)(inbound(requester, { kind: 'line', text: line }));
   const draft = drafts.get(key);
-  if (draft === undefined) throw new Error('the run could not be drafted');
+  if (draft === undefined) throw new Error('the run could not be planned');
   return draft;
 }
 

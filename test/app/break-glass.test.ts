@@ -84,8 +84,8 @@ describe('a plan that requires break-glass', () => {
       },
     );
     await world.type('alice', DEAD_MEMBER_RECOVERY);
-    expect(printed).toContain('prod: BREAK-GLASS: a recovery waits for approval');
-    expect(printed).toContain('This gives m3 up.');
+    expect(printed).toContain('prod: BREAK-GLASS: recovery needs approval');
+    expect(printed).toContain('excludes m3 as dead');
     expect(printed).toContain('console:carol');
     expect(printed).not.toContain('console:bob');
     await world.type('alice', 'runs');

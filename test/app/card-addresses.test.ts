@@ -82,9 +82,7 @@ test("a recovery requested in another channel posts its cards in the cluster's c
     `slack ${CLUSTER_CHANNELS.slack} null`,
     `discord ${CLUSTER_CHANNELS.discord} null`,
   ]);
-  expect(privateReplies().map(({ summary }) => summary)).toEqual([
-    expect.stringMatching(/^r\w+ waits for approval\.$/),
-  ]);
+  expect(privateReplies().map(({ summary }) => summary)).toEqual([expect.stringMatching(/r\w+ is awaiting approval/)]);
   expect(JSON.stringify(privateReplies())).toContain(`https://chat.example/${CLUSTER_CHANNELS.slack}/1.`);
 });
 
@@ -103,17 +101,17 @@ test('a typed approval is confirmed privately with a link to the card', async ()
   await type('ADA', 'recover prod', { channel: CLUSTER_CHANNELS.slack });
   await type('BEN', 'approve --no-wait');
   expect(privateReplies().map(({ summary }) => summary)).toEqual([
-    expect.stringMatching(/^Approved r\w+; it starts\.$/),
+    expect.stringMatching(/^Approved run r\w+\..* starts now/),
   ]);
   expect(JSON.stringify(privateReplies())).toContain('https://chat.example/');
 });
 
 test("an incident opened in another channel posts its cards in the cluster's channels", async () => {
-  await type('ADA', 'incident open prod out of step');
+  await type('ADA', 'incident open prod version skew');
   const [incident] = await world.store.listIncidents({});
   const cards = await world.store.listCards({ kind: 'incident', incident: incident!.id });
   expect(cards.map(({ address }) => address.channel)).toEqual([CLUSTER_CHANNELS.slack, CLUSTER_CHANNELS.discord]);
-  expect(JSON.stringify(privateReplies())).toContain('See its card');
+  expect(JSON.stringify(privateReplies())).toContain('View the card');
 });
 
 test("a refused approval is also posted once in the run's thread, because a private reply is easy to miss", async () => {

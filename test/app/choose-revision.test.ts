@@ -33,7 +33,7 @@ function buildInput(members: readonly Spec[], overrides: Partial<UpgradeCandidat
     to: null,
     offers: new Map(named.map(({ member, offer: update = UP_TO_DATE }) => [member, update])),
     heads: new Map(),
-    kept: new Map(),
+    retainedRevisions: new Map(),
     ...overrides,
   };
 }
@@ -80,18 +80,18 @@ test('upgrades all members to the newest revision if the snap store offers it to
 test('chooses a revision per architecture and passes the version to the planner', () => {
   const members = [{ offer: available('38767') }, { architecture: ARM, revision: '32460', offer: available('38770') }];
   expect(choose(members)).toEqual({ to: '5.21.4-aee7e08', revisions: ['38767', '38770'] });
-  expect(choose(members, { to: '38767' })).toMatch(/several architectures.*--to 5\.21\.4/);
+  expect(choose(members, { to: '38767' })).toMatch(/^several-architectures: .*--to 5\.21\.4/);
 });
 
 test('reports that every member already runs the target', () => {
-  expect(choose([{}, {}])).toMatch(/^there-already: Every member has the newest of its channel: LXD 5\.21\.3/);
-  expect(choose([{}, {}], { to: '5.21.3' })).toMatch(/^there-already: Every member has LXD 5\.21\.3/);
+  expect(choose([{}, {}])).toMatch(/^there-already: .*newest release in their channel: LXD 5\.21\.3/);
+  expect(choose([{}, {}], { to: '5.21.3' })).toMatch(/^there-already: All members already have LXD 5\.21\.3/);
 });
 
 test('resolves a version from any channel or from the revisions kept on the members', () => {
   expect(choose([{}], { to: '6.6', heads: HEADS })).toMatchObject({ to: '38700' });
-  expect(choose([{}], { to: '5.21.2', kept: new Map([[AMD, '30131']]) })).toMatchObject({ to: '30131' });
-  expect(choose([{}], { to: '5.21.9', heads: HEADS })).toMatch(/^no-version: No channel has LXD 5\.21\.9/);
+  expect(choose([{}], { to: '5.21.2', retainedRevisions: new Map([[AMD, '30131']]) })).toMatchObject({ to: '30131' });
+  expect(choose([{}], { to: '5.21.9', heads: HEADS })).toMatch(/^no-version: LXD 5\.21\.9 is not/);
 });
 
 test('accepts a revision that is in no channel and leaves its validation to the snap store', () => {
@@ -100,7 +100,7 @@ test('accepts a revision that is in no channel and leaves its validation to the 
 
 test('does not mistake an unreachable snap store for an up-to-date channel', () => {
   const members = [{ offer: { kind: 'unknown', text: 'no such host' } as const }];
-  expect(choose(members)).toMatch(/could not be asked on m1: no such host/);
+  expect(choose(members)).toMatch(/^store-silent: .* on m1: no such host/);
   expect(choose(members, { heads: HEADS })).toMatch(/^there-already/);
 });
 

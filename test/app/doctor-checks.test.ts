@@ -42,7 +42,9 @@ describe('the check for required commands on a member', () => {
     expect(await commandChecks({ lacks: ['flock', 'sqlite3'] })).toMatchObject([
       {
         state: 'fail',
-        next: 'Not found there: flock, sqlite3 (without it the tables of a member whose LXD does not answer can’t be read). On m2: sudo apt install util-linux sqlite3',
+        next: expect.stringMatching(
+          /: flock, sqlite3 \(.*database tables.*\)\. Run on m2: sudo apt install util-linux sqlite3$/,
+        ) as string,
       },
     ]);
   });
@@ -61,7 +63,7 @@ describe('the check for required commands on a member', () => {
 describe('the snap store check', () => {
   test.each([
     [undefined, null],
-    [{ opensAt: Date.parse('2026-11-23T05:10:00Z') }, 'An upgrade closed it until 05:10 UTC.'],
+    [{ opensAt: Date.parse('2026-11-23T05:10:00Z') }, 'An upgrade blocked access until 05:10 UTC.'],
     [{ opensAt: null }, 'sudo snap unset system store.access'],
   ])('warns only if snap store access is blocked: %o', async (storeClosed, next) => {
     const observation = buildObservation({ members: threeMemberSpecs({}, { m2: { facts: { storeClosed } } }) });

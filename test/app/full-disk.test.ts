@@ -7,7 +7,7 @@ import { createWorld, listData, only, type World } from './world.ts';
 let world: World;
 afterEach(() => world.close());
 
-const FULL = { code: 'data-full', text: 'No room in /data.', next: 'Make room there.' } as const;
+const FULL = { code: 'data-full', text: '/data is full.', next: 'Free up disk space.' } as const;
 
 function setUp(): void {
   const full = (): Promise<never> => Promise.reject(new StoreError(FULL));

@@ -30,9 +30,9 @@ describe('an incident', () => {
     expect(card?.to.user).toBeNull();
     expect(card?.message.actions.map(({ label }) => label)).toEqual([
       'Acknowledge',
-      'Mitigated',
+      'Mark mitigated',
       'Resolve',
-      'Draft recovery',
+      'Plan recovery',
     ]);
     expect(lines.find((line) => line.data?.kind === 'incident')?.to.user).toBe('alice');
   });

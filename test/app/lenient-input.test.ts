@@ -102,7 +102,7 @@ describe('a command typed in the channel of another cluster', () => {
     ['on cluster prod, no member answers', 'no member answers'],
     ['"prod is slow"', 'prod is slow'],
     ['ｐｒｏｄ： no member answers', 'no member answers'],
-    ['on prod', 'Something is wrong with prod'],
+    ['on prod', 'Unspecified problem on prod'],
   ])('opens an incident on the cluster it names: %s', async (input, title) => {
     setUp('prod', 'lab');
     await typeInChannel('lab', `incident open ${input}`);
@@ -191,7 +191,7 @@ test.each([
 ])('reject does not fall back to another run when the id has unusual characters in or around it: %s', async (input) => {
   setUp('prod');
   const { run } = only(await world.type('alice', 'recover prod'), 'plan');
-  expect(only(await world.type('bob', `reject ${input}`), 'problem').text).toMatch(/^There is no run r000000\./);
+  expect(only(await world.type('bob', `reject ${input}`), 'problem').text).toMatch(/^Run r000000 was not found/);
   expect((await world.store.findRun(run as RunId))?.state).toBe('awaiting-approval');
 });
 

@@ -22,9 +22,9 @@ function computeSample(spec) {
 }
 
 test('a cluster counts as healthy if every member is online and there is no version skew', () => {
-  expect(computeSample(HEALTHY)).toMatchObject({ isInStep: true, isComplete: true });
-  expect(computeSample({ ...HEALTHY, rows: 9999 })).toMatchObject({ isInStep: false, isComplete: true });
-  expect(computeSample(UNREACHABLE)).toMatchObject({ isInStep: false, isComplete: false });
+  expect(computeSample(HEALTHY)).toMatchObject({ isHealthy: true, isComplete: true });
+  expect(computeSample({ ...HEALTHY, rows: 9999 })).toMatchObject({ isHealthy: false, isComplete: true });
+  expect(computeSample(UNREACHABLE)).toMatchObject({ isHealthy: false, isComplete: false });
 });
 
 test('the finding for a healthy cluster is not counted as a finding', () => {

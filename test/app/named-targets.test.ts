@@ -62,7 +62,7 @@ describe('reject', () => {
     const run = await createPendingRun('prod');
     const problem = only(await world.type('bob', `reject ${input}`), 'problem');
     expect(problem.code).toBe('unknown-run');
-    expect(problem.text).toMatch(/^There is no run r(?:000000|9)\./);
+    expect(problem.text).toMatch(/^Run r(?:000000|9) was not found/);
     expect((await world.store.findRun(run))?.state).toBe('awaiting-approval');
   });
 
@@ -112,7 +112,7 @@ describe('an incident named in a command', () => {
       const problem = only(await world.type('alice', `incident ${action} ${input}`), 'problem');
       expect(problem, action).toMatchObject({
         code: 'unknown-incident',
-        text: expect.stringMatching(/^There is no incident i000000\./) as string,
+        text: expect.stringMatching(/^Incident i000000 was not found/) as string,
       });
     }
     expect((await world.store.findIncident(incident))?.state).toBe('open');
@@ -129,7 +129,7 @@ describe('an incident named in a command', () => {
     expect(only(await world.type('alice', 'incident resolve prod: a loose cable'), 'incident').incident).toBe(prod);
     expect(only(await world.type('alice', 'incident resolve prod, again'), 'refusal').reasons[0]?.text).toContain(prod);
     expect(only(await world.type('alice', 'incident resolve r000000 worked'), 'refusal').reasons[0]?.text).toBe(
-      'There has been no incident of r000000 yet.',
+      'No incidents have been recorded for r000000 yet.',
     );
     expect((await world.store.findIncident(lab))?.state).toBe('mitigated');
   });
@@ -206,7 +206,7 @@ test('free text after incident ack is recorded', async () => {
   await world.type('alice', 'incident ack on my way');
   const entries = await world.store.listTimeline({ incident });
   expect(entries.find(({ kind }) => kind === 'incident-acknowledged')?.text).toBe(
-    `Acknowledged ${incident}: on my way`,
+    `Acknowledged incident ${incident}: on my way`,
   );
 });
 

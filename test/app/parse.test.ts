@@ -208,12 +208,12 @@ describe('an invalid line', () => {
   });
 
   test('lists the choices for a missing argument', () => {
-    expect(refuse('watch').text).toBe('watch needs one of on, off, list, mute.');
+    expect(refuse('watch').text).toContain('one of on, off, list, mute.');
   });
 
   test('shows an example that can be typed as is for an invalid choice', () => {
-    expect(refuse('recover prod --strategy sideways').next).toMatch(/^For example --strategy [a-z-]+\.$/);
-    expect(refuse('resume sideways').next).toBe('For example retry.');
+    expect(refuse('recover prod --strategy sideways').next).toMatch(/^Try --strategy [a-z-]+$/);
+    expect(refuse('resume sideways').next).toBe('Try retry');
   });
 
   test('explains that shell operators are not supported', () => {

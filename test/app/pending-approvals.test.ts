@@ -23,12 +23,12 @@ async function advanceMinutes(minutes: number) {
 
 test('approvers get one reminder halfway through the approval timeout, and a notice when it expires', async () => {
   const noticesAfter = async (minutes: number) =>
-    (await advanceMinutes(minutes)).filter((text) => /still waits|expired/.test(text));
+    (await advanceMinutes(minutes)).filter((text) => /still needs approval|expired/.test(text));
   expect(await noticesAfter(7)).toEqual([]);
   const reminded = await noticesAfter(1);
-  expect(reminded).toEqual([expect.stringMatching(/^r\w+ still waits for approval, for 7 min( 0 s)? more\.$/)]);
+  expect(reminded).toEqual([expect.stringMatching(/^Run r\w+ .* expires in 7 min( 0 s)?\.$/)]);
   expect(await noticesAfter(1)).toEqual(reminded);
-  expect(await noticesAfter(6)).toEqual([...reminded, expect.stringContaining('expired: nobody approved it in time')]);
+  expect(await noticesAfter(6)).toEqual([...reminded, expect.stringContaining('expired without approval')]);
   expect((await noticesAfter(20)).length).toBe(2);
 });
 

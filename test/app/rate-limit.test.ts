@@ -47,7 +47,7 @@ test('in chat, the eleventh command within a minute gets one rate limit notice, 
     expect(await type('slack:U1', n % 2 === 0 ? 'status prod' : 'nonsense')).toHaveLength(1);
     world.clock.now += 1000;
   }
-  expect(await type('slack:U1', 'status prod')).toEqual([expect.stringMatching(/^one: .*10 commands a minute/)]);
+  expect(await type('slack:U1', 'status prod')).toEqual([expect.stringMatching(/^one: .*10 chat commands per minute/)]);
   expect(await type('slack:U1', 'status prod')).toEqual([]);
   expect(await type('slack:U2', 'status prod')).toHaveLength(1);
   for (const exemptCommand of ['approve', 'reject', 'abort', 'resume', 'aprove r123456'])

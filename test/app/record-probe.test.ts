@@ -30,7 +30,7 @@ test('a finding whose title changed is not recorded again, and is recorded as cl
   const cleared = (await world.store.listTimeline({ kind: 'finding-cleared' })).find(
     (item) => item.finding === 'stale-counter',
   );
-  expect(cleared).toMatchObject({ text: 'No longer so: It had another name', members: ['m1', 'm2', 'm3'] });
+  expect(cleared).toMatchObject({ text: 'Cleared: It had another name', members: ['m1', 'm2', 'm3'] });
 });
 
 test('findings stored in the format of an older Lockstep version are recognized', async () => {

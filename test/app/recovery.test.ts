@@ -27,7 +27,7 @@ async function timelineKinds(): Promise<readonly string[]> {
 }
 
 describe('recover', () => {
-  test('drafts a run and posts the approval card with the exact script of every step', async () => {
+  test('plans a run and posts the approval card with the exact script of every step', async () => {
     setUp();
     const lines = await world.type('alice', 'recover prod --reason "after the refresh"');
     const plan = only(lines, 'plan');
@@ -89,7 +89,7 @@ describe('recover', () => {
   });
 });
 
-test('a stale run has a button that drafts a new plan with the original options', async () => {
+test('a stale run has a button that creates a new plan with the original options', async () => {
   setUp();
   const run = await draft('recover prod --strategy stop-patch-start --reason "after the refresh"');
   await world.store.decide({
@@ -99,11 +99,11 @@ test('a stale run has a button that drafts a new plan with the original options'
     entries: [],
     tokenHash: null,
   });
-  const explanation = textExplanation('LXD on m2 was 5.21.2 and is 5.21.3. Nothing was changed.');
+  const explanation = textExplanation('LXD on m2 was 5.21.2 and is now 5.21.3. Nothing was changed.');
   const change = { run, from: ['approved'], to: 'stale', at: world.clock.now, explanation, entries: [] } as const;
   await world.store.changeState(change);
   const card = (await world.type('alice', 'status prod')).find(({ data }) => data?.kind === 'run');
-  expect(card?.message.actions.map(({ label }) => label)).toEqual(['Draft the new plan', 'Look again', 'Details']);
+  expect(card?.message.actions.map(({ label }) => label)).toEqual(['Plan again', 'Check status', 'Details']);
   const plan = only(await world.type('alice', String(card?.message.actions[0]?.n)), 'plan');
   expect(plan).toMatchObject({ strategy: 'stop-patch-start' });
   expect(plan.run).not.toBe(run);
@@ -129,10 +129,10 @@ test('the incident card reports a successful recovery instead of the result of a
     from: ['running'],
     to: 'succeeded',
     at: world.clock.now + 60_000,
-    mitigates: 'every member serves',
+    mitigates: 'all members are online',
   });
   const summaries = (await world.type('alice', 'runs')).map(({ message }) => message.summary);
-  expect(summaries).toContainEqual(expect.stringMatching(/^prod: in step again, after /));
+  expect(summaries).toContainEqual(expect.stringMatching(/^prod: incident mitigated after /));
   expect(summaries.join()).not.toContain('LXD is down');
 });
 
@@ -143,7 +143,7 @@ describe('a rollback', () => {
     await world.type('bob', `reject ${run}`);
     const refusal = only(await world.type('alice', `recover prod --strategy rollback --of ${run}`), 'refusal');
     expect(refusal.reasons).toEqual([
-      { code: 'rollback-not-possible', text: expect.stringContaining(`${run} is rejected`) as string },
+      { code: 'rollback-not-possible', text: expect.stringMatching(`${run} .*rejected`) as string },
     ]);
     expect(refusal.next).toContain(`runs ${run}`);
   });
@@ -194,7 +194,9 @@ describe('approve', () => {
     const lines = await world.type('bob', 'approve');
     expect(world.started).toEqual([run]);
     expect(listData(lines)).toEqual([expect.objectContaining({ kind: 'run', run, state: 'approved' })]);
-    expect(lines.some((line) => line.thread !== null && line.message.summary.includes(`Approved ${run}`))).toBe(true);
+    expect(lines.some((line) => line.thread !== null && line.message.summary.includes(`Approved run ${run}`))).toBe(
+      true,
+    );
     expect(await world.store.findRun(run)).toMatchObject({
       approvals: [{ by: 'console:bob', describedAs: 'console:bob (OS user root)', decision: 'approve' }],
     });
@@ -218,7 +220,7 @@ describe('approve', () => {
     expect(refusal.reasons[0]?.code).toBe('console-approval-disallowed');
   });
 
-  test('is refused outside the change window unless break-glass is used, which is flagged in the timeline', async () => {
+  test('is refused outside the maintenance window unless break-glass is used, which is flagged in the timeline', async () => {
     const changeWindow = { days: ['sun' as const], from: '01:00', to: '02:00', timezone: 'UTC' };
     setUp({ changeWindow, approvals: { breakGlass: ['console:carol'] } });
     const run = await draft();
@@ -296,7 +298,7 @@ describe('reject, abort, wait and runs', () => {
     setUp();
     await draft();
     const [line] = (await world.type('bob', 'reject')).filter((output) => output.data?.kind === 'run');
-    expect(line?.message.actions.map(({ label }) => label)).toEqual(['Look again', 'Details']);
+    expect(line?.message.actions.map(({ label }) => label)).toEqual(['Check status', 'Details']);
   });
 
   test('abort ends a pending run immediately', async () => {

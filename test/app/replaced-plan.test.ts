@@ -22,7 +22,7 @@ test.each(['approve', 'reject'])('"%s" without an id shows both plans and asks f
   const lines = await world.type('bob', command);
   const refusal = only(lines, 'refusal');
   for (const { text } of refusal.reasons) expect(JSON.stringify(lines.map(({ message }) => message))).toContain(text);
-  expect(refusal.reasons.map(({ text }) => text.split(' ')[0])).toEqual([second, second, first, first]);
+  expect(refusal.reasons.map(({ text }) => /\br\d{6}\b/.exec(text)?.[0])).toEqual([second, second, first, first]);
   expect(refusal.next).toBe(`${command} ${second}`);
   expect(world.started).toEqual([]);
   expect((await world.store.findRun(second))?.state).toBe('awaiting-approval');

@@ -11,20 +11,20 @@ function pausedRun(state: StepState) {
 test('a paused run has buttons for each step that needs an operator decision', () => {
   const run = pausedRun('unknown');
   const labels = buildRunActions('key', run).map(({ label }) => label);
-  expect(labels).toEqual(['Try step 1 again', 'Step 1 is done', 'Stop here', 'Details']);
+  expect(labels).toEqual(['Retry step', 'Mark as done', 'Abort', 'Details']);
 });
 
 test('a paused run has a button to continue if no step needs an operator decision', () => {
   const run = pausedRun('done');
   const allStepsDone = { ...run, steps: run.steps.map((step) => ({ ...step, state: 'done' as const })) };
   expect(buildRunActions('key', allStepsDone).map(({ label }) => label)).toEqual([
-    'Go on',
-    'Accept as it is',
-    'Stop here',
+    'Resume',
+    'Mark as complete',
+    'Abort',
     'Details',
   ]);
   const actions = buildRunActions('key', run);
-  expect(actions.map(({ label }) => label)).toEqual(['Go on', 'Stop here', 'Details']);
+  expect(actions.map(({ label }) => label)).toEqual(['Resume', 'Abort', 'Details']);
   const action = findButtonAction('key', run, actions[0]!.token);
   expect(action).toEqual({ kind: 'resume-retry', run: run.id, step: null, member: null });
 });

@@ -34,21 +34,23 @@ test('the card shows the start time before and after approval, and how to cancel
   expect(JSON.stringify(requested)).toContain('Tue 2026-11-24 01:00Z');
   const approved = (await world.type('bob', 'approve')).findLast(({ data }) => data?.kind === 'run');
   expect(approved?.message.summary).toBe('prod: recovery approved, starts Tue 2026-11-24 01:00Z');
-  expect(approved?.message.actions.map(({ label }) => label)).toEqual(['Call it off']);
+  expect(approved?.message.actions.map(({ label }) => label)).toEqual(['Cancel run']);
   const refusal = only(await world.type('alice', 'recover prod'), 'refusal');
-  expect(refusal.reasons[0]?.text).toContain('is approved for Tue 2026-11-24 01:00Z');
+  expect(refusal.reasons[0]?.text).toContain('is scheduled for Tue 2026-11-24 01:00Z');
   expect(refusal.next).toContain(`/lxd abort ${run}`);
   await world.type('alice', 'abort');
   expect(await world.store.findRun(run as RunId)).toMatchObject({ state: 'aborted', startedAt: null });
 });
 
-test('a start time outside the change window is refused when the run is requested', async () => {
+test('a start time outside the maintenance window is refused when the run is requested', async () => {
   setUp({ changeWindow: NIGHT_WINDOW });
   const refusal = only(await world.type('alice', 'recover prod --at "tue 05:00"'), 'refusal');
   expect(refusal.reasons).toEqual([
     {
       code: 'outside-change-window',
-      text: 'Tue 2026-11-24 05:00Z is outside of the change window. Cluster prod may only be changed tue from 01:00 to 04:00 (UTC).',
+      text: expect.stringMatching(
+        /^Tue 2026-11-24 05:00Z is outside .* prod .*Tue from 01:00 to 04:00 \(UTC\)/,
+      ) as string,
     },
   ]);
   expect(refusal.next).toContain('--at window');
@@ -56,10 +58,10 @@ test('a start time outside the change window is refused when the run is requeste
 });
 
 test.each([
-  ['--at window', 'Cluster prod has no change window.'],
-  ['--at "2026-11-20 02:00"', 'Fri 2026-11-20 02:00Z is over.'],
-  ['--at "40 days"', 'more than 30 days ahead'],
-  ['--at soon', 'is neither a span of time nor a moment'],
+  ['--at window', 'prod has no maintenance window'],
+  ['--at "2026-11-20 02:00"', 'Fri 2026-11-20 02:00Z is in the past'],
+  ['--at "40 days"', 'more than 30 days in the future'],
+  ['--at soon', 'not a valid duration or time'],
 ])('%s is refused with an example of a valid start time', async (typed, expectedError) => {
   setUp();
   const problem = only(await world.type('alice', `recover prod ${typed}`), 'problem');

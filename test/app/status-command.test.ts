@@ -56,7 +56,7 @@ describe('status', () => {
     world = createWorld({ observation: healthy, clusters: PROD_HIDDEN_LAB });
     expect(only(await world.type('dave', 'status m2'), 'problem')).toMatchObject({
       code: 'unknown-cluster',
-      text: 'There is no cluster "m2": that is a member of prod, lab.',
+      text: '"m2" is not a cluster. It is a member of prod, lab.',
       next: 'status prod',
     });
     expect(only(await world.type('dave', 'status m9'), 'problem').text).not.toContain('member');
@@ -74,7 +74,7 @@ describe('status', () => {
       ['edit', 'status'],
     ]);
     expect(lines[1]?.id).toBe(lines[0]?.id);
-    expect(lines[0]?.message.summary).toContain('asking 3 members');
+    expect(lines[0]?.message.summary).toContain('probing 3 members');
   });
 
   test('records each finding once when it appears and once when it clears', async () => {

@@ -26,7 +26,7 @@ test('the stored start state of a run is read back unchanged', async () => {
 test.each([START.slice(0, -1), START.replace('387', '"387"'), START.replace('"instances"', '"x"')])(
   'a corrupt start state throws instead of being used for verification (%#)',
   async (text) => {
-    await expect(loadRunStart(storeWith(text), { id: 'r1' })).rejects.toThrow('the start of r1 is damaged');
+    await expect(loadRunStart(storeWith(text), { id: 'r1' })).rejects.toThrow('start state of run r1 is corrupt');
   },
 );
 

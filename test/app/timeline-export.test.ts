@@ -30,7 +30,7 @@ describe('the timeline reply', () => {
     expect(name).toMatch(/^timeline-.*\.png$/);
     expect(readFileSync(join(world.exports, name)).subarray(1, 4).toString()).toBe('PNG');
     expect(statSync(join(world.exports, name)).mode & 0o777).toBe(0o600);
-    expect(messagesAsJson(lines)).toContain(`Written to ${join(world.exports, name)}`);
+    expect(messagesAsJson(lines)).toContain(`Saved to ${join(world.exports, name)}`);
     expect(messagesAsJson(lines)).toContain('"kind":"image"');
   });
 
@@ -49,7 +49,7 @@ describe('the timeline reply', () => {
 
 describe('a timeline export', () => {
   test.each([
-    ['md', '# Report of cluster prod'],
+    ['md', '# Report for cluster prod'],
     ['json', '"format": "lockstep-timeline"'],
     ['csv', 'sequence,happened_at'],
     ['html', '<!doctype html>'],

@@ -33,7 +33,7 @@ beforeAll(async () => {
   await world.store.appendTimeline([anEntry('of nobody', { cluster: null })], world.clock.now);
   const removedCluster = requireClusterName('removed');
   await world.store.appendTimeline(
-    [anEntry('of a cluster that is gone', { cluster: removedCluster })],
+    [anEntry('entry of a removed cluster', { cluster: removedCluster })],
     world.clock.now,
   );
 });
@@ -47,8 +47,8 @@ test.each(['timeline prod', 'timeline'])(
     const lines = await world.type('alice', line);
     expect(only(lines, 'timeline').entries).toHaveLength(100);
     const all = line === 'timeline' ? ENTRIES + 1 : ENTRIES;
-    expect(JSON.stringify(lines)).toContain(`${all - 100} earlier left out`);
-    expect(JSON.stringify(lines)).not.toContain('of a cluster that is gone');
+    expect(JSON.stringify(lines)).toContain(`${all - 100} earlier entries not shown`);
+    expect(JSON.stringify(lines)).not.toContain('entry of a removed cluster');
     expect(rows).toBeLessThanOrEqual(201);
   },
 );
@@ -59,7 +59,8 @@ test('an export to chat contains the newest entries and says how to get all of t
   const lines = new TextDecoder().decode(file?.bytes).trimEnd().split('\r\n');
   expect(lines).toHaveLength(1 + 2_000);
   expect(lines.at(-1)).toContain(`entry of number ${ENTRIES}`);
-  expect(JSON.stringify(answer?.message)).toContain(`the newest 2000 of ${ENTRIES}. The console`);
+  expect(JSON.stringify(answer?.message)).toContain(`the newest 2000 of ${ENTRIES} entries`);
+  expect(JSON.stringify(answer?.message)).toContain('use the console');
 });
 
 test('the console exports every entry', async () => {

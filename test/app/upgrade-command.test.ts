@@ -33,7 +33,8 @@ beforeEach(() => {
     clusters: [aCluster()],
     staging: {
       offers: {
-        read: async (_cluster, { name }) => updates[name] ?? { kind: 'unknown', text: 'the store did not answer' },
+        read: async (_cluster, { name }) =>
+          updates[name] ?? { kind: 'unknown', text: 'the snap store did not respond' },
         channels: async () => heads,
       },
       stager: {
@@ -64,7 +65,7 @@ function summaries(lines: readonly Line[]): readonly string[] {
 test('stages the newest revision of the channel on every member and requests approval', async () => {
   const lines = await world.type('alice', 'upgrade prod --reason "monthly update"');
   expect(staged).toEqual(['m1:32455', 'm2:32455', 'm3:32455']);
-  expect(summaries(lines)[0]).toBe('prod: getting LXD 5.21.3 ready, 0 of 3 staged');
+  expect(summaries(lines)[0]).toBe('prod: staging LXD 5.21.3, 0 of 3 members done');
   const plan = only(lines, 'plan');
   expect(plan.strategy).toBe('upgrade');
   expect(await world.store.findRun(plan.run as RunId)).toMatchObject({ reason: 'monthly update', incident: null });
@@ -92,7 +93,7 @@ test.each([
 
 test('shows staging progress by editing a single card', async () => {
   const lines = await world.type('alice', 'upgrade prod');
-  const ids = lines.filter(({ message }) => /staged|lies ready/.test(message.summary)).map(({ id }) => id);
+  const ids = lines.filter(({ message }) => /staging|staged/.test(message.summary)).map(({ id }) => id);
   expect(new Set(ids).size).toBe(1);
   expect(ids.length).toBeGreaterThan(1);
 });
@@ -112,7 +113,7 @@ describe('staged files are removed', () => {
     };
     const lines = await world.type('alice', 'upgrade prod');
     expect(removed).toBe(1);
-    const end = lines.find(({ message }) => message.summary.includes('was broken off. Nothing that runs was changed.'));
+    const end = lines.find(({ message }) => /interrupted.*LXD was not changed/.test(message.summary));
     expect(end?.id).toBe(lines[0]?.id);
   });
 
@@ -131,7 +132,7 @@ describe('staged files are removed', () => {
   });
 });
 
-test('reports a member that has no room for the snap, and keeps the files on the other members for 30 minutes', async () => {
+test('reports a member that lacks disk space for the snap, and keeps the files on the other members for 30 minutes', async () => {
   stage = (member) =>
     member === 'm2'
       ? {
@@ -142,9 +143,9 @@ test('reports a member that has no room for the snap, and keeps the files on the
       : { kind: 'ready', version: '5.21.3', sha256: SNAP_HASH };
   const refusal = only(await world.type('alice', 'upgrade prod'), 'refusal');
   expect(refusal.reasons).toEqual([
-    { code: 'disk-low', text: 'm2 has no room below /var/lib/snapd: 200 MB more are needed.' },
+    { code: 'disk-low', text: expect.stringMatching(/^m2 .*\/var\/lib\/snapd.* 200 MB more/) as string },
   ]);
-  expect(refusal.next).toContain('Make room on m2');
+  expect(refusal.next).toContain('disk space on m2');
   expect([removed, await world.store.listRuns({})]).toEqual([0, []]);
   world.clock.now += 31 * 60_000;
   await cleanUpStagedFiles(world.deps);
@@ -154,7 +155,7 @@ test('reports a member that has no room for the snap, and keeps the files on the
 test('refuses the upgrade if members downloaded different files for the same revision', async () => {
   stage = (member) => ({ kind: 'ready', version: '5.21.3', sha256: member === 'm3' ? 'b'.repeat(64) : SNAP_HASH });
   const refusal = only(await world.type('alice', 'upgrade prod'), 'refusal');
-  expect(refusal.reasons[0]?.text).toContain('m3 was given another file');
+  expect(refusal.reasons[0]?.text).toContain('m3 received a snap file that differs');
 });
 
 test('refuses a concurrent second upgrade with run-active', async () => {
@@ -215,7 +216,7 @@ test('holds refreshes if the target is not the head of the channel, and says so 
   updates = { m1: anAvailableUpdate('5.21.4'), m2: anAvailableUpdate('5.21.4'), m3: anAvailableUpdate('5.21.4') };
   const lines = await world.type('alice', 'upgrade prod --to 32455');
   expect((await world.store.findRun(only(lines, 'plan').run)).plan.upgrade).toMatchObject({ hold: true });
-  expect(JSON.stringify(lines)).toMatch(/5\.21\/stable(, in cohort)?, held/);
+  expect(JSON.stringify(lines)).toMatch(/5\.21\/stable(, in cohort)?, refreshes held/);
 });
 
 describe('aborting staging', () => {
@@ -226,7 +227,7 @@ describe('aborting staging', () => {
       wasAborted = aborted.aborted;
     };
     const lines = await world.type('alice', 'upgrade prod');
-    expect(summaries(lines).some((summary) => summary.includes('staging aborted by'))).toBe(true);
+    expect(summaries(lines).some((summary) => summary.includes('download was aborted by'))).toBe(true);
     expect([wasAborted, removed, await world.store.listRuns({})]).toEqual([true, 1, []]);
   });
 

@@ -122,7 +122,7 @@ export function createWorld(options: WorldOptions): World {
     runs: fakeRuns(() => world),
     outbox: { kick: () => undefined },
     chats: new Map([['console', chat]]),
-    tokenKey: 'a key of the test',
+    tokenKey: 'test key',
     codeVersion: '0.0.0',
     ...options.staging,
     ...(options.picture === undefined ? {} : { picture: options.picture }),

@@ -50,7 +50,7 @@ async function benchStalls(): Promise<boolean> {
   try {
     for (let done = 0; done < LARGE_ENTRY_COUNT; done += BATCH) {
       const entries = Array.from({ length: BATCH }, (_, at) =>
-        anEntry(`Step 4-patch on m1: the table says what the binaries say, ${done + at}.`, { happenedAt: done + at }),
+        anEntry(`Step 4-patch on m1: the recorded counts match the binary, ${done + at}.`, { happenedAt: done + at }),
       );
       await world.store.appendTimeline(entries, done);
     }

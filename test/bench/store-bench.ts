@@ -73,7 +73,7 @@ function runId(n: number): RunId {
 }
 
 function buildEntry(runs: readonly RunId[], n: number): NewTimelineEntry {
-  const text = `Step 4-patch on m${(n % 3) + 1}: the table says what the binaries say.`;
+  const text = `Step 4-patch on m${(n % 3) + 1}: the recorded counts match the binary.`;
   return anEntry(text, { happenedAt: T0 + n, kind: 'step-done', run: runs[n % runs.length] ?? null });
 }
 

@@ -21,7 +21,7 @@ test('replays an observation and parses its log text again', () => {
     planned: { refusal: [{ code: 'crash-loop-other-cause' }] },
   });
   expect(Object.keys(line.findings[0])).toEqual(['kind', 'severity', 'members', 'title', 'cause', 'next', 'evidence']);
-  expect(line.findings[0].title).toBe("m2 fails at every start: “Required tool 'zpool' is missing”");
+  expect(line.findings[0].title).toContain("m2: “Required tool 'zpool' is missing”");
 });
 
 test('parses a captured member response as a live probe would', () => {

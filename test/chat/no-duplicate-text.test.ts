@@ -22,13 +22,13 @@ test('Discord shows a first paragraph that equals the summary only in the first 
   const { content, embeds } = renderPayload({
     message: problemMessage({
       code: 'unknown-command',
-      text: 'There is no command "staus".',
+      text: 'Unknown command "staus".',
       next: unprefixedCommand('help'),
     }),
     data: null,
   });
-  expect(content).toContain('There is no command');
-  expect(JSON.stringify(embeds)).not.toContain('There is no command');
+  expect(content).toContain('Unknown command');
+  expect(JSON.stringify(embeds)).not.toContain('Unknown command');
   expect(JSON.stringify(embeds)).toContain('/lxd help');
 });
 
@@ -70,13 +70,13 @@ test('a short entry is used as its own summary', () => {
 test('the heading and the first reason of a refusal appear once', () => {
   const refusal = {
     cluster: 'prod',
-    reasons: [{ code: 'disk-low', text: 'm2 has no room' }],
+    reasons: [{ code: 'disk-low', text: 'm2 is low on disk space' }],
     next: unprefixedCommand('help'),
   };
-  const sent = JSON.stringify(renderPayload({ message: refusalMessage('Not recovering prod', refusal), data: null }));
-  expect(sent.match(/Not recovering prod|m2 has no room|\/lxd help/g)).toEqual([
-    'Not recovering prod',
-    'm2 has no room',
+  const sent = JSON.stringify(renderPayload({ message: refusalMessage('Cannot recover prod', refusal), data: null }));
+  expect(sent.match(/Cannot recover prod|m2 is low on disk space|\/lxd help/g)).toEqual([
+    'Cannot recover prod',
+    'm2 is low on disk space',
     '/lxd help',
   ]);
 });

@@ -37,7 +37,7 @@ test('Discord renders Discord users and roles as mentions, and others as plain t
 });
 
 test.each([
-  [['*'], 'From everybody.'],
+  [['*'], 'From anyone.'],
   [['console:a', 'console:b'], 'From console:a and console:b.'],
 ])('renders %o as: %s', (principals, expected) => {
   expect(renderForSlack(principals)).toContain(expected);
@@ -50,11 +50,11 @@ test('a long list shows the first names and counts the rest', () => {
 });
 
 test('a refusal mentions the authorized users in its body, but not in the notification text', () => {
-  const refused = refusalMessage('Not approving', {
+  const refused = refusalMessage('Cannot approve', {
     cluster: requireClusterName('prod'),
     reasons: [
-      { code: 'own-approval', text: 'Somebody else has to.' },
-      { code: 'not-allowed', text: 'You are no approver.', named: ['slack:U0123ABC'] },
+      { code: 'own-approval', text: 'Another approver must approve.' },
+      { code: 'not-allowed', text: 'You are not an approver.', named: ['slack:U0123ABC'] },
     ],
     next: 'Ask one of them to approve.',
   });

@@ -46,7 +46,7 @@ beforeEach(async () => {
     incident: {
       id: INCIDENT,
       cluster: PROD,
-      title: 'no member answers',
+      title: 'no member responds',
       severity: 'critical',
       origin: 'person',
       place: { platform: 'console', channel: 'here', thread: null },
@@ -121,12 +121,12 @@ function columnsOf(db: Database): readonly string[] {
 describe('lockstep audit verify', () => {
   test('reports an intact chain with its length and last hash, and exits with 0', async () => {
     const { code, output } = await verify();
-    expect(output).toMatch(/^The chain is whole: 5 entries, the last is [0-9a-f]{64}\.\n$/);
+    expect(output).toMatch(/^.*chain is intact: 5 entries, last hash [0-9a-f]{64}\.\n$/);
     expect(code).toBe(0);
     const [head = ''] = /[0-9a-f]{64}/.exec(output) ?? [];
     expect(await verify('--expect', head)).toEqual({ code: 0, output });
     const other = await verify('--expect', 'f'.repeat(64));
-    expect(other).toEqual({ code: 1, output: expect.stringContaining('does not hold the expected hash') });
+    expect(other).toEqual({ code: 1, output: expect.stringContaining('does not contain the expected hash') });
   });
 
   test('is tested with a value in every column of the timeline table', () => {
@@ -179,7 +179,7 @@ describe('lockstep audit verify', () => {
           });
           const { code, output } = await verify();
           expect(code).toBe(isChanged ? 1 : 0);
-          if (isChanged) expect(output).toContain(`The chain is broken at entry ${sequence}`);
+          if (isChanged) expect(output).toContain(`chain is broken at entry ${sequence}`);
         }),
         { numRuns: propertyRuns(120) },
       );
@@ -191,7 +191,7 @@ describe('lockstep audit verify', () => {
     tamper((db) => db.exec(`DELETE FROM timeline WHERE sequence = ${sequence}`));
     expect(await verify()).toEqual({
       code: 1,
-      output: `The chain is broken: entry ${sequence} is missing, or stands elsewhere.\n`,
+      output: expect.stringMatching(`^.*chain is broken: entry ${sequence} is missing.*\n$`),
     });
   });
 
@@ -220,9 +220,9 @@ describe('lockstep audit verify', () => {
     tamper((db) => db.exec('DELETE FROM timeline WHERE sequence > 3'));
     const { code, output } = await verify();
     expect(code).toBe(1);
-    expect(output).toContain('The chain is whole: 3 entries');
-    expect(output).toContain('entry 5 had been recorded, the database ends at entry 3 (a cut tail, or an older copy)');
-    expect(output).toContain('Next: Compare with the newest export');
+    expect(output).toContain('chain is intact: 3 entries');
+    expect(output).toMatch(/entry 5 was recorded.*ends at entry 3 .*truncated.*older copy/);
+    expect(output).toMatch(/Next: .*latest export.*audit verify --expect/);
   });
 
   test('detects an older copy of the database, both before and after Lockstep has opened it', async () => {
@@ -286,7 +286,7 @@ describe('lockstep audit verify', () => {
           writeFileSync(file('lockstep.db'), bytes);
           const { code, output } = await verify();
           if (code === 0) expect({ at, lists: lists() }).toEqual({ at, lists: before });
-          else expect({ at, code, output }).toEqual({ at, code: 1, output: expect.stringMatching(/broken|damaged/) });
+          else expect({ at, code, output }).toEqual({ at, code: 1, output: expect.stringMatching(/broken|corrupt/) });
         }),
         { numRuns: propertyRuns(120) },
       );

@@ -116,7 +116,7 @@ test('metrics report pending approvals and undelivered cards without exposing ru
 
 test('other paths and other methods are refused', async () => {
   const read = await createClient(startServer());
-  expect(await read('/')).toMatchObject({ status: 404, text: 'There are /healthz, /readyz, /metrics.\n' });
+  expect(await read('/')).toMatchObject({ status: 404, text: 'Available paths: /healthz, /readyz, /metrics.\n' });
   expect((await read('/__proto__')).status).toBe(404);
   expect((await read('/metrics', { method: 'POST' })).status).toBe(405);
 });

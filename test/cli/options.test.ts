@@ -16,13 +16,13 @@ describe('command-line options', () => {
 
   test.each([
     [['--dta', 'x'], 'unknown-option', 'Did you mean --data?'],
-    [['-data', 'x'], 'unknown-option', 'There is no option "-data". Did you mean --data?'],
-    [['—data', 'x'], 'unknown-option', 'There is no option "—data". Did you mean --data?'],
+    [['-data', 'x'], 'unknown-option', 'Unknown option "-data". Did you mean --data?'],
+    [['—data', 'x'], 'unknown-option', 'Unknown option "—data". Did you mean --data?'],
     [['‑‑data=x'], 'unknown-option', 'Did you mean --data?'],
-    [['--data'], 'bad-argument', '--data needs a value.'],
-    [['--data', '--json'], 'bad-argument', '--data needs a value.'],
-    [['--json=yes'], 'bad-argument', '--json takes no value.'],
-    [['word'], 'bad-argument', 'demo takes no argument "word".'],
+    [['--data'], 'bad-argument', '--data requires a value.'],
+    [['--data', '--json'], 'bad-argument', '--data requires a value.'],
+    [['--json=yes'], 'bad-argument', '--json does not take a value.'],
+    [['word'], 'bad-argument', 'Unexpected argument "word" for "demo".'],
   ])('are refused for %j', (args, code, text) => {
     const parsed = parseOptionsOnly(args, TYPES, USAGE);
     expect(parsed).toMatchObject({ ok: false, error: { code, next: USAGE } });

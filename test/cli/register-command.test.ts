@@ -32,7 +32,7 @@ describe('lockstep register', () => {
     expect(await registerWithDiscord(discord, { api: server.apiUrl })).toBe(0);
     expect(out).toEqual([
       `Registered in server ${server.guildId}: lxd, Add to LXD timeline.\n`,
-      `Nothing changed: the 2 commands in server ${server.guildId} are current.\n`,
+      `No changes: the 2 commands in server ${server.guildId} are up to date.\n`,
     ]);
     expect(server.violations).toEqual([]);
   });
@@ -41,7 +41,7 @@ describe('lockstep register', () => {
     const server = await startServer();
     const { out } = captureOutput();
     expect(await registerWithDiscord({ token: server.token, guildId: null }, { api: server.apiUrl })).toBe(0);
-    expect(out[0]).toContain('for every server');
+    expect(out[0]).toContain('for all servers');
     expect(out[0]).toContain('DISCORD_GUILD_ID');
   });
 
@@ -53,20 +53,20 @@ describe('lockstep register', () => {
     expect(await registerWithDiscord({ token, guildId }, api)).toBe(0);
     expect(out.at(-1)).toContain('Run "lockstep register --clear global".');
     expect(await clearDiscordScope({ token, guildId }, 'global', api)).toBe(0);
-    expect(out.at(-1)).toBe('Taken away for every server: lxd, Add to LXD timeline.\n');
+    expect(out.at(-1)).toMatch(/^Removed .*all servers: lxd, Add to LXD timeline\.\n$/);
     expect(server.world.commands.get('global')).toEqual([]);
     expect(server.world.commands.get(guildId)).toHaveLength(2);
     expect(await clearDiscordScope({ token, guildId }, 'global', api)).toBe(0);
-    expect(out.at(-1)).toContain('Nothing to take away');
+    expect(out.at(-1)).toContain('Nothing to remove');
     out.length = 0;
     await registerWithDiscord({ token, guildId }, api);
-    expect(out).toEqual([`Nothing changed: the 2 commands in server ${guildId} are current.\n`]);
+    expect(out).toEqual([`No changes: the 2 commands in server ${guildId} are up to date.\n`]);
     expect(server.violations).toEqual([]);
   });
 
   test.each([
-    ['the configured server', (guildId: string) => guildId, 'is where the commands belong'],
-    ['a value that is not a server id', () => 'prod', '--clear takes the word global or a server'],
+    ['the configured server', (guildId: string) => guildId, 'DISCORD_GUILD_ID is set to that server'],
+    ['a value that is not a server id', () => 'prod', '--clear expects "global" or a server ID'],
   ])('refuses to clear %s', async (_, scope, expectedError) => {
     const server = await startServer();
     const { err } = captureOutput();
@@ -80,7 +80,7 @@ describe('lockstep register', () => {
     const { out, err } = captureOutput();
     expect(await registerWithDiscord({ token: 'no.such.token', guildId: null }, { api: server.apiUrl })).toBe(1);
     expect(out).toEqual([]);
-    expect(err.join('')).toMatch(/reset it under "Bot"[\s\S]*Next: /);
+    expect(err.join('')).toMatch(/Reset it under "Bot"[\s\S]*Next: /);
   });
 
   test('exits with 2 if no token is configured', async () => {
@@ -94,6 +94,6 @@ describe('lockstep register', () => {
   test('accepts no positional arguments', async () => {
     const { err } = captureOutput();
     expect(await registerCommand(['now'])).toBe(2);
-    expect(err.join('')).toContain('takes no argument "now"');
+    expect(err.join('')).toContain('Unexpected argument "now"');
   });
 });

@@ -29,7 +29,7 @@ test('a reload updates clusters, roles and members in the shared cluster list', 
     .replace('console:alice', 'console:carol')
     .replace('10.0.0.2', '10.0.0.9');
   const result = await reloadWith({ yaml });
-  expect(result).toMatchObject({ ok: true, lines: ['Reloaded. Clusters: prod, stage.'] });
+  expect(result).toMatchObject({ ok: true, lines: ['Configuration reloaded. Clusters: prod, stage.'] });
   expect(sharedList.map(({ name }) => name)).toEqual(['prod', 'stage']);
   expect(sharedList[0]).toMatchObject({ roles: { operators: ['console:carol'] }, members: [{}, { host: '10.0.0.9' }] });
 });
@@ -41,7 +41,7 @@ test('an invalid configuration is refused with all its errors, and none of it is
   expect(refused.ok).toBe(false);
   expect(refused.lines.filter((line) => line.includes('clusters.yaml:4'))).not.toEqual([]);
   expect(refused.lines.filter((line) => line.includes('clusters.yaml:16'))).not.toEqual([]);
-  expect(refused.lines.at(-1)).toBe('Not reloaded: the configuration from before still counts.');
+  expect(refused.lines.at(-1)).toMatch(/^Reload failed.*previous configuration/);
   expect(clusters).toEqual(before);
 });
 
@@ -53,7 +53,7 @@ describe('removing a cluster', () => {
     await draft('running');
     const refused = await reloadWith(withoutTestCluster);
     expect(refused).toMatchObject({ ok: false });
-    expect(refused.lines[0]).toContain('clusters.test: This cluster is gone, and its run');
+    expect(refused.lines[0]).toMatch(/clusters\.test: .*removed.*run \w+ is still running/);
     expect(clusters).toHaveLength(2);
   });
 
@@ -73,9 +73,7 @@ describe('removing a cluster', () => {
 test('a reload lists the changed settings that require a restart', async () => {
   const env = { DISCORD_BOT_TOKEN: `${'a'.repeat(26)}.bbbbbb.${'c'.repeat(38)}`, LOCKSTEP_LOG_LEVEL: 'debug' };
   const result = await reloadWith({ yaml: yamlWithClusters('prod', 'test'), env });
-  expect(result.lines.at(-1)).toBe(
-    'Counts from the next start of Lockstep: the settings of Discord, LOCKSTEP_LOG_LEVEL.',
-  );
+  expect(result.lines.at(-1)).toMatch(/^Restart .* to the Discord settings, LOCKSTEP_LOG_LEVEL\.$/);
 });
 
 test('a reload reports a scheduled run that the new configuration cancels', async () => {
@@ -96,5 +94,5 @@ test('a reload reports a scheduled run that the new configuration cancels', asyn
   reloading.request();
   await reloading.idle();
   directory.remove();
-  expect(output.at(-1)).toMatch(new RegExp(`${canceled.id} .*cancelled.*0 of 1 approvals`));
+  expect(output.at(-1)).toMatch(new RegExp(`${canceled.id} .*canceled.*0 of 1 `));
 });

@@ -113,7 +113,11 @@ describe('runs', () => {
     const end = { run: RUN_A, from: ['awaiting-approval'], to: 'aborted', explanation: null, entries: [] } as const;
     await store.changeState({ ...end, at: T0 + DAY });
     const moment = { at: T0 + DAY, by: 'alice' };
-    await store.changeIncident({ incident: INCIDENT, change: { kind: 'resolve', summary: 'cable' }, moment });
+    await store.changeIncident({
+      incident: INCIDENT,
+      change: { kind: 'resolve', summary: 'cable' },
+      attribution: moment,
+    });
     for (let day = 10; day <= 500; day += 10) await store.appendTimeline([anEntry(`day ${day}`)], T0 + day * DAY);
   }
 
@@ -137,9 +141,9 @@ describe('runs', () => {
     await runRetention(500, { runs: 400 });
     expect(await audit()).toMatchObject({
       code: 0,
-      output: expect.stringMatching(/whole: 54 entries.*\n.*whole too: 1 file/),
+      output: expect.stringMatching(/intact: 54 entries.*\n.*also intact: 1 file/),
     });
-    expect(before).toMatch(/whole: 53 entries/);
+    expect(before).toMatch(/intact: 53 entries/);
     // A hash noted before its entry was archived is still accepted as part of the timeline.
     expect((await audit('--expect', second!.hash)).code).toBe(0);
     expect((await audit('--expect', 'f'.repeat(64))).code).toBe(1);
@@ -162,10 +166,10 @@ describe('runs', () => {
     });
 
     renameSync(path, file('elsewhere.gz'));
-    expect(await audit()).toMatchObject({ code: 1, output: expect.stringContaining('put it back there') });
+    expect(await audit()).toMatchObject({ code: 1, output: expect.stringContaining('archive is missing') });
     expect((await runCommand(archiveCommand, file('elsewhere.gz'))).code).toBe(0);
     writeFileSync(path, 'x');
-    expect(await audit()).toMatchObject({ code: 1, output: expect.stringContaining("can't be read") });
+    expect(await audit()).toMatchObject({ code: 1, output: expect.stringContaining(`Cannot read ${path}`) });
     expect((await runCommand(archiveCommand, path)).code).toBe(1);
     rmSync(path);
   });

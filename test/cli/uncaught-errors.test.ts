@@ -20,7 +20,7 @@ async function runWithHandlers(
     log.registerSecret('xoxb-secret-of-a-workspace');
     installUncaughtErrorHandlers(log, ${isHandled});
     ${work}
-    setTimeout(() => { console.log('went on'); process.exit(0); }, 300);
+    setTimeout(() => { console.log('still running'); process.exit(0); }, 300);
   `;
   const child = spawn(process.execPath, ['--input-type=module', '--eval', program], {
     stdio: ['ignore', 'pipe', 'pipe'],
@@ -40,15 +40,15 @@ describe("a process with the service's handlers for uncaught errors", { tags: 'l
       });
     `);
 
-    expect(result).toMatchObject({ code: 0, stdout: 'went on\n' });
-    expect(result.stderr).toContain('a connection failed and nobody listened');
+    expect(result).toMatchObject({ code: 0, stdout: 'still running\n' });
+    expect(result.stderr).toContain('unhandled connection error');
     expect(result.stderr).toContain('ECONNRESET');
   });
 
   test('survives an unhandled promise rejection', async () => {
     const result = await runWithHandlers(`void Promise.reject(new TypeError('forgotten'));`);
 
-    expect(result).toMatchObject({ code: 0, stdout: 'went on\n' });
+    expect(result).toMatchObject({ code: 0, stdout: 'still running\n' });
     expect(result.stderr).toContain('TypeError: forgotten');
   });
 
@@ -58,8 +58,8 @@ describe("a process with the service's handlers for uncaught errors", { tags: 'l
       `(error) => error.message.includes('packet')`,
     );
 
-    expect(result).toMatchObject({ code: 0, stdout: 'went on\n' });
-    expect(result.stderr).toContain('that chat alone is connected anew');
+    expect(result).toMatchObject({ code: 0, stdout: 'still running\n' });
+    expect(result.stderr).toContain('reconnecting that platform');
   });
 
   test('exits with 1 on any other error, and logs the error with secrets redacted', async () => {

@@ -30,8 +30,8 @@ describe('clusters.yaml', () => {
     const yaml = goodYaml({ 16: '    notify: [slack:group:S01ONCALL, "discord:role:42"]' });
     expect(requireConfig({ yaml }).clusters[0]?.notify).toEqual(['slack:group:S01ONCALL', 'discord:role:42']);
     expect(errorsWithLines({ 16: '    notify: ["*", console:bob]' })).toEqual([
-      `16 clusters.prod.notify[0]: "*" can't be called in a chat.`,
-      `16 clusters.prod.notify[1]: "console:bob" can't be called in a chat.`,
+      `16 clusters.prod.notify[0]: "*" cannot be mentioned in chat.`,
+      `16 clusters.prod.notify[1]: "console:bob" cannot be mentioned in chat.`,
     ]);
   });
 
@@ -50,36 +50,36 @@ describe('clusters.yaml', () => {
     });
     expect(errors).toEqual([
       '4 clusters.prod.members[0].prot: Unknown key "prot".',
-      '7 clusters.prod.ssh.user: This is a list, not a text.',
-      '10 clusters.prod.ssh.timeout: "10" has no unit: 10s, 10m, 10h or 10d.',
-      '12 clusters.prod.roles.operators[0]: "alice" names nobody.',
-      '15 clusters.prod.approvals.required: This is 0, not a whole number from 1 to 10.',
+      '7 clusters.prod.ssh.user: Expected a string, but found a list.',
+      '10 clusters.prod.ssh.timeout: "10" has no unit: use 10s, 10m, 10h or 10d.',
+      '12 clusters.prod.roles.operators[0]: "alice" is not a valid user, group or role.',
+      '15 clusters.prod.approvals.required: Expected an integer from 1 to 10, but found 0.',
     ]);
   });
 
   test('suggests the closest key for an unknown key', () => {
     const result = load({ yaml: goodYaml({ 9: '      knownhost: ~/.ssh/known_hosts' }) });
     expect(result.ok ? [] : result.error.map(({ line, next }) => [line, next])).toEqual([
-      [6, 'Add knownHosts: here, as in deploy/clusters.example.yaml.'],
+      [6, expect.stringContaining('Add knownHosts:')],
       [9, 'Did you mean knownHosts?'],
     ]);
   });
 
   test.each<[string, Record<number, string>, string]>([
-    ['a missing section', { 3: '', 4: '', 5: '' }, '2 clusters.prod: The key members is missing.'],
-    ['an empty value', { 7: '      user:' }, '6 clusters.prod.ssh: The key user is missing.'],
-    ['a string instead of a map', { 16: '    watch: 60s' }, '16 clusters.prod.watch: This is "60s", not a map.'],
+    ['a missing section', { 3: '', 4: '', 5: '' }, '2 clusters.prod: The required key members is missing.'],
+    ['an empty value', { 7: '      user:' }, '6 clusters.prod.ssh: The required key user is missing.'],
+    ['a string instead of a map', { 16: '    watch: 60s' }, '16 clusters.prod.watch: Expected a map, but found "60s".'],
     [
       'a string instead of a list',
       { 12: '      operators: console:alice' },
-      '12 clusters.prod.roles.operators: This is "console:alice", not a list.',
+      '12 clusters.prod.roles.operators: Expected a list, but found "console:alice".',
     ],
-    ['an empty item', { 5: '      -' }, '3 clusters.prod.members[1]: This item of the list is empty.'],
-    ['a duplicate key', { 8: '      user: root' }, '8 clusters.prod.ssh.user: This stands on line 7 already.'],
+    ['an empty item', { 5: '      -' }, '3 clusters.prod.members[1]: This list item is empty.'],
+    ['a duplicate key', { 8: '      user: root' }, '8 clusters.prod.ssh.user: This is already defined on line 7.'],
     [
       'a duration without a unit',
       { 16: '    watch: {every: 60}' },
-      '16 clusters.prod.watch.every: "60" has no unit: 60s, 60m, 60h or 60d.',
+      '16 clusters.prod.watch.every: "60" has no unit: use 60s, 60m, 60h or 60d.',
     ],
     [
       'a duration that is too short',
@@ -89,84 +89,84 @@ describe('clusters.yaml', () => {
     [
       'an invalid boolean',
       { 10: '      sudo: perhaps' },
-      '10 clusters.prod.ssh.sudo: This is "perhaps", neither true nor false.',
+      '10 clusters.prod.ssh.sudo: Expected a boolean, but found "perhaps".',
     ],
     [
       'a port out of range',
       { 4: '      - {name: m1, host: a, port: 65536}' },
-      '4 clusters.prod.members[0].port: This is 65536, not a whole number from 1 to 65535.',
+      '4 clusters.prod.members[0].port: Expected an integer from 1 to 65535, but found 65536.',
     ],
     [
       'a port in the host',
       { 4: '      - {name: m1, host: "10.0.0.1:22"}' },
-      '4 clusters.prod.members[0].host: "10.0.0.1:22" is not a host.',
+      '4 clusters.prod.members[0].host: "10.0.0.1:22" is not a valid host.',
     ],
     [
       'a user in the host',
       { 4: '      - {name: m1, host: root@a}' },
-      '4 clusters.prod.members[0].host: "root@a" is not a host.',
+      '4 clusters.prod.members[0].host: "root@a" is not a valid host.',
     ],
     [
       'a host that looks like an SSH option',
       { 4: '      - {name: m1, host: -oProxyCommand=x}' },
-      '4 clusters.prod.members[0].host: "-oProxyCommand=x" is not a host.',
+      '4 clusters.prod.members[0].host: "-oProxyCommand=x" is not a valid host.',
     ],
     [
       'a member name that LXD reserves',
       { 4: '      - {name: none, host: a}' },
-      '4 clusters.prod.members[0].name: "none" is not the name of a member.',
+      '4 clusters.prod.members[0].name: "none" is not a valid member name.',
     ],
     [
       'a duplicate member',
       { 5: '      - {name: m1, host: 10.0.0.2}' },
-      '5 clusters.prod.members[1]: The name m1 stands on line 4 already.',
+      '5 clusters.prod.members[1]: The name m1 is already used on line 4.',
     ],
     [
       'a duplicate address',
       { 5: '      - {name: m2, host: 10.0.0.1}' },
-      '5 clusters.prod.members[1]: The host 10.0.0.1, port 22 stands on line 4 already.',
+      '5 clusters.prod.members[1]: The host 10.0.0.1 with port 22 is already used on line 4.',
     ],
-    ['missing SSH credentials', { 8: '' }, '6 clusters.prod.ssh: Neither key nor agent is given.'],
+    ['missing SSH credentials', { 8: '' }, '6 clusters.prod.ssh: No SSH key or agent is configured.'],
     [
       'an unreachable SSH agent',
       { 8: '      agent: true' },
-      '8 clusters.prod.ssh.agent: No ssh-agent can be reached: SSH_AUTH_SOCK is not set.',
+      '8 clusters.prod.ssh.agent: Cannot connect to ssh-agent: SSH_AUTH_SOCK is not set.',
     ],
     [
       'a path in the home directory of another user',
       { 8: '      key: ~bob/key' },
-      '8 clusters.prod.ssh.key: The path "~bob/key" names the home of another user.',
+      `8 clusters.prod.ssh.key: The path "~bob/key" refers to another user's home directory.`,
     ],
-    ['a bad jump host', { 10: '      jump: "a b"' }, '10 clusters.prod.ssh.jump: "a b" is not a jump host.'],
+    ['a bad jump host', { 10: '      jump: "a b"' }, '10 clusters.prod.ssh.jump: "a b" is not a valid jump host.'],
     [
       'more approvals than approvers',
       { 15: '      required: 2' },
-      '15 clusters.prod.approvals.required: 2 approvals are required, but only 1 approver is named.',
+      '15 clusters.prod.approvals.required: 2 approvals are required, but only 1 approver is configured.',
     ],
     [
       'a bad break-glass principal',
       { 15: '      breakGlass: [bob]' },
-      '15 clusters.prod.approvals.breakGlass[0]: "bob" names nobody.',
+      '15 clusters.prod.approvals.breakGlass[0]: "bob" is not a valid user, group or role.',
     ],
     [
       'a bad day',
       { 16: '    changeWindow: {days: [someday], from: "01:00", to: "02:00"}' },
-      '16 clusters.prod.changeWindow.days[0]: "someday" is not a day.',
+      '16 clusters.prod.changeWindow.days[0]: "someday" is not a valid day of the week.',
     ],
     [
       'a bad time of day',
       { 16: '    changeWindow: {from: "25:00", to: "02:00"}' },
-      '16 clusters.prod.changeWindow.from: "25:00" is not a time of day.',
+      '16 clusters.prod.changeWindow.from: "25:00" is not a valid time of day.',
     ],
     [
       'a bad time zone',
       { 16: '    changeWindow: {from: "01:00", to: "02:00", timezone: Mars/Base}' },
-      '16 clusters.prod.changeWindow.timezone: "Mars/Base" is not a time zone.',
+      '16 clusters.prod.changeWindow.timezone: "Mars/Base" is not a valid time zone.',
     ],
     [
       'a backup count of zero',
       { 16: '    backups: {keep: 0}' },
-      '16 clusters.prod.backups.keep: This is 0, not a whole number from 1 to 1000.',
+      '16 clusters.prod.backups.keep: Expected an integer from 1 to 1000, but found 0.',
     ],
     [
       'a backup retention period that is too short',
@@ -181,14 +181,14 @@ describe('clusters.yaml', () => {
     [
       'a channel name instead of an id',
       { 16: '    channels: {slack: "#ops"}' },
-      '16 clusters.prod.channels.slack: "#ops" is not the id of a Slack channel.',
+      '16 clusters.prod.channels.slack: "#ops" is not a valid Slack channel ID.',
     ],
-    ['a cluster name with a slash', { 2: '  a/b:' }, '2 clusters.a/b: "a/b" is not a name for a cluster.'],
+    ['a cluster name with a slash', { 2: '  a/b:' }, '2 clusters.a/b: "a/b" is not a valid cluster name.'],
     ['a second top-level key', { 1: 'cluster: {}\nclusters:' }, '1 cluster: Unknown key "cluster".'],
     [
       'control characters',
       { 7: '      user: "a\\u001bb"' },
-      '7 clusters.prod.ssh.user: This text is empty or holds control characters.',
+      '7 clusters.prod.ssh.user: This value is empty or contains control characters.',
     ],
   ])('reports %s at its line', (_name, lines, expected) => {
     expect(errorsWithLines(lines)).toContain(expected);
@@ -196,7 +196,7 @@ describe('clusters.yaml', () => {
 
   test('reports a duplicate cluster with both line numbers', () => {
     expect(loadErrors({ yaml: `${goodYaml()}  prod: {}\n` })).toEqual([
-      '17 clusters.prod: This stands on line 2 already.',
+      '17 clusters.prod: This is already defined on line 2.',
     ]);
   });
 
@@ -240,7 +240,7 @@ describe('clusters.yaml', () => {
     const yaml = `people:\n  alice: ["slack: U01ALICE", console :alice]\n${goodYaml()}`;
     expect(requireConfig({ yaml }).clusters[0]?.people).toEqual([['slack:U01ALICE', 'console:alice']]);
     expect(loadErrors({ yaml: `people: {all: ["discord: role: 42"]}\n${goodYaml()}` })).toEqual([
-      '1 people.all[0]: "discord: role: 42" is not one person.',
+      '1 people.all[0]: "discord: role: 42" does not identify a single user.',
     ]);
   });
 
@@ -270,8 +270,8 @@ describe('clusters.yaml', () => {
   test('refuses a group under people, and an account that is linked to two people', () => {
     const yaml = `people:\n  alice: [slack:U01ALICE, discord:role:42]\n  bob: [slack:U01ALICE]\n${goodYaml()}`;
     expect(loadErrors({ yaml })).toEqual([
-      '2 people.alice[1]: "discord:role:42" is not one person.',
-      '3 people.bob: slack:U01ALICE belongs to "alice" already.',
+      '2 people.alice[1]: "discord:role:42" does not identify a single user.',
+      '3 people.bob: slack:U01ALICE is already assigned to "alice".',
     ]);
   });
 

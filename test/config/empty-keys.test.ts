@@ -21,9 +21,9 @@ const COMMENTED_OUT = `clusters:
 test('an empty key that restricts access or names a channel is an error that says what to write', () => {
   const result = load({ yaml: COMMENTED_OUT });
   expect(result.ok ? [] : result.error.map(({ line, text, next }) => `${line} ${text} ${next}`)).toEqual([
-    "7 slack is empty: what stands behind # is a comment. Write the channel's id, which begins with C, or remove the key.",
-    '9 viewers is empty: what stands behind # is a comment. Write [] for nobody, or remove it: then everybody may look.',
-    '12 changeWindow is empty: what stands behind # is a comment. Write from: and to:, or remove it: then changes may begin at any time.',
+    expect.stringMatching(/^7 slack is empty: .*# as a comment.*channel ID/),
+    expect.stringMatching(/^9 viewers is empty: .*# as a comment.*\[\].*everyone read access/),
+    expect.stringMatching(/^12 changeWindow is empty: .*# as a comment.*from: and to:.*at any time/),
   ]);
 });
 

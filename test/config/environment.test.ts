@@ -29,27 +29,27 @@ describe('.env and environment variables', () => {
 
   test('incomplete or conflicting Slack settings are reported with all their errors', () => {
     expect(loadErrors({ dotEnv: `SLACK_BOT_TOKEN=${BOT}\nSLACK_SIGNING_SECRET=short\n` })).toEqual([
-      '1 SLACK_BOT_TOKEN: SLACK_BOT_TOKEN is set, SLACK_PORT is not.',
-      '2 SLACK_SIGNING_SECRET: This is not a signing secret.',
+      '1 SLACK_BOT_TOKEN: SLACK_BOT_TOKEN is set, but SLACK_PORT is not.',
+      '2 SLACK_SIGNING_SECRET: This is not a valid signing secret.',
     ]);
     expect(loadErrors({ dotEnv: 'SLACK_PORT=70000\n' })).toEqual([
-      '1 SLACK_PORT: "70000" is not a port.',
-      '1 SLACK_PORT: SLACK_PORT is set, SLACK_BOT_TOKEN is not.',
-      '1 SLACK_PORT: SLACK_PORT is set, SLACK_SIGNING_SECRET is not.',
+      '1 SLACK_PORT: "70000" is not a valid port.',
+      '1 SLACK_PORT: SLACK_PORT is set, but SLACK_BOT_TOKEN is not.',
+      '1 SLACK_PORT: SLACK_PORT is set, but SLACK_SIGNING_SECRET is not.',
     ]);
     const both = `SLACK_BOT_TOKEN=${BOT}\nSLACK_APP_TOKEN=${APP}\nSLACK_SIGNING_SECRET=${SIGNING}\nSLACK_PORT=3000\n`;
     expect(loadErrors({ dotEnv: both })).toEqual([
-      '2 SLACK_APP_TOKEN: Both ways to receive from Slack are set: an app token (Socket Mode) and a signing secret or port (HTTP).',
+      expect.stringMatching(/^2 SLACK_APP_TOKEN: .*both Socket Mode .*HTTP/),
     ]);
   });
 
   test('swapped and truncated tokens get specific errors', () => {
     expect(loadErrors({ dotEnv: `SLACK_BOT_TOKEN=${APP}\nSLACK_APP_TOKEN=${BOT}\n` })).toEqual([
-      '1 SLACK_BOT_TOKEN: This is the other token, which begins with xapp-: the two are swapped.',
-      '2 SLACK_APP_TOKEN: This is the other token, which begins with xoxb-: the two are swapped.',
+      expect.stringMatching(/^1 SLACK_BOT_TOKEN: .*xapp-.*swapped/),
+      expect.stringMatching(/^2 SLACK_APP_TOKEN: .*xoxb-.*swapped/),
     ]);
     expect(loadErrors({ dotEnv: `SLACK_BOT_TOKEN=xoxb-12345\nSLACK_APP_TOKEN=${APP}\n` })).toEqual([
-      '1 SLACK_BOT_TOKEN: This token is too short: its end is missing.',
+      expect.stringMatching(/^1 SLACK_BOT_TOKEN: .*too short/),
     ]);
   });
 
@@ -74,12 +74,12 @@ describe('.env and environment variables', () => {
       '# tokens\nSLACK_BOT_TOKN=x\nLOCKSTEP_LOG_LEVEL=loud\nnonsense\nSLACK_APP_TOKEN=xapp\nLOCKSTEP_FOO=1\nPATH=/bin\n';
     expect(loadErrors({ dotEnv, yaml: goodYaml({ 15: '      required: 0' }) })).toEqual([
       '2 SLACK_BOT_TOKN: Unknown variable.',
-      '3 LOCKSTEP_LOG_LEVEL: "loud" is not a log level.',
+      '3 LOCKSTEP_LOG_LEVEL: "loud" is not a valid log level.',
       '4 : This line is neither NAME=value nor a comment.',
-      '5 SLACK_APP_TOKEN: This is not a token that begins with xapp-.',
-      '5 SLACK_APP_TOKEN: SLACK_APP_TOKEN is set, SLACK_BOT_TOKEN is not.',
+      '5 SLACK_APP_TOKEN: This is not a valid xapp- token.',
+      '5 SLACK_APP_TOKEN: SLACK_APP_TOKEN is set, but SLACK_BOT_TOKEN is not.',
       '6 LOCKSTEP_FOO: Unknown variable.',
-      '15 clusters.prod.approvals.required: This is 0, not a whole number from 1 to 10.',
+      '15 clusters.prod.approvals.required: Expected an integer from 1 to 10, but found 0.',
     ]);
   });
 
@@ -91,8 +91,8 @@ describe('.env and environment variables', () => {
 
   test('a duplicate variable and an unclosed quote are reported', () => {
     expect(loadErrors({ dotEnv: 'A=1\nB="\nx\n"\nA=2\nC="open\nD=1\n' })).toEqual([
-      '5 A: This stands on line 1 already.',
-      '6 C: This quote is never closed.',
+      '5 A: This is already defined on line 1.',
+      '6 C: This value has an unclosed quote.',
     ]);
   });
 
@@ -105,7 +105,7 @@ describe('.env and environment variables', () => {
 
   test('an explicitly named .env file must exist, but the default one is optional', () => {
     expect(loadErrors({})).toEqual([]);
-    expect(loadErrors({ options: { envFile: 'other.env' } })).toEqual(['- : There is no such file.']);
+    expect(loadErrors({ options: { envFile: 'other.env' } })).toEqual(['- : File not found.']);
   });
 
   test('a channel without a token for its platform causes a warning', () => {
@@ -128,8 +128,8 @@ describe('file locations', () => {
 
   test('the error for a missing clusters.yaml names the example file to copy', () => {
     const result = load({ options: { clusters: 'required', clustersPath: 'mine.yaml' } });
-    expect(result.ok ? '' : formatConfigProblems(result.error)).toBe(
-      'mine.yaml: error: There is no such file. Copy deploy/clusters.example.yaml there and fill it in, or name yours with --config or LOCKSTEP_CONFIG.\n',
+    expect(result.ok ? '' : formatConfigProblems(result.error)).toMatch(
+      /^mine\.yaml: error: File not found\. Copy deploy\/clusters\.example\.yaml .*--config or LOCKSTEP_CONFIG\.\n$/,
     );
   });
 

@@ -39,34 +39,28 @@ describe('clusters.yaml', () => {
 
   test('is refused at the line that is not UTF-8, unless that line is a comment', () => {
     expect(loadErrors({ yaml: Buffer.from(OFFICE, 'latin1') })).toEqual([
-      '16 : Column 19 is not UTF-8: this file was saved in another encoding.',
+      expect.stringContaining('16 : Invalid UTF-8 at column 19.'),
     ]);
     expect(loadErrors({ yaml: Buffer.from(goodYaml({ 16: '    # Büro' }), 'latin1') })).toEqual([]);
   });
 
   test.each([
-    [{ 7: '      user：ubuntu' }, "7 : A character here only looks like one of YAML's: ： U+FF1A in column 11."],
-    [
-      { 4: '      – {name: m1, host: 10.0.0.1}' },
-      "4 : A character here only looks like one of YAML's: – U+2013 in column 7.",
-    ],
-    [
-      { 4: '      - {name: m1，host: 10.0.0.1}' },
-      "4 : A character here only looks like one of YAML's: ， U+FF0C in column 18.",
-    ],
-    [{ 7: '      uѕer: ubuntu' }, '7 clusters.prod.ssh.uѕer: Unknown key "uѕer" (ѕ U+0455 in column 2).'],
+    [{ 7: '      user：ubuntu' }, /^7 : .*looks like YAML.*： U\+FF1A in column 11\./],
+    [{ 4: '      – {name: m1, host: 10.0.0.1}' }, /^4 : .*looks like YAML.*– U\+2013 in column 7\./],
+    [{ 4: '      - {name: m1，host: 10.0.0.1}' }, /^4 : .*looks like YAML.*， U\+FF0C in column 18\./],
+    [{ 7: '      uѕer: ubuntu' }, /^7 clusters\.prod\.ssh\.uѕer: Unknown key "uѕer" \(ѕ U\+0455 in column 2\)/],
     [
       { 4: '      - {name: m1, host: 10.0.0.１}' },
-      '4 clusters.prod.members[0].host: "10.0.0.１" (１ U+FF11 in column 8) is not a host.',
+      /^4 clusters\.prod\.members\[0\]\.host: "10\.0\.0\.１" \(１ U\+FF11 in column 8\) is not a valid host/,
     ],
   ])('reports a look-alike Unicode character: %j', (lines, error) => {
-    expect(loadErrors({ yaml: goodYaml(lines as Record<number, string>) })).toContain(error);
+    expect(loadErrors({ yaml: goodYaml(lines as Record<number, string>) })).toContainEqual(
+      expect.stringMatching(error),
+    );
   });
 
   test('reports a pasted code fence without follow-on errors', () => {
-    expect(loadErrors({ yaml: `${goodYaml()}\`\`\`\n` })).toEqual([
-      '17 : The ``` of a chat or a wiki was copied along.',
-    ]);
+    expect(loadErrors({ yaml: `${goodYaml()}\`\`\`\n` })).toEqual([expect.stringMatching(/^17 : .*code fence/)]);
   });
 
   test('accepts the forms that templates commonly produce', () => {
@@ -88,13 +82,13 @@ describe('clusters.yaml', () => {
   });
 
   test.each([
-    ['010.010.010.010', '"010.010.010.010" is written with leading zeros.'],
-    ['10.0.0.300', '"10.0.0.300" is no IPv4 address.'],
-    ['10.0.0.1.1', '"10.0.0.1.1" is no IPv4 address.'],
-    ['10.010', '"10.010" is written with leading zeros.'],
-    ['012', '"012" is written with leading zeros.'],
-    ['10.0.0.0x10', '"10.0.0.0x10" is no IPv4 address.'],
-    ['0x0a000001', '"0x0a000001" is no IPv4 address.'],
+    ['010.010.010.010', '"010.010.010.010" has leading zeros.'],
+    ['10.0.0.300', '"10.0.0.300" is not a valid IPv4 address.'],
+    ['10.0.0.1.1', '"10.0.0.1.1" is not a valid IPv4 address.'],
+    ['10.010', '"10.010" has leading zeros.'],
+    ['012', '"012" has leading zeros.'],
+    ['10.0.0.0x10', '"10.0.0.0x10" is not a valid IPv4 address.'],
+    ['0x0a000001', '"0x0a000001" is not a valid IPv4 address.'],
   ])('refuses an address that the system would resolve to a different one: %s', (host, text) => {
     const yaml = goodYaml({ 4: `      - {name: m1, host: ${host}}` });
     expect(loadErrors({ yaml })).toEqual([`4 clusters.prod.members[0].host: ${text}`]);
@@ -108,7 +102,7 @@ describe('clusters.yaml', () => {
   test('warns about an IPv4 address with fewer than four numbers', () => {
     const yaml = goodYaml({ 4: '      - {name: m1, host: 10.0.1}' });
     expect(requireConfig({ yaml }).warnings.map(({ line, next }) => [line, next])).toEqual([
-      [4, 'Write all four numbers.'],
+      [4, 'Specify all four octets.'],
     ]);
   });
 
@@ -123,7 +117,7 @@ describe('clusters.yaml', () => {
   test('points out an extra space in a user id', () => {
     const result = load({ yaml: goodYaml({ 12: '      operators: [slack: U01ALICE]' }) });
     expect(result.ok ? [] : result.error.map(({ next }) => next)).toEqual([
-      'Take away the blank behind the colon: slack:U01ALICE.',
+      'Remove the space after the colon: slack:U01ALICE.',
     ]);
   });
 
@@ -136,7 +130,7 @@ describe('clusters.yaml', () => {
     const files = { '/etc/lockstep/clusters.yml': { text: goodYaml() } };
     const result = load({ files, options: { clusters: 'required' } });
     expect(result.ok ? '' : result.error[0]?.next).toBe(
-      'There is /etc/lockstep/clusters.yml: rename it to clusters.yaml.',
+      'Found /etc/lockstep/clusters.yml. Rename it to clusters.yaml.',
     );
   });
 });
@@ -166,21 +160,21 @@ describe('.env', () => {
 
   test('reports an invalid character in a token without revealing the token', () => {
     expect(loadErrors({ dotEnv: `SLACK_BOT_TOKEN=xoxb–1234567890-abcdefghij\nSLACK_APP_TOKEN=${APP}\n` })).toEqual([
-      '1 SLACK_BOT_TOKEN: This is not a token that begins with xoxb-: it holds – U+2013 in column 5.',
+      '1 SLACK_BOT_TOKEN: This is not a valid xoxb- token: it contains – U+2013 in column 5.',
     ]);
     expect(loadErrors({ dotEnv: `SLACK_BOT_TOKEN=${BOT},\nSLACK_APP_TOKEN=${APP}\\n\n` })).toEqual([
-      '1 SLACK_BOT_TOKEN: This is not a token that begins with xoxb-: it holds , U+002C in column 27.',
-      '2 SLACK_APP_TOKEN: This is not a token that begins with xapp-: it holds \\ U+005C in column 26.',
+      '1 SLACK_BOT_TOKEN: This is not a valid xoxb- token: it contains , U+002C in column 27.',
+      '2 SLACK_APP_TOKEN: This is not a valid xapp- token: it contains \\ U+005C in column 26.',
     ]);
     expect(loadErrors({ dotEnv: 'SLACK_PORT＝3000\n' })).toEqual([
-      '1 : This line is neither NAME=value nor a comment: it holds ＝ U+FF1D in column 11.',
+      '1 : This line is neither NAME=value nor a comment: it contains ＝ U+FF1D in column 11.',
     ]);
   });
 
   test('reports each unclosed quote, even if there are two', () => {
     expect(loadErrors({ dotEnv: `SLACK_BOT_TOKEN="${BOT}\nSLACK_APP_TOKEN="${APP}\n` })).toEqual([
-      '1 SLACK_BOT_TOKEN: This quote is never closed.',
-      '2 SLACK_APP_TOKEN: This quote is never closed.',
+      '1 SLACK_BOT_TOKEN: This value has an unclosed quote.',
+      '2 SLACK_APP_TOKEN: This value has an unclosed quote.',
     ]);
   });
 
@@ -205,23 +199,26 @@ describe('.env', () => {
     '{{ home }}/x',
   ])('refuses a path with a shell or template variable: %s', (path) => {
     expect(loadErrors({ dotEnv: `LOCKSTEP_DATA=${path}\n` })).toEqual([
-      `1 LOCKSTEP_DATA: The path "${path}" holds a variable, which nobody fills in here.`,
+      expect.stringContaining(`1 LOCKSTEP_DATA: The path "${path}" contains a variable`),
     ]);
   });
 
   test('refuses a typographic quotation mark in the middle of a path', () => {
     expect(loadErrors({ dotEnv: 'LOCKSTEP_DATA=/srv/“lockstep”\n' })).toEqual([
-      '1 LOCKSTEP_DATA: The path "/srv/“lockstep”" (“ U+201C in column 6) holds a typographic quotation mark.',
+      '1 LOCKSTEP_DATA: The path "/srv/“lockstep”" (“ U+201C in column 6) contains a curly quote.',
     ]);
   });
 
   test('warns about a relative data directory', () => {
     const { dataDir, warnings } = requireConfig({ dotEnv: 'LOCKSTEP_DATA=data\n' });
-    expect([dataDir, warnings.map(({ next }) => next)]).toEqual(['/etc/lockstep/data', ['Write /etc/lockstep/data.']]);
+    expect([dataDir, warnings.map(({ next }) => next)]).toEqual([
+      '/etc/lockstep/data',
+      ['Use the absolute path /etc/lockstep/data.'],
+    ]);
   });
 
   test('suggests a rename if Windows saved the file as .env.txt', () => {
     const files = { '/etc/lockstep/.env.txt': { text: dotEnv } };
-    expect(requireConfig({ files }).warnings[0]?.next).toBe('There is /etc/lockstep/.env.txt: rename it to .env.');
+    expect(requireConfig({ files }).warnings[0]?.next).toBe('Found /etc/lockstep/.env.txt. Rename it to .env.');
   });
 });

@@ -39,8 +39,8 @@ describe('SSH key files on a real file system', () => {
       '-f',
       join(folder.path, 'pem'),
     ]);
-    expect(keyError('openssh')).toContain('has a passphrase');
-    expect(keyError('pem')).toContain('has a passphrase');
+    expect(keyError('openssh')).toContain('protected by a passphrase');
+    expect(keyError('pem')).toContain('protected by a passphrase');
   });
 
   test('a public key is refused', () => {
@@ -58,9 +58,9 @@ describe('SSH key files on a real file system', () => {
   test('a missing file, a directory and a file that is not a key are refused', () => {
     mkdirSync(join(folder.path, 'folder'));
     writeFileSync(join(folder.path, 'text'), 'hello\n', { mode: 0o600 });
-    expect(keyError('none')).toContain('There is no key file');
+    expect(keyError('none')).toContain('does not exist');
     expect(keyError('folder')).toContain('not a regular file');
-    expect(keyError('text')).toContain('holds no private key');
+    expect(keyError('text')).toContain('does not contain a private key');
   });
 });
 
@@ -70,13 +70,13 @@ describe('files referenced by clusters.yaml', () => {
     const errorsFor = (file: { text: string; mode?: number; readable?: boolean; own?: boolean }) =>
       loadErrors({ yaml, files: { '/home/op/.ssh/lockstep': file } });
     expect(loadErrors({ yaml: goodYaml({ 8: '      key: /none' }) })).toEqual([
-      '8 clusters.prod.ssh.key: There is no key file /none.',
+      '8 clusters.prod.ssh.key: The key file /none does not exist.',
     ]);
     expect(errorsFor({ text: PRIVATE_KEY, mode: 0o644 })[0]).toContain(
-      '8 clusters.prod.ssh.key: The key file /home/op/.ssh/lockstep may be read by others',
+      '8 clusters.prod.ssh.key: The key file /home/op/.ssh/lockstep is readable by other users',
     );
     expect(errorsFor({ text: PRIVATE_KEY, mode: 0o640 })).toHaveLength(1);
-    expect(errorsFor({ text: PRIVATE_KEY, readable: false })[0]).toContain('may not be read by this user');
+    expect(errorsFor({ text: PRIVATE_KEY, readable: false })[0]).toContain('permission denied');
   });
 
   test('a key owned by another user may be group-readable, as in OpenSSH', () => {
@@ -84,13 +84,13 @@ describe('files referenced by clusters.yaml', () => {
     const errorsFor = (mode: number) =>
       loadErrors({ yaml, files: { '/home/op/.ssh/lockstep': { text: PRIVATE_KEY, mode, own: false } } });
     expect(errorsFor(0o440)).toEqual([]);
-    expect(errorsFor(0o444)[0]).toContain('may be read by others');
+    expect(errorsFor(0o444)[0]).toContain('is readable by other users');
   });
 
   test('a missing known_hosts file causes a warning that suggests lockstep trust', () => {
     const result = load({ yaml: goodYaml({ 9: '      knownHosts: /none' }) });
     expect(result.ok ? result.value.warnings : []).toMatchObject([
-      { line: 9, next: 'Run lockstep trust with the name of the cluster.' },
+      { line: 9, next: expect.stringContaining('lockstep trust <cluster>') },
     ]);
   });
 

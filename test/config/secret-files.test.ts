@@ -14,13 +14,13 @@ test('a secret is read from the file named by its _FILE variable, ignoring a byt
 
 test('a missing file, an invalid token and setting both variables are reported without revealing the secret', () => {
   expect(loadErrors(WITH_TOKEN_FILE)).toEqual([
-    '- DISCORD_BOT_TOKEN_FILE: The file /run/secrets/discord is not there.',
+    '- DISCORD_BOT_TOKEN_FILE: The file /run/secrets/discord does not exist.',
   ]);
   const wrong = loadErrors({ ...WITH_TOKEN_FILE, files: { '/run/secrets/discord': { text: 'hunter2' } } });
-  expect(wrong).toEqual(["1 DISCORD_BOT_TOKEN: This is not a bot's token."]);
+  expect(wrong).toEqual(['1 DISCORD_BOT_TOKEN: This is not a valid Discord bot token.']);
   const files = { '/run/secrets/discord': { text: TOKEN } };
   const both = loadErrors({ env: { ...WITH_TOKEN_FILE.env, DISCORD_BOT_TOKEN: TOKEN }, files });
-  expect(both).toEqual(['- DISCORD_BOT_TOKEN_FILE: DISCORD_BOT_TOKEN is set as well.']);
+  expect(both).toEqual(['- DISCORD_BOT_TOKEN_FILE: DISCORD_BOT_TOKEN is also set directly.']);
 });
 
 test('an empty file is an error, and a world-readable file causes a warning unless it is on a read-only file system', () => {
@@ -56,9 +56,9 @@ test('a credential that conflicts with either variable is an error', () => {
   const env = { CREDENTIALS_DIRECTORY: '/run/c' };
   const files = { '/run/c/DISCORD_BOT_TOKEN': { text: TOKEN }, '/run/secrets/discord': { text: TOKEN } };
   expect(loadErrors({ env: { ...env, DISCORD_BOT_TOKEN: TOKEN }, files })).toEqual([
-    '- DISCORD_BOT_TOKEN: DISCORD_BOT_TOKEN is set as well.',
+    '- DISCORD_BOT_TOKEN: DISCORD_BOT_TOKEN is also set directly.',
   ]);
   expect(loadErrors({ env: { ...env, ...WITH_TOKEN_FILE.env }, files })).toEqual([
-    '- DISCORD_BOT_TOKEN_FILE: systemd hands over a credential DISCORD_BOT_TOKEN as well.',
+    '- DISCORD_BOT_TOKEN_FILE: DISCORD_BOT_TOKEN is also provided as a systemd credential.',
   ]);
 });

@@ -19,25 +19,25 @@ function loadProblems(loaded: Parameters<typeof load>[0]): readonly string[] {
 
 describe('write access to configuration files', () => {
   test.each([
-    ['/etc/lockstep/clusters.yaml', 'change /etc/lockstep/clusters.yaml'],
-    ['/etc/lockstep/.env', 'change /etc/lockstep/.env'],
-    ['/home/op/.ssh/known_hosts', 'change /home/op/.ssh/known_hosts'],
-    ['/etc/lockstep', 'put other files into /etc/lockstep'],
-    ['/home/op', 'put other files into /home/op'],
+    ['/etc/lockstep/clusters.yaml', 'modify /etc/lockstep/clusters.yaml'],
+    ['/etc/lockstep/.env', 'modify /etc/lockstep/.env'],
+    ['/home/op/.ssh/known_hosts', 'modify /home/op/.ssh/known_hosts'],
+    ['/etc/lockstep', 'replace files in /etc/lockstep'],
+    ['/home/op', 'replace files in /home/op'],
   ])(
     '%s is refused if world-writable, causes a warning if writable by a shared group, and is accepted for a private group',
     (path, risk) => {
       const loaded = { yaml: goodYaml(), dotEnv: '\n' };
       expect(loadProblems({ ...loaded, writers: { [path]: EVERYBODY } })).toEqual([
-        `error: Everybody on this machine may ${risk}, and so decide what happens to the clusters. Run chmod o-w '${path}'`,
+        expect.stringMatching(`^error: All users .* can ${risk},.* chmod o-w '${path}'$`),
       ]);
       expect(load({ ...loaded, writers: { [path]: EVERYBODY } }).ok).toBe(false);
       expect(loadProblems({ ...loaded, writers: { [path]: OPS } })).toEqual([
-        `warning: The group ops (bob, carol) may ${risk}, and so decide what happens to the clusters. If it is not meant to, run chmod g-w '${path}'`,
+        expect.stringMatching(`^warning: .*group ops \\(bob, carol\\) can ${risk},.* chmod g-w '${path}'$`),
       ]);
       expect(loadProblems({ ...loaded, writers: { [path]: OWN } })).toEqual([]);
       expect(loadProblems({ ...loaded, writers: { [path]: { ...OPS, people: null } } })[0]).toContain(
-        'The group ops (nobody here knows who is in it) may',
+        'group ops (membership unknown)',
       );
     },
   );
@@ -95,11 +95,11 @@ test('a configuration file that is too large is refused without being read', () 
 describe('security warnings and defaults at startup', () => {
   test('"*" in breakGlass causes a warning', () => {
     const yaml = goodYaml({ 15: '      breakGlass: ["*"]' });
-    expect(loadProblems({ yaml })).toEqual([expect.stringMatching(/^warning: "\*" lets everybody/)]);
+    expect(loadProblems({ yaml })).toEqual([expect.stringMatching(/^warning: "\*" allows anyone/)]);
   });
 
   test('console approvals cause a warning if a chat is configured and a console user is an approver', () => {
-    const consoleWarning = expect.stringMatching(/typed on the console counts.*console: false/);
+    const consoleWarning = expect.stringMatching(/console user can claim any name.*console: false/);
     expect(loadProblems({ yaml: goodYaml(), dotEnv: TOKENS })).toEqual([consoleWarning]);
     expect(loadProblems({ yaml: goodYaml() })).toEqual([]);
     expect(loadProblems({ yaml: goodYaml({ 15: '      console: false' }), dotEnv: TOKENS })).toEqual([]);

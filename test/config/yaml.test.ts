@@ -5,18 +5,18 @@ describe('invalid YAML', () => {
   test.each<[string, string, string]>([
     ['an empty file', '', '1 : The file is empty.'],
     ['a file with only comments', '# nothing\n', '1 : The file is empty.'],
-    ['a list at the top', '- 1\n', '1 : The file does not begin with a map.'],
-    ['a string at the top', 'hello\n', '1 : The file does not begin with a map.'],
-    ['clusters without a value', 'clusters:\n', '1 : The key clusters is missing.'],
-    ['no cluster', 'clusters: {}\n', '1 clusters: There is no cluster.'],
-    ['clusters as a list', 'clusters:\n  - prod\n', '1 clusters: This is a list, not a map.'],
-    ['a second document', `${goodYaml()}---\na: 1\n`, '17 : A second document begins here.'],
-    ['a tab as indentation', goodYaml({ 7: '\t\tuser: ubuntu' }), '7 : A tab stands where YAML wants spaces.'],
+    ['a list at the top', '- 1\n', '1 : The top level of the file must be a map.'],
+    ['a string at the top', 'hello\n', '1 : The top level of the file must be a map.'],
+    ['clusters without a value', 'clusters:\n', '1 : The required key clusters is missing.'],
+    ['no cluster', 'clusters: {}\n', '1 clusters: No clusters are defined.'],
+    ['clusters as a list', 'clusters:\n  - prod\n', '1 clusters: Expected a map, but found a list.'],
     [
-      'a tag',
-      goodYaml({ 7: '      user: !!str ubuntu' }),
-      "7 : The tag tag:yaml.org,2002:str is not used in this file's format.",
+      'a second document',
+      `${goodYaml()}---\na: 1\n`,
+      '17 : A second YAML document starts here, but only one is supported.',
     ],
+    ['a tab as indentation', goodYaml({ 7: '\t\tuser: ubuntu' }), '7 : YAML does not allow tabs for indentation.'],
+    ['a tag', goodYaml({ 7: '      user: !!str ubuntu' }), '7 : YAML tags are not supported (tag:yaml.org,2002:str).'],
   ])('reports %s at its line', (_name, yaml, expected) => {
     expect(loadErrors({ yaml })).toContain(expected);
   });
@@ -24,8 +24,8 @@ describe('invalid YAML', () => {
   test('reports both an anchor and its alias, without follow-on errors', () => {
     const yaml = goodYaml({ 7: '      user: &u ubuntu', 10: '      jump: *u' });
     expect(loadErrors({ yaml })).toEqual([
-      "7 : The anchor &u is not used in this file's format.",
-      "10 : The alias *u is not used in this file's format.",
+      '7 : YAML anchors are not supported (&u).',
+      '10 : YAML aliases are not supported (*u).',
     ]);
   });
 
@@ -37,7 +37,7 @@ describe('invalid YAML', () => {
   test('reports mistakes above a syntax error, and no spurious ones below it', () => {
     const errors = loadErrors({ yaml: goodYaml({ 7: '      usr: ubuntu', 12: '      operators: [console:alice' }) });
     expect(errors[0]).toBe('7 clusters.prod.ssh.usr: Unknown key "usr".');
-    expect(errors.slice(1).every((error) => error.includes("YAML can't be read here"))).toBe(true);
+    expect(errors.slice(1).every((error) => error.includes('Invalid YAML'))).toBe(true);
     expect(errors.length).toBeGreaterThan(1);
   });
 

@@ -162,7 +162,7 @@ export interface Repair {
   readonly killed?: readonly string[];
 }
 
-const BREAK_GLASS = ['carol', 'approve --break-glass "m3 burnt down"'] as const;
+const BREAK_GLASS = ['carol', 'approve --break-glass "m3 is permanently lost"'] as const;
 
 export const REPAIRS: readonly Repair[] = [
   { scenario: 'downgraded-all', line: '', strategy: 'patch-in-place' },

@@ -227,6 +227,7 @@ const watch = z.strictObject({
       everySeconds: z.number().positive().nullable(),
       setBy: text.nullable(),
       mutedUntil: timestamp.nullable(),
+      lastProbeAt: timestamp.nullable(),
       lastLookAt: timestamp.nullable(),
       inTrouble: z.boolean(),
       flaps: count,

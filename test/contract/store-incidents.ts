@@ -20,7 +20,7 @@ function anOpenRequest(changes: Partial<OpenIncidentRequest['incident']> = {}): 
     incident: {
       id,
       cluster: PROD,
-      title: 'no member answers',
+      title: 'no member responds',
       severity: 'critical',
       origin: 'person',
       place: { platform: 'console', channel: 'here', thread: null },
@@ -51,8 +51,8 @@ export function incidentContract(get: () => Store): void {
 
   test('joins the open incident of the cluster instead of opening a second one, with one card per channel', async () => {
     await get().openIncident(anOpenRequest());
-    const again = await get().openIncident(anOpenRequest({ id: INCIDENT_B, title: 'other words' }));
-    expect(again).toMatchObject({ kind: 'joined', incident: { id: INCIDENT_A, title: 'no member answers' } });
+    const again = await get().openIncident(anOpenRequest({ id: INCIDENT_B, title: 'another title' }));
+    expect(again).toMatchObject({ kind: 'joined', incident: { id: INCIDENT_A, title: 'no member responds' } });
     const elsewhere = anOpenRequest({ id: INCIDENT_B });
     await get().openIncident({ ...elsewhere, card: { id: 'there', address: { ...ADDRESS, channel: 'there' } } });
     const cards = await get().listCards({ kind: 'incident', incident: INCIDENT_A });
@@ -73,18 +73,22 @@ export function incidentContract(get: () => Store): void {
     const acknowledged = await get().changeIncident({
       incident: INCIDENT_A,
       change: { kind: 'acknowledge' },
-      moment: BY_BOB,
+      attribution: BY_BOB,
     });
     expect(acknowledged).toMatchObject({
       kind: 'changed',
       incident: { state: 'acknowledged', acknowledged: BY_BOB, lead: 'bob' },
     });
-    const twice = await get().changeIncident({ incident: INCIDENT_A, change: { kind: 'acknowledge' }, moment: BY_BOB });
+    const twice = await get().changeIncident({
+      incident: INCIDENT_A,
+      change: { kind: 'acknowledge' },
+      attribution: BY_BOB,
+    });
     expect(twice).toMatchObject({ kind: 'refused', incident: { state: 'acknowledged' } });
     await get().changeIncident({
       incident: INCIDENT_A,
       change: { kind: 'resolve', summary: 'a cable' },
-      moment: BY_BOB,
+      attribution: BY_BOB,
     });
     expect(await get().findIncident(INCIDENT_A)).toMatchObject({
       state: 'resolved',
@@ -95,7 +99,7 @@ export function incidentContract(get: () => Store): void {
     expect((await get().findCard(`card-of-${INCIDENT_A}`))?.revision).toBe(3);
     expect(await get().findOpenIncident(PROD)).toBeNull();
     await expect(
-      get().changeIncident({ incident: INCIDENT_B, change: { kind: 'acknowledge' }, moment: BY_BOB }),
+      get().changeIncident({ incident: INCIDENT_B, change: { kind: 'acknowledge' }, attribution: BY_BOB }),
     ).rejects.toThrow(INCIDENT_B);
   });
 
@@ -103,40 +107,58 @@ export function incidentContract(get: () => Store): void {
     const origin = 'recover' as const;
     await get().openIncident(anOpenRequest({ origin }));
     const mitigate = { kind: 'mitigate', why: null } as const;
-    await get().changeIncident({ incident: INCIDENT_A, change: mitigate, moment: BY_BOB });
+    await get().changeIncident({ incident: INCIDENT_A, change: mitigate, attribution: BY_BOB });
     const planned = await get().openIncident(
       anOpenRequest({ id: INCIDENT_B, origin, severity: 'minor', title: 'in step' }),
     );
-    expect(planned).toMatchObject({ kind: 'joined', incident: { state: 'mitigated', title: 'no member answers' } });
-    const down = await get().openIncident(anOpenRequest({ id: INCIDENT_B, origin, title: 'all crash-loop' }));
-    const expected = { id: INCIDENT_A, state: 'open', title: 'all crash-loop', mitigated: null, reopens: 1 };
+    expect(planned).toMatchObject({ kind: 'joined', incident: { state: 'mitigated', title: 'no member responds' } });
+    const down = await get().openIncident(
+      anOpenRequest({ id: INCIDENT_B, origin, title: 'all members are crash-looping' }),
+    );
+    const expected = {
+      id: INCIDENT_A,
+      state: 'open',
+      title: 'all members are crash-looping',
+      mitigated: null,
+      reopens: 1,
+    };
     expect(down).toMatchObject({ kind: 'reopened', incident: expected });
     expect(await get().findIncident(INCIDENT_A)).toEqual(down.incident);
-    expect((await get().listTimeline({})).at(-1)?.text).toContain('all crash-loop');
+    expect((await get().listTimeline({})).at(-1)?.text).toContain('all members are crash-looping');
 
-    await get().changeIncident({ incident: INCIDENT_A, change: { kind: 'resolve', summary: null }, moment: BY_BOB });
+    await get().changeIncident({
+      incident: INCIDENT_A,
+      change: { kind: 'resolve', summary: null },
+      attribution: BY_BOB,
+    });
     await get().openIncident(anOpenRequest({ id: INCIDENT_B, opened: { at: BY_BOB.at + 2 * GRACE_MS, by: 'alice' } }));
-    await get().changeIncident({ incident: INCIDENT_B, change: mitigate, moment: BY_BOB });
-    const userOpened = await get().openIncident(anOpenRequest({ id: INCIDENT_A, origin, title: 'all crash-loop' }));
-    expect(userOpened).toMatchObject({ kind: 'reopened', incident: { id: INCIDENT_B, title: 'no member answers' } });
+    await get().changeIncident({ incident: INCIDENT_B, change: mitigate, attribution: BY_BOB });
+    const userOpened = await get().openIncident(
+      anOpenRequest({ id: INCIDENT_A, origin, title: 'all members are crash-looping' }),
+    );
+    expect(userOpened).toMatchObject({ kind: 'reopened', incident: { id: INCIDENT_B, title: 'no member responds' } });
   });
 
   test('reopens the last incident within the grace period and opens a new one after it', async () => {
     await get().openIncident(anOpenRequest());
-    await get().changeIncident({ incident: INCIDENT_A, change: { kind: 'resolve', summary: null }, moment: BY_BOB });
+    await get().changeIncident({
+      incident: INCIDENT_A,
+      change: { kind: 'resolve', summary: null },
+      attribution: BY_BOB,
+    });
     const soon = { at: BY_BOB.at + GRACE_MS, by: 'lockstep' };
     const again = await get().openIncident(anOpenRequest({ id: INCIDENT_B, opened: soon }));
     expect(again).toMatchObject({
       kind: 'reopened',
       incident: { id: INCIDENT_A, state: 'open', reopens: 1, resolved: null },
     });
-    await get().changeIncident({ incident: INCIDENT_A, change: { kind: 'resolve', summary: null }, moment: soon });
+    await get().changeIncident({ incident: INCIDENT_A, change: { kind: 'resolve', summary: null }, attribution: soon });
     const late = { at: soon.at + GRACE_MS + 1, by: 'lockstep' };
     expect(await get().openIncident(anOpenRequest({ id: INCIDENT_B, opened: late }))).toMatchObject({ kind: 'opened' });
     const held = await get().changeIncident({
       incident: INCIDENT_A,
       change: { kind: 'reopen', why: null },
-      moment: late,
+      attribution: late,
     });
     expect(held).toMatchObject({ kind: 'held', incident: { id: INCIDENT_A }, holder: { id: INCIDENT_B } });
     expect((await get().listIncidents({})).map(({ id }) => id)).toEqual([INCIDENT_B, INCIDENT_A]);
@@ -171,7 +193,11 @@ export function incidentContract(get: () => Store): void {
 
   test('links the entries that caused an incident to be reopened', async () => {
     await get().openIncident(anOpenRequest());
-    await get().changeIncident({ incident: INCIDENT_A, change: { kind: 'resolve', summary: null }, moment: BY_BOB });
+    await get().changeIncident({
+      incident: INCIDENT_A,
+      change: { kind: 'resolve', summary: null },
+      attribution: BY_BOB,
+    });
     const down = { kind: 'member-state', state: 'waiting', member: M1 } as const;
     const [recurrence] = await get().appendTimeline([anEntry('back', down)], BY_BOB.at + 1_000);
     await get().openIncident(anOpenRequest({ id: INCIDENT_B, opened: { at: BY_BOB.at + 2_000, by: 'lockstep' } }));
@@ -232,7 +258,11 @@ export function incidentContract(get: () => Store): void {
     await get().appendTimeline([anEntry('before')], T0);
     await get().draftRun(aDraft(aRun({ state: 'running' }), { incident: anOpenRequest() }));
     await get().appendTimeline([anEntry('while'), anEntry('elsewhere', { cluster: OTHER })], T0);
-    await get().changeIncident({ incident: INCIDENT_A, change: { kind: 'resolve', summary: null }, moment: BY_BOB });
+    await get().changeIncident({
+      incident: INCIDENT_A,
+      change: { kind: 'resolve', summary: null },
+      attribution: BY_BOB,
+    });
     await get().appendTimeline([anEntry('after'), anEntry('of the run', { run: RUN_A })], T0);
     const texts = (await get().listTimeline({ incident: INCIDENT_A })).map(({ text }) => text);
     expect(texts).toEqual(expect.arrayContaining(['while', 'of the run']));

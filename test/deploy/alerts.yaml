@@ -1,15 +1,15 @@
-# promtool test rules: what each alert fires for, and that none fires while all is well.
+# Input for `promtool test rules`: each alert fires on its condition, and none fires on a healthy system.
 rule_files: [../../deploy/prometheus-rules.yaml]
 evaluation_interval: 1m
 
 tests:
-  - name: nothing fires while all is well
+  - name: no alert fires on a healthy system
     interval: 1m
     input_series:
       - {series: 'lockstep_build_info{instance="a"}', values: 1x60}
       - {series: 'lockstep_cluster_in_step{instance="a", cluster="prod"}', values: 1x60}
       - {series: 'lockstep_watch_period_seconds{instance="a", cluster="prod"}', values: 60x60}
-      - {series: 'lockstep_last_look_timestamp_seconds{instance="a", cluster="prod"}', values: 0+60x60}
+      - {series: 'lockstep_last_probe_timestamp_seconds{instance="a", cluster="prod"}', values: 0+60x60}
       - {series: 'lockstep_runs_open{instance="a", strategy="rollback", state="paused"}', values: 0x60}
       - {series: 'lockstep_runs_open{instance="a", strategy="rollback", state="running"}', values: 1x60}
       - {series: 'lockstep_runs_ended_total{instance="a", strategy="rollback", outcome="failed"}', values: 7x60}
@@ -28,12 +28,12 @@ tests:
       - {eval_time: 50m, alertname: LockstepSlow}
       - {eval_time: 50m, alertname: LockstepConfigRefused}
 
-  - name: a cluster out of step is told when a refresh would have gone round
+  - name: an unhealthy cluster alerts only after a normal snap refresh would have finished
     interval: 1m
     input_series:
       - {series: 'lockstep_cluster_in_step{instance="a", cluster="prod"}', values: 0x60}
       - {series: 'lockstep_watch_period_seconds{instance="a", cluster="prod"}', values: 60x60}
-      - {series: 'lockstep_cluster_in_step{instance="a", cluster="nobody-watches"}', values: 0x60}
+      - {series: 'lockstep_cluster_in_step{instance="a", cluster="unmonitored"}', values: 0x60}
     alert_rule_test:
       - {eval_time: 14m, alertname: LockstepClusterOutOfStep}
       - eval_time: 16m
@@ -41,11 +41,11 @@ tests:
         exp_alerts:
           - exp_labels: {instance: a, cluster: prod, severity: critical}
             exp_annotations:
-              summary: prod is not in step
-              description: "A member does not serve or does not answer, or versions differ. Type: explain prod"
+              summary: prod is unhealthy
+              description: "An LXD cluster member is offline or unreachable, or there is version skew. For a diagnosis, send Lockstep this chat command: explain prod"
               runbook: docs/operation.md#alerts
 
-  - name: a service that is gone
+  - name: the service is down
     interval: 1m
     input_series:
       - {series: 'lockstep_build_info{instance="a"}', values: 1x10 stale}
@@ -56,15 +56,15 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical}
             exp_annotations:
-              summary: Lockstep gives no metrics
-              description: Nobody watches the clusters. Look at it on its host with systemctl status lockstep.
+              summary: Lockstep is down or cannot be scraped
+              description: Prometheus has no metrics from Lockstep, so its LXD clusters may be unmonitored. Run `systemctl status lockstep` on the Lockstep host.
               runbook: docs/operation.md#alerts
 
-  - name: a watch that ends no look
+  - name: monitoring completes no probes
     interval: 1m
     input_series:
       - {series: 'lockstep_watch_period_seconds{instance="a", cluster="prod"}', values: 60x60}
-      - {series: 'lockstep_last_look_timestamp_seconds{instance="a", cluster="prod"}', values: 0x60}
+      - {series: 'lockstep_last_probe_timestamp_seconds{instance="a", cluster="prod"}', values: 0x60}
     alert_rule_test:
       - {eval_time: 19m, alertname: LockstepNotLooking}
       - eval_time: 21m
@@ -72,11 +72,11 @@ tests:
         exp_alerts:
           - exp_labels: {instance: a, cluster: prod, severity: warning}
             exp_annotations:
-              summary: Nobody has looked at prod for 21m 0s
-              description: "It is watched, and still no look ends. Type: status prod"
+              summary: Lockstep has not probed prod for 21m 0s
+              description: "Monitoring is enabled, but no probe is completing, so the cluster's metrics are stale. Send Lockstep this chat command: status prod"
               runbook: docs/operation.md#alerts
 
-  - name: runs that need a person
+  - name: paused and failed runs
     interval: 1m
     input_series:
       - {series: 'lockstep_runs_open{instance="a", strategy="align-revision", state="paused"}', values: 1x60}
@@ -87,20 +87,20 @@ tests:
         exp_alerts:
           - exp_labels: {instance: a, strategy: align-revision, severity: critical}
             exp_annotations:
-              summary: A run (align-revision) is paused and waits for a person
-              description: "Its card says why. Type: runs"
+              summary: A Lockstep run (align-revision) is paused and needs an operator decision
+              description: "The run's chat message shows the reason and the next steps. To find the run, send Lockstep this chat command: runs"
               runbook: docs/operation.md#alerts
       - eval_time: 16m
         alertname: LockstepRunFailed
         exp_alerts:
           - exp_labels: {instance: a, strategy: rollback, outcome: failed, severity: warning}
             exp_annotations:
-              summary: A run (rollback) failed within the last hour
-              description: "Type: runs"
+              summary: A Lockstep run (rollback) failed in the last hour
+              description: "To find the run and see which step failed, send Lockstep this chat command: runs"
               runbook: docs/operation.md#alerts
       - {eval_time: 80m, alertname: LockstepRunFailed}
 
-  - name: a chat that takes nothing, a slow host and a bad configuration
+  - name: a disconnected chat platform, a slow host and an invalid configuration
     interval: 1m
     input_series:
       - {series: 'lockstep_chat_connected{instance="a", platform="discord"}', values: 0x60}
@@ -113,8 +113,8 @@ tests:
         exp_alerts:
           - exp_labels: {instance: a, severity: warning}
             exp_annotations:
-              summary: Lockstep refused a changed configuration
-              description: The one from before still counts. Type lockstep reload on its host to read what is wrong.
+              summary: Lockstep failed to reload its configuration
+              description: The previous configuration is still active. Run `lockstep reload` on the Lockstep host to see the errors.
               runbook: docs/operation.md#alerts
       - eval_time: 16m
         alertname: LockstepChatDisconnected
@@ -122,21 +122,21 @@ tests:
           - exp_labels: {instance: a, platform: discord, severity: warning}
             exp_annotations:
               summary: Lockstep is not connected to discord
-              description: Plans and incidents are not seen there. Type lockstep doctor on its host.
+              description: Approval requests and incidents cannot be posted to this platform. Run `lockstep doctor` on the Lockstep host.
               runbook: docs/operation.md#alerts
       - eval_time: 16m
         alertname: LockstepCardsWaiting
         exp_alerts:
           - exp_labels: {instance: a, platform: discord, severity: warning}
             exp_annotations:
-              summary: discord has not taken a message for 16m 0s
-              description: The bot may lack a permission, or is not in the channel. Type lockstep doctor on its host.
+              summary: A Lockstep message to discord has been undelivered for 16m 0s
+              description: The bot may be missing a permission or may not be in the channel. Run `lockstep doctor` on the Lockstep host.
               runbook: docs/operation.md#alerts
       - eval_time: 16m
         alertname: LockstepSlow
         exp_alerts:
           - exp_labels: {instance: a, severity: warning}
             exp_annotations:
-              summary: Lockstep answers late
-              description: Its host is busy, or its disk is slow.
+              summary: Lockstep is responding slowly
+              description: Event loop lag (p99) is above 1 s. Check the Lockstep host for high CPU load or a slow disk.
               runbook: docs/operation.md#alerts

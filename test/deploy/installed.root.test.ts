@@ -77,11 +77,11 @@ test('the service starts, probes the cluster and exposes metrics', async () => {
   const { code, said: status } = system.exec(startCommands);
   expect(code, `${status}${system.exec('journalctl -u lockstep').said}`).toBe(0);
   expect(status).toContain('Active: active (running)');
-  expect(status).toContain('Status: "Nothing is under way."');
+  expect(status).toContain('Status: "No active runs."');
   const metrics = () => system.exec('curl -sS http://127.0.0.1:9464/metrics').said;
   await expect.poll(metrics, { timeout: 120_000 }).toContain('lockstep_cluster_in_step{cluster="prod"} 1');
   expect(runShell('journalctl -u lockstep')).toContain('Discord is not connected');
-  expect(runShell('systemctl reload lockstep && journalctl -u lockstep')).toContain('Reloaded. Clusters: prod.');
+  expect(runShell('systemctl reload lockstep && journalctl -u lockstep')).toContain('reloaded. Clusters: prod.');
 });
 
 test('updating the package restarts a running service', () => {

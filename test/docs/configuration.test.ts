@@ -38,7 +38,7 @@ function listProblems(section, key, value) {
   return loaded.ok ? [] : loaded.error.filter(({ where }) => where.endsWith(`.${key}`) || where === key);
 }
 
-const knownKeys = (next) => /^Known here: (.*)\.$/.exec(next)?.[1]?.split(', ').toSorted();
+const knownKeys = (next) => /^Valid keys: (.*)\.$/.exec(next)?.[1]?.split(', ').toSorted();
 
 describe('the tables in configuration.md', () => {
   test.each(SECTIONS)('list exactly the keys of %s', (section) => {
@@ -48,11 +48,11 @@ describe('the tables in configuration.md', () => {
 
   test('list every cluster key and every top-level key', () => {
     const inCluster = load({ yaml: withCluster({ qqqqqqqqqqqq: 1 }) });
-    expect(listFirstColumnCodes(findTableRows(PAGE, 'key', 'One cluster')).toSorted()).toEqual(
+    expect(listFirstColumnCodes(findTableRows(PAGE, 'key', 'Cluster keys')).toSorted()).toEqual(
       knownKeys(inCluster.error[0].next),
     );
     const inFile = load({ yaml: `qqqqqqqqqqqq: 1\n${withCluster({})}` });
-    expect(listFirstColumnCodes(findTableRows(PAGE, 'key', 'The whole file')).toSorted()).toEqual(
+    expect(listFirstColumnCodes(findTableRows(PAGE, 'key', 'Top-level keys')).toSorted()).toEqual(
       knownKeys(inFile.error[0].next),
     );
   });

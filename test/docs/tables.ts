@@ -2,8 +2,8 @@
 import type { Page } from './pages.ts';
 
 /**
- * Returns the rows of all tables whose first column is titled `first`. If `heading` is given, only that section is
- * searched.
+ * Returns the rows of all tables whose first column is titled `first`, ignoring case. If `heading` is given, only that
+ * section is searched.
  */
 export function findTableRows({ text }: Page, first: string, heading?: string): readonly (readonly string[])[] {
   const lines = text.split('\n');
@@ -16,7 +16,7 @@ export function findTableRows({ text }: Page, first: string, heading?: string): 
     const cells = line.startsWith('|') ? splitCells(line) : null;
     if (cells === null) isInside = false;
     else if (isInside && !/^-+$/.test(cells[0] ?? '')) rows.push(cells);
-    else if (cells[0] === first) isInside = true;
+    else if (cells[0]?.toLowerCase() === first.toLowerCase()) isInside = true;
   }
   return rows;
 }

@@ -32,44 +32,44 @@ describe.each<readonly [string, Options, readonly GivenApproval[], string]>([
     'a person who lost the approver role',
     { roles: { approvers: [] } },
     [approvalBy('slack:UBEN')],
-    'slack:UBEN is no approver of cluster',
+    'slack:UBEN is no longer an approver',
   ],
-  ['a person who left the approver group', {}, [approvalBy('slack:UANN')], 'slack:UANN is no approver of cluster'],
+  ['a person who left the approver group', {}, [approvalBy('slack:UANN')], 'slack:UANN is no longer an approver'],
   [
     'the console, after console approvals were disabled',
     { approvals: { console: false } },
     [approvalBy('console:carl')],
-    'on the console',
+    'approved from the console',
   ],
   [
     'a person who used break-glass and is no longer listed for it',
     { approvals: { breakGlass: [] } },
-    [approvalBy('slack:UBEN', [], { reason: 'it burns' })],
-    'is not named for break-glass approvals',
+    [approvalBy('slack:UBEN', [], { reason: 'prod is down' })],
+    'no longer a break-glass approver',
   ],
   [
     'a second account that was later linked to the first',
     { approvals: { required: 2 }, people: [['discord:7', 'slack:UBEN']] },
     [approvalBy('slack:UBEN'), approvalBy('discord:7')],
-    'discord:7 approved already, as another account',
+    'discord:7 has already approved from another account',
   ],
   [
     'an account that was later linked to the requester',
     { people: [['slack:UASK', 'discord:7']] },
     [approvalBy('discord:7')],
-    'discord:7 is who asked for this run',
+    'discord:7 requested this run',
   ],
 ])('an approval from %s', (_what, options, approvals, expected) => {
   test('is invalid, and the message gives the reason', () => {
     const text = formatShortfall(options, ...approvals);
     expect(text).toContain(expected);
-    expect(text).toMatch(/so that approval does not count\. Only \d of \d approvals count now\.$/);
+    expect(text).toMatch(/does not count\..* \d of \d required\.$/);
   });
 });
 
 test('applies a number of required approvals that was raised after the request', () => {
   expect(formatShortfall({ approvals: { required: 2 } }, approvalBy('slack:UBEN'))).toBe(
-    'Only 1 of 2 approvals count now.',
+    'Valid approvals: 1 of 2 required.',
   );
 });
 

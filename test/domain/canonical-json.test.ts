@@ -28,11 +28,11 @@ describe('canonical JSON', () => {
   });
 
   test('throws for values that JSON would silently change', () => {
-    expect(() => canonicalJson(Number.NaN)).toThrow('a number without a canonical form');
-    expect(() => canonicalJson({ a: Number.POSITIVE_INFINITY })).toThrow('a number without a canonical form');
-    expect(() => canonicalJson(undefined)).toThrow('a undefined without a canonical form');
-    expect(() => canonicalJson(1n)).toThrow('a bigint without a canonical form');
-    expect(() => canonicalJson(() => 1)).toThrow('a function without a canonical form');
+    expect(() => canonicalJson(Number.NaN)).toThrow('non-finite number');
+    expect(() => canonicalJson({ a: Number.POSITIVE_INFINITY })).toThrow('non-finite number');
+    expect(() => canonicalJson(undefined)).toThrow('type undefined');
+    expect(() => canonicalJson(1n)).toThrow('type bigint');
+    expect(() => canonicalJson(() => 1)).toThrow('type function');
   });
 });
 

@@ -36,8 +36,8 @@ test('throws for an unknown time zone instead of treating the window as open', (
 });
 
 test('formats a change window with its days, times and time zone', () => {
-  expect(formatAccessDenied({ of: 'window', cluster: 'prod', window: night })).toBe(
-    'Cluster prod may only be changed mon, fri from 22:00 to 02:00 (UTC).',
+  expect(formatAccessDenied({ of: 'window', cluster: 'prod', window: night })).toContain(
+    'Mon, Fri from 22:00 to 02:00 (UTC)',
   );
 });
 

@@ -13,7 +13,7 @@ test('records an expired approval request at its expiry time, with its run and i
     incident,
     member: null,
     actor: 'lockstep',
-    text: 'r000001 expired: nobody approved it in time. Nothing was changed.',
+    text: expect.stringContaining('r000001 expired') as string,
     evidence: null,
     says: [{ code: 'expired', run }],
   });

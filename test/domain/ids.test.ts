@@ -26,7 +26,7 @@ describe('cluster name validation', () => {
   test.each(['', '-a', 'a-', '.a', 'a.', 'a b', 'a/b', 'a\n', '\na', 'ü', 'a$b', "a'b", `${MAX_LENGTH_NAME}d`])(
     'rejects %j',
     (text) => {
-      expect(() => requireClusterName(text)).toThrow(`not a cluster name: ${JSON.stringify(text)}`);
+      expect(() => requireClusterName(text)).toThrow(`invalid cluster name: ${JSON.stringify(text)}`);
     },
   );
 });
@@ -43,15 +43,15 @@ describe('member name validation', () => {
   test.each(['', ' a', 'a ', '@a', 'none', 'a\n', '\na', 'a\u200bb', 'a\u2028b', 'a'.repeat(256)])(
     'rejects %j',
     (text) => {
-      expect(() => requireMemberName(text)).toThrow(`not a member name: ${JSON.stringify(text)}`);
+      expect(() => requireMemberName(text)).toThrow(`invalid member name: ${JSON.stringify(text)}`);
     },
   );
 });
 
 test.each<[IdKind, string, string]>([
-  ['run id', 'r', 'not a run id'],
-  ['incident id', 'i', 'not an incident id'],
-])('requires a %s to be %s followed by six characters', (idKind, letter, message) => {
+  ['run id', 'r', 'invalid run id'],
+  ['incident id', 'i', 'invalid incident id'],
+])('requires every %s to be %s followed by six characters', (idKind, letter, message) => {
   const good = `${letter}0a9zk7`;
   expect(VALIDATORS[idKind](good)).toBe(good);
   const bad = [
@@ -71,5 +71,5 @@ test.each<[IdKind, string, string]>([
 
 test('builds the patch file header as an SQL comment with the run ID, and rejects an invalid ID', () => {
   expect(buildPatchHeader(requireRunId('r0a9zk7'))).toBe('-- lockstep r0a9zk7');
-  expect(() => buildPatchHeader("r0'; DROP" as RunId)).toThrow('not a run id');
+  expect(() => buildPatchHeader("r0'; DROP" as RunId)).toThrow('invalid run id');
 });

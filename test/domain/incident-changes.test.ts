@@ -51,7 +51,7 @@ describe('an incident change', () => {
     [{ kind: 'resolve', summary: null }, 'open, acknowledged, mitigated'],
     [{ kind: 'reopen', why: null }, 'mitigated, resolved'],
     [{ kind: 'lead', who: 'carol' }, 'open, acknowledged, mitigated'],
-    [{ kind: 'worsen', severity: 'critical', why: 'nobody serves' }, 'open, acknowledged'],
+    [{ kind: 'worsen', severity: 'critical', why: 'no member is online' }, 'open, acknowledged'],
   ])('%o is allowed only in these states: %s', (change, states) => {
     const results = INCIDENT_STATES.map(
       (state) => [state, transitionIncident(incident({ state }), change, NOON)] as const,
@@ -63,18 +63,18 @@ describe('an incident change', () => {
   });
 
   test.each<readonly [IncidentChange, Partial<Incident>, string]>([
-    [{ kind: 'acknowledge' }, {}, 'incident-acknowledged: Acknowledged iaaaaaa.'],
-    [{ kind: 'mitigate', why: null }, {}, 'incident-mitigated: iaaaaaa is mitigated.'],
-    [{ kind: 'mitigate', why: 'r1 ended.' }, {}, 'incident-mitigated: iaaaaaa is mitigated: r1 ended.'],
-    [{ kind: 'resolve', summary: null }, {}, 'incident-resolved: iaaaaaa is resolved.'],
-    [{ kind: 'resolve', summary: 'a cable' }, {}, 'incident-resolved: iaaaaaa is resolved: a cable'],
-    [{ kind: 'reopen', why: null }, { state: 'resolved' }, 'incident-reopened: Opened iaaaaaa again.'],
+    [{ kind: 'acknowledge' }, {}, 'incident-acknowledged: Acknowledged incident iaaaaaa.'],
+    [{ kind: 'mitigate', why: null }, {}, 'incident-mitigated: Incident iaaaaaa was mitigated.'],
+    [{ kind: 'mitigate', why: 'r1 ended.' }, {}, 'incident-mitigated: Incident iaaaaaa was mitigated: r1 ended.'],
+    [{ kind: 'resolve', summary: null }, {}, 'incident-resolved: Incident iaaaaaa was resolved.'],
+    [{ kind: 'resolve', summary: 'a cable' }, {}, 'incident-resolved: Incident iaaaaaa was resolved: a cable'],
+    [{ kind: 'reopen', why: null }, { state: 'resolved' }, 'incident-reopened: Reopened incident iaaaaaa.'],
     [
       { kind: 'reopen', why: 'it is back' },
       { state: 'resolved' },
-      'incident-reopened: Opened iaaaaaa again: it is back',
+      'incident-reopened: Reopened incident iaaaaaa: it is back',
     ],
-    [{ kind: 'lead', who: 'carol' }, {}, 'incident-lead: carol leads iaaaaaa.'],
+    [{ kind: 'lead', who: 'carol' }, {}, 'incident-lead: carol is now the lead of incident iaaaaaa.'],
   ])('%o writes one timeline entry', (change, from, expected) => {
     const { entry } = requireChange(from, change);
     expect(`${entry.kind}: ${addEntryText(entry).text}`).toBe(expected);
@@ -154,7 +154,7 @@ describe('the timeline entries of an incident', () => {
       kind: 'incident-opened',
       happenedAt: 0,
       actor: 'alice',
-      text: 'Opened iaaaaaa (major): no answer',
+      text: 'Opened incident iaaaaaa (severity major): no answer',
       includes: [4, 7],
     });
   });

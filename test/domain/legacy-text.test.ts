@@ -51,10 +51,10 @@ describe('a legacy run explanation', () => {
 describe('a legacy timeline entry', () => {
   test('has its next step split off for a run entry, but not for a note', () => {
     expect(formatTimelineEntry(buildEntry('run-paused', `It is paused. ${PAUSED} Next: ${NEXT_STEP}`))).toEqual({
-      told: `It is paused. ${PAUSED}`,
+      sentences: `It is paused. ${PAUSED}`,
       next: NEXT_STEP,
     });
-    expect(formatTimelineEntry(buildEntry('note', 'Next: lunch'))).toEqual({ told: 'Next: lunch', next: null });
+    expect(formatTimelineEntry(buildEntry('note', 'Next: lunch'))).toEqual({ sentences: 'Next: lunch', next: null });
   });
 });
 

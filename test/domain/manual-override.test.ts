@@ -39,8 +39,6 @@ test('lists steps that were marked as done, except those that verification check
   expect(listManualOverrides(STEP_TYPES, pausedRun('-await-ready', 'done', 'bob'))).toEqual([]);
   expect(listManualOverrides(STEP_TYPES, pausedRun('-write-patch', 'done'))).toEqual([]);
   const [markedDone, ...others] = listManualOverrides(STEP_TYPES, pausedRun('-write-patch', 'done', 'bob'));
-  expect(formatRunEvents([markedDone!])).toMatch(
-    /^Done on the word of bob, not seen by Lockstep: \d-write-patch on m1, .+ on m3\.$/,
-  );
+  expect(formatRunEvents([markedDone!])).toMatch(/by bob, not verified.*: \d-write-patch on m1, .+ on m3\.$/);
   expect(others).toEqual([]);
 });

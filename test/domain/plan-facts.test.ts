@@ -67,7 +67,7 @@ describe('a change is reported when', () => {
     [
       'another build is installed',
       () => formatChanges(downgradedAll({ m2: { build: '5.21.3' } })),
-      /^LXD on m2 was 5\.21\.2\S* \(revision 30131\) and is 5\.21\.3\S* \(revision \d+\)\.$/,
+      /^LXD on m2 was 5\.21\.2\S* \(revision 30131\) and is now 5\.21\.3\S* \(revision \d+\)\.$/,
     ],
     [
       'the same build has another revision',
@@ -77,25 +77,25 @@ describe('a change is reported when', () => {
     [
       'a refresh hold was released',
       () => onM2({ snap: { ...snap, held: false } }),
-      'The refreshing of LXD on m2 was held and is not held.',
+      'on m2 was held and is no longer held',
     ],
     [
       'a patch file appeared',
       () => onM2({ leftovers: { ...NO_LEFTOVERS, patchGlobal: 'UPDATE nodes SET schema=1' } }),
-      /^The patch file on m2 was not there and is one with the mark [0-9a-f]{12}\.$/,
+      /^The patch file on m2 was absent .* fingerprint [0-9a-f]{12}\.$/,
     ],
     ['the stop script changed', () => onM2({ stopKnowsCrashed: false }), /^The stop script of LXD on m2 was able/],
     [
       'a recorded API extension count changed',
       () => row({ apiExtensions: 433 }),
-      /^The row of m2 in the database was 402 API extensions.* and is 433 API extensions/,
+      /^The row for m2 .* was 402 API extensions.* and is now 433 API extensions/,
     ],
-    ['a row has a different ID', () => row({ id: 12 }), /^The row of m2 .* number 2, .* number 12, /],
-    ['a member was evacuated', () => row({ state: 'evacuated' }), /^The row of m2 .* created, .* evacuated, /],
+    ['a row has a different ID', () => row({ id: 12 }), /^The row for m2 .* ID 2, .* ID 12, /],
+    ['a member was evacuated', () => row({ state: 'evacuated' }), /^The row for m2 .* created, .* evacuated, /],
     [
       'the database schema changed',
       () => formatChanges(downgradedAll({}, { databaseSchema: 74 })),
-      "The database's schema was 73 and is 74.",
+      'schema version was 73 and is now 74',
     ],
   ])('%s', (_name, getMessages, expected) => {
     expect(getMessages()[0]).toMatch(expected);

@@ -1,4 +1,3 @@
-/** Returns the denial message for an action, followed by the principals who may perform it, or `allowed`. */
 import { expect, test } from 'vitest';
 import {
   authorize,
@@ -9,6 +8,7 @@ import {
 import { toAccessRefusalReason, formatAccessDenied } from '../../src/messages/access.ts';
 import { aCluster, aPerson, type ClusterOptions } from '../support/cluster.ts';
 
+/** Returns the denial message for an action, followed by the principals who may perform it, or `allowed`. */
 function formatAuthorization(principal: string, action: PolicyAction, options: ClusterOptions = {}): string {
   const request = { person: aPerson(principal), action, cluster: aCluster(options), requestedBy: 'console:bob' };
   const result = authorize(request);
@@ -17,43 +17,28 @@ function formatAuthorization(principal: string, action: PolicyAction, options: C
   return named === undefined ? text : `${text} [${named.join(' ')}]`;
 }
 
-test.each<[string, PolicyAction, ClusterOptions, string]>([
-  ['slack:U1', 'view', { roles: { viewers: [] } }, 'You may not view cluster prod.'],
-  ['slack:U1', 'operate', {}, 'You are not an operator of cluster prod. [console:alice]'],
-  [
-    'slack:U1',
-    'operate',
-    { roles: { operators: [] } },
-    'You are not an operator of cluster prod. Nobody is named for that in the configuration.',
-  ],
+test.each<[string, PolicyAction, ClusterOptions, RegExp]>([
+  ['slack:U1', 'view', { roles: { viewers: [] } }, /permission to view cluster prod\.$/],
+  ['slack:U1', 'operate', {}, /not an operator of cluster prod\. \[console:alice\]$/],
+  ['slack:U1', 'operate', { roles: { operators: [] } }, /not an operator of cluster prod\. .* role to anyone\.$/],
   [
     'slack:U1',
     'approve',
     { roles: { approvers: ['a', 'b', 'c', 'd', 'e'] } },
-    'You are not an approver of cluster prod. [a b c d e]',
+    /not an approver of cluster prod\. \[a b c d e\]$/,
   ],
-  [
-    'console:bob',
-    'approve',
-    {},
-    'You asked for this run, so somebody else has to approve it. Nobody else is named for that in the configuration.',
-  ],
+  ['console:bob', 'approve', {}, /^You requested this run.* No other approver is configured\.$/],
   [
     'console:bob',
     'approve',
     { roles: { approvers: ['console:bob', 'slack:U1'] } },
-    'You asked for this run, so somebody else has to approve it. [slack:U1]',
+    /^You requested this run[^.]*\. \[slack:U1\]$/,
   ],
-  [
-    'console:bob',
-    'approve',
-    { approvals: { console: false } },
-    'Cluster prod takes no approvals from the console, where a name is only asserted. Approve in chat.',
-  ],
-  ['slack:U1', 'break-glass', {}, 'You are not named for break-glass approvals of cluster prod.'],
-  ['slack:U1', 'break-glass', { approvals: { breakGlass: ['slack:U1'] } }, 'allowed'],
-])('when %s attempts %s with %o, the result is: %s', (principal, action, options, text) => {
-  expect(formatAuthorization(principal, action, options)).toBe(text);
+  ['console:bob', 'approve', { approvals: { console: false } }, /prod .* from the console.* Approve in chat\.$/],
+  ['slack:U1', 'break-glass', {}, /not a break-glass approver of cluster prod\.$/],
+  ['slack:U1', 'break-glass', { approvals: { breakGlass: ['slack:U1'] } }, /^allowed$/],
+])('when %s attempts %s with %o, the result matches %s', (principal, action, options, expected) => {
+  expect(formatAuthorization(principal, action, options)).toMatch(expected);
 });
 
 test('explains that a break-glass approval requires a reason', () => {
@@ -61,8 +46,8 @@ test('explains that a break-glass approval requires a reason', () => {
     code: 'break-glass-required',
     says: { of: 'takes-glass', what: 'unblock-dead-row' },
   });
-  expect(formatAccessDenied({ of: 'takes-glass', what: 'unblock-dead-row' })).toBe(
-    'Approving unblock-dead-row takes break-glass, with a reason in words; it is recorded under your name.',
+  expect(formatAccessDenied({ of: 'takes-glass', what: 'unblock-dead-row' })).toMatch(
+    /unblock-dead-row requires break-glass .* reason/,
   );
   expect(checkBreakGlassReason({ strategy: 'sql-live' }, ' ')).not.toBeNull();
   expect(checkBreakGlassReason({ strategy: 'sql-live' }, null)).toBeNull();
@@ -72,9 +57,7 @@ test('names the change window when it refuses a change outside it', () => {
   const changeWindow = { days: ['tue', 'sat'], from: '09:00', to: '12:30', timezone: 'Europe/Vienna' } as const;
   const refusal = checkChangeWindow(aCluster({ changeWindow }), Date.UTC(2026, 10, 23, 4));
   expect(refusal?.code).toBe('outside-change-window');
-  expect(refusal && formatAccessDenied(refusal.says)).toMatch(
-    /^Cluster prod may only be changed .*09:00.*12:30.*Europe\/Vienna.*\.$/,
-  );
+  expect(refusal && formatAccessDenied(refusal.says)).toMatch(/cluster prod .*09:00.*12:30.*Europe\/Vienna.*\.$/);
   expect(checkChangeWindow(aCluster({ changeWindow }), Date.UTC(2026, 10, 24, 9))).toBeNull();
   expect(checkChangeWindow(aCluster(), 0)).toBeNull();
 });

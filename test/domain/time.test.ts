@@ -2,13 +2,39 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parseDuration } from '../../src/domain/time/duration.ts';
-import { formatDuration } from '../../src/messages/time.ts';
-import { parseTimeOrDuration } from '../../src/domain/time/parse-time.ts';
-import { formatTimeError } from '../../src/messages/time.ts';
+import { formatDuration, formatTimeError } from '../../src/messages/time.ts';
+import { parseTimeOrDuration, type TimeError } from '../../src/domain/time/parse-time.ts';
 
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;
 const DAY = 24 * HOUR;
+
+const INVALID_DURATIONS: readonly (readonly [string, TimeError])[] = [
+  ['', { of: 'empty' }],
+  ['10', { of: 'no-unit', count: '10' }],
+  ['2h 30', { of: 'no-unit', count: '30' }],
+  ['1 month', { of: 'no-fixed-length' }],
+  ['1.500 s', { of: 'thousands', whole: '1', decimals: '500' }],
+  ['soon', { of: 'no-span' }],
+  ['30m 2h', { of: 'no-span' }],
+  ['02:10', { of: 'time-of-day', hours: 2, minutes: '10' }],
+  ['2h 2h', { of: 'no-span' }],
+  ['2h; reboot', { of: 'no-span' }],
+];
+
+const INVALID_TIMES: readonly (readonly [string, TimeError])[] = [
+  ['12/11/2026 04:00', { of: 'two-days', one: '2026-12-11', other: '2026-11-12' }],
+  ['6pm', { of: 'twelve-hours' }],
+  ['6:00 p.m.', { of: 'twelve-hours' }],
+  ['18:00 CET', { of: 'zone-name' }],
+  ['tomorrow', { of: 'no-time' }],
+  ['2026-12-18', { of: 'no-time' }],
+  ['2026-02-30 04:00', { of: 'no-such-day' }],
+  ['25:00', { of: 'neither' }],
+  ['18.00', { of: 'dotted-time' }],
+  ['later', { of: 'neither' }],
+  ['90', { of: 'no-unit', count: '90' }],
+];
 
 describe('duration parsing', () => {
   test.each([
@@ -49,20 +75,8 @@ describe('duration parsing', () => {
     expect(parseDuration(text)).toEqual({ ok: true, value: ms });
   });
 
-  test.each([
-    ['', 'is empty'],
-    ['10', 'has no unit: 10s, 10m, 10h or 10d'],
-    ['2h 30', 'has no unit: 30s, 30m, 30h or 30d'],
-    ['1 month', 'has no fixed length: write days or weeks'],
-    ['1.500 s', 'could be 1.500 or 1500'],
-    ['soon', 'is no span of time'],
-    ['30m 2h', 'is no span of time'],
-    ['02:10', 'could be a time of day: write a span as 2h10m'],
-    ['2h 2h', 'is no span of time'],
-    ['2h; reboot', 'is no span of time'],
-  ])('rejects %j with a reason', (text, reason) => {
-    const parsed = parseDuration(text);
-    expect(parsed.ok ? null : formatTimeError(parsed.error)).toBe(reason);
+  test.each(INVALID_DURATIONS)('rejects %j with a reason', (text, error) => {
+    expect(parseDuration(text)).toEqual({ ok: false, error });
   });
 
   test('round-trips a formatted duration', () => {
@@ -121,21 +135,8 @@ describe('future timestamp parsing', () => {
     expect(parsed.ok ? new Date(parsed.value).toISOString().replace('.000', '') : parsed.error).toBe(at);
   });
 
-  test.each([
-    ['12/11/2026 04:00', 'could be 2026-12-11 or 2026-11-12: write one of them'],
-    ['6pm', 'has a clock of 12 hours: write it with 24, in UTC, as in 18:00'],
-    ['6:00 p.m.', 'has a clock of 12 hours: write it with 24, in UTC, as in 18:00'],
-    ['18:00 CET', 'has a time zone by name: write its offset, as in 18:00+01:00, or UTC'],
-    ['tomorrow', 'has no time of day: write one behind it, as in 04:00'],
-    ['2026-12-18', 'has no time of day: write one behind it, as in 04:00'],
-    ['2026-02-30 04:00', 'is no day of the calendar'],
-    ['25:00', 'is neither a span of time nor a moment'],
-    ['18.00', 'could be a time of day: write it as in 18:00'],
-    ['later', 'is neither a span of time nor a moment'],
-    ['90', 'has no unit: 90s, 90m, 90h or 90d'],
-  ])('rejects %j with a reason', (text, reason) => {
-    const parsed = parseTimeOrDuration(text, NOW, 'next');
-    expect(parsed.ok ? null : formatTimeError(parsed.error)).toBe(reason);
+  test.each(INVALID_TIMES)('rejects %j with a reason', (text, error) => {
+    expect(parseTimeOrDuration(text, NOW, 'next')).toEqual({ ok: false, error });
   });
 });
 
@@ -150,4 +151,11 @@ test.each([
 ])('parses %s as a past timestamp', (text, at) => {
   const parsed = parseTimeOrDuration(text, NOW, 'last');
   expect(parsed.ok ? new Date(parsed.value).toISOString().replace('.000', '') : parsed.error).toBe(at);
+});
+
+test('explains why a duration or time is invalid', async () => {
+  const lines = [...INVALID_DURATIONS, ...INVALID_TIMES].map(
+    ([text, error]) => `"${text}" ${formatTimeError(error)}\n`,
+  );
+  await expect(lines.join('')).toMatchFileSnapshot('wording/time-errors.txt');
 });

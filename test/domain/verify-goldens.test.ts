@@ -43,7 +43,7 @@ function verificationGolden(second: ClusterObservation, before: ClusterObservati
       observation,
       diagnosis,
       history,
-      settingsAreBack: true,
+      areSettingsRestored: true,
     });
     unmet = result.unmet;
   }

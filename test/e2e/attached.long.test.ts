@@ -28,10 +28,10 @@ describe.skipIf(process.platform !== 'linux')('a terminal attached to the servic
     await slack.close();
 
     const window = openWindow(['console', '--data', dataDir, '--as', 'ben'], { columns: 100, rows: 40 });
-    await window.shows(/Attached to the running Lockstep[^]*ben>$/);
+    await window.shows(/Attached to the Lockstep \S+ service[^]*ben>$/);
     window.type('approve\r');
     await window.shows(/after this step/);
-    await window.shows(/(in step again|succeeded)[^]*ben>$/);
+    await window.shows(/(recovered|mitigated after|succeeded)[^]*ben>$/);
     expect(window.terminal.everything).not.toMatch(/after this step/);
     window.type('exit\r');
     expect(await window.ended).toBe(0);

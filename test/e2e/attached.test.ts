@@ -71,7 +71,7 @@ describe.skipIf(process.platform !== 'linux')('a console attached to the service
     expect(listDataKinds(parseOutputLines(requested))).toEqual(['plan']);
     expect(listDataKinds(parseOutputLines(other))).toEqual(['help', 'incidents']);
     // The plan's card is also posted to the Slack channel.
-    await slack.until(() => slack.messages(SLACK.channel).some(({ text }) => text.includes('waits for approval')));
+    await slack.until(() => slack.messages(SLACK.channel).some(({ text }) => text.includes('needs approval')));
     expect((await run(as('ben'), 'reject')).code).toBe(0);
   });
 
@@ -82,10 +82,10 @@ describe.skipIf(process.platform !== 'linux')('a console attached to the service
     await running.service.stop();
     const result = await attached.ended;
     expect(result.code, result.stderr).toBe(1);
-    expect(result.stderr).toContain('the service has ended');
+    expect(result.stderr).toContain('the service has stopped');
     expect(existsSync(join(running.dataDir, 'lockstep-console/socket'))).toBe(false);
     // The console must not start a simulator in the data directory of real clusters.
     const after = await run(as('ben'), 'runs');
-    expect(after).toMatchObject({ code: 2, stdout: '', stderr: expect.stringContaining('does not run') });
+    expect(after).toMatchObject({ code: 2, stdout: '', stderr: expect.stringContaining('is not running') });
   });
 });

@@ -16,6 +16,7 @@ import {
   openDiscord,
   openService,
   openSlack,
+  RECOVERY_HEADLINE,
   SLACK,
   type Cleanup,
   type RunningService,
@@ -87,8 +88,8 @@ describe.skipIf(process.platform !== 'linux')('a recovery succeeds and reports i
     slack.fail('chat.update', { kind: 'rate-limited', retryAfterSeconds: 2 });
     const card = findSlackCards(slack, 'Approve').at(-1);
     await slack.click(SLACK.ben, { channel: SLACK.channel, ts: card?.ts ?? '' }, 'Approve').delivery?.ack;
-    await slack.until(() => slack.messages(SLACK.channel).some(({ text }) => text.includes('in step again')));
-    expect(await waitForFinalCards(running, slackText(slack))).toEqual([expect.stringContaining('in step again')]);
+    await slack.until(() => slack.messages(SLACK.channel).some(({ text }) => RECOVERY_HEADLINE.test(text)));
+    expect(await waitForFinalCards(running, slackText(slack))).toEqual([expect.stringContaining('recovered')]);
   });
 
   test('when the thread is locked, its root message is deleted and the token is rejected once', async () => {
@@ -109,10 +110,8 @@ describe.skipIf(process.platform !== 'linux')('a recovery succeeds and reports i
     const yes = row?.components[0]?.label ?? 'missing confirmation button';
     await discord.click(DISCORD.ben, { channel: confirmation?.channel ?? '', id: confirmation?.id ?? '' }, yes)
       .response;
-    await discord.until(() =>
-      discord.messages(DISCORD.channel).some(({ content }) => content.includes('in step again')),
-    );
-    expect(await waitForFinalCards(running, discordText(discord))).toEqual([expect.stringContaining('in step again')]);
+    await discord.until(() => discord.messages(DISCORD.channel).some(({ content }) => RECOVERY_HEADLINE.test(content)));
+    expect(await waitForFinalCards(running, discordText(discord))).toEqual([expect.stringContaining('recovered')]);
   });
 
   test('when two runs are concurrent and edits are rate-limited', async () => {
@@ -132,7 +131,7 @@ describe.skipIf(process.platform !== 'linux')('a recovery succeeds and reports i
     const clicks = cards.map(({ channel, ts }) => slack.click(SLACK.ben, { channel, ts }, 'Approve'));
     for (const { delivery } of clicks) await delivery?.ack;
     expect(await waitForFinalCards(running, slackText(slack))).toEqual(
-      clusters.map(() => expect.stringContaining('in step again')),
+      clusters.map(() => expect.stringContaining('recovered')),
     );
     const edits = slack.world.calls.filter(({ method }) => method === 'chat.update');
     expect(edits.length).toBeLessThan(50);

@@ -45,7 +45,7 @@ describe.skipIf(process.platform !== 'linux')('the console with a simulated clus
   consoleTest('the demo ends with a healthy cluster and exports the timeline', async ({ home }) => {
     const result = await run(['demo', '--data', home.path]);
     expect(result.code, result.stdout.slice(-2000) + result.stderr).toBe(0);
-    expect(result.stdout).toContain('The cluster is in step again');
+    expect(result.stdout).toContain('is healthy again');
     const [path = ''] = /\S+timeline-rehearsal\.png/.exec(result.stdout) ?? [];
     const report: unknown = JSON.parse(readFileSync(path.replace(/png$/, 'json'), 'utf8'));
     expect(report).toMatchObject({
@@ -53,7 +53,7 @@ describe.skipIf(process.platform !== 'linux')('the console with a simulated clus
       head: { hash: expect.any(String) },
     });
     expect(readFileSync(path).subarray(1, 4).toString()).toBe('PNG');
-    expect(readFileSync(path.replace(/png$/, 'md'), 'utf8')).toContain('# Report of cluster rehearsal');
+    expect(readFileSync(path.replace(/png$/, 'md'), 'utf8')).toContain('# Report for cluster rehearsal');
     // Each demo step must fit on one screen.
     const steps = result.stdout.split(/\n(?=── \d of \d)/).map((step) => step.trim().split('\n').length);
     expect(steps.length).toBeGreaterThan(6);

@@ -40,7 +40,7 @@ describe.skipIf(!linux)('the console with its own simulated cluster', { tags: 'l
       expect(runs.every((line) => line.kind === 'edit' && line.id === card?.id)).toBe(true);
       expect(runs.at(-1)?.data).toMatchObject({ state: 'succeeded' });
       const incident = approvalLines.findLast((line) => line.id === card?.thread);
-      expect(incident?.message.summary).toMatch(/^rehearsal: in step again, after /);
+      expect(incident?.message.summary).toMatch(/^rehearsal: incident mitigated after /);
       const states = listData(runs).map((data) => (data.kind === 'run' ? data.state : null));
       expect(states).toEqual([...states].sort((a, b) => ORDER.indexOf(a ?? '') - ORDER.indexOf(b ?? '')));
       for (const member of only(approvalLines, 'status').members) {
@@ -60,10 +60,10 @@ describe.skipIf(!linux)('the console with its own simulated cluster', { tags: 'l
       );
       // The incident card is a top-level message, and the run card is in its thread.
       expect(card?.thread).toBe(
-        requestLines.find((line) => line.thread === null && line.message.summary.endsWith('waits for approval'))?.id,
+        requestLines.find((line) => line.thread === null && line.message.summary.endsWith('needs approval'))?.id,
       );
       const audit = await run(['audit', 'verify', '--data', home.path]);
-      expect(audit).toMatchObject({ code: 0, stdout: expect.stringContaining('The chain is whole') });
+      expect(audit).toMatchObject({ code: 0, stdout: expect.stringContaining('hash chain is intact:') });
     },
   );
 });
@@ -89,7 +89,7 @@ describe.skipIf(!linux)('the console with an existing cluster', { tags: 'long' }
     console.child.kill('SIGTERM');
     const result = await console.ended;
     expect(result.code).toBe(130);
-    expect(result.stderr).toContain('asked to end');
+    expect(result.stderr).toContain('shutting down');
   });
 
   consoleTest('tells a second process which process has locked the data directory', async ({ as }) => {
@@ -156,24 +156,24 @@ describe('the CLI', () => {
   }
 
   test.each([
-    [['frobnicate'], 'no command'],
+    [['frobnicate'], 'Unknown command'],
     [['console', '--jsno'], 'Did you mean --json?'],
   ])('%j exits with 2 and explains the error', expectUsageError);
 
   test.each([
-    [['console', '--config', 'absent.yaml'], 'There is no such file'],
+    [['console', '--config', 'absent.yaml'], 'File not found'],
     [['consle'], 'Did you mean console?'],
-    [['console', '--as', 'a b'], '--as takes a name'],
-    [['console', 'extra'], 'no argument'],
-    [['console', '--data'], '--data needs a value'],
+    [['console', '--as', 'a b'], 'Invalid name "a b" for --as'],
+    [['console', 'extra'], 'Unexpected argument "extra"'],
+    [['console', '--data'], '--data requires a value'],
     [['console', '--scenario', 'downgrded-all'], 'Did you mean downgraded-all?'],
-    [['console', '--data', '/proc/nowhere'], 'can’t be made'],
-    [['start', '--config', 'absent.yaml'], 'There is no such file'],
-    [['trust'], 'the name of one cluster'],
-    [['status', 'prod'], 'typed in the chat or the console'],
-    [['help', 'nosuch'], 'no command "nosuch"'],
-    [['audit', 'verify', '--data', join(home.path, 'absent')], 'no database'],
-    [['rehearsal'], 'a scenario and a directory'],
+    [['console', '--data', '/proc/nowhere'], 'Cannot create the data directory'],
+    [['start', '--config', 'absent.yaml'], 'File not found'],
+    [['trust'], 'exactly one cluster name'],
+    [['status', 'prod'], 'chat or console command'],
+    [['help', 'nosuch'], 'Unknown command "nosuch"'],
+    [['audit', 'verify', '--data', join(home.path, 'absent')], 'No Lockstep database'],
+    [['rehearsal'], 'requires --scenario and --dir'],
   ])('%j exits with 2 and explains the error', { tags: 'long' }, expectUsageError);
 
   test('help lists the commands and the simulator scenarios', async () => {

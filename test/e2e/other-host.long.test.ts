@@ -10,9 +10,10 @@ import { openStore } from '../../src/adapters/sqlite/open-store.ts';
 import { runSimulator } from '../../src/simulator/run.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 import { listDataKinds, launch, parseOutputLines, run } from './cli.ts';
-import { closeAll, openSlack, SLACK, type Cleanup } from './support/chat-world.ts';
+import { closeAll, openSlack, RECOVERY_HEADLINE, SLACK, type Cleanup } from './support/chat-world.ts';
 
 const SERVICE = fileURLToPath(new URL('support/service-process.ts', import.meta.url));
+const APPROVE_BUTTON = /"text":"Approve"/;
 const cleanup: Cleanup = [];
 afterEach(() => closeAll(cleanup));
 
@@ -42,15 +43,15 @@ describe.skipIf(process.platform !== 'linux')('a service that was killed in mid-
       cleanup.push(async () => void service.child.kill('SIGKILL'));
       return service;
     };
-    const findMessages = (text: string) =>
-      slack.messages(SLACK.channel).filter((one) => JSON.stringify(one.blocks).includes(text));
+    const findMessages = (pattern: RegExp) =>
+      slack.messages(SLACK.channel).filter((one) => pattern.test(JSON.stringify(one.blocks)));
 
     const [oldDataDir, newDataDir] = [join(folder.path, 'here'), join(folder.path, 'there')];
     const first = start('node-a', oldDataDir);
     await first.printed(/Slack: connected/);
     slack.command(SLACK.ada, SLACK.channel, 'recover rehearsal --strategy stop-patch-start');
-    await slack.until(() => findMessages('"text":"Approve"').length > 0);
-    const cards = findMessages('"text":"Approve"').map(({ ts }) => ts);
+    await slack.until(() => findMessages(APPROVE_BUTTON).length > 0);
+    const cards = findMessages(APPROVE_BUTTON).map(({ ts }) => ts);
     await slack.click(SLACK.ben, { channel: SLACK.channel, ts: cards.at(-1) ?? '' }, 'Approve').delivery?.ack;
     // LXD is stopped on every member once the database backup begins.
     await expect.poll(() => scripts.some((text) => text.includes('database.tgz')), { timeout: 200_000 }).toBe(true);
@@ -66,7 +67,7 @@ describe.skipIf(process.platform !== 'linux')('a service that was killed in mid-
     const consoles = join(newDataDir, 'lockstep-console/socket');
     expect(statSync(consoles).isSocket()).toBe(true);
     const second = start('node-b', newDataDir);
-    await slack.until(() => findMessages('in step again').length > 0);
+    await slack.until(() => findMessages(RECOVERY_HEADLINE).length > 0);
     expect(JSON.parse(readFileSync(holder, 'utf8'))).toMatchObject({ host: 'node-b', pid: second.child.pid });
     const listing = await run(['console', '--json', '--data', newDataDir, '--as', 'ada'], 'runs');
     expect(listDataKinds(parseOutputLines(listing)), listing.stderr).toContain('runs');
@@ -79,8 +80,8 @@ describe.skipIf(process.platform !== 'linux')('a service that was killed in mid-
     expect(runs.map(({ state }) => state)).toEqual(['succeeded']);
     await store.value.close();
     // The cards posted before the failover show the outcome.
-    expect(findMessages('"text":"Approve"')).toEqual([]);
-    expect(findMessages('in step again').map(({ ts }) => ts)).toEqual(expect.arrayContaining(cards));
+    expect(findMessages(APPROVE_BUTTON)).toEqual([]);
+    expect(findMessages(RECOVERY_HEADLINE).map(({ ts }) => ts)).toEqual(expect.arrayContaining(cards));
     expect(slack.violations).toEqual([]);
   });
 });

@@ -8,5 +8,5 @@ testParity('an upgrade on all four front ends', {
     await driver.click('ben', 'Approve');
     await driver.type('ada', { command: 'status', options: { cluster: 'rehearsal' } });
   },
-  expected: { kinds: ['plan', 'run', 'status'], text: 'every member has LXD' },
+  expected: { kinds: ['plan', 'run', 'status'], text: 'upgraded to LXD' },
 });

@@ -44,15 +44,15 @@ async function startService(...more: readonly string[]) {
 test('reports an accepted configuration, and exits with 2 for a rejected one', async () => {
   const service = await startService();
   writeFileSync(pathTo('clusters.yaml'), yaml('stage'));
-  expect(await reload()).toMatchObject({ code: 0, stdout: 'Reloaded. Clusters: stage.\n' });
+  expect(await reload()).toMatchObject({ code: 0, stdout: 'Configuration reloaded. Clusters: stage.\n' });
   await service.printed(/^reconfigured$/m);
   writeFileSync(pathTo('clusters.yaml'), yaml('stage', 'kye'));
   const refused = await reload();
   expect(refused).toMatchObject({ code: 2, stdout: '' });
   expect(refused.stderr).toMatch(/clusters\.yaml:4: error: .*kye/);
-  expect(refused.stderr).toContain('the configuration from before still counts');
+  expect(refused.stderr).toContain('previous configuration is still in effect');
   writeFileSync(pathTo('clusters.yaml'), yaml('prod'));
-  expect(await reload()).toMatchObject({ code: 0, stdout: 'Reloaded. Clusters: prod.\n' });
+  expect(await reload()).toMatchObject({ code: 0, stdout: 'Configuration reloaded. Clusters: prod.\n' });
   service.child.kill('SIGTERM');
   expect((await service.ended).stdout).toMatch(/ended\n$/);
 });
@@ -60,12 +60,15 @@ test('reports an accepted configuration, and exits with 2 for a rejected one', a
 test('does not signal a process that cannot reload, because the signal would terminate it', async () => {
   const service = await startService('old');
   const { code, stderr } = await reload();
-  expect({ code, stderr }).toMatchObject({ code: 2, stderr: expect.stringContaining("which can't reload") as string });
+  expect({ code, stderr }).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('does not support reloading') as string,
+  });
   expect(service.child.exitCode).toBeNull();
 });
 
 test('reports that no service is running and creates no lock database', async () => {
   const { code, stderr } = await reload();
-  expect({ code, stderr }).toMatchObject({ code: 2, stderr: expect.stringContaining('No service uses') as string });
+  expect({ code, stderr }).toMatchObject({ code: 2, stderr: expect.stringContaining('No running service') as string });
   expect(existsSync(pathTo('data/lock.db'))).toBe(false);
 });

@@ -8,7 +8,7 @@ import { openWindow } from './support/window.ts';
 
 /** Matches the abort button, which is shown only while a run is in progress. */
 const IN_PROGRESS = /after this step/;
-const RECOVERED = /in step again|succeeded/;
+const RECOVERED = /recovered|mitigated after|succeeded/;
 
 describe.skipIf(process.platform !== 'linux')('a recovery in a terminal', () => {
   consoleTest.for([
@@ -25,7 +25,7 @@ describe.skipIf(process.platform !== 'linux')('a recovery in a terminal', () => 
     window.type('1\r');
     await window.shows(/\[y\/N\]$/);
     window.type('n\r');
-    await window.shows(/Nothing was done\.\nbob>$/);
+    await window.shows(/Nothing was run\.\nbob>$/);
     window.type('approve\r');
     await window.shows(IN_PROGRESS);
     window.type('run');
@@ -57,7 +57,7 @@ describe.skipIf(process.platform !== 'linux')('a recovery in a terminal', () => 
     window.type('/as alice\r');
     await window.shows(/alice>$/);
     window.type('abort\r');
-    await window.shows(/(aborted|stopped by a person)[^]*alice>$/);
+    await window.shows(/aborted[^]*alice>$/);
     expect(window.terminal.everything).not.toMatch(IN_PROGRESS);
     window.type('exit\r');
     expect(await window.ended).toBe(0);

@@ -15,7 +15,7 @@ describe.skipIf(process.platform !== 'linux')('a terminal without cursor movemen
     window.type('/as bob\r');
     await window.shows(/bob>$/);
     window.type('runs\r');
-    await window.shows(/There has been no run yet[^]*bob>$/);
+    await window.shows(/No runs have been recorded[^]*bob>$/);
     window.type('exit\r');
     expect(await window.ended).toBe(0);
     expect(window.written()).not.toContain('\u001b');

@@ -67,7 +67,7 @@ describe.skipIf(process.platform !== 'linux')('two installations on one cluster'
     expect(only(lines, 'status').findings.map(({ kind }) => kind)).toContain('held-elsewhere');
     const { code, text } = getRefusalReason(second);
     expect(code).toBe('held-elsewhere');
-    expect(text).toContain(`for its run ${id} (asked for by console:alice) until 2`);
+    expect(text).toContain(`for run ${id} (requested by console:alice) until 2`);
     expect(only(lines, 'doctor').checks.find((check) => check.id === 'marker')).toMatchObject({ state: 'warn' });
     for (const member of MEMBERS) expect(existsSync(getLockPath(member))).toBe(false);
     const listed = only(parseOutputLines(await run(firstInstallation('alice'), `runs ${id}`)), 'run');
@@ -83,7 +83,7 @@ describe.skipIf(process.platform !== 'linux')('two installations on one cluster'
     const refused = await run(secondInstallation('alice'), 'recover rehearsal');
     expect(getRefusalReason(refused)).toMatchObject({
       code: 'held-elsewhere',
-      text: expect.stringContaining('elsewhere-1 for its run r999999 (asked for by slack:U01CAROL)'),
+      text: expect.stringContaining('elsewhere-1 for run r999999 (requested by slack:U01CAROL)'),
     });
     expect(only(parseOutputLines(refused), 'refusal').next).toContain('/lxd recover rehearsal --take-over');
     for (const member of MEMBERS) writeForeignLock(member, nowS() - 1);
@@ -96,7 +96,7 @@ describe.skipIf(process.platform !== 'linux')('two installations on one cluster'
     );
     expect(takeover.code, takeover.stderr).toBe(0);
     expect(only(parseOutputLines(takeover), 'timeline').entries.map(({ text }) => text)).toContainEqual(
-      expect.stringContaining('Took over from another Lockstep whose deadline had passed: m1, m2, m3'),
+      expect.stringContaining('expired locks of another Lockstep installation on m1, m2, m3'),
     );
     for (const member of MEMBERS) expect(existsSync(getLockPath(member))).toBe(false);
   });
@@ -107,7 +107,7 @@ describe.skipIf(process.platform !== 'linux')('two installations on one cluster'
     const foreignLock = readFileSync(getLockPath('m3'), 'utf8');
     const stale = await run(firstInstallation('bob'), 'approve');
     expect(stale.code).toBe(1);
-    expect(stale.stdout).toContain('m3 is held by the Lockstep installation elsewhere-1 for its run r999999');
+    expect(stale.stdout).toContain('m3 is locked by Lockstep installation elsewhere-1 for its run r999999');
     expect(existsSync(getLockPath('m1')) || existsSync(getLockPath('m2'))).toBe(false);
     expect(readFileSync(getLockPath('m3'), 'utf8')).toBe(foreignLock);
   });
@@ -123,8 +123,8 @@ describe.skipIf(process.platform !== 'linux')('two installations on one cluster'
       if (signal === 'SIGKILL') await first.ended;
       expect(getRefusalReason(await run(secondInstallation('alice'), 'recover rehearsal')).code).toBe('held-elsewhere');
       const plan = await run(secondInstallation('alice'), 'recover rehearsal --take-over');
-      expect(plan.stdout).toContain(`for its run ${old} (asked for by console:alice)`);
-      expect(plan.stdout).toContain('That run had planned stop-patch-start');
+      expect(plan.stdout).toContain(`for its run ${old} (requested by console:alice)`);
+      expect(plan.stdout).toContain('strategy of that run is stop-patch-start');
       const takeover = await run(secondInstallation('carol'), 'approve --break-glass "its host is gone"', 'status');
       expect(takeover.code, takeover.stdout.slice(-2000)).toBe(0);
       expect(only(parseOutputLines(takeover), 'status').findings.map(({ severity }) => severity)).not.toContain(

@@ -65,11 +65,11 @@ describe.skipIf(process.platform !== 'linux')('Slack and Discord at once', () =>
       /Slack: connected as[^]*Discord: not connected yet|Discord: not connected yet[^]*Slack: connected as/,
     );
     const [notice] = slack.messages(SLACK.channel);
-    expect(notice?.text).toContain('Discord is not connected');
+    expect(notice?.text).toContain('Discord is disconnected');
     const before = recorder.handled();
     slack.command(SLACK.ada, SLACK.channel, 'recover rehearsal');
     await recorder.untilHandled(before + 1);
-    await slack.until(() => slack.messages(SLACK.channel).some(({ text }) => text.includes('waits for approval')));
+    await slack.until(() => slack.messages(SLACK.channel).some(({ text }) => text.includes('needs approval')));
     expect((await service.lockstep.store.listRuns({}))[0]?.state).toBe('awaiting-approval');
     // The Discord cards stay in the outbox until Discord is reachable again.
     expect(await service.lockstep.store.pendingCards()).toBeGreaterThan(0);

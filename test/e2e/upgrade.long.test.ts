@@ -49,7 +49,7 @@ describe.skipIf(process.platform !== 'linux')('an upgrade of a simulated cluster
     'is cleaned up by the next process after a kill during staging, and the card reports that',
     async ({ as, home }) => {
       const killed = launch(as('alice', ...UPGRADE_DUE), 'upgrade rehearsal\n');
-      await killed.printed(/getting LXD/);
+      await killed.printed(/staging LXD/);
       // The card's ID is stored shortly after the card is printed. The download takes 2 s, so staging is still in
       // progress after this wait.
       await sleep(300);
@@ -57,7 +57,7 @@ describe.skipIf(process.platform !== 'linux')('an upgrade of a simulated cluster
       await killed.ended;
       const after = await run(as('alice'), 'status');
       expect(only(parseOutputLines(after), 'status').findings.map(({ kind }) => kind)).toEqual(['in-step']);
-      expect(after.stdout).toContain('getting the upgrade ready was broken off');
+      expect(after.stdout).toContain('the upgrade download was interrupted');
       expect(listStagedMembers(home.path)).toEqual([]);
     },
   );

@@ -18,7 +18,7 @@ describe('an abort', () => {
     expect(run.state).toBe('aborted');
     expect([...fixture.world.sent].sort()).toEqual(['back-up@m1', 'back-up@m2', 'back-up@m3']);
     expect(run.steps.filter(({ state }) => state === 'done')).toHaveLength(3);
-    expect(formatExplanation(run)).toContain('console:bob aborted it');
+    expect(formatExplanation(run)).toContain('console:bob aborted');
   });
 
   test("removes the run's patch file if LXD has not applied it", async () => {
@@ -37,7 +37,7 @@ describe('an abort', () => {
     });
     const run = await fixture.runner.start(RUN);
     expect(run.state).toBe('aborted');
-    expect(formatExplanation(run)).toContain('console:bob aborted it');
+    expect(formatExplanation(run)).toContain('console:bob aborted');
   });
 
   test('takes effect if it arrives just before an intent is recorded', async () => {
@@ -69,7 +69,7 @@ describe('an abort', () => {
       },
     });
     await abortAt(fixture, 'back-up@m1');
-    expect(formatExplanation(await fixture.runner.start(RUN))).toContain('still held by this run on m3');
+    expect(formatExplanation(await fixture.runner.start(RUN))).toContain('still holds snap refreshes on m3');
   });
 
   test('reports a refresh hold as unknown if the hold step has no known result', async () => {
@@ -82,8 +82,8 @@ describe('an abort', () => {
     fixture.world.injectFault('hold-refreshes', 'm3', { kind: 'lost', effect: false });
     fixture.world.blindLook = 'unknown';
     const explanation = formatExplanation(await fixture.runner.start(RUN));
-    expect(explanation).toContain('Whether refreshes are held by this run on m3 is not known: snap list lxd says so');
-    expect(explanation).not.toContain('still held');
+    expect(explanation).toMatch(/may still hold snap refreshes on m3.*snap list lxd/);
+    expect(explanation).not.toContain('still holds');
   });
 
   test('before the start changes nothing', async () => {
@@ -134,7 +134,7 @@ describe('a failed step', () => {
     fixture.world.injectFault('back-up', 'm2', { kind: 'exit', code: 5 });
     const run = await fixture.runner.start(RUN);
     expect(run.state).toBe('failed');
-    expect(formatExplanation(run)).toContain('"Back up the database directory" failed on m2 (1-back-up)');
+    expect(formatExplanation(run)).toContain('"Back up the database directory" failed on m2 (step 1-back-up)');
     expect(fixture.world.sent.some((text) => text.startsWith('write'))).toBe(false);
   });
 
@@ -146,7 +146,7 @@ describe('a failed step', () => {
     expect(fixture.world.member('m1').patch).toBe(false);
     expect(formatExplanation(run)).not.toContain('No patch file');
     const notes = (await fixture.store.listTimeline({ run: RUN })).map(({ text }) => text);
-    expect(notes).toContain('No patch file of rtest01 is left on m1.');
+    expect(notes).toContain('No patch file of run rtest01 remains on m1.');
   });
 });
 
@@ -155,13 +155,13 @@ describe('verification', () => {
     [
       'an instance stopped',
       ({ world }) => void (world.member('m1').facts = { instances: { running: [] } }),
-      'instances on m1 ended',
+      'instances on m1 stopped',
     ],
     [
       'the LXCFS process of a container exited',
       ({ world }) =>
         void (world.member('m1').facts = { instances: { running: [{ pid: 4711, name: 'c1', lxcfs: null }] } }),
-      'LXCFS has ended on m1',
+      'LXCFS exited on m1',
     ],
     [
       'snapd refreshed a member',
@@ -177,7 +177,7 @@ describe('verification', () => {
         void (world.member('m3').facts = {
           leftovers: { patchGlobal: 'x', patchLocal: false, recoveryTarball: false, lxdDebug: false },
         }),
-      'patch file is left on m3',
+      'patch file remains on m3',
     ],
     [
       'a member is listed as offline',
@@ -210,7 +210,7 @@ describe('verification', () => {
       if (sent === 'remove-patch@m3') fixture.world.member('m1').facts = { instances: { running: [] } };
     };
     const run = await fixture.runner.start(RUN);
-    expect(formatExplanation(run)).toContain('instances on m1 ended');
+    expect(formatExplanation(run)).toContain('instances on m1 stopped');
     expect(formatExplanation(run)).not.toContain('heartbeat');
   });
 
@@ -247,7 +247,7 @@ describe('a patch that LXD consumed and rolled back', () => {
   test('leads to a pause that recommends a new plan, also after a retry, which writes nothing', async () => {
     const fixture = await createEngineFixture();
     fixture.world.rollBacks = 4;
-    const remediation = `This run writes it no more, so a retry only waits again. Use /lxd abort ${RUN} and then /lxd recover prod for a new plan.`;
+    const remediation = `a retry only repeats the wait. For a new plan, run /lxd abort ${RUN} and then /lxd recover prod`;
     expect(formatExplanation(await fixture.runner.start(RUN))).toContain(remediation);
     await fixture.runner.resume({ run: RUN, verdict: 'retry', step: null, member: null, by: 'console:bob' });
     expect(formatExplanation(await fixture.runner.settled(RUN))).toContain(remediation);
@@ -264,6 +264,6 @@ describe('a patch that LXD consumed and rolled back', () => {
     };
     const run = await fixture.runner.start(RUN);
     expect(run.state).toBe('paused');
-    expect(formatExplanation(run)).not.toContain('writes it no more');
+    expect(formatExplanation(run)).not.toContain('a retry only repeats the wait');
   });
 });

@@ -54,13 +54,13 @@ async function expectRefused(person, line) {
 }
 
 describe('a paused run that still holds its lease', () => {
-  test('can be finished outside the change window', async () => {
+  test('can be finished outside the maintenance window', async () => {
     await pausedAt('write-patch');
     await system.reload(APPROVERS, false);
     expect((await type('alice', 'resume retry')).state).toBe('succeeded');
   });
 
-  test('needs another approval if its approver was removed, even outside the change window', async () => {
+  test('needs another approval if its approver was removed, even outside the maintenance window', async () => {
     await pausedAt('write-patch');
     await system.reload(['console:erin'], false);
     expect(await expectRefused('alice', 'resume retry')).toContain('approvals-lapsed');
@@ -130,7 +130,7 @@ describe('a new approval', () => {
   test('can be given with a button', async () => {
     const run = await pauseUntilLeaseExpires();
     expect(system.answers).toContainEqual({ kind: 'refusal', code: 'approval-required' });
-    expect(listButtonLabels(run)).toEqual(['Approve', 'Stop here', 'Details']);
+    expect(listButtonLabels(run)).toEqual(['Approve', 'Abort', 'Details']);
     await system.press('bob', system.buttons(run)[0].token);
     await system.settle();
     expect((await system.newest()).state).toBe('succeeded');
@@ -143,7 +143,7 @@ describe('a new approval', () => {
     expect((await type('erin', 'approve')).state).toBe('succeeded');
   });
 
-  test('requires break-glass outside the change window', async () => {
+  test('requires break-glass outside the maintenance window', async () => {
     await pauseUntilLeaseExpires();
     await system.reload(APPROVERS, false);
     await expectRefused('bob', 'approve');
@@ -199,7 +199,7 @@ test('crash recovery also checks the approvals', async () => {
   expect(system.members.cluster.sent).not.toContain('write-patch@m1');
 });
 
-test('refuses to start a run if the change window closes during the probe', async () => {
+test('refuses to start a run if the maintenance window closes during the probe', async () => {
   await draft();
   await system.type('bob', 'approve');
   while (!system.gates.pending().includes('probe')) await system.gates.open(0);

@@ -20,7 +20,7 @@ async function crashAfterBackups(): Promise<EngineFixture> {
 async function expectStale(fixture: EngineFixture, run: Run | undefined, why: RegExp): Promise<void> {
   expect([run?.state, formatExplanation(run)]).toEqual(['stale', expect.stringMatching(why)]);
   expect(formatExplanation(run)).toContain(
-    'Done: "Back up the database directory". Not begun: "Write the guarded patch"',
+    'Completed: "Back up the database directory". Not started: "Write the database patch"',
   );
   expect(formatExplanation(run)).toContain('/lxd recover prod');
   expect(fixture.world.sent.filter((text) => text.startsWith('write-patch'))).toEqual([]);
@@ -32,13 +32,13 @@ test('resumes a run that was interrupted a minute ago', async () => {
   expect((await fixture.restart().reconcile())[0]?.state).toBe('succeeded');
 });
 
-test('pauses outside the change window, and lets an operator finish the run', async () => {
+test('pauses outside the maintenance window, and lets an operator finish the run', async () => {
   const fixture = await crashAfterBackups();
   const runner = fixture.restart({ findCluster: () => ({ ...aCluster(), changeWindow: CLOSED_WINDOW }) });
   const [run] = await runner.reconcile();
   expect([run.state, run.explanation[0].code]).toEqual(['paused', 'outside-window']);
   expect(formatExplanation(run)).toContain(
-    'Done: "Back up the database directory". Not begun: "Write the guarded patch"',
+    'Completed: "Back up the database directory". Not started: "Write the database patch"',
   );
   expect(fixture.world.sent).not.toContain('write-patch@m1');
   await runner.resume({ run: RUN, verdict: 'retry', step: null, member: null, by: 'console:alice' });
@@ -52,24 +52,20 @@ describe('an interrupted run that has changed nothing becomes stale', () => {
     await expectStale(
       fixture,
       (await fixture.restart().reconcile())[0],
-      /^The run's lease on the members expired at .*Z/,
+      /^The run's lock on the members expired at .*Z/,
     );
   });
 
   test('when the timeline head stored next to the database shows that the database is an earlier copy', async () => {
     const fixture = await crashAfterBackups();
     const [run] = await fixture.restart().reconcile({ code: 'earlier-copy', problem: 'Its head differs.' });
-    await expectStale(fixture, run, /^This data directory may be an earlier copy\. Its head differs\./);
+    await expectStale(fixture, run, /data directory may be an outdated copy\. Its head differs\./);
   });
 
   test('when its lock files are gone because the run ended after the database was copied', async () => {
     const fixture = await crashAfterBackups();
     fixture.locks.held.clear();
-    await expectStale(
-      fixture,
-      (await fixture.restart().reconcile())[0],
-      /^The marker of this run was gone from m1, m2, m3/,
-    );
+    await expectStale(fixture, (await fixture.restart().reconcile())[0], /^The lock file .* is missing on m1, m2, m3/);
     // The run must not take new locks, which would block any installation that has used the cluster since.
     expect(fixture.locks.held.size).toBe(0);
   });
@@ -81,7 +77,7 @@ describe('an interrupted run that has changed nothing becomes stale', () => {
     if (patch?.call.kind !== 'write-patch') throw new Error('no patch');
     fixture.world.member('m1').wrote = { ...patch.call, at: fixture.time.clock.nowMs() };
     const [run] = await fixture.restart().reconcile();
-    await expectStale(fixture, run, /^m1 has the traces of 2-write-patch, .* it is an earlier copy/);
+    await expectStale(fixture, run, /^Step 2-write-patch has run on m1, .* is an outdated copy/);
   });
 });
 

@@ -59,7 +59,7 @@ test('requires a new plan if Lockstep was updated while the run awaited approval
   const fixture = await createEngineFixture();
   const run = await fixture.restart({ codeVersion: '0.2.0' }).start(RUN);
   expect(run.state).toBe('stale');
-  expect(formatExplanation(run)).toContain('version 0.1.0');
+  expect(formatExplanation(run)).toContain('by Lockstep 0.1.0');
   expect(fixture.world.sent).toEqual([]);
 });
 
@@ -68,7 +68,7 @@ test('pauses a run in progress and removes its patch file if Lockstep was update
   await fixture.startAndCrashAt('after-outcome', 4);
   const [run] = await fixture.restart({ codeVersion: '0.2.0' }).reconcile();
   expect(run?.state).toBe('paused');
-  expect(formatExplanation(run)).toContain('version 0.1.0');
+  expect(formatExplanation(run)).toContain('by Lockstep 0.1.0');
   expect(fixture.world.member('m1').patch).toBe(false);
 });
 
@@ -222,9 +222,7 @@ describe('a manual resume', () => {
     await fixture.runner.resume({ ...resumeRequest, verdict: 'done' });
     const run = await fixture.runner.settled(RUN);
     expect(run?.state, formatExplanation(run)).toBe('accepted');
-    expect(formatExplanation(run)).toContain(
-      'Done on the word of console:bob, not seen by Lockstep: 2-write-patch on m1.',
-    );
+    expect(formatExplanation(run)).toContain('done by console:bob, not verified by Lockstep: 2-write-patch on m1.');
     expect(run?.steps.find(({ id }) => id === '2-write-patch')?.takenBy).toBe('console:bob');
   });
 
@@ -247,9 +245,7 @@ describe('a manual resume', () => {
     fixture.world.member('m2').row = 402;
     const run = await fixture.runner.resume({ ...resumeRequest, verdict: 'done' });
     expect(run.state).toBe('accepted');
-    expect(formatExplanation(run)).toContain(
-      'console:bob accepted the end as it is; what the verification missed stands in the timeline.',
-    );
-    expect(formatExplanation(run)).toMatch(/Found on the cluster now: .+ \((critical|warning)\)/);
+    expect(formatExplanation(run)).toContain('console:bob marked the run as complete');
+    expect(formatExplanation(run)).toMatch(/Current findings: .+ \((critical|warning)\)/);
   });
 });

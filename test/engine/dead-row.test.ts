@@ -35,7 +35,7 @@ test("updates the dead member's row through the live members, verifies only thos
     ['m3', 387, 'stopped'],
   ]);
   const end = (await store.listTimeline({ run: RUN })).find(({ kind }) => kind === 'run-ended');
-  expect(end?.text).toContain('2 of 3 members are ready and in step without m3');
+  expect(end?.text).toContain('2 of 3 members are ready with consistent versions (m3 is excluded)');
   expect(end?.text).toContain('lxc cluster remove --force m3');
 });
 
@@ -62,7 +62,7 @@ test('pauses if the dead member returns in mid-run and overwrites its row', asyn
   };
   const run = await runner.start(RUN);
   expect(run.state).toBe('paused');
-  expect(formatExplanation(run)).toContain('The row of m3');
+  expect(formatExplanation(run)).toContain('excluded member m3 is 402');
 });
 
 test.each(['after-marker', 'after-intent', 'after-exec', 'before-verify', 'before-end'] as const)(

@@ -94,7 +94,7 @@ describe('automatic healing', () => {
     world.injectFault('healing-back', 'm1', { kind: 'exit', code: 4 });
     const run = await runner.start(RUN);
     expect(run.state).toBe('paused');
-    expect(formatExplanation(run)).toMatch(/failed on m1 \(\d+-healing-back\)/);
+    expect(formatExplanation(run)).toMatch(/failed on m1 \(step \d+-healing-back\)/);
     expect(formatExplanation(run)).toContain(COMMAND);
   });
 

@@ -38,7 +38,7 @@ describe('the lock files of a run', () => {
     setForeignLock(fixture, 'm3', HOUR_MS);
     const run = await fixture.runner.start(RUN);
     expect(run).toMatchObject({ state: 'stale' });
-    expect(formatExplanation(run)).toContain('m3 is held by there r999999');
+    expect(formatExplanation(run)).toContain('m3 is locked by there r999999');
     expect(formatExplanation(run)).toContain('Nothing was changed');
     expect(fixture.world.sent).toEqual([]);
     expect(listLocks(fixture)).toEqual([`m3 ${FOREIGN_OWNER}`]);
@@ -55,7 +55,7 @@ describe('the lock files of a run', () => {
     fixture.locks.silent.add('m2');
     const run = await fixture.runner.start(RUN);
     expect(run.state).toBe('stale');
-    expect(formatExplanation(run)).toContain('m2 did not answer');
+    expect(formatExplanation(run)).toContain('m2 did not respond');
     expect(listLocks(fixture)).toEqual([]);
   });
 
@@ -70,7 +70,7 @@ describe('the lock files of a run', () => {
     const run = await fixture.restart().resume({ run: RUN, verdict: 'done', step: null, member: null, by: 'alice' });
     expect(run.state).toBe('paused');
     expect(run.steps).toEqual(paused.steps);
-    expect(formatExplanation(run)).toContain(`m1 is held by ${FOREIGN_OWNER}`);
+    expect(formatExplanation(run)).toContain(`m1 is locked by ${FOREIGN_OWNER}`);
     expect(fixture.world.sent.slice(sent)).toEqual([]);
     expect(listLocks(fixture)).toEqual([`m1 ${FOREIGN_OWNER}`, `m2 ${FOREIGN_OWNER}`, `m3 ${FOREIGN_OWNER}`]);
   });

@@ -137,7 +137,7 @@ describe('step attempts', () => {
     world.injectFault('write-patch', 'm1', { kind: 'exit', code: 1, stderr: 'sudo: a password is required\n' });
     const run = await runner.start(RUN);
     expect(run.state).toBe('paused');
-    expect(formatExplanation(run)).toMatch(/sudo refuses the login user; nothing was sent/);
+    expect(formatExplanation(run)).toMatch(/sudo was denied.*not sent/);
     expect(world.sent.filter((text) => text === 'write-patch@m1')).toHaveLength(1);
   });
 

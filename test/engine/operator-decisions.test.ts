@@ -33,9 +33,9 @@ async function pausedAtWrite(healingS = 0): Promise<Run> {
 }
 
 const DECISIONS: readonly (readonly [string, string, string])[] = [
-  ['retry', 'resume retry', 'Try step 2 again'],
-  ['done', 'resume done', 'Step 2 is done'],
-  ['abort', 'abort', 'Stop here'],
+  ['retry', 'resume retry', 'Retry step'],
+  ['done', 'resume done', 'Mark as done'],
+  ['abort', 'abort', 'Abort'],
 ];
 
 describe.each(DECISIONS)('the decision %s', (decision, line, label) => {
@@ -75,7 +75,7 @@ describe.each(DECISIONS)('the decision %s', (decision, line, label) => {
 
 test('the requester cannot mark their own step as done, however often they try', async () => {
   const paused = await pausedAtWrite();
-  const button = system.buttons(paused).find(({ label }) => label.endsWith('is done'))!;
+  const button = system.buttons(paused).find(({ label }) => label === 'Mark as done')!;
   for (let times = 0; times < 5; times += 1) {
     await system.type('alice', 'resume done');
     await system.press('alice', button.token);

@@ -20,7 +20,7 @@ test.each([
   const retried = run.steps.filter(({ attempts }) => attempts > 1);
   expect(retried.map(({ id, member }) => `${id.replace(/^\d+-/, '')}@${member}`)).toEqual(['await-ready@m2']);
   expect((await fixture.store.listTimeline({ run: RUN })).map(({ text }) => text)).toContain(
-    'LXD on m2 may have failed before the rows were corrected. Waiting for it again.',
+    'LXD on m2 may have failed before the cluster database was corrected. Waiting for it again.',
   );
 });
 
@@ -29,7 +29,7 @@ test('waits six times for a member that keeps reporting an outdated version, the
   fixture.world.injectFault('await-ready', 'm2', ...Array(9).fill(BEHIND));
   const run = await fixture.runner.start(RUN);
   expect(run.state).toBe('paused');
-  expect(formatExplanation(run)).toContain('still finds higher numbers');
+  expect(formatExplanation(run)).toContain('still expects a newer version (reason=still-behind)');
   expect(timesSent(fixture, 'await-ready@m2')).toBe(6);
 });
 

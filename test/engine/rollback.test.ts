@@ -25,7 +25,7 @@ async function abortWithLeftoverPatch(): Promise<EngineFixture> {
   expect((await fixture.runner.start(RUN)).state).toBe('aborted');
   fixture.world.onExec = null;
   expect(fixture.world.member('m1').patch).toBe(true);
-  expect(formatExplanation(await fixture.run())).toContain('is not known');
+  expect(formatExplanation(await fixture.run())).toContain('may remain on m1');
   return fixture;
 }
 
@@ -43,7 +43,10 @@ describe('a rollback', () => {
     const kinds = new Set(fixture.world.sent.slice(sent).map((text) => text.split('@')[0]));
     expect([...kinds]).toEqual(['back-up', 'ask-snapd', 'refresh', 'await-ready']);
     const undone = await fixture.run();
-    expect([undone.state, formatExplanation(undone)]).toEqual(['rolled-back', `${ROLLBACK_RUN} undid it.`]);
+    expect([undone.state, formatExplanation(undone)]).toEqual([
+      'rolled-back',
+      `Run ${ROLLBACK_RUN} undid the changes of this run.`,
+    ]);
   });
 
   test('of an unapplied patch removes the file and changes nothing else', async () => {
@@ -76,7 +79,9 @@ describe('a rollback', () => {
     expect((await fixture.run()).state).toBe('aborted');
     expect((await fixture.restart().reconcile())[0]?.state).toBe('succeeded');
     expect((await fixture.run()).state).toBe('rolled-back');
-    const ends = (await fixture.store.listTimeline({ run: RUN })).filter(({ text }) => text.includes('is rolled back'));
+    const ends = (await fixture.store.listTimeline({ run: RUN })).filter(({ text }) =>
+      text.includes('was rolled back'),
+    );
     expect(ends).toHaveLength(1);
   });
 });

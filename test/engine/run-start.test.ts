@@ -65,12 +65,12 @@ describe('a run becomes stale and reports the change when', () => {
     [
       'another LXD version was installed',
       (world) => void (world.member('m2').build = '5.21.3'),
-      /^LXD on m2 was 5\.21\.2\S* \(revision 30131\) and is 5\.21\.3\S* \(revision 32455\)\. Nothing was changed\./,
+      /^LXD on m2 was 5\.21\.2\S* \(revision 30131\) and is now 5\.21\.3\S* \(revision 32455\)\. Nothing was changed\./,
     ],
     [
       'the refresh hold was released',
       (world) => void (world.member('m3').held = false),
-      /^The refreshing of LXD on m3 was held and is not held\. Nothing was changed\./,
+      /refresh of LXD on m3 was held and is no longer held\. Nothing was changed\./,
     ],
   ])('%s', async (_name, change, expected) => {
     const fixture = await createEngineFixture();
@@ -93,7 +93,7 @@ test('a run whose approvals are no longer valid does not start and locks no memb
   const run = await runner.start(RUN);
   expect(run.state).toBe('stale');
   expect(formatExplanation(run)).toMatch(
-    /^Bob is no approver of cluster prod any more.+ Nothing was changed\. Draft it again: /,
+    /^Bob is no longer an approver of cluster prod.+ Nothing was changed\..*\/lxd recover prod$/,
   );
   expect(fixture.world.sent).toEqual([]);
   expect(fixture.locks.asked.filter((text) => text.startsWith('take'))).toEqual([]);

@@ -37,7 +37,7 @@ test('a scheduled run posts a reminder an hour ahead and starts on time', async 
   expect(run.state).toBe('succeeded');
   expect(run.startedAt).toBeGreaterThanOrEqual(STARTS_AT);
   expect(run.startedAt).toBeLessThan(STARTS_AT + 60_000);
-  expect(await listReminders(fixture)).toEqual([[HOUR, `${RUN} starts at 10:40Z, within the hour.`]]);
+  expect(await listReminders(fixture)).toEqual([[HOUR, `Run ${RUN} starts within the hour, at 10:40 UTC.`]]);
 });
 
 test('a scheduled run does not keep the runner busy before its start time', async () => {
@@ -62,7 +62,7 @@ describe('after a restart, a scheduled run', () => {
     const [run] = await fixture.restart().reconcile();
     expect([run?.state, formatExplanation(run)]).toEqual([
       'stale',
-      expect.stringMatching(/^It was to start at \w+ .*Z, and Lockstep did not run then\. It does not start late\./),
+      expect.stringMatching(/^Lockstep was not running .*Tue 2026-11-24 10:40Z.*never start late/),
     ]);
     expect(fixture.world.sent).toEqual([]);
   });
@@ -70,11 +70,11 @@ describe('after a restart, a scheduled run', () => {
   test('becomes stale immediately if Lockstep was updated', async () => {
     const fixture = await createScheduledFixture();
     const [run] = await fixture.restart({ codeVersion: '0.2.0' }).reconcile();
-    expect([run?.state, formatExplanation(run)]).toEqual(['stale', expect.stringContaining('this is 0.2.0')]);
+    expect([run?.state, formatExplanation(run)]).toEqual(['stale', expect.stringContaining('this is Lockstep 0.2.0')]);
   });
 });
 
-test('a change window that was modified after the approval applies at the start time', async () => {
+test('a maintenance window that was modified after the approval applies at the start time', async () => {
   const fixture = await createScheduledFixture();
   const changeWindow = { days: ['sun'], from: '01:00', to: '01:01', timezone: 'UTC' } as const;
   const runner = fixture.restart({ findCluster: () => ({ ...aCluster(), changeWindow }) });
@@ -82,7 +82,7 @@ test('a change window that was modified after the approval applies at the start 
   const run = await waitForEnd(fixture);
   expect([run.state, formatExplanation(run)]).toEqual([
     'stale',
-    expect.stringMatching(/^Cluster prod may only be changed/),
+    expect.stringMatching(/^Changes to cluster prod are allowed only/),
   ]);
 });
 
@@ -102,7 +102,10 @@ describe('a scheduled run whose approval is no longer valid', () => {
     const fixture = await createScheduledFixture();
     expect(await fixture.runner.reviewScheduled()).toEqual([]);
     const [run] = await fixture.restart({ checkApprovals: invalidApprovals }).reviewScheduled();
-    expect([run.state, formatRunHeadline(run)]).toEqual(['stale', 'not started, its approval no longer counts']);
+    expect([run.state, formatRunHeadline(run)]).toEqual([
+      'stale',
+      expect.stringMatching(/not started .*approval is no longer valid/),
+    ]);
   });
 
   test('ends an hour before its start time instead of posting the reminder', async () => {
@@ -113,7 +116,7 @@ describe('a scheduled run whose approval is no longer valid', () => {
   });
 });
 
-test('a reload ends a scheduled run immediately if the new change window excludes its start time', async () => {
+test('a reload ends a scheduled run immediately if the new maintenance window excludes its start time', async () => {
   const fixture = await createScheduledFixture();
   const changeWindow = { days: ['mon'], from: '00:00', to: '23:00', timezone: 'UTC' } as const;
   const [run] = await fixture.restart({ findCluster: () => ({ ...aCluster(), changeWindow }) }).reviewScheduled();

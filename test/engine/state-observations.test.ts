@@ -48,7 +48,7 @@ test('an outage ends when the run sees the member ready, with or without a later
   expect(await listStateChanges(fixture, 'm2', startMs)).toEqual(before);
   const stateEntries = await fixture.store.listTimeline({ kind: 'member-state' });
   expect(stateEntries.slice(3).map(({ text, happenedAt }) => [text, happenedAt - startMs])).toEqual(
-    ['m1', 'm2', 'm3'].map((name) => [`${name} serves.`, 12_000]),
+    ['m1', 'm2', 'm3'].map((name) => [`${name} is online.`, 12_000]),
   );
 });
 

@@ -50,8 +50,8 @@ describe.each(['data-busy', 'data-full'] as const)('when the store fails with %s
     const fixture = await createEngineFixture();
     await fixture.restart({ store: createFailingStore(fixture, code, 60_000) }).start(RUN);
     expect(fixture.notifications).toEqual([
-      expect.stringMatching(/cannot write to its own database since .*Z\. Held\.$/),
-      expect.stringMatching(/can write to its own database again, after \d+ s\.$/),
+      expect.stringMatching(/unable to write to its database since .*Z\. Held\.$/),
+      expect.stringMatching(/writable again after \d+ s\.$/),
     ]);
   });
 
@@ -72,10 +72,7 @@ test('pauses the run instead of orphaning it when its worker throws', async () =
     throw new Error('a bug');
   });
   const run = await fixture.runner.start(RUN);
-  expect([run.state, formatExplanation(run)]).toEqual([
-    'paused',
-    expect.stringContaining('Lockstep stopped working on it'),
-  ]);
+  expect([run.state, formatExplanation(run)]).toEqual(['paused', expect.stringContaining('internal error')]);
   expect(fixture.orphanedRuns).toEqual([]);
 });
 

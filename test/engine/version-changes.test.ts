@@ -75,7 +75,7 @@ test('recommends a follow-up run if the nodes table is correct but the members r
   const outcomeText = (await fixture.store.listTimeline({ run: RUN })).findLast(
     ({ kind }) => kind === 'run-ended',
   )?.text;
-  expect(outcomeText).toContain('The cluster is not in step yet: Members run different LXDs');
+  expect(outcomeText).toContain('not healthy yet: Version skew');
   expect(outcomeText).toMatch(/\/lxd recover prod\.$/);
 });
 
@@ -85,7 +85,7 @@ test('pauses before any change if snapd cannot refresh a member, and continues u
   const before = getMemberStates(fixture);
   const paused = await fixture.runner.start(RUN);
   expect(paused.state).toBe('paused');
-  expect(formatExplanation(paused)).toContain('"Ask each member whether it can be refreshed" failed on m2');
+  expect(formatExplanation(paused)).toContain('failed on m2 (step 2-ask-snapd)');
   expect(getMemberStates(fixture)).toEqual(before);
   expect(fixture.world.sent.filter((text) => text.startsWith('refresh'))).toEqual([]);
   fixture.world.member('m2').session = false;

@@ -54,7 +54,7 @@ export const FAULTS: readonly FaultCase[] = [
     says: /m\d/,
   },
   {
-    ...baseCase('a slow line (0.3 s for every KiB)'),
+    ...baseCase('a slow connection (0.3 s for every KiB)'),
     strike: (world, { members }) => forEachMember(members, (name) => world.cable(name).pinch(300)),
     at: BACK_UP,
   },
@@ -73,7 +73,7 @@ export const FAULTS: readonly FaultCase[] = [
     ends: ['succeeded'],
   },
   {
-    ...baseCase('the host key changes in the middle'),
+    ...baseCase('the host key changes during the run'),
     at: WRITE,
     strike: async (world, { writers }) => {
       for (const name of writers) {
@@ -97,7 +97,7 @@ export const FAULTS: readonly FaultCase[] = [
     says: /host key/i,
   },
   {
-    ...baseCase('sudo is withdrawn in the middle'),
+    ...baseCase('sudo is revoked during the run'),
     at: WRITE,
     strike: (world, { writers }) =>
       onAllMembers(writers, (name) => world.lab.must(name, 'mv /etc/sudoers.d/ops /lab/state/ops')),
@@ -113,7 +113,7 @@ export const FAULTS: readonly FaultCase[] = [
     undo: (world, { members }) => onAllMembers(members, (name) => world.lab.must(name, 'rm -f /var/snap/filler*')),
     // Nothing has been changed yet, so the run fails instead of pausing.
     ends: ['failed'],
-    says: /space|disk|room/i,
+    says: /space|disk/i,
   },
   {
     ...baseCase('the disk is full at the patch'),
@@ -121,7 +121,7 @@ export const FAULTS: readonly FaultCase[] = [
     strike: (world, { writers }) => onAllMembers(writers, (name) => fillDiskCompletely(world, name)),
     undo: (world, { writers }) => onAllMembers(writers, (name) => world.lab.must(name, 'rm -f /var/snap/filler*')),
     ends: ['paused'],
-    says: /space|disk|room/i,
+    says: /space|disk/i,
   },
   ...[6, 60].map((seconds) =>
     localFault(`the disk of Lockstep itself is full for ${seconds} s`, (world) => {
@@ -130,7 +130,7 @@ export const FAULTS: readonly FaultCase[] = [
     }),
   ),
   {
-    ...localFault('the disk of Lockstep itself is full for good, until somebody ends it and makes room', (world) =>
+    ...localFault('the disk of Lockstep itself stays full until the process is killed and space is freed', (world) =>
       world.fillData(),
     ),
     killAfterS: 60,
@@ -171,7 +171,7 @@ export const FAULTS: readonly FaultCase[] = [
     ends: ['succeeded', 'paused'],
   },
   {
-    ...baseCase('the serving member is killed while the rows are written'),
+    ...baseCase('the online member is killed while the rows are written'),
     scenario: 'stale-while-serving',
     strategy: 'sql-live',
     at: { failpoint: 'after-intent', step: 'run-sql' },
@@ -181,7 +181,7 @@ export const FAULTS: readonly FaultCase[] = [
     then: ['succeeded', 'paused'],
   },
   {
-    ...baseCase('somebody starts LXD by hand in the middle'),
+    ...baseCase('an administrator starts LXD during the run'),
     strategy: 'stop-patch-start',
     at: WRITE,
     strike: async ({ lab }) => {

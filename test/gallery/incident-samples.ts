@@ -30,7 +30,7 @@ async function lifecycleSamples(platform: ChatPlatform): Promise<readonly CardSa
   stage.time.advance(1_300_000);
   const resolved = await stage.say(
     'ben',
-    'incident resolve "An upgrade was taken back on every member; the counters were corrected."',
+    'incident resolve "All members had been downgraded. We corrected the recorded API extension count."',
   );
   return [
     pickSample({ id: 'incident-open', group: GROUP, title: 'Open', views }, opened, isCard),
@@ -59,7 +59,7 @@ async function lifecycleSamples(platform: ChatPlatform): Promise<readonly CardSa
 async function recoverySamples(platform: ChatPlatform): Promise<readonly CardSample[]> {
   const stage = createStage({ platform });
   const base = { group: GROUP, views: ['incidentMessage'], place: 'channel' } as const;
-  const requested = await stage.say('ada', 'recover prod --reason "taken back after the upgrade"');
+  const requested = await stage.say('ada', 'recover prod --reason "rolled back after the upgrade"');
   stage.time.advance(185_000);
   await stage.say('ben', 'approve');
   const samples: CardSample[] = [];
@@ -68,7 +68,7 @@ async function recoverySamples(platform: ChatPlatform): Promise<readonly CardSam
     const rendered = await stage.incidentCard();
     samples.push({ ...base, id: 'incident-recovering', title: 'Recovery in progress', rendered });
   };
-  stage.fake.injectFault('await-patch-consumed', 'm1', { kind: 'exit', code: 7 });
+  stage.fake.injectFault('await-patch-consumed', 'm1', { kind: 'waiting', reason: 'still-there' });
   await stage.work();
   const paused = {
     ...base,
@@ -85,14 +85,14 @@ async function recoverySamples(platform: ChatPlatform): Promise<readonly CardSam
 
 async function listIncidents(stage: Stage): Promise<readonly SentMessage[]> {
   stage.time.advance(86_400_000);
-  await stage.say('ada', 'incident open prod The API answers slowly since the switch was replaced --severity minor');
+  await stage.say('ada', 'incident open prod Slow API responses after the switch replacement --severity minor');
   return stage.say('ada', 'incident list');
 }
 
 async function homeSamples(platform: ChatPlatform): Promise<readonly CardSample[]> {
   const stage = createStage({ platform, observation: downgradedAll() });
   await stage.say('ada', 'status prod');
-  await stage.say('ada', 'recover prod --reason "taken back after the upgrade"');
+  await stage.say('ada', 'recover prod --reason "rolled back after the upgrade"');
   stage.time.advance(240_000);
   const healthy = createStage({
     platform,

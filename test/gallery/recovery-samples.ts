@@ -1,16 +1,16 @@
 /** Card samples for recoveries: plans, refusals, and the run card in each state. */
 import { runMessage } from '../../src/chat/views/run.ts';
 import { entryMessage, milestoneMessage } from '../../src/chat/views/timeline.ts';
+import { requireRunId } from '../../src/domain/common/ids.ts';
 import type { Run } from '../../src/domain/run/run.ts';
 import { UNREACHABLE } from '../support/observation.ts';
 import { deadMemberAhead, downgradedAll } from '../support/planning.ts';
 import { hasData, pickSample, toSample, type CardSample } from './card-sample.ts';
 import { createStage, type ChatPlatform, type Stage } from './stage.ts';
-import { textExplanation } from '../support/explanation.ts';
 
 const PLANS = 'Planning';
 const RUNS = 'Running';
-const RECOVER = 'recover prod --reason "taken back after the upgrade"';
+const RECOVER = 'recover prod --reason "rolled back after the upgrade"';
 
 export async function buildRecoverySamples(platform: ChatPlatform): Promise<readonly CardSample[]> {
   return [
@@ -42,7 +42,7 @@ async function plans(platform: ChatPlatform): Promise<readonly CardSample[]> {
     ),
     pickSample(
       { id: 'plan-break-glass', group: PLANS, title: 'Break-glass: a dead member is excluded', views },
-      await breakGlass.say('ada', 'recover prod --strategy unblock-dead-row --reason "m3 burnt down"'),
+      await breakGlass.say('ada', 'recover prod --strategy unblock-dead-row --reason "m3 hardware failure"'),
       hasData('plan'),
     ),
     pickSample(
@@ -87,10 +87,10 @@ async function approved(platform: ChatPlatform): Promise<Stage> {
   return stage;
 }
 
-const ACCEPTED = [
-  'Ben accepted the end as it is; what the verification missed stands in the timeline.',
-  'Found on the cluster now: m3 is not ready (critical).',
-].join(' ');
+const ACCEPTED: Run['explanation'] = [
+  { code: 'end-accepted', by: 'Ben' },
+  { code: 'found', findings: [{ title: 'LXD is stopped on m3', severity: 'critical' }], more: 0 },
+];
 
 async function successfulRun(platform: ChatPlatform): Promise<readonly CardSample[]> {
   const stage = await approved(platform);
@@ -104,17 +104,17 @@ async function successfulRun(platform: ChatPlatform): Promise<readonly CardSampl
   const run = await stage.work();
   const base = { group: RUNS, title: 'Succeeded', views: ['runMessage'] };
   samples.push({ ...base, id: 'run-succeeded', place: 'channel', rendered: await stage.runCard() });
-  const undone: Run = { ...run, state: 'rolled-back', explanation: textExplanation('rk2x9a4 undid it.') };
+  const undone: Run = { ...run, state: 'rolled-back', explanation: [{ code: 'undone', by: requireRunId('rk2x9a4') }] };
   samples.push(
     toSample(
       { ...base, id: 'run-rolled-back', title: 'Rolled back', place: 'channel' },
       runMessage({ run: undone, now: stage.time.clock.nowMs(), actions: [] }),
     ),
   );
-  const accepted: Run = { ...run, state: 'accepted', explanation: textExplanation(ACCEPTED) };
+  const accepted: Run = { ...run, state: 'accepted', explanation: ACCEPTED };
   samples.push(
     toSample(
-      { ...base, id: 'run-accepted', title: 'Accepted by manual override', place: 'channel' },
+      { ...base, id: 'run-accepted', title: 'Marked as complete by manual override', place: 'channel' },
       runMessage({ run: accepted, now: stage.time.clock.nowMs(), actions: [] }),
     ),
   );
@@ -151,7 +151,7 @@ async function records(stage: Stage, run: Run): Promise<readonly CardSample[]> {
 
 async function pausedRun(platform: ChatPlatform): Promise<readonly CardSample[]> {
   const stage = await approved(platform);
-  stage.fake.injectFault('await-patch-consumed', 'm1', { kind: 'exit', code: 7 });
+  stage.fake.injectFault('await-patch-consumed', 'm1', { kind: 'waiting', reason: 'still-there' });
   const run = await stage.work();
   if (run.state !== 'paused') throw new Error(`the run is ${run.state}`);
   const base = { group: RUNS, views: ['runMessage'], place: 'channel' } as const;
@@ -190,14 +190,15 @@ async function incompleteRuns(platform: ChatPlatform): Promise<readonly CardSamp
   const base = { group: RUNS, views: ['runMessage'], place: 'channel' } as const;
   const failed = await approved(platform);
   for (const name of ['m1', 'm2', 'm3']) failed.fake.injectFault('hold-refreshes', name, { kind: 'exit', code: 3 });
-  for (const name of ['m1', 'm2', 'm3']) failed.fake.injectFault('back-up', name, { kind: 'exit', code: 3 });
+  for (const name of ['m1', 'm2', 'm3'])
+    failed.fake.injectFault('back-up', name, { kind: 'waiting', reason: 'disk-low' });
   await failed.work();
   const stale = await approved(platform);
   stale.fake.member('m2').daemon = 'serving';
   await stale.work();
   const rejected = createStage({ platform, observation: downgradedAll() });
   await rejected.say('ada', RECOVER);
-  await rejected.say('ben', 'reject "not before the backup is done"');
+  await rejected.say('ben', 'reject "wait until the backup has finished"');
   return [
     { ...base, id: 'run-failed', title: 'Failed before anything was changed', rendered: await failed.runCard() },
     { ...base, id: 'run-stale', title: 'The cluster changed after the approval', rendered: await stale.runCard() },

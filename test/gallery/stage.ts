@@ -126,7 +126,7 @@ export function createStage(options: StageOptions): Stage {
     },
     outbox: { kick: () => undefined },
     chats: new Map([[options.platform, chat.port]]),
-    tokenKey: 'a key of the gallery',
+    tokenKey: 'gallery token key',
     codeVersion: '0.1.0',
     localChecks: () => Promise.resolve(options.checks ?? []),
     ...options.staging,
@@ -204,7 +204,7 @@ function buildCluster({ platform, members, approvals }: StageOptions): ClusterCo
       },
       approvals: { breakGlass: [toPrincipal(cleo)], ...approvals },
     }),
-    description: 'Customer containers, rack A to C',
+    description: 'Customer containers, racks A to C',
   };
 }
 

@@ -106,7 +106,7 @@ function progressSamples(): readonly CardSample[] {
     ),
     toSample(
       { ...base, id: 'absent', title: 'The other chat platform is unavailable', views: ['disconnectedMessage'] },
-      disconnectedMessage('discord', 'the token was refused'),
+      disconnectedMessage('discord', 'the bot token was rejected'),
     ),
   ];
 }

@@ -41,8 +41,9 @@ export function withOutputs(transport: Transport, time: FakeTime): Transport {
       time.advance(STEP_DURATION_MS);
       const outcome = await transport.exec(...args);
       if (outcome.kind !== 'exited' || outcome.code === 0) return outcome;
-      const output = 'lxd.daemon: active (auto-restart)\npatch.global.sql is still there after 120 s\n';
-      return { ...outcome, stdout: new TextEncoder().encode(output) };
+      // The fake cluster reads the reason code from stdout, so the sample output goes to stderr.
+      const output = 'lxd.daemon: active (auto-restart)\npatch.global.sql still exists after 120 s\n';
+      return { ...outcome, stderr: new TextEncoder().encode(output) };
     },
   };
 }

@@ -1,21 +1,21 @@
 #!/bin/bash
 # A real LXD cluster on this machine: N members, each with its own network, mount, PID and UTS namespace, its own small root
-# directory, sshd, LXD daemon, and stand-ins for systemd and snapd. `npm run lab` is the comfortable way to it.
-#   lab.sh up [N]             members m1..mN, clustered, all on revision 502 (LXD 5.0.2, 318 extensions)
-#   lab.sh on MEMBER CMD...   run a command on a member as root, with all tools of this machine
-#   lab.sh disk MEMBER CMD... run a command among a member's files only, also when it is switched off
-#   lab.sh power-off MEMBER   cut a member's power            lab.sh power-on MEMBER   and give it back
-#   lab.sh unplug MEMBER      pull a member's network cable  lab.sh plug MEMBER       and put it back
-#   lab.sh reset              every member back to where it was at the end of `up`
-#   lab.sh down               take it all away
-#   lab.sh pair               fetch Debian 13's LXD, a second real build: later labs have it as revision 503
-#   lab.sh rust [CMD...]      fetch uutils and sudo-rs, and run a command on this machine with them in the place of coreutils and sudo
-#   lab.sh sweep              take away what tests left that were killed, when no guard of theirs could
-# Environment: LOCKSTEP_LAB_DIR, LOCKSTEP_LAB_NET (first three bytes of a /24), LOCKSTEP_LAB_TAG (in the names of links):
-# two labs with different values of all three can be up at once. LOCKSTEP_LAB_OWNER: pid of a process that the lab must not outlive.
-# LOCKSTEP_LAB_STOP_SECONDS: how long a stop waits before it kills. LOCKSTEP_LAB_BUILDS: a directory of real builds, each as
-# REVISION/lxd and REVISION/version with its libraries beside it. LOCKSTEP_LAB_TOOLS: a directory laid over each member's /usr.
-# LOCKSTEP_LAB_RUST: the release of Debian that "rust" takes its packages from, trixie unless told.
+# directory, sshd, LXD daemon, and fakes for systemd and snapd. `npm run lab` is a more convenient front end.
+#   lab.sh up [N]             members m1..mN, clustered, all on revision 502 (LXD 5.0.2, 318 API extensions)
+#   lab.sh on MEMBER CMD...   run a command on a member as root, with all host tools
+#   lab.sh disk MEMBER CMD... run a command in a member's file system only; also works when it is powered off
+#   lab.sh power-off MEMBER   cut a member's power            lab.sh power-on MEMBER   restore it
+#   lab.sh unplug MEMBER      pull a member's network cable  lab.sh plug MEMBER       reconnect it
+#   lab.sh reset              restore every member to its state at the end of `up`
+#   lab.sh down               tear down the lab
+#   lab.sh pair               fetch Debian 13's LXD, a second real build: later labs offer it as revision 503
+#   lab.sh rust [CMD...]      fetch uutils and sudo-rs, and run a command on the host with them instead of coreutils and sudo
+#   lab.sh sweep              remove data directories left by killed tests that no guard cleaned up
+# Environment: LOCKSTEP_LAB_DIR, LOCKSTEP_LAB_NET (first three octets of a /24), LOCKSTEP_LAB_TAG (part of network link names).
+# Two labs can run concurrently if all three differ. LOCKSTEP_LAB_OWNER: PID of a process that the lab must not outlive.
+# LOCKSTEP_LAB_STOP_SECONDS: stop timeout before the daemon is killed. LOCKSTEP_LAB_BUILDS: a directory of real builds, each as
+# REVISION/lxd and REVISION/version with its libraries next to it. LOCKSTEP_LAB_TOOLS: a directory overlaid on each member's /usr.
+# LOCKSTEP_LAB_RUST: the Debian release that "rust" downloads its packages from (default: trixie).
 set -eu
 HERE=$(cd "$(dirname "$0")" && pwd)
 for part in common packages root builds rust up cluster reset down guard; do

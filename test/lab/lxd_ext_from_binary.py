@@ -16,7 +16,7 @@ Header = namedtuple("Header", "offset entries length")
 
 
 class Elf:
-    """The loadable segments of a 64-bit ELF file, and the way between addresses and file offsets."""
+    """The loadable segments of a 64-bit ELF file, with conversion between addresses and file offsets."""
 
     def __init__(self, path):
         with open(path, "rb") as file:

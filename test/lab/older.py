@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Make an older point release out of an installed LXD binary.
+"""Derive an older point release from an installed LXD binary.
 
 usage: older.py SOURCE TARGET COUNT OLD-VERSION NEW-VERSION
 
@@ -19,7 +19,7 @@ def make_older(source, target, count, old, new):
     if len(headers) != 1:
         sys.exit(f"older.py: expected one extension list in {source}, found {len(headers)}")
     if headers[0].length < count:
-        sys.exit(f"older.py: {source} knows only {headers[0].length} extensions, cannot make {count}")
+        sys.exit(f"older.py: {source} has only {headers[0].length} API extensions, fewer than the requested {count}")
     image = bytearray(elf.data)
     elf.pack_into(image, "QQ", headers[0].offset + 8, count, count)
     if len(old) != len(new) or elf.data.count(old) != 1:

@@ -79,10 +79,10 @@ interface ExpectedRefusal {
  * next step.
  */
 const REFUSED: Partial<Record<ScenarioName, ExpectedRefusal>> = {
-  'downgraded-one': { code: 'mixed-binaries', next: /Roll m3 forward to 5\.0\.2.*--revision=502/ },
+  'downgraded-one': { code: 'mixed-binaries', next: /Upgrade m3 to 5\.0\.2.*--revision=502/ },
   'downgraded-minority-patched': { code: 'latent-skew', next: /api_extensions=318 .*id IN \(1,2\)/ },
   'quorum-lost': { code: 'quorum-lost', next: /Start LXD on m2 and m3/ },
-  'schema-newer': { code: 'schema-newer', next: /forward.*never patch/ },
+  'schema-newer': { code: 'schema-newer', next: /Upgrade all members.*Do not patch/ },
 };
 
 async function expectStrategiesRefused({ code, next }: ExpectedRefusal): Promise<void> {

@@ -167,7 +167,7 @@ describe('interruptions', () => {
     expect(await lab.must('m3', store)).toBe('offline active');
     const again = await runConsole(consoleOptions('alice', `resume ${run} retry`));
     expect(requireLastData(again, 'run').state, formatConsoleResult(again)).toBe('paused');
-    expect(getRunCardJson(again)).toContain('1 of 1 instances on m3 ended during the run');
+    expect(getRunCardJson(again)).toContain('1 of 1 instances on m3 stopped');
     const accepted = await runConsole(consoleOptions('bob', `resume ${run} done`));
     expect(requireLastData(accepted, 'run').state, getRunCardJson(accepted)).toBe('accepted');
     await expectHealthyOnceSettled();

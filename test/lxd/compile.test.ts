@@ -77,8 +77,10 @@ describe('script input validation', () => {
   test('rejects an invalid run ID', () => {
     const run = "r1'; reboot";
     if (!isUncheckedRunId(run)) throw new Error('unreachable');
-    expect(() => compileStep({ call: { kind: 'remove-patch', run }, timeoutMs: 1000 })).toThrow('run id');
-    expect(() => compileStep({ call: { kind: 'back-up', run, consistent: true }, timeoutMs: 1000 })).toThrow('run id');
+    expect(() => compileStep({ call: { kind: 'remove-patch', run }, timeoutMs: 1000 })).toThrow(/invalid run id/i);
+    expect(() => compileStep({ call: { kind: 'back-up', run, consistent: true }, timeoutMs: 1000 })).toThrow(
+      /invalid run id/i,
+    );
   });
 });
 

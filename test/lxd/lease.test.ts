@@ -170,11 +170,11 @@ describe('lock file on a member', () => {
   });
 
   test.each([
-    ['a space in the installation ID', { ...OURS, installation: 'a b' }],
-    ['a TTL of several days', { ...OURS, ttlS: 1_000_000 }],
-    ['a TTL of zero', { ...OURS, ttlS: 0 }],
-  ])('rejects a claim with %s', (_, claim) => {
-    expect(() => buildAcquireLockScript(claim)).toThrow(/not/);
+    ['a space in the installation ID', { ...OURS, installation: 'a b' }, 'invalid installation ID'],
+    ['a TTL of several days', { ...OURS, ttlS: 1_000_000 }, 'from 60 to 21600'],
+    ['a TTL of zero', { ...OURS, ttlS: 0 }, 'from 60 to 21600'],
+  ])('rejects a claim with %s', (_, claim, error) => {
+    expect(() => buildAcquireLockScript(claim)).toThrow(error);
   });
 });
 
@@ -196,9 +196,9 @@ describe('takeover from an installation that is gone', () => {
     acquire(root, THEIRS);
     root.put(PATCH, `${buildPatchHeader(THEIRS.run)}\nUPDATE nodes SET api_extensions=1;\n`);
     const other = { installation: THEIRS.installation, run: requireRunId('r111111') };
-    expect(acquire(root, { ...OURS, outranks: [other] })).toMatchObject({ status: 'foreign' });
+    expect(acquire(root, { ...OURS, preempts: [other] })).toMatchObject({ status: 'foreign' });
     expect(root.has(PATCH)).toBe(true);
-    expect(acquire(root, { ...OURS, outranks: [other, THEIRS] })).toMatchObject({ values: { how: 'outranked' } });
+    expect(acquire(root, { ...OURS, preempts: [other, THEIRS] })).toMatchObject({ values: { how: 'outranked' } });
     expect(root.read(LOCK_FILE)).toContain(' ops1-aa r123abc ');
     expect(root.has(PATCH)).toBe(false);
   });
@@ -207,7 +207,7 @@ describe('takeover from an installation that is gone', () => {
     const root = members.serving();
     acquire(root, THEIRS);
     root.put(PATCH, '-- by hand\n');
-    expect(acquire(root, { ...OURS, outranks: [THEIRS] })).toMatchObject({ values: { how: 'outranked' } });
+    expect(acquire(root, { ...OURS, preempts: [THEIRS] })).toMatchObject({ values: { how: 'outranked' } });
     expect(root.read(PATCH)).toBe('-- by hand\n');
   });
 
@@ -216,7 +216,7 @@ describe('takeover from an installation that is gone', () => {
     acquire(root, THEIRS);
     expect(runGuarded(root, THEIRS).code).toBe(0);
     root.remove('changed');
-    acquire(root, { ...OURS, outranks: [THEIRS] });
+    acquire(root, { ...OURS, preempts: [THEIRS] });
     for (const step of ['during', 'after']) {
       const output = runGuarded(root, THEIRS);
       expect(parseStepResult('start', output.stdout, output.code ?? -1), step).toMatchObject({
@@ -290,7 +290,7 @@ describe('pruning backups of finished runs', () => {
   });
 
   test('rejects an empty list and invalid run IDs', () => {
-    expect(() => buildPruneBackupsScript([])).toThrow('not a list');
-    expect(() => buildPruneBackupsScript(['../x' as typeof prunedRun])).toThrow('not a list');
+    expect(() => buildPruneBackupsScript([])).toThrow('invalid list of run IDs');
+    expect(() => buildPruneBackupsScript(['../x' as typeof prunedRun])).toThrow('invalid list of run IDs');
   });
 });

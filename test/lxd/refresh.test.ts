@@ -140,7 +140,7 @@ describe('refresh step', () => {
 
   test.each(['', '0', '-1', '5.21.3', '1; reboot', '$(id)'])('rejects the revision %j', (revision) => {
     const root = onRevision('30131');
-    expect(() => runStep(root, { kind: 'refresh', revision, waitS: 5 })).toThrow('not a snap revision');
+    expect(() => runStep(root, { kind: 'refresh', revision, waitS: 5 })).toThrow('invalid snap revision');
   });
 });
 

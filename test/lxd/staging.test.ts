@@ -354,7 +354,7 @@ describe('staging', () => {
   });
 
   test.each(['', '0', '5.21.3', '1; reboot', '$(id)'])('rejects the revision %j', (revision) => {
-    expect(() => buildStageScript({ revision })).toThrow('not a snap revision');
+    expect(() => buildStageScript({ revision })).toThrow('invalid snap revision');
   });
 });
 

@@ -36,7 +36,7 @@ describe('guarded patch file', () => {
 
   test("raises a count only if the plan allows it, as for a dead member's row", () => {
     const up = { ...PATCH, target: 433, rowIds: [3], oldCounts: [402] };
-    expect(() => buildGuardedStatement(up)).toThrow('not above');
+    expect(() => buildGuardedStatement(up)).toThrow('higher than one of the old counts');
     expect(buildGuardedStatement({ ...up, mayRaise: true })).toContain(
       'SET api_extensions=433 WHERE schema=73 AND id IN (3) AND api_extensions IN (402)',
     );

@@ -124,7 +124,7 @@ describe('check-staged step', () => {
   });
 
   test('rejects an invalid hash', () => {
-    expect(() => runStep(createStagedMember(), { ...CHECK, sha256: '$(id)' })).toThrow('not a hash');
+    expect(() => runStep(createStagedMember(), { ...CHECK, sha256: '$(id)' })).toThrow('invalid SHA-256 hash');
   });
 });
 
@@ -157,7 +157,7 @@ describe('prepare-upgrade step', () => {
     expect(runStep(root, CLEAN_UP)).toMatchObject({ status: 'done' });
     expect(root.read('channel')).toBe('5.21/stable\n');
     expect(root.has('store') || root.has('timer') || root.has(UPGRADE)).toBe(false);
-    expect(() => runStep(root, { ...PREPARE, channel: "x'; id" })).toThrow('not a channel');
+    expect(() => runStep(root, { ...PREPARE, channel: "x'; id" })).toThrow('invalid snap channel');
   });
 });
 

@@ -4,6 +4,7 @@
  */
 import type { StepKind } from '../../src/domain/codes/step-kinds.ts';
 import { listOpenSteps, type Run, type StepRecord } from '../../src/domain/run/run.ts';
+import { abortLabel, doneLabel, retryLabel, type StepButton } from '../../src/messages/answers/buttons.ts';
 import type { ObservedMember, ObservedCluster } from './backend.ts';
 import type { PauseDecision } from './cases.ts';
 
@@ -18,30 +19,24 @@ const DONE_CHECKS: Readonly<Partial<Record<StepKind, (member: ObservedMember) =>
 
 /** Returns the button's label as it appears on the card. */
 export function chooseButton(run: Run, decision: PauseDecision, cluster: ObservedCluster): string {
-  if (decision === 'abort') return STOP;
+  if (decision === 'abort') return ABORT;
   const open = listOpenSteps(run);
   const done = decision === 'done' ? open.find((step) => isVisiblyDone(run, step, cluster)) : undefined;
-  if (done !== undefined) return `Step ${getStageNumber(run, done)} is done${formatMemberSuffix(run, done)}`;
+  if (done !== undefined) return doneLabel(toStepButton(run, done));
   const [first] = open;
-  return first === undefined
-    ? 'Go on'
-    : `Try step ${getStageNumber(run, first)} again${formatMemberSuffix(run, first)}`;
+  return first === undefined ? 'Resume' : retryLabel(toStepButton(run, first));
 }
 
-export const STOP = 'Stop here';
+export const ABORT = abortLabel(false);
 
 /** Returns true if the button marks a step as done. */
 export function isManualOverride(label: string): boolean {
-  return label.includes(' is done');
+  return label.includes(' as done');
 }
 
-function getStageNumber({ plan }: Run, { id }: StepRecord): number {
-  return plan.stages.findIndex(({ steps }) => steps.some((step) => step.id === id)) + 1;
-}
-
-/** The label names the member only if several steps are open. */
-function formatMemberSuffix(run: Run, { member }: StepRecord): string {
-  return listOpenSteps(run).length === 1 ? '' : ` on ${member}`;
+function toStepButton(run: Run, { id, member }: StepRecord): StepButton {
+  const stage = run.plan.stages.findIndex(({ steps }) => steps.some((step) => step.id === id)) + 1;
+  return { stage, member, isAlone: listOpenSteps(run).length === 1 };
 }
 
 function isVisiblyDone(run: Run, { id, member }: StepRecord, { members }: ObservedCluster): boolean {

@@ -47,7 +47,7 @@ export const FAILOVER_SCENARIOS: readonly FailoverScenario[] = [
     },
   },
   {
-    name: 'a restored copy: the data of before the members were stopped',
+    name: 'a restored copy: a backup from before the members were stopped',
     async play(context) {
       const held = await holdRun(context, FIRST_STEP);
       backUpData(context);

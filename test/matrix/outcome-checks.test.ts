@@ -1,13 +1,18 @@
 import { describe, expect, test } from 'vitest';
+import { buildRunActions } from '../../src/app/run/run-actions.ts';
+import { requireRunId } from '../../src/domain/common/ids.ts';
+import type { RunEvent } from '../../src/domain/message-params/event-payloads.ts';
 import type { Run, StepRecord } from '../../src/domain/run/run.ts';
 import { aRun } from '../contract/store-fixtures.ts';
-import { chooseButton } from './buttons.ts';
+import { chooseButton, isManualOverride } from './buttons.ts';
+import type { PauseDecision } from './cases.ts';
 import { type ObservedMember, type ObservedCluster, STORE_BLOCK, TIMED_STORE_BLOCK } from './backend.ts';
-import { findFalseClaims, findFinalStateProblems, findAbortLeftovers } from './outcome-checks.ts';
+import { type ClaimEvidence, findFalseClaims, findFinalStateProblems, findAbortLeftovers } from './outcome-checks.ts';
 import { SITUATIONS } from './situations.ts';
 import { textExplanation } from '../support/explanation.ts';
 
 const [PATCH] = SITUATIONS;
+const FALSE_CLAIM: unknown = expect.stringContaining('false claim: ');
 const RECOVERED: ObservedMember = {
   name: 'm1',
   serves: true,
@@ -53,58 +58,102 @@ test('reports a healing threshold that was not restored', () => {
   expect(findFinalStateProblems(observed({}, { healing: '0' }), situation)).toEqual(['healing is 0, not 300']);
 });
 
-function paused(explanation: string, open: Partial<StepRecord> | null = null): Run {
-  const run = aRun();
-  const steps = run.steps.map((step, index) => (index === 0 && open !== null ? { ...step, ...open } : step));
-  return { ...run, state: 'paused', explanation: textExplanation(explanation), steps };
+const RUN = aRun();
+const STEP = RUN.steps[0]!;
+
+/** Builds a paused run whose first steps are in the given states. */
+function paused(explanation: readonly RunEvent[], ...states: readonly StepRecord['state'][]): Run {
+  const steps = RUN.steps.map((step, index) => ({ ...step, state: states[index] ?? step.state }));
+  return { ...RUN, state: 'paused', explanation, steps };
+}
+
+function stepOpen(state: StepRecord['state']): RunEvent {
+  return { code: 'step-open', id: STEP.id, member: STEP.member, title: 'Back up', state, note: null };
 }
 
 describe('the explanation check', () => {
-  const run = aRun();
-  const next = `Next: /lxd resume ${run.id} retry`;
+  const next: RunEvent = { code: 'decide', run: RUN.id, canBeDone: false };
   const evidence = { sight: observed(), executed: [], kills: 4 };
+  const { member } = STEP;
 
   test('accepts an accurate explanation', () => {
-    const text = `Lockstep stopped 3 times in the middle of it. No patch file of ${run.id} is left on m1. ${next}`;
-    expect(findFalseClaims(paused(text), evidence)).toEqual([]);
+    const run = paused([
+      { code: 'often-stopped', times: 3 },
+      { code: 'patch-gone', run: RUN.id, member },
+      { code: 'refreshes-held', members: [member], isSure: true },
+      { code: 'others-kept-out', until: 0 },
+      next,
+    ]);
+    expect(findFalseClaims(run, { ...evidence, sight: observed({ left: ['lockstep/marker'] }) })).toEqual([]);
   });
 
-  test.each([
+  test.each(['failed', 'unknown', 'started', 'pending'] as const)('checks the claim that a step is %s', (state) => {
+    expect(findFalseClaims(paused([stepOpen(state), next], state), evidence)).toEqual([]);
+    expect(findFalseClaims(paused([stepOpen(state), next], 'done'), evidence)).toEqual([FALSE_CLAIM]);
+  });
+
+  test.each<[string, RunEvent, Partial<ClaimEvidence>]>([
     [
       'the patch file was removed',
-      'No patch file of r1 is left on m1.',
-      { ...evidence, sight: observed({ hasPatch: true }) },
+      { code: 'patch-gone', run: RUN.id, member },
+      { sight: observed({ hasPatch: true }) },
     ],
-    ['too many crashes', 'Lockstep stopped 3 times in the middle.', { ...evidence, kills: 2 }],
-    ['all steps are done', 'Every step was done.', evidence],
-    ['nothing was changed', 'Nothing was changed.', { ...evidence, executed: ['4-write-patch@m1'] }],
+    ['too many crashes', { code: 'often-stopped', times: 3 }, { kills: 2 }],
+    ['all steps are done', { code: 'end-missed' }, {}],
+    ['nothing was changed', { code: 'nothing-changed' }, { executed: ['4-write-patch@m1'] }],
     [
       'refreshes are still held',
-      'Refreshes are still held by this run on m1: x',
-      { ...evidence, sight: observed({ held: false }) },
+      { code: 'refreshes-held', members: [member], isSure: true },
+      { sight: observed({ held: false }) },
     ],
-    ['the cluster is still locked', 'Other Lockstep installations are kept out until 5.', evidence],
-  ])('detects a false claim: %s', (_what, text, state) => {
-    expect(findFalseClaims(paused(`${text} ${next}`), state)).toEqual([expect.stringContaining('false claim: ')]);
+    ['the cluster is still locked', { code: 'others-kept-out', until: 0 }, {}],
+    [
+      'an unknown member is not ready',
+      { code: 'unmet', unmet: { code: 'not-ready', member, phase: 'stopped' } },
+      { sight: observed({ name: 'm2' }) },
+    ],
+    ['another run can be resumed', { code: 'decide', run: requireRunId('rzzzzzz'), canBeDone: false }, {}],
+    ['the run can be marked as done', { code: 'decide', run: RUN.id, canBeDone: true }, {}],
+  ])('detects a false claim: %s', (_what, event, changes) => {
+    expect(findFalseClaims(paused([event, next]), { ...evidence, ...changes })).toEqual([FALSE_CLAIM]);
   });
 
   test('reports an explanation with no next step and no checkable claim', () => {
-    expect(findFalseClaims(paused('Something happened.'), evidence)).toHaveLength(2);
+    expect(findFalseClaims(paused(textExplanation('Something happened.')), evidence)).toHaveLength(2);
   });
 });
 
 describe('the button choice', () => {
+  /** Returns the command of the card's button that the matrix would click. */
+  function click(run: Run, decision: PauseDecision, cluster = observed()): string | undefined {
+    const chosen = chooseButton(run, decision, cluster);
+    return buildRunActions('key', run).find(({ label }) => label === chosen)?.command;
+  }
+
   test('aborts on request, and continues if no step is open', () => {
-    expect(chooseButton(paused(''), 'abort', observed())).toBe('Stop here');
-    expect(chooseButton(paused(''), 'retry', observed())).toBe('Go on');
-    expect(chooseButton(paused(''), 'done', observed())).toBe('Go on');
+    expect(click(paused([]), 'abort')).toBe(`abort ${RUN.id}`);
+    expect(click(paused([]), 'retry')).toBe(`resume ${RUN.id} retry`);
+    expect(click(paused([]), 'done')).toBe(`resume ${RUN.id} retry`);
   });
 
   test('retries instead of marking a step as done if its effect is not visible', () => {
-    const run = paused('', { state: 'unknown' });
-    expect(chooseButton(run, 'retry', observed())).toBe('Try step 1 again');
-    expect(chooseButton(run, 'done', { ...observed(), members: [] })).toBe('Try step 1 again');
+    const run = paused([], 'unknown');
+    expect(click(run, 'retry')).toBe(`resume ${RUN.id} retry`);
+    expect(click(run, 'done', { ...observed(), members: [] })).toBe(`resume ${RUN.id} retry`);
   });
+
+  test('picks the first of several open steps', () => {
+    expect(click(paused([], 'unknown', 'unknown'), 'retry')).toBe(`resume ${RUN.id} ${STEP.id}@${STEP.member} retry`);
+  });
+
+  test.each([paused([], 'unknown'), paused([], 'unknown', 'unknown')])(
+    'recognizes exactly the buttons that mark a step as done (case %#)',
+    (run) => {
+      for (const { label, command } of buildRunActions('key', run)) {
+        expect(isManualOverride(label), label).toBe(command?.endsWith(' done') === true);
+      }
+    },
+  );
 });
 
 test.each([

@@ -73,31 +73,34 @@ interface Claim {
   readonly isTrue: (match: RegExpMatchArray, run: Run, evidence: ClaimEvidence) => boolean;
 }
 
+/** A reworded message would match no pattern and go unchecked, so the unit test renders each claim from its event. */
 const CLAIMS: readonly Claim[] = [
   {
-    pattern: /" (?:failed )?on (\S+)(?: is (unknown|started|pending))? \((\S+)\):/g,
-    isTrue: ([, member, state = 'failed', id], run) =>
-      run.steps.some((step) => step.id === id && step.member === member && step.state === state),
+    pattern: /" (?:failed )?on (\S+)(?: is (unknown|running|pending))? \(step (\S+)\):/g,
+    isTrue: ([, member, shown = 'failed', id], run) => {
+      const state = shown === 'running' ? 'started' : shown;
+      return run.steps.some((step) => step.id === id && step.member === member && step.state === state);
+    },
   },
   {
-    pattern: /No patch file of \S+ is left on (\S+)\./g,
+    pattern: /No patch file of run \S+ remains on (\S+)\./g,
     isTrue: ([, name], _run, { sight }) => sight.members.some((one) => one.name === name && !one.hasPatch),
   },
   {
-    pattern: /Refreshes are still held by this run on ([^:]+):/g,
+    pattern: /still holds snap refreshes on ([^.]+)\./g,
     isTrue: ([, names = ''], _run, { sight }) =>
       names.split(', ').every((name) => sight.members.some((one) => one.name === name && one.held)),
   },
   {
-    pattern: /Other Lockstep installations are kept out until/g,
+    pattern: /keeps other Lockstep installations out/g,
     isTrue: (_match, _run, { sight }) =>
       sight.members.every(({ left }) => left.some((path) => path.endsWith('/marker'))),
   },
   {
-    pattern: /Lockstep stopped (\d+) times in the middle/g,
+    pattern: /Lockstep stopped (\d+) times/g,
     isTrue: ([, times], _run, { kills }) => Number(times) <= kills,
   },
-  { pattern: /Every step was done/g, isTrue: (_match, run) => run.steps.every(({ state }) => state === 'done') },
+  { pattern: /All steps completed/g, isTrue: (_match, run) => run.steps.every(({ state }) => state === 'done') },
   {
     pattern: /(\S+) is not ready \(/g,
     isTrue: ([, name], _run, { sight }) => sight.members.some((one) => one.name === name),

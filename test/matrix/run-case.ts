@@ -7,7 +7,7 @@ import { openStore } from '../../src/adapters/sqlite/open-store.ts';
 import { requireRunId, type RunId } from '../../src/domain/common/ids.ts';
 import type { Run } from '../../src/domain/run/run.ts';
 import { parseOutputLines, type ProcessResult } from '../e2e/cli.ts';
-import { chooseButton, isManualOverride, STOP } from './buttons.ts';
+import { chooseButton, isManualOverride, ABORT } from './buttons.ts';
 import type { MatrixCase } from './cases.ts';
 import type { MatrixBackend } from './backend.ts';
 import { findFalseClaims, findAbortLeftovers, findFinalStateProblems } from './outcome-checks.ts';
@@ -93,7 +93,7 @@ function checkOutcome(
   const wasOverridden = pressed.some(isManualOverride);
   if (state === 'succeeded' || (state === 'accepted' && wasOverridden))
     return findFinalStateProblems(cluster, situation);
-  if (state === 'aborted' && pressed.at(-1) === STOP) return findAbortLeftovers(cluster);
+  if (state === 'aborted' && pressed.at(-1) === ABORT) return findAbortLeftovers(cluster);
   return [`the run ended in state ${state}: ${formatExplanation({ explanation })}`];
 }
 

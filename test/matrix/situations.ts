@@ -77,7 +77,7 @@ export const SITUATIONS: readonly MatrixSituation[] = [
     spanMs: 18_000,
   },
   {
-    name: 'align-revision of one behind',
+    name: 'align-revision of one downgraded member',
     strategy: 'align-revision',
     scenario: 'downgraded-one',
     line: '--strategy align-revision',
@@ -85,7 +85,7 @@ export const SITUATIONS: readonly MatrixSituation[] = [
     spanMs: 18_000,
   },
   {
-    name: 'align-revision of an upgrade under way',
+    name: 'align-revision of an upgrade in progress',
     strategy: 'align-revision',
     scenario: 'upgrade-waiting',
     line: '--strategy align-revision',

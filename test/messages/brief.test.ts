@@ -6,9 +6,9 @@ import { summarizePlan } from '../../src/messages/cards/plan-summary.ts';
 import { downgradedAll, planAndFormat, requirePlan } from '../support/planning.ts';
 
 test.each([
-  [['remove-patch'], 'removes a patch file that was not taken'],
-  [['start', 'await-ready'], 'Start all members together; Wait until every member is ready'],
+  [['remove-patch'], 'Remove a patch file that LXD did not apply.'],
+  [['start', 'await-ready'], 'Start all members together; Wait for all members to be ready'],
 ])('describes a plan with the steps %j', (kinds, expected) => {
   const stages = kinds.map((kind) => ({ steps: [{ member: 'm1', call: { kind } }] }));
-  expect(summarizePlan({ ...requirePlan(planAndFormat(downgradedAll())), stages })[0]).toEqual(['Does', expected]);
+  expect(summarizePlan({ ...requirePlan(planAndFormat(downgradedAll())), stages })[0]).toEqual(['Action', expected]);
 });

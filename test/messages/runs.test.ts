@@ -27,7 +27,7 @@ test('missing fields of a lock file are shown as question marks', () => {
     by: null,
     until: null,
   } as const;
-  expect(formatRunEvents([says])).toMatch(/installation \? for its run \? \(asked for by \?\) until an unknown time/);
+  expect(formatRunEvents([says])).toMatch(/installation \? for its run \? \(requested by \?\) until an unknown time/);
 });
 
 test('an event code from a newer Lockstep version is shown as is, and the other events are formatted', () => {

@@ -81,7 +81,7 @@ const OUTPUT = { stdout: NONE, stderr: NONE, truncated: false, durationMs: 1 };
 test.each<readonly [string, ExecOutcome, string]>([
   ['an unreachable member', { kind: 'unreachable', reason: 'no route' }, 'no route'],
   ['an authentication failure', { kind: 'auth-failed', text: 'no key fits' }, 'no key fits'],
-  ['a timeout', { kind: 'timed-out', ...OUTPUT }, 'no answer in time'],
+  ['a timeout', { kind: 'timed-out', ...OUTPUT }, 'the probe timed out'],
   ['a lost connection', { kind: 'lost', reason: 'reset', ...OUTPUT }, 'reset'],
   ['a forced command', exited('Welcome to the shop\n'), 'Welcome to the shop'],
   ['a failed script', exited('', 70), 'exit code 70'],

@@ -121,7 +121,7 @@ describe('the HTML export', () => {
     expect(form?.attributes).toHaveProperty('hidden');
     expect(findNodes(form ?? root, ({ name }) => name === 'option').map(textContent)).toEqual([
       'all',
-      'none: the cluster',
+      'none (cluster-wide)',
       'm1',
       'm2',
       'm3',

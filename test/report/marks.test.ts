@@ -16,20 +16,20 @@ test.each(TIMELINE_KINDS.filter((kind) => kind !== 'member-state'))(
   (kind) => {
     const [symbol] = listLegendSymbols(new Set([kind]));
     expect(symbol?.shape).toBe(getShape(kind));
-    expect(renderChart(kind)).toContain(`>${symbol?.words ?? '?'}</text>`);
+    expect(renderChart(kind)).toContain(`>${symbol?.label ?? '?'}</text>`);
   },
 );
 
 test('symbols and legend labels correspond one to one', () => {
   const symbols = TIMELINE_KINDS.flatMap((kind) => listLegendSymbols(new Set([kind])));
-  const pairs = new Set(symbols.map(({ shape, words }) => `${shape} ${words}`));
+  const pairs = new Set(symbols.map(({ shape, label }) => `${shape} ${label}`));
   expect(pairs.size).toBe(new Set(symbols.map(({ shape }) => shape)).size);
-  expect(pairs.size).toBe(new Set(symbols.map(({ words }) => words)).size);
+  expect(pairs.size).toBe(new Set(symbols.map(({ label }) => label)).size);
 });
 
 test('the legend lists each symbol in use once', () => {
   expect(
-    listLegendSymbols(new Set<TimelineKind>(['verified', 'note', 'approval-given'])).map(({ words }) => words),
+    listLegendSymbols(new Set<TimelineKind>(['verified', 'note', 'approval-given'])).map(({ label }) => label),
   ).toEqual(['approved, verified', 'note']);
 });
 

@@ -148,7 +148,7 @@ describe('with arbitrary text', () => {
             .filter((line) => /^#+ /.test(line))
             .slice(1),
         ).toEqual(
-          ['Summary', 'Impact', 'Detection', 'Timeline', 'Commands run', 'What helped', 'Follow-ups'].map(
+          ['Summary', 'Impact', 'Detection', 'Timeline', 'Commands run', 'Resolution', 'Follow-ups'].map(
             (name) => `## ${name}`,
           ),
         );

@@ -19,7 +19,7 @@ export function booted(options: SimulationOptions = {}): Simulation {
 export function downgraded(options: SimulationOptions = {}): Simulation {
   const simulation = booted(options);
   simulation.refresh(simulation.names, simulation.builds.lower.revision);
-  simulation.pass(20);
+  simulation.advanceSeconds(20);
   return simulation;
 }
 

@@ -9,14 +9,14 @@ describe('all members downgraded, without the upstream fix', () => {
     const simulation = downgraded();
     const before = simulation.names.map((name) => simulation.member(name).unit.restarts);
 
-    simulation.pass(60);
+    simulation.advanceSeconds(60);
 
     const restarts = simulation.names.map(
       (name, index) => simulation.member(name).unit.restarts - (before[index] ?? 0),
     );
     for (const count of restarts) expect(count).toBeGreaterThan(25);
     expect(simulation.counts()).toEqual([402, 402, 402]);
-    simulation.pass(3600);
+    simulation.advanceSeconds(3600);
     expect(simulation.counts()).toEqual([402, 402, 402]);
     expect(simulation.phases()).not.toContain('serving');
   });
@@ -36,7 +36,7 @@ describe('all members downgraded, without the upstream fix', () => {
       const simulation = downgraded();
       simulation.writePatch(name, guardedPatch(simulation));
 
-      simulation.pass(11);
+      simulation.advanceSeconds(11);
 
       expect(simulation.phases()).toEqual(['serving', 'serving', 'serving']);
       expect(simulation.counts()).toEqual([387, 387, 387]);
@@ -50,7 +50,7 @@ describe('all members downgraded, without the upstream fix', () => {
     const simulation = downgraded({ size: 5 });
     simulation.writePatch('m4', guardedPatch(simulation).replace('(1,2,3)', '(1,2,3,4,5)'));
 
-    simulation.pass(15);
+    simulation.advanceSeconds(15);
 
     expect(simulation.counts()).toEqual([387, 387, 387, 387, 387]);
     expect(new Set(simulation.phases())).toEqual(new Set(['serving']));
@@ -60,7 +60,7 @@ describe('all members downgraded, without the upstream fix', () => {
     const simulation = downgraded();
     simulation.writePatch('m1', 'UPDATE node SET api_extensions=387;\n');
 
-    simulation.pass(20);
+    simulation.advanceSeconds(20);
 
     expect(simulation.hasPatch('m1')).toBe(true);
     expect(simulation.file('m1', LOG_FILE)).toContain(
@@ -73,7 +73,7 @@ describe('all members downgraded, without the upstream fix', () => {
     const simulation = downgraded();
     simulation.writePatch('m1', guardedPatch(simulation).replace('(1,2,3)', '(1,2)'));
 
-    simulation.pass(10);
+    simulation.advanceSeconds(10);
 
     expect(simulation.hasPatch('m1')).toBe(false);
     expect(simulation.counts()).toEqual([402, 402, 402]);
@@ -83,7 +83,7 @@ describe('all members downgraded, without the upstream fix', () => {
     const simulation = downgraded();
     simulation.writePatch('m1', guardedPatch(simulation, -1));
 
-    simulation.pass(10);
+    simulation.advanceSeconds(10);
 
     expect(simulation.hasPatch('m1')).toBe(false);
     expect(simulation.counts()).toEqual([402, 402, 402]);
@@ -93,7 +93,7 @@ describe('all members downgraded, without the upstream fix', () => {
     const simulation = downgraded();
 
     simulation.refresh(ALL, simulation.builds.higher.revision);
-    simulation.pass(30);
+    simulation.advanceSeconds(30);
 
     expect(simulation.phases()).toEqual(['serving', 'serving', 'serving']);
     expect(simulation.counts()).toEqual([402, 402, 402]);
@@ -104,7 +104,7 @@ describe('stopped members', () => {
   function stopped(timing: SimulationOptions = {}): Simulation {
     const simulation = booted(timing);
     simulation.snapStop(ALL);
-    simulation.pass(10);
+    simulation.advanceSeconds(10);
     simulation.swapRevision(ALL, simulation.builds.lower.revision);
     expect(simulation.phases()).toEqual(['inactive', 'inactive', 'inactive']);
     return simulation;
@@ -116,9 +116,9 @@ describe('stopped members', () => {
     simulation.writePatch('m3', guardedPatch(simulation));
 
     startTogether(simulation, ['m1', 'm2']);
-    simulation.pass(0.1);
+    simulation.advanceSeconds(0.1);
     startTogether(simulation, ['m3']);
-    simulation.pass(120);
+    simulation.advanceSeconds(120);
 
     expect(simulation.counts()).toEqual([402, 402, 402]);
     expect(simulation.hasPatch('m3')).toBe(false);
@@ -131,7 +131,7 @@ describe('stopped members', () => {
     for (const name of ALL) simulation.writePatch(name, guardedPatch(simulation));
 
     startTogether(simulation, ALL);
-    simulation.pass(5);
+    simulation.advanceSeconds(5);
 
     expect(simulation.phases()).toEqual(['serving', 'serving', 'serving']);
     expect(simulation.counts()).toEqual([387, 387, 387]);
@@ -141,7 +141,7 @@ describe('stopped members', () => {
     const simulation = stopped();
 
     startTogether(simulation, ['m1']);
-    simulation.pass(600);
+    simulation.advanceSeconds(600);
 
     expect(simulation.phases()).toEqual(['starting', 'inactive', 'inactive']);
     expect(simulation.member('m1').unit.restarts).toBe(0);
@@ -153,7 +153,7 @@ describe('one of three members downgraded', () => {
   function downgradeOneMember(): Simulation {
     const simulation = booted();
     simulation.refresh(['m3'], simulation.builds.lower.revision);
-    simulation.pass(20);
+    simulation.advanceSeconds(20);
     return simulation;
   }
 
@@ -168,12 +168,12 @@ describe('one of three members downgraded', () => {
   test('after a manual patch all members are online, but another member waits once it restarts', () => {
     const simulation = downgradeOneMember();
     simulation.writePatch('m3', 'UPDATE nodes SET api_extensions=387;\n');
-    simulation.pass(10);
+    simulation.advanceSeconds(10);
     expect(simulation.phases()).toEqual(['serving', 'serving', 'serving']);
     expect(simulation.counts()).toEqual([387, 387, 387]);
 
     simulation.restart(['m1']);
-    simulation.pass(20);
+    simulation.advanceSeconds(20);
 
     expect(simulation.phases()).toEqual(['waiting', 'serving', 'serving']);
     expect(simulation.counts()).toEqual([402, 387, 387]);
@@ -182,16 +182,16 @@ describe('one of three members downgraded', () => {
   test('other members ignore the row of an evacuated member, but their rows still block that member', () => {
     const simulation = downgradeOneMember();
     simulation.refresh(['m3'], simulation.builds.higher.revision);
-    simulation.pass(20);
+    simulation.advanceSeconds(20);
     simulation.evacuate('m3');
     simulation.sql(`UPDATE nodes SET api_extensions=387 WHERE name='m3'`);
 
     simulation.restart(['m1']);
-    simulation.pass(20);
+    simulation.advanceSeconds(20);
     expect(simulation.phases()[0]).toBe('serving');
 
     simulation.refresh(['m3'], simulation.builds.lower.revision);
-    simulation.pass(20);
+    simulation.advanceSeconds(20);
     expect(simulation.member('m3').unit.restarts).toBeGreaterThan(5);
   });
 
@@ -201,7 +201,7 @@ describe('one of three members downgraded', () => {
     simulation.world.state.channelHead = simulation.builds.higher.revision;
 
     simulation.refresh(['m1'], simulation.builds.higher.revision);
-    simulation.pass(90);
+    simulation.advanceSeconds(90);
 
     expect(simulation.file('m2', LOG_FILE)).toContain('Member is out-of-date with respect to other cluster members');
     expect(simulation.phases()).toEqual(['serving', 'serving', 'serving']);
@@ -215,7 +215,7 @@ describe('schema versions', () => {
     simulation.sql('UPDATE nodes SET schema=74, api_extensions=402 WHERE id<3');
 
     simulation.restart(['m3']);
-    simulation.pass(30);
+    simulation.advanceSeconds(30);
 
     expect(simulation.phases()[2]).not.toBe('serving');
     expect(simulation.file('m3', LOG_FILE)).toContain('version is behind');
@@ -226,7 +226,7 @@ describe('schema versions', () => {
     simulation.sql('INSERT INTO schema (version, updated_at) VALUES (74, 0)');
 
     simulation.restart(['m3']);
-    simulation.pass(30);
+    simulation.advanceSeconds(30);
 
     expect(simulation.file('m3', LOG_FILE)).toContain("schema version '74' is more recent than expected '73'");
   });
@@ -236,7 +236,7 @@ describe('schema versions', () => {
     simulation.sql('UPDATE nodes SET schema=74, api_extensions=387 WHERE id<3');
 
     simulation.restart(['m3']);
-    simulation.pass(30);
+    simulation.advanceSeconds(30);
 
     expect(simulation.file('m3', LOG_FILE)).toContain('Cluster members have inconsistent versions');
   });

@@ -73,6 +73,8 @@ test('announces a newer revision in the channel once, even across a restart', as
       });
     });
     await running.outboxIdle();
+    // An available update is announced without opening an incident.
+    expect(await deps.store.listIncidents({})).toEqual([]);
     await running.stop();
     return countStoreQueries() - before;
   }
@@ -86,14 +88,13 @@ test('announces a newer revision in the channel once, even across a restart', as
     expect(await watchUntil(() => listAnnouncements().length > 0)).toBe(1);
     expect(listAnnouncements()).toHaveLength(1);
     expect(listAnnouncements()[0]).toContain(
-      'The channel 5.21/stable offers LXD 5.21.3 (revision 32455, 402 API extensions); m1, m2 and m3 have 5.21.2 (387 API extensions)',
+      'Channel 5.21/stable offers LXD 5.21.3 (revision 32455, 402 API extensions); m1, m2 and m3 have 5.21.2 (387 API extensions)',
     );
     expect(listAnnouncements()[0]).toContain('not held on m1 and m2');
     expect(listAnnouncements()[0]).toContain('sudo snap refresh --hold lxd');
     expect(listAnnouncements()[0]).toContain(`upgrade ${cluster.name}`);
     expect(await watchUntil((probes) => probes === 4)).toBe(0);
     expect(listAnnouncements()).toHaveLength(1);
-    expect(posted.filter((text) => text.includes('Incident'))).toEqual([]);
   } finally {
     await simulator.close();
     rmSync(dir, { recursive: true, force: true });

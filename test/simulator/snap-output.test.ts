@@ -18,7 +18,7 @@ function runSnap(simulation: Simulation, line: string): string {
   for (let second = 0; second < 120; second += 1) {
     const answer = reply();
     if (answer !== null) return answer.out + answer.err;
-    simulation.pass(1);
+    simulation.advanceSeconds(1);
   }
   throw new Error(`snap ${line} hangs`);
 }

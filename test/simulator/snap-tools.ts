@@ -58,7 +58,7 @@ export function createSnapTools(simulation: Simulation) {
     for (let tenths = 0; tenths < 1200; tenths += 1) {
       const answer = typeof reply === 'function' ? reply() : reply;
       if (answer !== null) return answer;
-      simulation.pass(0.1);
+      simulation.advanceSeconds(0.1);
     }
     throw new Error(`command did not finish: ${line}`);
   }

@@ -16,7 +16,7 @@ describe('stopping', () => {
     const member = simulation.member('m1');
     onDaemonSignal(simulation.world, 'm1', member.daemon?.pid ?? 0, 'TERM');
 
-    simulation.pass(5);
+    simulation.advanceSeconds(5);
 
     expect(simulation.file('m1', STATE_FILE)).toBe('shutdown\n');
     expect(member.unit.active).toBe('inactive');
@@ -28,7 +28,7 @@ describe('stopping', () => {
     const simulation = booted();
 
     simulation.snapStop(['m1']);
-    simulation.pass(10);
+    simulation.advanceSeconds(10);
 
     expect(listImpactEvents(simulation, 'm1')).toEqual(expect.arrayContaining(['instances-stopped', 'lxcfs-died']));
     expect(simulation.member('m1').socket.file).toBe(false);
@@ -36,10 +36,10 @@ describe('stopping', () => {
 
   test('a plain snap stop during a start attempt takes the host shutdown path and stops LXCFS', () => {
     const simulation = downgraded();
-    while (simulation.member('m1').daemon?.phase !== 'starting') simulation.pass(0.05);
+    while (simulation.member('m1').daemon?.phase !== 'starting') simulation.advanceSeconds(0.05);
 
     simulation.snapStop(['m1']);
-    simulation.pass(20);
+    simulation.advanceSeconds(20);
 
     expect(listImpactEvents(simulation, 'm1')).toContain('lxcfs-died');
     expect(listImpactEvents(simulation, 'm1')).not.toContain('instances-stopped');
@@ -48,12 +48,12 @@ describe('stopping', () => {
   test('writing "crashed" to the state file before a stop and SIGKILL stops a starting daemon without affecting LXCFS', () => {
     const simulation = downgraded();
     const member = simulation.member('m1');
-    while (member.daemon?.phase !== 'starting') simulation.pass(0.05);
+    while (member.daemon?.phase !== 'starting') simulation.advanceSeconds(0.05);
 
     simulation.world.disk(member).write(STATE_FILE, 'crashed\n');
     stopUnit(simulation.world, member, null);
     onDaemonProcessExit(simulation.world, 'm1', member.daemon.pid);
-    simulation.pass(5);
+    simulation.advanceSeconds(5);
 
     expect(member.daemon).toBeNull();
     expect(['inactive', 'failed']).toContain(member.unit.active);
@@ -63,25 +63,25 @@ describe('stopping', () => {
   test('a daemon suspended by SIGSTOP neither exits nor becomes ready until SIGCONT', () => {
     const simulation = downgraded();
     const member = simulation.member('m1');
-    while (member.daemon?.phase !== 'starting') simulation.pass(0.05);
+    while (member.daemon?.phase !== 'starting') simulation.advanceSeconds(0.05);
     const { pid } = member.daemon;
 
     killDaemon(simulation.world, member, 'STOP');
-    simulation.pass(30);
+    simulation.advanceSeconds(30);
     expect(member.daemon.pid).toBe(pid);
     killDaemon(simulation.world, member, 'CONT');
-    simulation.pass(5);
+    simulation.advanceSeconds(5);
     expect(member.daemon?.pid).not.toBe(pid);
   });
 
   test('SIGKILL on a crash-looping daemon causes one more restart', () => {
     const simulation = downgraded();
     const member = simulation.member('m1');
-    while (member.daemon === null) simulation.pass(0.05);
+    while (member.daemon === null) simulation.advanceSeconds(0.05);
     const { restarts } = member.unit;
 
     onDaemonProcessExit(simulation.world, 'm1', member.daemon.pid);
-    simulation.pass(1);
+    simulation.advanceSeconds(1);
 
     expect(member.unit.restarts).toBe(restarts + 1);
   });
@@ -91,7 +91,7 @@ describe('stopping', () => {
     const before = simulation.member('m1').instances.map((instance) => instance.pid);
     addChange(simulation.world, simulation.member('m1'), { kind: 'reload', summary: '', steps: [{ kind: 'reload' }] });
 
-    simulation.pass(10);
+    simulation.advanceSeconds(10);
 
     expect(simulation.phases()[0]).toBe('serving');
     expect(simulation.member('m1').instances.map((instance) => instance.pid)).toEqual(before);
@@ -105,13 +105,13 @@ describe('LXCFS', () => {
     const simulation = booted();
     const [first] = lxcfs(simulation);
     simulation.restart(['m1']);
-    simulation.pass(20);
+    simulation.advanceSeconds(20);
     const [second, ...others] = lxcfs(simulation);
     expect(second).not.toBe(first);
     expect(others).toEqual([first]);
 
     simulation.restart(['m1']);
-    simulation.pass(20);
+    simulation.advanceSeconds(20);
     expect(lxcfs(simulation)).toHaveLength(2);
     expect(lxcfs(simulation)).not.toContain(second);
     expect(lxcfs(simulation)).toContain(first);
@@ -122,7 +122,7 @@ describe('LXCFS', () => {
     const simulation = booted({ series: '5.0' });
     const before = lxcfs(simulation);
     simulation.restart(['m1']);
-    simulation.pass(20);
+    simulation.advanceSeconds(20);
     expect(lxcfs(simulation)).toEqual(before);
   });
 });
@@ -132,11 +132,11 @@ describe('quorum and heartbeats', () => {
     const simulation = booted();
     const beats = (): readonly number[] =>
       (simulation.world.state.database['nodes']?.rows ?? []).map((row) => Date.parse(String(row['heartbeat'])));
-    simulation.pass(30);
+    simulation.advanceSeconds(30);
     expect(Math.min(...beats())).toBeGreaterThan(simulation.world.state.now - 11_000);
 
     simulation.snapStop(['m2', 'm3']);
-    simulation.pass(60);
+    simulation.advanceSeconds(60);
 
     expect(simulation.world.state.leader).toBeNull();
     expect(Math.max(...beats())).toBeLessThan(simulation.world.state.now - 40_000);
@@ -146,10 +146,10 @@ describe('quorum and heartbeats', () => {
   test('the last member to stop writes an empty database dump because there is no leader', () => {
     const simulation = booted();
     simulation.snapStop(['m2', 'm3']);
-    simulation.pass(20);
+    simulation.advanceSeconds(20);
 
     simulation.snapStop(['m1']);
-    simulation.pass(10);
+    simulation.advanceSeconds(10);
 
     expect(simulation.file('m1', 'var/snap/lxd/common/lxd/database/global/db.bin')).toBe('');
     expect(simulation.file('m2', 'var/snap/lxd/common/lxd/database/global/db.bin')).toContain('"nodes"');
@@ -158,10 +158,10 @@ describe('quorum and heartbeats', () => {
   test('a snap start after a snap stop brings the member and its instances back', () => {
     const simulation = booted();
     simulation.snapStop(['m1']);
-    simulation.pass(10);
+    simulation.advanceSeconds(10);
 
     addChange(simulation.world, simulation.member('m1'), { kind: 'service-control', summary: '', steps: START_STEPS });
-    simulation.pass(10);
+    simulation.advanceSeconds(10);
 
     expect(simulation.phases()).toEqual(['serving', 'serving', 'serving']);
     expect(simulation.member('m1').instances.every((instance) => instance.pid !== null)).toBe(true);

@@ -15,7 +15,7 @@ function runTool(simulation: Simulation, tool: Tool, line: string): ToolResult {
   for (let seconds = 0; seconds < 60; seconds += 1) {
     const answer = typeof reply === 'function' ? reply() : reply;
     if (answer !== null) return answer;
-    simulation.pass(1);
+    simulation.advanceSeconds(1);
   }
   throw new Error(`command did not finish: ${line}`);
 }
@@ -42,7 +42,7 @@ test('snap list --all shows the active revision last, regardless of its number',
 test('a refresh hold is recorded as a change, even while another change is in progress', () => {
   const simulation = booted({ from: 'lower' });
   runTool(simulation, snap, `refresh lxd --no-wait --revision=${simulation.builds.higher.revision}`);
-  simulation.pass(20);
+  simulation.advanceSeconds(20);
   expect(runTool(simulation, snap, 'refresh --hold lxd').code).toBe(0);
   const changes = runTool(simulation, snap, 'changes lxd').out;
   expect(changes).toMatch(/Doing .* Refresh "lxd" snap\n/);

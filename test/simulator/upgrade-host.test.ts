@@ -81,5 +81,5 @@ while [ -e "$units/$timer" ]; do sleep 0.1; done; snap get system store.access; 
 });
 
 test('refuses a script with a Lockstep path that is not prefixed by LOCKSTEP_ROOT', async () => {
-  expect(await run('m3', 'ls /var/lib/lockstep/upgrade')).toContain('does not hang on LOCKSTEP_ROOT');
+  expect(await run('m3', 'ls /var/lib/lockstep/upgrade')).toContain('not prefixed with LOCKSTEP_ROOT');
 });

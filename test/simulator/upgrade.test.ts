@@ -31,7 +31,7 @@ describe('a snap download', () => {
     const { startSnap, runSnap, files, simulation, next } = bootOlderVersion();
     const line = `download lxd --revision=${next} --target-directory=/up`;
     const reply = startSnap('m1', line);
-    simulation.pass(1);
+    simulation.advanceSeconds(1);
     expect(typeof reply === 'function' && reply()).toBeNull();
     const half = files.get(`${snapPath(next)}.partial`)?.bytes ?? 0;
     expect(half).toBeGreaterThan(0);
@@ -70,9 +70,9 @@ describe('installing a file over the installed snap', () => {
     const pids = member.instances.map(({ pid }) => pid);
     stage(fixture);
     const id = runSnap('m1', `install --no-wait ${snapPath(next)}`).out.trim();
-    simulation.pass(2.5);
+    simulation.advanceSeconds(2.5);
     expect(member.daemon).toBeNull();
-    simulation.pass(5);
+    simulation.advanceSeconds(5);
     expect(member).toMatchObject({ revision: next, held: true, cohort: false, tracking: '5.21/stable' });
     expect(member.instances.map(({ pid }) => pid)).toEqual(pids);
     expect(listImpactEvents(simulation, 'm1')).not.toContain('instances-stopped');
@@ -96,7 +96,7 @@ describe('installing a file over the installed snap', () => {
     const fixture = bootOlderVersion();
     stage(fixture);
     fixture.runSnap('m1', `install --no-wait ${snapPath(fixture.next)}`);
-    fixture.simulation.pass(20);
+    fixture.simulation.advanceSeconds(20);
     expect(fixture.simulation.member('m1').changes.at(-1)?.status).toBe('Doing');
     expect(fixture.runSnap('m1', `install ${snapPath(fixture.next)}`)).toMatchObject({
       code: 10,
@@ -129,7 +129,7 @@ describe('installing a file over the installed snap', () => {
     const { pid } = simulation.member('m1').daemon!;
     runSnap('m1', `install --no-wait ${snapPath(next)}`);
     simulation.openSession('m1');
-    simulation.pass(20);
+    simulation.advanceSeconds(20);
     expect(simulation.member('m1')).toMatchObject({ revision: old, daemon: { phase: 'serving' } });
     expect(simulation.member('m1').daemon?.pid).not.toBe(pid);
     expect(simulation.member('m1').changes.at(-1)).toMatchObject({ status: 'Error' });
@@ -144,12 +144,12 @@ test('aborting a waiting change takes effect once the activation service is stop
   for (const name of simulation.names) runSnap(name, 'set system store.access=offline');
   stage(fixture);
   const id = runSnap('m1', `install --no-wait ${snapPath(next)}`).out.trim();
-  simulation.pass(15);
+  simulation.advanceSeconds(15);
   expect(runSnap('m1', `abort ${id}`).code).toBe(0);
-  simulation.pass(15);
+  simulation.advanceSeconds(15);
   expect(runSnap('m1', 'changes lxd').out).toMatch(/ Abort /);
   expect(fixture.systemctl('m1', 'stop snap.lxd.activate.service').code).toBe(0);
-  simulation.pass(20);
+  simulation.advanceSeconds(20);
   expect(simulation.member('m1')).toMatchObject({ revision: old, cohort: true, daemon: { phase: 'serving' } });
   expect(runSnap('m1', `abort ${id}`)).toMatchObject({ code: 1 });
 });
@@ -164,13 +164,13 @@ describe('blocked snap store access', () => {
     expect(runSnap('m1', 'refresh --list')).toMatchObject(offline);
     expect(runSnap('m1', `refresh lxd --revision=${next}`)).toMatchObject(offline);
     runSnap('m1', `install --no-wait ${snapPath(next)}`);
-    simulation.pass(90);
+    simulation.advanceSeconds(90);
     expect(revisions(fixture)).toEqual([next, old, old]);
     expect(runSnap('m2', 'get system store.access').out).toBe('offline\n');
 
     for (const name of simulation.names) runSnap(name, 'unset system store.access');
     expect(runSnap('m2', 'get system store.access')).toMatchObject({ code: 1 });
-    simulation.pass(120);
+    simulation.advanceSeconds(120);
     expect(revisions(fixture)).toEqual([next, next, next]);
     expect(simulation.phases()).toEqual(['serving', 'serving', 'serving']);
     expect(simulation.member('m2').cohort).toBe(true);
@@ -188,11 +188,11 @@ test('snap switch changes the channel and cohort without changing the revision',
 test('snapd keeps two revisions, and the old one can be reinstalled from its file', () => {
   const { simulation, runSnap, old, next } = bootOlderVersion();
   runSnap('m1', `refresh lxd --no-wait --revision=${next}`);
-  simulation.pass(5);
+  simulation.advanceSeconds(5);
   for (const name of ['m2', 'm3']) runSnap(name, `refresh lxd --no-wait --revision=${next}`);
-  simulation.pass(30);
+  simulation.advanceSeconds(30);
   expect(simulation.member('m1').installed.toSorted()).toEqual([old, next].toSorted());
   for (const name of simulation.names) runSnap(name, `install --no-wait /var/lib/snapd/snaps/lxd_${old}.snap`);
-  simulation.pass(30);
+  simulation.advanceSeconds(30);
   expect(revisions({ simulation })).toEqual([old, old, old]);
 });

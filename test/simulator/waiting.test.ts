@@ -11,14 +11,14 @@ describe('a member that was upgraded first', () => {
   function upgraded(): Simulation {
     const simulation = booted({ from: 'lower' });
     simulation.refresh(['m1'], simulation.builds.higher.revision);
-    simulation.pass(15);
+    simulation.advanceSeconds(15);
     return simulation;
   }
 
   test('updates its own row and waits without restarting', () => {
     const simulation = upgraded();
 
-    simulation.pass(180);
+    simulation.advanceSeconds(180);
 
     expect(simulation.phases()).toEqual(['waiting', 'serving', 'serving']);
     expect(simulation.counts()).toEqual([402, 387, 387]);
@@ -30,7 +30,7 @@ describe('a member that was upgraded first', () => {
     const simulation = upgraded();
     simulation.writePatch('m1', 'UPDATE nodes SET api_extensions=387;\n');
 
-    simulation.pass(70);
+    simulation.advanceSeconds(70);
 
     expect(simulation.hasPatch('m1')).toBe(false);
     expect(simulation.counts()).toEqual([402, 387, 387]);
@@ -41,7 +41,7 @@ describe('a member that was upgraded first', () => {
     const simulation = upgraded();
 
     simulation.refresh(['m1'], simulation.builds.lower.revision);
-    simulation.pass(40);
+    simulation.advanceSeconds(40);
 
     expect(simulation.phases()).toEqual(['serving', 'serving', 'serving']);
     expect(simulation.counts()).toEqual([387, 387, 387]);
@@ -51,7 +51,7 @@ describe('a member that was upgraded first', () => {
     const simulation = upgraded();
 
     simulation.refresh(['m2', 'm3'], simulation.builds.higher.revision);
-    simulation.pass(10);
+    simulation.advanceSeconds(10);
 
     expect(simulation.phases()).toEqual(['serving', 'serving', 'serving']);
   });
@@ -61,11 +61,11 @@ describe('a member that was upgraded first', () => {
     const pid = simulation.member('m1').daemon?.pid ?? 0;
 
     onDaemonSignal(simulation.world, 'm1', pid, 'TERM');
-    simulation.pass(30);
+    simulation.advanceSeconds(30);
     expect(simulation.phases()[0]).toBe('waiting');
 
     simulation.refresh(['m2', 'm3'], simulation.builds.higher.revision);
-    simulation.pass(10);
+    simulation.advanceSeconds(10);
     expect(simulation.member('m1').daemon).toBeNull();
     expect(simulation.file('m1', STATE_FILE)).toBe('shutdown\n');
   });
@@ -74,11 +74,11 @@ describe('a member that was upgraded first', () => {
     const simulation = booted({ from: 'lower' });
     simulation.refresh(['m1'], simulation.builds.higher.revision);
 
-    simulation.pass(300);
+    simulation.advanceSeconds(300);
     expect(simulation.member('m1').changes.at(-1)?.status).toBe('Doing');
 
     simulation.refresh(['m2', 'm3'], simulation.builds.higher.revision);
-    simulation.pass(10);
+    simulation.advanceSeconds(10);
     expect(simulation.member('m1').changes.at(-1)?.status).toBe('Done');
   });
 });
@@ -88,7 +88,7 @@ describe('with the upstream fix', () => {
     const simulation = booted({ pair: 'fixed' });
 
     simulation.refresh(['m3'], simulation.builds.lower.revision);
-    simulation.pass(30);
+    simulation.advanceSeconds(30);
 
     expect(simulation.phases()).toEqual(['serving', 'serving', 'waiting']);
     expect(simulation.counts()).toEqual([442, 442, 433]);
@@ -100,7 +100,7 @@ describe('with the upstream fix', () => {
     const simulation = booted({ pair: 'fixed' });
 
     simulation.refresh(ALL, simulation.builds.lower.revision);
-    simulation.pass(70);
+    simulation.advanceSeconds(70);
 
     expect(simulation.phases()).toEqual(['serving', 'serving', 'serving']);
     expect(simulation.counts()).toEqual([433, 433, 433]);
@@ -109,10 +109,10 @@ describe('with the upstream fix', () => {
   test('a waiting daemon exits immediately on a shutdown signal without affecting instances', () => {
     const simulation = booted({ pair: 'fixed' });
     simulation.refresh(['m3'], simulation.builds.lower.revision);
-    simulation.pass(30);
+    simulation.advanceSeconds(30);
 
     onDaemonSignal(simulation.world, 'm3', simulation.member('m3').daemon?.pid ?? 0, 'PWR');
-    simulation.pass(2);
+    simulation.advanceSeconds(2);
 
     expect(simulation.member('m3').daemon).toBeNull();
     expect(listImpactEvents(simulation, 'm3')).not.toContain('instances-stopped');

@@ -77,7 +77,7 @@ async function runRound(world: SoakWorld, stats: SoakStats, randomInt: RandomInt
   const note = `soak note ${stats.notes.length + 1}`;
   await world.type(`incident note ${incident} "${note}"`);
   stats.notes.push(note);
-  await world.type(`incident resolve ${incident} "in step again"`);
+  await world.type(`incident resolve ${incident} "healthy again"`);
   await world.until('the incident is resolved', (state) => state.incident === null);
   for (let probes = 0; probes < QUIET_PROBES; probes += 1) {
     const what = DROP_TARGETS[randomInt(DROP_TARGETS.length * 3)];

@@ -39,7 +39,7 @@ export function createFakeLocks(clock: Clock): FakeLocks {
         const foreign = valid.filter((name) => world.held.get(name)?.owner !== owner);
         for (const name of valid) if (!foreign.includes(name)) world.held.set(name, { owner, until });
         const reasons = [
-          ...foreign.map((name) => ({ code: 'text', text: `${name} is held by ${world.held.get(name)?.owner}.` })),
+          ...foreign.map((name) => ({ code: 'text', text: `${name} is locked by ${world.held.get(name)?.owner}.` })),
           ...(expired.length === 0 ? [] : [{ code: 'marker-gone', members: expired }]),
         ];
         if (reasons.length > 0) return { kind: 'lost', reasons };
@@ -50,7 +50,7 @@ export function createFakeLocks(clock: Clock): FakeLocks {
           .filter(({ name }) => world.held.has(name))
           .map(({ name }) => ({ member: name, since: null, planned: null, healingS: null, found: [] }));
       },
-      async acquire({ members, run, needMs, findEndedRun, outranks = [] }) {
+      async acquire({ members, run, needMs, findEndedRun, preempts = [] }) {
         const owner = `${installation} ${run}`;
         world.asked.push(`take ${owner}`);
         const now = clock.nowMs();
@@ -60,7 +60,7 @@ export function createFakeLocks(clock: Clock): FakeLocks {
         const isFree = (name: string): boolean => {
           const holder = world.held.get(name);
           if (holder === undefined || holder.owner === owner || holder.until <= now) return true;
-          if (outranks.some((candidate) => holder.owner === `${candidate.installation} ${candidate.run}`)) return true;
+          if (preempts.some((candidate) => holder.owner === `${candidate.installation} ${candidate.run}`)) return true;
           return ended.has(holder.owner);
         };
         const lockedByOthers = reachable.filter((name) => !isFree(name));
@@ -82,7 +82,7 @@ export function createFakeLocks(clock: Clock): FakeLocks {
             kind: 'refused',
             reasons: lockedByOthers.map((name) => ({
               code: 'text',
-              text: `${name} is held by ${world.held.get(name)?.owner}.`,
+              text: `${name} is locked by ${world.held.get(name)?.owner}.`,
             })),
           };
         }

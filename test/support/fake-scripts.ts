@@ -17,7 +17,7 @@ export function buildFakeCheckScript(call: StepParams): string {
  * A prefix for scripts sent to a member on which the run has lost its lock. The fake cluster does not execute such
  * scripts.
  */
-export const LOCK_LOST_PREFIX = 'not yours\n';
+export const LOCK_LOST_PREFIX = 'lock lost\n';
 
 export interface FakeScript {
   readonly verb: 'do' | 'look';

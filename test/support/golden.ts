@@ -124,8 +124,8 @@ function formatNext({ act, command }: FindingRemediation): string {
 export function answerGolden(answer: PlannerResult): Golden {
   const formatted = formatPlannerResult(answer);
   const alternatives: Golden = {
-    decisions: answer.alternatives.map(({ strategy, against }) =>
-      against === null ? `or ${strategy}` : `not ${strategy}: ${json(against)}`,
+    decisions: answer.alternatives.map(({ strategy, blocker }) =>
+      blocker === null ? `or ${strategy}` : `not ${strategy}: ${json(blocker)}`,
     ),
     messages: formatted.alternatives.map(({ strategy, why }) => [`alternative ${strategy}`, why]),
   };

@@ -1,6 +1,7 @@
 /** The timeline events of the fictional sample incident. */
 import type { RunId } from '../../src/domain/common/ids.ts';
 import type { MemberState, NewTimelineEntry } from '../../src/domain/timeline/timeline.ts';
+import { formatMemberStateChange } from '../../src/messages/probe-changes.ts';
 import { ALICE, atMinute, BOB, FIRST_RUN, INCIDENT, MEMBERS, SECOND_RUN, STEPS } from './incident-records.ts';
 
 export interface SampleEvent extends Partial<NewTimelineEntry> {
@@ -24,7 +25,7 @@ export function buildIncidentEvents(): readonly SampleEvent[] {
       kind: 'finding-appeared',
       finding: 'stale-counter',
       members: MEMBERS.slice(1, 2),
-      text: 'm2: the table holds 402, its binary has 387',
+      text: 'Version skew: m2 has 387 API extensions, but the database records 402',
       evidence:
         'level=error msg="Failed to start the daemon" err="Wait for other cluster nodes to upgrade their version"',
     },
@@ -34,9 +35,9 @@ export function buildIncidentEvents(): readonly SampleEvent[] {
       kind: 'watch-said',
       finding: 'stale-counter',
       members: MEMBERS.slice(1, 2),
-      text: 'm2: the table holds 402, its binary has 387. An upgrade was taken back, and the record of it was not',
+      text: 'm2 was downgraded to 387 API extensions, but the cluster database still records 402.',
     },
-    { min: 5, kind: 'incident-opened', text: `Opened ${INCIDENT} (major): prod fell out of step after a downgrade` },
+    { min: 5, kind: 'incident-opened', text: `Opened ${INCIDENT} (major): Version skew on prod after a downgrade` },
     ...stateEvents(11, 1, [null, null, 'crash-looping', 'waiting', null]),
     ...downgradeEvents(11, [2, 3]),
     {
@@ -45,15 +46,15 @@ export function buildIncidentEvents(): readonly SampleEvent[] {
       kind: 'finding-appeared',
       finding: 'stale-counter',
       members: MEMBERS.slice(2, 4),
-      text: 'm3 and m4: the table holds 402, their binaries have 387',
+      text: 'Version skew: m3 and m4 have 387 API extensions, but the database records 402',
     },
-    { min: 14, kind: 'incident-acknowledged', actor: ALICE, text: `${INCIDENT} acknowledged` },
-    { min: 15, kind: 'incident-lead', actor: ALICE, text: 'Alice Example leads' },
+    { min: 14, kind: 'incident-acknowledged', actor: ALICE, text: `Acknowledged ${INCIDENT}.` },
+    { min: 15, kind: 'incident-lead', actor: ALICE, text: `Alice Example is now the lead of ${INCIDENT}.` },
     {
       min: 21,
       kind: 'note',
       actor: ALICE,
-      text: 'Note: the upgrade was taken back at 01:10 by the image build, not by a person',
+      text: 'Note: the image build rolled back the upgrade automatically at 01:10',
       author: 'Carla Example',
       link: 'https://example.slack.com/archives/C1/p1',
       evidence: 'we rolled the image back at 01:10, sorry',
@@ -65,7 +66,7 @@ export function buildIncidentEvents(): readonly SampleEvent[] {
       kind: 'finding-appeared',
       finding: 'member-unreachable',
       members: MEMBERS.slice(4),
-      text: 'm5 does not answer',
+      text: 'm5 is unreachable',
     },
     {
       min: 34,
@@ -73,7 +74,7 @@ export function buildIncidentEvents(): readonly SampleEvent[] {
       finding: 'member-unreachable',
       members: MEMBERS.slice(4),
       since: atMinute(33),
-      text: 'No longer so: m5 does not answer',
+      text: 'Cleared: m5 is unreachable',
     },
     ...stateEvents(34, 1, [null, null, null, null, 'waiting']),
     ...downgradeEvents(34, [0, 4]),
@@ -81,19 +82,19 @@ export function buildIncidentEvents(): readonly SampleEvent[] {
       min: 36,
       kind: 'plan-refused',
       actor: ALICE,
-      text: 'A recovery was asked for and refused: strategy-not-available',
+      text: 'A recovery request was refused: strategy-not-available.',
     },
-    { min: 38, kind: 'plan-drafted', ...run(FIRST_RUN), actor: ALICE, text: `${FIRST_RUN}: stop-patch-start drafted` },
-    { min: 38.1, kind: 'approval-asked', ...run(FIRST_RUN), text: `${FIRST_RUN} waits for approval` },
+    { min: 38, kind: 'plan-drafted', ...run(FIRST_RUN), actor: ALICE, text: `Planned ${FIRST_RUN}: stop-patch-start.` },
+    { min: 38.1, kind: 'approval-asked', ...run(FIRST_RUN), text: `${FIRST_RUN} is awaiting approval.` },
     {
       min: 40,
       kind: 'approval-refused',
       ...run(FIRST_RUN),
       actor: ALICE,
-      text: 'Refused: whoever asked may not approve',
+      text: `Request to approve ${FIRST_RUN} was refused: requesters cannot approve their own runs.`,
     },
-    { min: 46, kind: 'approval-given', ...run(FIRST_RUN), actor: BOB, text: `${FIRST_RUN} approved` },
-    { min: 47, kind: 'run-started', ...run(FIRST_RUN), text: `${FIRST_RUN} started` },
+    { min: 46, kind: 'approval-given', ...run(FIRST_RUN), actor: BOB, text: `Approved ${FIRST_RUN}.` },
+    { min: 47, kind: 'run-started', ...run(FIRST_RUN), text: `${FIRST_RUN} started.` },
     ...stateEvents(50, 0.5, ['stopped', 'stopped', 'stopped', 'stopped', 'stopped']),
     {
       min: 57,
@@ -104,32 +105,32 @@ export function buildIncidentEvents(): readonly SampleEvent[] {
       evidence: 'tar: /var/snap/lxd/common/lockstep/b.tar: Cannot write: No space left on device',
     },
     { min: 57.2, kind: 'run-paused', ...run(FIRST_RUN), text: `${FIRST_RUN} paused: 4-back-up failed on m5` },
-    { min: 60, kind: 'note', actor: BOB, text: 'Note: m5 has an old image store on /; clearing it' },
-    { min: 62, kind: 'abort-asked', ...run(FIRST_RUN), actor: ALICE, text: `${ALICE} asked to stop ${FIRST_RUN}` },
+    { min: 60, kind: 'note', actor: BOB, text: 'Note: m5 has an old image cache on /. Deleting it now.' },
+    { min: 62, kind: 'abort-asked', ...run(FIRST_RUN), actor: ALICE, text: `Requested an abort of ${FIRST_RUN}.` },
     {
       min: 63,
       kind: 'run-ended',
       ...run(FIRST_RUN),
-      text: `${FIRST_RUN} aborted; nothing was changed in any database`,
+      text: `${FIRST_RUN} was aborted. No database was changed.`,
     },
     ...stateEvents(66, 1, ['waiting', 'crash-looping', 'crash-looping', 'waiting', 'waiting']),
-    { min: 74, kind: 'lockstep-started', text: 'Lockstep was started again' },
+    { min: 74, kind: 'lockstep-started', text: 'Lockstep restarted.' },
     {
       min: 88,
       kind: 'not-seen',
       since: atMinute(70),
-      text: 'Nobody looked at prod for 18 min: what was so in between is not known',
+      text: 'prod was not probed for 18 min, so its state during that time is unknown.',
     },
     {
       min: 92,
       kind: 'plan-drafted',
       ...run(SECOND_RUN),
       actor: ALICE,
-      text: `${SECOND_RUN}: stop-patch-start drafted`,
+      text: `Planned ${SECOND_RUN}: stop-patch-start.`,
     },
-    { min: 92.1, kind: 'approval-asked', ...run(SECOND_RUN), text: `${SECOND_RUN} waits for approval` },
-    { min: 95, kind: 'approval-given', ...run(SECOND_RUN), actor: BOB, text: `${SECOND_RUN} approved` },
-    { min: 96, kind: 'run-started', ...run(SECOND_RUN), text: `${SECOND_RUN} started` },
+    { min: 92.1, kind: 'approval-asked', ...run(SECOND_RUN), text: `${SECOND_RUN} is awaiting approval.` },
+    { min: 95, kind: 'approval-given', ...run(SECOND_RUN), actor: BOB, text: `Approved ${SECOND_RUN}.` },
+    { min: 96, kind: 'run-started', ...run(SECOND_RUN), text: `${SECOND_RUN} started.` },
     ...stateEvents(99, 0.5, ['stopped', 'stopped', 'stopped', 'stopped', 'stopped']),
     ...stateEvents(112, 0.5, ['patched', 'patched', 'patched', 'patched', 'patched']),
     {
@@ -137,22 +138,27 @@ export function buildIncidentEvents(): readonly SampleEvent[] {
       kind: 'step-unknown',
       ...run(SECOND_RUN),
       member: MEMBERS[2] ?? null,
-      text: '7-start on m3: the connection was lost, outcome unknown',
+      text: '7-start on m3: the connection was lost, so the outcome is unknown',
     },
     ...stateEvents(121, 0.5, ['serving', 'serving', null, 'serving', 'serving']),
     ...stateEvents(126, 0.5, [null, null, 'serving', null, null]),
-    { min: 130, kind: 'verified', ...run(SECOND_RUN), text: 'Verified: every member ready, rows equal to each binary' },
+    {
+      min: 130,
+      kind: 'verified',
+      ...run(SECOND_RUN),
+      text: 'Verified: all members are online, and their recorded API extension counts match the installed LXD.',
+    },
     {
       min: 118.6,
       kind: 'run-resumed',
       ...run(SECOND_RUN),
-      text: `${SECOND_RUN} goes on: m3 was looked at, and serves`,
+      text: `${SECOND_RUN} is continuing: a check found m3 online.`,
     },
-    { min: 131, kind: 'run-ended', ...run(SECOND_RUN), text: `${SECOND_RUN} succeeded` },
+    { min: 131, kind: 'run-ended', ...run(SECOND_RUN), text: `${SECOND_RUN} succeeded.` },
     {
       min: 131,
       kind: 'incident-mitigated',
-      text: `${INCIDENT} mitigated: run ${SECOND_RUN} succeeded and prod is in step`,
+      text: `${INCIDENT} was mitigated: run ${SECOND_RUN} succeeded and prod is healthy`,
     },
     {
       min: 132,
@@ -160,10 +166,15 @@ export function buildIncidentEvents(): readonly SampleEvent[] {
       kind: 'finding-cleared',
       finding: 'stale-counter',
       members: MEMBERS.slice(1, 4),
-      text: 'No longer so: the table holds 402',
+      text: 'Cleared: Version skew on m2, m3 and m4',
     },
     { min: 90, late: 55, kind: 'note', actor: BOB, text: 'Note: m5 had 11 GB free again at 02:42' },
-    { min: 178, kind: 'incident-resolved', actor: ALICE, text: `${INCIDENT} resolved: image build pinned, m5 cleared` },
+    {
+      min: 178,
+      kind: 'incident-resolved',
+      actor: ALICE,
+      text: `${INCIDENT} was resolved: pinned the image build and freed disk space on m5`,
+    },
   ];
 }
 
@@ -172,7 +183,7 @@ function downgradeEvents(min: number, rows: readonly number[]): readonly SampleE
   return rows.flatMap((row): SampleEvent[] => {
     const member = MEMBERS[row];
     if (member === undefined) return [];
-    const text = `${member} went from 5.21.3 (revision 503) to 5.21.2 (revision 502)`;
+    const text = `${member} changed from 5.21.3 (revision 503) to 5.21.2 (revision 502).`;
     return [{ min, since: atMinute(min - 1), kind: 'revision-changed', member, text }];
   });
 }
@@ -187,7 +198,7 @@ function stateEvents(
     const member = MEMBERS[index];
     if (state === null || member === undefined) return [];
     const since = min < 1 ? {} : { since: atMinute(min - intervalMin) };
-    return [{ min, kind: 'member-state', member, state, text: `${member} ${state}.`, ...since }];
+    return [{ min, kind: 'member-state', member, state, text: formatMemberStateChange(member, state), ...since }];
   });
 }
 
@@ -198,13 +209,18 @@ export function buildStepEvents(run: RunId, from: number, minutes: number, count
       const name = `${index + 1}-${STEPS[index % STEPS.length] ?? ''}`;
       const common = { run, member };
       return [
-        { ...common, min, kind: 'step-started', text: `${name} started on ${member}` },
-        { ...common, min: min + 0.2, kind: 'step-done', text: `${name} done on ${member}` },
+        { ...common, min, kind: 'step-started', text: `Started ${name} on ${member}.` },
+        { ...common, min: min + 0.2, kind: 'step-done', text: `${name} on ${member}: done` },
       ];
     }).flat(),
   );
 }
 
 export function buildStatusEvents(): readonly SampleEvent[] {
-  return [9, 30, 70, 88, 140, 160].map((min) => ({ min, kind: 'status-read', actor: ALICE, text: 'Looked at prod' }));
+  return [9, 30, 70, 88, 140, 160].map((min) => ({
+    min,
+    kind: 'status-read',
+    actor: ALICE,
+    text: 'Checked the status of prod.',
+  }));
 }

@@ -45,7 +45,7 @@ export function buildSampleRun(id: RunId, state: RunState, from: number, to: num
   return aRun({
     id,
     state,
-    reason: 'taken back after the upgrade',
+    reason: 'downgraded after the upgrade',
     incident: INCIDENT,
     requesterDescribedAs: ALICE,
     createdAt: atMinute(from - 8),
@@ -53,9 +53,7 @@ export function buildSampleRun(id: RunId, state: RunState, from: number, to: num
     endedAt: atMinute(to),
     approvals: [{ by: 'slack:U02BOB', describedAs: BOB, at: atMinute(from - 1), decision: 'approve', reason: null }],
     explanation:
-      state === 'aborted'
-        ? textExplanation('Aborted after a failed backup on m5; nothing was changed in any database.')
-        : null,
+      state === 'aborted' ? textExplanation('Aborted after the backup failed on m5. No database was changed.') : null,
     compiled: pairs.map(({ step, member }) => ({ id: step, member, text: buildSampleScript(step, member) })),
     steps: pairs.map(({ step, member }, index) =>
       buildStepRecord(step, member, atMinute(from + 0.3 + index * 0.5), index / 5 < done),
@@ -88,7 +86,7 @@ export function buildSampleIncident(): Incident {
     ...createIncident({
       id: INCIDENT,
       cluster: CLUSTER,
-      title: 'prod fell out of step after a downgrade',
+      title: 'Version skew on prod after a downgrade',
       severity: 'major',
       origin: 'watch',
       place: { platform: 'slack', channel: 'C1', thread: null },
@@ -99,7 +97,8 @@ export function buildSampleIncident(): Incident {
     acknowledged: { at: atMinute(14), by: ALICE },
     mitigated: { at: atMinute(131), by: 'lockstep' },
     resolved: { at: atMinute(178), by: ALICE },
-    summary: 'An image build took the upgrade back on every member; the counts were corrected and the build is pinned.',
+    summary:
+      'An image build downgraded LXD on every member. The recorded API extension counts were corrected, and the build is now pinned.',
     runs: [FIRST_RUN, SECOND_RUN],
   };
 }

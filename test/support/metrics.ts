@@ -12,7 +12,7 @@ export function aProbeSample(overrides: Partial<ProbeMetrics> = {}): ProbeMetric
     startedAt: PROBED_AT - 1500,
     endedAt: PROBED_AT,
     isComplete: true,
-    isInStep: false,
+    isHealthy: false,
     members: [
       { member: requireMemberName('m1'), state: 'serving' },
       { member: requireMemberName('m2'), state: 'waiting' },

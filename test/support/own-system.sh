@@ -1,10 +1,10 @@
 #!/bin/sh
-# own-system.sh FOLDER: a copy of this machine with systemd as its init and no network but its own loopback. Needs root. What is
-# changed in it is in memory alone and gone when this process ends. FOLDER is empty and stays so.
+# own-system.sh FOLDER: boots an overlay copy of the host with systemd as init and only a loopback network. Requires root. All changes
+# are kept in memory and discarded when this process exits. FOLDER must be empty and remains empty on the host.
 set -eu
 folder=$1
 if [ "${2:-}" != inside ]; then
-  # systemd wants a group of its own for the services that it starts.
+  # systemd requires its own cgroup for the services it starts.
   groups=/sys/fs/cgroup
   [ ! -d $groups/unified ] || groups=$groups/unified
   group=$groups/$(basename "$folder")
@@ -32,9 +32,9 @@ ln -s /proc/self/fd dev/fd
 mount -t tmpfs -o mode=755 tmpfs run
 mount -t tmpfs -o mode=1777 tmpfs tmp
 
-# Nothing that this machine has of its own is started, and nothing that would touch its hardware or kernel.
+# Do not start the host's services, or any unit that would touch its hardware or kernel.
 rm -rf etc/systemd/system/*.wants
-# What keeps packages from starting and stopping services where there is no init.
+# policy-rc.d would prevent packages from starting and stopping services.
 rm -f usr/sbin/policy-rc.d
 : > etc/fstab
 ln -sf /lib/systemd/system/basic.target etc/systemd/system/default.target
@@ -47,7 +47,7 @@ done
 mkdir -p old
 pivot_root . old
 umount -l /old
-# As systemd has it on a real machine: a service sees the credentials that are mounted for it.
+# Use shared propagation, as on a real host, so that services can see the credentials mounted for them.
 mount --make-rshared /
 ip link set lo up
 exec env -i container=lockstep-test PATH="$PATH" /lib/systemd/systemd --system --log-target=null --show-status=0

@@ -38,10 +38,10 @@ function fenced(language: string, text: string): string {
 }
 
 const AUDIENCE_NOTES: Readonly<Record<string, string>> = {
-  anyone: 'For everybody.',
-  viewer: 'For viewers.',
-  operator: 'For operators.',
-  approver: 'For approvers.',
+  anyone: 'Available to everyone.',
+  viewer: 'Requires the viewer role.',
+  operator: 'Requires the operator role.',
+  approver: 'Requires the approver role.',
 };
 
 /** Formats the reference for each command, matching its `help COMMAND` output. */
@@ -52,8 +52,8 @@ function formatCommandReference(): string {
       `### ${name}`,
       `${summary} ${AUDIENCE_NOTES[who] ?? ''}`,
       fenced('text', `/lxd ${usage}`),
-      ...(rows.length === 0 ? [] : [table(['part', 'what it means'], rows)]),
-      `For example: ${examples.map((example) => `\`/lxd ${example}\``).join(', ')}`,
+      ...(rows.length === 0 ? [] : [table(['Argument', 'Description'], rows)]),
+      `${examples.length === 1 ? 'Example' : 'Examples'}: ${examples.map((example) => `\`/lxd ${example}\``).join(', ')}`,
     ].join('\n\n');
   });
   return parts.join('\n\n');
@@ -96,43 +96,43 @@ function memberRows() {
     return [
       `\`${name}\``,
       formatCodeList(entries.map((one) => one.name)),
-      findMissingCommandEffect(entries[0]?.name ?? '') ?? 'nothing works',
+      findMissingCommandEffect(entries[0]?.name ?? '') ?? 'Lockstep cannot work on the member',
     ];
   });
 }
 
 export const GENERATED_PARTS: Readonly<Record<string, string>> = {
   commands: table(
-    ['command', 'who', 'what it does'],
+    ['Command', 'Role', 'Description'],
     buildCommandDocs(COMMANDS).map(({ name, who, summary }) => [`[\`${name}\`](#${name})`, who, summary]),
   ),
   details: formatCommandReference(),
   cli: fenced('text', usageText()),
   scenarios: table(
-    ['scenario', 'what it shows'],
+    ['Scenario', 'Description'],
     SCENARIOS.map(({ name, summary }) => [`\`${name}\``, summary]),
   ),
-  members: table(['package', 'commands', 'without it'], memberRows()),
-  releases: table(['series', 'track', 'API extensions/schema; bold: waits instead of failing'], releaseRows()),
+  members: table(['Package', 'Commands', 'If missing'], memberRows()),
+  releases: table(['Series', 'Track', 'Releases'], releaseRows()),
   data: fenced('ts', dataInterfaces()),
   export: table(
-    ['field', 'type', 'what it means'],
+    ['Field', 'Type', 'Description'],
     schemaRows(REPORT_SCHEMA).map(([path, type, meaning]) => [`\`${path}\``, type, meaning]),
   ),
   unions: table(
-    ['type', 'what', 'values'],
+    ['Type', 'Description', 'Values'],
     [
-      ['`Strategy`', 'strategy', formatCodeList(STRATEGIES)],
-      ['`RunState`', 'state of a run', formatCodeList(RUN_STATES)],
-      ['`StepState`', 'state of a step', formatCodeList(STEP_STATES)],
-      ['`FindingKind`', 'kind of a finding', formatCodeList(FINDING_KINDS)],
-      ['`RefusalCode`', 'code of a refusal', formatCodeList(REFUSAL_CODES)],
-      ['`ProblemCode`', 'code of a problem', formatCodeList(PROBLEM_CODES)],
-      ['`IncidentState`', 'state of an incident', formatCodeList(INCIDENT_STATES)],
-      ['`IncidentSeverity`', 'severity of an incident', formatCodeList(INCIDENT_SEVERITIES)],
-      ['`IncidentOrigin`', 'who opened an incident', formatCodeList(INCIDENT_ORIGINS)],
-      ['`MemberState`', 'what a member does', formatCodeList(MEMBER_STATES)],
-      ['`TimelineKind`', 'kind of an entry', formatCodeList(TIMELINE_KINDS)],
+      ['`Strategy`', 'Strategy of a run', formatCodeList(STRATEGIES)],
+      ['`RunState`', 'State of a run', formatCodeList(RUN_STATES)],
+      ['`StepState`', 'State of a step', formatCodeList(STEP_STATES)],
+      ['`FindingKind`', 'Type of a finding', formatCodeList(FINDING_KINDS)],
+      ['`RefusalCode`', 'Reason for a refusal', formatCodeList(REFUSAL_CODES)],
+      ['`ProblemCode`', 'Error code', formatCodeList(PROBLEM_CODES)],
+      ['`IncidentState`', 'State of an incident', formatCodeList(INCIDENT_STATES)],
+      ['`IncidentSeverity`', 'Severity of an incident', formatCodeList(INCIDENT_SEVERITIES)],
+      ['`IncidentOrigin`', 'What opened an incident', formatCodeList(INCIDENT_ORIGINS)],
+      ['`MemberState`', 'State of a member', formatCodeList(MEMBER_STATES)],
+      ['`TimelineKind`', 'Type of a timeline entry', formatCodeList(TIMELINE_KINDS)],
     ],
   ),
 };

@@ -2,12 +2,7 @@
 import type { PatchParams, StepParams } from '../../src/domain/codes/step-kinds.ts';
 import { requireRunId } from '../../src/domain/common/ids.ts';
 import { compileStepCheck, compileStep } from '../../src/lxd/compile.ts';
-import {
-  parseStepCheck,
-  parseStepResult,
-  type StepResult,
-  type PostconditionResult,
-} from '../../src/lxd/step-result.ts';
+import { parseStepCheck, parseStepResult, type StepResult, type StepCheckStatus } from '../../src/lxd/step-result.ts';
 import { createOnlineMember, type FakeMemberRoot } from './member-root.ts';
 
 export const RUN = requireRunId('r123abc');
@@ -54,7 +49,7 @@ export function runStep(root: FakeMemberRoot, params: StepParams): StepResult {
   return parseStepResult(params.kind, result.stdout, result.code ?? -1);
 }
 
-export function runPostconditionCheck(root: FakeMemberRoot, params: StepParams): PostconditionResult {
+export function runPostconditionCheck(root: FakeMemberRoot, params: StepParams): StepCheckStatus {
   const result = root.run(compileStepCheck({ call: params }));
   return parseStepCheck(params.kind, result.stdout, result.code ?? -1);
 }

@@ -53,13 +53,13 @@ export interface VerificationSpec {
   readonly history?: VerifyHistory;
   /** Overrides for the diagnosis of the final observation. */
   readonly diagnosed?: Partial<Diagnosis>;
-  readonly settingsAreBack?: boolean;
+  readonly areSettingsRestored?: boolean;
 }
 
 function findUnmetConditions({
   end = buildFinalObservation(),
   diagnosed = {},
-  settingsAreBack,
+  areSettingsRestored,
   ...options
 }: VerificationSpec): readonly UnmetCondition[] {
   const input = {
@@ -69,15 +69,15 @@ function findUnmetConditions({
     diagnosis: { ...diagnose(end, RELEASES), ...diagnosed },
     history: options.history ?? buildHealthyHistory(),
   };
-  return verifyFinalState(settingsAreBack === undefined ? input : { ...input, settingsAreBack }).unmet;
+  return verifyFinalState(areSettingsRestored === undefined ? input : { ...input, areSettingsRestored }).unmet;
 }
 
 /**
- * Returns one line per unmet condition: its code, the member, `for good` if waiting cannot resolve it, and the message.
+ * Returns one line per unmet condition: its code, the member, `permanent` if waiting cannot resolve it, and the message.
  */
 export function listUnmetConditions(spec: VerificationSpec): readonly string[] {
   return findUnmetConditions(spec).map(
     (condition) =>
-      `${condition.code} ${condition.member ?? 'all'}${condition.lasting ? ' for good' : ''}: ${formatVerificationFailure(condition)}`,
+      `${condition.code} ${condition.member ?? 'all'}${condition.lasting ? ' permanent' : ''}: ${formatVerificationFailure(condition)}`,
   );
 }

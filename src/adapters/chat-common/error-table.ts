@@ -14,7 +14,7 @@ export interface ErrorRule<TFallback extends string, TContext> {
    */
   readonly kind: DeliveryFailure['kind'];
   readonly formatReason: (context: TContext) => string;
-  /** Alternative way to deliver the message to the same recipients. */
+  /** Alternative way to deliver a rejected message to the same recipients. */
   readonly fallback?: TFallback;
 }
 

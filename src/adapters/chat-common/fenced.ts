@@ -5,9 +5,9 @@
 export interface FencedPart {
   readonly kind: 'fenced';
   readonly title: string;
-  /** Already escaped for their context (inside or outside a code fence). */
+  /** The lines to show, already escaped for their context (inside or outside a code fence). */
   readonly lines: readonly string[];
-  /** Name of the part in the notice about omitted lines, such as "the table". */
+  /** What this message part is called, such as "the table", in the notice that tells the reader about omitted lines. */
   readonly name: string;
   /** Whether the lines are rendered without a code fence. */
   readonly isUnfenced: boolean;

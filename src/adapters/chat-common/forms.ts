@@ -14,8 +14,8 @@ export function hasForm({ form }: CommandShape): boolean {
 }
 
 /**
- * Lists the select menu options for a parameter, or nothing if the parameter is free text. `choices` are the app's
- * suggestions; `maxValueLength` is the platform's limit for an option value.
+ * Lists the select menu options for a command parameter, or nothing if the parameter is free text. `choices` are
+ * Lockstep's suggested values; `maxValueLength` is the chat platform's limit for an option value.
  */
 export function listSelectOptions(param: Param, choices: readonly Choice[], maxValueLength: number): readonly Choice[] {
   if (param.type.kind === 'flag') return [{ label: 'yes', value: 'yes' }];

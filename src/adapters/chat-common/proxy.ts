@@ -3,8 +3,8 @@
  * access. The Slack and Discord libraries open connections in four different ways, and the Discord gateway socket has
  * no proxy option. All four end up in `tls.connect`, so that function is patched. SSH connections are not affected.
  */
-import { request as ask, type ClientRequest } from 'node:http';
-import { request as askSecurely } from 'node:https';
+import { request as httpRequest, type ClientRequest } from 'node:http';
+import { request as httpsRequest } from 'node:https';
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import tls from 'node:tls';
@@ -52,8 +52,8 @@ interface Destination {
 }
 
 /**
- * Extracts the host and port from `tls.connect` options. Returns null if the caller supplies its own socket or does not
- * use the `host` option, as the chat libraries do.
+ * Extracts the host and port from `tls.connect` options. Returns null if the caller supplies its own socket or omits
+ * the `host` option. The Slack and Discord libraries do set `host`.
  */
 function parseDestination(options: unknown): Destination | null {
   if (typeof options !== 'object' || options === null || ('socket' in options && Boolean(options.socket))) return null;
@@ -84,11 +84,11 @@ function openTunnel(proxy: ProxySettings, { host, port }: Destination): Duplex {
   return new Duplex({
     construct(done) {
       connectRequest = requestTunnel(proxy, `${host}:${port}`);
-      connectRequest.once('error', (error) => done(new Error(`${name} can't be reached: ${error.message}`)));
+      connectRequest.once('error', (error) => done(new Error(`${name} is unreachable: ${error.message}`)));
       connectRequest.once('connect', ({ statusCode = 0 }, socket: Socket, head: Buffer) => {
         proxySocket = socket;
         if (statusCode < 200 || statusCode > 299) {
-          done(new Error(`${name} answered ${statusCode} for ${host}`));
+          done(new Error(`${name} returned HTTP ${statusCode} for ${host}`));
           return;
         }
         if (head.length > 0) this.push(head);
@@ -116,5 +116,5 @@ function openTunnel(proxy: ProxySettings, { host, port }: Destination): Duplex {
 function requestTunnel({ url, login }: ProxySettings, target: string): ClientRequest {
   const authHeader = login === null ? {} : { 'proxy-authorization': `Basic ${Buffer.from(login).toString('base64')}` };
   const requestOptions = { method: 'CONNECT', path: target, agent: false, headers: { host: target, ...authHeader } };
-  return url.startsWith('https:') ? askSecurely(url, requestOptions) : ask(url, requestOptions);
+  return url.startsWith('https:') ? httpsRequest(url, requestOptions) : httpRequest(url, requestOptions);
 }

@@ -1,24 +1,24 @@
 /**
  * Fits the parts of a chat message into a platform's size limit. The largest part is shortened repeatedly, code blocks
- * before text. If that is not enough, parts are dropped from the end, except for the last part, which holds the next
- * command to run.
+ * before text. If that is not enough, parts are dropped from the end, except for the last part, which tells the user
+ * which command to run next.
  */
 
 /** A message part, with a record of what has been removed from it to make it fit. */
 export interface FitItem<P> {
   part: P;
-  /** Number of lines removed from the part. */
+  /** Number of lines removed from a message part to make it fit. */
   droppedLines: number;
-  /** Whether any text of the part was truncated. */
+  /** Whether any text in a message part was truncated to make it fit. */
   isTruncated: boolean;
 }
 
 export interface PartSizer<P> {
   sizeOf(part: P): number;
-  /** Size of the separator between two parts. */
+  /** Size of the separator between two message parts. */
   readonly gap: number;
   isShrinkable(part: P, isLast: boolean): boolean;
-  /** Shortens the part in place to `size`, or as close to `size` as possible. */
+  /** Shortens a message part in place to `size`, or as close to `size` as possible. */
   shrink(item: FitItem<P>, size: number): void;
 }
 

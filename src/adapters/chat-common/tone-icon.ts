@@ -12,7 +12,10 @@ const TONE_ICONS: Readonly<Record<Tone, string>> = {
   neutral: '⚪',
 };
 
-/** Prepends the tone icon to `line`, which is a summary or heading that is already escaped for the platform. */
+/**
+ * Prepends the colored icon for a message's tone (good, warning, danger and so on) to `line`, a summary or heading that
+ * is already escaped for the chat platform.
+ */
 export function withToneIcon(tone: Message['tone'], line: string): string {
   return Object.values(TONE_ICONS).some((icon) => line.startsWith(icon)) ? line : `${TONE_ICONS[tone]} ${line}`;
 }

@@ -31,7 +31,10 @@ export interface AttachedService {
   readonly gone: AbortSignal;
   /** Forwards all further posts and edits from the service to `chat`. */
   forwardTo(chat: ChatPort): void;
-  /** Returns the states of the runs that this console handled, or an empty list if the service is unreachable. */
+  /**
+   * Returns the states of the runs that this console's commands acted on, or an empty list if the Lockstep service is
+   * unreachable.
+   */
   runStates(): Promise<readonly RunState[]>;
   disconnect(): void;
 }
@@ -91,7 +94,8 @@ function writeProofFile(path: string): void {
   try {
     writeFileSync(path, '', { flag: 'wx', mode: 0o600 });
   } catch {
-    // Attach anyway: the file cannot be created on a full disk, which is exactly when an operator needs access.
+    // Attach even if the file that proves our OS user cannot be created. That happens on a full disk, which is exactly
+    // when an operator needs access.
   }
 }
 
@@ -215,7 +219,8 @@ function createAttachedService(socket: Socket, reader: FrameReader, info: Servic
     gone: reader.gone,
     backend: {
       async handle({ person, body, detached }) {
-        if (body.kind !== 'line' && body.kind !== 'press') throw new Error('a console types lines and presses buttons');
+        if (body.kind !== 'line' && body.kind !== 'press')
+          throw new Error('an attached console supports only command lines and button clicks');
         const input: ConsoleInput =
           body.kind === 'line'
             ? body

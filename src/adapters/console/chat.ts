@@ -115,8 +115,8 @@ function printText(options: ConsoleChatOptions, { thread, rendered, before, isEd
 }
 
 /**
- * Returns one line per change of an active run. Returns null if the whole card should be printed: the card is not a
- * run, or the run has just ended, paused or been scheduled.
+ * Returns one line per change between two versions of an active run's card. Returns null if the whole card should be
+ * printed: the card does not show a run, or the run has just ended, paused or been scheduled.
  */
 function formatRunChanges(before: JsonOutput | null, after: JsonOutput | null): readonly string[] | null {
   if (after === null || after.kind !== 'run') return null;

@@ -44,12 +44,12 @@ export async function runInteractive(options: InteractiveOptions): Promise<void>
   const markBusy = (): void => {
     state.busy = new AbortController();
     state.working = true;
-    if (output.screen === undefined) output.typing(null);
+    if (output.screen === undefined) output.setInputLine(null);
   };
   const showPrompt = (): void => {
     state.working = false;
     terminal.setPrompt(`${session.name}> `);
-    output.typing(inputLine);
+    output.setInputLine(inputLine);
   };
   terminal.on('SIGINT', () => {
     if (state.working && !state.busy.signal.aborted) {
@@ -62,7 +62,7 @@ export async function runInteractive(options: InteractiveOptions): Promise<void>
   terminal.on('line', () => {
     if (state.working) state.busy.abort();
   });
-  terminal.on('close', () => output.typing(null));
+  terminal.on('close', () => output.setInputLine(null));
   if (output.screen !== undefined) hideLiveAreaOnCursorMove(terminal, options.input, output.screen);
   stop.addEventListener('abort', () => terminal.close(), { once: true });
   await session.settle(stop);
@@ -84,7 +84,7 @@ function createInputLine(terminal: Interface, stdout: Writable): InputLine {
   return {
     rowsAbove,
     draw() {
-      // Readline moves the cursor up by this many rows before it redraws.
+      // Readline moves the cursor up by `rowsAbove()` rows before it redraws the prompt, so move down by as many first.
       stdout.write('\n'.repeat(rowsAbove()));
       terminal.prompt(true);
     },
@@ -95,7 +95,10 @@ function createInputLine(terminal: Interface, stdout: Writable): InputLine {
 const ROW_CHANGING_KEYS: ReadonlySet<string> = new Set(['return', 'enter', 'tab']);
 const ROW_CHANGING_CTRL_KEYS: ReadonlySet<string> = new Set(['l', 'z']);
 
-/** Hides the live area while readline or the shell moves the cursor, and redraws it afterwards. */
+/**
+ * Hides the live area (the cards that are redrawn in place above the prompt) while readline or the shell moves the
+ * cursor, and redraws it afterward.
+ */
 function hideLiveAreaOnCursorMove(terminal: Interface, input: Readable, screen: Screen): void {
   input.prependListener('keypress', (_text: string | undefined, key: Key | undefined) => {
     const name = key?.name ?? '';

@@ -15,7 +15,7 @@ export interface JsonLine {
   readonly rendered: RenderedMessage;
 }
 
-// oxlint-disable-next-line no-control-regex -- control characters are what it looks for
+// oxlint-disable-next-line no-control-regex -- the pattern must match control characters
 const UNSAFE_CHARACTERS =
   // oxlint-disable-next-line no-misleading-character-class -- single code points, one of them a joiner
   /[\u007f-\u009f\u00ad\u034f\u061c\u200b-\u200f\u2028-\u202e\u2060-\u206f\ufeff\ufff9-\ufffb]/g;

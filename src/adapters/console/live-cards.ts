@@ -21,11 +21,11 @@ interface CardMessage {
 }
 
 /**
- * Maximum width of a live card. It is narrower than most windows, so that shrinking the window does not break
- * redrawing.
+ * Maximum width, in columns, of a card that is redrawn in place. It is narrower than most windows, so that shrinking
+ * the window does not break redrawing.
  */
 const LIVE_WIDTH = 64;
-/** Redraw interval, which keeps the elapsed time counting while nothing else changes. */
+/** Redraw interval, which keeps the elapsed time on a run's card counting while nothing else changes. */
 const TICK_MS = 1_000;
 
 export interface LiveCards {
@@ -41,7 +41,10 @@ interface LiveCardsOptions {
 
 export function createLiveCards(options: LiveCardsOptions): LiveCards {
   const { screen, layout } = options;
-  /** IDs of cards with an `explain` button. The explanation in their thread is suppressed. */
+  /**
+   * IDs of cards with an `explain` button. An explanation posted in such a card's thread is not printed, because the
+   * button shows it on request.
+   */
   const explained = new Set<string>();
   /** Threads that contain a plan awaiting approval. */
   const planned = new Set<string | null>();

@@ -8,8 +8,8 @@ import { createScreen, type Screen, type InputLine } from './screen.ts';
 
 export interface TerminalOutput extends Output {
   readonly screen?: Screen;
-  /** Sets the input line, which is kept below the output. Pass null when no prompt is shown. */
-  typing(line: InputLine | null): void;
+  /** Sets the line on which the user types, which is kept below the output. Pass null when no prompt is shown. */
+  setInputLine(line: InputLine | null): void;
   /** Returns the first write error, such as `ENOSPC`. Returns null if there was none or the reader closed the pipe. */
   failure(): string | null;
 }
@@ -18,7 +18,7 @@ export interface TerminalOutput extends Output {
 export function createOutput(stream: Writable, isScreen: boolean): TerminalOutput {
   let failed: string | null = null;
   stream.on('error', (error: NodeJS.ErrnoException) => {
-    // A closed pipe (EPIPE) is not a failure. Work in progress is still recorded in the database.
+    // A closed pipe (EPIPE) is not a failure. Work in progress is still recorded in Lockstep's database.
     if (error.code !== 'EPIPE' && error.code !== 'ERR_STREAM_DESTROYED') failed ??= error.code ?? error.message;
   });
   const failure = (): string | null => failed;
@@ -28,13 +28,13 @@ export function createOutput(stream: Writable, isScreen: boolean): TerminalOutpu
     screen,
     print: (text) => screen.print(text),
     progress: (text) => screen.progress(text),
-    typing: (line) => screen.typing(line),
+    setInputLine: (line) => screen.setInputLine(line),
     failure,
   };
 }
 
 /** Append-only output for pipes and for terminals without cursor movement. */
-function createLineOutput(stream: Writable): Pick<TerminalOutput, 'print' | 'progress' | 'typing'> {
+function createLineOutput(stream: Writable): Pick<TerminalOutput, 'print' | 'progress' | 'setInputLine'> {
   let inputLine: InputLine | null = null;
   const print = (text: string): void => {
     stream.write(`${inputLine === null ? '' : '\n'}${text}\n`);
@@ -43,7 +43,7 @@ function createLineOutput(stream: Writable): Pick<TerminalOutput, 'print' | 'pro
   return {
     print,
     progress: print,
-    typing(line) {
+    setInputLine(line) {
       inputLine = line;
       line?.draw();
     },

@@ -14,8 +14,8 @@ import { isPersonName } from './session.ts';
 import { parseJson } from '../../domain/common/json.ts';
 
 /**
- * Returns the socket path and its directory. Only the directory's owner can enter it, so a client is either the
- * service's user or root.
+ * Returns the path of the service's console socket and of its directory. Only the directory's owner can enter it, so a
+ * client is either the service's user or root.
  */
 export function getConsoleSocketPaths(dataDir: string): { readonly directory: string; readonly socket: string } {
   const directory = join(dataDir, 'lockstep-console');
@@ -55,10 +55,10 @@ export type ServiceFrame =
 export const CONSOLE_FRAME = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('here') }),
   z.object({ kind: z.literal('typed'), ask: z.number(), name: z.string().refine(isPersonName), body: CONSOLE_INPUT }),
-  // The user has stopped waiting for the response to request `ask`.
+  // Tells the service that the user has stopped waiting for the response to the request whose ID is `ask`.
   z.object({ kind: z.literal('detached'), ask: z.number() }),
-  // Requests this console's run states once its runs have stopped executing (`runs`) or immediately (`now`), or a reply
-  // once its cards have been delivered (`cards`).
+  // Asks the service to reply at the point that `what` selects: `runs`, with the states of this console's runs once
+  // they have stopped executing; `now`, with those states immediately; `cards`, once pending cards have been delivered.
   z.object({ kind: z.literal('settle'), ask: z.number(), what: z.enum(['runs', 'cards', 'now']) }),
 ]);
 export type ConsoleFrame = z.infer<typeof CONSOLE_FRAME>;

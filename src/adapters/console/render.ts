@@ -83,8 +83,8 @@ function renderBlock(block: Block, layout: Layout): readonly string[] {
 }
 
 /**
- * Renders inline parts. Text that fits on one line is fully styled. In wrapped text only commands are styled, and they
- * are kept on one line so that they can be copied.
+ * Renders a paragraph of inline text elements. Text that fits on one line is fully styled. In wrapped text only
+ * commands are styled, and they are kept on one line so that they can be copied.
  */
 function renderInline(parts: readonly Inline[], { width, style }: Layout): readonly string[] {
   if (displayWidth(parts.map(toPlainText).join('')) <= width)
@@ -157,7 +157,7 @@ function renderCode(block: Extract<Block, { kind: 'code' }>, { width, style }: L
 function renderButtons(message: Message, { style, width }: Layout): readonly string[] {
   if (message.actions.length === 0) return [];
   const buttons = message.actions.map(
-    (action, index) => `[${index + 1}${action.ask === undefined ? '' : ' "words"'}] ${toVisibleLine(action.label)}`,
+    (action, index) => `[${index + 1}${action.ask === undefined ? '' : ' "text"'}] ${toVisibleLine(action.label)}`,
   );
   const together = buttons.join('   ');
   const lines = displayWidth(together) <= width - INDENT.length ? [together] : buttons;

@@ -9,7 +9,7 @@ import { displayWidth } from '../../chat/columns.ts';
 
 /** The user's input line, which is always the last line on the screen. */
 export interface InputLine {
-  /** Number of rows of the wrapped input above the cursor's row. */
+  /** Number of terminal rows that the user's wrapped input line occupies above the cursor's row. */
   rowsAbove(): number;
   /** Redraws the input line. The cursor must be at the start of an empty row. */
   draw(): void;
@@ -18,20 +18,25 @@ export interface InputLine {
 type Draw = () => readonly string[];
 
 export interface Screen {
-  /** Prints to the scrollback. Removes the progress line and, if `card` is given, that card from the live area. */
+  /**
+   * Prints permanent output. Removes any temporary progress line and, if a `card` ID is given, stops redrawing that
+   * card.
+   */
   print(text: string, card?: string): void;
   /** Shows a line that the next output replaces. */
   progress(text: string): void;
   /**
-   * Shows a card in the live area and moves it to the scrollback on the next output or input, unless that output
-   * replaces the same card.
+   * Shows a card temporarily. The next output or input makes the card permanent, unless that output replaces the same
+   * card.
    */
   hold(card: string, text: string): void;
   /** Adds or updates a card that is redrawn in place. */
   live(card: string, draw: Draw): void;
-  /** Sets the input line. Null erases it. */
-  typing(line: InputLine | null): void;
-  /** Erases the live area before other code moves the cursor to a new row. `draw` restores it. */
+  /** Sets the line on which the user types. Null erases it. */
+  setInputLine(line: InputLine | null): void;
+  /**
+   * Erases the lines that are redrawn in place, before other code moves the cursor to a new row. `draw` restores them.
+   */
   hideLiveArea(): void;
   draw(): void;
 }
@@ -58,14 +63,17 @@ export function createScreen(stream: TerminalStream): Screen {
   let drawn = EMPTY_AREA;
 
   /**
-   * False if the window has become narrower than the drawn lines. The terminal then wraps or truncates them, so their
-   * row count is unknown and they are left in place.
+   * Whether the lines from the last redraw can be erased. False if the window has become narrower than those lines: the
+   * terminal then wraps or truncates them, so their row count is unknown and they are left in place.
    */
   function canBeCleared(): boolean {
     return (stream.columns ?? Infinity) >= drawn.widest;
   }
 
-  /** Returns the escape sequence that moves to the start of the live area and erases everything below. */
+  /**
+   * Returns the escape sequence that moves the cursor to the first line that is redrawn in place and erases everything
+   * from there on.
+   */
   function buildClearSequence(): string {
     const up = (canBeCleared() ? drawn.rows : 0) + (inputLine?.rowsAbove() ?? 0);
     return (up > 0 ? `\u001b[${up}A` : '') + CLEAR_BELOW;
@@ -82,8 +90,8 @@ export function createScreen(stream: TerminalStream): Screen {
   }
 
   /**
-   * Releases the held card and returns its text for the scrollback. Returns null if no card is held, the card is being
-   * replaced, or it could not be erased and is therefore still visible.
+   * Releases the card that `hold` is showing temporarily and returns its text for permanent printing. Returns null if
+   * there is no such card, if it is being replaced, or if it could not be erased and is therefore still visible.
    */
   function releaseHeldCard(replaced?: string): string | null {
     const text = held === null || held.card === replaced || !canBeCleared() ? null : held.text;
@@ -99,7 +107,7 @@ export function createScreen(stream: TerminalStream): Screen {
     ];
     const availableRows = Math.max(MIN_ROWS, (stream.rows ?? 24) - (inputLine?.rowsAbove() ?? 0) - 2);
     if (lines.length <= availableRows) return lines;
-    // Keep the last line, which holds the card's buttons.
+    // The cards are taller than the window. Truncate them but keep the last line, which holds the buttons.
     return [
       ...lines.slice(0, availableRows - 2),
       `┊ … ${lines.length - availableRows + 1} more lines`,
@@ -129,7 +137,7 @@ export function createScreen(stream: TerminalStream): Screen {
       cards.set(card, draw);
       redraw(releaseHeldCard(), renderLiveArea());
     },
-    typing(line) {
+    setInputLine(line) {
       redraw(null, renderLiveArea(), line);
     },
     hideLiveArea() {

@@ -46,7 +46,10 @@ export interface ConsoleServerOptions {
 }
 
 export interface ConsoleServer extends ChatPort {
-  /** Starts accepting consoles. If the socket cannot be created, logs a warning and the service runs without them. */
+  /**
+   * Starts accepting consoles. If the Unix socket cannot be created, logs a warning, and the service runs without
+   * console access.
+   */
   open(host: ConsoleHost): void;
   /** Stops accepting connections and rejects new commands. */
   stopAccepting(): void;
@@ -65,7 +68,10 @@ interface ConsoleClient {
 
 /** Maximum socket path length in bytes on macOS (Linux allows four more). Node.js silently truncates a longer path. */
 const MAX_SOCKET_PATH_BYTES = 103;
-/** In characters. A console line has at most 65,536, and JSON escaping can expand each to six. */
+/**
+ * Maximum size of a protocol frame from a console, in characters. An input line has at most 65,536 characters, and JSON
+ * escaping can expand each to six.
+ */
 const MAX_FRAME_CHARS = 512 * 1024;
 
 export function createConsoleServer(options: ConsoleServerOptions): ConsoleServer {
@@ -101,7 +107,7 @@ export function createConsoleServer(options: ConsoleServerOptions): ConsoleServe
       if (client === null) return;
       clients.delete(client.channel);
       for (const waiting of client.waiting.values()) waiting.abort();
-      log.info('a console has left', { osUser: client.osUser });
+      log.info('console disconnected', { osUser: client.osUser });
     });
     sendFrame(socket, { kind: 'hello', lockstep: options.version, pid: process.pid, proof });
     readFrames(socket, MAX_FRAME_CHARS, (value) => {
@@ -120,7 +126,7 @@ export function createConsoleServer(options: ConsoleServerOptions): ConsoleServe
     const osUser = consumeProofFile(join(getConsoleSocketPaths(dataDir).directory, proof), options.osUser);
     const client = { socket, channel: `console-${proof}`, osUser, runs: new Set<RunId>(), waiting: new Map() };
     clients.set(client.channel, client);
-    log.info('a console has attached', { osUser });
+    log.info('console attached', { osUser });
     sendFrame(socket, { kind: 'welcome', osUser, clusters: host.clusterNames() });
     return client;
   }
@@ -140,7 +146,7 @@ export function createConsoleServer(options: ConsoleServerOptions): ConsoleServe
         sendFrame(client.socket, { kind: 'settled', ask: frame.ask, states });
       }
     } catch (cause) {
-      log.error('a console could not be answered', {}, cause);
+      log.error('console request failed', {}, cause);
       client.socket.destroy();
     }
   }
@@ -178,10 +184,10 @@ export function createConsoleServer(options: ConsoleServerOptions): ConsoleServe
     open(host) {
       const { directory, socket } = getConsoleSocketPaths(dataDir);
       const warnUnavailable = (cause: unknown): void =>
-        log.warn('no console can attach to this service', { socket, reason: String(cause) });
+        log.warn('cannot listen on the console socket; consoles cannot attach', { socket, reason: String(cause) });
       try {
         if (Buffer.byteLength(socket) > MAX_SOCKET_PATH_BYTES)
-          throw new Error(`its path is longer than ${MAX_SOCKET_PATH_BYTES} bytes`);
+          throw new Error(`socket path is longer than ${MAX_SOCKET_PATH_BYTES} bytes`);
         mkdirSync(directory, { recursive: true, mode: 0o700 });
         chmodSync(directory, 0o700);
         // Only one process can hold the data directory, so an existing socket was left behind by a dead process.
@@ -206,8 +212,8 @@ export function createConsoleServer(options: ConsoleServerOptions): ConsoleServe
 const SHUTTING_DOWN = { code: 'ending', ...CONSOLE_INPUT_ERRORS.shuttingDown() } as const;
 
 /**
- * Returns the owner of the proof file and deletes the file. The owner can be trusted because only root can create a
- * file for another user.
+ * Identifies a console's OS user as the owner of the proof file, which the console creates during the handshake, and
+ * deletes the file. The owner can be trusted because only root can create a file for another user.
  */
 function consumeProofFile(path: string, serviceUser: string): string {
   try {
@@ -216,8 +222,8 @@ function consumeProofFile(path: string, serviceUser: string): string {
     if (uid === process.getuid?.()) return serviceUser;
     return uid === 0 ? 'root' : `uid ${uid}`;
   } catch {
-    // Admit the client anyway: the proof file cannot be created on a full disk, which is exactly when an operator needs
-    // access.
+    // Admit the console even without the file that proves its OS user. That file cannot be created on a full disk,
+    // which is exactly when an operator needs access.
     return 'unknown';
   }
 }

@@ -1,7 +1,7 @@
 /**
- * A console session, which turns input lines into commands and button clicks for one user at a time. It handles `/as`
- * and button numbers. A line is complete when its reply has been sent, the outbox is empty and, with `waitsForRuns`, no
- * run is executing.
+ * A console session, which turns input lines into commands and button clicks for one user at a time. It handles `/as`,
+ * which switches the user, and button numbers. A line is complete when its reply and all pending cards have been
+ * delivered and, with `waitsForRuns`, no run is executing.
  */
 import type { HandleInbound, Inbound } from '../../app/inbound/inbound.ts';
 import { problemData, problemMessage } from '../../chat/views/answers.ts';
@@ -45,7 +45,7 @@ export interface ConsoleSession {
   line(text: string, detached: AbortSignal): Promise<void>;
   /** Resolves when no work is in progress. */
   settle(detached: AbortSignal): Promise<void>;
-  /** The runs whose outcome determines the exit code. */
+  /** The runs that this session's commands acted on. Their outcomes determine the process exit code. */
   readonly runs: ReadonlySet<RunId>;
   /** Whether any command failed with an unexpected exception. */
   readonly threw: boolean;

@@ -68,9 +68,9 @@ const MAX_RATE_LIMIT_WAIT_MS = 5_000;
 const TIMEOUT_MS = 10_000;
 
 /**
- * Builds REST client options that use Node's built-in `fetch`. The default HTTP client of discord.js shares a
- * process-wide connection pool with the Slack SDK's client, which has a different version. If Slack is loaded first,
- * every upload through that pool fails with "action is not a function".
+ * Builds REST client options that use Node's built-in `fetch`. By default, discord.js shares a process-wide connection
+ * pool with the Slack SDK, which uses a different version of the same HTTP library. If Slack is loaded first, every
+ * upload through that pool fails with "action is not a function".
  */
 export function buildRestOptions(
   options: RestOptions,
@@ -109,13 +109,13 @@ export function createApi(token: string, options: RestOptions): DiscordApi {
    * upload also has its own size-based timeout.
    */
   const uploader = createClient(MAX_UPLOAD_TIMEOUT_MS);
-  /** Sets the token before every request, because discord.js clears it on any 401, even a transient one. */
+  /** Sets the bot token before every request, because discord.js clears it on any 401, even a transient one. */
   const rest = (): REST => client.setToken(token);
   const selectClient = (files: readonly FileAttachment[]): REST =>
     files.length === 0 ? rest() : uploader.setToken(token);
   const commandsRoute = (application: string, guild: string | null): `/${string}` =>
     guild === null ? Routes.applicationCommands(application) : Routes.applicationGuildCommands(application, guild);
-  /* oxlint-disable typescript/no-unsafe-type-assertion -- the library's types of what these routes answer */
+  /* oxlint-disable typescript/no-unsafe-type-assertion -- discord.js declares the response types of these routes */
   return {
     createMessage: async (channel, body, files) =>
       requireMessage(
@@ -163,10 +163,10 @@ export function createApi(token: string, options: RestOptions): DiscordApi {
 /** Checks that the response is a Discord message. A proxy can return its own page with status 200. */
 function requireMessage(response: unknown): APIMessage {
   if (typeof response === 'object' && response !== null && 'id' in response && typeof response.id === 'string') {
-    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the library's type of what these routes answer
+    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the message routes respond with an APIMessage
     return response as APIMessage;
   }
-  throw new Error('what answered is not Discord, a proxy perhaps');
+  throw new Error('the response did not come from Discord; a proxy may have intercepted the request');
 }
 
 function buildUploadOptions(files: readonly FileAttachment[]): {

@@ -6,7 +6,7 @@ import type { Block, Inline } from '../../chat/message.ts';
 import { shortTime } from '../../messages/cards/values.ts';
 import { toVisibleLine } from '../../chat/visible.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { truncate } from '../chat-common/truncate.ts';
+import { truncate } from '../../domain/common/truncate.ts';
 import type { Atom, MessagePart } from './clamp.ts';
 import { formatBold, escapeLine, escapeText, toFenceLines, escapeLineStart, formatInlineCode } from './escape.ts';
 import { MAX_TABLE_WIDTH } from './limits.ts';
@@ -20,14 +20,17 @@ const MAX_INLINE_LENGTH = 500;
 const MAX_URL_LENGTH = 300;
 const MAX_CELL_LENGTH = 300;
 /**
- * A foldable code block with more lines than this is replaced by a one-line note, because its first lines alone are of
- * no use on a phone.
+ * A code block that is marked `fold` and has more lines than this is replaced by a one-line note, because its first
+ * lines alone are of no use on a phone.
  */
 const MAX_UNFOLDED_LINES = 6;
 
 export interface BlockParts {
   readonly parts: readonly MessagePart[];
-  /** Descriptions of the content that was folded or truncated before size limits were applied. */
+  /**
+   * Descriptions of the content that was collapsed or truncated while rendering a block, before the message size limits
+   * apply.
+   */
   readonly folded: readonly string[];
 }
 
@@ -73,7 +76,10 @@ function renderLines(allLines: readonly (readonly Inline[])[], prefix: string): 
   };
 }
 
-/** Converts one line to atoms. Adjacent plain text is merged before escaping, because a URL may span two elements. */
+/**
+ * Converts one line to atoms (fragments of rendered markdown). Adjacent plain text is merged before escaping, because a
+ * URL may span two inline elements.
+ */
 function toLineAtoms(parts: readonly Inline[]): readonly Atom[] {
   const merged: Inline[] = [];
   for (const part of parts.map(simplify)) {
@@ -113,7 +119,8 @@ function getInlineText(part: Exclude<Inline, { kind: 'time' }>): string {
 }
 
 /**
- * Converts an inline element to an atom. Formatted elements are truncated here because later steps cannot split them.
+ * Converts an inline element to an atom (a fragment of rendered markdown). Formatted elements are truncated here,
+ * because `clamp.ts` cannot split them when it shortens the message.
  */
 function toAtom(part: Inline): Atom {
   switch (part.kind) {
@@ -140,8 +147,8 @@ function formatTimestamp(at: number): string {
 }
 
 /**
- * Renders a user or role as a mention, which a nickname cannot spoof and which notifies no one inside an embed. The
- * name is appended unless it is only the principal ID.
+ * Renders a user or role as a mention, which a nickname cannot spoof and which notifies no one inside an embed. `name`
+ * is appended unless it only repeats `principal`, the ID such as `discord:123`.
  */
 function toUserAtom(principal: string, name: string): Atom {
   const role = ROLE_PRINCIPAL.exec(principal)?.[1];
@@ -203,7 +210,7 @@ function renderCode(block: Extract<Block, { kind: 'code' }>): BlockParts {
     block.title === null ? '' : escapeLine(truncate(block.title, MAX_TITLE_LENGTH / 2)).slice(0, MAX_TITLE_LENGTH);
   const name = block.title === null ? 'the output' : `“${truncate(toVisibleLine(block.title).replace(/:$/, ''), 60)}”`;
   if (block.fold === true && allLines.length > MAX_UNFOLDED_LINES) {
-    const label = `-# ${title === '' ? escapeLine(name) : title} ${allLines.length} lines, folded`;
+    const label = `-# ${title === '' ? escapeLine(name) : title} ${DISCORD_DELIVERY.tooLongToShow(allLines.length)}`;
     return {
       parts: [{ kind: 'text', atoms: [{ text: label, plain: true }] }],
       folded: [`${allLines.length} lines of ${name}`],

@@ -1,13 +1,13 @@
 /**
- * Converts card actions to Discord buttons and parses button clicks. A button's `custom_id` is the opaque action token,
- * with a prefix if a confirmation or text input is required first. Buttons therefore keep working after Lockstep
- * restarts.
+ * Converts card actions to Discord buttons and parses button clicks. A button's `custom_id` is an opaque token that
+ * identifies its action, with a prefix if a confirmation or text input is required first. Buttons therefore keep
+ * working after Lockstep restarts.
  */
 import { ButtonStyle, ComponentType, type APIActionRowComponent, type APIButtonComponent } from 'discord.js';
 import type { Action } from '../../chat/message.ts';
 import { toVisibleLine } from '../../chat/visible.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { truncate } from '../chat-common/truncate.ts';
+import { truncate } from '../../domain/common/truncate.ts';
 import { COMPONENT_LIMITS } from './limits.ts';
 
 /**
@@ -19,7 +19,7 @@ export type ButtonStep =
   | { readonly kind: 'confirm'; readonly asks: InputMode; readonly token: string }
   | { readonly kind: 'ask'; readonly required: boolean; readonly token: string };
 
-/** Whether text input is requested after the confirmation, and whether it is mandatory. */
+/** Whether a button asks for text input after the user confirms the click, and whether that text is mandatory. */
 type InputMode = 'nothing' | 'optional' | 'required';
 
 /** A click on a confirmation button. `user` is the only user who may confirm. */

@@ -17,7 +17,7 @@ export interface ChannelResolver {
   readonly attach: (client: Pick<Client, 'channels'>) => void;
   readonly acceptsGuild: (guildId: string) => boolean;
   /** Looks up the parent of a channel. If the lookup fails, the channel is treated as not being a thread. */
-  readonly where: (channelId: string) => Promise<ChannelLocation>;
+  readonly resolveChannel: (channelId: string) => Promise<ChannelLocation>;
 }
 
 /**
@@ -41,7 +41,7 @@ export function createChannelResolver(deps: ChannelResolverDeps): ChannelResolve
       });
       return guildIds.includes(id);
     },
-    async where(id) {
+    async resolveChannel(id) {
       const cached = gatewayClient?.channels.cache.get(id);
       if (cached !== undefined) return { id, parentId: cached.isThread() ? cached.parentId : null };
       try {

@@ -1,6 +1,6 @@
 /**
  * Fits message parts into Discord's size limits by shortening the largest first, and describes what was omitted so that
- * the message can say so. The last part, which holds the next command to run, is never dropped.
+ * the message can say so. The last part, which tells the user which command to run next, is never dropped.
  */
 import { fitParts, type PartSizer, type FitItem } from '../chat-common/size-budget.ts';
 import { FENCE_OVERHEAD, formatFencedPart, keepLeadingLines, type FencedPart } from '../chat-common/fenced.ts';
@@ -15,7 +15,7 @@ export type MessagePart = { readonly kind: 'text'; readonly atoms: readonly Atom
  */
 export interface Atom {
   readonly text: string;
-  /** Whether the atom is escaped plain text, which can be truncated at any position. */
+  /** Whether this text fragment is escaped plain text, which can be truncated at any position. */
   readonly plain: boolean;
 }
 
@@ -25,7 +25,7 @@ export interface ClampResult {
   readonly omitted: readonly string[];
 }
 
-/** Maximum length of one part, so that every part fits into an embed. */
+/** Maximum length of one message part (a paragraph or code block), so that every part fits into an embed. */
 const MAX_PART_LENGTH = 3600;
 const MIN_FENCE_LENGTH = 120;
 const MIN_TEXT_LENGTH = 160;
@@ -35,7 +35,9 @@ function formatPart(part: MessagePart): string {
   return part.kind === 'text' ? part.atoms.map(({ text }) => text).join('') : formatFencedPart(part);
 }
 
-/** Shortens the parts to fit `budget`, the total number of characters including the line breaks between parts. */
+/**
+ * Shortens a message's parts to fit `budget`, the total number of characters including the line breaks between parts.
+ */
 export function clampParts(parts: readonly MessagePart[], budget: number): ClampResult {
   const items: FitItem<MessagePart>[] = parts.map((part) => ({ part, droppedLines: 0, isTruncated: false }));
   for (const item of items) shrink(item, Math.min(MAX_PART_LENGTH, budget));
@@ -76,8 +78,8 @@ function shrink(item: FitItem<MessagePart>, targetSize: number): void {
 }
 
 /**
- * Truncates one line of a multi-line part. An unfenced line is escaped and may start with bold text, so the result must
- * not end in a partial escape or leave the bold marker unclosed.
+ * Truncates one line of a code block or list. A list line (`isUnfenced`) is escaped and may start with bold text, so
+ * the result must not end in a partial escape or leave the bold marker unclosed.
  */
 function truncateLine({ isUnfenced }: FencedPart, line: string, length: number): string {
   const truncated = `${line.slice(0, length - 1).replace(/[\ud800-\udbff]$/, '')}…`;

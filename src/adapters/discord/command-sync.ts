@@ -46,7 +46,10 @@ function getCommandKey(command: object): string {
   return `${typeof type === 'number' ? type : 1}:${typeof name === 'string' ? name : ''}`;
 }
 
-/** The fields that are compared. IDs, versions, default values and overrides by server admins are ignored. */
+/**
+ * The fields that are compared between a command's definition and its registration with Discord. IDs, versions, default
+ * values and overrides by server admins are ignored.
+ */
 const COMPARED_FIELDS = [
   'name',
   'description',
@@ -93,7 +96,10 @@ export type CommandScope = string | null;
 
 type CommandApi = Pick<DiscordApi, 'commands' | 'deleteCommand'>;
 
-/** Lists Lockstep's commands in the scope, ignoring commands with other names. Rejects with discord.js errors. */
+/**
+ * Lists Lockstep's commands in one server, or its global commands if `scope` is null. Commands with other names are
+ * ignored. Rejects with discord.js errors.
+ */
 export async function fetchOwnCommands(
   api: Pick<CommandApi, 'commands'>,
   application: string,
@@ -105,7 +111,10 @@ export async function fetchOwnCommands(
   return registered.filter((command) => ownKeys.has(getCommandKey(command)));
 }
 
-/** Deletes Lockstep's commands from the scope and returns their names. Rejects with discord.js errors. */
+/**
+ * Deletes Lockstep's commands from one server, or its global commands if `scope` is null, and returns their names.
+ * Rejects with discord.js errors.
+ */
 export async function deleteOwnCommands(
   api: CommandApi,
   application: string,

@@ -6,8 +6,9 @@
 import { Client, Events, GatewayIntentBits, Options, type ClientOptions } from 'discord.js';
 import type { ChatStartResult } from '../../app/inbound/chat-api.ts';
 import { toVisibleLine } from '../../chat/visible.ts';
+import { computeBackoffMs } from '../../domain/time/backoff.ts';
 import type { Log, Timers } from '../../ports/system.ts';
-import { truncate } from '../chat-common/truncate.ts';
+import { truncate } from '../../domain/common/truncate.ts';
 import { buildRestOptions, type RestOptions } from './api.ts';
 import { getErrorCode, getHttpStatus } from './errors.ts';
 import { TOKEN_REFUSED } from '../../messages/discord/api-errors.ts';
@@ -35,8 +36,8 @@ export interface Connection {
 const INITIAL_BACKOFF_MS = 2_000;
 const MAX_BACKOFF_MS = 60_000;
 /**
- * Retry delay after Discord rejects the token. It is long because Discord counts invalid requests against the IP
- * address.
+ * Retry delay after Discord rejects the bot token or closes the gateway permanently. It is long because Discord counts
+ * invalid requests against the IP address.
  */
 const REJECTED_RETRY_DELAY_MS = 5 * 60_000;
 /**
@@ -94,7 +95,7 @@ export function createConnection(options: ConnectOptions): Connection {
       await client.destroy();
       if (disconnect === null) return;
       reason = disconnect.reason;
-      log.warn('Discord is not connected and is tried again', { reason });
+      log.warn('Discord is not connected; retrying', { reason });
       await timers.sleep(disconnect.pauseMs ?? backoffMs, stopping.signal);
       backoffMs = Math.min(backoffMs * 2, MAX_BACKOFF_MS);
     }
@@ -105,7 +106,7 @@ export function createConnection(options: ConnectOptions): Connection {
       const cancelTimeout = new AbortController();
       const ready = new Promise<ChatStartResult>((resolve) => {
         loop ??= keepConnected(attach, (as) => resolve({ kind: 'ready', as })).catch((error: unknown) => {
-          log.error('the connection to Discord ended', {}, error);
+          log.error('Discord connection loop failed', {}, error);
         });
       });
       const timedOut = timers
@@ -116,8 +117,8 @@ export function createConnection(options: ConnectOptions): Connection {
       return started;
     },
     reconnect() {
-      const pauseMs = Math.min(CRASH_BACKOFF_MS * 2 ** crashCount, MAX_CRASH_BACKOFF_MS);
-      crashCount = Math.min(crashCount + 1, 10);
+      const pauseMs = computeBackoffMs(crashCount, CRASH_BACKOFF_MS, MAX_CRASH_BACKOFF_MS);
+      crashCount += 1;
       abandonClient({ reason: DISCORD_CONNECTION.libraryError(), pauseMs });
     },
     async stop() {
@@ -151,13 +152,11 @@ function runClient(client: Client, { token, log, stopping, onReady }: RunClientO
     if (stopping.aborted) return resolve(null);
     stopping.addEventListener('abort', () => resolve(null), { once: true });
     client.once(Events.ClientReady, ({ user }) => onReady(user.tag));
-    client.on(Events.Error, (error) => log.error('the Discord client reported an error', {}, error));
-    client.on(Events.Warn, (text) =>
-      log.warn('the Discord client warns', { text: truncate(toVisibleLine(text), 500) }),
-    );
-    client.on(Events.ShardError, (error) => log.warn('the connection to Discord broke', { error: formatError(error) }));
-    client.on(Events.ShardReconnecting, () => log.info('Discord is being connected again'));
-    client.on(Events.ShardResume, () => log.info('Discord is connected again'));
+    client.on(Events.Error, (error) => log.error('Discord client error', {}, error));
+    client.on(Events.Warn, (text) => log.warn('Discord client warning', { text: truncate(toVisibleLine(text), 500) }));
+    client.on(Events.ShardError, (error) => log.warn('Discord connection error', { error: formatError(error) }));
+    client.on(Events.ShardReconnecting, () => log.info('reconnecting to Discord'));
+    client.on(Events.ShardResume, () => log.info('reconnected to Discord'));
     client.on(Events.ShardDisconnect, ({ code }) => {
       const closeReason = CLOSE_REASONS[code];
       resolve({ reason: closeReason ?? DISCORD_CONNECTION.closed(code), pauseMs: REJECTED_RETRY_DELAY_MS });

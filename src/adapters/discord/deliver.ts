@@ -27,7 +27,10 @@ export interface MessageSenderDeps {
   readonly api: DiscordApi;
   readonly replies: Replies;
   readonly log: Log;
-  /** Recently rendered actions by token, used to look up the confirmation or input prompt when a button is clicked. */
+  /**
+   * Recently rendered button actions, keyed by the token in the button's ID. Used to look up the confirmation or input
+   * prompt when a button is clicked.
+   */
   readonly actions: BoundedMap<Action>;
 }
 
@@ -74,7 +77,7 @@ async function post(
 
 interface PostOptions {
   readonly nonce: string;
-  /** Principals that the message mentions and notifies. */
+  /** Users and roles that the message mentions and notifies, such as `discord:123` or `discord:role:456`. */
   readonly mentions: readonly string[];
 }
 
@@ -117,7 +120,8 @@ async function send(
     payload.files,
   );
   state.postedMessages.set(sent.id, { channel, summary: rendered.message.summary });
-  // An earlier attempt with this nonce was posted but its response was lost, and the card has changed since.
+  // Discord returned an existing message with other content: an earlier post with the same nonce succeeded but its
+  // response was lost, and the card has changed since. Update that message.
   if (!hasSameContent(sent, { ...body, embeds: payload.embeds })) {
     await state.api.editMessage(channel, sent.id, body, payload.files);
   }
@@ -153,7 +157,8 @@ async function edit(
       lastError = error;
       if (channel !== address.channel && isClosedThread(error)) return repostInChannel(state, address, id, rendered);
       const code = getErrorCode(error);
-      // Try the parent channel only if the message was not found. It is posted there when its thread is unusable.
+      // Try the thread's parent channel only if the message was not found. A message is posted there when its thread is
+      // unusable.
       if (code !== ERROR_CODES.unknownMessage && code !== ERROR_CODES.unknownChannel) break;
     }
   }
@@ -183,7 +188,7 @@ function repostInChannel(
   id: string,
   rendered: RenderedMessage,
 ): Promise<DeliveryResult> {
-  state.log.warn('a thread takes no changes any more; its card goes on in the channel', { thread: address.thread });
+  state.log.warn('thread no longer accepts edits; reposting the card in the channel', { thread: address.thread });
   return postPublicly(state, { ...address, thread: null }, rendered, { nonce: `${id}:moved`, mentions: [] });
 }
 
@@ -201,8 +206,8 @@ interface FailedAttempt {
 }
 
 /**
- * Tries to deliver a rejected message through a fallback. Returns the original failure if no fallback applies or
- * succeeds.
+ * Tries to deliver a rejected message as a reply to a user's recent command or as a direct message. Returns the
+ * original failure if neither applies or succeeds.
  */
 async function fallBackOrFail(
   state: SenderState,
@@ -212,12 +217,12 @@ async function fallBackOrFail(
   const failure = toDeliveryFailure(error, attempt);
   const { log } = state;
   if (getErrorCode(error) === ERROR_CODES.invalidFormBody)
-    log.error('Discord refused the form of a message', { channel: attempt.channel }, error);
+    log.error('Discord rejected a message as malformed', { channel: attempt.channel }, error);
   if (getFallbackKind(error) !== 'answer' && (attempt.what === 'edit' || !isRejected(error))) return failure;
   try {
     return (await state.fallbacks.replyViaCommand(address, rendered, failure.reason)) ?? failure;
   } catch (fallbackError) {
-    log.warn('nobody could be told of it directly', { code: getErrorCode(fallbackError) });
+    log.warn('fallback delivery failed', { code: getErrorCode(fallbackError) });
     return failure;
   }
 }

@@ -23,7 +23,7 @@ export interface CheckDeps {
 export interface ConfiguredChannel {
   readonly cluster: string;
   readonly channel: string;
-  /** Principals that cards mention in this channel, as written in the configuration. */
+  /** Users and roles that cards mention in this channel, as written in the configuration. */
   readonly mentioned?: readonly string[];
 }
 
@@ -188,7 +188,7 @@ interface GuildDetails {
 
 /** Fetches the details of each server once, regardless of how many of its channels are checked. */
 class GuildCache {
-  readonly #known = new Map<string, Promise<GuildDetails>>();
+  readonly #cache = new Map<string, Promise<GuildDetails>>();
   readonly #api: DiscordApi;
   readonly #bot: BotIdentity;
 
@@ -198,16 +198,16 @@ class GuildCache {
   }
 
   find(id: string): Promise<GuildDetails> {
-    const details = this.#known.get(id) ?? this.#ask(id);
-    this.#known.set(id, details);
+    const details = this.#cache.get(id) ?? this.#fetch(id);
+    this.#cache.set(id, details);
     return details;
   }
 
   ids(): readonly string[] {
-    return [...this.#known.keys()];
+    return [...this.#cache.keys()];
   }
 
-  async #ask(id: string): Promise<GuildDetails> {
+  async #fetch(id: string): Promise<GuildDetails> {
     const [guild, member, roles] = await Promise.all([
       this.#api.guild(id),
       this.#api.member(id, this.#bot.userId),

@@ -7,9 +7,9 @@ import { buildErrorTable, type ErrorRule, type ErrorRow } from '../chat-common/e
 import { DISCORD_API_ERRORS, type DeliveryAttempt } from '../../messages/discord/api-errors.ts';
 
 /**
- * Fallback for a rejected message. `answer`: the bot cannot post in the channel, but can reply to the command.
- * `channel`: only the thread is unusable. `fileless`: only the files were rejected. `smaller`: the message body was
- * rejected.
+ * Fallback for a rejected message. `answer`: the bot cannot post in the channel, so reply to the user's command.
+ * `channel`: only the thread is unusable, so post in its channel. `fileless`: retry without the rejected files.
+ * `smaller`: retry with a shorter body.
  */
 export type FallbackKind = 'answer' | 'channel' | 'fileless' | 'smaller';
 

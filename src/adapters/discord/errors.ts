@@ -5,7 +5,7 @@
  */
 import { DiscordAPIError, HTTPError, RateLimitError } from 'discord.js';
 import { toVisibleLine } from '../../chat/visible.ts';
-import { truncate } from '../chat-common/truncate.ts';
+import { truncate } from '../../domain/common/truncate.ts';
 import { transientFailure, type DeliveryFailure } from '../chat-common/error-table.ts';
 import { ERROR_RULES, type FallbackKind } from './error-codes.ts';
 import { TOKEN_REFUSED, type DeliveryAttempt } from '../../messages/discord/api-errors.ts';
@@ -26,7 +26,7 @@ export function getHttpStatus(error: unknown): number | null {
   return error instanceof DiscordAPIError || error instanceof HTTPError ? error.status : null;
 }
 
-/** Returns the fallback that applies to the error, or null if there is none. */
+/** Returns the alternative way to deliver a message after this error, or null if there is none. */
 export function getFallbackKind(error: unknown): FallbackKind | null {
   return ERROR_RULES.get(getErrorCode(error) ?? -1)?.fallback ?? null;
 }

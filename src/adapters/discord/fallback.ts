@@ -1,7 +1,7 @@
 /**
- * Private replies, and fallbacks for channels where the bot cannot post. The interaction token of the user's command is
- * tried first, then a direct message. Slash commands work regardless of the bot's channel permissions
- * (https://github.com/discord/discord-api-docs/discussions/2330).
+ * Private replies, and fallbacks for channels where the bot cannot post. A message is sent with the interaction token
+ * of the user's command or, failing that, as a direct message. Slash commands work regardless of the bot's channel
+ * permissions (https://github.com/discord/discord-api-docs/discussions/2330).
  */
 import { message, text } from '../../chat/build.ts';
 import type { Address, DeliveryResult, RenderedMessage } from '../../ports/chat.ts';
@@ -77,7 +77,7 @@ export function createFallbacks({ api, replies, log, postedMessages }: FallbackD
         sentReplies.set(id, { reply, isPrivate: true });
         return { kind: 'delivered', externalId: id };
       } catch (error) {
-        log.warn('a private answer was refused and is given in the channel', { code: getErrorCode(error) });
+        log.warn('private reply was rejected; posting in the channel', { code: getErrorCode(error) });
         return null;
       }
     },
@@ -89,10 +89,10 @@ export function createFallbacks({ api, replies, log, postedMessages }: FallbackD
           const reason = message(DISCORD_DELIVERY.mayNotWrite(), 'warning', [text(failureReason)]);
           const id = await reply.sendPublicly(renderPayload(rendered), renderPayload({ message: reason, data: null }));
           sentReplies.set(id, { reply, isPrivate: false });
-          log.warn('answered through the command itself: the bot may not write there', { channel: address.channel });
+          log.warn('bot cannot post in the channel; replied through the command', { channel: address.channel });
           return { kind: 'delivered', externalId: id };
         } catch (error) {
-          log.warn('a command could not be answered; its person is told directly', { code: getErrorCode(error) });
+          log.warn('cannot reply to the command; falling back to a direct message', { code: getErrorCode(error) });
         }
       }
       return rendered.interim === true ? null : sendDirectMessage(reply.user, rendered, failureReason);
@@ -104,7 +104,7 @@ export function createFallbacks({ api, replies, log, postedMessages }: FallbackD
         await sentReply.reply.edit(id, renderPayload(rendered));
         return { kind: 'delivered', externalId: id };
       } catch (error) {
-        log.warn('an answer can not be changed through its command any more', { code: getErrorCode(error) });
+        log.warn('cannot edit the reply through its interaction', { code: getErrorCode(error) });
         return null;
       }
     },

@@ -8,7 +8,7 @@ import type { Param } from '../../app/parser/command-definition.ts';
 import type { Choice, CommandShape } from '../../app/inbound/chat-api.ts';
 import type { InputPrompt } from '../../chat/message.ts';
 import { toVisibleLine } from '../../chat/visible.ts';
-import { truncate } from '../chat-common/truncate.ts';
+import { truncate } from '../../domain/common/truncate.ts';
 import { toCommandArgs, hasForm, MAX_TEXT_INPUT_LENGTH, listSelectOptions } from '../chat-common/forms.ts';
 import { toCustomId, parseCustomId } from './buttons.ts';
 import { COMPONENT_LIMITS } from './limits.ts';
@@ -94,7 +94,7 @@ export function buildPromptForm(
     .setTitle(title === '' ? 'Lockstep' : title)
     .addLabelComponents(
       new LabelBuilder()
-        .setLabel(label === '' ? 'Words' : label)
+        .setLabel(label === '' ? 'Comment' : label)
         .setTextInputComponent(
           new TextInputBuilder()
             .setCustomId(TEXT_FIELD_ID)

@@ -105,7 +105,7 @@ export function createDiscordChat(options: DiscordOptions): ChatAdapter {
           registering ??= registerAtStart(api, options);
         });
       });
-      // oxlint-disable-next-line typescript/await-thenable -- set by the event
+      // oxlint-disable-next-line typescript/await-thenable -- the ClientReady listener assigns a promise
       if (started.kind === 'ready') await registering;
       return started;
     },
@@ -114,8 +114,8 @@ export function createDiscordChat(options: DiscordOptions): ChatAdapter {
       stopping.abort();
       await listener?.drain();
       await connection.stop();
-      // This only stops the client's cleanup timers. Posting does not need the gateway and keeps working after
-      // shutdown.
+      // Closing the REST client only stops its cleanup timers. Posting does not need the gateway and keeps working
+      // after shutdown.
       api.close();
     },
     crashed(error) {
@@ -147,20 +147,19 @@ function isGatewayError(error: unknown): boolean {
 /** Registers the commands at startup. A failure is only logged, because previously registered commands keep working. */
 async function registerAtStart(api: DiscordApi, { guildId, commands, log }: DiscordOptions): Promise<void> {
   try {
-    const { synced, twins } = await register(api, guildId, commands);
-    if (synced.kind === 'changed')
-      log.info('the commands were registered with Discord', { commands: synced.names.join(', ') });
-    if (twins !== null) log.warn('commands stand in Discord twice', { next: twins });
+    const { synced, duplicatesHint } = await register(api, guildId, commands);
+    if (synced.kind === 'changed') log.info('registered commands with Discord', { commands: synced.names.join(', ') });
+    if (duplicatesHint !== null) log.warn('duplicate commands are registered with Discord', { next: duplicatesHint });
   } catch (error) {
     const { reason } = toDeliveryFailure(error, { what: 'post', channel: guildId ?? '-', thread: null });
-    log.warn('the commands could not be registered with Discord', { reason });
+    log.warn('failed to register commands with Discord', { reason });
   }
 }
 
 interface RegistrationResult {
   readonly synced: SyncResult;
   /** Instructions for removing duplicate commands, or null if there are none. */
-  readonly twins: string | null;
+  readonly duplicatesHint: string | null;
 }
 
 async function register(
@@ -171,10 +170,10 @@ async function register(
   const application = await api.application();
   const definitions = buildRegistrationJson(commands);
   const synced = await syncCommands(api, application.id, guildId, definitions);
-  if (guildId === null) return { synced, twins: null };
+  if (guildId === null) return { synced, duplicatesHint: null };
   const globalCommands = await fetchOwnCommands(api, application.id, null, definitions);
   const names = globalCommands.map(({ name }) => name);
-  return { synced, twins: names.length === 0 ? null : formatDuplicateCommandsHint(names, guildId, guildId) };
+  return { synced, duplicatesHint: names.length === 0 ? null : formatDuplicateCommandsHint(names, guildId, guildId) };
 }
 
 interface RegisterOptions {
@@ -192,7 +191,8 @@ export function registerCommands(options: RegisterOptions): Promise<ApiResult<Re
 }
 
 /**
- * Implements `lockstep register --clear` and returns the names of the commands removed from the scope. Never rejects.
+ * Implements `lockstep register --clear`. Removes Lockstep's commands from one server, or its global commands if
+ * `scope` is null, and returns their names. Never rejects.
  */
 export function clearCommands(options: RegisterOptions, scope: CommandScope): Promise<ApiResult<readonly string[]>> {
   return withApi(options, async (api) => {

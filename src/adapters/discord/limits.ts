@@ -1,7 +1,7 @@
 /**
  * Discord's limits, each with a link to its documentation. Used by the renderer, forms, command registration and the
- * test validator. Lengths are measured in UTF-16 code units, which is never less than the code point count that Discord
- * uses.
+ * tests that validate payloads. Lengths are measured in UTF-16 code units, which is never less than the code point
+ * count that Discord uses.
  */
 
 /** https://discord.com/developers/docs/resources/message#create-message and #embed-object-embed-limits */

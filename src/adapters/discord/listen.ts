@@ -1,7 +1,7 @@
 /**
- * Receives Discord interactions and dispatches them to the app. Acknowledges each interaction before any work starts,
- * and shows the confirmation or input prompt that a button requires. Drops duplicate deliveries within this process;
- * Lockstep's database does the same across processes.
+ * Receives Discord interactions and dispatches them to Lockstep's command handling. Acknowledges each interaction
+ * before any work starts, and shows the confirmation or input prompt that a button requires. Drops duplicate deliveries
+ * within this process; Lockstep's database does the same across processes.
  */
 import {
   Events,
@@ -17,7 +17,7 @@ import type { ChatApi } from '../../app/inbound/chat-api.ts';
 import type { Action } from '../../chat/message.ts';
 import type { Log, Timers } from '../../ports/system.ts';
 import { createBoundedMap, type BoundedMap } from '../chat-common/bounded-map.ts';
-import { truncate } from '../chat-common/truncate.ts';
+import { truncate } from '../../domain/common/truncate.ts';
 import { createPendingTasks } from '../chat-common/pending-tasks.ts';
 import { createResponder, readModalFields, readCommandOptions, type RepliableInteraction } from './interactions.ts';
 import { buildConfirmRow, parseConfirmation, parseCustomId, type ButtonStep } from './buttons.ts';
@@ -49,7 +49,7 @@ export interface ListenerDeps {
   /** Whether commands from this server are accepted. */
   acceptsGuild(guildId: string): boolean;
   /** Resolves a channel ID to the channel and, for a thread, its parent. */
-  where(channelId: string): Promise<ChannelLocation>;
+  resolveChannel(channelId: string): Promise<ChannelLocation>;
 }
 
 const OTHER_SERVER_MESSAGE = DISCORD_APP.otherServer();
@@ -59,13 +59,13 @@ type Job = () => Promise<void>;
 
 export interface Listener {
   receive(interaction: Interaction): void;
-  /** Resolves when every acknowledged interaction has been dispatched to the app. */
+  /** Resolves when every acknowledged interaction has been passed to `ChatApi.handle`. */
   drain(): Promise<void>;
 }
 
 /**
- * Subscribes the listener to a client. Successive clients share one listener, so duplicates are detected across
- * reconnects.
+ * Subscribes the listener to a discord.js client. Each reconnect creates a new client, and all of them share one
+ * listener so that duplicate interactions are still detected.
  */
 export function listen(client: Pick<Client, 'on'>, listener: Listener): void {
   client.on(Events.InteractionCreate, (interaction) => listener.receive(interaction));
@@ -79,7 +79,8 @@ export function createListener(deps: ListenerDeps): Listener {
     pendingTasks.add(acknowledging);
     try {
       const job = await acknowledging;
-      // The job starts synchronously, so the app has received the interaction before shutdown can proceed.
+      // `job` calls `ChatApi.handle` synchronously, so an acknowledged interaction is dispatched before shutdown can
+      // proceed.
       await job?.();
     } catch (error) {
       logFailure(deps.log, error);
@@ -98,10 +99,9 @@ export function createListener(deps: ListenerDeps): Listener {
 
 function logFailure(log: Log, error: unknown): void {
   const code = getErrorCode(error);
-  if (code === ERROR_CODES.unknownInteraction)
-    log.warn('an interaction could not be answered in time; nothing was done for it');
-  else if (code === ERROR_CODES.acknowledged) log.info('an interaction was answered already; nothing was done for it');
-  else log.error('an interaction could not be taken in', { code }, error);
+  if (code === ERROR_CODES.unknownInteraction) log.warn('interaction expired before it was acknowledged; ignoring it');
+  else if (code === ERROR_CODES.acknowledged) log.info('interaction was already acknowledged; ignoring it');
+  else log.error('failed to handle an interaction', { code }, error);
 }
 
 async function acknowledge(deps: ListenerDeps, interaction: Interaction): Promise<Job | null> {
@@ -148,8 +148,8 @@ async function handleCommand(deps: ListenerDeps, interaction: ChatInputCommandIn
     await interaction.showModal(buildCommandForm(command, choices));
     return null;
   }
-  // Dispatch unknown commands too. For a stale registration, the parser reports the unknown command and suggests a
-  // similar one.
+  // Dispatch unknown commands too. If Discord still offers a command that Lockstep does not have, the command parser
+  // reports that and suggests a similar one.
   return prepareDispatch(deps, interaction, { kind: 'fields', command: name, fields: args }, 'defer');
 }
 
@@ -165,7 +165,7 @@ async function handleButtonClick(deps: ListenerDeps, interaction: ButtonInteract
   if (step.kind === 'ask') {
     const label = getButtonLabel(interaction) ?? 'Lockstep';
     await interaction.showModal(
-      buildPromptForm(step, action?.ask ?? { title: label, label: 'Why?', required: step.required }),
+      buildPromptForm(step, action?.ask ?? { title: label, label: 'Reason', required: step.required }),
     );
     return null;
   }
@@ -214,8 +214,8 @@ async function handleFormSubmit(deps: ListenerDeps, interaction: ModalSubmitInte
 }
 
 /**
- * How an interaction is acknowledged. `defer` shows an ephemeral placeholder. `silent` shows nothing and is used for
- * clicks on a card. `replace` turns the confirmation prompt into the placeholder.
+ * How an interaction is acknowledged. `defer` shows an ephemeral placeholder message. `silent` shows nothing and is
+ * used for clicks on a card. `replace` turns the confirmation prompt that the user just accepted into that placeholder.
  */
 type AckMode = 'defer' | 'silent' | 'replace';
 
@@ -226,7 +226,7 @@ async function prepareDispatch(
   ackMode: AckMode,
 ): Promise<Job> {
   await sendAck(interaction, ackMode);
-  const location = await deps.where(interaction.channelId ?? '');
+  const location = await deps.resolveChannel(interaction.channelId ?? '');
   const reply = deps.replies.open(
     { user: interaction.user.id, channel: location.id },
     createResponder(interaction),
@@ -251,13 +251,16 @@ async function sendAck(interaction: RepliableInteraction, ackMode: AckMode): Pro
     return;
   }
   if (ackMode === 'replace' && 'update' in interaction) {
-    await interaction.update({ content: 'Pressed.', components: [] });
+    await interaction.update({ content: 'Confirmed.', components: [] });
     return;
   }
   await interaction.deferReply({ flags: MessageFlags.Ephemeral });
 }
 
-/** Finishes the reply. Adding a timeline note posts no card, so it gets an explicit confirmation. */
+/**
+ * Finishes the reply to an interaction. Adding a note to the timeline posts no card, so the user gets an explicit
+ * confirmation.
+ */
 async function finishReply(reply: Reply, body: Inbound['body']): Promise<void> {
   if (body.kind !== 'note' || reply.hasReplied || !reply.isLive()) return reply.done();
   await reply.sendPrivately({ content: DISCORD_APP.noteAdded(), embeds: [], components: [], files: [], omitted: [] });

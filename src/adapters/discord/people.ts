@@ -23,7 +23,7 @@ export function toPerson({ userId, displayName, roles, guildId }: DiscordUser): 
     platform: 'discord',
     id: userId,
     displayName,
-    // Skip the @everyone role, whose ID is the server ID. The configuration uses "*" for everyone.
+    // Skip the @everyone role, whose ID is the server ID. Lockstep's configuration uses "*" for everyone.
     groups: ids.filter((id) => id !== guildId).map((id) => `discord:role:${id}`),
     osUser: null,
   };

@@ -1,7 +1,7 @@
 /**
  * The channel permissions that Lockstep requires, and the calculation of the bot's effective permissions
- * (https://discord.com/developers/docs/topics/permissions#permission-overwrites). The invite link, `doctor` and the
- * README use the same list.
+ * (https://discord.com/developers/docs/topics/permissions#permission-overwrites). The bot's invite link and `lockstep
+ * doctor` use the same list.
  */
 import { PermissionFlagsBits } from 'discord.js';
 

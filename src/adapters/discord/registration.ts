@@ -14,7 +14,7 @@ import {
 } from 'discord.js';
 import type { CommandShape } from '../../app/inbound/chat-api.ts';
 import type { Param } from '../../app/parser/command-definition.ts';
-import { truncate } from '../chat-common/truncate.ts';
+import { truncate } from '../../domain/common/truncate.ts';
 import { MAX_TEXT_INPUT_LENGTH } from '../chat-common/forms.ts';
 import { COMMAND_LIMITS } from './limits.ts';
 import { DISCORD_APP } from '../../messages/discord/app.ts';
@@ -37,7 +37,7 @@ export function buildRegistrationJson(commands: readonly CommandShape[]): readon
     .setContexts(InteractionContextType.Guild)
     .setIntegrationTypes(ApplicationIntegrationType.GuildInstall);
   if (commands.length > COMMAND_LIMITS.options)
-    throw new Error(`Discord takes ${COMMAND_LIMITS.options} sub-commands.`);
+    throw new Error(`Discord allows at most ${COMMAND_LIMITS.options} subcommands.`);
   for (const command of commands) slash.addSubcommand((sub) => buildSubcommand(sub, command));
   const note = new ContextMenuCommandBuilder()
     .setName(NOTE_COMMAND_NAME)
@@ -80,7 +80,7 @@ function addOption(
   const configure = <T extends ApplicationCommandOptionBase>(option: T): T =>
     option.setName(name).setDescription(toDescription(param.help, name)).setRequired(required);
   const { type } = param;
-  // oxlint-disable-next-line typescript/switch-exhaustiveness-check -- whatever else there is or will be is a name to be suggested
+  // oxlint-disable-next-line typescript/switch-exhaustiveness-check -- all other types use autocomplete
   switch (type.kind) {
     case 'flag':
       sub.addBooleanOption(configure);
@@ -98,7 +98,8 @@ function addOption(
       });
       return;
     case 'text':
-      // A text argument can have autocomplete too: the subject of `timeline` is a cluster or a run.
+      // A text argument can have autocomplete too. For example, the argument of the `timeline` command is a cluster
+      // name or a run ID.
       sub.addStringOption((option) =>
         configure(option).setMaxLength(MAX_TEXT_INPUT_LENGTH).setAutocomplete(hasTextAutocomplete(command, param)),
       );
@@ -107,7 +108,8 @@ function addOption(
       sub.addStringOption((option) => configure(option).setMaxLength(MAX_NAME_LENGTH));
       return;
     default:
-      // Clusters, runs, incidents, commands and time keywords are all values that the app can suggest.
+      // Lockstep can suggest values for all remaining parameter types: clusters, runs, incidents, commands and time
+      // keywords.
       sub.addStringOption((option) => configure(option).setMaxLength(MAX_NAME_LENGTH).setAutocomplete(true));
   }
 }

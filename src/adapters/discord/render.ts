@@ -8,7 +8,7 @@ import type { Block, Message, Tone } from '../../chat/message.ts';
 import { toVisibleLine } from '../../chat/visible.ts';
 import type { JsonOutput } from '../../domain/json-output.ts';
 import type { FileAttachment, RenderedMessage } from '../../ports/chat.ts';
-import { truncate } from '../chat-common/truncate.ts';
+import { truncate } from '../../domain/common/truncate.ts';
 import { withToneIcon } from '../chat-common/tone-icon.ts';
 import { renderBlock } from './blocks.ts';
 import { renderButtons } from './buttons.ts';
@@ -48,7 +48,7 @@ export function renderPayload({ message, data, files = [] }: RenderedMessage): D
   const budget = MESSAGE_LIMITS.embedsTotal - title.length - OMISSION_NOTICE_LENGTH;
   const clamped = clampParts(parts, budget);
   const omitted = [
-    ...(folded.length > 2 ? [`${folded.length} folded texts`] : folded),
+    ...(folded.length > 2 ? [DISCORD_DELIVERY.longScripts(folded.length)] : folded),
     ...clamped.omitted,
     ...buttons.omitted,
     ...attachments.omitted,
@@ -76,8 +76,8 @@ interface RenderedBody {
 }
 
 /**
- * Renders the message blocks. A leading heading becomes the embed title. A leading heading or text that only repeats
- * the summary is skipped.
+ * Renders a message's blocks and takes the embed title from a leading heading. A leading heading or text that only
+ * repeats the message's one-line summary is skipped.
  */
 function renderBody(message: Message, images: readonly string[]): RenderedBody {
   const [first, ...rest] = message.blocks;
@@ -110,8 +110,8 @@ function renderBody(message: Message, images: readonly string[]): RenderedBody {
 }
 
 /**
- * Whether the first block, prefixed with `before`, repeats the summary and can be skipped without leaving the message
- * empty.
+ * Whether the first block, prefixed with `before`, repeats the message's one-line summary and can be skipped without
+ * leaving the message empty.
  */
 function repeatsSummary(
   [block, ...others]: readonly Block[],
@@ -121,7 +121,7 @@ function repeatsSummary(
   if (block?.kind !== 'text' || (others.length === 0 && (before === '' || actions.length === 0))) return false;
   const plain = block.parts.every(({ kind }) => kind === 'plain');
   const fullText = before + block.parts.map((part) => (part.kind === 'plain' ? part.text : '')).join('');
-  // If the summary line is truncated, keep the block so that the body shows the full text.
+  // If the summary line is truncated, keep the block that repeats it, so that the message body shows the full text.
   return plain && fullText === summary && formatSummary({ summary, tone }).endsWith(escapeLine(fullText));
 }
 
@@ -129,21 +129,21 @@ function isList(part: MessagePart | undefined): boolean {
   return part?.kind === 'fenced' && part.isUnfenced;
 }
 
-/** Whether the part is rendered without a code fence. A fence has its own margins and needs no blank line. */
+/** Whether a message part is rendered without a code fence. A fence has its own margins and needs no blank line. */
 function isText(part: MessagePart | undefined): boolean {
   return part?.kind === 'text' || isList(part);
 }
 
 /**
- * Whether to insert a blank line: after a list of fields, and before the last block, which holds the next command to
- * run.
+ * Whether to insert a blank line before a block: after a list of fields, and before the last block, which tells the
+ * user which command to run next.
  */
 function needsBlankLineBefore(before: Block | undefined, isLast: boolean): boolean {
   return before?.kind === 'fields' || isLast;
 }
 
 function formatMissingImage(block: Extract<Block, { kind: 'image' }>): string {
-  return escapeLine(truncate(`[picture: ${block.alt}]`, 300));
+  return escapeLine(truncate(`[image: ${block.alt}]`, 300));
 }
 
 function findAttachedImages(blocks: readonly Block[], files: readonly FileAttachment[]): readonly string[] {

@@ -1,8 +1,8 @@
 /**
  * Replies through interaction tokens. A token lets Lockstep reply privately or in the channel for 15 minutes,
- * regardless of the bot's permissions there. The placeholder left by the acknowledgment is replaced by the first
- * private reply, or deleted after a public post. A reply uses the interaction that is being handled, or else the most
- * recent one that matches.
+ * regardless of the bot's permissions there. Acknowledging an interaction can leave a placeholder message, which is
+ * replaced by the first private reply or deleted after a public post. A reply uses the interaction that is being
+ * handled, or else the most recent one of the same user and channel.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Address } from '../../ports/chat.ts';
@@ -33,9 +33,15 @@ export interface Reply {
    */
   sendPublicly(payload: DiscordPayload, explanation: DiscordPayload): Promise<string>;
   edit(id: string, payload: DiscordPayload): Promise<void>;
-  /** Records that a public message was posted, and deletes the placeholder. */
+  /**
+   * Records that a public message was posted, and deletes the placeholder message left by acknowledging the
+   * interaction.
+   */
   markPublished(): void;
-  /** Deletes any remaining placeholder once the command has finished. */
+  /**
+   * Called when the command has finished. Deletes the placeholder message left by acknowledging the interaction, if it
+   * is still there.
+   */
   done(): Promise<void>;
 }
 
@@ -46,13 +52,13 @@ export interface Replies {
     responder: InteractionResponder,
     placeholder: boolean,
   ): Reply;
-  /** Runs `work` with `reply` as the current reply for all messages that it posts. */
+  /** Runs `work` so that the messages that it posts can use the interaction behind `reply`. */
   within<T>(reply: Reply | null, work: () => Promise<T>): Promise<T>;
   current(): Reply | null;
   find(address: Address): Reply | null;
   /**
-   * Returns the reply of the command being handled, or else the most recent reply in that channel or thread, even if
-   * its token has expired.
+   * Returns the `Reply` of the command being handled, or else the most recent one in the address's channel or thread,
+   * even if its interaction token has expired.
    */
   findRecent(address: Address): Reply | null;
 }
@@ -116,8 +122,8 @@ function createReply(
     try {
       await responder.deleteReply();
     } catch {
-      // The user may have dismissed the placeholder already, which is harmless.
-      log.debug('a placeholder could not be removed');
+      // The user may have dismissed the ephemeral placeholder message already, which is harmless.
+      log.debug('failed to delete a reply placeholder');
     }
   };
   const sendPrivately = (payload: DiscordPayload): Promise<string> => {
@@ -134,7 +140,8 @@ function createReply(
     isLive,
     sendPrivately,
     async sendPublicly(payload, explanation) {
-      // Resolve a pending placeholder first. Otherwise the follow-up would replace it and be visible only to the user.
+      // Fill in the interaction's ephemeral placeholder message first. Otherwise the public follow-up would replace it
+      // and be visible only to the user.
       if (!explained || hasPlaceholder) await sendPrivately(explanation);
       explained = true;
       return responder.followUp(payload, 'all');

@@ -24,8 +24,8 @@ type MessageBody = Required<
 > & { readonly content: string };
 
 /**
- * Builds the request body. Mentions of the Discord users and roles in `principals` are appended to the summary. Only
- * they are notified, regardless of who else the text names.
+ * Builds the request body for a message. Mentions of the Discord users and roles in `principals` are appended to its
+ * `content`. Only they are notified, regardless of who else the text names.
  */
 export function buildMessageBody(payload: DiscordPayload, principals: readonly string[] = []): MessageBody {
   const roles = extractIds(principals, /^discord:role:(\d+)$/);

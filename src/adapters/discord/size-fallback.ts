@@ -16,7 +16,7 @@ export function sendWithSizeFallback<T>(
   return sendWithFallback(rendered, send, (attempted, error) => {
     const reduced = reduceMessage(attempted, error, attempt);
     if (reduced !== null)
-      log.warn('Discord refused a part of a message; it is sent without that', { code: getErrorCode(error) });
+      log.warn('Discord rejected part of a message; retrying without that part', { code: getErrorCode(error) });
     return reduced;
   });
 }
@@ -24,10 +24,11 @@ export function sendWithSizeFallback<T>(
 function reduceMessage(rendered: RenderedMessage, error: unknown, attempt: DeliveryAttempt): RenderedMessage | null {
   const { message, data, files = [] } = rendered;
   const { kind, reason } = toDeliveryFailure(error, attempt);
-  // The missing permission may be Attach Files, so retry without the files.
+  // A permanent rejection may be caused by the files, for example if the bot lacks the Attach Files permission, so
+  // retry without them.
   if (files.length > 0 && kind === 'blocked') {
     const names = files.map(({ name }) => name).join(', ');
-    const notice = { kind: 'plain', text: `Left out: ${names}. ${reason}` } as const;
+    const notice = { kind: 'plain', text: `Omitted: ${names}. ${reason}` } as const;
     return {
       ...rendered,
       message: { ...message, blocks: [...message.blocks, { kind: 'note', parts: [notice] }] },

@@ -1,13 +1,13 @@
 /**
- * Fetches autocomplete choices from the app within Discord's time and size limits. An error or a timeout yields an
- * empty list.
+ * Fetches autocomplete choices from `ChatApi.suggest` within Discord's time and size limits. An error or a timeout
+ * yields an empty list.
  */
 import type { ApplicationCommandOptionChoiceData } from 'discord.js';
 import type { Choice, CommandShape, SuggestRequest, ChatApi } from '../../app/inbound/chat-api.ts';
 import { toVisibleLine } from '../../chat/visible.ts';
 import type { Person } from '../../domain/common/person.ts';
 import type { Log, Timers } from '../../ports/system.ts';
-import { truncate } from '../chat-common/truncate.ts';
+import { truncate } from '../../domain/common/truncate.ts';
 import { COMMAND_LIMITS, COMPONENT_LIMITS, INTERACTION_LIMITS } from './limits.ts';
 
 interface SuggestDeps {
@@ -29,7 +29,7 @@ export async function fetchSuggestions(
     return await Promise.race([chatApi.suggest(request), timedOut]);
   } catch (error) {
     log.warn('suggestions failed', { command: request.command, param: request.param });
-    log.debug('suggestions failed because', { error: String(error) });
+    log.debug('suggestion error details', { error: String(error) });
     return [];
   } finally {
     cancelTimeout.abort();
@@ -57,6 +57,6 @@ export async function fetchFormChoices(
       return [param, await fetchSuggestions(deps, request)] as const;
     }),
   );
-  // Skip a list that has reached the maximum number of choices, because it may be incomplete.
+  // Skip a list of suggestions that has reached Discord's maximum number of choices, because it may be incomplete.
   return Object.fromEntries(lists.filter(([, choices]) => choices.length < COMMAND_LIMITS.choices));
 }

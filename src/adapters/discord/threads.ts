@@ -7,7 +7,7 @@ import { toVisibleLine } from '../../chat/visible.ts';
 import type { Address } from '../../ports/chat.ts';
 import type { Log } from '../../ports/system.ts';
 import { createBoundedMap, type BoundedMap } from '../chat-common/bounded-map.ts';
-import { truncate } from '../chat-common/truncate.ts';
+import { truncate } from '../../domain/common/truncate.ts';
 import type { DiscordApi } from './api.ts';
 import { getErrorCode, getFallbackKind } from './errors.ts';
 import { unescapeMarkdown } from './escape.ts';
@@ -64,7 +64,10 @@ export function createThreads({ api, log, postedMessages }: ThreadsDeps): Thread
     return name === '' ? 'Lockstep' : name;
   }
 
-  /** Reads the summary from the root card, which Lockstep posted but no longer has in memory after a restart. */
+  /**
+   * Reads the summary line from a thread's root message, which Lockstep posted but does not have in memory after a
+   * restart.
+   */
   async function fetchSummary(channel: string, root: string): Promise<string | null> {
     try {
       const { content } = await api.getMessage(channel, root);
@@ -93,7 +96,8 @@ export function createThreads({ api, log, postedMessages }: ThreadsDeps): Thread
       const root = address.thread;
       if (root === null) return send(address.channel, null);
       const rootChannel = postedMessages.get(root)?.channel;
-      // The root message is itself in a thread, and threads cannot be nested.
+      // The message to start a thread on is itself in a thread. Threads cannot be nested, so post a reply to it
+      // instead.
       if (rootChannel !== undefined && rootChannel !== address.channel) return send(rootChannel, root);
       try {
         return await sendInThread(address, root, summary, send);
@@ -101,10 +105,7 @@ export function createThreads({ api, log, postedMessages }: ThreadsDeps): Thread
         // Fall back to the channel if the thread is deleted or locked, the thread limit is reached, or the bot cannot
         // post in threads.
         if (getFallbackKind(error) !== 'channel' && getFallbackKind(error) !== 'answer') throw error;
-        log.warn('a thread can not be used; the answer goes to the channel', {
-          thread: root,
-          code: getErrorCode(error),
-        });
+        log.warn('thread is unusable; posting in the channel', { thread: root, code: getErrorCode(error) });
         return send(address.channel, root);
       }
     },

@@ -44,61 +44,81 @@ export function createRegistry(version: string): MetricsRegistry {
   function gauge<T extends string>(name: string, help: string, ...labelNames: readonly T[]): Gauge<T> {
     return new Gauge({ name: `${PREFIX}${name}`, help, labelNames: [...labelNames], registers: [register] });
   }
-  const build = gauge('build_info', 'Version of Lockstep and of Node.js, always 1', 'version', 'node');
-  const reloaded = gauge('config_last_reload_successful', 'Whether the configuration that was read last counts');
-  const healthy = gauge('cluster_in_step', 'Every member serves and nothing is out of step', 'cluster');
+  /**
+   * Registers a per-cluster probe gauge twice: under `name`, and under a deprecated alias that has `look` in place of
+   * `probe`.
+   */
+  function probeGauge(name: string, help: string): readonly Gauge<'cluster'>[] {
+    return withDeprecatedAlias(name, help).map((metric) => gauge(metric.name, metric.help, 'cluster'));
+  }
+  const build = gauge('build_info', 'Lockstep and Node.js versions; the value is always 1', 'version', 'node');
+  const reloaded = gauge('config_last_reload_successful', 'Whether the last configuration reload succeeded');
+  const healthy = gauge(
+    'cluster_in_step',
+    'Whether the cluster is healthy: all members are online and there is no version skew',
+    'cluster',
+  );
   const member = gauge(
     'member_state',
-    'What each member did at the last look: 1 for that state',
+    'Member state at the last probe: 1 for the current state, 0 for the others',
     'cluster',
     'member',
     'state',
   );
-  const findings = gauge('findings', 'Findings of the last look', 'cluster', 'kind', 'severity');
-  const lastProbeAt = gauge('last_look_timestamp_seconds', 'When the last look ended', 'cluster');
-  const lastProbeDuration = gauge('last_look_duration_seconds', 'How long the last look took', 'cluster');
-  const lastCompleteProbeAt = gauge(
-    'last_complete_look_timestamp_seconds',
-    'When every member answered last',
-    'cluster',
+  const findings = gauge('findings', 'Number of findings at the last probe', 'cluster', 'kind', 'severity');
+  const lastProbeAt = probeGauge('last_probe_timestamp_seconds', 'Unix time at which the last probe finished');
+  const lastProbeDuration = probeGauge('last_probe_duration_seconds', 'Duration of the last probe');
+  const lastCompleteProbeAt = probeGauge(
+    'last_complete_probe_timestamp_seconds',
+    'Unix time of the last probe to which all members responded',
   );
-  const period = gauge('watch_period_seconds', 'How often a watched cluster is looked at', 'cluster');
-  const openRuns = gauge('runs_open', 'Runs that were approved and have not ended', 'strategy', 'state');
-  const approvals = gauge('approvals_pending', 'Plans that wait for an approval');
-  const cards = gauge('cards_waiting', 'Messages that a chat has not taken yet', 'platform');
-  const cardAge = gauge('oldest_waiting_card_seconds', 'How long the oldest of them has waited', 'platform');
-  const chats = gauge('chat_connected', 'Whether the chat is connected', 'platform');
+  const period = gauge('watch_period_seconds', 'Interval between probes of a monitored cluster', 'cluster');
+  const openRuns = gauge('runs_open', 'Number of approved runs that have not finished', 'strategy', 'state');
+  const approvals = gauge('approvals_pending', 'Number of plans awaiting approval');
+  const cards = gauge('cards_waiting', 'Number of messages not yet delivered to the chat platform', 'platform');
+  const cardAge = gauge('oldest_waiting_card_seconds', 'Age of the oldest undelivered message', 'platform');
+  const chats = gauge('chat_connected', 'Whether the chat platform is connected', 'platform');
   const endedRuns = new Counter({
     name: `${PREFIX}runs_ended_total`,
-    help: 'Runs by strategy and outcome, of all time',
+    help: 'Total number of finished runs by strategy and outcome',
     labelNames: ['strategy', 'outcome'],
     registers: [register],
   });
-  const probeDuration = new Histogram({
-    name: `${PREFIX}look_duration_seconds`,
-    help: 'Time that a look at all members of a cluster took',
-    buckets: PROBE_BUCKETS,
-    registers: [register],
-  });
+  const probeDuration = withDeprecatedAlias(
+    'probe_duration_seconds',
+    'Time taken to probe all members of a cluster',
+  ).map(
+    ({ name, help }) =>
+      new Histogram({ name: `${PREFIX}${name}`, help, buckets: PROBE_BUCKETS, registers: [register] }),
+  );
   const stepDuration = new Histogram({
     name: `${PREFIX}step_duration_seconds`,
-    help: 'Time that a step took on a member, by what became of it',
+    help: 'Duration of a step on a member, by step type and outcome',
     labelNames: ['step', 'state'],
     buckets: STEP_BUCKETS,
     registers: [register],
   });
-  const clusterGauges = [healthy, member, findings, lastProbeAt, lastProbeDuration, lastCompleteProbeAt, period];
+  const clusterGauges = [
+    healthy,
+    member,
+    findings,
+    ...lastProbeAt,
+    ...lastProbeDuration,
+    ...lastCompleteProbeAt,
+    period,
+  ];
   const scrapeGauges = [...clusterGauges, openRuns, cards, cardAge, chats];
   const completeProbeTimes = new Map<string, number>();
   build.set({ version, node: process.version }, 1);
   reloaded.set(1);
 
   function setProbeGauges({ cluster, members, ...probe }: ProbeMetrics, configured: readonly string[]): void {
-    healthy.set({ cluster }, probe.isInStep ? 1 : 0);
-    lastProbeAt.set({ cluster }, probe.endedAt / 1000);
-    lastProbeDuration.set({ cluster }, getDurationSeconds(probe));
+    healthy.set({ cluster }, probe.isHealthy ? 1 : 0);
+    for (const metric of lastProbeAt) metric.set({ cluster }, probe.endedAt / 1000);
+    for (const metric of lastProbeDuration) metric.set({ cluster }, getDurationSeconds(probe));
     const completedAt = completeProbeTimes.get(cluster);
-    if (completedAt !== undefined) lastCompleteProbeAt.set({ cluster }, completedAt / 1000);
+    if (completedAt !== undefined)
+      for (const metric of lastCompleteProbeAt) metric.set({ cluster }, completedAt / 1000);
     for (const { member: name, state: currentState } of members) {
       if (!configured.includes(name)) continue;
       for (const state of MEMBER_STATES) member.set({ cluster, member: name, state }, state === currentState ? 1 : 0);
@@ -137,7 +157,7 @@ export function createRegistry(version: string): MetricsRegistry {
       if (lastProbes.get(probe.cluster)?.endedAt === probe.endedAt) return;
       lastProbes.set(probe.cluster, probe);
       if (probe.isComplete) completeProbeTimes.set(probe.cluster, probe.endedAt);
-      probeDuration.observe(getDurationSeconds(probe));
+      for (const metric of probeDuration) metric.observe(getDurationSeconds(probe));
     },
     recordStep: ({ kind, state, tookMs }) => stepDuration.observe({ step: kind, state }, Math.max(0, tookMs) / 1000),
     reloaded: (isApplied) => reloaded.set(isApplied ? 1 : 0),
@@ -151,4 +171,12 @@ export function createRegistry(version: string): MetricsRegistry {
 /** Returns the probe duration in seconds. Never negative, even if the system clock was set back during the probe. */
 function getDurationSeconds({ startedAt, endedAt }: Pick<ProbeMetrics, 'startedAt' | 'endedAt'>): number {
   return Math.max(0, endedAt - startedAt) / 1000;
+}
+
+/** Version 0.1 published the probe metrics with `look` in their names. Existing dashboards and alerts still use those. */
+function withDeprecatedAlias(name: string, help: string): readonly { readonly name: string; readonly help: string }[] {
+  return [
+    { name, help },
+    { name: name.replace('probe', 'look'), help: `Deprecated alias of ${PREFIX}${name}` },
+  ];
 }

@@ -1,6 +1,7 @@
 /**
  * Minimal read-only HTTP server for health checks and metrics scrapes. It serves text only and has no authentication.
- * If the port is in use, listening is retried, because the previous Lockstep process may still be finishing a step.
+ * If the port is in use, listening is retried, because the previous Lockstep process may still be finishing a step of a
+ * run.
  */
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
@@ -41,14 +42,14 @@ export function startMetricsServer(options: MetricsServerOptions): MetricsServer
     const respond = (status: number, text: string, contentType = PLAIN_TEXT): void => {
       response.writeHead(status, { 'content-type': contentType, 'cache-control': 'no-store' }).end(text);
     };
-    if (handler === undefined) return respond(404, `There are ${Object.keys(options.pages).join(', ')}.\n`);
+    if (handler === undefined) return respond(404, `Available paths: ${Object.keys(options.pages).join(', ')}.\n`);
     if (request.method !== 'GET' && request.method !== 'HEAD') return respond(405, `${formatMethodNotAllowed()}\n`);
     Promise.resolve()
       .then(handler)
       .then(
         ({ status, text, contentType }) => respond(status, text, contentType),
         (cause: unknown) => {
-          log.error('a page for whoever watches could not be made', { path }, cause);
+          log.error('metrics server request failed', { path }, cause);
           respond(503, `${formatEndpointError()}\n`);
         },
       );
@@ -79,7 +80,7 @@ export function startMetricsServer(options: MetricsServerOptions): MetricsServer
         return address !== null && typeof address === 'object' ? address.port : port;
       } catch (error) {
         const reason = error instanceof Error ? error.message : String(error);
-        if (reason !== lastLoggedReason) log.warn('nobody can read /metrics yet: this is tried again', { reason });
+        if (reason !== lastLoggedReason) log.warn('metrics server cannot listen; retrying', { reason });
         lastLoggedReason = reason;
         await timers.sleep(RETRY_DELAY_MS, stopped);
       }

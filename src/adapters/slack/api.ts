@@ -1,7 +1,7 @@
 /**
  * Thin wrapper around Slack's Web API client. Methods reject with the SDK's errors. SDK retries are disabled, because
- * interactive replies and the outbox each have their own retry policy. A rate-limited method is not called again until
- * its delay has passed, because the limits apply to the whole workspace
+ * interactive replies and the outbox (the queue of undelivered cards) each have their own retry policy. A rate-limited
+ * method is not called again until its delay has passed, because the limits apply to the whole workspace
  * (https://docs.slack.dev/apis/web-api/rate-limits).
  */
 import { webApi, type Logger } from '@slack/bolt';
@@ -94,7 +94,7 @@ export function createApi(options: ApiOptions): SlackApi {
         signal: AbortSignal.timeout(TIMEOUT_MS),
       });
       await response.arrayBuffer();
-      if (!response.ok) throw new Error(`a response_url answered ${response.status}`);
+      if (!response.ok) throw new Error(`response_url returned HTTP ${response.status}`);
     },
   };
 }

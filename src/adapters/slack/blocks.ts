@@ -1,12 +1,12 @@
 /**
  * Renders platform-neutral message blocks as Slack `mrkdwn`, escaping all text. Command output appears only inside code
- * fences. An image is uploaded separately in the message's thread, so its block shows only its name.
+ * fences. An image is uploaded separately in the message's thread, so its block shows only its alt text and file name.
  */
 import type { Block, Inline } from '../../chat/message.ts';
 import { toVisibleLine } from '../../chat/visible.ts';
 import { shortTime } from '../../messages/cards/values.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { truncate } from '../chat-common/truncate.ts';
+import { truncate } from '../../domain/common/truncate.ts';
 import type { MessagePart } from './clamp.ts';
 import { formatBold, escapeText, toFenceLines, escapeLineStart, toLinkTarget, formatInlineCode } from './escape.ts';
 import { MAX_TABLE_WIDTH } from './limits.ts';
@@ -17,14 +17,14 @@ const USER_PRINCIPAL = /^slack:([UW][A-Z0-9]{1,20})$/;
 const GROUP_PRINCIPAL = /^slack:group:(S[A-Z0-9]{1,20})$/;
 const MAX_TITLE_LENGTH = 200;
 /**
- * A foldable code block with more lines than this is replaced by a one-line note, because its first lines alone are of
- * no use.
+ * A code block that is marked `fold` and has more lines than this is replaced by a one-line note, because its first
+ * lines alone are of no use.
  */
 const MAX_UNFOLDED_LINES = 6;
 
 export interface BlockParts {
   readonly parts: readonly MessagePart[];
-  /** Descriptions of the content that was folded. */
+  /** Descriptions of the long code blocks that were collapsed to a one-line note. */
   readonly folded: readonly string[];
 }
 
@@ -51,7 +51,7 @@ export function renderBlock(block: Block): BlockParts {
   }
 }
 
-/** Wraps text in a single part. Blank text yields no part, because Slack rejects empty blocks. */
+/** Wraps text in a single message part. Blank text yields no part, because Slack rejects empty blocks. */
 function toSinglePart(kind: 'text' | 'note', text: string): BlockParts {
   return { parts: text.trim() === '' ? [] : [{ kind, text }], folded: [] };
 }
@@ -125,7 +125,7 @@ function renderCode(block: Extract<Block, { kind: 'code' }>): BlockParts {
   const title = block.title === null ? '' : escapeLineStart(escapeText(truncate(block.title, MAX_TITLE_LENGTH)));
   const name = title === '' ? 'the output' : `“${title.replace(/:$/, '')}”`;
   if (block.fold === true && lines.length > MAX_UNFOLDED_LINES) {
-    const note = `${title === '' ? escapeText(name) : title} ${lines.length} lines, folded`;
+    const note = `${title === '' ? escapeText(name) : title} ${SLACK_DELIVERY.tooLongToShow(lines.length)}`;
     return { parts: [{ kind: 'note', text: note }], folded: [`${lines.length} lines of ${name}`] };
   }
   return { parts: [{ kind: 'fenced', title, lines, name, isUnfenced: false }], folded: [] };

@@ -1,6 +1,6 @@
 /**
- * Converts card actions to Slack buttons and parses button clicks. `action_id` holds the opaque action token, and
- * `value` holds the text prompt, if any. Confirmations use Slack's built-in dialog.
+ * Converts card actions to Slack buttons and parses button clicks. `action_id` holds an opaque token that identifies
+ * the action. `value` holds the prompt to show if the button asks for text. Confirmations use Slack's built-in dialog.
  */
 import { z } from 'zod';
 import type { Action, InputPrompt } from '../../chat/message.ts';
@@ -37,7 +37,7 @@ function buildButton(action: Action, index: number): Json {
     type: 'button',
     text: {
       type: 'plain_text',
-      text: textOrDefault(toPlainText(action.label, BUTTON_LIMITS.text), 'Go'),
+      text: textOrDefault(toPlainText(action.label, BUTTON_LIMITS.text), 'Continue'),
       emoji: false,
     },
     action_id: toActionId(action, index),
@@ -50,9 +50,9 @@ function buildButton(action: Action, index: number): Json {
 /** https://docs.slack.dev/reference/block-kit/composition-objects/confirmation-dialog-object */
 function buildConfirmDialog(action: Action, confirm: NonNullable<Action['confirm']>): Json {
   return {
-    title: plainTextObject(textOrDefault(toPlainText(confirm.title, BUTTON_LIMITS.confirmTitle), 'Really?')),
-    text: plainTextObject(textOrDefault(toPlainText(confirm.text, BUTTON_LIMITS.confirmText), 'Really?')),
-    confirm: plainTextObject(textOrDefault(toPlainText(action.label, BUTTON_LIMITS.confirmButton), 'Go')),
+    title: plainTextObject(textOrDefault(toPlainText(confirm.title, BUTTON_LIMITS.confirmTitle), 'Please confirm')),
+    text: plainTextObject(textOrDefault(toPlainText(confirm.text, BUTTON_LIMITS.confirmText), 'Please confirm')),
+    confirm: plainTextObject(textOrDefault(toPlainText(action.label, BUTTON_LIMITS.confirmButton), 'Continue')),
     deny: plainTextObject('Not now'),
     style: action.style === 'danger' ? 'danger' : 'primary',
   };
@@ -75,7 +75,7 @@ export function parseButton(actionId: string, value: string | undefined): Clicke
 
 const PROMPT_SCHEMA = z.object({
   title: z.string().min(1).catch('Lockstep'),
-  label: z.string().min(1).catch('Words'),
+  label: z.string().min(1).catch('Comment'),
   required: z.boolean().catch(false),
 });
 

@@ -1,7 +1,7 @@
 /**
  * Fits message parts into Slack's size limits. Each part is first cut to its own limit, then the largest is shortened
- * until the whole message fits. Describes what was omitted so that the message can say so. The last part, which holds
- * the next command to run, is never dropped.
+ * until the whole message fits. Describes what was omitted so that the message can say so. The last part, which tells
+ * the user which command to run next, is never dropped.
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { fitParts, type PartSizer, type FitItem } from '../chat-common/size-budget.ts';
@@ -32,7 +32,7 @@ const BLOCK_OVERHEAD = 90;
 const MIN_PART_LENGTH = 200;
 const MAX_LINE_LENGTH = 600;
 
-/** Shortens the parts to fit `budget` characters of JSON and `limit` blocks. */
+/** Shortens a message's parts to fit `budget` characters of JSON and `limit` blocks. */
 export function clampParts(parts: readonly MessagePart[], budget: number, limit: number): ClampResult {
   const items: FitItem<MessagePart>[] = mergeTexts(parts, limit).map((part) => ({
     part,

@@ -5,6 +5,7 @@
  */
 import { App, HTTPReceiver, webApi, type Logger, type Receiver } from '@slack/bolt';
 import type { ChatStartResult } from '../../app/inbound/chat-api.ts';
+import { computeBackoffMs } from '../../domain/time/backoff.ts';
 import type { Clock, Log, Timers } from '../../ports/system.ts';
 import type { DeliveryFailure } from '../chat-common/error-table.ts';
 import { buildClientOptions, type SlackApi } from './api.ts';
@@ -37,7 +38,9 @@ export interface Connection {
   readonly app: App;
   /** Returns the bot's user ID, or null until `auth.test` has succeeded. */
   readonly botUser: () => string | null;
-  /** Returns the IDs of the workspace and its organization. Empty until `auth.test` has succeeded. */
+  /**
+   * Returns the IDs of the bot's workspace and its Enterprise Grid organization. Empty until `auth.test` has succeeded.
+   */
   readonly workspaceIds: () => readonly string[];
   readonly isUp: () => boolean;
   /** Returns why Slack is disconnected, or null if it is connected or no attempt has been made yet. */
@@ -91,7 +94,7 @@ export function createConnection(options: ConnectOptions): Connection {
       }),
   });
   app.error((error) => {
-    log.error('a Slack event could not be handled', {}, error);
+    log.error('failed to handle a Slack event', {}, error);
     return Promise.resolve();
   });
 
@@ -118,7 +121,7 @@ export function createConnection(options: ConnectOptions): Connection {
       failures += 1;
       isUp = false;
       log.warn('Slack is not connected', { reason, attempt: failures });
-      await timers.sleep(computeBackoff(failures, requestedMs), stopping.signal);
+      await timers.sleep(computeReconnectDelayMs(failures, requestedMs), stopping.signal);
     };
     while (!stopping.signal.aborted) {
       try {
@@ -157,11 +160,15 @@ export function createConnection(options: ConnectOptions): Connection {
       return started;
     },
     reconnect() {
-      link.close().catch((error: unknown) => log.debug('closing Slack', { reason: String(error) }));
+      link
+        .close()
+        .catch((error: unknown) => log.debug('failed to close the Slack connection', { reason: String(error) }));
     },
     async stop() {
       stopping.abort();
-      const closing = link.close().catch((error: unknown) => log.debug('closing Slack', { reason: String(error) }));
+      const closing = link
+        .close()
+        .catch((error: unknown) => log.debug('failed to close the Slack connection', { reason: String(error) }));
       // Do not wait indefinitely for a peer that does not acknowledge the close.
       const cancelTimeout = new AbortController();
       await Promise.race([closing, timers.sleep(CLOSE_TIMEOUT_MS, cancelTimeout.signal)]);
@@ -186,7 +193,10 @@ interface ReceiverSetup {
   readonly link: EventLink;
   readonly otherConnections: () => number;
   readonly openSocket: (() => Promise<unknown>) | null;
-  /** Suffix for the startup message with the listening address. Empty in Socket Mode. */
+  /**
+   * Text with the HTTP listening address, appended to the message that Lockstep prints at startup. Empty in Socket
+   * Mode.
+   */
   readonly listenSuffix: string;
 }
 
@@ -200,7 +210,7 @@ function createSocketReceiver(appToken: string, options: ConnectOptions, app: ()
   const link = createSocketLink({ ...options, appToken, clientOptions: buildClientOptions(options) }, app);
   const appClient = new webApi.WebClient(appToken, buildClientOptions(options));
   return {
-    // This receiver only delegates: the link creates an SDK receiver for each socket.
+    // Bolt requires a receiver, but this one only delegates to `link`, which creates an SDK receiver for each socket.
     receiver: { init: () => undefined, start: () => link.open(), stop: () => link.close() },
     link,
     otherConnections: () => link.otherConnections(),
@@ -261,9 +271,12 @@ function getRequestedDelay(failure: DeliveryFailure): number {
   return failure.kind === 'retry' ? failure.afterMs : BLOCKED_RETRY_DELAY_MS;
 }
 
-/** Computes an exponential backoff from 0.25 s to 30 s. `requestedMs` is used instead if it is longer than 30 s. */
-function computeBackoff(failures: number, requestedMs: number): number {
-  const backoff = Math.min(INITIAL_BACKOFF_MS * 2 ** Math.min(failures - 1, 10), MAX_BACKOFF_MS);
+/**
+ * Computes an exponential backoff from 0.25 s to 30 s. `requestedMs`, the delay that the last failure calls for, is
+ * used instead if it is longer than 30 s.
+ */
+function computeReconnectDelayMs(failures: number, requestedMs: number): number {
+  const backoff = computeBackoffMs(failures - 1, INITIAL_BACKOFF_MS, MAX_BACKOFF_MS);
   return requestedMs > MAX_BACKOFF_MS || backoff > requestedMs ? Math.max(backoff, requestedMs) : backoff;
 }
 

@@ -1,7 +1,7 @@
 /**
  * Posts and edits Slack messages. Falls back to the channel if a thread is unusable, and to `fallback.ts` if the bot
- * cannot post in the channel. Delivered nonces are remembered in memory; `post-once.ts` handles posts whose response
- * was lost. Failures are returned as values; the methods never reject.
+ * cannot post in the channel. The nonces (idempotency keys) of delivered posts are remembered in memory; `post-once.ts`
+ * handles posts whose response was lost. Failures are returned as values; the methods never reject.
  */
 import { randomUUID } from 'node:crypto';
 import type { Address, DeliveryResult, RenderedMessage } from '../../ports/chat.ts';
@@ -57,8 +57,8 @@ export function createMessageSender({ api, replies, threads, log }: MessageSende
   function edit(address: Address, externalId: string, rendered: RenderedMessage): Promise<DeliveryResult> {
     return tryDeliver(async () => {
       if (isUneditable(externalId)) {
-        // The original message cannot be edited, so post a new one. If the bot has been invited since, the new message
-        // is editable.
+        // The original message was sent through a fallback and cannot be edited, so post a new one. If the bot has
+        // since been invited to the channel, the new message is editable.
         return address.user === null
           ? postPublicly(address, rendered, randomUUID())
           : fallbacks.sendPrivately(address, address.user, rendered);
@@ -82,7 +82,7 @@ export function createMessageSender({ api, replies, threads, log }: MessageSende
     } catch (error) {
       const fallbackKind = getFallbackKind(error);
       if (thread !== null && fallbackKind === 'channel') {
-        log.warn('a thread takes nothing; its message goes to the channel', {
+        log.warn('thread is unusable; posting in the channel', {
           channel: address.channel,
           code: getErrorCode(error),
         });
@@ -112,10 +112,11 @@ export function createMessageSender({ api, replies, threads, log }: MessageSende
     const channel = getString(response, 'channel') ?? address.channel;
     const root = thread === null ? null : getString(getRecord(response, 'message'), 'thread_ts');
     // If the thread's root message was deleted, Slack returns `ok` and posts in the channel instead.
-    if (root !== thread) log.warn('a thread is gone; its message stands in the channel', { channel, thread });
+    if (root !== thread)
+      log.warn('thread no longer exists; the message was posted in the channel', { channel, thread });
     await sendFiles({ api, log }, { channel, thread: root ?? ts }, rendered.files ?? []);
-    // A direct message lands in a conversation whose ID is only known from the response, so include it in the external
-    // ID.
+    // A direct message lands in a conversation whose ID is only known from Slack's response, so include that ID in
+    // `externalId`, which later edits use to find the message.
     return { kind: 'delivered', externalId: channel === address.channel ? ts : `${channel}/${ts}` };
   }
 

@@ -51,7 +51,10 @@ function checkClock({ api, connection }: CheckOptions): readonly DoctorCheck[] {
   return [{ id: 'slack-clock', target: TARGET, state: acceptsRequests ? 'warn' : 'fail', next }];
 }
 
-/** Checks that a user group is readable and not empty. Otherwise, a role granted to the group applies to no one. */
+/**
+ * Checks that a user group is readable and not empty. Otherwise, a Lockstep role granted to the group applies to no
+ * one.
+ */
 async function checkGroup(api: Pick<SlackApi, 'call'>, group: string): Promise<DoctorCheck> {
   const id = 'slack-group';
   try {

@@ -7,8 +7,9 @@ import { buildErrorTable, type ErrorRule, type ErrorRow } from '../chat-common/e
 import { SLACK_API_ERRORS } from '../../messages/slack/api-errors.ts';
 
 /**
- * Fallback for a rejected message. `answer`: the bot cannot post in the channel, but can reply to the command.
- * `channel`: only the thread is unusable. `smaller`: the card's blocks were rejected.
+ * Fallback for a rejected message. `answer`: the bot cannot post in the channel, so reply to the user's command.
+ * `channel`: only the thread is unusable, so post in its channel. `smaller`: the blocks were rejected, so retry with
+ * less content.
  */
 export type FallbackKind = 'answer' | 'channel' | 'smaller';
 

@@ -4,7 +4,7 @@
  */
 import { webApi } from '@slack/bolt';
 import { toVisibleLine } from '../../chat/visible.ts';
-import { truncate } from '../chat-common/truncate.ts';
+import { truncate } from '../../domain/common/truncate.ts';
 import { transientFailure, type DeliveryFailure } from '../chat-common/error-table.ts';
 import { getString } from './json.ts';
 import { ERROR_RULES, type FallbackKind } from './error-codes.ts';
@@ -15,7 +15,7 @@ export function getErrorCode(error: unknown): string | null {
   return error instanceof webApi.WebAPIPlatformError ? error.data.error : null;
 }
 
-/** Returns the fallback that applies to the error, or null if there is none. */
+/** Returns the alternative way to deliver a message after this error, or null if there is none. */
 export function getFallbackKind(error: unknown): FallbackKind | null {
   return ERROR_RULES.get(getErrorCode(error) ?? '')?.fallback ?? null;
 }
@@ -68,7 +68,7 @@ function formatMissingScope(data: unknown, fallback: string): string {
 
 /** Formats the innermost cause, which is the most specific: `ECONNREFUSED` rather than `fetch failed`. */
 function formatCause(error: unknown): string {
-  let description = 'no answer';
+  let description = 'no response';
   for (let current: unknown = error, depth = 0; current instanceof Error && depth < 6; depth += 1) {
     description = getString(current, 'code') ?? current.message;
     current = current instanceof webApi.WebAPIRequestError ? current.original : current.cause;

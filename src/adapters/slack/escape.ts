@@ -5,7 +5,7 @@
  * backticks are replaced.
  */
 import { toVisibleLine, toVisibleLines } from '../../chat/visible.ts';
-import { truncate } from '../chat-common/truncate.ts';
+import { truncate } from '../../domain/common/truncate.ts';
 
 /** Maps each formatting character to the look-alike that replaces it. */
 export const LOOKALIKES = { '*': '∗', '~': '∼', '`': 'ˋ', _: 'ˍ', ':': '∶', '>': '›' } as const;

@@ -15,11 +15,14 @@ import type { Replies } from './replies.ts';
 import type { ActiveThreads } from './threads.ts';
 
 export interface Fallbacks {
-  /** Sends a private reply as an ephemeral message, or else through the user's command, or else as a direct message. */
+  /**
+   * Sends a private reply as an ephemeral message, or else to the `response_url` of the user's command, or else as a
+   * direct message.
+   */
   sendPrivately(address: Address, user: string, rendered: RenderedMessage): Promise<DeliveryResult>;
   /**
-   * Delivers a message that Slack rejected with `rejection`: through a recent command in the channel, or else by direct
-   * message to the user who ran that command. Returns null if there is no such command.
+   * Delivers a message that Slack rejected with `rejection`: to the `response_url` of a recent command in the channel,
+   * or else by direct message to the user who ran that command. Returns null if there is no such command.
    */
   replyViaCommand(address: Address, rendered: RenderedMessage, rejection: unknown): Promise<DeliveryResult | null>;
 }
@@ -32,8 +35,8 @@ export interface FallbackDeps {
 }
 
 /**
- * External ID prefix for messages that cannot be edited, such as ephemeral messages and replies through a
- * `response_url`.
+ * Prefix of the `externalId` (the stored ID of a posted message) for messages that cannot be edited, such as ephemeral
+ * messages and replies through a `response_url`.
  */
 const UNEDITABLE_PREFIX = 'once:';
 const INVITE_NOTE = SLACK_DELIVERY.noUpdatesNotInChannel();
@@ -68,14 +71,16 @@ export function createFallbacks({ api, replies, threads, log }: FallbackDeps): F
   }
 
   /**
-   * Repeats the denial of a button click as a direct message. Slack shows an ephemeral message only to an active user,
-   * so a user who clicks and puts the phone away would assume that the action succeeded.
+   * Repeats, as a direct message, the reply that a button click was denied. Slack shows an ephemeral message only to an
+   * active user, so a user who clicks and puts their phone away would assume that the action succeeded.
    */
   async function repeatDenialDirectly(user: string, rendered: RenderedMessage): Promise<void> {
     try {
       await sendDirectMessage(user, rendered);
     } catch (error) {
-      log.warn('why a click was refused could not be said directly', { reason: toDeliveryFailure(error).reason });
+      log.warn('failed to send the denial of a button click by direct message', {
+        reason: toDeliveryFailure(error).reason,
+      });
     }
   }
 
@@ -121,19 +126,19 @@ export function createFallbacks({ api, replies, threads, log }: FallbackDeps): F
         }),
       );
     } catch (error) {
-      log.warn('a command could not be answered; its person is told directly', {
+      log.warn('cannot reply to the command; falling back to a direct message', {
         reason: toDeliveryFailure(error).reason,
       });
       return sendDirectMessage(requester.user, rendered, buildRedirectNote(channel, rejection));
     }
-    log.warn('answered through the command itself: the bot may not write there', { channel });
+    log.warn('bot cannot post in the channel; replied through the command', { channel });
     await deliverFiles(address, requester.user, rendered, 'not-a-member');
     return { kind: 'delivered', externalId: `${UNEDITABLE_PREFIX}${channel}` };
   }
 
   /**
-   * Sends the files by direct message after the reply that announced them. A failure is reported privately in the
-   * channel of that reply.
+   * Sends a reply's attachments by direct message, for a reply that could not carry them. A failure is reported
+   * privately in the channel of that reply.
    */
   async function deliverFiles(
     address: Address,
@@ -146,7 +151,7 @@ export function createFallbacks({ api, replies, threads, log }: FallbackDeps): F
     try {
       await sendPrivately({ ...address, user }, user, problem);
     } catch (error) {
-      log.warn('that files could not be given could not be said', { reason: toDeliveryFailure(error).reason });
+      log.warn('failed to notify the user that files were not sent', { reason: toDeliveryFailure(error).reason });
     }
   }
 
@@ -190,8 +195,8 @@ export function getThreadTs({ thread, channel }: Address): string | null {
 }
 
 /**
- * Splits an external ID into channel and `ts`. A direct message has the ID `channel/ts`, because its conversation ID is
- * only known from Slack's response.
+ * Splits the stored ID of a posted message into channel and `ts`. A direct message has the ID `channel/ts`, because its
+ * conversation ID is only known from Slack's response.
  */
 export function parseExternalId(
   externalId: string,

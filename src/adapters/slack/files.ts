@@ -37,11 +37,11 @@ export async function sendFiles(
     );
   } catch (error) {
     const { reason } = toDeliveryFailure(error);
-    log.warn('files could not be sent', { channel: target.channel, files: files.length, reason });
+    log.warn('failed to upload files', { channel: target.channel, files: files.length, reason });
     const names = files.slice(0, MESSAGE_LIMITS.files).map(({ name }) => formatInlineCode(name));
     await postNotice(api, target, SLACK_DELIVERY.filesFailed(names.join(', '), escapeText(reason))).catch(
       (notifyError: unknown) => {
-        log.warn('that files could not be sent could not be said', { reason: toDeliveryFailure(notifyError).reason });
+        log.warn('failed to post the notice about a failed upload', { reason: toDeliveryFailure(notifyError).reason });
       },
     );
   }
@@ -111,7 +111,7 @@ export async function sendFilesDirectly(
     return null;
   } catch (error) {
     const { reason } = toDeliveryFailure(error);
-    log.warn('files could not be given in a direct message', { files: files.length, reason });
+    log.warn('failed to send files by direct message', { files: files.length, reason });
     return buildSendFailureNotice(input, reason);
   }
 }
@@ -122,7 +122,10 @@ function buildSendFailureNotice(
 ): RenderedMessage {
   const names = files.map(({ name }) => name).join(', ');
   const next = formatFileFallbackHint(why === 'not-a-member');
-  const blocks = [text(SLACK_DELIVERY.couldNotSend(), mono(names), ` directly: ${reason}`), nextStepBlock(next)];
+  const blocks = [
+    text(SLACK_DELIVERY.couldNotSend(), mono(names), SLACK_DELIVERY.asDirectMessage(reason)),
+    nextStepBlock(next),
+  ];
   return { message: message(SLACK_DELIVERY.notSentDirectly(names), 'warning', blocks), data: null };
 }
 

@@ -18,14 +18,14 @@ export const FORM_CALLBACK_ID = 'lockstep-form';
 export const PROMPT_CALLBACK_ID = 'lockstep-ask';
 const TEXT_FIELD_ID = 'words';
 
-/** Where to send the reply. Stored in the modal's private metadata. */
+/** Where to reply when a modal is submitted. Stored in the modal's private metadata. */
 export interface FormOrigin {
   readonly channel: string;
   readonly thread: string | null;
 }
 
 /**
- * Returns the command whose form should open, which happens when the line is only the name of a command that has a
+ * Returns the command whose form should open, which happens when the user typed only the name of a command that has a
  * form.
  */
 export function findFormCommand(commands: readonly CommandShape[], line: string): CommandShape | undefined {
@@ -55,7 +55,7 @@ export function buildPromptForm(token: string, ask: InputPrompt, origin: FormOri
     multiline: true,
     max_length: MAX_TEXT_INPUT_LENGTH,
   };
-  const label = plainTextObject(textOrDefault(toPlainText(ask.label, MODAL_LIMITS.label), 'Words'));
+  const label = plainTextObject(textOrDefault(toPlainText(ask.label, MODAL_LIMITS.label), 'Comment'));
   const block = { type: 'input', block_id: TEXT_FIELD_ID, optional: !ask.required, label, element };
   return buildModal(PROMPT_CALLBACK_ID, { ...origin, token }, ask.title, [block]);
 }
@@ -109,7 +109,7 @@ function buildOption({ label, value }: Choice): Json {
 
 export type FormSubmission =
   | { readonly kind: 'fields'; readonly origin: FormOrigin; readonly command: string; readonly fields: Given }
-  | { readonly kind: 'press'; readonly origin: FormOrigin; readonly token: string; readonly words: string | null };
+  | { readonly kind: 'press'; readonly origin: FormOrigin; readonly token: string; readonly text: string | null };
 
 const OPTIONAL_TEXT = z.string().min(1).nullable().catch(null);
 /** Schema of the private metadata that is set when a modal opens and returned on submission. */
@@ -130,7 +130,7 @@ export function parseFormSubmission(view: Json, commands: readonly CommandShape[
   if (view['callback_id'] === PROMPT_CALLBACK_ID) {
     return token === null
       ? null
-      : { kind: 'press', origin, token, words: readFieldValue(values, TEXT_FIELD_ID)?.trim() ?? null };
+      : { kind: 'press', origin, token, text: readFieldValue(values, TEXT_FIELD_ID)?.trim() ?? null };
   }
   const command = commands.find(({ name }) => name === metadata.command);
   if (view['callback_id'] !== FORM_CALLBACK_ID || command === undefined) return null;

@@ -21,14 +21,14 @@ function buildHomeView(message: Message): Json {
 }
 
 export async function publishHome(
-  { api, log, surface }: { readonly api: SlackApi; readonly log: Log; readonly surface: ChatApi },
+  { api, log, chatApi }: { readonly api: SlackApi; readonly log: Log; readonly chatApi: ChatApi },
   person: Person,
 ): Promise<void> {
   try {
-    const message = await surface.home(person);
+    const message = await chatApi.home(person);
     await api.call('views.publish', { user_id: person.id, view: buildHomeView(message) });
   } catch (error) {
     const { reason } = toDeliveryFailure(error);
-    log.warn('a Slack home page could not be shown', { user: person.id, reason });
+    log.warn('failed to publish the Slack Home tab', { user: person.id, reason });
   }
 }

@@ -1,6 +1,6 @@
 /**
  * The Slack chat adapter. Wires the modules of this folder into a `ChatAdapter`. Loaded only when Slack is configured,
- * because the SDK alone uses 90 MB.
+ * because the SDK alone uses 90 MB of memory.
  */
 import { setMaxListeners } from 'node:events';
 import type { ChatAdapter } from '../../app/inbound/chat-api.ts';
@@ -19,7 +19,7 @@ import { createActiveThreads } from './threads.ts';
 export interface SlackChatOptions {
   readonly botToken: string;
   readonly receive: ReceiveMode;
-  /** Read on every use, because a configuration reload changes the contents. */
+  /** Read on every use, because a configuration reload changes this array in place. */
   readonly clusters: readonly ClusterConfig[];
   readonly clock: Clock;
   readonly timers: Timers;
@@ -72,7 +72,7 @@ export function createSlackChat(options: SlackChatOptions): ChatAdapter {
         replies,
         threads,
         log,
-        surface: chatApi,
+        chatApi,
         botUser: connection.botUser,
         detached: detached.signal,
         isStopped: () => detached.signal.aborted,

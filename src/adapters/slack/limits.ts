@@ -1,6 +1,6 @@
 /**
- * Slack's limits, each with a link to its documentation. Used by the renderer, forms and the test validator. Lengths
- * are measured in UTF-16 code units, which is never less than the character count that Slack uses.
+ * Slack's limits, each with a link to its documentation. Used by the renderer, forms and the tests that validate
+ * payloads. Lengths are measured in UTF-16 code units, which is never less than the character count that Slack uses.
  */
 
 /** https://docs.slack.dev/reference/methods/chat.postMessage and https://docs.slack.dev/reference/block-kit/blocks */

@@ -1,7 +1,7 @@
 /**
- * Receives Slack events and dispatches them to the app. Each event is acknowledged first and then handled in the
- * background, which includes opening modals and recording where to reply. Pending events are tracked so that shutdown
- * can wait until they are dispatched.
+ * Receives Slack events and dispatches them to Lockstep's command handling. Each event is acknowledged first and then
+ * handled in the background, which includes opening modals and recording where to reply. Pending events are tracked so
+ * that shutdown can wait until they are dispatched.
  */
 import type { App } from '@slack/bolt';
 import type { Inbound } from '../../app/inbound/inbound.ts';
@@ -48,7 +48,7 @@ export interface ListenerDeps {
   readonly replies: Replies;
   readonly threads: ActiveThreads;
   readonly log: Log;
-  readonly surface: ChatApi;
+  readonly chatApi: ChatApi;
   readonly botUser: () => string | null;
   /** Aborted on shutdown, so that commands stop waiting for their results. */
   readonly detached: AbortSignal;
@@ -60,7 +60,7 @@ export interface ListenerDeps {
 }
 
 export interface Listener {
-  /** Resolves when every acknowledged event has been dispatched to the app. */
+  /** Resolves when every acknowledged event has been passed to `ChatApi.handle`. */
   drain(): Promise<void>;
 }
 
@@ -69,18 +69,18 @@ type InboundBody = Inbound['body'];
 const MAX_TRACKED_TRIGGERS = 1_000;
 
 export function listen(options: ListenerDeps): Listener {
-  const { app, api, people, replies, threads, log, surface } = options;
+  const { app, api, people, replies, threads, log, chatApi } = options;
   const pendingTasks = createPendingTasks();
   const openedTriggers = createBoundedMap<true>(MAX_TRACKED_TRIGGERS);
 
   /** Runs the handler of an acknowledged event in the background. Only shutdown waits for it. */
   function runInBackground(work: () => Promise<void>): void {
-    pendingTasks.add(work().catch((cause: unknown) => log.error('a Slack event could not be handled', {}, cause)));
+    pendingTasks.add(work().catch((cause: unknown) => log.error('failed to handle a Slack event', {}, cause)));
   }
 
   /**
-   * Passes an event to the app, which deduplicates and handles it. The result is not awaited, because handling can take
-   * as long as a run.
+   * Passes an event to `ChatApi.handle`, which deduplicates and handles it. The result is not awaited, because handling
+   * can last until a whole run has finished.
    */
   function dispatch(
     deliveryId: string,
@@ -91,10 +91,10 @@ export function listen(options: ListenerDeps): Listener {
   ): void {
     const { channel, thread } = origin;
     const address = { platform: 'slack', channel, user: null, thread } as const;
-    const work = () => surface.handle({ deliveryId, person, address, body, detached: options.detached });
+    const work = () => chatApi.handle({ deliveryId, person, address, body, detached: options.detached });
     (body.kind === 'press' ? replies.afterClick(work) : work())
       .then(async () => after?.())
-      .catch((cause: unknown) => log.error('a Slack event could not be handled', {}, cause));
+      .catch((cause: unknown) => log.error('failed to handle a Slack event', {}, cause));
   }
 
   function recordReplyTarget(event: CommandEvent | ClickEvent | ShortcutEvent | MentionEvent): void {
@@ -112,25 +112,25 @@ export function listen(options: ListenerDeps): Listener {
       await api.call('views.open', { trigger_id: trigger, view });
       return true;
     } catch (error) {
-      log.warn('a Slack form could not be opened', { reason: toDeliveryFailure(error).reason });
+      log.warn('failed to open a Slack form', { reason: toDeliveryFailure(error).reason });
       return false;
     }
   }
 
   async function handleCommand(commandEvent: CommandEvent): Promise<void> {
-    const command = findFormCommand(surface.commands, commandEvent.line);
+    const command = findFormCommand(chatApi.commands, commandEvent.line);
     if (command !== undefined) {
-      // The trigger ID expires after 3 s, so use cached user data instead of calling Slack. Fields without choices
-      // become text inputs.
+      // The trigger ID that opens a modal expires after 3 s, so use cached user data instead of calling Slack. Form
+      // fields without choices become text inputs.
       const form = buildCommandForm(
         command,
-        await fetchFormChoices(surface, people.findCached(commandEvent.user), command),
+        await fetchFormChoices(chatApi, people.findCached(commandEvent.user), command),
         commandEvent,
       );
       if (await openForm(commandEvent.triggerId, form)) return;
     }
     const person = await people.find(commandEvent.user);
-    // If no form was opened, the app reports any missing arguments.
+    // No form was opened, so run the command as typed. The command parser reports any missing arguments.
     dispatch(commandEvent.deliveryId, person, commandEvent, { kind: 'line', text: commandEvent.line });
   }
 
@@ -141,7 +141,7 @@ export function listen(options: ListenerDeps): Listener {
       if (isOpen || button.ask.required) return;
     }
     const person = await people.find(click.user);
-    const refresh = (): Promise<void> => publishHome({ api, log, surface }, person);
+    const refresh = (): Promise<void> => publishHome({ api, log, chatApi }, person);
     const body = { kind: 'press', token: button.token, message: click.messageTs } as const;
     dispatch(click.deliveryId, person, click, body, click.isHome ? refresh : undefined);
   }
@@ -159,13 +159,13 @@ export function listen(options: ListenerDeps): Listener {
 
   async function handleFormSubmit(payload: unknown): Promise<void> {
     const submissionEvent = parseSubmissionEvent(payload);
-    const submission = submissionEvent === null ? null : parseFormSubmission(submissionEvent.view, surface.commands);
+    const submission = submissionEvent === null ? null : parseFormSubmission(submissionEvent.view, chatApi.commands);
     if (submissionEvent === null || submission === null) return;
     const person = await people.find(submissionEvent.user);
     const body: InboundBody =
       submission.kind === 'fields'
         ? { kind: 'fields', command: submission.command, fields: submission.fields }
-        : { kind: 'press', token: submission.token, text: submission.words };
+        : { kind: 'press', token: submission.token, text: submission.text };
     dispatch(submissionEvent.deliveryId, person, submission.origin, body);
   }
 
@@ -198,7 +198,8 @@ export function listen(options: ListenerDeps): Listener {
     await ack();
     runInBackground(() => handleFormSubmit(body));
   });
-  // The SDK acknowledges these events before the listener runs, so they must be handled even during shutdown.
+  // The SDK acknowledges Events API events, such as mentions, before the listener runs, so they must be handled even
+  // during shutdown.
   app.event('app_mention', ({ body }) => {
     const mention = parseMentionEvent(body, options.botUser());
     if (mention === null) return Promise.resolve();
@@ -213,17 +214,14 @@ export function listen(options: ListenerDeps): Listener {
     const user = parseHomeOpenedEvent(body);
     if (user === null) return Promise.resolve();
     runInBackground(async () =>
-      publishHome({ api, log, surface }, await people.find({ id: user, name: null, team: null })),
+      publishHome({ api, log, chatApi }, await people.find({ id: user, name: null, team: null })),
     );
     return Promise.resolve();
   });
   // These are the last events that an uninstalled app receives.
   for (const eventType of ['app_uninstalled', 'tokens_revoked']) {
     app.event(eventType, () => {
-      log.error('the Slack app was taken out of the workspace, or its token revoked', {
-        event: eventType,
-        next: REINSTALL_HINT,
-      });
+      log.error('Slack app was uninstalled or its token was revoked', { event: eventType, next: REINSTALL_HINT });
       return Promise.resolve();
     });
   }
@@ -237,12 +235,13 @@ async function fetchPermalink(api: SlackApi, { channel, messageTs }: ShortcutEve
   try {
     return getString(await api.call('chat.getPermalink', { channel, message_ts: messageTs }), 'permalink');
   } catch {
-    // The bot may not be a member of the message's channel. The note is still useful without a link.
+    // The bot may not be a member of the message's channel. A timeline note is still useful without a link to its
+    // source message.
     return null;
   }
 }
 
-/** Fetches the app's suggestions for each form parameter that is shown as a select menu. */
+/** Fetches Lockstep's suggested values for each form parameter that is shown as a select menu. */
 async function fetchFormChoices(
   chatApi: ChatApi,
   person: Person,

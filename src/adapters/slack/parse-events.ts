@@ -103,7 +103,7 @@ export function parseClickEvent(body: unknown): ClickEvent | null {
   return {
     deliveryId: `slack:action:${data.trigger_id}`,
     user,
-    // A click on the App Home tab has no channel, so reply in the user's direct messages with the app.
+    // A click on the App Home tab has no channel, so reply in the user's direct messages with the bot.
     channel: channel ?? user.id,
     thread,
     isInThread: thread !== null,

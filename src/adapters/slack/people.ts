@@ -4,7 +4,7 @@
  *
  * Group members are cached, and concurrent lookups share one request. A group that has never been read has no members,
  * so roles fail closed. If a refresh fails, the cached members stay valid for a limited time. Mentions and messages
- * include only a user ID, so the name is fetched once if the app has the scope for it.
+ * include only a user ID, so the name is fetched once if the Slack app has the `users:read` scope.
  */
 import type { Person } from '../../domain/common/person.ts';
 import type { Clock, Log } from '../../ports/system.ts';
@@ -38,30 +38,38 @@ export interface PeopleOptions {
   readonly api: Pick<SlackApi, 'call'>;
   readonly clock: Clock;
   readonly log: Log;
-  /** IDs (`S…`) of the user groups named in roles. Read on every use, because the configuration can be reloaded. */
+  /**
+   * IDs (`S…`) of the Slack user groups that the configured roles refer to. Read on every use, because the
+   * configuration can be reloaded.
+   */
   readonly groups: readonly string[];
-  /** Returns the IDs of the workspace and its organization. Empty until Slack has provided them. */
+  /**
+   * Returns the IDs of the bot's workspace and its Enterprise Grid organization. Empty until Slack has provided them.
+   */
   readonly workspaceIds: () => readonly string[];
 }
 
 const MIN_CACHE_TTL_MS = 60_000;
 /**
- * Cache time per configured group. `usergroups.users.list` is limited to 20 calls a minute, so more groups mean less
- * frequent refreshes.
+ * Cache lifetime of group memberships, multiplied by the number of configured groups. `usergroups.users.list` is
+ * limited to 20 calls a minute, so more groups mean less frequent refreshes.
  */
 const CACHE_TTL_PER_GROUP_MS = 4_000;
-/** How long cached members remain valid past their refresh time while Slack cannot be queried. */
+/** How long a user group's cached member list remains valid past its refresh time while Slack cannot be queried. */
 const MAX_STALE_MS = 10 * 60_000;
 const MAX_CACHED_NAMES = 2_000;
 /**
- * Delay before name lookups are retried after a missing scope error. The app may have been reinstalled with the scope
- * by then.
+ * Delay before user name lookups are retried after a `missing_scope` error. The Slack app may have been reinstalled
+ * with the `users:read` scope by then.
  */
 const MISSING_SCOPE_RETRY_MS = 60 * 60_000;
 const USER_ID = /^[UW][A-Z0-9]+$/;
 const GROUP_PRINCIPAL = /^slack:group:(S[A-Z0-9]+)$/;
 
-/** Extracts the distinct Slack user group IDs from a list of principals. */
+/**
+ * Extracts the distinct Slack user group IDs from the users and groups that roles are granted to, such as
+ * `slack:group:S123`.
+ */
 export function extractGroupIds(principals: readonly string[]): readonly string[] {
   return [...new Set(principals.flatMap((principal) => GROUP_PRINCIPAL.exec(principal)?.[1] ?? []))];
 }
@@ -90,7 +98,7 @@ export function createPeople(options: PeopleOptions): People {
       const members = await fetchGroupMembers(api, group);
       groupCache.set(group, { at: clock.monotonicMs(), members });
     } catch (error) {
-      log.warn('the members of a Slack user group can not be read', { group, reason: toDeliveryFailure(error).reason });
+      log.warn('cannot read the members of a Slack user group', { group, reason: toDeliveryFailure(error).reason });
     } finally {
       pendingFetches.delete(group);
     }
@@ -128,7 +136,7 @@ export function createPeople(options: PeopleOptions): People {
       if (name !== null) names.set(id, name);
     } catch (error) {
       if (getErrorCode(error) === 'missing_scope') nextNameLookupAt = clock.monotonicMs() + MISSING_SCOPE_RETRY_MS;
-      log.debug('the name of a person in Slack can not be read', { user: id, reason: toDeliveryFailure(error).reason });
+      log.debug('cannot read the name of a Slack user', { user: id, reason: toDeliveryFailure(error).reason });
     }
   }
 

@@ -39,7 +39,7 @@ export const SCOPES: readonly OAuthScope[] = [
 ];
 
 export function buildManifest(commands: readonly CommandShape[], mode: 'socket' | 'http'): Json {
-  // The URL is a placeholder that the operator must replace with the address of their installation.
+  // `lockstep.example.net` is a placeholder that the operator must replace with the address of their installation.
   const url = mode === 'http' ? { url: `https://lockstep.example.net${EVENTS_PATH}` } : {};
   const requestUrl = mode === 'http' ? { request_url: `https://lockstep.example.net${EVENTS_PATH}` } : {};
   return {

@@ -25,8 +25,8 @@ export interface SlackPayload {
 const OMISSION_NOTICE_LENGTH = 500;
 
 /**
- * Renders a message within `budget` characters of JSON and `maxBlocks` blocks. The defaults are the limits for a
- * message; a view allows more.
+ * Renders a message within `budget` characters of JSON and `maxBlocks` blocks. The defaults are Slack's limits for a
+ * message; the App Home tab allows more.
  */
 export function renderMessage(
   message: Message,
@@ -43,7 +43,7 @@ export function renderMessage(
   const available = budget - JSON.stringify(buttons.blocks).length - OMISSION_NOTICE_LENGTH;
   const { parts: kept, omitted } = clampParts(all, available, maxBlocks - 1 - buttons.blocks.length);
   const folded = rendered.flatMap((each) => each.folded);
-  const hidden = folded.length > 2 ? [`${folded.length} folded texts`] : folded;
+  const hidden = folded.length > 2 ? [SLACK_DELIVERY.longScripts(folded.length)] : folded;
   const missing = [...hidden, ...omitted, ...buttons.omitted];
   const noticeBlock = missing.length === 0 ? [] : [buildContextBlock(formatOmissionNotice(missing, data))];
   return { text: formatSummary(message), blocks: [...kept.map(toBlock), ...noticeBlock, ...buttons.blocks] };

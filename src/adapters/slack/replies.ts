@@ -14,14 +14,18 @@ interface ResponseUrl {
 
 interface Requester {
   readonly user: string;
-  /** Null if the URL has expired or is used up. The user can still be sent a direct message. */
+  /**
+   * The `response_url` of the user's command, or null if it has expired or is used up. The user can still be sent a
+   * direct message.
+   */
   readonly url: string | null;
 }
 
 export interface Replies {
   remember(reply: ResponseUrl): void;
   /**
-   * Consumes one use of the most recent usable URL in the channel: the given user's, or any user's if `user` is null.
+   * Consumes one use of the most recent usable `response_url` in the channel: the given user's, or any user's if `user`
+   * is null.
    */
   take(channel: string, user: string | null): Requester | null;
   /** Runs `work` in a context that marks its messages as replies to a button click. */

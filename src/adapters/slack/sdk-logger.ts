@@ -16,9 +16,9 @@ export function createSdkLogger(log: Log): Logger {
   });
   return {
     debug: () => undefined,
-    info: (...args: unknown[]) => log.debug('the Slack SDK says', toFields(args)),
-    warn: (...args: unknown[]) => log.warn('the Slack SDK warns', toFields(args)),
-    error: (...args: unknown[]) => log.warn('the Slack SDK reports an error', toFields(args)),
+    info: (...args: unknown[]) => log.debug('Slack SDK info', toFields(args)),
+    warn: (...args: unknown[]) => log.warn('Slack SDK warning', toFields(args)),
+    error: (...args: unknown[]) => log.warn('Slack SDK error', toFields(args)),
     setLevel: () => undefined,
     getLevel: () => LogLevel.INFO,
     setName: () => undefined,

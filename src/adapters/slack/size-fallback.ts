@@ -15,7 +15,7 @@ export interface OutgoingCard extends Pick<RenderedMessage, 'message' | 'data'> 
   readonly tail?: readonly Json[];
 }
 
-/** JSON characters reserved for the `tail` blocks. */
+/** JSON characters reserved for `tail`, the blocks that are always appended to a card. */
 const TAIL_RESERVE = 800;
 
 export function sendWithSizeFallback<T>(
@@ -28,7 +28,7 @@ export function sendWithSizeFallback<T>(
     text,
     blocks: [...blocks.slice(0, MESSAGE_LIMITS.blocks - tail.length), ...tail],
   });
-  // A budget of 0 selects the summary-only form.
+  // A size budget of 0 renders only the summary line and the buttons.
   const renderWithin = (budget: number): SlackPayload =>
     budget === 0 ? renderSummaryOnly(message, data) : renderMessage(message, data, budget);
   return sendWithFallback(
@@ -36,7 +36,7 @@ export function sendWithSizeFallback<T>(
     (budget) => send(appendTail(renderWithin(budget))),
     (budget, error) => {
       if (getFallbackKind(error) !== 'smaller' || budget === 0) return null;
-      log.warn('Slack refused the form of a card; it is sent smaller', { code: getErrorCode(error) });
+      log.warn('Slack rejected the blocks of a card; retrying with a smaller card', { code: getErrorCode(error) });
       return budget === fullBudget ? fullBudget / 2 : 0;
     },
   );
@@ -48,8 +48,8 @@ export function buildContextBlock(text: string): Json {
 }
 
 /**
- * Builds a section that mentions the Slack users and groups among the principals. A context block would not work,
- * because its mentions notify no one.
+ * Builds a section block that mentions the Slack users and groups in `principals`, which are IDs such as `slack:U123`.
+ * A context block would not work, because its mentions notify no one.
  */
 export function buildMentionBlocks(principals: readonly string[]): readonly Json[] {
   const mentions = principals.flatMap((principal) => {

@@ -4,10 +4,11 @@
  * closed, because a command fails if no socket is open.
  *
  * The announcements are hidden from the SDK, which would close the socket immediately and then wait 5 s for a reply
- * that never comes. This module also counts the connections that other programs have open for the app.
+ * that never comes. This module also counts the connections that other programs have open for the same Slack app.
  */
 import { SocketModeReceiver, type App, type Logger, type webApi } from '@slack/bolt';
 import type { SocketModeClient } from '@slack/socket-mode';
+import { withTimeout } from '../../ports/abortable.ts';
 import type { Log, Timers } from '../../ports/system.ts';
 import { isRecord, parseJson } from '../../domain/common/json.ts';
 import { getString } from './json.ts';
@@ -61,12 +62,13 @@ export function createSocketLink(options: SocketOptions, app: () => App): Socket
   function handleHello(frame: unknown): void {
     const count = isRecord(frame) ? frame['num_connections'] : null;
     if (typeof count !== 'number') return;
-    // Slack's count includes this process's sockets, even those that are about to be closed.
+    // Slack's connection count includes this process's sockets, even those that are about to be closed.
     otherCount = Math.max(0, count - openClients.size);
     if (otherCount > 0)
-      log.warn('other programs take commands of this Slack app too; each needs an app of its own', {
-        others: otherCount,
-      });
+      log.warn(
+        'other programs are connected to this Slack app and receive some of its commands; use a separate app for each',
+        { others: otherCount },
+      );
   }
 
   /** Opens a socket. The returned `end` promise resolves when that socket must be replaced. */
@@ -109,12 +111,8 @@ export function createSocketLink(options: SocketOptions, app: () => App): Socket
   }
 
   async function openWithTimeout(ms: number, opening: Promise<unknown>): Promise<void> {
-    const cancelTimeout = new AbortController();
-    const outcome = await Promise.race([opening, timers.sleep(ms, cancelTimeout.signal)]).finally(() =>
-      cancelTimeout.abort(),
-    );
-    if (outcome !== 'elapsed') return;
-    opening.catch(() => undefined);
+    const isOpen = opening.then(() => true);
+    if ((await withTimeout(timers, ms, isOpen)) !== null) return;
     throw new SocketRejectedError(SLACK_CONNECTION.noSocket(ms / 1000));
   }
 
@@ -132,7 +130,9 @@ export function createSocketLink(options: SocketOptions, app: () => App): Socket
   }
 
   function closeInBackground(client: Client): void {
-    closeClient(client).catch((error: unknown) => log.debug('closing a Slack socket', { reason: String(error) }));
+    closeClient(client).catch((error: unknown) =>
+      log.debug('failed to close a Slack socket', { reason: String(error) }),
+    );
   }
 
   return {

@@ -13,7 +13,7 @@ type TimelineReader = Pick<AuditReader, 'archived' | 'listTimeline'>;
 
 export type ArchivesVerdict =
   | { readonly kind: 'whole'; readonly files: number; readonly hasExpected: boolean }
-  /** No archive in the directory ends with the entry `last`. */
+  /** An archive file is missing: none in the archive directory ends with the timeline entry `last`. */
   | { readonly kind: 'missing'; readonly last: ChainLink }
   | {
       readonly kind: 'broken';
@@ -22,8 +22,8 @@ export type ArchivesVerdict =
     };
 
 /**
- * Walks the archives from newest to oldest, starting at the last archived entry. Each file must link to the previous
- * one.
+ * Walks the timeline's archive files from newest to oldest, starting at the last archived entry. Each file's hash chain
+ * must continue from the previous file.
  */
 export async function verifyArchives(
   directory: string,
@@ -41,7 +41,7 @@ export async function verifyArchives(
     const read = await readArchive(path);
     if (read.kind !== 'whole') return { kind: 'broken', path, read };
     const { archive } = read;
-    // The file is intact but belongs to a different timeline.
+    // The archive file is intact but belongs to a different timeline.
     if (archive.last.hash !== last.hash || archive.after.sequence >= last.sequence) return { kind: 'missing', last };
     if (recorded.get(last.hash) !== archive.sha256) return { kind: 'broken', path, read: { kind: 'other-file' } };
     for (const [end, sha256] of listRecordedHashes(archive.entries)) recorded.set(end, sha256);

@@ -35,8 +35,8 @@ export interface ArchiveFile {
 }
 
 /**
- * Each batch of lines is compressed separately to keep the event loop responsive. Concatenated gzip members decompress
- * as one stream (RFC 1952, section 2.2).
+ * Creates an archive file for writing. Each batch of lines is compressed separately to keep the event loop responsive.
+ * Concatenated gzip members decompress as one stream (RFC 1952, section 2.2).
  */
 export function createArchiveFile(path: string): ArchiveFile {
   const descriptor = openSync(path, 'w', 0o600);
@@ -73,14 +73,20 @@ export type ArchiveRead =
    */
   | { readonly kind: 'unreadable'; readonly reason: string };
 
-/** The line for a run includes its scripts, about 100 kB per member. */
+/**
+ * Maximum size of one line in an archive. A run is stored on one line with its shell scripts, about 100 kB per cluster
+ * member.
+ */
 const MAX_LINE_BYTES = 64 * 1024 * 1024;
 const NEWLINE = 0x0a;
 
 const LINK = z.object({ sequence: z.int(), hash: z.string() });
 const ID_FIELDS = { id: z.string(), cluster: z.string() };
 const TIME = z.number().min(0).max(8.64e15);
-/** Validates only the fields that the checks and the overview read. Hashes protect the rest. */
+/**
+ * Schema of an archive line. Validates only the fields that are needed to verify and summarize an archive. Hashes
+ * protect the rest.
+ */
 const LINE = z.union([
   z.object({ format: z.string(), after: LINK, last: LINK }),
   z.object({ entry: LINK.extend({ recordedAt: TIME }) }),

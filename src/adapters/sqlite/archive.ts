@@ -79,8 +79,8 @@ export async function archiveTimeline(
     syncDirectory(dirname(path));
     const { last, sha256 } = written;
     const isDone = connection.commit(() => {
-      // Abort if the range changed while the file was written, for example because a user added a note to an old
-      // incident.
+      // Abort if the range of entries to archive changed while the archive file was written, for example because a user
+      // added a note to an old incident.
       if (JSON.stringify(findArchiveRange(connection, request)) !== JSON.stringify(range)) return false;
       const { first } = range;
       const event = {
@@ -91,7 +91,8 @@ export async function archiveTimeline(
         file: basename(path),
         sha256,
       } as const;
-      // Insert the note before deleting, so that the timeline is never empty and the next entry has a predecessor.
+      // Append the entry that records this archive before deleting the archived rows, so that the timeline is never
+      // empty and the next entry has a predecessor in the hash chain.
       insertEntries(connection, [buildArchiveNote(event, request.now)], request.now);
       deleteArchivedRows(connection, range, last);
       return true;
@@ -149,8 +150,8 @@ const OPEN_RUNS = `SELECT id FROM run WHERE ${ACTIVE_RUN_CONDITION}
 const OPEN_INCIDENTS = `SELECT id FROM incident WHERE state <> 'resolved' OR resolved_at > ?`;
 
 /**
- * Finds the first entry below a boundary whose run or incident is open, ended too recently, or has entries at or beyond
- * the boundary.
+ * Given a cutoff sequence number for archiving, finds the first earlier entry that must stay in the database: its run
+ * or incident is open, ended too recently, or has entries at or beyond the cutoff.
  */
 const FIRST_RETAINED_SQL = `SELECT MIN(sequence) AS sequence FROM timeline WHERE sequence < ? AND (
   run IN (${OPEN_RUNS}) OR incident IN (${OPEN_INCIDENTS})
@@ -173,8 +174,8 @@ function findArchiveRange(connection: Connection, { before, due }: ArchiveReques
 }
 
 /**
- * Returns the highest boundary up to `wanted` that splits no run or incident and separates no entry from one that
- * refers to it.
+ * Returns the highest cutoff sequence number for archiving, up to `wanted`, that splits no run or incident and
+ * separates no entry from one that refers to it.
  */
 function findSafeBoundary(connection: Connection, wanted: number, before: number): number {
   for (let end = wanted; ; ) {
@@ -198,7 +199,7 @@ function loadArchiveRange(connection: Connection, first: number, last: number): 
 
 function deleteArchivedRows(connection: Connection, { runs, incidents }: ArchiveRange, last: ChainLink): void {
   markArchived(connection, last);
-  // The run counts must keep including the archived runs.
+  // Save the run counts across the deletion, because the metrics must keep counting archived runs.
   const counts = countRuns(connection);
   const idsSql = 'SELECT value FROM json_each(?)';
   const [run, incident] = [JSON.stringify(runs), JSON.stringify(incidents)];
@@ -210,7 +211,7 @@ function deleteArchivedRows(connection: Connection, { runs, incidents }: Archive
   connection.run(`DELETE FROM run WHERE id IN (${idsSql})`, run);
   connection.run(`DELETE FROM incident WHERE id IN (${idsSql})`, incident);
   connection.run('DELETE FROM timeline WHERE sequence <= ?', last.sequence);
-  // Per-run `meta` keys contain the run ID as a colon-separated segment.
+  // Delete the archived runs' rows in the `meta` table. Their keys contain the run ID as a colon-separated segment.
   connection.run(
     `DELETE FROM meta WHERE EXISTS (SELECT 1 FROM json_each(?) WHERE instr(meta.key || ':', ':' || value || ':') > 0)`,
     run,

@@ -1,6 +1,6 @@
 /**
- * Audits the timeline: verifies that the hash chain is intact and that it ends at the head that was last written. Works
- * on an open store, or read-only on the data directory of a running process.
+ * Audits the timeline: verifies that its hash chain is intact and ends at the head (the newest entry) saved in
+ * `timeline-head.json`. Works on an open store, or read-only on the data directory of a running process.
  */
 import { existsSync } from 'node:fs';
 import type { Problem } from '../../domain/common/problem.ts';
@@ -30,8 +30,8 @@ type AuditVerdict =
   | {
       readonly ok: false;
       /**
-       * The first entry that fails verification. 0 if the chain is intact but lacks the expected hash, or if its
-       * indexes are damaged.
+       * Sequence number of the first timeline entry that fails verification. 0 if the hash chain is intact but lacks
+       * the hash that the caller expected, or if the table's indexes are damaged.
        */
       readonly sequence: number;
       readonly reason:
@@ -39,16 +39,17 @@ type AuditVerdict =
         | 'previous-hash'
         | 'hash'
         | 'head'
-        /** The entry, or the part of the table that follows the previous entry, cannot be read. */
+        /** The timeline entry at `sequence`, or the part of the table that should hold it, cannot be read. */
         | 'unreadable'
-        /** Every entry is valid, but the table's indexes are corrupt. `sequence` is 0. */
+        /** Every entry is valid, but the indexes of the `timeline` table are corrupt. `sequence` is 0. */
         | 'damaged';
     };
 
 export interface Audit {
   /**
-   * Reports a head mismatch that this or an earlier process detected when it opened the directory, until an operator
-   * deletes the mismatch file. A read-only reader also compares the database with the head file itself.
+   * Reports a mismatch between the timeline and its head saved in `timeline-head.json`, as detected when this or an
+   * earlier process opened the data directory. The mismatch is reported until an operator deletes
+   * `timeline-head-lost.json`. A read-only reader also makes the comparison itself.
    */
   checkHead(): HeadCheck;
   /** Verifies every timeline entry. `expect` is a previously recorded hash that the chain must contain. */
@@ -74,8 +75,8 @@ export function createAudit(connection: Connection, files: DataFiles): Audit {
 }
 
 /**
- * Verifies the hash chain. A chain that does not start at sequence 1 must contain the entry that records the archiving
- * of its prefix.
+ * Verifies the timeline's hash chain. If older entries were archived, so that the chain does not start at sequence 1,
+ * it must contain the entry that records that archive.
  */
 function verifyTimeline(connection: Connection, expected: string | null): AuditVerdict {
   let after = GENESIS;

@@ -54,7 +54,7 @@ export function findCardRow(connection: Connection, id: string): Card | null {
 
 function requireCard(connection: Connection, id: string): Card {
   const card = findCardRow(connection, id);
-  if (card === null) throw new Error(`no card ${id} in the store`);
+  if (card === null) throw new Error(`no card ${id} in the database`);
   return card;
 }
 
@@ -88,7 +88,10 @@ export function countPendingCards(connection: Connection): number {
   return connection.select<{ n: number }>(`SELECT count(*) AS n FROM card WHERE ${PENDING_DELIVERY}`).get()?.n ?? 0;
 }
 
-/** Increments the revision of the run's cards and of its incident's cards, which also show the run's status. */
+/**
+ * Increments the revision of a run's cards so that their chat messages are updated. The cards of the run's incident are
+ * included, because they also show the run's status.
+ */
 export function bumpRunCards(connection: Connection, run: RunId): void {
   connection.run('UPDATE card SET revision = revision + 1 WHERE subject_run = ?', run);
   connection.run(
@@ -106,7 +109,10 @@ export function bumpCard(connection: Connection, id: string): void {
   connection.run('UPDATE card SET revision = revision + 1 WHERE id = ?', id);
 }
 
-/** Records a successful delivery. A late acknowledgment never lowers the delivered revision. */
+/**
+ * Records that a card was delivered to the chat platform. A late acknowledgment never lowers the card's delivered
+ * revision.
+ */
 export function markDelivered(connection: Connection, input: Parameters<Store['recordDelivery']>[0]): void {
   requireCard(connection, input.card);
   connection.run(

@@ -6,6 +6,7 @@
 import type { Problem } from '../../domain/common/problem.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import { STORAGE_ERRORS } from '../../messages/storage.ts';
+import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { DataFiles } from './data-files.ts';
 import { openDatabase, type Database, type Statement } from './driver.ts';
 import { APPLICATION_ID, MIGRATIONS } from './migrations.ts';
@@ -61,8 +62,8 @@ export function openConnection(open: ConnectionOptions): Result<Connection, Prob
 }
 
 /**
- * Opens the database read-only and without the directory lock, to inspect the database of a running process or a
- * damaged one. Corruption is reported only when the affected data is read.
+ * Opens the database read-only and without locking the data directory, to inspect a database that is damaged or in use
+ * by a running process. Corruption is reported only when the affected data is read.
  */
 export function openReader(files: DataFiles): Result<Connection, Problem> {
   const raw = openDatabase(files.database, { readonly: true, fileMustExist: true, timeout: 5000 });
@@ -77,7 +78,10 @@ export function openReader(files: DataFiles): Result<Connection, Problem> {
   }
 }
 
-/** Runs before any write, so that a database of another application or of a newer Lockstep is left untouched. */
+/**
+ * Checks the database's application ID and schema version. Runs before any write, so that a database of another
+ * application or of a newer Lockstep is left untouched.
+ */
 function checkFormat(raw: Database, directory: string): Problem | null {
   const version = readPragma(raw, 'user_version');
   const application = readPragma(raw, 'application_id');
@@ -98,7 +102,8 @@ function buildNewerFormatProblem(raw: Database, directory: string, version: numb
 
 function findWriterVersion(raw: Database): string | undefined {
   try {
-    return raw.prepare<[], { value: string }>(`SELECT value FROM meta WHERE key = 'lockstep-version'`).get()?.value;
+    return raw.prepare<[], { value: string }>(`SELECT value FROM meta WHERE key = '${META_KEYS.codeVersion}'`).get()
+      ?.value;
   } catch {
     return undefined;
   }
@@ -112,9 +117,9 @@ function configure(raw: Database, maxPageCount: number | null): void {
   raw.pragma('trusted_schema = OFF');
   raw.pragma('journal_size_limit = 8388608');
   const mode: unknown = raw.pragma('journal_mode', { simple: true });
-  if (mode !== 'wal') throw new Error(`the database would not use a write-ahead log: ${String(mode)}`);
-  if (readPragma(raw, 'synchronous') !== 2) throw new Error('the database would not write synchronously');
-  if (readPragma(raw, 'foreign_keys') !== 1) throw new Error('the database would not check foreign keys');
+  if (mode !== 'wal') throw new Error(`cannot enable the write-ahead log, journal mode is ${String(mode)}`);
+  if (readPragma(raw, 'synchronous') !== 2) throw new Error('cannot enable synchronous writes on the database');
+  if (readPragma(raw, 'foreign_keys') !== 1) throw new Error('cannot enable foreign key checks on the database');
 }
 
 export function migrate(raw: Database): void {
@@ -179,7 +184,7 @@ export function wrapDatabase(raw: Database, directory: string): Connection {
     }
   };
   return {
-    // oxlint-disable-next-line typescript/no-unsafe-type-assertion, typescript/no-unnecessary-type-parameters -- one trusted place
+    // oxlint-disable-next-line typescript/no-unsafe-type-assertion, typescript/no-unnecessary-type-parameters -- the caller asserts the row type
     select: <Row>(sql: string) => prepare(sql) as Select<Row>,
     run: (sql, ...values) => prepare(sql).run(...values).changes,
     commit: <T>(work: () => T) => guarded(() => inTransaction(raw, control, work)),

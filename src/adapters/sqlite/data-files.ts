@@ -31,8 +31,8 @@ export function getDataFiles(directory: string): DataFiles {
 }
 
 /**
- * Creates the directory if it is missing. The mode is left unchanged if the directory is not empty or belongs to
- * another user.
+ * Creates the data directory with mode 0700 if it is missing. An existing directory keeps its mode if it is not empty
+ * or belongs to another user.
  */
 export function prepareDirectory(files: DataFiles): void {
   mkdirSync(files.directory, { recursive: true, mode: 0o700 });
@@ -73,7 +73,7 @@ export function chownToDirectoryOwner({ directory, ...files }: DataFiles, ...ext
   for (const path of [...Object.values(files), ...extraPaths]) {
     const entry = lstatSync(path, { throwIfNoEntry: false });
     if (entry === undefined || entry.uid === uid) continue;
-    // Skip hard links: the directory's owner could have planted one to gain ownership of another file.
+    // Skip hard links: the data directory's owner could have planted one to gain ownership of another file.
     if (entry.isDirectory() || (entry.isFile() && entry.nlink === 1)) lchownSync(path, uid, gid);
   }
 }

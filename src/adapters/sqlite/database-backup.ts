@@ -15,8 +15,8 @@ import { toStorageProblem } from './sqlite-problem.ts';
 type AuditResult = ReturnType<Audit['auditVerify']>;
 
 /**
- * Backs up the database to `path`, even while another process is using it. The file appears atomically. A broken hash
- * chain is reported in the result but does not prevent the backup.
+ * Backs up the database to `path`, even while another process is using it. The file appears atomically. A broken
+ * timeline hash chain is reported in the result but does not prevent the backup.
  */
 export function backUpDatabase(dataDir: string, path: string): Result<AuditResult, Problem> {
   const files = getDataFiles(dataDir);

@@ -1,13 +1,14 @@
 /**
- * Records an approval or rejection within one transaction, so that of two simultaneous clicks one decides and the other
- * sees the result. Counts distinct approvers, checks expiry at the time of the click, and consumes the button's token.
- * The policy has already authorized the user.
+ * Records the approval or rejection of a run within one transaction, so that of two simultaneous button clicks one
+ * decides and the other sees the result. Counts distinct approvers, checks expiry at the time of the click, and marks
+ * the button's single-use token as used. The caller has already authorized the user.
  */
 import type { Run } from '../../domain/run/run.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import type { DecisionResult, Store } from '../../ports/store.ts';
 import { bumpRunCards } from './cards.ts';
 import type { Connection } from './connection.ts';
+import { writeMeta } from './meta.ts';
 import { insertApproval, requireRunRow } from './run-rows.ts';
 import { markExpired, setRunState } from './runs.ts';
 import { insertEntries } from './timeline.ts';
@@ -30,15 +31,13 @@ export function decideRun(connection: Connection, input: DecideInput): DecisionR
 }
 
 /**
- * Records the decision and updates the run. A single rejection is final, regardless of earlier approvals, including the
- * same user's.
+ * Records an approval or rejection and updates the run. A single rejection is final, regardless of earlier approvals,
+ * including the same user's.
  */
 function applyDecision(connection: Connection, input: DecideInput, before: Run): DecisionResult {
   const { record } = input;
   insertApproval(connection, input.run, record);
-  if (input.meta !== undefined) {
-    connection.run('INSERT OR REPLACE INTO meta (key, value) VALUES (?, ?)', input.meta.key, input.meta.value);
-  }
+  if (input.meta !== undefined) writeMeta(connection, input.meta.key, input.meta.value);
   insertEntries(connection, input.entries, record.at);
   if (record.decision === 'reject') {
     setRunState(connection, before, { to: 'rejected', at: record.at, explanation: buildRejectionReason(record) });
@@ -64,8 +63,8 @@ function countApprovers(before: Run, by: string): number {
 }
 
 /**
- * Consumes the button's token. Called only for a final decision, because further approvers click the same button until
- * enough have approved.
+ * Marks the clicked button's single-use token as used. Called only once the run is approved or rejected, because
+ * further approvers click the same button until enough have approved.
  */
 function consumeToken(connection: Connection, { run, record, tokenHash }: DecideInput): void {
   if (tokenHash === null) return;

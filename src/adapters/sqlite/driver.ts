@@ -22,7 +22,7 @@ export function selectDriver(nodeVersion: string): string {
   return Number.parseInt(nodeVersion, 10) >= 22 ? CURRENT : FOR_NODE_20;
 }
 
-/** The driver is missing or incompatible with this Node.js. No database was opened. */
+/** The better-sqlite3 driver is missing or incompatible with this Node.js. No database was opened. */
 export class DriverError extends Error {
   readonly problem: Problem;
 
@@ -54,7 +54,7 @@ export function isSqliteError(error: unknown): error is InstanceType<BetterSqlit
 export function loadDriver(require: NodeJS.Require): typeof BetterSqlite {
   const path = findDriver(require);
   try {
-    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- both versions have what these types describe
+    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- both driver versions implement these types
     const driver = require(path) as typeof BetterSqlite;
     new driver(':memory:').close();
     return driver;

@@ -1,8 +1,8 @@
 /**
- * Stores the head of the timeline's hash chain next to the database, so that a truncated timeline or an older copy of
- * the database is detected on the next open. `timeline-head.json` holds the head. `timeline-head-lost.json` records a
- * mismatch until an operator deletes it. Tampering with both the database and the head file is detectable only with a
- * head saved elsewhere (the log or an export).
+ * Stores the head (the newest entry's sequence number and hash) of the timeline's hash chain next to the database, so
+ * that a truncated timeline or an older copy of the database is detected on the next open. `timeline-head.json` holds
+ * the head. `timeline-head-lost.json` records a mismatch until an operator deletes it. Tampering with both the database
+ * and the head file is detectable only with a head saved elsewhere (the log or an export).
  *
  * The head is updated after each commit with one fixed-length, in-place write. If the process is killed, the record
  * stays intact and lags by at most one commit, which does not count as a mismatch. An atomic rename would double the
@@ -32,14 +32,17 @@ const HEAD_MISMATCH = z.object({
   noted: HEAD.nullable(),
   found: HEAD.nullable(),
 });
-type HeadMismatchError = z.infer<typeof HEAD_MISMATCH>;
+type HeadMismatchRecord = z.infer<typeof HEAD_MISMATCH>;
 
 export interface HeadSource {
   readonly head: ChainHead | null;
   findHash(sequence: number): string | null;
 }
 
-/** Compares the head file with the database, records any mismatch for the operator, and opens the file for writing. */
+/**
+ * Compares the timeline head saved in `timeline-head.json` with the database, records any mismatch for the operator,
+ * and opens that file for writing.
+ */
 export function openHeadFile(files: DataFiles, source: HeadSource): HeadFile {
   const lost = compareHeadFile(files.head, source);
   if (lost !== null) recordMismatch(files, lost);
@@ -49,7 +52,8 @@ export function openHeadFile(files: DataFiles, source: HeadSource): HeadFile {
       try {
         writeSync(descriptor, formatHeadRecord(head), 0);
       } catch {
-        // The commit has already succeeded. A lagging head is not a mismatch, and the next append rewrites it.
+        // Ignore a failed write, because the database commit has already succeeded. A head file that lags behind the
+        // database is not reported as a mismatch, and the next timeline append rewrites it.
       }
     },
     close() {
@@ -60,7 +64,10 @@ export function openHeadFile(files: DataFiles, source: HeadSource): HeadFile {
   return file;
 }
 
-/** Overwrites the head file for a database that was replaced deliberately, as in a restore. */
+/**
+ * Overwrites the timeline head saved in `timeline-head.json`, for a database that was replaced deliberately, as in a
+ * restore.
+ */
 export function writeHeadFile(files: DataFiles, head: ChainHead): void {
   writeFileSync(files.head, formatHeadRecord(head), { mode: 0o600 });
 }
@@ -76,13 +83,14 @@ export function checkHeadFile(files: DataFiles): HeadCheck {
 }
 
 /**
- * Checks the head without writing anything. The head file is read before the database, so a concurrent writer can only
- * make it lag. A mismatch is checked twice, because the very first record may be in the middle of being written.
+ * Compares the timeline head saved in `timeline-head.json` with the database, without writing anything. The file is
+ * read first, so a concurrent writer can only make it lag. A mismatch is checked twice, because the file may be in the
+ * middle of its very first write.
  */
 export function checkHeadReadOnly(files: DataFiles, readDatabaseHead: () => HeadSource): HeadCheck {
   const recordedCheck = checkHeadFile(files);
   if (!recordedCheck.ok) return recordedCheck;
-  const findMismatch = (): HeadMismatchError | null => {
+  const findMismatch = (): HeadMismatchRecord | null => {
     const value = readJson(files.head);
     return compareValue(value, readDatabaseHead());
   };
@@ -90,12 +98,12 @@ export function checkHeadReadOnly(files: DataFiles, readDatabaseHead: () => Head
   return lost === null ? { ok: true } : { ok: false, problem: buildMismatchProblem(files, lost) };
 }
 
-function compareHeadFile(path: string, source: HeadSource): HeadMismatchError | null {
+function compareHeadFile(path: string, source: HeadSource): HeadMismatchRecord | null {
   return compareValue(readJson(path), source);
 }
 
-function compareValue(value: unknown, source: HeadSource): HeadMismatchError | null {
-  const lost = (mismatch: HeadMismatch['of'], noted: ChainHead | null): HeadMismatchError => ({
+function compareValue(value: unknown, source: HeadSource): HeadMismatchRecord | null {
+  const lost = (mismatch: HeadMismatch['of'], noted: ChainHead | null): HeadMismatchRecord => ({
     mismatch,
     noted,
     found: source.head,
@@ -107,13 +115,16 @@ function compareValue(value: unknown, source: HeadSource): HeadMismatchError | n
   return source.findHash(noted.sequence) === noted.hash ? null : lost('differs', noted);
 }
 
-/** Records a mismatch unless one is already recorded. Later mismatches are consequences of the first. */
-function recordMismatch(files: DataFiles, lost: HeadMismatchError): void {
+/**
+ * Records a mismatch between the timeline and its saved head in `timeline-head-lost.json`, unless one is already
+ * recorded. Later mismatches are consequences of the first.
+ */
+function recordMismatch(files: DataFiles, lost: HeadMismatchRecord): void {
   if (readJson(files.lostHead) !== 'absent') return;
   writeFileSync(files.lostHead, `${JSON.stringify(lost)}\n`, { mode: 0o600 });
 }
 
-function buildMismatchProblem({ directory, lostHead: note }: DataFiles, lost: HeadMismatchError | null): Problem {
+function buildMismatchProblem({ directory, lostHead: note }: DataFiles, lost: HeadMismatchRecord | null): Problem {
   const mismatch =
     lost === null ? null : { of: lost.mismatch, noted: lost.noted?.sequence ?? 0, found: lost.found?.sequence ?? 0 };
   return { code: 'data-corrupt', ...formatTimelineHeadMismatch(directory, mismatch, note) };

@@ -1,7 +1,7 @@
 /**
  * Stores incidents. Each write function runs inside the caller's transaction. This module enforces one open incident
- * per cluster, reopens an incident within the grace period, and attaches cards to incidents. The domain layer defines
- * the valid state transitions.
+ * per cluster, reopens a recently resolved incident instead of creating a new one, and attaches cards to incidents. The
+ * domain layer defines the valid state transitions.
  */
 import type { ClusterName, IncidentId, RunId } from '../../domain/common/ids.ts';
 import { transitionIncident } from '../../domain/incident/incident-machine.ts';
@@ -90,7 +90,7 @@ function openRow(
     const { incident, ...change } = { ...assignment, kind: 'reopen' as const };
     return {
       kind: 'reopened',
-      incident: storeIncidentChange(connection, { incident: incident.id, change, moment: wanted.opened }, because)
+      incident: storeIncidentChange(connection, { incident: incident.id, change, attribution: wanted.opened }, because)
         .incident,
     };
   }
@@ -118,8 +118,8 @@ export function storeIncidentChange(
   because: IncidentCause | null = null,
 ): IncidentChangeResult {
   const before = findIncidentRow(connection, input.incident);
-  if (before === null) throw new Error(`no incident ${input.incident} in the store`);
-  const changed = transitionIncident(before, input.change, input.moment);
+  if (before === null) throw new Error(`no incident ${input.incident} in the database`);
+  const changed = transitionIncident(before, input.change, input.attribution);
   if (!changed.ok) return { kind: 'refused', incident: before };
   const holder = findOpenIncidentRow(connection, before.cluster);
   if (holder !== null && holder.id !== before.id) return { kind: 'held', incident: before, holder };
@@ -139,8 +139,8 @@ export function storeIncidentChange(
     incident.id,
   );
   const leadUpSequences =
-    input.change.kind === 'reopen' ? findLeadUpEntries(connection, before, { at: input.moment.at, because }) : [];
-  insertEntries(connection, [addEntryText(withLeadUp(entry, leadUpSequences))], input.moment.at);
+    input.change.kind === 'reopen' ? findLeadUpEntries(connection, before, { at: input.attribution.at, because }) : [];
+  insertEntries(connection, [addEntryText(withLeadUp(entry, leadUpSequences))], input.attribution.at);
   bumpIncidentCards(connection, incident.id);
   return { kind: 'changed', incident };
 }
@@ -194,7 +194,7 @@ function toEventColumns(event: Attribution | null): readonly [number | null, str
   return [event?.at ?? null, event?.by ?? null];
 }
 
-/** `tail` must be static SQL from this file, never user input. */
+/** Loads incidents. `tail` (WHERE, ORDER BY, LIMIT) must be static SQL from this file, never user input. */
 function selectIncidents(
   connection: Connection,
   tail: string,

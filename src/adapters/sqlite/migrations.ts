@@ -194,7 +194,10 @@ CREATE INDEX card_by_message ON card (external_id) WHERE external_id IS NOT NULL
 CREATE INDEX card_behind ON card (ordinal) WHERE delivered_revision < revision AND gone_because IS NULL;
 `;
 
-/** Adds `includes`, with which the entry that opens an incident lists the entries that led up to it. */
+/**
+ * Adds the timeline column `includes`. In an entry that opens an incident, it lists the earlier entries that led up to
+ * the incident.
+ */
 const VERSION_3 = 'ALTER TABLE timeline ADD COLUMN includes TEXT;';
 
 /**

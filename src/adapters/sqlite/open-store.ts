@@ -1,10 +1,11 @@
 /**
- * Opens a data directory as the durable `Store`. In order, it acquires the lock, creates the files, migrates the
- * database and checks the head file. Each method of the store runs as one transaction, implemented by the other modules
- * in this folder.
+ * Opens a data directory as the durable `Store`. In order, it locks the directory, creates its files, migrates the
+ * database and compares the timeline with its saved head (`head-file.ts`). Each method of the store runs as one
+ * transaction, implemented by the other modules in this folder.
  */
 import type { Problem } from '../../domain/common/problem.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
+import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { Clock } from '../../ports/system.ts';
 import type { Store } from '../../ports/store.ts';
 import { archiveTimeline, type ArchiveOutcome, type ArchiveRequest } from './archive.ts';
@@ -19,6 +20,7 @@ import {
 } from './data-files.ts';
 import { acquireDirectoryLock, type DirectoryLock } from './directory-lock.ts';
 import { openHeadFile, type HeadFile } from './head-file.ts';
+import { findMeta, writeMeta } from './meta.ts';
 import { countRuns, type RunCount } from './runs.ts';
 import { toStorageProblem } from './sqlite-problem.ts';
 import { createStoreMethods } from './store-methods.ts';
@@ -89,11 +91,8 @@ function openLocked(options: OpenStoreOptions, files: DataFiles, lock: Directory
 }
 
 function recordCodeVersion(connection: Connection, version: string | undefined): void {
-  if (version === undefined) return;
-  const key = 'lockstep-version';
-  const sql = 'INSERT INTO meta (key, value) VALUES (?, ?) ON CONFLICT (key) DO UPDATE SET value = excluded.value';
-  const stored = connection.select<{ value: string }>('SELECT value FROM meta WHERE key = ?').get(key)?.value;
-  if (stored !== version) connection.commit(() => connection.run(sql, key, version));
+  if (version === undefined || findMeta(connection, META_KEYS.codeVersion) === version) return;
+  connection.commit(() => writeMeta(connection, META_KEYS.codeVersion, version));
 }
 
 function openHead(files: DataFiles, connection: Connection): HeadFile {

@@ -1,8 +1,8 @@
 /**
  * Replaces the database with a backup. The backup is copied to a staging directory, where it is migrated, checked and
- * prepared. It is swapped in only afterward, so a failure changes nothing. The previous database is moved aside
- * together with its write-ahead log, because SQLite would replay a leftover log into the new database
- * (https://www.sqlite.org/howtocorrupt.html).
+ * passed to the caller's `prepare` hook. It is swapped in only afterward, so a failure changes nothing. The previous
+ * database is moved aside together with its write-ahead log, because SQLite would replay a leftover log into the new
+ * database (https://www.sqlite.org/howtocorrupt.html).
  */
 import { existsSync, mkdirSync, renameSync, rmdirSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -32,13 +32,14 @@ interface RestoreRequest<T> {
   readonly command: string;
   readonly nowMs: number;
   /**
-   * Modifies the checked copy before it is swapped in, so that a crash cannot leave a restored but unprepared database.
+   * Modifies the verified copy of the backup before it replaces the database, so that a crash cannot leave a restored
+   * database without these changes.
    */
   readonly prepare: (store: Omit<Store, 'close'>) => Promise<T>;
 }
 
 interface RestoreResult<T> {
-  /** The directory that holds the previous data, or null if there was none. */
+  /** The directory to which the replaced database was moved, or null if there was no database. */
   readonly aside: string | null;
   readonly prepared: T;
 }
@@ -82,7 +83,8 @@ async function stageBackup<T>({ from, prepare }: RestoreRequest<T>, staging: Dat
     const verdict = createAudit(connection, staging).auditVerify();
     if (!verdict.ok) return err(buildBrokenChainProblem(from));
     if (verdict.head !== null) writeHeadFile(staging, verdict.head);
-    // Checkpoint because only the main file is moved. Closing also checkpoints, but would not report a full disk.
+    // Checkpoint the write-ahead log, because only the main database file is moved into place. Closing also
+    // checkpoints, but would not report a full disk.
     connection.select('PRAGMA wal_checkpoint(TRUNCATE)').get();
     return ok(prepared);
   } finally {
@@ -99,13 +101,13 @@ function isReadable(connection: Connection): boolean {
 }
 
 /**
- * Swaps in the staged files and returns the directory that holds the previous ones. If a rename fails, the earlier
- * renames are reverted.
+ * Moves the restored files from the staging directory into the data directory, and returns the directory that holds the
+ * replaced files. If a rename fails, the earlier renames are reverted.
  */
 function swapFiles(staging: DataFiles, files: DataFiles, nowMs: number): string | null {
   const { database, head, lostHead } = files;
-  // The head file is moved out after the database and moved in before it. After a crash in between, startup finds a
-  // head without its database, reports the mismatch and resumes no run.
+  // `timeline-head.json` is moved out after the database and moved in before it. After a crash in between, startup
+  // finds a saved timeline head without its database, reports the mismatch and resumes no run.
   const previous = [`${database}-wal`, `${database}-shm`, database, head, lostHead].filter((path) => existsSync(path));
   const fresh = [staging.head, staging.database].filter((path) => existsSync(path));
   const aside = join(files.directory, `before-restore-${new Date(nowMs).toISOString().replaceAll(':', '')}`);

@@ -27,7 +27,7 @@ interface RunRow {
   readonly expires_at: number;
   readonly started_at: number | null;
   readonly ended_at: number | null;
-  /** Legacy plain-text explanation. Newer rows use `says`. */
+  /** Legacy plain-text explanation of the run's state. Newer rows store it as JSON in the `says` column. */
   readonly explanation: string | null;
   readonly says: string | null;
   readonly resumes: number;
@@ -44,7 +44,7 @@ interface StepRow {
   readonly started_at: number | null;
   readonly ended_at: number | null;
   readonly exit_code: number | null;
-  /** Legacy plain-text note. Newer rows use `says`. */
+  /** Legacy plain-text note on the step's result. Newer rows store it as JSON in the `says` column. */
   readonly note: string | null;
   readonly says: string | null;
   readonly output: string | null;
@@ -67,7 +67,7 @@ export function findRunRow(connection: Connection, id: RunId): Run | null {
 /** Loads a run that the caller knows to exist. A missing run is a bug and throws. */
 export function requireRunRow(connection: Connection, id: RunId): Run {
   const run = findRunRow(connection, id);
-  if (run === null) throw new Error(`no run ${id} in the store`);
+  if (run === null) throw new Error(`no run ${id} in the database`);
   return run;
 }
 

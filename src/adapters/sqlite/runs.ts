@@ -9,11 +9,13 @@ import { buildExpiryEntry } from '../../domain/run/expiry.ts';
 import { transitionRun } from '../../domain/run/run-machine.ts';
 import { isEnded, OPEN_STATES, type Run, type RunState } from '../../domain/run/run.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
+import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { ActionRecord, DraftRun, StateChange, Store, RolledBackRun } from '../../ports/store.ts';
 import { addEntryText } from '../../messages/entries.ts';
 import { bumpIncidentCards, bumpRunCards, insertCard } from './cards.ts';
 import type { Connection } from './connection.ts';
 import { storeIncidentChange, openOrJoinIncident, threadUnderIncident } from './incidents.ts';
+import { writeMeta } from './meta.ts';
 import { findRunRow, insertRun, toNullableJson, requireRunRow, selectRuns } from './run-rows.ts';
 import { insertEntries } from './timeline.ts';
 
@@ -54,11 +56,14 @@ export function countRuns(connection: Connection): readonly RunCount[] {
   const sql = `SELECT strategy, state, sum(count) AS count FROM (
     SELECT strategy, state, 1 AS count FROM run
     UNION ALL SELECT value ->> 'strategy', value ->> 'state', value ->> 'count'
-      FROM json_each((SELECT value FROM meta WHERE key = 'archived-runs'))) GROUP BY strategy, state`;
+      FROM json_each((SELECT value FROM meta WHERE key = '${META_KEYS.archivedRunCounts}'))) GROUP BY strategy, state`;
   return connection.select<RunCount>(sql).all();
 }
 
-/** Saves the counts of archived runs: the totals in `before` minus the runs that remain in the database. */
+/**
+ * Saves the counts of archived runs: the totals from before archiving (`before`) minus the runs that remain in the
+ * database.
+ */
 export function saveArchivedCounts(connection: Connection, before: readonly RunCount[]): void {
   const remaining = connection
     .select<RunCount>('SELECT strategy, state, count(*) AS count FROM run GROUP BY strategy, state')
@@ -68,8 +73,7 @@ export function saveArchivedCounts(connection: Connection, before: readonly RunC
   const archived = before
     .map((one) => ({ ...one, count: one.count - countRemaining(one) }))
     .filter(({ count }) => count > 0);
-  const sql = `INSERT INTO meta (key, value) VALUES ('archived-runs', ?) ON CONFLICT (key) DO UPDATE SET value = excluded.value`;
-  connection.run(sql, JSON.stringify(archived));
+  writeMeta(connection, META_KEYS.archivedRunCounts, JSON.stringify(archived));
 }
 
 export function insertDraftRun(
@@ -97,11 +101,11 @@ export function changeRunState(connection: Connection, change: StateChange): Res
   if (change.undoes !== undefined) markRolledBack(connection, change.undoes, change.at);
   insertEntries(connection, change.entries, change.at);
   if (change.mitigates !== undefined && before.incident !== null) {
-    const moment = { at: change.at, by: 'lockstep' };
+    const timestamp = { at: change.at, by: 'lockstep' };
     storeIncidentChange(connection, {
       incident: before.incident,
       change: { kind: 'mitigate', why: change.mitigates },
-      moment,
+      attribution: timestamp,
     });
   }
   return ok(requireRunRow(connection, change.run));
@@ -126,7 +130,7 @@ export interface NewRunState {
  */
 export function setRunState(connection: Connection, run: Run, { to, at, explanation }: NewRunState): void {
   const allowed = transitionRun(run.state, to);
-  if (!allowed.ok) throw new Error(`run ${run.id} can't go from ${allowed.error.from} to ${allowed.error.to}`);
+  if (!allowed.ok) throw new Error(`run ${run.id} cannot transition from ${allowed.error.from} to ${allowed.error.to}`);
   const startedAt = run.startedAt ?? (to === 'running' ? at : null);
   const endedAt = run.endedAt ?? (isEnded(to) ? at : null);
   connection.run(

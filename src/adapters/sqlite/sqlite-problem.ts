@@ -30,7 +30,10 @@ export function asStoreError(error: unknown, dataDir: string): unknown {
   return new StoreError(toStorageProblem(error, dataDir), { cause: error });
 }
 
-/** `detail` is null if the database belongs to another application. */
+/**
+ * Builds the problem for a corrupt database. `detail` is SQLite's error, or null if the database belongs to another
+ * application.
+ */
 export function buildCorruptProblem(dataDir: string, detail: string | null): Problem {
   return { code: 'data-corrupt', ...STORAGE_ERRORS.corrupt(dataDir, detail) };
 }

@@ -1,7 +1,7 @@
 /**
- * Records the progress of a run's steps: the intent before a step is sent, and the outcome afterward. Each function
- * runs inside the caller's transaction. An intent is recorded only for a running run, and every step transition is
- * validated.
+ * Records the progress of a run's steps: the intent to run a step before it is sent to a member, and the outcome
+ * afterward. Each function runs inside the caller's transaction. A step can start only while its run is running, and
+ * every step transition is validated.
  */
 import type { MemberName, RunId } from '../../domain/common/ids.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
@@ -19,7 +19,8 @@ export function writeStepIntent(
 ): Result<Run, Run> {
   const sql = 'SELECT state, abort_requested_by AS by FROM run WHERE id = ?';
   const run = connection.select<{ readonly state: RunState; readonly by: string | null }>(sql).get(change.run);
-  if (run?.state !== 'running') throw new Error(`run ${change.run} is ${run?.state ?? 'unknown'}: no step may start`);
+  if (run?.state !== 'running')
+    throw new Error(`run ${change.run} is ${run?.state ?? 'unknown'}, so no step can start`);
   checkTransition(connection, change, 'started');
   if (run.by !== null) return err(requireRunRow(connection, change.run));
   connection.run(
@@ -68,5 +69,5 @@ function checkTransition(connection: Connection, { run, step, member }: StepKey,
   const found = connection.select<{ readonly state: StepState }>(sql).get(run, step, member);
   if (found === undefined) throw new Error(`run ${run} has no step ${step} on ${member}`);
   if (transitionStep(found.state, to).ok) return;
-  throw new Error(`step ${step} on ${member} of run ${run} can't go from ${found.state} to ${to}`);
+  throw new Error(`step ${step} on ${member} of run ${run} cannot transition from ${found.state} to ${to}`);
 }

@@ -1,8 +1,10 @@
 /**
- * Implements the `Store` methods on one connection. Each write is one transaction, and the head file is updated after
- * every commit that can append to the timeline. This module also manages the small `delivery` and `meta` tables.
+ * Implements the `Store` methods on one connection. Each write is one transaction, and `timeline-head.json` is updated
+ * after every commit that can append to the timeline. This module also manages the `delivery` table, which deduplicates
+ * incoming chat events.
  */
 import { setTimeout } from 'node:timers/promises';
+import { DAY_MS } from '../../domain/time/units.ts';
 import { StoreError, type Store } from '../../ports/store.ts';
 import {
   bumpCard,
@@ -24,6 +26,7 @@ import {
   listIncidentRows,
   openOrJoinIncident,
 } from './incidents.ts';
+import { findMeta, writeMeta } from './meta.ts';
 import { findRunRow } from './run-rows.ts';
 import {
   changeRunState,
@@ -37,16 +40,17 @@ import {
 import { writeStepIntent, writeStepOutcome } from './step-rows.ts';
 import { type ChainHead, findEntry, findHead, insertEntries, countEntries, listEntries } from './timeline.ts';
 
-const DAY_MS = 86_400_000;
-
 export function createStoreMethods(connection: Connection, headFile: HeadFile): Omit<Store, 'close'> {
   const { read, commit } = toAsyncConnection(connection);
-  /** Commits `work`, then updates the head file. `getHead` derives the head from the result, which saves a query. */
+  /**
+   * Commits `work`, then saves the timeline's head (its newest entry) to `timeline-head.json`. `getHead` derives the
+   * head from the result of `work`, which saves a query.
+   */
   const commitWithHead = <T>(work: () => T, getHead?: (value: T) => ChainHead | null): Promise<T> => {
     let head: ChainHead | null = null;
     const workAndHead = (): T => {
       const value = work();
-      // Read the head inside the transaction, which already holds the lock.
+      // Read the timeline's head (its newest entry) inside the transaction, which already holds the database lock.
       head = getHead === undefined ? findHead(connection) : getHead(value);
       return value;
     };
@@ -134,13 +138,4 @@ async function retryWhileBusy<T>(work: () => T): Promise<T> {
 function claimDeliveryId(connection: Connection, id: string, now: number): boolean {
   connection.run('DELETE FROM delivery WHERE at < ?', now - DAY_MS);
   return connection.run('INSERT INTO delivery (id, at) VALUES (?, ?) ON CONFLICT (id) DO NOTHING', id, now) === 1;
-}
-
-function findMeta(connection: Connection, key: string): string | null {
-  return connection.select<{ value: string }>('SELECT value FROM meta WHERE key = ?').get(key)?.value ?? null;
-}
-
-function writeMeta(connection: Connection, key: string, value: string): void {
-  const sql = 'INSERT INTO meta (key, value) VALUES (?, ?) ON CONFLICT (key) DO UPDATE SET value = excluded.value';
-  connection.run(sql, key, value);
 }

@@ -1,6 +1,6 @@
 /**
  * The `timeline` table: appends hash-chained entries inside the caller's transaction and reads them back. The domain
- * layer defines the hash chain, and `head-file.ts` manages the head file.
+ * layer defines the hash chain, and `head-file.ts` keeps a copy of the newest hash outside the database.
  */
 import { canonicalJson } from '../../domain/common/canonical-json.ts';
 import type { ClusterName, IncidentId, MemberName, RunId } from '../../domain/common/ids.ts';
@@ -15,8 +15,10 @@ import {
   type TimelineExtras,
   type TimelineKind,
 } from '../../domain/timeline/timeline.ts';
+import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { TimelineQuery } from '../../ports/store.ts';
 import type { Connection } from './connection.ts';
+import { writeMeta } from './meta.ts';
 
 interface TimelineRow {
   readonly sequence: number;
@@ -88,7 +90,10 @@ function findIncidentForEntry(connection: Connection, { run, cluster }: NewTimel
     : (connection.select<IncidentIdRow>(INCIDENT_LOOKUP_SQL).get(run, cluster)?.incident ?? null);
 }
 
-/** Both lookups are combined in one statement because it runs on every durable append. */
+/**
+ * Finds a run's incident, or else a cluster's open incident. Both lookups share one statement because it runs on every
+ * timeline append.
+ */
 const INCIDENT_LOOKUP_SQL = `SELECT COALESCE((SELECT incident FROM run WHERE id = ?),
   (SELECT id FROM incident WHERE cluster = ? AND state <> 'resolved')) AS incident`;
 
@@ -155,18 +160,20 @@ export function findEntry(connection: Connection, sequence: number): TimelineEnt
 }
 
 /**
- * Returns the last archived entry, from which the chain in the database continues, or the genesis link if nothing is
- * archived.
+ * Returns the sequence number and hash of the last archived entry, from which the hash chain in the database continues,
+ * or `GENESIS` (the start of the chain) if nothing is archived.
  */
 export function readArchivedLink(connection: Connection): ChainLink {
-  const sql = `SELECT value ->> 'sequence' AS sequence, value ->> 'hash' AS hash FROM meta WHERE key = 'archived'`;
+  const sql = `SELECT value ->> 'sequence' AS sequence, value ->> 'hash' AS hash FROM meta WHERE key = '${META_KEYS.lastArchivedEntry}'`;
   return connection.select<ChainLink>(sql).get() ?? GENESIS;
 }
 
-/** Records the last archived entry. The delete trigger then permits deleting entries up to and including it. */
+/**
+ * Records the last archived entry. The `timeline_no_delete` trigger then permits deleting entries up to and including
+ * it.
+ */
 export function markArchived(connection: Connection, { sequence, hash }: ChainLink): void {
-  const sql = `INSERT INTO meta (key, value) VALUES ('archived', ?) ON CONFLICT (key) DO UPDATE SET value = excluded.value`;
-  connection.run(sql, JSON.stringify({ sequence, hash }));
+  writeMeta(connection, META_KEYS.lastArchivedEntry, JSON.stringify({ sequence, hash }));
 }
 
 export function findFirstEntry(connection: Connection): TimelineEntry | null {
@@ -297,7 +304,10 @@ function toEntry(row: TimelineRow): TimelineEntry {
   };
 }
 
-/** Any of these columns may be undefined, because a read-only connection does not migrate an older database. */
+/**
+ * Reads a timeline row's optional columns. Any of them may be undefined, because a read-only connection does not
+ * migrate an older database.
+ */
 function toTimelineExtras(row: TimelineRow): TimelineExtras {
   return {
     ...(row.since == null ? {} : { since: row.since }),
@@ -327,7 +337,7 @@ function parseNumberList(text: string): readonly number[] {
 function parsePayload(text: string): readonly EntryPayload[] {
   try {
     const value: unknown = JSON.parse(text);
-    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- written by insertEntry alone; the chain shows a change
+    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the hash chain detects tampering
     return Array.isArray(value) && canonicalJson(value) === text ? (value as EntryPayload[]) : [];
   } catch {
     return [];
@@ -335,7 +345,7 @@ function parsePayload(text: string): readonly EntryPayload[] {
 }
 
 function parseMemberList(text: string): readonly MemberName[] {
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- written by insertEntry alone; the chain shows a change
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the hash chain detects tampering
   return (text === '' ? [] : text.split(',').map(decodeMemberName)) as MemberName[];
 }
 

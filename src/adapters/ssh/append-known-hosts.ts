@@ -73,7 +73,8 @@ function planLines(
   bytes: Buffer,
   entries: readonly NewKnownHost[],
 ): Result<{ readonly lines: readonly string[] }, AppendError> {
-  // NUL bytes indicate UTF-16, which ssh cannot read. Appending UTF-8 would make the file unreadable for every program.
+  // NUL bytes indicate a UTF-16 known_hosts file, which ssh cannot read. Appending UTF-8 would make the file unreadable
+  // for every program.
   if (bytes.includes(0)) return err({ kind: 'unwritable', text: KNOWN_HOSTS_WRITE_ERRORS.utf16(path) });
   const knownHosts = parseKnownHosts(bytes);
   const lines = new Set<string>();
@@ -131,5 +132,5 @@ async function replaceFile(path: string, existing: ExistingFile | null, lines: r
 async function assertUnchanged(path: string, oldBytes: Buffer, existed: boolean): Promise<void> {
   const current = await readExisting(path);
   const isUnchanged = existed ? current !== null && current.bytes.equals(oldBytes) : current === null;
-  if (!isUnchanged) throw new Error('it was changed by another program in the meantime; try again');
+  if (!isUnchanged) throw new Error('the file was modified by another program; try again');
 }

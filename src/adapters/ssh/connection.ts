@@ -86,7 +86,7 @@ export async function logIn(
 interface ServerInfo {
   /** Signature algorithms of the server's host keys. */
   hostKeyTypes: readonly string[];
-  /** Further authentication methods that the server requires after accepting the key, or null. */
+  /** Further authentication methods that the server requires after accepting Lockstep's SSH key, or null. */
   furtherFactors: readonly string[] | null;
 }
 
@@ -136,7 +136,8 @@ function trackConnection(client: Client, stream: Duplex): SshConnection {
     closed = true;
     notifyListeners();
   });
-  // Notify in a microtask, so that ssh2 first fails the requests that were never sent. That error is more specific.
+  // Notify the close listeners in a microtask, so that ssh2 can first fail the requests that it never sent. Their "not
+  // sent" error is more specific than a lost connection.
   const notifyListeners = (): void =>
     queueMicrotask(() => {
       const pending = [...listeners];

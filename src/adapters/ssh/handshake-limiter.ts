@@ -1,12 +1,15 @@
 /**
  * Limits the number of concurrent SSH handshakes across all members. Handshakes are CPU-bound, and a hundred at once
- * would push each other past their timeouts. A slow handshake releases its slot early, so that members that accept a
- * connection but never respond do not delay healthy ones.
+ * would push each other past their timeouts. A slow handshake stops counting toward the limit after a second, so that
+ * members that accept a connection but never respond do not delay healthy ones.
  */
 import pLimit from 'p-limit';
 import type { Timers } from '../../ports/system.ts';
 
-/** Time after which a handshake releases its slot, in ms. A handshake takes about 5 ms of CPU time. */
+/**
+ * Time after which an unfinished handshake stops counting toward the concurrency limit, in ms. A handshake takes about
+ * 5 ms of CPU time.
+ */
 const SLOT_TIMEOUT_MS = 1000;
 
 export type HandshakeLimiter = <T>(handshake: () => Promise<T>) => Promise<T>;

@@ -25,11 +25,11 @@ export interface HostCheck {
   readonly algorithms: ServerHostKeyAlgorithm[];
   /** Host key verifier for the handshake. Returns true only for a known key. */
   verify(key: Buffer): boolean;
-  /** Returns why the last key was rejected, or null if it was not. */
+  /** Returns why `verify` rejected the last host key, or null if it did not. */
   refusal(): ConnectFailure | null;
   /**
-   * Builds the failure for a server that supports none of the requested algorithms. `offered` lists those that it does
-   * support.
+   * Builds the failure for a server that supports none of the requested host key algorithms. `offered` lists those that
+   * it does support.
    */
   noSharedType(offered: readonly string[]): ConnectFailure;
 }
@@ -89,7 +89,10 @@ function outdatedAlgorithms({ label }: CheckedHost, offered: readonly string[]):
  */
 interface HostWithHints extends CheckedHost {
   readonly damaged: number | null;
-  /** Line that lists the same key under the host name without a port. OpenSSH accepts such an entry for any port. */
+  /**
+   * Number of the known_hosts line that lists the presented key under the host name without a port. OpenSSH accepts
+   * such an entry for any port.
+   */
   readonly portlessLine: number | null;
 }
 

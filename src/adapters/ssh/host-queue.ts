@@ -30,7 +30,7 @@ export interface HostQueueDeps {
   readonly shutdownSignal: AbortSignal;
 }
 
-/** Default output limit of the `Transport` port: 1 MiB. */
+/** Default limit for each output stream of a command: 1 MiB. */
 const DEFAULT_MAX_OUTPUT_BYTES = 1024 * 1024;
 
 interface QueuedExec {
@@ -42,8 +42,8 @@ interface QueuedExec {
 }
 
 /**
- * If a probe times out after spending more than this fraction of its timeout in the queue, the member is reported as
- * busy rather than unresponsive.
+ * If a low-priority probe times out after spending more than this fraction of its timeout queued behind other commands,
+ * the member is reported as busy rather than unresponsive.
  */
 const MAX_QUEUED_FRACTION = 0.25;
 
@@ -96,7 +96,10 @@ export function createHostQueue(dependencies: HostQueueDeps): HostQueue {
     return isLate(exec) ? 'late' : await runCommand(fresh.value, envelope, output, signal);
   }
 
-  /** Runs a command during its turn. Returns null if a step preempted the command, which must then be queued again. */
+  /**
+   * Runs a command that has reached the front of the queue. Returns null if a step of a run preempted the command,
+   * which must then be queued again.
+   */
   async function run(exec: QueuedExec, { preempted }: Turn): Promise<ExecOutcome | null> {
     const { target, request, requestedMs, timeoutSignal } = exec;
     const output = createOutputCollector(request.maxOutputBytes ?? DEFAULT_MAX_OUTPUT_BYTES);

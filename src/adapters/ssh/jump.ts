@@ -49,8 +49,8 @@ interface PooledConnection {
 }
 
 /**
- * Creates the pool of jump host connections. `connect` must enforce its own timeout: members share each attempt, so one
- * member's timeout must not cancel it.
+ * Creates the pool of jump host connections. `connect` must enforce its own timeout: all members behind a jump host
+ * wait for the same connection attempt, so one member's timeout must not cancel it.
  */
 export function createJumpPool(connect: ConnectJump): JumpPool {
   const pool = new Map<string, PooledConnection>();

@@ -26,13 +26,15 @@ export function createLoginSettingsLoader(agentSocket: string | null, keepaliveM
   const loadCredentials = createCredentialsLoader(agentSocket);
   const loadKnownHosts = createCachedReader(({ bytes, mode }) => ({
     known: parseKnownHosts(bytes),
-    isOpen: (mode & 0o002) !== 0,
+    isWorldWritable: (mode & 0o002) !== 0,
   }));
 
   async function loadHostCheck(path: string, endpoint: Endpoint): Promise<Result<HostCheck, ConnectFailure>> {
     try {
-      const { known, isOpen } = await loadKnownHosts(path);
-      return isOpen ? err(authFailed(HOST_KEY_ERRORS.worldWritable(path))) : ok(createHostCheck(path, known, endpoint));
+      const { known, isWorldWritable } = await loadKnownHosts(path);
+      return isWorldWritable
+        ? err(authFailed(HOST_KEY_ERRORS.worldWritable(path)))
+        : ok(createHostCheck(path, known, endpoint));
     } catch (error) {
       return err(knownHostsUnreadable(path, getErrorProperty(error, 'code') ?? formatErrorMessage(error)));
     }

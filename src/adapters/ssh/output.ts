@@ -13,7 +13,7 @@ export interface OutputCollector {
   addStderr(chunk: Uint8Array): void;
   stdout(): Uint8Array;
   stderr(): Uint8Array;
-  /** Whether the script has not started and there has been no other output. */
+  /** Whether the remote script has not started and nothing else, such as the login shell, has printed any output. */
   isSilent(): boolean;
   /** Whether any output was dropped because of the size limit. */
   truncated(): boolean;
@@ -29,14 +29,17 @@ interface OutputBuffer {
 }
 
 const INITIAL_BUFFER_BYTES = 4096;
-/** Limit for output that precedes the script, such as a login banner. */
+/** Limit for output that precedes the remote script, such as a login banner. */
 const MAX_PREAMBLE_BYTES = 16_384;
 
 export function createOutputCollector(maxBytes: number): OutputCollector {
   const out = createOutputBuffer();
   const err = createOutputBuffer();
   const preamble = createOutputBuffer();
-  /** The most recent bytes before the script starts, kept because `BEGIN_LINE` may be split across chunks. */
+  /**
+   * The most recent output before the remote script starts, kept because the script's start marker, `BEGIN_LINE`, may
+   * be split across chunks.
+   */
   let tail = Buffer.alloc(0);
   let hasStarted = false;
   const scanForBeginLine = (chunk: Uint8Array): void => {

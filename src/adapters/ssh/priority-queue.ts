@@ -1,13 +1,16 @@
 /**
- * Priority queue that runs one command at a time on a member. Low-priority commands (`yields`) run last and can be
- * preempted.
+ * Priority queue that runs one command at a time on a member. Low-priority commands (probes with `yields` set) run last
+ * and can be preempted.
  */
 import type { Timers } from '../../ports/system.ts';
 import type { ExecRequest } from '../../ports/transport.ts';
 import { raceWithAbort } from '../../ports/abortable.ts';
 
 export interface Turn {
-  /** Aborted when this low-priority command must stop because a step cannot wait any longer. */
+  /**
+   * Aborted when a running low-priority command must stop, because a step of a run is queued behind it and cannot wait
+   * any longer.
+   */
   readonly preempted: AbortSignal;
   release(): void;
 }
@@ -54,7 +57,8 @@ export function createPriorityQueue(timers: Timers): PriorityQueue {
       waiting.push(waiter);
       advance();
       const cancelPreemption = new AbortController();
-      // Preempt after half of the start deadline, which leaves the other half for reconnecting.
+      // Preempt a running low-priority command after half of `startWithinMs`, the time within which this command must
+      // start. That leaves the other half for reconnecting.
       if (current !== waiter && startWithinMs !== undefined)
         void preemptAfter(startWithinMs / 2, cancelPreemption.signal);
       const hasTurn = await raceWithAbort(turn, signal);

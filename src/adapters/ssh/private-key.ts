@@ -20,7 +20,7 @@ export function parsePrivateKey(bytes: Uint8Array): ParsedKey | Error {
     .split('\n')
     .map((line) => line.trim())
     .join('\n');
-  if (label === 'ENCRYPTED PRIVATE KEY') return new Error('it is encrypted with a passphrase');
+  if (label === 'ENCRYPTED PRIVATE KEY') return new Error('the key is encrypted with a passphrase');
   try {
     return getFirstKey(ssh2.utils.parseKey(label === 'PRIVATE KEY' ? convertPkcs8(createPrivateKey(pem)) : `${pem}\n`));
   } catch (error) {
@@ -31,7 +31,7 @@ export function parsePrivateKey(bytes: Uint8Array): ParsedKey | Error {
 function getFirstKey(parsed: ReturnType<typeof ssh2.utils.parseKey>): ParsedKey | Error {
   if (parsed instanceof Error) return parsed;
   const keys: readonly ParsedKey[] = Array.isArray(parsed) ? parsed : [parsed];
-  return keys[0] ?? new Error('it holds no key');
+  return keys[0] ?? new Error('the file contains no key');
 }
 
 /** Converts a PKCS#8 key to a format that ssh2 supports for its key type. */
@@ -39,7 +39,7 @@ function convertPkcs8(key: KeyObject): string {
   if (key.asymmetricKeyType === 'rsa') return key.export({ type: 'pkcs1', format: 'pem' }).toString();
   if (key.asymmetricKeyType === 'ec') return key.export({ type: 'sec1', format: 'pem' }).toString();
   if (key.asymmetricKeyType === 'ed25519') return encodeEd25519Key(key);
-  throw new Error(`a key of the type ${key.asymmetricKeyType ?? 'unknown'}`);
+  throw new Error(`unsupported key type ${key.asymmetricKeyType ?? 'unknown'}`);
 }
 
 /**

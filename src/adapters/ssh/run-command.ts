@@ -129,8 +129,8 @@ function classifyExecError(error: Error, connection: SshConnection): CommandResu
   // ssh2 reports this error if the connection is lost before the channel is open.
   if (error.message === 'No response from server')
     return { kind: 'not-sent', stale: true, reason: formatDisconnectReason('not-sent') };
-  // The remaining error is "Unable to exec", which ssh2 uses both for a rejected request and for a connection lost
-  // after the request. The result is unknown, so report `lost`.
+  // Any other error is "Unable to exec", which ssh2 uses both for a rejected exec request and for a connection lost
+  // after the request. The command may have run, so report `lost`.
   if (!connection.isOpen()) return { kind: 'lost', reason: formatDisconnectReason('starting') };
   return { kind: 'lost', reason: formatCommandNotStarted(formatErrorMessage(error)) };
 }

@@ -23,8 +23,8 @@ export async function withTimeout<T>(
   parentSignal: AbortSignal,
   body: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
-  // Each task in progress adds one listener and removes it afterward. Many members exceed the default listener limit
-  // without any leak.
+  // Each call in progress adds one abort listener to `parentSignal` and removes it afterward. With many members, that
+  // exceeds Node's default listener limit without any leak.
   setMaxListeners(0, parentSignal);
   const controller = new AbortController();
   const finished = new AbortController();

@@ -128,7 +128,7 @@ function reportHost(target: ScanTarget, result: ScanResult, knownHosts: KnownHos
   options.print(`${target.label} (${host}:${port})`);
   if (result.kind === 'failed') {
     const { failure } = result;
-    options.print(`  not asked: ${failure.kind === 'unreachable' ? failure.reason : failure.text}`);
+    options.print(`  scan failed: ${failure.kind === 'unreachable' ? failure.reason : failure.text}`);
     return { newKeys: [], alreadyKnown: 0, problem: true };
   }
   const checked = result.keys.map((key) => ({

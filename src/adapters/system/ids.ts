@@ -8,7 +8,10 @@ export function createIds(): Ids {
   return {
     runId: () => `r${generateShortId(6)}`,
     incidentId: () => `i${generateShortId(6)}`,
-    /** 192 bits in 32 characters, short enough for a button ID on every chat platform. */
+    /**
+     * Generates the token that identifies a button's action: 192 bits in 32 characters, short enough for a button ID on
+     * every chat platform.
+     */
     token: () => randomBytes(24).toString('base64url'),
     messageId: () => `m${randomBytes(12).toString('hex')}`,
   };

@@ -36,7 +36,8 @@ export function createLog(options: LogOptions): RedactingLog {
 function createStderrWriter(): (line: string) => void {
   const sink = pino.destination({ dest: 2, sync: true });
   sink.on('error', () => {
-    // The log reader is gone (EPIPE). Runs continue, because they are recorded in Lockstep's database.
+    // Ignore write errors, which mean that the process reading standard error is gone (EPIPE). Runs continue, because
+    // they are recorded in Lockstep's database.
   });
   return (line) => {
     sink.write(line);

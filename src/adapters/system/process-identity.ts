@@ -1,6 +1,6 @@
 /**
- * Identifies this process. The OS user is recorded next to a self-declared console identity, and the host name is
- * written to the lock files on members.
+ * Identifies this process. The OS user is recorded next to the unverified name that a console user gives, and the host
+ * name is written to the lock files on cluster members.
  */
 import { userInfo, hostname } from 'node:os';
 

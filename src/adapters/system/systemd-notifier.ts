@@ -45,7 +45,7 @@ export function createSystemdNotifier({
   const sendAfter = async (previous: Promise<void>, assignments: readonly string[]): Promise<void> => {
     await previous;
     const reason = await runSystemdNotify(environment, assignments);
-    if (reason !== null && !hasFailed) log.warn('systemd could not be told how this service is', { reason });
+    if (reason !== null && !hasFailed) log.warn('failed to notify systemd of the service status', { reason });
     hasFailed = reason !== null;
   };
   const send = (...assignments: readonly string[]): Promise<void> => {

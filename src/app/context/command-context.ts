@@ -5,6 +5,7 @@
  */
 import type { RunId } from '../../domain/common/ids.ts';
 import type { Person } from '../../domain/common/person.ts';
+import { computeBackoffMs } from '../../domain/time/backoff.ts';
 import { raceWithAbort } from '../../ports/abortable.ts';
 import type { Address, ChatPort, DeliveryResult, RenderedMessage } from '../../ports/chat.ts';
 import type { AppDeps } from './deps.ts';
@@ -14,7 +15,7 @@ export interface CommandContext {
   readonly person: Person;
   /** The channel and thread that the command came from. */
   readonly address: Address;
-  /** Fires when the user stops waiting (Ctrl-C at the console). The work continues. */
+  /** Fires when the user stops waiting (Ctrl-C at the console). The command's work continues in the background. */
   readonly detached: AbortSignal;
   /** Posts a public reply. Returns the message ID, or null if delivery failed. */
   post(rendered: RenderedMessage, thread?: string | null): Promise<string | null>;
@@ -93,12 +94,12 @@ async function deliverWithRetry(
   const deadline = deps.clock.monotonicMs() + DELIVERY_TIMEOUT_MS;
   let delivery = await deliver();
   for (let attempt = 0; delivery.kind === 'retry'; attempt += 1) {
-    const delayMs = Math.max(delivery.afterMs, Math.min(INITIAL_BACKOFF_MS * 2 ** attempt, MAX_BACKOFF_MS));
+    const delayMs = Math.max(delivery.afterMs, computeBackoffMs(attempt, INITIAL_BACKOFF_MS, MAX_BACKOFF_MS));
     if (deps.clock.monotonicMs() + delayMs > deadline) break;
     if ((await deps.timers.sleep(delayMs, detached)) === 'aborted') break;
     delivery = await deliver();
   }
-  if (delivery.kind !== 'delivered') deps.log.warn('an answer was not delivered', { reason: delivery.reason });
+  if (delivery.kind !== 'delivered') deps.log.warn('reply delivery failed', { reason: delivery.reason });
   return delivery;
 }
 

@@ -16,6 +16,7 @@ import type {
 } from '../../domain/observation/snap-updates.ts';
 import type { LockOwnerArtifacts } from '../../domain/plan/take-over.ts';
 import type { Platform } from '../../domain/common/person.ts';
+import type { ResumeRequest } from '../../domain/run/manual-override.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { ChatPort } from '../../ports/chat.ts';
 import type { ImageRenderer } from '../../ports/image.ts';
@@ -29,7 +30,7 @@ interface Prober {
     cluster: ClusterConfig,
     options?: {
       readonly onMember?: (member: MemberObservation) => void;
-      /** Timeout per member in ms, including the time to connect. */
+      /** Probe timeout per member in ms, including the time to connect. */
       readonly timeoutMs?: number;
     },
   ): Promise<ClusterObservation>;
@@ -59,7 +60,7 @@ interface Stager {
   stage(request: StageRequest): Promise<ReadonlyMap<MemberName, StagingStatus>>;
   /** Lists the open LXD client sessions on the reachable members. */
   sessions(cluster: ClusterConfig): Promise<readonly ClientSession[]>;
-  /** Removes the staged files. Returns the members on which some may remain. */
+  /** Removes the snap files staged for an upgrade. Returns the members on which some files may remain. */
   unstage(cluster: ClusterConfig): Promise<readonly MemberName[]>;
 }
 
@@ -75,23 +76,9 @@ export interface RunControl {
   resume(request: ResumeRequest): Promise<Run>;
 }
 
-interface ResumeRequest {
-  readonly run: RunId;
-  readonly verdict: 'retry' | 'done';
-  /** Null selects every step that failed or has an unknown result. */
-  readonly step: string | null;
-  readonly member: MemberName | null;
-  readonly by: string;
-  /**
-   * Set if the user may mark as done only those steps that the final verification checks again. The engine enforces
-   * this, because a different step may be unresolved by then.
-   */
-  readonly onlyLight?: true;
-}
-
 export type DoctorCheck = DoctorData['checks'][number];
 
-/** Reads what another Lockstep installation that holds the lock has left on the members. */
+/** Reads the files that another Lockstep installation has left on the members while it holds the cluster's lock. */
 interface LockHolderReader {
   /** Never rejects. An unreachable member contributes no information. */
   readArtifacts(cluster: ClusterConfig): Promise<readonly LockOwnerArtifacts[]>;
@@ -99,7 +86,7 @@ interface LockHolderReader {
 
 export interface AppDeps {
   /**
-   * The same array for the lifetime of the process. A reload changes it in place, so do not cache values derived from
+   * The configured clusters. A configuration reload changes this array in place, so do not cache values derived from
    * it.
    */
   readonly clusters: readonly ClusterConfig[];
@@ -129,7 +116,7 @@ export interface AppDeps {
   readonly metrics?: Metrics;
   /** Absent if no image renderer is available. */
   readonly picture?: ImageRenderer;
-  /** Runs the checks that need no member: configuration, data directory, disk space and database. */
+  /** Runs the `doctor` checks that need no cluster member: configuration, data directory, disk space and database. */
   localChecks(): Promise<readonly DoctorCheck[]>;
   readonly docs: readonly CommandDoc[];
   /** Extra lines for the end of the help, such as the cluster names or the simulator scenario. */

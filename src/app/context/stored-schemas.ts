@@ -1,11 +1,11 @@
-/** Schema building blocks for the JSON values that the app keeps in the store. */
+/** Schema building blocks for the JSON values that the app keeps in Lockstep's database. */
 import { z } from 'zod';
 import type { MemberName } from '../../domain/common/ids.ts';
 import { PLATFORMS } from '../../domain/common/person.ts';
 
 /**
- * Accepts any string, because the name was validated when the configuration was loaded, by the Lockstep version that
- * stored it.
+ * Schema for a stored member name. It accepts any string, because the Lockstep version that stored the name validated
+ * it when loading its configuration.
  */
 export const STORED_MEMBER = z.custom<MemberName>((name) => typeof name === 'string');
 export const STORED_PLATFORM = z.enum(PLATFORMS);

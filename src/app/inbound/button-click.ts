@@ -1,12 +1,13 @@
 /**
- * Dispatches a button click to its use case. Approval buttons are recorded in the store, so a second click can be
- * detected. Other tokens are matched against the buttons that runs and incidents currently show.
+ * Dispatches a button click to its use case. The tokens of approval buttons are recorded in Lockstep's database, so a
+ * second click can be detected. Any other button's token is matched against the buttons that runs and incidents
+ * currently show.
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { requiresBreakGlass } from '../../domain/plan/plan.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
 import type { Run } from '../../domain/run/run.ts';
-import { formatInvalidButton, formatButtonAlreadyUsed } from '../../messages/answers/inbound.ts';
+import { NO_ACTION_TITLE, formatInvalidButton, formatButtonAlreadyUsed } from '../../messages/answers/inbound.ts';
 import { hashToken, type ButtonAction } from '../tokens/action-token.ts';
 import { replyWithProblem, refuse } from '../context/error-replies.ts';
 import type { CommandContext } from '../context/command-context.ts';
@@ -43,7 +44,7 @@ export async function handleButtonClick(ctx: CommandContext, token: string, text
   }
   const { run, action } = match;
   if (match.used) {
-    return refuse(ctx, 'Nothing done', {
+    return refuse(ctx, NO_ACTION_TITLE, {
       cluster: run.cluster,
       reasons: [{ code: 'already-decided', text: formatButtonAlreadyUsed(run) }],
       next: lxdCommand(`runs ${run.id}`),
@@ -111,8 +112,8 @@ function dispatchRunButton(
 ): Promise<void> {
   switch (action.kind) {
     case 'approve':
-      // Use the text only if the plan requires break-glass, so that a normal approval can never become a break-glass
-      // approval.
+      // Use the text that the approver entered only if the plan requires break-glass, so that a normal approval can
+      // never become a break-glass approval.
       return approve(ctx, run, {
         confirmStop: null,
         breakGlass: requiresBreakGlass(run.plan) ? text : null,

@@ -30,8 +30,8 @@ export interface SuggestRequest {
 export interface ChatApi {
   readonly commands: readonly CommandShape[];
   /**
-   * Never rejects. Resolves when the command has finished, which can take as long as a run, so adapters must
-   * acknowledge the event without waiting.
+   * Handles a chat event and never rejects. Resolves when the command has finished, which can take as long as a run, so
+   * adapters must acknowledge the event without waiting.
    */
   readonly handle: HandleInbound;
   /**

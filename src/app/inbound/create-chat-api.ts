@@ -1,6 +1,6 @@
 /**
  * Implements the `ChatApi` for the chat adapters: commands, the inbound handler, autocompletion and the home page.
- * Autocompletion reads only the store and the configuration, so it is fast enough to run on every keystroke.
+ * Autocompletion reads only Lockstep's database and the configuration, so it is fast enough to run on every keystroke.
  */
 import type { Message } from '../../chat/message.ts';
 import { homeMessage } from '../../chat/views/home.ts';

@@ -1,6 +1,6 @@
 /**
- * The single entry point for chat events: deduplicate, parse, check the role, handle and reply. This is the only place
- * that turns an exception into an `internal` problem.
+ * The single entry point for chat events: deduplicate, parse, check the user's role, handle and reply. This is the only
+ * place that turns an exception into an `internal` problem.
  */
 import type { RunId } from '../../domain/common/ids.ts';
 import type { Person } from '../../domain/common/person.ts';
@@ -50,7 +50,7 @@ interface InboundOutcome {
   readonly kind: 'handled' | 'duplicate' | 'threw';
   /** The runs that the command acted on, whose outcome affects the console's exit code. */
   readonly runs: readonly RunId[];
-  /** Whether the user asked not to wait for the run. */
+  /** Whether the user passed `--no-wait`, so that a run started by the command continues in the background. */
   readonly background: boolean;
 }
 
@@ -110,8 +110,8 @@ function getButtonMessageId({ body }: Inbound): string | null {
 }
 
 /**
- * Claims the delivery ID to detect duplicates. A full-disk error is returned instead of thrown, so that read-only
- * commands keep working.
+ * Records the chat event's delivery ID to detect duplicates. A full-disk error is returned instead of thrown, so that
+ * read-only commands keep working.
  */
 async function claimDelivery(deps: AppDeps, { deliveryId }: Inbound): Promise<'new' | 'seen' | StoreError> {
   try {
@@ -150,12 +150,13 @@ function parseCommand(
   commands: readonly Command[],
   body: CommandBody,
 ): ReturnType<typeof parseLine> {
-  // Parse against the visible clusters only, so that suggestions do not leak the names of other clusters.
+  // Parse against only the clusters that the user may view, so that suggestions do not leak the names of other
+  // clusters.
   const clusters = visibleClusters(ctx.person, ctx.deps.clusters);
   const names = clusters.map(({ name }) => name);
-  const clustersOf = (member: string): readonly string[] =>
+  const findClustersWithMember = (member: string): readonly string[] =>
     clusters.filter(({ members }) => members.some(({ name }) => name === member)).map(({ name }) => name);
-  const hints = { clustersOf, now: ctx.deps.clock.nowMs() };
+  const hints = { findClustersWithMember, now: ctx.deps.clock.nowMs() };
   return body.kind === 'line'
     ? parseLine(body.text, commands, names, hints)
     : parseFields(body.command, body.fields, commands, names, hints);
@@ -188,8 +189,8 @@ async function handleCommand(ctx: CommandContext, commands: readonly Command[], 
 }
 
 /**
- * Checks the role on the named cluster and returns true if the command was refused. Commands about a run check the role
- * after resolving the run, and approvals are checked against the full policy.
+ * Checks the user's role on the cluster that the command names, and returns true if the command was refused. Commands
+ * about a run check the role after resolving the run, and approvals are checked against the full policy.
  */
 async function refuseIfUnauthorized(ctx: CommandContext, { command, values }: ParsedLine): Promise<boolean> {
   const cluster = Object.entries(command.params).find(([, param]) => param.type.kind === 'cluster')?.[0];
@@ -212,11 +213,11 @@ async function refuseIfUnauthorized(ctx: CommandContext, { command, values }: Pa
 }
 
 async function reportException(ctx: CommandContext, error: unknown): Promise<void> {
-  ctx.deps.log.error('a command threw', {}, error);
+  ctx.deps.log.error('command failed with an exception', {}, error);
   const problem: Problem = error instanceof StoreError ? error.problem : { code: 'internal', ...formatInternalError() };
   try {
     await replyWithProblem(ctx, problem);
   } catch (replyError) {
-    ctx.deps.log.error('the answer to a throw threw', {}, replyError);
+    ctx.deps.log.error('failed to send the error reply', {}, replyError);
   }
 }

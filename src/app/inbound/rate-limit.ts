@@ -39,7 +39,8 @@ export function createRateLimiter(clock: Pick<Clock, 'monotonicMs'>): RateLimite
 }
 
 /**
- * Also matches misspelled or incomplete commands, because an operator who is handling a run must see the input error.
+ * Whether a command is exempt from the rate limit. Misspelled or incomplete forms of exempt commands also match,
+ * because an operator who is handling a run must see the input error.
  */
 function isExempt(commandText: string): boolean {
   const words = commandText.toLowerCase().split(/\s+/).slice(0, 2);

@@ -14,6 +14,7 @@ import {
   formatMessageClusterUnknown,
   formatMessageHasNoText,
 } from '../../messages/answers/incidents.ts';
+import { formatTimelineSubject } from '../../messages/cards/timeline.ts';
 import { replyWithProblem, refuse } from '../context/error-replies.ts';
 import { findRoleRefusal, visibleClusters } from '../context/role-checks.ts';
 import type { CommandContext } from '../context/command-context.ts';
@@ -69,14 +70,18 @@ export async function addChatNote(ctx: CommandContext, note: ChatNote): Promise<
     deps.clock.nowMs(),
   );
   const about = target.incident ?? target.run ?? target.cluster.name;
-  const content = formatNoteAdded(about, entry?.sequence ?? null);
+  const kind = target.incident === null ? (target.run === null ? 'cluster' : 'run') : 'incident';
+  const content = formatNoteAdded(formatTimelineSubject(kind, about), entry?.sequence ?? null);
   await ctx.replyPrivately({
     message: message(content, 'neutral', [text(content), nextCommand(`timeline ${about}`)]),
     data: null,
   });
 }
 
-/** Truncates long text and appends the number of omitted characters. The permalink leads to the full message. */
+/**
+ * Truncates a long chat message and appends the number of omitted characters. The note's permalink leads to the full
+ * message.
+ */
 function truncateNote(content: string): string {
   if (content.length <= MAX_TEXT_LENGTH) return content;
   return `${content.slice(0, MAX_TEXT_LENGTH).toWellFormed()}${formatTruncationSuffix(content.length - MAX_TEXT_LENGTH)}`;
@@ -85,7 +90,7 @@ function truncateNote(content: string): string {
 interface NoteTarget {
   readonly cluster: ClusterConfig;
   readonly run: RunId | null;
-  /** If null, the store links the entry to the run's incident or to the cluster's open incident. */
+  /** If null, the store links the note to its run's incident or to the cluster's open incident. */
   readonly incident: IncidentId | null;
 }
 

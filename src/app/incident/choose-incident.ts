@@ -38,8 +38,8 @@ export interface IncidentSelector {
   /** The incident ID or ID prefix, as typed. */
   readonly id: string | null;
   readonly cluster: string | null;
-  /** The states that match when no ID is given. */
-  readonly fits: readonly IncidentState[];
+  /** The incident states that the command accepts when no incident ID is given. */
+  readonly acceptedStates: readonly IncidentState[];
   /** The command to name in error replies, such as `incident ack`. */
   readonly command: string;
 }
@@ -107,13 +107,16 @@ function withText(
   return chosen.ok ? ok({ incident: chosen.value, freeText }) : chosen;
 }
 
-/** The cluster or run named by the first word, as a filter on incidents. */
+/** The cluster or run named by the first word of a command's free text, as a filter on incidents. */
 interface IncidentScope {
   readonly name: string;
-  /** True if the name is used as a label (`lab: …`), false if it may only start a sentence (`lab is slow`). */
+  /**
+   * True if the cluster or run name is used as a label (`lab: …`), false if it may only start a sentence (`lab is
+   * slow`).
+   */
   readonly isLabel: boolean;
   readonly includes: (incident: Incident) => boolean;
-  /** The text after the name, or null if there is none. */
+  /** The free text after the leading cluster or run name, or null if there is none. */
   readonly rest: string | null;
 }
 
@@ -146,7 +149,7 @@ async function chooseAmong(
 ): Promise<Result<Incident, RenderedMessage>> {
   const ofCluster = all.filter(({ cluster }) => selector.cluster === null || cluster === selector.cluster);
   const implied = selector.cluster === null ? await findImpliedIncident(ctx, ofCluster) : undefined;
-  const candidates = ofCluster.filter(({ state }) => selector.fits.includes(state));
+  const candidates = ofCluster.filter(({ state }) => selector.acceptedStates.includes(state));
   const [first] = candidates;
   if (implied !== undefined) return ok(implied);
   // If all matching incidents are resolved, pick the newest.
@@ -241,12 +244,12 @@ function unknownIncidentError(id: string, suggestion: string | null, command: st
 
 function noMatchingIncidentError(
   all: readonly Incident[],
-  { fits, of }: IncidentSelector & { readonly of?: string },
+  { acceptedStates, of }: IncidentSelector & { readonly of?: string },
 ): RenderedMessage {
   const [newest] = all;
   return renderRefusal('No incident', {
     cluster: null,
-    reasons: [{ code: 'no-pending-run', text: formatNoMatchingIncident(fits, newest, of) }],
+    reasons: [{ code: 'no-pending-run', text: formatNoMatchingIncident(acceptedStates, newest, of) }],
     next: newest === undefined ? lxdCommand('incident open <cluster> <title>') : lxdCommand('incident list'),
   });
 }

@@ -23,7 +23,10 @@ export function findIncidentButton(key: string, incident: Incident, token: strin
   );
 }
 
-/** The token includes the reopen count, so that buttons from before the incident was reopened have no effect. */
+/**
+ * Derives the token of an incident button. It includes the reopen count, so that buttons from before the incident was
+ * reopened have no effect.
+ */
 export function deriveIncidentToken(key: string, { id, reopens }: Incident, button: IncidentButton): string {
   return deriveToken(key, [`incident-${button}`, id, String(reopens)]);
 }
@@ -38,13 +41,13 @@ function buildButton(button: IncidentButton, incident: Incident): Omit<Action, '
     case 'acknowledge':
       return { label: 'Acknowledge', style: 'plain', confirm: null, command: `incident ack ${incident.id}` };
     case 'mitigate':
-      return { label: 'Mitigated', style: 'plain', confirm: null, command: `incident mitigate ${incident.id}` };
+      return { label: 'Mark mitigated', style: 'plain', confirm: null, command: `incident mitigate ${incident.id}` };
     case 'resolve': {
       const ask = { ...buildResolveDialog(incident), required: false };
       return { label: 'Resolve', style: 'plain', confirm: null, ask, command: `incident resolve ${incident.id}` };
     }
     case 'recover':
-      return { label: 'Draft recovery', style: 'primary', confirm: null, command: `recover ${incident.cluster}` };
+      return { label: 'Plan recovery', style: 'primary', confirm: null, command: `recover ${incident.cluster}` };
     default:
       return assertNever(button);
   }

@@ -82,8 +82,8 @@ async function handleOpen(ctx: CommandContext, args: IncidentArgs): Promise<void
 
 /**
  * Finds a cluster name at the start of a title, as in `prod: no answer`, `prod is slow` or `on prod: no answer`. That
- * cluster takes precedence over the channel's. A label prefix is removed from the title, while a sentence is kept
- * intact.
+ * cluster takes precedence over the chat channel's cluster. A label prefix is removed from the title, while a sentence
+ * is kept intact.
  */
 function findClusterInTitle(
   clusters: readonly ClusterConfig[],
@@ -128,18 +128,18 @@ async function handleNote(ctx: CommandContext, args: IncidentArgs): Promise<void
 async function resolveIncident(
   ctx: CommandContext,
   args: IncidentArgs,
-  fits: readonly IncidentState[],
+  acceptedStates: readonly IncidentState[],
 ): Promise<IncidentAndText | null> {
-  const { id, words } = args.act === 'ack' ? parseLoneId(args) : { id: args.incident, words: args.text };
-  const selector = { id, cluster: args.cluster?.name ?? null, fits, command: `incident ${args.act}` };
-  const chosen = await chooseIncidentWithText(ctx, selector, words);
+  const { id, text } = args.act === 'ack' ? parseLoneId(args) : { id: args.incident, text: args.text };
+  const selector = { id, cluster: args.cluster?.name ?? null, acceptedStates, command: `incident ${args.act}` };
+  const chosen = await chooseIncidentWithText(ctx, selector, text);
   if (chosen.ok) return chosen.value;
   await ctx.replyPrivately(chosen.error);
   return null;
 }
 
 /** For actions that need no text, treats a single word as an ID prefix even if it has no digit. */
-function parseLoneId({ incident, text }: IncidentArgs): { readonly id: string | null; readonly words: string | null } {
+function parseLoneId({ incident, text }: IncidentArgs): { readonly id: string | null; readonly text: string | null } {
   const word = trimPunctuation(text ?? '').toLowerCase();
-  return incident === null && isIdPrefix('incident', word) ? { id: word, words: null } : { id: incident, words: text };
+  return incident === null && isIdPrefix('incident', word) ? { id: word, text: null } : { id: incident, text };
 }

@@ -5,7 +5,9 @@
 import type { Part } from '../../chat/build.ts';
 import { incidentAnswer, incidentData, incidentsData, incidentsMessage } from '../../chat/views/incident.ts';
 import { requireIncidentId } from '../../domain/common/ids.ts';
+import { formatPerson } from '../../domain/common/person.ts';
 import { lxdCommand, unprefixedCommand } from '../../domain/common/rich-text.ts';
+import { truncate } from '../../domain/common/truncate.ts';
 import type { Diagnosis } from '../../domain/diagnosis/types.ts';
 import type { IncidentChange } from '../../domain/incident/incident-machine.ts';
 import {
@@ -16,7 +18,6 @@ import {
 } from '../../domain/incident/incident.ts';
 import type { IncidentCause } from '../../domain/incident/lead-up.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import { formatPerson } from '../../domain/common/person.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import {
   formatIncidentChanged,
@@ -27,17 +28,18 @@ import {
   formatIncidentOpened,
   formatOtherIncidentOpen,
 } from '../../messages/answers/incidents.ts';
+import { formatTimelineSubject } from '../../messages/cards/timeline.ts';
 import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
 import { formatFindingTitle } from '../../messages/findings/index.ts';
 import { formatRecoveryIncidentTitle } from '../../messages/incidents/lifecycle.ts';
 import type { OpenIncidentRequest } from '../../ports/store.ts';
-import { replyWithProblem, refuse } from '../context/error-replies.ts';
-import { findRoleRefusal, visibleClusters } from '../context/role-checks.ts';
-import { findCardLink } from '../routing/card-link.ts';
+import { announceEntry } from '../../ports/thread-replies.ts';
 import { requireCluster } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
-import { announceEntry } from '../routing/announce.ts';
+import { replyWithProblem, refuse } from '../context/error-replies.ts';
+import { findRoleRefusal, visibleClusters } from '../context/role-checks.ts';
 import { listCardAddresses } from '../routing/card-addresses.ts';
+import { findCardLink } from '../routing/card-link.ts';
 
 const MAX_LISTED = 50;
 const MAX_TITLE_LENGTH = 200;
@@ -98,7 +100,7 @@ export async function changeIncident(ctx: CommandContext, incident: Incident, ch
   const refusal = findRoleRefusal(ctx.person, 'operate', requireCluster(ctx.deps, incident.cluster));
   if (refusal !== null) return refuse(ctx, formatRefusedActionTitle('change', incident.id), refusal);
   const moment = { at: ctx.deps.clock.nowMs(), by: formatPerson(ctx.person) };
-  const changed = await ctx.deps.store.changeIncident({ incident: incident.id, change, moment });
+  const changed = await ctx.deps.store.changeIncident({ incident: incident.id, change, attribution: moment });
   if (changed.kind === 'changed') {
     ctx.deps.outbox.kick();
     await replyWithIncident(ctx, formatIncidentChanged(incident.id, change.kind), changed.incident);
@@ -118,7 +120,7 @@ export async function changeIncident(ctx: CommandContext, incident: Incident, ch
 
 export interface IncidentNote {
   readonly text: string;
-  /** How long ago the event happened, in ms. */
+  /** How long ago the event that the note describes happened, in ms. */
   readonly agoMs: number | null;
   /** Sequence number of the entry that this note corrects. */
   readonly corrects: number | null;
@@ -171,7 +173,11 @@ async function belongsToIncident(
 async function confirmNote(ctx: CommandContext, incident: Incident, entry: TimelineEntry | undefined): Promise<void> {
   if (entry !== undefined) await announceEntry(ctx.deps, { kind: 'incident', incident: incident.id }, entry);
   ctx.deps.outbox.kick();
-  await replyWithIncident(ctx, formatNoteAdded(incident.id, entry?.sequence ?? null), incident);
+  await replyWithIncident(
+    ctx,
+    formatNoteAdded(formatTimelineSubject('incident', incident.id), entry?.sequence ?? null),
+    incident,
+  );
 }
 
 export async function listIncidents(ctx: CommandContext, cluster: string | null): Promise<void> {
@@ -191,10 +197,6 @@ async function replyWithIncident(
   location: readonly Part[] = [],
 ): Promise<void> {
   await ctx.replyPrivately({ message: incidentAnswer(summary, incident, location), data: incidentData(incident) });
-}
-
-function truncate(text: string, maxLength: number): string {
-  return text.length > maxLength ? `${text.slice(0, maxLength - 1)}…` : text;
 }
 
 /** Derives the incident's title and severity from the most severe finding. */

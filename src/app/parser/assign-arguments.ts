@@ -33,7 +33,7 @@ export interface ParsedLine {
 export type PositionalToken = Token & { readonly literal: boolean; readonly endsOptions: boolean };
 
 export interface PositionalInput {
-  /** The line that the tokens' offsets refer to. */
+  /** The command line that the offsets in `tokens` refer to. */
   readonly text: string;
   readonly tokens: readonly PositionalToken[];
 }

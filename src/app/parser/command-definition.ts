@@ -26,8 +26,8 @@ export type ParamType =
    */
   | { readonly kind: 'duration'; readonly orSince?: true }
   /**
-   * A time such as `tue 02:00`, `tomorrow 04:00` or `in 2h`, or one of the keywords in `or`. The value is the validated
-   * text.
+   * A time such as `tue 02:00`, `tomorrow 04:00` or `in 2h`, or one of the keywords in `or`. The handler receives the
+   * validated text, not a timestamp.
    */
   | { readonly kind: 'moment'; readonly or: readonly string[] }
   | { readonly kind: 'enum'; readonly values: readonly string[] }
@@ -81,21 +81,24 @@ export interface Definition<P extends Params> {
    * suggestion and never run the command.
    */
   readonly suggestFor?: readonly string[];
-  /** Whether the command makes a decision with these values. If so, it is rejected when typed as a question. */
+  /**
+   * Whether the command makes a decision, such as an approval, with these values. If so, it is rejected when typed as a
+   * question.
+   */
   readonly isDecision?: (values: Readonly<Record<string, Value>>) => boolean;
   /** Parameters that a platform requests in a form when the command is typed without arguments. */
   readonly form?: readonly (keyof P & string)[];
   readonly handle: (ctx: CommandContext, values: Values<P>) => Promise<void>;
 }
 
-/** A definition with its parameter types erased, as stored in the registry. */
+/** A command definition with its parameter types erased, as stored in the command registry. */
 export interface Command extends Omit<Definition<Params>, 'handle'> {
   readonly run: (ctx: CommandContext, values: Readonly<Record<string, Value>>) => Promise<void>;
 }
 
 export function defineCommand<const P extends Params>(definition: Definition<P>): Command {
   const { handle, ...rest } = definition;
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the parser filled the values in by these very definitions
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the parser produced the values from the same definitions
   return { ...rest, run: (ctx, values) => handle(ctx, values as Values<P>) };
 }
 

@@ -14,8 +14,8 @@ export type IdKind = 'run' | 'incident';
 export interface NameMatch {
   readonly name: string;
   /**
-   * Number of characters consumed: usually the whole word, fewer for `r4k2x9a:wrong`, and none for `prod's`, which
-   * stays part of the sentence.
+   * Number of characters of the word that the match consumes: usually all, fewer for `r4k2x9a:wrong`, and none for
+   * `prod's`, which stays part of the sentence.
    */
   readonly consumed: number;
 }
@@ -94,9 +94,9 @@ function equalsIgnoreCase(one: string, other: string): boolean {
 }
 
 export type LeadingId =
-  /** An existing ID. `rest` is the text after it, or null. */
+  /** The text starts with an existing ID. `rest` is the text after the ID, or null. */
   | { readonly kind: 'id'; readonly id: string; readonly rest: string | null }
-  /** Looks like an ID but matches none. `near` is the closest existing ID, if any. */
+  /** The first word looks like an ID but matches none. `near` is the closest existing ID, if any. */
   | { readonly kind: 'unknown'; readonly typed: string; readonly near: string | null };
 
 /**

@@ -131,7 +131,7 @@ function findUnknownOption(command: Command, token: Token): Problem | null {
   };
 }
 
-/** Whether `typed` is within two edits of an option name that has at least five characters. */
+/** Whether `typed` is within two edits of the option `name`. Names of fewer than five characters never match. */
 function isTypo(typed: string, name: string): boolean {
   return name.length >= 5 && editDistance(typed, name) <= 2;
 }

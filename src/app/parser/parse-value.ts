@@ -7,6 +7,7 @@ import { parseDuration } from '../../domain/time/duration.ts';
 import { parseTimeOrDuration } from '../../domain/time/parse-time.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
+import { DAY_MS } from '../../domain/time/units.ts';
 import {
   formatEmptyText,
   formatInvisibleCharacter,
@@ -31,13 +32,13 @@ export interface Vocabulary {
    * Returns the clusters that have a member with this name. Used when a user types a member name instead of a cluster
    * name.
    */
-  readonly clustersOf: (member: string) => readonly string[];
+  readonly findClustersWithMember: (member: string) => readonly string[];
   readonly commands: readonly string[];
   /** Current time in ms since the epoch, used to resolve past timestamps. Null if it is unknown. */
   readonly now: number | null;
 }
 
-const MAX_DURATION_MS = 366 * 86_400_000;
+const MAX_DURATION_MS = 366 * DAY_MS;
 
 export function parseValue(
   name: string,
@@ -72,10 +73,10 @@ export function parseValue(
   }
 }
 
-function parseCluster(text: string, { clusters, clustersOf }: Vocabulary): Result<Value, Problem> {
+function parseCluster(text: string, { clusters, findClustersWithMember }: Vocabulary): Result<Value, Problem> {
   const match = matchName(clusters, text);
   if (match?.consumed === text.length) return ok(match.name);
-  const owners = [text, trimPunctuation(text)].map(clustersOf).find((names) => names.length > 0) ?? [];
+  const owners = [text, trimPunctuation(text)].map(findClustersWithMember).find((names) => names.length > 0) ?? [];
   if (owners.length > 0) {
     return err({
       code: 'unknown-cluster',
@@ -114,7 +115,10 @@ function parseInteger(name: string, text: string, type: { min: number; max: numb
   return err(badArgument(formatInvalidInteger(name, text, type)));
 }
 
-/** If `now` is set, also accepts a past timestamp and converts it to a duration. */
+/**
+ * Parses a duration to ms. If `now` is set, also accepts a past timestamp and converts it to the time elapsed since
+ * then.
+ */
 function parseDurationValue(name: string, text: string, now: number | null): Result<Value, Problem> {
   const since = now === null ? null : parseTimeOrDuration(text, now, 'last');
   const duration = since === null ? parseDuration(text) : since.ok ? ok((now ?? 0) - since.value) : since;
@@ -150,7 +154,7 @@ export function badArgument(details: Pick<Problem, 'text' | 'next'>): Problem {
   return { code: 'bad-argument', ...details };
 }
 
-// oxlint-disable-next-line no-control-regex -- control characters are what it looks for
+// oxlint-disable-next-line no-control-regex -- the pattern must match control characters
 const CONTROL = /[\u0000-\u0008\u000e-\u001f\u007f-\u009f]/;
 const INVISIBLE = /\p{Default_Ignorable_Code_Point}|[\u2028\u2029\ufff9-\ufffb]/u;
 

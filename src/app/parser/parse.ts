@@ -21,7 +21,7 @@ import { tokenize, type Token } from './tokenize.ts';
 export type { ParsedLine } from './assign-arguments.ts';
 
 /** Optional context for the parser: the member lookup and the current time. */
-type ParserHints = Partial<Pick<Vocabulary, 'clustersOf' | 'now'>>;
+type ParserHints = Partial<Pick<Vocabulary, 'findClustersWithMember' | 'now'>>;
 
 export function parseLine(
   line: string,
@@ -47,7 +47,13 @@ export function buildVocabulary(
   clusters: readonly string[],
   hints: ParserHints,
 ): Vocabulary {
-  return { clustersOf: () => [], now: null, ...hints, clusters, commands: commands.map(({ name }) => name) };
+  return {
+    findClustersWithMember: () => [],
+    now: null,
+    ...hints,
+    clusters,
+    commands: commands.map(({ name }) => name),
+  };
 }
 
 /**

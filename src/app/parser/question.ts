@@ -1,6 +1,6 @@
 /**
- * Rejects a decision that is typed as a question, so that `approve?` does not approve. Question marks inside a reason
- * or summary are part of that text.
+ * Rejects a decision that is typed as a question, so that `approve?` does not approve. Question marks inside a
+ * free-text reason or summary are allowed.
  */
 import type { Problem } from '../../domain/common/problem.ts';
 import { unprefixedCommand } from '../../domain/common/rich-text.ts';
@@ -14,13 +14,13 @@ export function findQuestion(line: string, { command, values }: ParsedLine): Pro
   if (command.isDecision?.(values) !== true) return null;
   const sentences = Object.entries(command.params).flatMap(([name, { place, type }]) => {
     const value = values[name];
-    // A single word does not count as a sentence, because it may be the ID or cluster in question, as in `reject
-    // prod?`.
+    // Question marks are allowed inside a sentence of free text. A single word is not a sentence, because it may be an
+    // ID or cluster name, as in `reject prod?`.
     const isSentence = typeof value === 'string' && (place === 'option' || countWords(value) > 1);
     return type.kind === 'text' && place !== 'argument' && isSentence ? [value] : [];
   });
   if (countQuestionMarks(line) <= countQuestionMarks(sentences.join(' '))) return null;
-  // Keep question marks inside the reason when building the suggested command.
+  // Suggest the same command without question marks, but keep those inside its free text.
   const sentenceRanges = sentences.map((sentence) => ({ from: line.lastIndexOf(sentence), length: sentence.length }));
   const isInSentence = (at: number): boolean =>
     sentenceRanges.some(({ from, length }) => from !== -1 && at >= from && at < from + length);

@@ -76,7 +76,9 @@ async function waitForCard({ deps, address, detached }: CommandContext, subject:
   }
 }
 
-/** Whether the card is in the user's channel and, if the command came from a thread, in that thread. */
+/**
+ * Whether the card is in the channel that the command came from and, if the command came from a thread, in that thread.
+ */
 async function isInView({ deps, address }: CommandContext, card: Card): Promise<boolean> {
   if (card.externalId === null || card.address.channel !== address.channel) return false;
   if (address.thread === null) return true;

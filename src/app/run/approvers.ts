@@ -19,6 +19,7 @@ import { getCanonicalPrincipal } from '../../domain/policy/policy.ts';
 import type { ApprovalScope, ApprovalStatus } from '../../domain/run/admission.ts';
 import type { ApprovalRecord, Run } from '../../domain/run/run.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
+import { META_KEYS } from '../../ports/meta-keys.ts';
 import { findCluster } from '../context/cluster-lookup.ts';
 import type { AppDeps } from '../context/deps.ts';
 import { STORED_PLATFORM } from '../context/stored-schemas.ts';
@@ -36,7 +37,7 @@ const PERSON = z.object({
 
 interface StoredApproval {
   readonly record: ApprovalRecord;
-  /** The `meta` key under which the approver is stored. */
+  /** The key in the database's `meta` table under which the approver's account and groups are stored. */
   readonly key: string;
 }
 
@@ -46,12 +47,12 @@ export function buildApproverMeta(
   by: string,
   person: Person,
 ): { readonly key: string; readonly value: string } {
-  return { key: approverKey(run, by), value: JSON.stringify(person) };
+  return { key: META_KEYS.approver(run.id, by), value: JSON.stringify(person) };
 }
 
 /**
- * Stores the approver of a renewal. Call it before appending the timeline entry. The key includes the entry's
- * timestamp, so no earlier record is overwritten.
+ * Stores the approver of a renewal (an approval to continue a paused run). Call it before appending the renewal's
+ * timeline entry. The storage key includes the entry's timestamp, so no earlier record is overwritten.
  */
 export async function saveRenewalApprover(
   { store }: ApproverDeps,
@@ -59,7 +60,7 @@ export async function saveRenewalApprover(
   { by, at }: ApprovalRecord,
   person: Person,
 ): Promise<void> {
-  await store.setMeta(renewalApproverKey(run, by, at), JSON.stringify(person));
+  await store.setMeta(META_KEYS.renewalApprover(run.id, by, at), JSON.stringify(person));
 }
 
 /**
@@ -89,15 +90,15 @@ export async function checkApprovals(deps: ApproverDeps, run: Run, scope: Approv
 }
 
 /**
- * Lists the approvals in `scope`. Renewals come newest first, so that a user's later break-glass approval takes
- * precedence.
+ * Lists a run's approvals in `scope`. Renewals (approvals to continue a paused run) come newest first, so that a user's
+ * later break-glass approval takes precedence.
  */
 async function listApprovals(
   { store }: ApproverDeps,
   run: Run,
   scope: ApprovalScope,
 ): Promise<readonly StoredApproval[]> {
-  const original = run.approvals.map((record) => ({ record, key: approverKey(run, record.by) }));
+  const original = run.approvals.map((record) => ({ record, key: META_KEYS.approver(run.id, record.by) }));
   if (run.startedAt === null) return scope === 'renewed' ? [] : original;
   const entries = await store.listTimeline({ run: run.id });
   const first = scope === 'renewed' ? entries.findLastIndex(voidsRenewals) + 1 : 0;
@@ -105,14 +106,14 @@ async function listApprovals(
     const renewal = says?.find((one) => one.code === 'reapproved');
     if (renewal === undefined) return [];
     const record = { by: renewal.by, describedAs: actor, at, decision: 'approve', reason: renewal.glass } as const;
-    return [{ record, key: renewalApproverKey(run, renewal.by, at) }];
+    return [{ record, key: META_KEYS.renewalApprover(run.id, renewal.by, at) }];
   });
   return [...renewals.toReversed(), ...(scope === 'renewed' ? [] : original)];
 }
 
 /**
- * Starting or resuming a run consumes its renewals. A database restore also voids them, because they may have been
- * consumed after the backup.
+ * Whether a timeline entry voids earlier approvals to continue a paused run. Starting or resuming the run consumes
+ * them. A database restore also voids them, because they may have been consumed after the backup.
  */
 function voidsRenewals({ kind, says }: TimelineEntry): boolean {
   return kind === 'run-started' || kind === 'run-resumed' || says?.some(({ code }) => code === 'restored') === true;
@@ -125,7 +126,7 @@ async function loadApprover(
 ): Promise<GivenApproval> {
   const text = await store.getMeta(key);
   if (text === null) return { record, person: null };
-  // Throw on a corrupt record, so that no run starts on an approval whose approver is unknown.
+  // Throw if the stored approver is corrupt, so that no run starts on an approval whose approver is unknown.
   const person = PERSON.parse(parseJson(text));
   const chat = chats?.get(person.platform);
   const groups = (await chat?.groupsOf?.(person.id)) ?? null;
@@ -133,14 +134,6 @@ async function loadApprover(
   const hasNoGroupLookup = person.platform === 'console' || (chat !== undefined && chat.groupsOf === undefined);
   if (trustsRecord || hasNoGroupLookup || person.groups.length === 0) return { record, person };
   return { record, person: { ...person, groups: [] }, isUnconfirmed: true };
-}
-
-function approverKey({ id }: Run, by: string): string {
-  return `giver:${id}:${by}`;
-}
-
-function renewalApproverKey({ id }: Run, by: string, at: number): string {
-  return `renewal-giver:${id}:${by}:${at}`;
 }
 
 /**

@@ -42,8 +42,8 @@ export interface RunAndText {
 export interface RunSelector {
   /** The run ID or ID prefix, as typed. */
   readonly id: string | null;
-  /** The states that match when no ID is given. */
-  readonly fits: readonly RunState[];
+  /** The run states that the command accepts when no run ID is given. */
+  readonly acceptedStates: readonly RunState[];
   /** The command to name in error replies, such as `approve`. */
   readonly command: string;
 }
@@ -98,7 +98,7 @@ export async function chooseRunWithText(
     : err(mentionedRunError(selector, chosen.value, other, ids));
 }
 
-/** Builds the error for text that mentions a run other than the only matching one. */
+/** Builds the error for free text that mentions a run other than the one that the command would select. */
 function mentionedRunError(selector: RunSelector, { id }: Run, other: string, ids: readonly string[]): RenderedMessage {
   if (!ids.includes(other)) return unknownRunError(other, suggest(other, ids), selector.command);
   return renderRefusal(formatWhichRunTitle(selector.command), {
@@ -108,7 +108,7 @@ function mentionedRunError(selector: RunSelector, { id }: Run, other: string, id
   });
 }
 
-/** The cluster or incident named by the first word, as a filter on runs. */
+/** The cluster or incident named by the first word of a command's free text, as a filter on runs. */
 interface RunScope {
   readonly name: string;
   includes(run: Run): boolean;
@@ -130,7 +130,7 @@ export async function chooseRunToWaitFor(
   id: string | null,
 ): Promise<Result<Run, RenderedMessage>> {
   const fits = ['approved', 'running', 'paused', 'awaiting-approval'] as const;
-  const chosen = await chooseRun(ctx, { id, fits, command: 'wait' });
+  const chosen = await chooseRun(ctx, { id, acceptedStates: fits, command: 'wait' });
   if (chosen.ok || id !== null) return chosen;
   const runs = await listRecentRuns(ctx);
   const newest = runs[0];
@@ -173,7 +173,8 @@ function chooseOnlyMatch(
 ): Result<Run, RenderedMessage> {
   const now = ctx.deps.clock.nowMs();
   const fits = (run: Run): boolean =>
-    selector.fits.includes(run.state) || (selector.command === 'approve' && findApprovalRequest(run) !== undefined);
+    selector.acceptedStates.includes(run.state) ||
+    (selector.command === 'approve' && findApprovalRequest(run) !== undefined);
   const all = runs.filter((run) => fits(run) && !isExpired(run, now));
   const candidates = scope === null ? all : all.filter((run) => scope.includes(run));
   if (scope !== null && candidates.length === 0 && all[0] !== undefined) {
@@ -196,7 +197,7 @@ function chooseOnlyMatch(
     return err(
       renderRefusal(formatNoRunTitle(selector.command), {
         cluster: null,
-        reasons: [{ code: 'no-pending-run', text: formatNoMatchingRun(selector.fits, runs[0]) }],
+        reasons: [{ code: 'no-pending-run', text: formatNoMatchingRun(selector.acceptedStates, runs[0]) }],
         next: unprefixedCommand('runs'),
       }),
     );
@@ -227,8 +228,8 @@ function findRecentlyDiscardedPlan(runs: readonly Run[], { id, cluster }: Run, n
 }
 
 /**
- * Requires an explicit ID if there were two plans within minutes, so that a user cannot decide on a plan that they have
- * not read.
+ * Builds the refusal that asks for a run ID because the cluster had two plans within minutes. It keeps a user from
+ * deciding on a plan that they have not read.
  */
 function ambiguousPlanError(selector: RunSelector, pending: Run, other: Run): RenderedMessage {
   const toReasons = (run: Run): readonly RefusalReason[] =>

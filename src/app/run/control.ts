@@ -55,7 +55,8 @@ export async function abort(ctx: CommandContext, run: Run): Promise<void> {
   });
   await ensureConsoleCard(ctx, run.id);
   await announceLatestEntry(ctx.deps, requested, 'abort-asked');
-  // An active worker sees the abort request in the store. If the run has no worker, starting one ends the run.
+  // The worker that executes the run sees the abort request in Lockstep's database. If the run has no worker, starting
+  // one ends the run.
   if (requested.state === 'running') ctx.deps.runs.begin(run.id);
   else await abortIdleRun(ctx, requested, by);
   outbox.kick();
@@ -77,7 +78,7 @@ async function abortIdleRun(ctx: CommandContext, run: Run, by: string): Promise<
       ),
     ],
   });
-  // The run has started in the meantime, so the abort takes effect before its next step.
+  // If the state change failed, the run has started in the meantime, and the abort takes effect before its next step.
   if (!ended.ok) return;
   await announceLatestEntry(ctx.deps, ended.value, 'run-ended');
   if (ended.value.startedAt !== null) ctx.deps.runs.release(run.id);
@@ -130,9 +131,9 @@ export async function wait(ctx: CommandContext, run: Run): Promise<void> {
 }
 
 async function postDetached(ctx: CommandContext, run: Run): Promise<void> {
-  const reasonText = formatStoppedWaiting(run.id);
+  const messageText = formatStoppedWaiting(run.id);
   await ctx.post({
-    message: message(reasonText, 'neutral', [text(reasonText), nextCommand(`wait ${run.id}`, `abort ${run.id}`)]),
+    message: message(messageText, 'neutral', [text(messageText), nextCommand(`wait ${run.id}`, `abort ${run.id}`)]),
     data: null,
   });
 }
@@ -174,6 +175,6 @@ function stepNotOpenRefusal(run: Run): Refusal {
   return buildRefusal(run, 'already-decided', formatStepNeedsNoDecision(run.id, open), next);
 }
 
-function buildRefusal(run: Run, code: RefusalCode, reasonText: string, next: RichText): Refusal {
-  return { cluster: run.cluster, reasons: [{ code, text: reasonText }], next };
+function buildRefusal(run: Run, code: RefusalCode, messageText: string, next: RichText): Refusal {
+  return { cluster: run.cluster, reasons: [{ code, text: messageText }], next };
 }

@@ -49,7 +49,10 @@ export function compilePlan(plan: Plan): readonly CompiledStep[] {
   );
 }
 
-/** Returns false, after replying, if another run was created first or the start time has passed. */
+/**
+ * Stores the plan as a run that awaits approval. Returns false, after replying, if the cluster got another active run
+ * first or the scheduled start time has passed.
+ */
 export async function submitForApproval(
   ctx: CommandContext,
   cluster: ClusterConfig,
@@ -135,7 +138,11 @@ function getActiveRunKind(activeRun: Run): BlockingRunState {
 }
 
 export function activeRunRefusal(cluster: ClusterConfig, activeRun: Run): Refusal {
-  const hold = getActiveRunKind(activeRun);
-  const text = formatRunAlreadyActive(cluster.name, activeRun, hold);
-  return buildClusterRefusal(cluster, [{ code: 'run-active', text }], formatBlockingRunCommands(activeRun.id, hold));
+  const blockingState = getActiveRunKind(activeRun);
+  const text = formatRunAlreadyActive(cluster.name, activeRun, blockingState);
+  return buildClusterRefusal(
+    cluster,
+    [{ code: 'run-active', text }],
+    formatBlockingRunCommands(activeRun.id, blockingState),
+  );
 }

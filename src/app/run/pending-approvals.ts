@@ -3,8 +3,9 @@
  */
 import type { Run } from '../../domain/run/run.ts';
 import { formatRunEvents } from '../../messages/runs/run.ts';
+import { announceEntry } from '../../ports/thread-replies.ts';
 import type { AppDeps } from '../context/deps.ts';
-import { announceLatestEntry, announceEntry } from '../routing/announce.ts';
+import { announceLatestEntry } from '../routing/announce.ts';
 
 type Deps = Pick<AppDeps, 'store' | 'clock' | 'outbox'>;
 
@@ -24,7 +25,9 @@ export async function processPendingApprovals(deps: Deps): Promise<void> {
   if (reminded.includes(true)) deps.outbox.kick();
 }
 
-/** Posts the reminder. Returns false if this or an earlier process has already posted it. */
+/**
+ * Posts a reminder that the run awaits approval. Returns false if this or an earlier process has already posted one.
+ */
 async function remind({ store }: Deps, run: Run, now: number): Promise<boolean> {
   const requests = (await store.listTimeline({ run: run.id })).filter(({ kind }) => kind === 'approval-asked');
   if (requests.some(({ actor }) => actor === REMINDER_ACTOR)) return false;

@@ -1,6 +1,6 @@
 /**
- * Implements `approve` for a paused run that needs to be approved again. Once it has enough approvals, the retry that
- * was refused is executed.
+ * Implements `approve` for a paused run that needs to be approved again. If a `resume … retry` was refused for lack of
+ * approval, it is executed once the run has enough approvals.
  */
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { formatPerson, toPrincipal } from '../../domain/common/person.ts';
@@ -78,7 +78,9 @@ async function recordApproval(
   await announceLatestEntry(deps, run, 'approval-given');
 }
 
-/** No retry has been requested yet, so the card shows the resume buttons again. */
+/**
+ * Makes the run's card show the resume buttons again, for a reapproved run on which no retry has been requested yet.
+ */
 async function markReadyToResume({ deps }: CommandContext, run: Run): Promise<void> {
   const explanation: readonly RunEvent[] = [
     { code: 'ready-to-resume' },

@@ -8,6 +8,7 @@ import type { RunId } from '../../domain/common/ids.ts';
 import { parseJson } from '../../domain/common/json.ts';
 import type { Alternative } from '../../domain/plan/plan.ts';
 import type { UpgradeCardContext } from '../../messages/cards/plan-summary.ts';
+import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { Store } from '../../ports/store.ts';
 import { STORED_MEMBER, lenientArray } from '../context/stored-schemas.ts';
 
@@ -28,13 +29,11 @@ const RECOMMENDATION = z.object({
 const NO_RECOMMENDATION: Recommendation = { recommended: false, alternatives: [] };
 
 export async function saveRecommendation(store: Store, run: RunId, recommendation: Recommendation): Promise<void> {
-  await store.setMeta(metaKey(run), JSON.stringify(recommendation));
+  await store.setMeta(META_KEYS.recommendation(run), JSON.stringify(recommendation));
 }
 
 export async function findRecommendation(store: Store, run: RunId): Promise<Recommendation> {
-  return RECOMMENDATION.safeParse(parseJson(await store.getMeta(metaKey(run)))).data ?? NO_RECOMMENDATION;
-}
-
-function metaKey(run: RunId): string {
-  return `offer:${run}`;
+  return (
+    RECOMMENDATION.safeParse(parseJson(await store.getMeta(META_KEYS.recommendation(run)))).data ?? NO_RECOMMENDATION
+  );
 }

@@ -42,14 +42,17 @@ export interface RecoverRequest {
   readonly strategy: Strategy | null;
   /** ID or ID prefix of the run to undo with the `rollback` strategy. */
   readonly of: string | null;
-  /** The target version or revision. */
+  /** The LXD version or snap revision to recover to. */
   readonly to: string | null;
   readonly instances: 'keep' | 'stop';
   /** The start time as typed, or null to start on approval. */
   readonly at: string | null;
   readonly reason: string | null;
   readonly dryRun: boolean;
-  /** Take over the lock from another Lockstep installation. Has no effect if no other installation holds it. */
+  /**
+   * Whether to take over the cluster's lock from another Lockstep installation. Has no effect if no other installation
+   * holds it.
+   */
   readonly takeOver: boolean;
 }
 
@@ -144,8 +147,8 @@ export async function recover(ctx: CommandContext, cluster: ClusterConfig, reque
 }
 
 /**
- * Returns the observation and diagnosis to plan from. With `--take-over`, they are computed as if the other
- * installation's locks were already removed.
+ * Returns the observation and diagnosis to plan from. With `--take-over`, they are computed as if the locks held by
+ * other Lockstep installations were already removed.
  */
 async function loadPlanningSnapshot(
   { deps }: CommandContext,

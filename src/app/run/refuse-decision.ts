@@ -15,15 +15,18 @@ import {
 import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
 import { buildReplanCommand } from '../../messages/cards/values.ts';
 import type { DecisionResult } from '../../ports/store.ts';
+import { announceEntry } from '../../ports/thread-replies.ts';
+import type { CommandContext } from '../context/command-context.ts';
 import { refuse } from '../context/error-replies.ts';
 import { buildClusterRefusal } from '../context/role-checks.ts';
-import type { CommandContext } from '../context/command-context.ts';
 import { buildUserEntry } from '../context/user-entry.ts';
-import { announceEntry } from '../routing/announce.ts';
 
 type DecisionKind = 'approve' | 'reject';
 
-/** Records and refuses the decision. The button remains valid for authorized users. */
+/**
+ * Records and refuses an attempt to approve or reject a run. A button that was clicked remains valid for authorized
+ * users.
+ */
 export async function refuseDecision(
   ctx: CommandContext,
   cluster: ClusterConfig,
@@ -45,7 +48,7 @@ function suggestNextCommand(run: Run, reason: RefusalReason | undefined): RichTe
   return undefined;
 }
 
-/** Replies when the store rejected the decision, because the run was already decided or has expired. */
+/** Refuses an approval or rejection that came too late, because the run was already decided or has expired. */
 export function refuseLateDecision(
   ctx: CommandContext,
   cluster: ClusterConfig,

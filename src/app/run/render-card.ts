@@ -1,6 +1,6 @@
 /**
- * Renders a stored card at delivery time and chooses whom it mentions: an incident card, the approval card of a pending
- * run, the run card after that, or a timeline entry.
+ * Renders a stored card at delivery time and chooses whom it mentions. A card shows an incident, a plan that awaits
+ * approval, a run or a timeline entry.
  */
 import type { Action } from '../../chat/message.ts';
 import { incidentMessage, type IncidentView } from '../../chat/views/incident.ts';
@@ -52,8 +52,8 @@ export function createCardRenderer(deps: RenderDeps): CardPresenter {
           if (entry === null) return null;
           const hasCard = entry.run !== null || entry.incident !== null;
           const mentioned = await loadEntryMentions(deps, entry);
-          // A run's entry is a short milestone, because the run card has the details. Monitoring findings and notes
-          // appear only here, so they are rendered in full.
+          // A run's timeline entry is shown as a short milestone, because the run card has the details. Monitoring
+          // findings and notes have no other card, so they are rendered in full.
           const message =
             entry.run === null
               ? entryMessage(entry, buildUpdateActions(deps.tokenKey, entry))
@@ -113,7 +113,8 @@ async function loadIncidentView(deps: RenderDeps, incident: Incident): Promise<I
   const newestRun = newest === undefined ? null : await deps.store.findRun(newest);
   const run = newestRun === null || isEnded(newestRun.state) ? null : newestRun;
   const snapshot = await loadMemberStates(deps.store, incident.cluster);
-  // Hide member states from before a successful run, which has since verified that every member is online.
+  // Hide member states that were probed before a successful run ended, because that run verified that every member is
+  // online.
   const isOutdated = newestRun?.state === 'succeeded' && (newestRun.endedAt ?? 0) > (snapshot?.at ?? 0);
   return {
     incident,

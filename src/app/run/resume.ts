@@ -1,4 +1,4 @@
-/** Asks the engine to resume a paused run, and replies with a refusal if the admission check fails. */
+/** Asks the engine to resume a paused run, and replies with a refusal if the engine's checks keep the run paused. */
 import { findApprovalRequest } from '../../domain/run/admission.ts';
 import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
 import { formatRunNextSteps, formatRunEvents } from '../../messages/runs/run.ts';

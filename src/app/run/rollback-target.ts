@@ -1,6 +1,6 @@
 /**
- * Finds and validates the run that a rollback undoes. It must belong to the cluster, have ended and have written a
- * patch.
+ * Finds and validates the run that a rollback undoes. That run must belong to the requested cluster, have ended and
+ * have written a database patch file.
  */
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import { lxdCommand } from '../../domain/common/rich-text.ts';

@@ -42,13 +42,13 @@ export function buildRunActions(key: string, run: Run): readonly Action[] {
   return [...buttons, ...buildCommandActions(key, infoButtons(run))];
 }
 
-/** Returns the read-only buttons, which link to information that is not on the card. */
+/** Returns the read-only buttons of a run's card, which open its details, its timeline or the cluster status. */
 function infoButtons({ id, cluster, state }: Run): readonly CommandButton[] {
   if (state === 'approved' || state === 'running') return [];
   if (state === 'succeeded' || state === 'rolled-back') return [{ label: 'Timeline', line: `timeline ${id}` }];
   const details = { label: 'Details', line: `runs ${id}` };
   return isEnded(state) && state !== 'expired'
-    ? [{ label: 'Look again', line: `status ${cluster}` }, details]
+    ? [{ label: 'Check status', line: `status ${cluster}` }, details]
     : [details];
 }
 
@@ -71,7 +71,7 @@ function listButtons(run: Run): readonly RunButton[] {
   return [...resumeButtons, abortButton(run)];
 }
 
-/** States in which the run changed nothing and the problem remains, so the card offers to plan again. */
+/** Run states in which nothing was changed and the cluster still needs the run, so its card offers to plan again. */
 const REPLANNABLE_STATES: ReadonlySet<RunState> = new Set(['stale', 'expired', 'failed']);
 
 function planAgainButton(run: Run): RunButton {
@@ -86,7 +86,7 @@ function planAgainButton(run: Run): RunButton {
 
 /** A plan that stops instances has no Approve button, because the approver must type the number of instances. */
 function approvalButtons(run: Run): readonly RunButton[] {
-  const ask = { title: `Reject ${run.id}`, label: 'Why', required: false };
+  const ask = { title: `Reject run ${run.id}`, label: 'Reason', required: false };
   const reject: RunButton = {
     label: 'Reject',
     style: 'plain',
@@ -104,7 +104,10 @@ function approvalButtons(run: Run): readonly RunButton[] {
   ];
 }
 
-/** The original Approve token has been consumed, so approving again uses a different token. */
+/**
+ * Returns the buttons for approving a paused run again. They use a new token, because the token of the original Approve
+ * button has been consumed.
+ */
 function reapprovalButtons(run: Run): readonly RunButton[] {
   const buttons = approvalButtons(run).filter(({ meaning }) => meaning.kind === 'approve');
   return buttons.map((button) => ({ ...button, meaning: { ...button.meaning, step: 'remaining' } }));
@@ -120,7 +123,7 @@ function breakGlassButton(run: Run): RunButton {
 /** The button for a paused run with no unresolved step, for example after crashes or a failed final verification. */
 function resumeButton(run: Run): RunButton {
   const command = `resume ${run.id} retry`;
-  return { label: 'Go on', style: 'primary', confirm: null, command, meaning: runAction(run, 'resume-retry') };
+  return { label: 'Resume', style: 'primary', confirm: null, command, meaning: runAction(run, 'resume-retry') };
 }
 
 /**

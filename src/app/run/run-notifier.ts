@@ -1,6 +1,7 @@
 /**
- * Posts a warning about a run while the store cannot be written. It posts directly to the threads of the run's cards,
- * bypassing the outbox, which writes to the store for every delivery. Delivery failures do not affect the run.
+ * Posts a warning about a run while Lockstep's database cannot be written. It posts directly to the threads of the
+ * run's cards, bypassing the outbox, which writes to the database for every delivery. Delivery failures do not affect
+ * the run.
  */
 import { message, text } from '../../chat/build.ts';
 import type { RunId } from '../../domain/common/ids.ts';
@@ -23,8 +24,6 @@ export function createRunNotifier({
     }
   }
   return (run, warning) => {
-    notify(run, warning).catch((cause: unknown) =>
-      log.error('what a run had to say could not be posted', { run }, cause),
-    );
+    notify(run, warning).catch((cause: unknown) => log.error('failed to post run notification', { run }, cause));
   };
 }

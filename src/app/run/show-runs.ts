@@ -2,14 +2,17 @@
 import { runDetailData, runDetailMessage, runsData, runsMessage, runTextMessage } from '../../chat/views/run.ts';
 import { isPending, RUN_STATES, type Run } from '../../domain/run/run.ts';
 import { planDetailMessage } from '../../chat/views/plan.ts';
+import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { loadPlanView } from './render-card.ts';
 import { chooseRun } from './choose-run.ts';
 import { expireOverdueRuns, MAX_RECENT_RUNS, listRecentRuns } from './visible-runs.ts';
-import { prunedKey } from '../../engine/completion/prune-backups.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
 
-/** Shows one run, or the list if `id` is null. If the list has a single run, its details are posted in the thread. */
+/**
+ * Shows one run, or lists the recent runs if `id` is null. If the list has a single run, its details are posted in the
+ * list's thread.
+ */
 export async function showRuns(ctx: CommandContext, id: string | null): Promise<void> {
   if (id !== null) return showOne(ctx, id, renderRunDetail);
   await expireOverdueRuns(ctx);
@@ -22,13 +25,13 @@ export async function showRuns(ctx: CommandContext, id: string | null): Promise<
 
 /** Shows the full script of every step. */
 export async function showRunScripts(ctx: CommandContext, id: string | null): Promise<void> {
-  await showOne(ctx, id, async (_call, run) => ({ message: runTextMessage(run), data: runDetailData(run) }));
+  await showOne(ctx, id, async (_ctx, run) => ({ message: runTextMessage(run), data: runDetailData(run) }));
 }
 
 type Render = (ctx: CommandContext, run: Run) => Promise<RenderedMessage>;
 
 async function showOne(ctx: CommandContext, id: string | null, render: Render): Promise<void> {
-  const chosen = await chooseRun(ctx, { id, fits: RUN_STATES, command: 'runs' });
+  const chosen = await chooseRun(ctx, { id, acceptedStates: RUN_STATES, command: 'runs' });
   if (chosen.ok) await ctx.post(await render(ctx, chosen.value));
   else await ctx.replyPrivately(chosen.error);
 }
@@ -37,7 +40,7 @@ async function renderRunDetail(ctx: CommandContext, run: Run): Promise<RenderedM
   if (isPending(run)) {
     return { message: planDetailMessage(await loadPlanView(ctx.deps, run)), data: runDetailData(run) };
   }
-  const pruned = await ctx.deps.store.getMeta(prunedKey(run.id));
+  const pruned = await ctx.deps.store.getMeta(META_KEYS.backupsPruned(run.id));
   const prunedAt = pruned === null ? null : Number(pruned);
   return {
     message: runDetailMessage(run, ctx.deps.clock.nowMs(), prunedAt),

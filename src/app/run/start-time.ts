@@ -1,23 +1,24 @@
-/** Resolves `--at` to the start time of a run: a time in UTC, or the cluster's next change window. */
+/** Resolves `--at` to the start time of a run: a time in UTC, or the cluster's next maintenance window. */
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { parseTimeOrDuration } from '../../domain/time/parse-time.ts';
 import { findNextOpening } from '../../domain/policy/change-window.ts';
 import { checkChangeWindow } from '../../domain/policy/policy.ts';
+import { DAY_MS } from '../../domain/time/units.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
 import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
 import { formatStartTimeHint, type StartTimeError, formatStartTimeError } from '../../messages/answers/start-time.ts';
 import { renderProblem, renderRefusal } from '../context/error-replies.ts';
 import { buildClusterRefusal } from '../context/role-checks.ts';
 
-/** The `--at` keyword for the next change window. */
+/** The `--at` keyword for the next maintenance window. */
 export const WINDOW_KEYWORD = 'window';
 
 /**
  * How far ahead a run can be scheduled. A scheduled run blocks other runs on its cluster, and needs a new approval if
  * Lockstep is updated in the meantime.
  */
-const MAX_SCHEDULE_AHEAD_MS = 30 * 86_400_000;
+const MAX_SCHEDULE_AHEAD_MS = 30 * DAY_MS;
 
 interface StartTimeRequest {
   readonly cluster: ClusterConfig;
@@ -34,7 +35,7 @@ export function resolveStartTime({ cluster, at, now }: StartTimeRequest): Result
   if (at === null) return ok(null);
   if (at === WINDOW_KEYWORD) return resolveWindowStart(cluster, now);
   const timestamp = parseTimeOrDuration(at, now, 'next');
-  if (!timestamp.ok) return inputError({ of: 'unread', typed: at, fault: timestamp.error });
+  if (!timestamp.ok) return inputError({ of: 'unread', typed: at, error: timestamp.error });
   if (timestamp.value <= now) return inputError({ of: 'over', at: timestamp.value });
   if (timestamp.value - now > MAX_SCHEDULE_AHEAD_MS) return inputError({ of: 'too-far', at: timestamp.value });
   const violation = checkChangeWindow(cluster, timestamp.value);

@@ -3,10 +3,11 @@
  * none may continue on its old approval. A run that has changed nothing ends as `stale`, and any other is paused
  * without its lease.
  */
-import { hasSentChange, leaseKey, listPauseReasons } from '../../domain/run/admission.ts';
+import { hasSentChange, listPauseReasons } from '../../domain/run/admission.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { STEP_TYPES } from '../../lxd/steps/index.ts';
+import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { StateChange, Store } from '../../ports/store.ts';
 import { formatRunEvents } from '../../messages/runs/run.ts';
 
@@ -19,7 +20,7 @@ export async function stopRestoredRuns(store: Omit<Store, 'close'>, now: number)
   const runs = await store.listRuns({ states: STATES });
   for (const was of STATES) {
     for (const run of runs.filter(({ state }) => state === was)) {
-      await store.setMeta(leaseKey(run.id), '0');
+      await store.setMeta(META_KEYS.leaseExpiry(run.id), '0');
       const changed = await store.changeState(buildStateChange(run, { code: 'restored', was }, now));
       if (changed.ok) stopped.push(changed.value);
     }

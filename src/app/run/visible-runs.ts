@@ -5,7 +5,7 @@ import { visibleClusters } from '../context/role-checks.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { expirePlans } from './pending-approvals.ts';
 
-/** Expires overdue approval requests. Call it before a lookup, so that an expired run cannot be approved. */
+/** Expires overdue approval requests. Call it before looking up a run, so that an expired run cannot be approved. */
 export async function expireOverdueRuns(ctx: CommandContext): Promise<void> {
   await expirePlans(ctx.deps);
 }

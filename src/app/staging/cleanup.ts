@@ -5,6 +5,7 @@
 import { z } from 'zod';
 import type { ClusterName } from '../../domain/common/ids.ts';
 import { stagingInterruptedMessage } from '../../chat/views/staging.ts';
+import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { Store } from '../../ports/store.ts';
 import type { AppDeps } from '../context/deps.ts';
 import { parseJson } from '../../domain/common/json.ts';
@@ -13,7 +14,7 @@ import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 
 type Deps = Pick<AppDeps, 'store' | 'clock' | 'clusters' | 'stager' | 'log' | 'chats'>;
 
-/** Delay before the cleanup is retried on members that did not respond. */
+/** Delay before staged files are cleaned up again on members that did not respond. */
 const RETRY_DELAY_MS = 10 * 60_000;
 
 /**
@@ -37,8 +38,8 @@ async function runExclusively<T>(store: object, cluster: ClusterName, work: () =
 }
 
 /**
- * Runs `work` after any cleanup in progress, and blocks cleanup until it finishes. The staging is recorded before the
- * first member is contacted.
+ * Runs `work`, which stages files, after any cleanup in progress, and blocks cleanup until it finishes. The staging is
+ * recorded in Lockstep's database before the first member is contacted.
  */
 export function whileStaging<T>(
   { store }: Pick<Deps, 'store'>,
@@ -63,19 +64,19 @@ const CARD_LOCATION = z.object({
 type CardLocation = z.infer<typeof CARD_LOCATION>;
 
 /**
- * Stores the location of the progress card, so that a later process can finalize the card after a crash. Pass null once
- * the card shows its final state.
+ * Stores the location of the card that shows staging progress, so that a later process can finalize the card after a
+ * crash. Pass null once the card shows its final state.
  */
 export async function saveStagingCard(
   store: Pick<Store, 'setMeta'>,
   cluster: ClusterName,
   location: CardLocation | null,
 ): Promise<void> {
-  await store.setMeta(cardKey(cluster), location === null ? CLEARED : JSON.stringify(location));
+  await store.setMeta(META_KEYS.stagingCard(cluster), location === null ? CLEARED : JSON.stringify(location));
 }
 
 async function finalizeOrphanedCard({ store, chats }: Deps, cluster: ClusterName): Promise<void> {
-  const location = CARD_LOCATION.safeParse(parseJson(await store.getMeta(cardKey(cluster))));
+  const location = CARD_LOCATION.safeParse(parseJson(await store.getMeta(META_KEYS.stagingCard(cluster))));
   if (!location.success) return;
   const { address, id } = location.data;
   const rendered = { message: stagingInterruptedMessage(cluster), data: null };
@@ -83,13 +84,15 @@ async function finalizeOrphanedCard({ store, chats }: Deps, cluster: ClusterName
   if (delivery?.kind !== 'retry') await saveStagingCard(store, cluster, null);
 }
 
-/** Keeps the staged files until `until` (ms since the epoch), so that a repeated request can reuse them. */
+/**
+ * Keeps a cluster's staged files until `until` (ms since the epoch), so that a repeated upgrade request can reuse them.
+ */
 export async function retainStagedFiles(
   store: Pick<Store, 'setMeta'>,
   cluster: ClusterName,
   until: number,
 ): Promise<void> {
-  await store.setMeta(stagedKey(cluster), String(until));
+  await store.setMeta(META_KEYS.stagedUntil(cluster), String(until));
 }
 
 /** Removes staged files that are not needed anymore. Safe to call at any time and as often as needed. */
@@ -102,25 +105,17 @@ export async function cleanUpStagedFiles(deps: Deps): Promise<void> {
 
 async function cleanUpCluster(deps: Deps, cluster: ClusterConfig): Promise<void> {
   const { store, clock, stager, log } = deps;
-  const until = await store.getMeta(stagedKey(cluster.name));
+  const until = await store.getMeta(META_KEYS.stagedUntil(cluster.name));
   if (stager === undefined || until === null || until === CLEARED || clock.nowMs() < Number(until)) return;
   if ((await store.findActiveRun(cluster.name))?.strategy === 'upgrade') return;
   await finalizeOrphanedCard(deps, cluster.name);
   const remaining = await stager.unstage(cluster);
   if (remaining.length > 0)
-    log.info('what was staged could not be removed yet', { cluster: cluster.name, left: remaining.join(', ') });
+    log.info('staged files remain on some members; will retry', { cluster: cluster.name, left: remaining.join(', ') });
   await store.setMeta(
-    stagedKey(cluster.name),
+    META_KEYS.stagedUntil(cluster.name),
     remaining.length === 0 ? CLEARED : String(clock.nowMs() + RETRY_DELAY_MS),
   );
 }
 
 const CLEARED = '';
-
-function cardKey(cluster: ClusterName): string {
-  return `staging-card:${cluster}`;
-}
-
-function stagedKey(cluster: ClusterName): string {
-  return `staged:${cluster}`;
-}

@@ -1,6 +1,6 @@
 /**
- * Implements `check`: probes the cluster and reports whether the target version would leave it unable to start.
- * Read-only.
+ * Implements `check`: probes a cluster and reports whether changing to a given LXD version would leave it unable to
+ * start. Read-only.
  */
 import { checkMessage } from '../../chat/views/answers.ts';
 import type { CheckData } from '../../domain/json-output.ts';

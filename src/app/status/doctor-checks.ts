@@ -18,7 +18,7 @@ import { visibleClusters } from '../context/role-checks.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import type { AppDeps, DoctorCheck } from '../context/deps.ts';
 
-/** A larger clock offset makes log timestamps hard to compare. */
+/** `doctor` warns if a member's clock is off by this much, because log timestamps become hard to compare. */
 const CLOCK_WARN_MS = 5_000;
 const CLOCK_FAIL_MS = 60_000;
 
@@ -76,7 +76,7 @@ interface ConnectionFailure {
 const CONNECTION_FAILURES: Readonly<
   Record<Exclude<Reachability['kind'], 'answered'>, Omit<ConnectionFailure, 'next'>>
 > = {
-  // The probe was sent, so the login succeeded.
+  // These two failures occur after the probe script was sent, so the SSH login succeeded.
   'timed-out': { id: 'answer', passedChecks: 3 },
   lost: { id: 'answer', passedChecks: 3 },
   unreachable: { id: 'reachable', passedChecks: 0 },
@@ -100,7 +100,10 @@ function lxdCheck(member: MemberObservation, target: string): DoctorCheck {
   return { id: 'lxd', target, state: 'fail', next };
 }
 
-/** Checks for the required shell commands. Skipped on a host without LXD, where none of them is run. */
+/**
+ * Checks that a member has the shell commands that Lockstep's scripts need. Skipped on a host without LXD, where none
+ * of them is run.
+ */
 function commandsCheck(member: MemberObservation, target: string): readonly DoctorCheck[] {
   const lacks = member.facts?.lacks ?? null;
   if (lacks === null) return [];
@@ -111,7 +114,8 @@ function commandsCheck(member: MemberObservation, target: string): readonly Doct
 }
 
 /**
- * Warns about an invalid lock file or another installation's lock, so that a later refusal does not come as a surprise.
+ * Warns if a member has an invalid lock file or is locked by another Lockstep installation, because a run would then be
+ * refused.
  */
 function lockCheck(member: MemberObservation, target: string): DoctorCheck {
   const lock = member.facts?.marker ?? null;

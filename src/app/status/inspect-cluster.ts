@@ -21,10 +21,13 @@ export interface ClusterInspection {
   readonly diagnosis: Diagnosis;
   readonly tookMs: number;
   /**
-   * Posts the reply, replacing the progress card if there is one. Returns the message ID, or null if delivery failed.
+   * Posts the command's reply, replacing the probe's progress card if there is one. Returns the message ID, or null if
+   * delivery failed.
    */
   readonly answer: (rendered: RenderedMessage) => Promise<string | null>;
-  /** Finalizes the progress card, if there is one, when the reply is posted as a separate card. */
+  /**
+   * Finalizes the probe's progress card, if there is one. Use it when the command's reply is posted as a separate card.
+   */
   readonly closeProgress: () => Promise<void>;
 }
 
@@ -85,7 +88,7 @@ async function recordIfPossible(
     await record();
   } catch (error) {
     if (!isTransientStoreError(error)) throw error;
-    log.warn('a look could not be recorded', { code: error.problem.code });
+    log.warn('failed to record probe result', { code: error.problem.code });
   }
 }
 
@@ -101,7 +104,7 @@ function createProgress(ctx: CommandContext, cluster: ClusterConfig): Progress {
   const stop = new AbortController();
   const responses = new Map<string, boolean | null>(cluster.members.map((member) => [member.name, null]));
   let card: string | null = null;
-  /** Serializes posts and edits, so that the last one shows the latest state. */
+  /** Serializes posts and edits of the progress card, so that the last one shows the latest state. */
   let sending: Promise<void> = Promise.resolve();
   let isQueued = false;
   let isLate = false;
@@ -118,7 +121,7 @@ function createProgress(ctx: CommandContext, cluster: ClusterConfig): Progress {
   });
   const show = async (): Promise<void> => {
     isQueued = false;
-    // Skip the update once all members have responded, because the reply follows immediately.
+    // Skip the progress update once all members have responded, because the command's reply follows immediately.
     if (stop.signal.aborted || ![...responses.values()].includes(null)) return;
     if (card === null) card = await ctx.post(render());
     else await ctx.edit(card, render());

@@ -11,6 +11,7 @@ import type { ClusterObservation } from '../../domain/observation/observation.ts
 import type { Diagnosis, MemberAssessment } from '../../domain/diagnosis/types.ts';
 import type { StateObservation } from '../../domain/run/state-observation.ts';
 import { MEMBER_STATES, type MemberState, type NewTimelineEntry } from '../../domain/timeline/timeline.ts';
+import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { Store } from '../../ports/store.ts';
 import { formatMemberStateChange, formatRevisionChange } from '../../messages/probe-changes.ts';
 import { parseJson } from '../../domain/common/json.ts';
@@ -19,9 +20,9 @@ import { lenientRecord } from '../context/stored-schemas.ts';
 export interface MemberStateSnapshot {
   /** End time of the probe, in ms since the epoch. */
   readonly at: number;
-  /** Each member's state at that time, by member name. */
+  /** Each member's state at the end of the probe, by member name. */
   readonly states: Readonly<Record<string, MemberState>>;
-  /** What each member had installed when it last responded, by member name. */
+  /** The LXD revision and version that each member had installed when it last responded, by member name. */
   readonly revisions: Readonly<Record<string, Installed>>;
 }
 
@@ -44,15 +45,17 @@ function hasPatch(facts: ClusterObservation['members'][number]['facts']): boolea
 }
 
 /**
- * An online member counts as `serving` even if a patch file is present, because a running daemon does not read that
- * file.
+ * Returns a member's state. An online member counts as `serving` even if a database patch file is present, because a
+ * running LXD does not read that file.
  */
 function getMemberState({ member, reachable, phase }: MemberAssessment, patched: ReadonlySet<MemberName>): MemberState {
   if (!reachable) return 'unreachable';
   return phase !== 'serving' && patched.has(member) ? 'patched' : phase;
 }
 
-/** Overrides the probed states with those that steps observed after the probe started, which are newer. */
+/**
+ * Overrides the probed member states with those that a run's steps observed after the probe started, which are newer.
+ */
 export function withStepObservations(
   probed: MemberStateSnapshot,
   observations: readonly StateObservation[],
@@ -67,13 +70,13 @@ export function withStepObservations(
 interface ProbePair {
   readonly before: MemberStateSnapshot | null;
   readonly now: MemberStateSnapshot;
-  /** The states that steps observed between the two probes, oldest first. */
+  /** The member states that a run's steps observed between the probes `before` and `now`, oldest first. */
   readonly observations: readonly StateObservation[];
 }
 
 /**
- * Returns one entry for each member whose state has changed, or for every member on the first probe. A change that a
- * step observed first gets that step's timestamp.
+ * Returns one timeline entry for each member whose state has changed, or for every member on the first probe. A change
+ * that a run's step observed first gets that step's timestamp.
  */
 export function memberStateEntries(
   cluster: ClusterName,
@@ -163,11 +166,11 @@ export async function loadMemberStates(
   store: Pick<Store, 'getMeta'>,
   cluster: ClusterName,
 ): Promise<MemberStateSnapshot | null> {
-  return getCache(store).get(cluster)?.snapshot ?? parseSnapshot(await store.getMeta(metaKey(cluster)));
+  return getCache(store).get(cluster)?.snapshot ?? parseSnapshot(await store.getMeta(META_KEYS.memberStates(cluster)));
 }
 
 /**
- * Writes to the store if something has changed or the last write is older than `FLUSH_MS`. Members that did not respond
+ * Saves the member states if they have changed or the last write is older than `FLUSH_MS`. Members that did not respond
  * keep their last known revision.
  */
 export async function saveMemberStates(
@@ -183,15 +186,14 @@ export async function saveMemberStates(
     getCache(store).set(cluster, { snapshot: now, writtenAt });
     return;
   }
-  await store.setMeta(metaKey(cluster), JSON.stringify(now));
+  await store.setMeta(META_KEYS.memberStates(cluster), JSON.stringify(now));
   getCache(store).set(cluster, { snapshot: now, writtenAt: now.at });
 }
 
-function metaKey(cluster: ClusterName): string {
-  return `members:${cluster}`;
-}
-
-/** Parses the stored states. An unreadable value counts as absent, which at worst causes a duplicate entry. */
+/**
+ * Parses the stored member states. An unreadable value counts as absent, which at worst causes a duplicate timeline
+ * entry.
+ */
 function parseSnapshot(text: string | null): MemberStateSnapshot | null {
   return SNAPSHOT.safeParse(parseJson(text)).data ?? null;
 }

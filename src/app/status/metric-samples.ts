@@ -16,7 +16,7 @@ export function toProbeSample(observation: ClusterObservation, diagnosis: Diagno
     startedAt: observation.startedAt,
     endedAt: observation.endedAt,
     isComplete: diagnosis.members.every(({ reachable }) => reachable),
-    isInStep:
+    isHealthy:
       members.every(({ state }) => state === 'serving') &&
       !findings.some(({ kind }) => getFindingTraits(kind).unhealthy),
     members,

@@ -27,7 +27,10 @@ export interface ProbeListener {
 
 export const RETRY_PAUSE_MS = 1_500;
 
-/** The policy for reporting commands, where a prompt but incomplete reply is better than a late one. */
+/**
+ * The probe policy for commands that only report, such as `status`, where a prompt but incomplete reply is better than
+ * a late one.
+ */
 export const REPORT_POLICY: ProbePolicy = {
   timeoutMs: PROBE_TIMEOUT_MS,
   maxAttempts: 3,
@@ -36,7 +39,8 @@ export const REPORT_POLICY: ProbePolicy = {
 };
 
 /**
- * Returns the policy for planning commands. `refusalCodes` returns an empty list if the probe result leads to a plan.
+ * Returns the probe policy for commands that create a plan. `refusalCodes` must return the planner's reasons for
+ * refusing a probe result, or an empty list if the result leads to a plan.
  */
 export function planningPolicy(
   refusalCodes: (result: ProbeResult) => readonly RefusalCode[] | Promise<readonly RefusalCode[]>,

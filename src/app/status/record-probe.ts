@@ -15,6 +15,7 @@ import { listStateObservations, type StateObservation } from '../../domain/run/s
 import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
 import { formatFindingTitle } from '../../messages/findings/index.ts';
 import { formatFindingCleared, formatProbeGap } from '../../messages/probe-changes.ts';
+import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { AppDeps } from '../context/deps.ts';
 import { toProbeSample } from './metric-samples.ts';
 import {
@@ -31,10 +32,10 @@ import { STORED_MEMBER, lenientArray, lenientRecord } from '../context/stored-sc
 
 /** A finding from the last probe. */
 interface StoredFinding {
-  /** Null if this Lockstep version does not know the kind. */
+  /** Null if this Lockstep version does not know the stored finding's kind. */
   readonly kind: FindingKind | null;
   readonly members: readonly MemberName[];
-  /** The finding's title at the time of that probe. */
+  /** The finding's title at the time of the last probe. */
   readonly title: string;
 }
 
@@ -70,7 +71,7 @@ async function recordChanges(
   observation: ClusterObservation,
 ): Promise<void> {
   const { store } = deps;
-  const key = `findings:${cluster.name}`;
+  const key = META_KEYS.findings(cluster.name);
   const names = cluster.members.map(({ name }) => name);
   const previous = parseStoredFindings(await store.getMeta(key), names);
   const members = await loadMemberStates(store, cluster.name);
@@ -96,7 +97,8 @@ async function recordChanges(
     ...revisionEntries(cluster.name, members, states, names),
   ];
   if (entries.length > 0) await store.appendTimeline(entries, deps.clock.nowMs());
-  // Save after appending the entries, so that a crash in between duplicates an entry instead of losing it.
+  // Save the current findings after appending the timeline entries, so that a crash in between duplicates an entry
+  // instead of losing it.
   if (entries.length > 0) await store.setMeta(key, JSON.stringify(current));
   await saveMemberStates(store, cluster.name, states);
   if (entries.some(({ kind }) => kind === 'member-state')) await refreshIncidentCards(store, cluster.name);
@@ -123,8 +125,8 @@ async function loadStepObservations(
 }
 
 /**
- * A longer interval between probes is recorded as a gap in which the state is unknown. Monitoring can back off to five
- * periods, so a gap must also exceed `GAP_PERIODS` periods.
+ * An interval between probes that exceeds `GAP_MS` is recorded as a gap in which the cluster's state is unknown.
+ * Monitoring can back off to five times its probe period, so a gap must also exceed `GAP_PERIODS` periods.
  */
 const GAP_MS = 15 * 60_000;
 const GAP_PERIODS = 6;
@@ -144,7 +146,7 @@ export async function findLastTitles(
   store: Pick<AppDeps['store'], 'getMeta'>,
   cluster: ClusterName,
 ): Promise<readonly string[] | null> {
-  const text = await store.getMeta(`findings:${cluster}`);
+  const text = await store.getMeta(META_KEYS.findings(cluster));
   return text === null ? null : parseStoredFindings(text, []).map(({ title }) => title);
 }
 
@@ -227,7 +229,9 @@ function buildEntry(
   };
 }
 
-/** Parses the stored findings. An unreadable value counts as empty, which at worst causes a duplicate entry. */
+/**
+ * Parses the stored findings. An unreadable value counts as empty, which at worst causes a duplicate timeline entry.
+ */
 function parseStoredFindings(text: string | null, names: readonly MemberName[]): readonly StoredFinding[] {
   const value = parseJson(text);
   const legacy = Object.entries(LEGACY_TITLES.safeParse(value).data ?? {});

@@ -99,7 +99,7 @@ async function buildHistoryMessage(
     cluster: cluster.name,
     ms,
     entries: all.filter((entry) => entry.happenedAt >= to - ms),
-    history: computeHistory(all, { from: to - ms, to, seenUntil: observation.endedAt, members }),
+    history: computeHistory(all, { from: to - ms, to, lastProbeAt: observation.endedAt, members }),
   });
 }
 
@@ -128,10 +128,10 @@ function explanationActions(
 }
 
 const BUTTON_LABELS: Readonly<Record<string, string>> = {
-  recover: 'Draft recovery',
-  explain: 'Why?',
-  doctor: 'Check everything',
-  status: 'Look again',
+  recover: 'Plan recovery',
+  explain: 'Explain',
+  doctor: 'Run doctor',
+  status: 'Refresh',
   timeline: 'Timeline',
   runs: 'Show run',
 };

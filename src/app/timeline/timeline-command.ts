@@ -6,6 +6,7 @@ import { fileMessage, timelineData, timelineMessage } from '../../chat/views/tim
 import type { RunId } from '../../domain/common/ids.ts';
 import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
+import { formatTimelineSubject } from '../../messages/cards/timeline.ts';
 import { formatUnknownTimelineSubject } from '../../messages/answers/parse-errors.ts';
 import { formatImageRenderError, buildNoteCommand, formatMaybeArchivedHint } from '../../messages/answers/timelines.ts';
 import type { FileAttachment, RenderedMessage } from '../../ports/chat.ts';
@@ -29,14 +30,14 @@ const MAX_CARD_ENTRIES = 100;
  */
 const MAX_FILE_ENTRIES = 2_000;
 
-/** The resolved subject of the command, and the next command to suggest. */
+/** The incident, run or cluster that `timeline` shows (or everything), and the next command to suggest. */
 interface TimelineTarget extends Omit<ExportScope, 'entries'> {
   /** An entry is included if it matches any of these queries. */
   readonly queries: readonly TimelineQuery[];
   readonly next: string;
 }
 
-/** The subject's newest entries, and the total number of entries. */
+/** The newest entries of the requested timeline, and its total number of entries. */
 interface LoadedTimeline extends ExportScope {
   readonly all: number;
 }
@@ -66,7 +67,10 @@ export async function showTimeline(
   await (format === null ? postCard(ctx, target) : postFile(ctx, target, format));
 }
 
-/** Returns null after replying with the reason why no subject was found. */
+/**
+ * Resolves the argument of `timeline` to an incident, a run, a cluster or everything. Returns null after replying with
+ * the reason why nothing matched.
+ */
 async function resolveTarget(ctx: CommandContext, about: string | null): Promise<TimelineTarget | null> {
   const card = about === null ? await findThreadCard(ctx) : null;
   if (card?.subject.kind === 'incident') return resolveIncidentTarget(ctx, card.subject.incident);
@@ -92,7 +96,7 @@ async function resolveTarget(ctx: CommandContext, about: string | null): Promise
 }
 
 async function resolveRunTarget(ctx: CommandContext, id: string): Promise<TimelineTarget | null> {
-  const chosen = await chooseRun(ctx, { id, fits: [], command: 'timeline' });
+  const chosen = await chooseRun(ctx, { id, acceptedStates: [], command: 'timeline' });
   if (!chosen.ok) {
     await replyNotFound(ctx, id, chosen.error);
     return null;
@@ -102,7 +106,7 @@ async function resolveRunTarget(ctx: CommandContext, id: string): Promise<Timeli
 }
 
 async function resolveIncidentTarget(ctx: CommandContext, id: string): Promise<TimelineTarget | null> {
-  const chosen = await chooseIncident(ctx, { id, cluster: null, fits: [], command: 'timeline' });
+  const chosen = await chooseIncident(ctx, { id, cluster: null, acceptedStates: [], command: 'timeline' });
   if (!chosen.ok) {
     await replyNotFound(ctx, id, chosen.error);
     return null;
@@ -114,7 +118,8 @@ async function resolveIncidentTarget(ctx: CommandContext, id: string): Promise<T
 }
 
 /**
- * Replies with the lookup error. For an unknown ID, adds a hint that it may have been archived, if any archive exists.
+ * Replies with the error from looking up a run or incident. For an unknown ID, adds a hint that it may have been
+ * archived, if any archive exists.
  */
 async function replyNotFound(ctx: CommandContext, id: string, errorReply: RenderedMessage): Promise<void> {
   const { data } = errorReply;
@@ -132,11 +137,15 @@ function buildEverythingTarget(ctx: CommandContext): TimelineTarget {
   return { kind: 'everything', name: 'everything', cluster: null, incident: null, queries, next: 'status' };
 }
 
+function formatSubject({ kind, name }: TimelineTarget): string | null {
+  return kind === 'everything' ? null : formatTimelineSubject(kind, name);
+}
+
 async function postCard(ctx: CommandContext, target: TimelineTarget): Promise<void> {
   const shown = await loadEntries(ctx, target, MAX_CARD_ENTRIES);
   const chart = await renderChart(ctx, shown);
   const message = timelineMessage({
-    about: target.name,
+    about: formatSubject(target),
     entries: shown.entries,
     omitted: shown.all - shown.entries.length,
     next: target.next,
@@ -146,12 +155,14 @@ async function postCard(ctx: CommandContext, target: TimelineTarget): Promise<vo
   await ctx.post(chart === null ? { message, data } : { message, data, files: [chart] });
 }
 
-/** Renders the chart. There is none for `everything`, because the clusters are unrelated. */
+/**
+ * Renders the timeline chart. A timeline of all clusters (`everything`) gets none, because the clusters are unrelated.
+ */
 async function renderChart({ deps }: CommandContext, target: ExportScope): Promise<FileAttachment | null> {
   if (target.kind === 'everything' || target.entries.length === 0 || deps.picture === undefined) return null;
   const file = await renderExportFile(deps, await loadReportSubject(deps, target), 'png');
   if (file.ok) return file.value;
-  deps.log.warn('a picture could not be drawn', { reason: file.error });
+  deps.log.warn('failed to render timeline chart', { reason: file.error });
   return null;
 }
 
@@ -173,7 +184,7 @@ async function postFile(ctx: CommandContext, target: TimelineTarget, format: Rep
   }
   const { name, bytes } = file.value;
   const message = fileMessage({
-    about: target.name,
+    about: formatSubject(target),
     format: REPORT_FORMAT_INFO[format].name,
     file: name,
     bytes: bytes.byteLength,

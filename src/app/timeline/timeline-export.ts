@@ -32,11 +32,12 @@ type ExportDeps = Pick<AppDeps, 'store' | 'clock' | 'clusters' | 'codeVersion'>;
 
 /**
  * Maximum number of member state entries of each kind to load from the cluster's timeline. Older states do not affect
- * the range shown.
+ * the time range of an export.
  */
 const MAX_STATE_ENTRIES = 2_000;
 /**
- * Number of entries to read past the subject's last one, because an entry recorded later can describe an earlier time.
+ * Number of timeline entries to read past the last exported one, because an entry recorded later can describe an
+ * earlier time.
  */
 const LATE_ENTRIES = 100;
 

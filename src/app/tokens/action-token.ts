@@ -1,7 +1,7 @@
 /**
  * Button tokens. A token is derived from the installation's secret and the button's action, so a card can be rendered
- * again after a restart even though the store keeps only token hashes. A token alone never authorizes a click: the
- * store and the policy decide.
+ * again after a restart even though Lockstep's database keeps only token hashes. A token alone never authorizes a
+ * click: the stored state and the access policy decide.
  */
 import { createHash, createHmac } from 'node:crypto';
 import type { MemberName, RunId } from '../../domain/common/ids.ts';
@@ -24,7 +24,7 @@ export function deriveToken(key: string, parts: readonly string[]): string {
   return createHmac('sha256', key).update(parts.join('\n')).digest('base64url').slice(0, 32);
 }
 
-/** Returns the hex SHA-256 of the token, which is the form that the store keeps. */
+/** Returns the hex SHA-256 of a button token, which is the form that Lockstep's database keeps. */
 export function hashToken(token: string): string {
   return createHash('sha256').update(token).digest('hex');
 }

@@ -5,7 +5,10 @@
 import type { Action } from '../../chat/message.ts';
 import { deriveToken } from './action-token.ts';
 
-/** Discord allows 100 characters in a button ID, and the adapter needs the rest. */
+/**
+ * Maximum length of a button token. Discord allows 100 characters in a button ID, and the Discord adapter uses the
+ * other 26.
+ */
 const MAX_TOKEN_LENGTH = 74;
 const SIGNATURE_LENGTH = 12;
 
@@ -25,8 +28,8 @@ export function buildCommandActions(key: string, buttons: readonly CommandButton
 
 /** Returns the command in a token, or null if the token is of another type or its signature is invalid. */
 export function parseCommandToken(key: string, token: string): string | null {
-  const [, mark, line] = /^do:([\w-]+):(.+)$/s.exec(token) ?? [];
-  return line !== undefined && mark === signCommand(key, line) ? line : null;
+  const [, signature, line] = /^do:([\w-]+):(.+)$/s.exec(token) ?? [];
+  return line !== undefined && signature === signCommand(key, line) ? line : null;
 }
 
 function signCommand(key: string, line: string): string {

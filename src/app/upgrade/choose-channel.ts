@@ -12,7 +12,10 @@ import { findChannelHead, type UpgradeCandidates, RISKS, type UpgradeTarget } fr
 export interface Tracking {
   /** The channel that all members switch to, or null if each keeps its current one. */
   readonly channel: string | null;
-  /** Whether to hold refreshes, because the channel's head differs from the target or is unknown. */
+  /**
+   * Whether to hold snap refreshes, because the channel's current release differs from the upgrade target or is
+   * unknown.
+   */
   readonly hold: boolean;
 }
 
@@ -41,14 +44,15 @@ export function chooseTracking(
   if (track === null || (listed.length > 0 && !listed.some(({ channel }) => channel.startsWith(`${track}/`)))) {
     return err({ of: 'no-track', version });
   }
-  // Never pick a riskier channel unless it was requested, because it would bring in more than this one release.
+  // Always switch to the stable channel unless another was requested, because a riskier one would bring in more than
+  // the target release.
   const channel = `${track}/${RISKS[0]}`;
   return ok({ channel, hold: !isHead(channel) });
 }
 
 /**
- * Returns the revision that a refresh would install on the member. The member's own available update is preferred,
- * because it accounts for the cohort and branch, while the channel list does not.
+ * Returns the revision that a snap refresh would install on the member. The update that the member's snapd reports is
+ * preferred over the snap store's channel list, because only the former accounts for the member's cohort and branch.
  */
 function nextRevision(
   { members, offers, heads }: UpgradeCandidates,

@@ -1,7 +1,7 @@
 /**
  * Chooses the target revision of an upgrade: the latest in the tracked channel, or the requested version, revision or
- * channel. Snap revisions are numbered per architecture, so each architecture has its own target. All data is passed
- * in.
+ * channel. Snap revisions are numbered per architecture, so each architecture has its own target. This module performs
+ * no I/O.
  */
 import type { MemberName } from '../../domain/common/ids.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
@@ -35,10 +35,10 @@ export interface UpgradeCandidates {
   /** The target as typed, or null for the latest release. */
   readonly to: string | null;
   readonly offers: ReadonlyMap<MemberName, UpdateCheckResult>;
-  /** The channel heads, by architecture. */
+  /** The current release of each snap channel, by architecture. */
   readonly heads: ReadonlyMap<string, readonly ChannelHead[]>;
   /** Revisions of the requested version that are still on the members, by architecture. */
-  readonly kept: ReadonlyMap<string, string>;
+  readonly retainedRevisions: ReadonlyMap<string, string>;
 }
 
 const REVISION = /^x?[1-9]\d{0,8}$/;
@@ -141,7 +141,7 @@ function findRequestedBuild(candidates: UpgradeCandidates, architecture: string,
     ({ version }) => version !== null && (version === to || parseReleaseVersion(version) === to),
   );
   if (matching !== undefined) return matching;
-  const retainedRevision = candidates.kept.get(architecture);
+  const retainedRevision = candidates.retainedRevisions.get(architecture);
   return retainedRevision === undefined ? null : { revision: retainedRevision, version: to };
 }
 

@@ -16,8 +16,8 @@ interface ProbedCluster {
 }
 
 /**
- * Collects the candidates for an upgrade. The channel list is skipped if no target was requested and every member
- * reported on its tracked channel.
+ * Collects the candidates for an upgrade. The snap store's channel list is not fetched if no target was requested and
+ * every member has reported whether its tracked channel has an update.
  */
 export async function fetchUpgradeCandidates(
   deps: AppDeps,
@@ -28,7 +28,7 @@ export async function fetchUpgradeCandidates(
   const offers = await fetchUpdates(deps, probed);
   const isEnough = to === null && members.every(({ member }) => (offers.get(member)?.kind ?? 'unknown') !== 'unknown');
   const heads = isEnough ? new Map<string, readonly ChannelHead[]>() : await fetchChannelHeads(deps, probed);
-  return { members, to, offers, heads, kept: findRetainedRevisions(deps, probed, to) };
+  return { members, to, offers, heads, retainedRevisions: findRetainedRevisions(deps, probed, to) };
 }
 
 async function fetchUpdates(
@@ -47,7 +47,7 @@ function getTrackedChannel({ observation }: ProbedCluster, member: MemberName | 
   return observation.members.find((one) => one.member === member)?.facts?.snap?.tracking ?? null;
 }
 
-/** Reads the channel list from one member per architecture. */
+/** Reads the snap store's channel list through one member per architecture. */
 async function fetchChannelHeads(
   { offers }: AppDeps,
   probed: ProbedCluster,

@@ -26,8 +26,8 @@ function getPreparations(deps: AppDeps): Map<ClusterName, AbortController> {
 }
 
 /**
- * Returns a signal whose abort reason is the user who aborted, or null if an upgrade is already being prepared for the
- * cluster.
+ * Registers an upgrade that is being prepared. Returns a signal whose abort reason is the user who aborted, or null if
+ * an upgrade is already being prepared for the cluster.
  */
 export function beginPreparation(deps: AppDeps, cluster: ClusterName): AbortSignal | null {
   const all = getPreparations(deps);
@@ -51,7 +51,7 @@ export function listPreparing({ deps, person }: CommandContext): readonly Cluste
 }
 
 export async function abortPreparation(ctx: CommandContext, cluster: ClusterConfig): Promise<void> {
-  const title = formatRefusedActionTitle('abort', cluster.name);
+  const title = formatRefusedActionTitle('abort-staging', cluster.name);
   const refusal = findRoleRefusal(ctx.person, 'operate', cluster);
   if (refusal !== null) return refuse(ctx, title, refusal);
   const controller = getPreparations(ctx.deps).get(cluster.name);
@@ -64,7 +64,10 @@ export async function abortPreparation(ctx: CommandContext, cluster: ClusterConf
   await ctx.post({ message: message(summary, 'neutral', [text(summary)]), data: null });
 }
 
-/** Handles `abort` without arguments. It refuses to guess between a download and a run, or between two downloads. */
+/**
+ * Handles `abort` without arguments while an upgrade is being staged. It refuses to guess between that upgrade and a
+ * run, or between two such upgrades.
+ */
 export async function abortOnlyPreparation(ctx: CommandContext): Promise<void> {
   const [first, ...others] = listPreparing(ctx);
   if (first === undefined) return;

@@ -7,7 +7,10 @@ import type { CommandContext } from '../context/command-context.ts';
 import type { ClusterInspection } from '../status/inspect-cluster.ts';
 
 export interface ProgressCard {
-  /** Updates the card in the background. An update within the throttle interval is dropped. */
+  /**
+   * Updates the card in the background. An update less than `MIN_EDIT_INTERVAL_MS` after the previous one is dropped,
+   * unless the platform has no edit limit.
+   */
   readonly show: (rendered: RenderedMessage) => void;
   /** Replaces the card with the final reply. */
   readonly end: (rendered: RenderedMessage) => Promise<void>;

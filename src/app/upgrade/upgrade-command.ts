@@ -61,7 +61,7 @@ export interface UpgradeRequest {
  */
 const STAGED_RETENTION_MS = 30 * 60_000;
 
-/** Number of earlier runs to search for a comparable downtime. */
+/** Number of earlier successful runs to search for a comparable one, from which the upgrade's downtime is predicted. */
 const MAX_HISTORY_RUNS = 50;
 
 export async function upgrade(ctx: CommandContext, cluster: ClusterConfig, request: UpgradeRequest): Promise<void> {
@@ -83,7 +83,7 @@ export async function upgrade(ctx: CommandContext, cluster: ClusterConfig, reque
   // The console handles one line at a time. Return to the prompt when the user stops waiting, so that they can type
   // `abort`.
   preparing.catch((cause: unknown) => {
-    if (ctx.detached.aborted) deps.log.error('an upgrade could not be prepared', { cluster: cluster.name }, cause);
+    if (ctx.detached.aborted) deps.log.error('upgrade preparation failed', { cluster: cluster.name }, cause);
   });
   await raceWithAbort(preparing, ctx.detached);
 }
@@ -290,7 +290,8 @@ async function planStaged(
 }
 
 /**
- * Unmet prerequisites of the new LXD version on the members. Each of these reasons includes the command that fixes it.
+ * Refusal codes for prerequisites of the new LXD version that a member does not meet. Each such refusal includes the
+ * command that fixes it.
  */
 const FIXABLE_CODES: ReadonlySet<RefusalCode> = new Set([
   'base-missing',

@@ -1,10 +1,12 @@
 /**
  * Publishes monitoring notifications: opens an incident with its explanation, posts a warning or ends an incident.
- * Everything goes through the store and the outbox, and repeating a notification has no effect.
+ * Everything goes through Lockstep's database and the outbox, and repeating a notification has no effect.
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { canonicalJson } from '../../domain/common/canonical-json.ts';
 import { requireIncidentId } from '../../domain/common/ids.ts';
+import { CHATS } from '../../domain/common/person.ts';
+import { truncate } from '../../domain/common/truncate.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
 import { formatNextCommand } from '../../domain/finding/remediation.ts';
 import {
@@ -15,13 +17,12 @@ import {
 } from '../../domain/incident/incident.ts';
 import type { WatchEvent } from '../../domain/message-params/event-payloads.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import { CHATS } from '../../domain/common/person.ts';
 import type { NewTimelineEntry, TimelineEntry } from '../../domain/timeline/timeline.ts';
 import type { WatchNotification } from '../../domain/watch/decide.ts';
 import { formatEvidence } from '../../messages/evidence.ts';
 import { formatAlertResolved, formatAlertTitle, formatAlert, formatEarlyWarning } from '../../messages/watch.ts';
 import type { Address } from '../../ports/chat.ts';
-import { announceEntry } from '../routing/announce.ts';
+import { announceEntry } from '../../ports/thread-replies.ts';
 import { isStandaloneConsole } from '../routing/card-addresses.ts';
 import { dateFinding } from '../status/record-probe.ts';
 import type { WatchDeps } from './watch-deps.ts';
@@ -30,7 +31,7 @@ const ACTOR = 'lockstep';
 const MAX_TITLE_LENGTH = 200;
 const MAX_EVIDENCE_LENGTH = 2_000;
 const MAX_EVIDENCE_LINES = 6;
-/** Number of recent entries to search for a duplicate. */
+/** Number of recent timeline entries to search for a duplicate of a notification. */
 const DEDUPE_WINDOW = 200;
 
 type NotificationOfKind<K extends WatchNotification['kind']> = Extract<WatchNotification, { readonly kind: K }>;
@@ -77,7 +78,7 @@ async function publishAlert(
   const incident = await openIncident(deps, cluster, notification);
   if (incident === null) return;
   const interval = { at: notification.badSince, since: notification.lastGood };
-  const entries = notification.troubles.map((alert): NewTimelineEntry => {
+  const entries = notification.alerts.map((alert): NewTimelineEntry => {
     const { finding } = alert;
     return {
       ...buildEntry(cluster, incident, buildPayload('trouble', finding), formatAlert(alert, notification.stuck)),
@@ -100,7 +101,9 @@ async function openIncident(
 ): Promise<Incident | null> {
   const [primary, ...others] = listNotificationAddresses(deps, cluster);
   if (primary === undefined) {
-    deps.log.warn('the watch saw trouble and has no channel to say it in', { cluster: cluster.name });
+    deps.log.warn('monitoring detected a problem, but the cluster has no channel for alerts', {
+      cluster: cluster.name,
+    });
     return null;
   }
   const { platform, channel, thread } = primary;
@@ -116,7 +119,7 @@ async function openIncident(
       opened: { at: deps.clock.nowMs(), by: ACTOR },
     },
     graceMs: REOPEN_GRACE_MS,
-    because: { findings: notification.troubles.map(({ kind }) => kind), since: notification.badSince },
+    because: { findings: notification.alerts.map(({ kind }) => kind), since: notification.badSince },
     card: cardIn(primary),
     mirrors: others.map(cardIn),
   });
@@ -124,8 +127,8 @@ async function openIncident(
 }
 
 /**
- * Raises the severity of an open incident if the alert is more severe. The resulting entry mentions the `notify` list
- * again.
+ * Raises the severity of an open incident if a new alert is more severe. The resulting timeline entry mentions the
+ * users in the cluster's `notify` setting again.
  */
 async function escalateIncident(
   deps: WatchDeps,
@@ -136,16 +139,16 @@ async function escalateIncident(
   if (INCIDENT_SEVERITIES.indexOf(severity) >= INCIDENT_SEVERITIES.indexOf(incident.severity)) return incident;
   const change = { kind: 'worsen', severity, why: formatAlertTitle(notification) } as const;
   const moment = { at: deps.clock.nowMs(), by: ACTOR };
-  const changed = await deps.store.changeIncident({ incident: incident.id, change, moment });
+  const changed = await deps.store.changeIncident({ incident: incident.id, change, attribution: moment });
   if (changed.kind !== 'changed') return incident;
   const entry = (await deps.store.listTimeline({ incident: incident.id, kind: 'incident-worsened' })).at(-1);
   if (entry !== undefined) await announceEntry(deps, { kind: 'incident', incident: incident.id }, entry);
   return changed.incident;
 }
 
-function getIncidentSeverity({ troubles, anyServes }: NotificationOfKind<'trouble'>): IncidentSeverity {
+function getIncidentSeverity({ alerts, anyServes }: NotificationOfKind<'trouble'>): IncidentSeverity {
   if (!anyServes) return 'critical';
-  return troubles.some(({ severity }) => severity === 'critical') ? 'major' : 'minor';
+  return alerts.some(({ severity }) => severity === 'critical') ? 'major' : 'minor';
 }
 
 async function publishWarnings(
@@ -192,7 +195,11 @@ async function publishAllClear(
   const summary = formatAlertResolved(incident, notification);
   if (incident.origin === 'watch' || incident.state === 'mitigated') {
     const moment = { at: deps.clock.nowMs(), by: ACTOR };
-    await deps.store.changeIncident({ incident: incident.id, change: { kind: 'resolve', summary }, moment });
+    await deps.store.changeIncident({
+      incident: incident.id,
+      change: { kind: 'resolve', summary },
+      attribution: moment,
+    });
     return;
   }
   const note: NewTimelineEntry = {
@@ -257,8 +264,4 @@ async function appendOnce(
 /** Returns a deduplication key that does not depend on the entry's wording. */
 function dedupeKey({ kind, says, finding, members }: NewTimelineEntry): string {
   return canonicalJson({ kind, codes: says?.map(({ code }) => code), finding, members });
-}
-
-function truncate(text: string, maxLength: number): string {
-  return text.length > maxLength ? `${text.slice(0, maxLength - 1)}…` : text;
 }

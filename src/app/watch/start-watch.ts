@@ -47,7 +47,7 @@ interface LoopContext {
 
 /** The monitoring loop of one cluster. */
 interface ClusterLoop {
-  /** Aborted to wake the loop from its sleep. */
+  /** Aborted to wake the cluster's monitoring loop from its sleep. */
   wake: AbortController;
   everyMs: number | null;
   ended: Promise<void>;
@@ -104,7 +104,7 @@ async function monitorCluster(context: LoopContext, name: ClusterName, clusterLo
     try {
       waitMs = await runIteration(context, cluster, loopState);
     } catch (cause) {
-      deps.log.error('a look of the watch failed', { cluster: name }, cause);
+      deps.log.error('monitoring probe failed', { cluster: name }, cause);
     }
     loopState.dueAt = deps.clock.monotonicMs() + waitMs;
     // Skip the sleep if the configuration changed during the probe.
@@ -116,7 +116,7 @@ async function monitorCluster(context: LoopContext, name: ClusterName, clusterLo
 interface LoopState {
   cached: CachedWatchState | null;
   wasOn: boolean;
-  /** The scheduled start of this iteration, on the monotonic clock. */
+  /** The scheduled start of the current monitoring iteration, on the monotonic clock. */
   dueAt: number;
 }
 
@@ -130,7 +130,8 @@ async function runIteration(context: LoopContext, cluster: ClusterConfig, loopSt
     return IDLE_POLL_MS;
   }
   if (!loopState.wasOn) {
-    // Spread the first probes over one period, so that a start does not probe all clusters at once.
+    // Spread the first probes over one probe period, so that Lockstep does not probe all clusters at once when it
+    // starts.
     loopState.wasOn = true;
     return periodMs * randomFraction(deps);
   }

@@ -13,16 +13,17 @@ import {
   type UpdateCheckState,
   withUpdateCheck,
 } from '../../domain/watch/update-checks.ts';
+import { META_KEYS } from '../../ports/meta-keys.ts';
 import { parseUpdateState } from './stored-state.ts';
 import type { UpdateReader } from '../context/deps.ts';
 import type { WatchDeps } from './watch-deps.ts';
 
 export interface UpdateChecker {
-  /** Returns the known update state, including that from before a restart. */
+  /** Returns the results of the cluster's last update checks, including those from before a restart. */
   loadState(cluster: ClusterName): Promise<UpdateCheckState>;
   /** Starts a background check of the members that are due. Does nothing if a check of this cluster is in progress. */
   check(cluster: ClusterConfig, observation: ClusterObservation): void;
-  /** Resolves when no check is in progress, which is soon after `stopping` fires. */
+  /** Resolves when no update check is in progress, which is soon after monitoring stops. */
   idle(): Promise<void>;
 }
 
@@ -42,31 +43,31 @@ export function createUpdateChecker(
   const inProgress = new Map<ClusterName, Promise<void>>();
 
   async function loadState(cluster: ClusterName): Promise<UpdateCheckState> {
-    const state = states.get(cluster) ?? parseUpdateState(await store.getMeta(metaKey(cluster)));
+    const state = states.get(cluster) ?? parseUpdateState(await store.getMeta(META_KEYS.updateChecks(cluster)));
     states.set(cluster, state);
     return state;
   }
 
-  async function checkMember(cluster: ClusterConfig, follower: TrackingMember): Promise<void> {
-    const member = cluster.members.find(({ name }) => name === follower.member);
+  async function checkMember(cluster: ClusterConfig, trackingMember: TrackingMember): Promise<void> {
+    const member = cluster.members.find(({ name }) => name === trackingMember.member);
     if (member === undefined || stopping.aborted) return;
     const answer = await reader.read(cluster, member, stopping);
     if (stopping.aborted) return;
     if (answer.kind === 'unknown') {
-      log.info('what the channel offers could not be read', {
+      log.info('could not read available updates', {
         cluster: cluster.name,
         member: member.name,
         said: answer.text,
       });
     }
-    const state = withUpdateCheck(await loadState(cluster.name), follower, answer, clock.nowMs());
+    const state = withUpdateCheck(await loadState(cluster.name), trackingMember, answer, clock.nowMs());
     states.set(cluster.name, state);
-    await store.setMeta(metaKey(cluster.name), JSON.stringify(state));
+    await store.setMeta(META_KEYS.updateChecks(cluster.name), JSON.stringify(state));
   }
 
   async function checkDueMembers(cluster: ClusterConfig, observation: ClusterObservation): Promise<void> {
     const due = listDueForUpdateCheck(await loadState(cluster.name), observation, clock.nowMs());
-    for (const follower of due) await limit(checkMember, cluster, follower);
+    for (const trackingMember of due) await limit(checkMember, cluster, trackingMember);
   }
 
   return {
@@ -74,7 +75,7 @@ export function createUpdateChecker(
     check(cluster, observation) {
       if (stopping.aborted || inProgress.has(cluster.name)) return;
       const work = checkDueMembers(cluster, observation)
-        .catch((cause: unknown) => log.error('asking what the channel offers failed', { cluster: cluster.name }, cause))
+        .catch((cause: unknown) => log.error('update check failed', { cluster: cluster.name }, cause))
         .finally(() => inProgress.delete(cluster.name));
       inProgress.set(cluster.name, work);
     },
@@ -82,8 +83,4 @@ export function createUpdateChecker(
       await Promise.all(inProgress.values());
     },
   };
-}
-
-function metaKey(cluster: ClusterName): string {
-  return `offers:${cluster}`;
 }

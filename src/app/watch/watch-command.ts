@@ -9,6 +9,7 @@ import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { formatPerson } from '../../domain/common/person.ts';
 import { parseTimeOrDuration } from '../../domain/time/parse-time.ts';
+import { DAY_MS } from '../../domain/time/units.ts';
 import { formatUnknownClusterBrief } from '../../messages/answers/parse-errors.ts';
 import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
 import { shortTime } from '../../messages/cards/values.ts';
@@ -42,7 +43,8 @@ export interface WatchArgs {
 
 export async function handleWatch(ctx: CommandContext, args: WatchArgs): Promise<void> {
   const visible = visibleClusters(ctx.person, ctx.deps.clusters);
-  // Reject an unrecognized cluster name, which would otherwise turn monitoring on or off for the default cluster.
+  // An unrecognized cluster name is parsed as `until`. Reject it, or the command would turn monitoring on or off for
+  // the default cluster.
   if (args.act !== 'mute' && args.until !== null) {
     return replyWithProblem(ctx, {
       code: 'unknown-cluster',
@@ -120,7 +122,7 @@ async function loadWatchStatus({ deps }: CommandContext, cluster: ClusterConfig)
     periodMs: getWatchPeriod(cluster, setting, getWatchScope(deps.chats)),
     by: setting.by,
     mutedUntil: isMuted(setting, clock.nowMs()) ? setting.mutedUntil : null,
-    lastLookAt: (await loadMemberStates(store, cluster.name))?.at ?? null,
+    lastProbeAt: (await loadMemberStates(store, cluster.name))?.at ?? null,
     inTrouble: state.told.length > 0,
     flaps: state.flaps,
     incident: incident?.id ?? null,
@@ -128,14 +130,14 @@ async function loadWatchStatus({ deps }: CommandContext, cluster: ClusterConfig)
 }
 
 /** The longest allowed mute. For a longer one, turn monitoring off. */
-const MAX_MUTE_MS = 30 * 86_400_000;
+const MAX_MUTE_MS = 30 * DAY_MS;
 
 /**
  * Parses the end of a mute. Returns a time after `now`, in ms since the epoch, or the reason why the input is invalid.
  */
 export function parseMuteUntil(text: string, now: number): Result<number, MuteEndError> {
   const timestamp = parseTimeOrDuration(text, now, 'next');
-  if (!timestamp.ok) return err({ of: 'unread', typed: text.trim(), fault: timestamp.error });
+  if (!timestamp.ok) return err({ of: 'unread', typed: text.trim(), error: timestamp.error });
   if (timestamp.value <= now) return err({ of: 'over' });
   return timestamp.value - now > MAX_MUTE_MS ? err({ of: 'too-long' }) : timestamp;
 }

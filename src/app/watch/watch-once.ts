@@ -10,6 +10,8 @@ import { type Assessment, assessDiagnosis, type Alert } from '../../domain/watch
 import { decideNotifications, type WatchConditions, resetAfterRecovery } from '../../domain/watch/decide.ts';
 import { type UpdateFinding, listUpdateFindings } from '../../domain/watch/update-findings.ts';
 import { shouldPersistState, type WatchState } from '../../domain/watch/watch-state.ts';
+import { raceWithAbort } from '../../ports/abortable.ts';
+import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { Store } from '../../ports/store.ts';
 import { recordProbe } from '../status/record-probe.ts';
 import { publishNotification } from './publish-notification.ts';
@@ -20,7 +22,7 @@ import { isMuted, type WatchSetting } from './watch-settings.ts';
 
 export interface CachedWatchState {
   readonly state: WatchState;
-  /** When the state was last saved, in ms since the epoch. Null if this process has not saved it yet. */
+  /** When the monitoring state was last saved, in ms since the epoch. Null if this process has not saved it yet. */
   readonly writtenAt: number | null;
 }
 
@@ -34,7 +36,7 @@ export interface WatchPassOptions {
   readonly updateChecker?: UpdateChecker | null;
 }
 
-/** Maximum time for which a state without significant changes is kept only in memory. */
+/** Maximum time for which monitoring state without significant changes is kept only in memory. */
 const FLUSH_MS = 5 * 60_000;
 
 export async function watchOnce(
@@ -50,24 +52,24 @@ export async function watchOnce(
   if (observation === null) return { ...before, again: false };
   const diagnosis = diagnose(observation, releases);
   await recordProbe(deps, cluster, diagnosis, observation);
-  const circumstances = await loadCircumstances(deps, cluster.name, setting, wasRunActive);
+  const conditions = await loadWatchConditions(deps, cluster.name, setting, wasRunActive);
   const updateState = updateChecker === null ? {} : await updateChecker.loadState(cluster.name);
-  const updates = listUpdateFindings({ observation, diagnosis, memory: updateState, releases });
+  const updates = listUpdateFindings({ observation, diagnosis, updateChecks: updateState, releases });
   const assessment = withUpdateWarnings(assessDiagnosis(diagnosis, observation.endedAt), updates);
   const verifiedAt =
-    assessment.out.length === 0 || circumstances.quiet === 'run' ? null : await findVerifiedAt(store, cluster.name);
-  const { state, words, again } = decideNotifications(
+    assessment.out.length === 0 || conditions.quiet === 'run' ? null : await findVerifiedAt(store, cluster.name);
+  const { state, notifications, again } = decideNotifications(
     resetAfterRecovery(before.state, verifiedAt),
     assessment,
-    circumstances,
+    conditions,
   );
-  for (const notification of words) await publishNotification(deps, cluster, notification);
+  for (const notification of notifications) await publishNotification(deps, cluster, notification);
   // Do not query the members for updates while a run is executing on them.
-  if (circumstances.quiet !== 'run') updateChecker?.check(cluster, observation);
+  if (conditions.quiet !== 'run') updateChecker?.check(cluster, observation);
   const now = deps.clock.nowMs();
   const isOld = before.writtenAt === null || now - before.writtenAt >= FLUSH_MS;
   if (!isOld && !shouldPersistState(before.state, state)) return { state, writtenAt: before.writtenAt, again };
-  await store.setMeta(metaKey(cluster.name), JSON.stringify(state));
+  await store.setMeta(META_KEYS.watchState(cluster.name), JSON.stringify(state));
   return { state, writtenAt: now, again };
 }
 
@@ -80,25 +82,15 @@ function withUpdateWarnings(assessment: Assessment, updates: readonly UpdateFind
 }
 
 /** Resolves to null, discarding the result of `work`, if monitoring stops first. */
-function unlessStopped<T>(work: Promise<T>, stopping: AbortSignal | undefined): Promise<T | null> {
-  if (stopping === undefined) return work;
-  return new Promise((resolve, reject) => {
-    const stop = (): void => resolve(null);
-    if (stopping.aborted) stop();
-    stopping.addEventListener('abort', stop, { once: true });
-    work.then(resolve, reject).finally(() => stopping.removeEventListener('abort', stop));
-  });
+async function unlessStopped<T>(work: Promise<T>, stopping: AbortSignal | undefined): Promise<T | null> {
+  return stopping === undefined ? work : ((await raceWithAbort(work, stopping)) ?? null);
 }
 
 export async function findWatchState(store: Pick<Store, 'getMeta'>, cluster: ClusterName): Promise<WatchState> {
-  return parseWatchState(await store.getMeta(metaKey(cluster)));
+  return parseWatchState(await store.getMeta(META_KEYS.watchState(cluster)));
 }
 
-function metaKey(cluster: ClusterName): string {
-  return `watch:${cluster}`;
-}
-
-async function loadCircumstances(
+async function loadWatchConditions(
   { store, clock }: WatchDeps,
   cluster: ClusterName,
   setting: WatchSetting,

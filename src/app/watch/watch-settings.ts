@@ -7,11 +7,12 @@ import type { ClusterName } from '../../domain/common/ids.ts';
 import { parseJson } from '../../domain/common/json.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { Platform } from '../../domain/common/person.ts';
+import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { Store } from '../../ports/store.ts';
 import { isStandaloneConsole } from '../routing/card-addresses.ts';
 
 export interface WatchSetting {
-  /** The user's override, or null to follow the configuration. */
+  /** Whether a user turned monitoring on or off, or null to follow the configuration. */
   readonly on: boolean | null;
   /** End of the mute, in ms since the epoch. */
   readonly mutedUntil: number | null;
@@ -19,7 +20,7 @@ export interface WatchSetting {
   readonly by: string | null;
 }
 
-/** Probe period of a cluster that a user turned on and that has no configured period. */
+/** Probe period if a user turned on monitoring for a cluster that has no configured period. */
 const DEFAULT_PERIOD_MS = 60_000;
 
 const SETTING = z.object({
@@ -30,13 +31,10 @@ const SETTING = z.object({
 
 const NO_OVERRIDE: WatchSetting = { on: null, mutedUntil: null, by: null };
 
-/** With `asked`, only clusters that a user turned on are monitored, regardless of the configuration. */
+/** With `asked`, a cluster is monitored only if a user ran `watch on` for it, regardless of the configuration. */
 type WatchScope = 'configured' | 'asked';
 
-/**
- * A standalone console is a user's session rather than the service, so it monitors only clusters that were explicitly
- * turned on.
- */
+/** A standalone console is a user's session rather than the service, so it monitors a cluster only after `watch on`. */
 export function getWatchScope(chats: ReadonlyMap<Platform, unknown>): WatchScope {
   return isStandaloneConsole(chats) ? 'asked' : 'configured';
 }
@@ -56,7 +54,7 @@ export function isMuted({ mutedUntil }: WatchSetting, now: number): boolean {
 }
 
 export async function findWatchSetting(store: Pick<Store, 'getMeta'>, cluster: ClusterName): Promise<WatchSetting> {
-  return SETTING.safeParse(parseJson(await store.getMeta(metaKey(cluster)))).data ?? NO_OVERRIDE;
+  return SETTING.safeParse(parseJson(await store.getMeta(META_KEYS.watchSetting(cluster)))).data ?? NO_OVERRIDE;
 }
 
 export async function saveWatchSetting(
@@ -64,9 +62,5 @@ export async function saveWatchSetting(
   cluster: ClusterName,
   setting: WatchSetting,
 ): Promise<void> {
-  await store.setMeta(metaKey(cluster), JSON.stringify(setting));
-}
-
-function metaKey(cluster: ClusterName): string {
-  return `watch-setting:${cluster}`;
+  await store.setMeta(META_KEYS.watchSetting(cluster), JSON.stringify(setting));
 }

@@ -1,4 +1,4 @@
-/** The short answers: a refusal, a problem, a check before a change. Each with its reason and the way forward. */
+/** Short replies: refusals, errors and version check results. Each gives a reason and a next step. */
 import type { CheckData, ProblemData, RefusalData } from '../../domain/json-output.ts';
 import type { Refusal } from '../../domain/plan/refusal.ts';
 import type { Problem } from '../../domain/common/problem.ts';
@@ -6,18 +6,17 @@ import { takeFitting, MAX_CARD_LINES } from '../budget.ts';
 import { fields, heading, message, nextCommand, nextStepBlock, people, text } from '../build.ts';
 import type { Action, Message } from '../message.ts';
 import { orUnknown } from '../../messages/cards/values.ts';
-import { plural } from '../../messages/grammar.ts';
-import { VERDICT_MESSAGES, ANSWER_CARD } from '../../messages/cards/answers.ts';
+import { ANSWER_CARD } from '../../messages/cards/answers.ts';
 import { richTextToString } from '../../domain/common/rich-text.ts';
 
 export function refusalData(refusal: Refusal): RefusalData {
   return { kind: 'refusal', cluster: refusal.cluster, reasons: refusal.reasons, next: richTextToString(refusal.next) };
 }
 
-/** `title` says what was refused: "Not recovering prod". Nothing was changed, or it would be no refusal. */
+/** Builds the card for a refused request, which has changed nothing. `title` says what was refused. */
 export function refusalMessage(title: string, refusal: Refusal, actions: readonly Action[] = []): Message {
   const texts = refusal.reasons.map((reason) => reason.text);
-  // The reader has to choose between these, so none can be left out.
+  // The user must choose one of these runs, so show all of them.
   const isChoice = refusal.reasons.every(({ code }) => code === 'ambiguous-run');
   const shown = isChoice ? texts : takeFitting(texts, MAX_CARD_LINES.refusal - 2);
   const more = texts.length - shown.length;
@@ -27,14 +26,14 @@ export function refusalMessage(title: string, refusal: Refusal, actions: readonl
   const next =
     authorized.length === 0
       ? nextStepBlock(refusal.next)
-      : text('Next: Ask ', ...people(authorized, MAX_NAMED_USERS, 'or'), '.');
+      : text(ANSWER_CARD.nextAsk(), ...people(authorized, MAX_NAMED_USERS, 'or'), '.');
   return message(
     `${title}: ${texts[0] ?? ANSWER_CARD.noReason()}`,
     'warning',
     [
       heading(title),
       ...shown.map((each) => text(each)),
-      ...(more === 0 ? [] : [text(`${plural(more, 'more reason')} after that.`)]),
+      ...(more === 0 ? [] : [text(ANSWER_CARD.moreReasons(more))]),
       ...(actions.length === 0 || authorized.length > 0 ? [next] : []),
     ],
     actions,
@@ -42,7 +41,7 @@ export function refusalMessage(title: string, refusal: Refusal, actions: readonl
 }
 
 const MAX_NAMED_USERS = 3;
-/** Another person may. */
+/** Refusal codes that depend on who asked. For these, the card names users who are authorized. */
 const AUTHORIZATION_CODES: ReadonlySet<string> = new Set(['own-approval', 'not-allowed']);
 
 export function problemData(problem: Problem): ProblemData {
@@ -57,16 +56,16 @@ export function problemMessage(problem: Problem): Message {
 }
 
 export function checkMessage(data: CheckData): Message {
-  const title = `Moving ${data.cluster} to ${data.to} ${VERDICT_MESSAGES[data.verdict]}`;
+  const title = ANSWER_CARD.checkTitle(data.cluster, data.to, data.verdict);
   const tone = data.verdict === 'safe' ? 'good' : data.verdict === 'unsafe' ? 'danger' : 'warning';
   return message(title, tone, [
     heading(title),
     ...data.reasons.map((reason) => text(`• ${reason}`)),
     fields([
-      ['API extensions there', orUnknown(data.count)],
-      [ANSWER_CARD.schemaThere(), orUnknown(data.schema)],
-      ['Fixed in', data.fixedIn ?? 'unknown'],
-      ['Order', data.order.length === 0 ? null : data.order.join(' → ')],
+      [ANSWER_CARD.targetExtensions(), orUnknown(data.count)],
+      [ANSWER_CARD.targetSchema(), orUnknown(data.schema)],
+      [ANSWER_CARD.fixedIn(), data.fixedIn],
+      [ANSWER_CARD.order(), data.order.length === 0 ? null : data.order.join(' → ')],
     ]),
     nextCommand(`status ${data.cluster}`),
   ]);

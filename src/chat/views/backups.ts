@@ -1,4 +1,4 @@
-/** What copies a run left on its members: where, how large, with which hash, and what they are good for. */
+/** Lists the backups that a run left on its members: path, size, checksum and whether they are restorable. */
 import type { BackupData } from '../../domain/json-output.ts';
 import type { StepNote } from '../../domain/message-params/run-details.ts';
 import type { Run } from '../../domain/run/run.ts';
@@ -8,7 +8,7 @@ import { formatDuration } from '../../messages/time.ts';
 import { code, table } from '../build.ts';
 import type { Block } from '../message.ts';
 
-/** What a member says of its copy; null where it is none of that. */
+/** Parses the result of a backup step. Returns null if it lacks a valid size and checksum. */
 function parseBackupResult(note: StepNote | null): Pick<BackupData, 'bytes' | 'sha256' | 'restorable'> | null {
   if (note?.code !== 'answer') return null;
   const { bytes = '', sha256 = '', consistent } = note.values;
@@ -16,7 +16,9 @@ function parseBackupResult(note: StepNote | null): Pick<BackupData, 'bytes' | 's
   return { bytes: Number(bytes), sha256, restorable: consistent === 'yes' };
 }
 
-/** From what each step said when it was done; one that was taken as done by a person said nothing. */
+/**
+ * Lists a run's backups from its step results. A step that was manually marked as done has no result and is skipped.
+ */
 export function listBackups(run: Run, prunedAt: number | null): readonly BackupData[] {
   const ids = new Set(
     run.plan.stages.flatMap(({ steps }) => steps.filter(({ call }) => call.kind === 'back-up').map(({ id }) => id)),
@@ -40,7 +42,7 @@ export function backupBlocks(backups: readonly BackupData[], now: number): reado
   if (backups.length === 0) return [];
   return [
     table(
-      ['backup on', 'bytes', 'age', BACKUP_TABLE.kind()],
+      BACKUP_TABLE.columns(),
       backups.map(({ member, bytes, at, restorable, prunedAt }) => [
         member,
         String(bytes),
@@ -50,7 +52,7 @@ export function backupBlocks(backups: readonly BackupData[], now: number): reado
     ),
     code(
       backups.map(({ member, path, sha256 }) => `${member} ${path} sha256 ${sha256}`).join('\n'),
-      BACKUP_TABLE.places(),
+      BACKUP_TABLE.paths(),
     ),
   ];
 }

@@ -1,6 +1,6 @@
 /**
- * The explanation: per finding the cause, the evidence and what to do. It is the thread post of `status` (shorter) and the answer
- * of `explain` (whole). Remote text stands in code blocks only.
+ * Explains each finding with its cause, evidence and next step. `status` posts a short version in its thread, and
+ * `explain` replies with the full version. Evidence from members is shown only in code blocks.
  */
 import type { ExplanationData } from '../../domain/json-output.ts';
 import type { Diagnosis } from '../../domain/diagnosis/types.ts';
@@ -19,7 +19,7 @@ import { isoTime, SEVERITY_SYMBOLS, shortTime } from '../../messages/cards/value
 import { getDiagnosisTone } from './status.ts';
 import { EXPLANATION_CARD } from '../../messages/cards/status.ts';
 
-/** Evidence lines and extension names per finding. */
+/** Maximum number of evidence lines and API extension names shown per finding. */
 export interface ExplanationDepth {
   readonly evidence: number;
   readonly names: number;
@@ -68,7 +68,7 @@ export function explanationMessage(
   );
 }
 
-/** What happened, why, what to do: three sentences. Then the rest of it. */
+/** Builds the blocks for one finding. The title, cause and next step come first, followed by the details. */
 function findingBlocks(cluster: string, finding: Finding, depth: ExplanationDepth): readonly Block[] {
   const [why = '', ...more] = splitSentences(formatFindingCause(finding));
   return [
@@ -76,7 +76,7 @@ function findingBlocks(cluster: string, finding: Finding, depth: ExplanationDept
     text(why),
     text(strong(EXPLANATION_CARD.whatToDo()), ...richTextParts(formatRemediation(finding))),
     ...(more.length === 0 ? [] : [text(more.join(' '))]),
-    ...(finding.members.length === 0 ? [] : [note(`About ${listAll(finding.members)}.`)]),
+    ...(finding.members.length === 0 ? [] : [note(EXPLANATION_CARD.members(listAll(finding.members)))]),
     ...evidenceBlocks(cluster, finding.evidence, depth.evidence),
     ...missingExtensionBlocks(cluster, finding.extensionsMissing, depth.names),
   ];
@@ -86,7 +86,7 @@ function evidenceBlocks(cluster: string, evidence: readonly Evidence[], limit: n
   if (evidence.length === 0) return [];
   const shown = evidence.slice(0, limit);
   return [
-    code(shown.map(evidenceLine).join('\n'), 'Evidence'),
+    code(shown.map(evidenceLine).join('\n'), EXPLANATION_CARD.evidence()),
     ...truncationNote(cluster, evidence.length - shown.length, 'line'),
   ];
 }
@@ -105,6 +105,6 @@ function missingExtensionBlocks(cluster: string, names: readonly string[], limit
   ];
 }
 
-function truncationNote(cluster: string, more: number, what: string): readonly Block[] {
-  return more <= 0 ? [] : [note(`${more} more ${what}${more === 1 ? '' : 's'}: /lxd explain ${cluster}`)];
+function truncationNote(cluster: string, more: number, noun: 'line' | 'name'): readonly Block[] {
+  return more <= 0 ? [] : [note(EXPLANATION_CARD.more(more, noun, cluster))];
 }

@@ -1,15 +1,15 @@
-/** Help, generated from the definitions of the commands: the list, and one command in full. */
+/** Help cards generated from the command definitions: the command list, and the help for one command. */
 import type { HelpData } from '../../domain/json-output.ts';
 import { code, heading, message, nextCommand, note, table, text } from '../build.ts';
 import type { Message } from '../message.ts';
 import { HELP_CARD } from '../../messages/cards/answers.ts';
 
-/** What help says of a command; made from its definition. */
+/** The help text of a command, derived from its definition. */
 export interface CommandDoc {
   readonly name: string;
   readonly usage: string;
   readonly summary: string;
-  /** `viewer`, `operator`, `approver`, `anyone`. */
+  /** The required role: `viewer`, `operator`, `approver` or `anyone`. */
   readonly who: string;
   readonly params: readonly { readonly shown: string; readonly help: string }[];
   readonly examples: readonly string[];
@@ -19,13 +19,13 @@ export function helpData(docs: readonly CommandDoc[]): HelpData {
   return { kind: 'help', commands: docs.map(({ name, usage, summary }) => ({ name, usage, summary })) };
 }
 
-/** `notes` are lines of the installation: clusters, rehearsal scenarios. */
+/** Builds the command list. `notes` describe this installation, such as its clusters and simulator scenarios. */
 export function helpMessage(docs: readonly CommandDoc[], notes: readonly string[]): Message {
   return message(HELP_CARD.title(), 'neutral', [
     heading(HELP_CARD.title()),
     text(HELP_CARD.lead()),
     table(
-      ['command', 'who', HELP_CARD.does()],
+      HELP_CARD.columns(),
       docs.map((doc) => [doc.name, doc.who, doc.summary]),
     ),
     ...notes.map((line) => note(line)),
@@ -37,17 +37,17 @@ export function commandHelpMessage(doc: CommandDoc): Message {
   return message(`${doc.name}: ${doc.summary}`, 'neutral', [
     heading(doc.name),
     text(doc.summary),
-    code(`/lxd ${doc.usage}`, 'Usage'),
+    code(`/lxd ${doc.usage}`, HELP_CARD.usage()),
     ...(doc.params.length === 0
       ? []
       : [
           table(
-            ['parameter', 'meaning'],
+            HELP_CARD.parameterColumns(),
             doc.params.map(({ shown, help }) => [shown, help]),
           ),
         ]),
-    note(`For: ${doc.who}.`),
-    code(doc.examples.map((example) => `/lxd ${example}`).join('\n'), 'Examples'),
+    note(HELP_CARD.role(doc.who)),
+    code(doc.examples.map((example) => `/lxd ${example}`).join('\n'), HELP_CARD.examples()),
     nextCommand(doc.examples[0] ?? 'help'),
   ]);
 }

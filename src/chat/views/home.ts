@@ -1,4 +1,7 @@
-/** A person's own page: how the clusters stood at the last look, what waits for approval, what is open. Reads, never asks. */
+/**
+ * The app home page: pending approvals, open incidents and the last known state of each cluster. It uses stored data
+ * and never probes.
+ */
 import type { Incident } from '../../domain/incident/incident.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { MemberState } from '../../domain/timeline/timeline.ts';
@@ -6,7 +9,7 @@ import { divider, heading, message, mono, note, strong, text, time } from '../bu
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { formatDuration } from '../../messages/time.ts';
 import { formatRunState } from '../../messages/cards/values.ts';
-import { plural, listAll } from '../../messages/grammar.ts';
+import { listAll } from '../../messages/grammar.ts';
 import { HOME_PAGE } from '../../messages/cards/status.ts';
 
 export interface HomeView {
@@ -15,12 +18,12 @@ export interface HomeView {
     readonly name: string;
     readonly description: string | null;
     readonly memory: { readonly at: number; readonly states: Readonly<Record<string, MemberState>> } | null;
-    /** Of the findings at the last look; null when there was none. */
+    /** Titles of the findings from the last probe. Null if the cluster has not been probed. */
     readonly titles: readonly string[] | null;
   }[];
-  /** Open ones. */
+  /** The open incidents. */
   readonly incidents: readonly Incident[];
-  /** Those that wait for somebody or are under way. */
+  /** Runs that are in progress or are waiting for an approval or an operator decision. */
   readonly runs: readonly Run[];
   readonly actions: readonly Action[];
 }
@@ -30,25 +33,21 @@ const MAX_TITLES = 3;
 export function homeMessage(view: HomeView): Message {
   const waiting = view.runs.filter(({ state }) => state === 'awaiting-approval');
   const inProgress = view.runs.filter(({ state }) => state !== 'awaiting-approval');
-  const title = [
-    plural(view.clusters.length, 'cluster'),
-    view.incidents.length === 0 ? HOME_PAGE.noIncident() : plural(view.incidents.length, 'open incident'),
-    waiting.length === 0 ? HOME_PAGE.nothingToApprove() : `${plural(waiting.length, 'run')} to approve`,
-  ].join(', ');
+  const title = HOME_PAGE.summary(view.clusters.length, view.incidents.length, waiting.length);
   const blocks = [
     heading('Lockstep'),
     note(title),
     ...section(
-      HOME_PAGE.waits(),
+      HOME_PAGE.awaitingApproval(),
       waiting.flatMap((run) => runBlocks(run, view.now)),
     ),
-    ...section('Open incidents', view.incidents.map(incidentBlock)),
+    ...section(HOME_PAGE.openIncidents(), view.incidents.map(incidentBlock)),
     ...section(
-      'Under way',
+      HOME_PAGE.inProgress(),
       inProgress.flatMap((run) => runBlocks(run, view.now)),
     ),
     ...section(
-      'Clusters',
+      HOME_PAGE.clusters(),
       sortUnhealthyFirst(view.clusters).flatMap((cluster) => clusterBlocks(cluster, view.now)),
     ),
   ];
@@ -65,14 +64,28 @@ function section(title: string, blocks: readonly Block[]): readonly Block[] {
 }
 
 function runBlocks(run: Run, now: number): readonly Block[] {
-  const left = run.state === 'awaiting-approval' ? `, ${formatDuration(run.expiresAt - now)} left` : '';
-  return [text(mono(run.id), ` on ${run.cluster}: `, strong(run.strategy), `, ${formatRunState(run)}${left}`)];
+  const left = run.state === 'awaiting-approval' ? HOME_PAGE.expiresIn(formatDuration(run.expiresAt - now)) : '';
+  return [
+    text(
+      HOME_PAGE.runLabel(),
+      mono(run.id),
+      HOME_PAGE.runStrategy(run.cluster),
+      strong(run.strategy),
+      `, ${formatRunState(run)}${left}`,
+    ),
+  ];
 }
 
 function incidentBlock(incident: Incident): Block {
-  const lead = incident.lead === null ? 'nobody leads' : `lead ${incident.lead}`;
-  const { id, cluster, title, state, opened } = incident;
-  return text(mono(id), ` on ${cluster}: `, strong(title), `, ${state}, ${lead}, since `, time(opened.at));
+  const { id, cluster, title, state, lead, opened } = incident;
+  return text(
+    HOME_PAGE.incidentLabel(),
+    mono(id),
+    ` on ${cluster}: `,
+    strong(title),
+    HOME_PAGE.incident(state, lead),
+    time(opened.at),
+  );
 }
 
 type ClusterView = HomeView['clusters'][number];
@@ -81,32 +94,31 @@ function isOnline({ memory }: ClusterView): boolean {
   return memory !== null && Object.values(memory.states).every((state) => state === 'serving');
 }
 
-/** Those that need somebody come first: a page has an end. */
+/** Sorts clusters that need attention first, because a long page may be truncated. */
 function sortUnhealthyFirst(clusters: HomeView['clusters']): readonly ClusterView[] {
   const rank = (cluster: ClusterView): number => (isOnline(cluster) ? ((cluster.titles ?? []).length > 0 ? 1 : 2) : 0);
   return clusters.toSorted((a, b) => rank(a) - rank(b));
 }
 
-/** One line where all members serve. */
+/** Builds the blocks for one cluster. A cluster whose members are all online takes a single line. */
 function clusterBlocks(cluster: ClusterView, now: number): readonly Block[] {
   const { name, memory } = cluster;
   const titles = (cluster.titles ?? []).slice(0, MAX_TITLES);
-  if (memory === null) return [text(strong(name), HOME_PAGE.notLookedAt())];
-  const ago = `${formatDuration(Math.max(0, now - memory.at))} ago`;
+  if (memory === null) return [text(strong(name), HOME_PAGE.notChecked())];
+  const age = formatDuration(Math.max(0, now - memory.at));
   const states = Object.entries(memory.states);
   if (isOnline(cluster)) {
     const findings = titles.length === 0 ? '' : ` ${titles.join('; ')}.`;
-    return [text(strong(name), `: all ${plural(states.length, 'member')} served ${ago}.${findings}`)];
+    return [text(strong(name), `${HOME_PAGE.allOnline(states.length, age)}${findings}`)];
   }
   const online = states.filter(([, state]) => state === 'serving').length;
   const offlineStates = [...new Set(states.map(([, state]) => state))].filter((state) => state !== 'serving');
   const others = offlineStates.map(
     (state) => `; ${listAll(states.filter(([, each]) => each === state).map(([member]) => member))} ${state}`,
   );
-  const head = `${online} of ${plural(states.length, 'member')} serving${others.join('')}`;
   return [
-    text(strong(name), `: ${head}`),
+    text(strong(name), `${HOME_PAGE.someOnline(online, states.length)}${others.join('')}`),
     ...titles.map((title) => note(title)),
-    note(`Looked at ${ago}, `, time(memory.at), '.'),
+    note(HOME_PAGE.checked(age), time(memory.at), '.'),
   ];
 }

@@ -1,4 +1,4 @@
-/** An incident as a card, as the answer to a change of it, and the list of them; with their data. */
+/** The incident card, the reply to an incident command, the incident list, and their JSON data. */
 import type { IncidentData, IncidentsData } from '../../domain/json-output.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { Incident, Attribution } from '../../domain/incident/incident.ts';
@@ -51,25 +51,28 @@ function toIsoTime(event: Attribution | null): string | null {
 
 export interface IncidentView {
   readonly incident: Incident;
-  /** What each member did at the last look; empty before the first. */
+  /** The state of each member at the last probe. Empty before the first probe. */
   readonly memberStates: readonly MemberStateEntry[];
-  /** The recovery that is under way or waits for somebody. */
+  /** The recovery run that is in progress or is waiting for an approval or an operator decision. */
   readonly run: Run | null;
-  /** What has to be known to approve it, while it waits for that. */
+  /** The run's approval details while it is awaiting approval, otherwise null. */
   readonly plan: PlanView | null;
   readonly now: number;
-  /** For what is needed now. */
+  /** Buttons for the current next steps. */
   readonly actions: readonly Action[];
 }
 
-/** The one place to look: what is wrong, who is on it, what is needed of whom. Edited as things go; its thread has the rest. */
+/**
+ * Builds the incident card: what is wrong, who leads the incident and who must act. The card is edited in place, and
+ * its thread has the details.
+ */
 export function incidentMessage(view: IncidentView): Message {
   const { incident, run, actions } = view;
   const title = `${incident.cluster}: ${formatIncidentHeadline(view)}`;
   return message(
     title,
     run === null ? getTone(incident) : getRunTone(run),
-    [heading(title), ...descriptionBlocks(view), ...(run === null ? [] : runBlocks(view, run)), footerNote(view)],
+    [heading(title), ...descriptionBlocks(view), ...(run === null ? [] : runBlocks(view, run)), ...footerBlocks(view)],
     actions,
   );
 }
@@ -80,13 +83,16 @@ function formatIncidentHeadline({ incident, run, memberStates }: IncidentView): 
   const down = formatOutageHeadline(memberStates);
   if (incident.state === 'mitigated') return down ?? INCIDENT_CARD.mitigated(incident);
   const headline = down ?? truncateSentences(incident.title, MAX_HEADLINE_LENGTH);
-  return incident.lead === null ? INCIDENT_CARD.nobodyOnIt(headline) : headline;
+  return incident.lead === null ? INCIDENT_CARD.unassigned(headline) : headline;
 }
 
-/** In characters; the whole title stands below. */
+/** Maximum length of the incident title in the headline, in characters. A longer title is repeated in the body. */
 const MAX_HEADLINE_LENGTH = 90;
 
-/** What it is about, as far as the first line does not say it. Under way, how it goes counts more. */
+/**
+ * Describes the problem, omitting what the headline already says. Once a run has started, the title is omitted to leave
+ * room for its progress.
+ */
 function descriptionBlocks({ incident, run, memberStates }: IncidentView): readonly Block[] {
   const down = formatOutageHeadline(memberStates);
   if (run !== null && !isPending(run)) return down === null ? [] : [text(`${down}.`)];
@@ -102,29 +108,29 @@ function descriptionBlocks({ incident, run, memberStates }: IncidentView): reado
   ];
 }
 
-/** In characters: four lines of a phone. */
+/** Maximum length of the problem description, in characters: about four lines on a phone. */
 const MAX_DESCRIPTION_LENGTH = 170;
 
-/** Lines: its own card in the thread has more of it. */
+/** Maximum lines of a run's explanation on the incident card. The run's own card in the thread shows more. */
 const MAX_EXPLANATION_LINES = 3;
 
 function runBlocks({ plan, now }: IncidentView, run: Run): readonly Block[] {
   return plan === null ? progressBlocks(run, now, MAX_EXPLANATION_LINES) : approvalBlocks(plan);
 }
 
-/** What it was, who is on it, how bad, since when. */
-function footerNote({ incident, now }: IncidentView): Block {
-  const { lead, severity, opened, summary, id } = incident;
-  const parts = [
-    summary,
-    lead === null ? null : INCIDENT_CARD.lead(lead, incident),
-    `${severity}, since ${clockTime(opened.at, now)}`,
-    id,
+/** Builds the resolution summary, if there is one, and the footer: incident ID, severity, opening time and lead. */
+function footerBlocks({ incident, now }: IncidentView): readonly Block[] {
+  const { opened, summary } = incident;
+  return [
+    ...(summary === null ? [] : [text(INCIDENT_CARD.resolution(summary))]),
+    note(INCIDENT_CARD.footnote(incident, clockTime(opened.at, now))),
   ];
-  return note(parts.filter((part) => part !== null).join(' · '));
 }
 
-/** What a person is told who changed it; the card says the rest, and `place` where it stands if that is elsewhere. */
+/**
+ * Builds the reply to a user who changed an incident. If the incident card is in another channel, the last argument
+ * points to it.
+ */
 export function incidentAnswer(reply: string, incident: Incident, location: readonly Part[] = []): Message {
   const where = location.length === 0 ? [] : [text(...location)];
   return message(reply, getTone(incident), [text(reply), ...where, nextCommand(...commandsAfterIncident(incident))]);
@@ -141,7 +147,7 @@ export function incidentsMessage(incidents: readonly Incident[], cluster: string
   return message(title, open > 0 ? 'warning' : 'neutral', [
     heading(title),
     table(
-      ['incident', 'cluster', 'state', 'severity', 'opened', 'lead', 'title'],
+      INCIDENT_CARD.columns(),
       incidents.map((each) => [
         each.id,
         each.cluster,

@@ -1,14 +1,16 @@
-/** The members of a cluster in a few rows: those that are alike in one, the troubled first. Pure. */
+/**
+ * Builds the member table of the status card. Members in the same state share a row, and unhealthy members come first.
+ */
 import type { DaemonStateData } from '../../domain/json-output.ts';
 import type { MemberAssessment } from '../../domain/diagnosis/types.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
 import { DAEMON_LABELS } from '../../messages/cards/values.ts';
 import { plural } from '../../messages/grammar.ts';
-import { STATUS_CARD } from '../../messages/cards/status.ts';
+import { MEMBER_TABLE } from '../../messages/cards/status.ts';
 
-/** Beyond that the rest is one row. */
+/** Maximum number of rows. If there are more groups, the last row summarizes the rest. */
 const MAX_ROWS = 4;
-/** Names that stand in a row one by one, in characters. */
+/** Maximum length of a row's name list, in characters, before names are collapsed into ranges. */
 const MAX_NAMES_LENGTH = 16;
 
 const STATE_ORDER: readonly (DaemonStateData | 'silent')[] = [
@@ -35,7 +37,7 @@ export function memberRows(members: readonly MemberAssessment[]): readonly (read
   const rest = rows.slice(shown.length).flat();
   return [
     ...shown.map((group) => buildRow(group, members, releasesDiffer)),
-    ...(rest.length === 0 ? [] : [[plural(rest.length, 'other'), STATUS_CARD.otherStates()]]),
+    ...(rest.length === 0 ? [] : [MEMBER_TABLE.others(rest.length)]),
   ];
 }
 
@@ -46,7 +48,7 @@ function buildRow(
 ): readonly string[] {
   const [first] = group;
   if (first === undefined) return [];
-  if (!first.reachable) return [formatGroupNames(group, all), '? no answer'];
+  if (!first.reachable) return [formatGroupNames(group, all), MEMBER_TABLE.noResponse()];
   return [
     formatGroupNames(group, all),
     DAEMON_LABELS[first.phase],
@@ -67,14 +69,20 @@ function formatRelease({ version }: MemberAssessment): string {
   return version === null ? '?' : (parseReleaseVersion(version) ?? version);
 }
 
-/** `387 ≠ 402`: what the installed LXD has, and what the database records. */
+/** Formats the API extension count of the installed LXD, and the count in the cluster database if it differs. */
 function formatExtensionCounts({ installed, row }: MemberAssessment): string {
-  const has = installed === null ? '?' : `${installed.extensions}${installed.source === 'table' ? ' (assumed)' : ''}`;
   const isSame = row === null || installed === null || installed.extensions === row.apiExtensions;
-  return isSame ? has : `${has} ≠ ${row.apiExtensions}`;
+  return MEMBER_TABLE.extensions(
+    installed?.extensions ?? null,
+    installed?.source === 'table',
+    isSame ? null : row.apiExtensions,
+  );
 }
 
-/** `m1 m2 m3`, `lxd01 to lxd10`, `lxd11 lxd13 to lxd16`; too many of them are a number. */
+/**
+ * Formats member names as `m1 m2 m3`, `lxd01 to lxd10` or `lxd11 lxd13 to lxd16`. Falls back to a count if that is
+ * still too long.
+ */
 function formatGroupNames(group: readonly MemberAssessment[], all: readonly MemberAssessment[]): string {
   const names = group.map(({ member }) => member);
   const single = names.join(' ');
@@ -87,7 +95,7 @@ function formatGroupNames(group: readonly MemberAssessment[], all: readonly Memb
     else ranges.push([member]);
   }
   const collapsed = ranges
-    .flatMap((range) => (range.length > 2 ? [`${range[0] ?? ''} to ${range.at(-1) ?? ''}`] : range))
+    .flatMap((range) => (range.length > 2 ? [MEMBER_TABLE.range(range[0] ?? '', range.at(-1) ?? '')] : range))
     .join(' ');
   return collapsed.length <= 2 * MAX_NAMES_LENGTH ? collapsed : plural(names.length, 'member');
 }

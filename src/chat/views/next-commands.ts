@@ -1,4 +1,4 @@
-/** What one could type after a look at a cluster. Pure; chooses a command, judges nothing. */
+/** Chooses the commands to suggest after `status` and `explain`, based on the findings. */
 import { getFindingTraits, type FindingKind } from '../../domain/finding/finding-kinds.ts';
 import type { Severity } from '../../domain/finding/finding.ts';
 
@@ -7,7 +7,10 @@ export interface FindingSummary {
   readonly severity: Severity;
 }
 
-/** Nothing wrong: the history. Something that Lockstep can't reach: doctor. Otherwise the explanation, then the recovery. */
+/**
+ * Suggests `timeline` for a healthy cluster, `doctor` if no recovery can fix the finding, and otherwise `explain` and,
+ * where it applies, `recover`.
+ */
 export function commandsAfterStatus(cluster: string, findings: readonly FindingSummary[]): readonly string[] {
   const worst = findings[0];
   if (worst === undefined || worst.kind === 'in-step') return [`timeline ${cluster}`];
@@ -23,7 +26,9 @@ export function commandsAfterExplanation(cluster: string, findings: readonly Fin
   return worst.severity === 'info' ? [`status ${cluster}`] : [`recover ${cluster}`];
 }
 
-/** Which host is which member is not settled: every change would be refused, whatever else is found. */
+/**
+ * Returns true if the configured hosts do not match the cluster's members. Lockstep refuses every change in that state.
+ */
 function hasInventoryMismatch(findings: readonly FindingSummary[]): boolean {
   return findings.some(({ kind }) => kind === 'inventory-mismatch');
 }

@@ -1,6 +1,6 @@
 /**
- * The approval card: what will happen on each member, its outage, what becomes of instances, what can't be undone, how it is
- * rolled back, who may approve and until when. Owns the card and its `data`.
+ * The approval card, its Details view and its JSON data. The card shows the action, downtime, effect on instances,
+ * rollback, approvers and expiry time.
  */
 import { isBreakGlass } from '../../domain/codes/strategy-names.ts';
 import type { PlanData } from '../../domain/json-output.ts';
@@ -43,12 +43,12 @@ import {
 import type { Action, Block, Message } from '../message.ts';
 
 export interface PlanView {
-  /** Null for a dry run. */
+  /** The run ID, or null for a dry run. */
   readonly run: string | null;
   readonly plan: Plan;
   readonly compiled: readonly CompiledStep[];
   readonly digest: string;
-  /** Null for a dry run. */
+  /** When the approval request expires, in ms since the epoch. Null for a dry run. */
   readonly expiresAt: number | null;
   readonly recommended: boolean;
   readonly alternatives: readonly Alternative[];
@@ -56,12 +56,12 @@ export interface PlanView {
   readonly requestedBy: string;
   readonly reason: string | null;
   readonly approvals: readonly ApprovalRecord[];
-  /** Approvals that were given and do not count any more. */
+  /** Approvals that were given but are no longer valid. */
   readonly lapsed?: readonly InvalidatedApproval[];
   readonly required: number;
   readonly approvers: readonly string[];
   readonly allowRequester: boolean;
-  /** When it is shown, ms. */
+  /** The time of rendering, in ms since the epoch. */
   readonly now: number;
   readonly actions: readonly Action[];
 }
@@ -90,7 +90,10 @@ export function planData(view: PlanView): PlanData {
   };
 }
 
-/** What one has to know to decide, on one screen of a phone; the rest is in `planDetailMessage`. */
+/**
+ * Builds the approval card with the facts that an approver needs, sized for one phone screen. `planDetailMessage` has
+ * the rest.
+ */
 export function planMessage(view: PlanView): Message {
   const { plan, run } = view;
   const title = formatTitle(view);
@@ -103,31 +106,39 @@ export function planMessage(view: PlanView): Message {
       ...approvalBlocks(view),
       ...(run === null ? [] : [text(formatRequester(view.requestedBy, view.reason))]),
       fields([...startFields(plan), ...summarizePlan(plan, view.upgrade)]),
-      ...(run === null ? [nextCommand(buildRequestCommand(plan))] : [note(`${run} · ${plan.strategy}`)]),
+      ...(run === null ? [nextCommand(buildRequestCommand(plan))] : [note(PLAN_CARD.footnote(run, plan.strategy))]),
     ],
     view.actions,
   );
 }
 
-/** All of it: every step to the letter, every warning, why no other way was taken. */
+/** Builds the Details view of a plan, with every script, every warning and the alternative strategies. */
 export function planDetailMessage(view: PlanView): Message {
   const { plan } = view;
   const planText = formatPlan(plan);
   const title = view.run === null ? PLAN_CARD.dryRunDetailsTitle(plan.cluster) : PLAN_CARD.detailsTitle(view.run);
-  // Its own button would only say the same again.
+  // Drop the Details button, which would open this same view.
   const actions = view.actions.filter(({ command }) => command !== `runs ${view.run ?? ''}`);
   const blocks = [
     heading(title),
-    text(strong(plan.strategy), `: ${formatStrategySummary(plan.strategy)}.${view.recommended ? ' Recommended.' : ''}`),
+    text(
+      PLAN_CARD.strategyLabel(),
+      strong(plan.strategy),
+      PLAN_CARD.strategy(formatStrategySummary(plan.strategy), view.recommended),
+    ),
     fields([
-      ['Outage', planText.outage],
-      ['Instances', planText.instances],
-      [PLAN_CARD.irreversible(), planText.irreversible.length === 0 ? 'nothing' : planText.irreversible.join(' ')],
+      [PLAN_CARD.downtime(), planText.outage],
+      [PLAN_CARD.instances(), planText.instances],
+      [
+        PLAN_CARD.irreversible(),
+        planText.irreversible.length === 0 ? PLAN_CARD.nothingIrreversible() : planText.irreversible.join(' '),
+      ],
       [PLAN_CARD.rollback(), planText.rollback],
     ]),
     ...planText.warnings.map((warning) => text(`! ${warning}`)),
     stagesTable(plan),
     ...statementBlocks(plan),
+    ...(view.run === null ? [] : [note(PLAN_CARD.fullScripts(), mono(`/lxd runs ${view.run} --text`))]),
     ...scriptBlocks(view.compiled).map(foldCode),
     ...(planText.around.length === 0 ? [] : [note(PLAN_CARD.locksAndBackups(planText.around.join(' ')))]),
     ...alternativeBlocks(view),
@@ -137,25 +148,25 @@ export function planDetailMessage(view: PlanView): Message {
 }
 
 function formatTitle({ run, plan, approvals }: PlanView): string {
-  return `${plan.cluster}: ${run === null ? PLAN_CARD.notAskedFor() : formatApprovalHeadline(plan, approvals.length > 0)}`;
+  return `${plan.cluster}: ${run === null ? PLAN_CARD.dryRun() : formatApprovalHeadline(plan, approvals.length > 0)}`;
 }
 
 function startFields({ startsAt }: Plan): readonly (readonly [string, string])[] {
-  return startsAt === undefined ? [] : [['Starts', formatScheduledTime(startsAt)]];
+  return startsAt === undefined ? [] : [[PLAN_CARD.starts(), formatScheduledTime(startsAt)]];
 }
 
-/** First of all, before anybody reads on. */
+/** Builds the takeover and break-glass warnings, which go at the top of the card. */
 function criticalWarningBlocks({ strategy, givenUp, takesOver = [] }: Plan): readonly Block[] {
   const holders = takesOver.map((holder) =>
     text(strong(PLAN_CARD.takesOver(holder.installation)), formatTakeover(holder)),
   );
   if (!isBreakGlass(strategy)) return holders;
-  return [...holders, text(strong(PLAN_CARD.givesUp(givenUp?.member ?? 'a member')), PLAN_CARD.neverRecommended())];
+  return [...holders, text(strong(PLAN_CARD.excludes(givenUp?.member)), PLAN_CARD.neverRecommended())];
 }
 
 function stagesTable(plan: Plan): Block {
   return table(
-    ['', 'what', 'where', 'at most'],
+    PLAN_CARD.stepColumns(),
     plan.stages.map((stage, index) => [
       String(index + 1),
       formatStageTitle(plan, stage),
@@ -165,7 +176,7 @@ function stagesTable(plan: Plan): Block {
   );
 }
 
-/** The one thing that changes data, in words. */
+/** Describes the SQL statements of the plan, which are its only direct changes to the cluster database. */
 function statementBlocks(plan: Plan): readonly Block[] {
   const patches = plan.stages.flatMap((stage) =>
     stage.steps.flatMap(({ call }) => (call.kind === 'write-patch' ? [call.patch] : [])),
@@ -178,7 +189,7 @@ function statementBlocks(plan: Plan): readonly Block[] {
   );
 }
 
-/** What each member's shell gets, to the letter; one block for members that get the same. */
+/** Shows the exact script of each step. Members that run the same script share one block. */
 export function scriptBlocks(compiled: readonly CompiledStep[]): readonly Block[] {
   const groups = new Map<string, { readonly id: string; readonly text: string; readonly members: string[] }>();
   for (const step of compiled) {
@@ -187,21 +198,24 @@ export function scriptBlocks(compiled: readonly CompiledStep[]): readonly Block[
     if (group === undefined) groups.set(key, { id: step.id, text: step.text, members: [step.member] });
     else group.members.push(step.member);
   }
-  return [...groups.values()].map((group) => code(group.text, `${group.id} on ${listAll(group.members)}, exactly:`));
+  return [...groups.values()].map((group) => code(group.text, PLAN_CARD.script(group.id, listAll(group.members))));
 }
 
 function foldCode(block: Block): Block {
   return block.kind === 'code' ? foldedCode(block.text, block.title ?? '') : block;
 }
 
-/** Who studies a dry run is told why each other way is none; who has to decide, which ones there are. */
+/**
+ * Lists the alternative strategies. A dry run gives the reason for each; an approval request only names those that are
+ * unavailable.
+ */
 function alternativeBlocks({ alternatives, run, plan }: PlanView): readonly Block[] {
   if (alternatives.length === 0) return [];
   if (run === null) {
     return [
       table(
-        ['other way', 'now', 'why'],
-        alternatives.map(({ strategy, possible, why }) => [strategy, possible ? 'possible' : 'no', why]),
+        PLAN_CARD.alternativeColumns(),
+        alternatives.map(({ strategy, possible, why }) => [strategy, PLAN_CARD.availability(possible), why]),
       ),
     ];
   }
@@ -209,48 +223,51 @@ function alternativeBlocks({ alternatives, run, plan }: PlanView): readonly Bloc
   return [
     ...alternatives
       .filter(({ possible }) => possible)
-      .map(({ strategy, why }) => text('Another way: ', strong(strategy), `. ${why}`)),
+      .map(({ strategy, why }) => text(PLAN_CARD.alternative(), strong(strategy), `. ${why}`)),
     ...(unavailable.length === 0
       ? []
       : [note(PLAN_CARD.notPossible(unavailable.join(', ')), mono(`/lxd recover ${plan.cluster} --dry-run`))]),
   ];
 }
 
-/** What is needed of whom, until when. */
+/** Says how many approvals are still needed, who can give them and when the request expires. */
 export function approvalBlocks(view: PlanView): readonly Block[] {
   if (view.expiresAt === null) return [];
   const given = view.approvals.filter((record) => record.decision === 'approve');
   const left = Math.max(1, view.required - given.length);
-  const needs = formatApprovalsNeeded(view.plan, left);
-  const soFar = given.length === 0 ? '' : `Approved by ${listAll(given.map((record) => record.describedAs))}. `;
+  const needs = formatApprovalsNeeded(view.plan, left, given.length > 0);
+  const soFar = given.length === 0 ? '' : PLAN_CARD.approvedBy(listAll(given.map((record) => record.describedAs)));
   const lapsed = view.lapsed ?? [];
   return [
     text(
       soFar,
       needs,
       ...approverParts(view),
-      `, until ${clockTime(view.expiresAt, view.now)} (${formatMinutesLeft(view.expiresAt - view.now)}).`,
+      PLAN_CARD.expires(formatMinutesLeft(view.expiresAt - view.now), clockTime(view.expiresAt, view.now)),
     ),
     ...(lapsed.length === 0 ? [] : [text(formatInvalidatedApprovals(lapsed.map(({ says }) => says)))]),
   ];
 }
 
-/** Somebody has to hurry: as of when the card was written. */
+/** Formats the time left when the card is rendered, rounded to whole minutes and at least 1 min. */
 function formatMinutesLeft(ms: number): string {
   return formatDuration(Math.max(1, Math.round(ms / 60_000)) * 60_000);
 }
 
-/** Names on a card; a longer list is told by its number. */
+/** Maximum number of approvers named on the card. The rest are shown as a count. */
 const MAX_APPROVERS = 3;
 
 function approverParts({ approvers, plan, allowRequester, requestedBy }: PlanView): readonly Part[] {
   if (approvers.length === 0) {
     return [formatNoApprovers(plan)];
   }
-  return [...people(approvers, MAX_APPROVERS, 'or'), ...(allowRequester ? [] : [`, not by ${requestedBy}`])];
+  return [...people(approvers, MAX_APPROVERS, 'or'), ...(allowRequester ? [] : [PLAN_CARD.notRequester(requestedBy)])];
 }
 
-/** What asks for this very plan: without its target the same strategy may lead the other way. */
+/**
+ * Builds the command that requests this exact plan. It includes `--to`, because without a target the same strategy may
+ * choose a different version.
+ */
 function buildRequestCommand({ cluster, strategy, to, undoes, instancesPolicy, startsAt, takesOver }: Plan): string {
   return [
     strategy === 'upgrade' ? `upgrade ${cluster}` : `recover ${cluster} --strategy ${strategy}`,

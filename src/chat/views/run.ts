@@ -1,6 +1,5 @@
 /**
- * A run: its card, edited in place, with one line of progress and what a person has to decide; the whole of it for whoever asks; the list
- * of runs. Owns their `data`.
+ * The run card, its Details view, the run list and their JSON data. The card is edited in place as the run progresses.
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { richTextToString, truncateRichText } from '../../domain/common/rich-text.ts';
@@ -87,18 +86,18 @@ export function runsData(runs: readonly Run[]): RunsData {
 
 export interface RunView {
   readonly run: Run;
-  /** When it is shown, ms. */
+  /** The time of rendering, in ms since the epoch. */
   readonly now: number;
   readonly actions: readonly Action[];
 }
 
-/** The card: where it stands, what is needed of whom. Everything else is in `runDetailMessage`. */
+/** Builds the run card: the run's state and any action required. `runDetailMessage` has the rest. */
 export function runMessage({ run, now, actions }: RunView): Message {
   const title = `${run.cluster}: ${formatRunHeadline(run)}`;
   return message(title, getRunTone(run), [heading(title), ...progressBlocks(run, now), footerNote(run)], actions);
 }
 
-/** Its progress, outcome or question, for its own card and for that of its incident. */
+/** Builds the progress, explanation and outcome of a run. The run card and the incident card both use these blocks. */
 export function progressBlocks(run: Run, now: number, lines: number = MAX_EXPLANATION_LINES): readonly Block[] {
   return [
     ...progressBarBlocks(run, now),
@@ -110,10 +109,10 @@ export function progressBlocks(run: Run, now: number, lines: number = MAX_EXPLAN
   ];
 }
 
-/** Lines that an explanation may take on a card. */
-const MAX_EXPLANATION_LINES = 5;
+/** Maximum lines of a run's explanation on its card. */
+const MAX_EXPLANATION_LINES = 6;
 /** After an aborted upgrade the card has no button for the next step, so it must not cut the commands or their deadline. */
-const PARTIAL_UPGRADE_EXPLANATION_LINES = 8;
+const PARTIAL_UPGRADE_EXPLANATION_LINES = 10;
 
 function isPartialUpgrade({ explanation }: Run): boolean {
   return explanation?.some((event) => event.code === 'upgrade-split' && event.hasEnded === true) === true;
@@ -121,7 +120,7 @@ function isPartialUpgrade({ explanation }: Run): boolean {
 
 function scheduleBlocks(run: Run): readonly Block[] {
   if (!isScheduled(run)) return [];
-  return [text(RUN_CARD.appointed(formatRunDecision(run, '')))];
+  return [text(RUN_CARD.scheduled(formatRunDecision(run, '')))];
 }
 
 const BAR_CELLS = 10;
@@ -141,14 +140,14 @@ function elapsedParts({ startedAt, state }: Run, now: number): readonly Part[] {
   return state === 'running' ? [{ kind: 'plain', text: elapsed, since: startedAt }] : [elapsed];
 }
 
-/** What came of it, who decided, how long it took. */
+/** Summarizes a finished run: what changed, who approved or rejected it, and how long it took. */
 function outcomeBlocks(run: Run, now: number): readonly Block[] {
   if (!isEnded(run.state)) return [];
   const took = formatRunDuration(run, now);
   const parts = [
     formatRecordedCountChange(run),
     run.approvals.length === 0 ? null : `${formatRunDecision(run, '')}.`,
-    took === null ? null : `It ran ${took}.`,
+    took === null ? null : RUN_CARD.took(took),
     formatMeasuredDowntime(run),
     run.state === 'succeeded' && run.plan.instancesStopped === 0 ? RUN_CARD.untouched() : null,
   ].filter((part) => part !== null);
@@ -159,11 +158,10 @@ function footerNote(run: Run): Block {
   return note(RUN_CARD.footnote(run.id, run.strategy, run.requesterDescribedAs));
 }
 
-/** How it stands, in short: its card says the rest. */
+/** Builds a short reply with the state of a run. The run card has the rest. */
 export function runLineMessage(run: Run): Message {
-  const took =
-    run.startedAt === null || run.endedAt === null ? '' : ` after ${formatDuration(run.endedAt - run.startedAt)}`;
-  const title = `${run.id} on ${run.cluster}: ${formatRunState(run)}${took}`;
+  const took = run.startedAt === null || run.endedAt === null ? null : formatDuration(run.endedAt - run.startedAt);
+  const title = RUN_CARD.title(run.id, run.cluster, formatRunState(run), took);
   return message(title, getRunTone(run), [
     heading(title),
     ...explanationBlocks(run),
@@ -171,27 +169,27 @@ export function runLineMessage(run: Run): Message {
   ]);
 }
 
-/** All that is known of it: each step with its member, what it said, which copies it left. */
+/** Builds the Details view of a run: every step with its members, result and raw output, and the backups. */
 export function runDetailMessage(run: Run, now: number, prunedAt: number | null = null): Message {
-  const title = `${run.id} on ${run.cluster}: ${formatRunState(run)}`;
+  const title = RUN_CARD.title(run.id, run.cluster, formatRunState(run));
   const outputs = run.steps.flatMap((step) =>
     step.output === null || step.output.trim() === '' ? [] : [code(step.output, RUN_CARD.output(step.id, step.member))],
   );
   const notes = run.steps.flatMap((step) =>
-    step.note === null ? [] : [note(`${step.id} on ${step.member}: ${formatStepNote(step.note)}`)],
+    step.note === null ? [] : [note(RUN_CARD.stepNote(step.id, step.member, formatStepNote(step.note)))],
   );
   return message(title, getRunTone(run), [
     heading(title),
-    text(`${run.strategy}: ${formatStrategySummary(run.strategy)}.`),
+    text(RUN_CARD.strategy(run.strategy, formatStrategySummary(run.strategy))),
     ...explanationBlocks(run),
     ...excludedMemberBlocks(run),
     ...abortBlocks(run),
     stepsTable(run),
     fields([
-      [RUN_CARD.askedBy(), run.requesterDescribedAs],
-      ['Decided', run.approvals.length === 0 ? null : formatRunDecision(run, '')],
-      ['Took', formatRunDuration(run, now)],
-      ['Recorded counts', formatRecordedCountChange(run)],
+      [RUN_CARD.requestedBy(), run.requesterDescribedAs],
+      [RUN_CARD.decision(), run.approvals.length === 0 ? null : formatRunDecision(run, '')],
+      [RUN_CARD.duration(), formatRunDuration(run, now)],
+      [RUN_CARD.databaseChange(), formatRecordedCountChange(run)],
     ]),
     ...backupBlocks(listBackups(run, prunedAt), now),
     ...notes,
@@ -200,9 +198,9 @@ export function runDetailMessage(run: Run, now: number, prunedAt: number | null 
   ]);
 }
 
-/** What was approved, to the letter. */
+/** Shows the exact scripts that the run's approval covers. */
 export function runTextMessage(run: Run): Message {
-  const title = RUN_CARD.textsTitle(run.id);
+  const title = RUN_CARD.scriptsTitle(run.id);
   return message(title, 'neutral', [
     heading(title),
     text(RUN_CARD.digest(run.digest)),
@@ -218,12 +216,12 @@ export function runsMessage(runs: readonly Run[]): Message {
   return message(title, 'neutral', [
     heading(title),
     table(
-      ['run', 'cluster', 'strategy', 'state', 'asked for', 'by'],
+      RUN_CARD.listColumns(),
       runs.map((run) => [
         run.id,
         run.cluster,
         run.strategy,
-        isScheduled(run) ? `for ${formatScheduledTime(run.plan.startsAt ?? 0)}` : run.state,
+        isScheduled(run) ? RUN_CARD.scheduledFor(formatScheduledTime(run.plan.startsAt ?? 0)) : run.state,
         shortTime(run.createdAt),
         run.requesterDescribedAs,
       ]),
@@ -232,7 +230,7 @@ export function runsMessage(runs: readonly Run[]): Message {
   ]);
 }
 
-/** What one could type, given where the run stands. */
+/** Returns the commands to suggest for a run in its current state. */
 function commandsAfterRun(run: Run): readonly string[] {
   switch (run.state) {
     case 'drafted':
@@ -269,7 +267,10 @@ function commandsToContinue(run: Run): readonly string[] {
   return run.explanation?.some((event) => event.code === 'abort-and-plan') === true ? [] : [`resume ${run.id} retry`];
 }
 
-/** Break-glass stays loud: also a good end leaves a member to see to. */
+/**
+ * Returns the tone of a run card. A break-glass run is never shown as good, because even a success requires a manual
+ * follow-up.
+ */
 export function getRunTone(run: Run): Tone {
   const tone = getStateTone(run.state);
   if (!requiresBreakGlass(run.plan)) return tone;
@@ -277,7 +278,7 @@ export function getRunTone(run: Run): Tone {
 }
 
 function excludedMemberBlocks({ plan }: Run): readonly Block[] {
-  return plan.givenUp === undefined ? [] : [text(strong(RUN_CARD.stillToDo()), formatExcludedFollowUp(plan.givenUp))];
+  return plan.givenUp === undefined ? [] : [text(strong(RUN_CARD.followUp()), formatExcludedFollowUp(plan.givenUp))];
 }
 
 function getStateTone(state: RunState): Tone {
@@ -306,20 +307,24 @@ function getStateTone(state: RunState): Tone {
   }
 }
 
-/** What happened comes before the way; what to do next has a place of its own. On a card as much of it as fits. */
-function explanationBlocks({ explanation }: Run, lines: number = Infinity): readonly Block[] {
-  // The reason of a rejection stands with who rejected.
-  const fullText = formatRunEventsForCard((explanation ?? []).filter((one) => one.code !== 'reason'));
+/** Explains the state of a run in as many whole sentences as fit in `lines`. Next steps are shown separately. */
+function explanationBlocks({ explanation, state }: Run, lines: number = Infinity): readonly Block[] {
+  // A rejection reason is shown next to the name of the user who rejected the run.
+  // The heading of a failed run already says that nothing was changed.
+  const events = (explanation ?? []).filter(
+    (event) => event.code !== 'reason' && !(state === 'failed' && event.code === 'nothing-changed'),
+  );
+  const fullText = formatRunEventsForCard(events);
   const sentences = splitSentences(richTextToString(fullText));
   const shown = takeFitting(sentences, lines);
   const shownText = shown.length === sentences.length ? fullText : truncateRichText(fullText, shown.join(' ').length);
   return shown.length === 0 ? [] : [text(...richTextParts(shownText))];
 }
 
-/** As many rows as stages, however many members: the sign is that of the least finished. */
+/** Builds a table with one row per stage. Each row shows the status symbol of its least advanced member. */
 function stepsTable(run: Run): Block {
   return table(
-    ['', 'step', 'where'],
+    RUN_CARD.stepColumns(),
     run.plan.stages.map((stage, index) => {
       const steps = listStageRecords(run, stage);
       return [
@@ -333,5 +338,5 @@ function stepsTable(run: Run): Block {
 
 function abortBlocks(run: Run): readonly Block[] {
   if (run.abortRequestedBy === null || isEnded(run.state)) return [];
-  return [text(RUN_CARD.stopAsked(run.abortRequestedBy))];
+  return [text(RUN_CARD.abortRequested(run.abortRequestedBy))];
 }

@@ -1,4 +1,7 @@
-/** Laying a snap ready on all members: one card that is edited as they go on. Has no data: the plan or the refusal follows. */
+/**
+ * The staging progress card, which is edited in place, and the upgrade dry run. The progress card has no JSON data,
+ * because a plan or a refusal follows it.
+ */
 import type { MemberName } from '../../domain/common/ids.ts';
 import type { StagingStatus } from '../../domain/observation/snap-updates.ts';
 import { fields, heading, message, nextCommand, note, text } from '../build.ts';
@@ -9,7 +12,7 @@ import type { UpgradePreviewData } from '../../domain/json-output.ts';
 
 export interface StagingView {
   readonly cluster: string;
-  /** `LXD 5.21.7`, `revision 32455` */
+  /** The name of the target build, such as `LXD 5.21.7` or `revision 32455`. */
   readonly target: string;
   readonly progress: ReadonlyMap<MemberName, StagingStatus>;
 }
@@ -26,7 +29,7 @@ export function stagingMessage({ cluster, target, progress }: StagingView, actio
   const loading = all.filter((each) => each.kind === 'under-way');
   const bytes = loading.reduce((sum, each) => sum + each.bytes, 0);
   const of = loading.reduce((sum, each) => sum + each.of, 0);
-  const size = of === 0 ? '' : `  ${Math.round(bytes / MB)} of about ${Math.round(of / MB)} MB`;
+  const size = of === 0 ? '' : `  ${STAGING_CARD.downloaded(Math.round(bytes / MB), Math.round(of / MB))}`;
   return message(
     title,
     'info',
@@ -44,15 +47,15 @@ function getProgress(staging: StagingStatus): number {
   return staging.of === 0 ? 0 : Math.min(0.95, staging.bytes / staging.of);
 }
 
-/** What that card says once it is over and the plan stands elsewhere. */
+/** Replaces the progress card when staging has finished and the plan is posted as a separate card. */
 export function stagedMessage({ cluster, target, progress }: StagingView): Message {
   const summary = STAGING_CARD.ready(cluster, target, plural(progress.size, 'member'));
   return message(summary, 'neutral', []);
 }
 
-/** After a Lockstep that ended in the middle of it, or could not go on. */
+/** Replaces the progress card if Lockstep stopped or failed during staging. */
 export function stagingInterruptedMessage(cluster: string): Message {
-  const summary = STAGING_CARD.brokenOff(cluster);
+  const summary = STAGING_CARD.interrupted(cluster);
   return message(summary, 'warning', [text(summary), nextCommand(`upgrade ${cluster}`)]);
 }
 
@@ -61,7 +64,7 @@ export function abortedMessage(cluster: string, by: string): Message {
   return message(summary, 'warning', [text(summary), nextCommand(`upgrade ${cluster}`)]);
 }
 
-/** `line`: the command that starts it. */
+/** Builds the card for `upgrade --dry-run`. `line` is the command that starts the real upgrade. */
 export function previewMessage(
   { cluster, members, channel, hold }: UpgradePreviewData,
   what: string,
@@ -72,9 +75,12 @@ export function previewMessage(
   return message(title, 'neutral', [
     heading(title),
     fields([
-      ['Revision', [...new Set(members.map(({ revision }) => revision))].join(' and ')],
-      ['Channel', hold === null ? PREVIEW_CARD.afterStaging() : PREVIEW_CARD.tracking(channel, hold)],
-      ['Download', downloading.length === 0 ? PREVIEW_CARD.keeps() : `on ${listAll(downloading)}`],
+      [PREVIEW_CARD.revision(), [...new Set(members.map(({ revision }) => revision))].join(' and ')],
+      [PREVIEW_CARD.channel(), hold === null ? PREVIEW_CARD.afterStaging() : PREVIEW_CARD.tracking(channel, hold)],
+      [
+        PREVIEW_CARD.download(),
+        downloading.length === 0 ? PREVIEW_CARD.noDownload() : PREVIEW_CARD.downloadOn(listAll(downloading)),
+      ],
     ]),
     note(PREVIEW_CARD.unchecked()),
     nextCommand(line),

@@ -1,52 +1,47 @@
-/** What `status --since` adds to the card. */
+/** The history that `status --since` adds: availability, unhealthy periods, revision changes and timeline entries. */
+import { truncate } from '../../domain/common/truncate.ts';
 import { orderTimeline } from '../../domain/timeline/timeline-order.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import type { AvailabilityHistory } from '../../domain/watch/availability.ts';
-import { formatEarlierEntries, STATUS_CARD, formatAvailability } from '../../messages/cards/status.ts';
+import { formatEarlierEntries, HISTORY_CARD, formatAvailability } from '../../messages/cards/status.ts';
 import { shortTime } from '../../messages/cards/values.ts';
-import { plural } from '../../messages/grammar.ts';
 import { formatDuration } from '../../messages/time.ts';
 import { heading, message, note, table, text } from '../build.ts';
 import type { Block, Message } from '../message.ts';
 
-/** Of the asked span; the timeline has them all. */
+/** Maximum number of entries listed. The `timeline` command shows all of them. */
 const MAX_ENTRIES = 30;
 
 const MAX_ENTRY_LENGTH = 160;
 
 export interface HistoryView {
   readonly cluster: string;
-  /** The span that was asked for. */
+  /** Length of the requested period, in ms. */
   readonly ms: number;
   readonly entries: readonly TimelineEntry[];
   readonly history: AvailabilityHistory;
 }
 
-/** In the thread of the card: what the timeline holds of that span. */
+/** Builds the history message that is posted in the thread of the status card. */
 export function historyMessage({ cluster, ms, entries, history }: HistoryView): Message {
-  const title = `${cluster}: the last ${formatDuration(ms)}`;
+  const title = HISTORY_CARD.title(cluster, formatDuration(ms));
   return message(title, 'neutral', [heading(title), ...historyBlocks(history), ...entryBlocks(cluster, entries)]);
 }
 
-/** By when they happened. Who changed revision stands above already. */
+/** Lists entries in chronological order. Revision changes are skipped because they have their own table. */
 function entryBlocks(cluster: string, entries: readonly TimelineEntry[]): readonly Block[] {
   const listed = orderTimeline(entries).filter(({ entry }) => entry.kind !== 'revision-changed');
-  if (listed.length === 0) return [note(STATUS_CARD.nothingElse())];
+  if (listed.length === 0) return [note(HISTORY_CARD.noEntries())];
   const omitted = listed.length - MAX_ENTRIES;
   return [
     table(
-      ['when', 'what'],
-      listed.slice(-MAX_ENTRIES).map(({ entry }) => [shortTime(entry.happenedAt), truncateEntry(entry.text)]),
+      HISTORY_CARD.entryColumns(),
+      listed
+        .slice(-MAX_ENTRIES)
+        .map(({ entry }) => [shortTime(entry.happenedAt), truncate(entry.text, MAX_ENTRY_LENGTH)]),
     ),
     ...(omitted > 0 ? [note(formatEarlierEntries(omitted, cluster))] : []),
   ];
-}
-
-/** The timeline has the whole of it. */
-function truncateEntry(entryText: string): string {
-  return entryText.length > MAX_ENTRY_LENGTH
-    ? `${entryText.slice(0, MAX_ENTRY_LENGTH - 1).toWellFormed()}…`
-    : entryText;
 }
 
 const MAX_OUTAGES = 10;
@@ -60,25 +55,25 @@ function historyBlocks(history: AvailabilityHistory): readonly Block[] {
       ? []
       : [
           table(
-            [STATUS_CARD.outFrom(), 'until', 'for'],
+            HISTORY_CARD.outageColumns(),
             outages
               .slice(-MAX_OUTAGES)
               .map(({ from, to }) => [shortTime(from), shortTime(to), formatDuration(to - from)]),
           ),
         ]),
-    ...truncationNote(outages.length - MAX_OUTAGES, 'earlier time'),
+    ...truncationNote(outages.length - MAX_OUTAGES, HISTORY_CARD.moreOutages),
     ...(revisions.length === 0
-      ? [note(STATUS_CARD.noRevisions())]
+      ? [note(HISTORY_CARD.noRevisions())]
       : [
           table(
-            ['when', 'revision'],
+            HISTORY_CARD.revisionColumns(),
             revisions.slice(-MAX_REVISIONS).map((entry) => [shortTime(entry.happenedAt), entry.text]),
           ),
         ]),
-    ...truncationNote(revisions.length - MAX_REVISIONS, 'earlier change'),
+    ...truncationNote(revisions.length - MAX_REVISIONS, HISTORY_CARD.moreRevisions),
   ];
 }
 
-function truncationNote(more: number, what: string): readonly Block[] {
-  return more <= 0 ? [] : [note(`${plural(more, what)} left out.`)];
+function truncationNote(more: number, format: (count: number) => string): readonly Block[] {
+  return more <= 0 ? [] : [note(format(more))];
 }

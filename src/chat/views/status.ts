@@ -1,6 +1,6 @@
 /**
- * The status card: how a cluster stands, in one look. Owns the card and its `data`; the explanation is a view of its own. Facts
- * that are not known read `?` here and are null in the data.
+ * The status card, which summarizes a cluster's health, and its JSON data. Unknown values are shown as `?` on the card
+ * and as null in the data.
  */
 import type { StatusData } from '../../domain/json-output.ts';
 import type { Diagnosis, MemberAssessment } from '../../domain/diagnosis/types.ts';
@@ -8,7 +8,7 @@ import type { Finding } from '../../domain/finding/finding.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
 import { formatPlainFindingTitle, formatFindingTitle } from '../../messages/findings/index.ts';
 import { takeFitting, countPhoneLines, PHONE_WIDTH } from '../budget.ts';
-import { truncateSentences, plural } from '../../messages/grammar.ts';
+import { truncateSentences } from '../../messages/grammar.ts';
 import { heading, message, note, richTextParts, table, text } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { clockTime, isoTime } from '../../messages/cards/values.ts';
@@ -23,7 +23,7 @@ export interface StatusView {
   readonly cluster: string;
   readonly description: string | null;
   readonly diagnosis: Diagnosis;
-  /** When the probe ended, ms. */
+  /** When the probe ended, in ms since the epoch. */
   readonly at: number;
   readonly tookMs: number;
   readonly run?: StartedRun | null;
@@ -68,7 +68,7 @@ export function statusMessage(view: StatusView): Message {
     getDiagnosisTone(diagnosis),
     [
       heading(title),
-      ...findingList.shown.map((each) => text(each)),
+      ...(isAllClear(diagnosis) ? [formatHealthySummary(diagnosis)] : findingList.shown).map((each) => text(each)),
       ...memberTableBlocks(diagnosis),
       ...(run === null ? [] : [text(...richTextParts(formatStartedRun(run)))]),
       footerNote(view, findingList),
@@ -77,7 +77,7 @@ export function statusMessage(view: StatusView): Message {
   );
 }
 
-/** While members are being asked: one line, and no data, since nothing is known yet. */
+/** Builds the one-line progress message that is shown while members are probed. */
 export function probingMessage(
   cluster: string,
   members: readonly { readonly name: string; readonly answered: boolean | null }[],
@@ -86,12 +86,15 @@ export function probingMessage(
   return message(formatProbeProgress(cluster, members, retry), 'neutral', []);
 }
 
-/** What such a card says once the answer stands elsewhere. */
+/** Replaces the progress message when the probe result is posted as a separate card. */
 export function probeFinishedMessage(cluster: string): Message {
-  return message(STATUS_CARD.asked(cluster), 'neutral', []);
+  return message(STATUS_CARD.probed(cluster), 'neutral', []);
 }
 
-/** The finding that the first line tells in its own words: where every member serves, and it is short enough. */
+/**
+ * Returns the finding to use as the headline when all members are online: the most severe one, unless it is
+ * informational or too long.
+ */
 function findHeadlineFinding({ findings: [worst] }: Diagnosis): Finding | null {
   if (worst === undefined || worst.severity === 'info') return null;
   return countPhoneLines(formatPlainFindingTitle(worst)) <= MAX_HEADLINE_LINES ? worst : null;
@@ -102,7 +105,23 @@ function formatHeadline(diagnosis: Diagnosis): string {
   if (down !== null) return down;
   const finding = findHeadlineFinding(diagnosis);
   if (finding !== null) return formatPlainFindingTitle(finding);
-  return getDiagnosisTone(diagnosis) === 'good' ? 'in step' : STATUS_CARD.needsAttention();
+  return getDiagnosisTone(diagnosis) === 'good' ? STATUS_CARD.healthy() : STATUS_CARD.needsAttention();
+}
+
+/** True if the cluster is healthy and there is no other finding, not even an advisory. */
+function isAllClear({ findings }: Diagnosis): boolean {
+  return findings[0]?.kind === 'in-step';
+}
+
+/** Summarizes a healthy cluster. This replaces the finding's title, which would repeat the headline. */
+function formatHealthySummary(diagnosis: Diagnosis): string {
+  return [
+    STATUS_CARD.allOnline(diagnosis.members.length),
+    formatCommonBuild(diagnosis),
+    formatRunningInstances(diagnosis),
+  ]
+    .filter((part) => part !== null)
+    .join(' · ');
 }
 
 export function getDiagnosisTone(diagnosis: Diagnosis): Tone {
@@ -110,17 +129,17 @@ export function getDiagnosisTone(diagnosis: Diagnosis): Tone {
   return worst === 'critical' ? 'danger' : worst === 'warning' ? 'warning' : 'good';
 }
 
-/** Of a title that stands in the first line, and of what is told below it. */
+/** Maximum lines for a finding in the headline, and for the findings listed below the headline. */
 const MAX_HEADLINE_LINES = 2;
 const MAX_FINDING_LINES = 3;
 
 interface FindingList {
   readonly shown: readonly string[];
-  /** Findings that it leaves out. */
+  /** Number of findings that did not fit. */
   readonly more: number;
 }
 
-/** The worst finding in its own words, and as many of the others as fit; without what the first line says. */
+/** Selects the finding titles that fit on the card, most severe first, omitting what the headline already says. */
 function selectFindings(diagnosis: Diagnosis): FindingList {
   const isDown = formatOutageHeadline(listMemberStates(diagnosis)) !== null;
   const inHeadline = isDown ? null : findHeadlineFinding(diagnosis);
@@ -131,21 +150,21 @@ function selectFindings(diagnosis: Diagnosis): FindingList {
   return { shown, more: titles.length - shown.length };
 }
 
-/** Members that all serve what is recorded for them need no row each. */
+/** Builds the member table. It is omitted if all members are online and would share a single row. */
 function memberTableBlocks({ members }: Diagnosis): readonly Block[] {
   const rows = memberRows(members);
   const isPlain = rows.length === 1 && members.every(({ reachable, phase }) => reachable && phase === 'serving');
   return isPlain ? [] : [table(rows[0]?.map(() => '') ?? [], rows)];
 }
 
-/** What is the same on all of them, and how fresh it is. */
+/** Builds the footer: the common LXD version, the instance count, and the time and source of the data. */
 function footerNote({ description, diagnosis, at, tookMs }: StatusView, { more }: FindingList): Block {
   const isHealthy = getDiagnosisTone(diagnosis) === 'good';
   const parts = [
-    more === 0 ? null : plural(more, 'more finding'),
-    formatCommonBuild(diagnosis),
-    formatRunningInstances(diagnosis),
-    `read ${clockTime(at, at)} in ${formatDuration(tookMs)}, ${formatDataSource(diagnosis, at)}`,
+    more === 0 ? null : STATUS_CARD.moreFindings(more),
+    ...(isAllClear(diagnosis) ? [] : [formatCommonBuild(diagnosis), formatRunningInstances(diagnosis)]),
+    STATUS_CARD.checked(clockTime(at, at), formatDuration(tookMs)),
+    formatDataSource(diagnosis, at),
     isHealthy ? description : null,
   ];
   return note(parts.filter((part) => part !== null).join(' · '));
@@ -154,7 +173,7 @@ function footerNote({ description, diagnosis, at, tookMs }: StatusView, { more }
 function formatCommonBuild({ members }: Diagnosis): string | null {
   const answered = members.filter(({ reachable }) => reachable);
   const builds = new Set(
-    answered.map(({ version, revision }) => `${parseReleaseVersion(version ?? '') ?? '?'} rev ${revision ?? '?'}`),
+    answered.map(({ version, revision }) => STATUS_CARD.build(parseReleaseVersion(version ?? ''), revision)),
   );
   const [only] = builds;
   return builds.size === 1 && only !== undefined ? only : null;
@@ -164,11 +183,11 @@ function formatRunningInstances({ members }: Diagnosis): string | null {
   const counts = members.flatMap(({ instances }) => (instances === null ? [] : [instances]));
   const total = counts.reduce((sum, each) => sum + each, 0);
   if (counts.length === 0 || (total === 0 && counts.length < members.length)) return null;
-  return `${counts.length < members.length ? 'at least ' : ''}${plural(total, 'instance')}`;
+  return STATUS_CARD.instances(total, counts.length < members.length);
 }
 
 function formatDataSource({ rows }: Diagnosis, at: number): string {
   if (rows === null) return STATUS_CARD.noRecords();
-  if (rows.source === 'live') return `live through ${rows.member}`;
+  if (rows.source === 'live') return STATUS_CARD.recordsLive(rows.member);
   return STATUS_CARD.recordsFromDisk(rows.member, formatDuration(Math.max(0, at - rows.at)));
 }

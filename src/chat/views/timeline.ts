@@ -1,4 +1,5 @@
-/** The timeline as a card, and one entry as a line in a run's thread. */
+/** The timeline card, the message that accompanies an export, and single entries posted to a thread. */
+import { truncate } from '../../domain/common/truncate.ts';
 import type { TimelineData } from '../../domain/json-output.ts';
 import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
 import { orderTimeline, type OrderedEntry } from '../../domain/timeline/timeline-order.ts';
@@ -55,19 +56,19 @@ export function timelineData(entries: readonly TimelineEntry[]): TimelineData {
 }
 
 export interface TimelineView {
-  /** `prod`, `r4k2x9a`, `i4k2x9a`, or `everything`. */
-  readonly about: string;
-  /** In the order of their numbers; shown by when they happened. */
+  /** The subject from `formatTimelineSubject`, or null for the full timeline. */
+  readonly about: string | null;
+  /** Entries in sequence order. The card shows them in chronological order. */
   readonly entries: readonly TimelineEntry[];
-  /** Entries that were left out at the beginning. */
+  /** Number of earlier entries that were omitted. */
   readonly omitted: number;
   readonly next: string;
-  /** Name of the file that shows it as a picture; null where there is none. */
+  /** File name of the timeline chart, or null if there is no chart. */
   readonly picture?: string | null;
 }
 
 export function timelineMessage(view: TimelineView): Message {
-  const title = `Timeline of ${view.about}: ${plural(view.entries.length, 'entry', 'entries')}`;
+  const title = TIMELINE_CARD.title(view.about, plural(view.entries.length, 'entry', 'entries'));
   const last = view.entries.at(-1);
   if (last === undefined) {
     return message(title, 'neutral', [text(TIMELINE_CARD.empty(view.about)), nextCommand(view.next)]);
@@ -78,7 +79,7 @@ export function timelineMessage(view: TimelineView): Message {
     heading(title),
     ...chartBlocks(view),
     ...(view.omitted > 0 ? [note(TIMELINE_CARD.omitted(view.omitted))] : []),
-    table(['', 'when', 'after', 'who', 'what'], buildRows(shown)),
+    table(TIMELINE_CARD.columns(), buildRows(shown)),
     ...durationNote(ordered),
     ...routineNote(view.entries.length - shown.length),
     note(TIMELINE_CARD.endsAt(last.sequence, last.hash.slice(0, 12))),
@@ -87,20 +88,20 @@ export function timelineMessage(view: TimelineView): Message {
 }
 
 function chartBlocks({ about, picture = null }: TimelineView): readonly Block[] {
-  return picture === null ? [] : [{ kind: 'image', alt: TIMELINE_CARD.picture(about), file: picture }];
+  return picture === null ? [] : [{ kind: 'image', alt: TIMELINE_CARD.chart(about), file: picture }];
 }
 
 export interface FileView {
-  readonly about: string;
-  /** `Markdown`, `an HTML page`. */
+  readonly about: string | null;
+  /** Display name of the export format, such as `Markdown` or `an HTML page`. */
   readonly format: string;
   readonly file: string;
   readonly bytes: number;
   readonly entries: number;
-  /** How many there are; only the newest may be in the file. */
+  /** Total number of entries. The file may contain only the newest ones. */
   readonly all: number;
   readonly range: { readonly from: number; readonly to: number } | null;
-  /** Of the whole chain. */
+  /** The last entry of the whole hash chain. */
   readonly head: { readonly sequence: number; readonly hash: string } | null;
   readonly isImage: boolean;
   readonly next: string;
@@ -109,12 +110,13 @@ export interface FileView {
 export function fileMessage(view: FileView): Message {
   const { about, format, file, bytes, entries, all, range, head, isImage, next } = view;
   const title = TIMELINE_CARD.exported(about, format, plural(entries, 'entry', 'entries'));
-  const period = range === null ? [] : [text('From ', time(range.from), ' to ', time(range.to), '.')];
+  const period =
+    range === null ? [] : [text(TIMELINE_CARD.from(), time(range.from), TIMELINE_CARD.to(), time(range.to), '.')];
   const size = bytes < 10_240 ? `${bytes} bytes` : `${Math.round(bytes / 1024)} KiB`;
   const chain = head === null ? [] : [note(TIMELINE_CARD.head(head.sequence, head.hash))];
   return message(title, 'neutral', [
     heading(title),
-    ...(isImage ? [{ kind: 'image', alt: TIMELINE_CARD.picture(about), file } as const] : []),
+    ...(isImage ? [{ kind: 'image', alt: TIMELINE_CARD.chart(about), file } as const] : []),
     ...period,
     text(mono(file), `, ${size}.`),
     ...(entries < all ? [text(TIMELINE_CARD.newest(entries, all))] : []),
@@ -123,7 +125,7 @@ export function fileMessage(view: FileView): Message {
   ]);
 }
 
-/** What went as planned on one member; the stage's own entry stands for it. */
+/** Returns true for a step that started or finished normally on one member. The entry for its stage covers it. */
 function isRoutine(entry: TimelineEntry): boolean {
   return entry.member !== null && (entry.kind === 'step-started' || entry.kind === 'step-done');
 }
@@ -132,7 +134,7 @@ interface Group {
   readonly entries: readonly OrderedEntry[];
 }
 
-/** What one look saw of several members, or of several findings, is one row. */
+/** Groups the member states or cleared findings from a single probe, so that they share one row. */
 function groupEntries(ordered: readonly OrderedEntry[]): readonly Group[] {
   const groups: OrderedEntry[][] = [];
   for (const each of ordered) {
@@ -169,42 +171,42 @@ function buildRows(ordered: readonly OrderedEntry[]): readonly (readonly string[
   });
 }
 
-/** Less than a second is no distance that anybody reads. */
+/** Formats the time since the previous row. Gaps of less than a second are omitted. */
 function formatGap(before: number | null, at: number): string {
   return before === null || at - before < 1000 ? '' : `+${formatDuration(at - before)}`;
 }
 
 function formatGroup(entries: readonly OrderedEntry[]): string {
-  return entries.map((each) => `${truncateCell(formatEntryText(each.entry))}${formatAnnotations(each)}`).join(' · ');
+  return entries
+    .map((each) => `${truncate(formatEntryText(each.entry), MAX_CELL_LENGTH)}${formatAnnotations(each)}`)
+    .join(' · ');
 }
 
-/** What an explanation says in full stands in the thread, and in every file. */
+/** Maximum length of an entry in the table, in characters. The thread and the exports have the full text. */
 const MAX_CELL_LENGTH = 240;
 
-function truncateCell(content: string): string {
-  return content.length > MAX_CELL_LENGTH ? `${content.slice(0, MAX_CELL_LENGTH - 1).toWellFormed()}…` : content;
-}
-
-/** When it was really known, and what became of it later. */
+/** Formats an entry's annotations: timing uncertainty, related entries, late recording and corrections. */
 function formatAnnotations({ entry, lateMs, correctedBy }: OrderedEntry): string {
   const annotations = [
-    ...(entry.since === undefined ? [] : [TIMELINE_CARD.notSoYet(formatDuration(entry.happenedAt - entry.since))]),
+    ...(entry.since === undefined
+      ? []
+      : [TIMELINE_CARD.happenedWithin(formatDuration(entry.happenedAt - entry.since))]),
     ...(entry.includes === undefined ? [] : [TIMELINE_CARD.ledTo(formatEntryNumbers(entry.includes))]),
-    ...(lateMs === null ? [] : [`recorded ${formatDuration(lateMs)} later`]),
-    ...(entry.corrects === undefined ? [] : [`corrects ${entry.corrects}`]),
-    ...(correctedBy.length === 0 ? [] : [`corrected by ${correctedBy.join(', ')}`]),
+    ...(lateMs === null ? [] : [TIMELINE_CARD.recordedLater(formatDuration(lateMs))]),
+    ...(entry.corrects === undefined ? [] : [TIMELINE_CARD.corrects(entry.corrects)]),
+    ...(correctedBy.length === 0 ? [] : [TIMELINE_CARD.correctedBy(formatEntryNumbers(correctedBy))]),
   ];
   return annotations.length === 0 ? '' : ` (${annotations.join('; ')})`;
 }
 
-/** How long the incident and each run took, where their ends are in the list. */
+/** Reports the duration of the incident and of each run whose start and end are both in the list. */
 function durationNote(ordered: readonly OrderedEntry[]): readonly Block[] {
   const at = (kind: TimelineEntry['kind'], run: string | null): number | undefined =>
     ordered.find(({ entry }) => entry.kind === kind && (run === null || entry.run === run))?.entry.happenedAt;
   const runs = new Set(ordered.flatMap(({ entry }) => (entry.run === null ? [] : [entry.run])));
   const took = [...runs].flatMap((run) => {
     const [from, to] = [at('run-started', run), at('run-ended', run)];
-    return from === undefined || to === undefined ? [] : [`run ${run} took ${formatDuration(to - from)}`];
+    return from === undefined || to === undefined ? [] : [TIMELINE_CARD.runTook(run, formatDuration(to - from))];
   });
   const incidents = new Set(ordered.flatMap(({ entry }) => (entry.incident === null ? [] : [entry.incident])));
   const [opened, mitigatedAt] = [at('incident-opened', null), at('incident-mitigated', null)];
@@ -213,7 +215,7 @@ function durationNote(ordered: readonly OrderedEntry[]): readonly Block[] {
       ? []
       : [TIMELINE_CARD.mitigated([...incidents][0] ?? '', formatDuration(mitigatedAt - opened))];
   const durations = [...whole, ...took];
-  return durations.length === 0 ? [] : [note(`${durations.join('; ')}.`)];
+  return durations.length === 0 ? [] : [note(durations.join(' '))];
 }
 
 function routineNote(count: number): readonly Block[] {
@@ -225,7 +227,7 @@ function formatEntryText(entry: TimelineEntry): string {
   return `${entry.text}${formatQuote(entry)}`;
 }
 
-/** The message that a note is about. */
+/** Quotes the first line of the chat message that a note refers to. */
 function formatQuote({ author, evidence }: TimelineEntry): string {
   return author === undefined || evidence === null ? '' : ` “${firstLine(evidence)}”`;
 }
@@ -235,21 +237,21 @@ function firstLine(evidence: string): string {
   return line.length > 120 ? `${line.slice(0, 119)}…` : line;
 }
 
-/** One line in the thread of a card, which says the rest; the timeline has all of it. */
+/** Builds a one-line update for a card's thread. The timeline has the full entry. */
 export function milestoneMessage(entry: TimelineEntry): Message {
   const line = truncateSentences(
-    `${richTextToString(formatTimelineEntry(entry).told)}${formatQuote(entry)}`,
+    `${richTextToString(formatTimelineEntry(entry).sentences)}${formatQuote(entry)}`,
     MAX_MILESTONE_LENGTH,
   );
   return message(line, getTone(entry), [isBreakGlassApproval(entry) ? text(strong(line)) : text(line)]);
 }
 
-/** Two lines of a phone, in characters. */
+/** Maximum length of a thread update, in characters: about two lines on a phone. */
 const MAX_MILESTONE_LENGTH = 80;
 
-/** Of what has no card: all that is to be said of it, and the next act. */
+/** Builds the message for an entry that has no card: its full text, evidence and next step. */
 export function entryMessage(entry: TimelineEntry, actions: readonly Action[] = []): Message {
-  const { told: first, next } = formatTimelineEntry(entry);
+  const { sentences: first, next } = formatTimelineEntry(entry);
   const content = joinRichText([first, formatQuote(entry)]);
   const plainText = richTextToString(content);
   const blocks = [
@@ -260,10 +262,10 @@ export function entryMessage(entry: TimelineEntry, actions: readonly Action[] = 
   return message(truncateSentences(plainText, MAX_SUMMARY_LENGTH), getTone(entry), blocks, actions);
 }
 
-/** In characters; longer words are told by their first sentence where a line has to stand for the whole. */
+/** Maximum length of the notification summary, in characters. Longer text is cut at a sentence boundary. */
 const MAX_SUMMARY_LENGTH = 140;
 
-/** Somebody broke the glass. */
+/** Returns true for a break-glass approval, which is highlighted. */
 function isBreakGlassApproval(entry: TimelineEntry): boolean {
   return getEntryPayloads(entry).some((payload) => payload.code === 'approved' && payload.glass !== null);
 }

@@ -1,22 +1,21 @@
-/** What is watched, how often, and what the watch makes of it: one table for all clusters, with its data. */
+/** The monitoring table and its JSON data: which clusters are monitored, how often, and their alert state. */
 import type { WatchData } from '../../domain/json-output.ts';
 import { heading, message, nextCommand, note, table } from '../build.ts';
 import type { Message } from '../message.ts';
 import { formatDuration } from '../../messages/time.ts';
 import { isoTime, shortTime } from '../../messages/cards/values.ts';
-import { plural } from '../../messages/grammar.ts';
-import { STATUS_CARD } from '../../messages/cards/status.ts';
+import { WATCH_CARD } from '../../messages/cards/status.ts';
 
 export interface WatchedCluster {
   readonly cluster: string;
-  /** ms; null when it is not watched. */
+  /** Probe interval in ms, or null if the cluster is not monitored. */
   readonly periodMs: number | null;
-  /** A person said so, against or beside the configuration; null while the configuration decides. */
+  /** The user who turned monitoring on or off. Null if the configuration applies. */
   readonly by: string | null;
-  /** ms UTC; null when nothing is muted now. */
+  /** When the mute ends, in ms since the epoch. Null if alerts are not muted. */
   readonly mutedUntil: number | null;
-  /** When anybody looked last, ms UTC. */
-  readonly lastLookAt: number | null;
+  /** When the cluster was last probed, by monitoring or by a command, in ms since the epoch. */
+  readonly lastProbeAt: number | null;
   readonly inTrouble: boolean;
   readonly flaps: number;
   readonly incident: string | null;
@@ -31,7 +30,8 @@ export function watchData(clusters: readonly WatchedCluster[]): WatchData {
       everySeconds: watched.periodMs === null ? null : watched.periodMs / 1000,
       setBy: watched.by,
       mutedUntil: watched.mutedUntil === null ? null : isoTime(watched.mutedUntil),
-      lastLookAt: watched.lastLookAt === null ? null : isoTime(watched.lastLookAt),
+      lastProbeAt: watched.lastProbeAt === null ? null : isoTime(watched.lastProbeAt),
+      lastLookAt: watched.lastProbeAt === null ? null : isoTime(watched.lastProbeAt),
       inTrouble: watched.inTrouble,
       flaps: watched.flaps,
       incident: watched.incident,
@@ -39,30 +39,33 @@ export function watchData(clusters: readonly WatchedCluster[]): WatchData {
   };
 }
 
-/** `words`: what was just changed; null for a list. */
+/**
+ * Builds the monitoring table. The first argument confirms a change and becomes the title; it is null for a plain
+ * listing.
+ */
 export function watchMessage(confirmation: string | null, clusters: readonly WatchedCluster[]): Message {
   const on = clusters.filter(({ periodMs }) => periodMs !== null).length;
-  const title = confirmation ?? `${on} of ${plural(clusters.length, 'cluster')} watched`;
+  const title = confirmation ?? WATCH_CARD.title(on, clusters.length);
   const isAlerting = clusters.some(({ inTrouble }) => inTrouble);
   return message(title, isAlerting ? 'warning' : 'neutral', [
     heading(title),
     table(
-      ['cluster', 'watched', 'said by', 'last look', 'trouble', 'flaps'],
+      WATCH_CARD.columns(),
       clusters.map((watched) => [
         watched.cluster,
         formatSchedule(watched),
-        watched.by ?? 'configuration',
-        watched.lastLookAt === null ? 'never' : shortTime(watched.lastLookAt),
-        watched.incident ?? (watched.inTrouble ? 'yes' : ''),
+        watched.by ?? WATCH_CARD.setByConfiguration(),
+        watched.lastProbeAt === null ? WATCH_CARD.neverChecked() : shortTime(watched.lastProbeAt),
+        WATCH_CARD.alert(watched.incident, watched.inTrouble),
         String(watched.flaps),
       ]),
     ),
-    note(STATUS_CARD.flap()),
+    note(WATCH_CARD.flap()),
     nextCommand(chooseNextCommand(clusters)),
   ]);
 }
 
-/** What is going on comes first. */
+/** Chooses the command to suggest. The timeline of an open incident takes priority. */
 function chooseNextCommand(clusters: readonly WatchedCluster[]): string {
   const incident = clusters.find((watched) => watched.incident !== null)?.incident ?? null;
   if (incident !== null) return `timeline ${incident}`;
@@ -72,7 +75,6 @@ function chooseNextCommand(clusters: readonly WatchedCluster[]): string {
 }
 
 function formatSchedule({ periodMs, mutedUntil }: WatchedCluster): string {
-  if (periodMs === null) return 'no';
-  const every = `every ${formatDuration(periodMs)}`;
-  return mutedUntil === null ? every : `${every}, silent until ${shortTime(mutedUntil)}`;
+  if (periodMs === null) return WATCH_CARD.off();
+  return WATCH_CARD.every(formatDuration(periodMs), mutedUntil === null ? null : shortTime(mutedUntil));
 }

@@ -8,13 +8,16 @@ import type { MemberName, RunId } from '../common/ids.ts';
 export interface PatchParams {
   readonly target: number;
   readonly schema: number;
-  /** `nodes.id` of every row to change. */
+  /** `nodes.id` of every row of the nodes table to change. */
   readonly rowIds: readonly number[];
-  /** The distinct API extension counts that those rows currently record, in ascending order. */
+  /** The distinct API extension counts that the rows in `rowIds` currently record, in ascending order. */
   readonly oldCounts: readonly number[];
-  /** The statement may raise the recorded count. A patch file only ever raises the row of a dead member. */
+  /**
+   * The SQL statement may raise the recorded API extension count. A patch file only ever raises the row of a dead
+   * member.
+   */
   readonly mayRaise?: true;
-  /** TTL of the statement in seconds, counted from when it is written. At most 900. */
+  /** TTL of the SQL statement in seconds, counted from when it is written. At most 900. */
   readonly lifetimeS: number;
   /**
    * Also set `cluster.healing_threshold` to 0, provided that it still has this value in seconds. Used for a patch file
@@ -39,15 +42,18 @@ export type StepParams =
   | { readonly kind: 'stop-not-ready' }
   /** Run `snap stop lxd`, which shuts down instances. Used only with `--instances stop`. */
   | { readonly kind: 'stop-plain'; readonly waitS: number }
-  /** Create `patch.global.sql` with the guarded SQL statement. Fails if the file already exists. */
+  /**
+   * Create `patch.global.sql` with the SQL statement that corrects the nodes table. Fails if the file already exists.
+   */
   | { readonly kind: 'write-patch'; readonly run: RunId; readonly patch: PatchParams }
   /** Wait up to `waitS` for LXD to delete the patch file. Deletion does not prove that the patch was applied. */
   | { readonly kind: 'await-patch-consumed'; readonly waitS: number }
   /** Remove this run's unconsumed patch file, identified by its header, and assert that no patch file remains. */
   | { readonly kind: 'remove-patch'; readonly run: RunId }
   /**
-   * Run the guarded SQL statements against the live database through this online member, each in its own transaction.
-   * The recorded API extension counts may go up or down, because each row is set to the count of its own daemon.
+   * Run the SQL statements that correct the nodes table against the live database through this online member, each in
+   * its own transaction. The recorded API extension counts may go up or down, because each row is set to the count of
+   * its own daemon.
    */
   | { readonly kind: 'run-sql'; readonly run: RunId; readonly statements: readonly PatchParams[] }
   /**
@@ -69,8 +75,8 @@ export type StepParams =
   /** Assert that the revision is installed, snapd is idle, and LXD is not online. */
   | { readonly kind: 'check-refreshed'; readonly revision: string }
   /**
-   * Check before an upgrade that the staged file is the approved one and that snapd would accept it: no `lxc` session
-   * is open and no other change is in progress. Waits up to `waitS` and changes nothing.
+   * Check before an upgrade that the staged snap file is the approved one and that snapd would accept it: no `lxc`
+   * session is open and no other change is in progress. Waits up to `waitS` and changes nothing.
    */
   | { readonly kind: 'check-staged'; readonly revision: string; readonly sha256: string; readonly waitS: number }
   /**
@@ -85,18 +91,20 @@ export type StepParams =
       readonly channel?: string;
     }
   /**
-   * Run `snap install --no-wait` on the staged file, then wait up to `waitS` for LXD to respond, whether or not it is
-   * ready. The snapd change cannot finish while other members run an older version. With `settles`, wait for snapd to
-   * be idle instead, because this LXD is expected to fail until the nodes table is corrected.
+   * Run `snap install --no-wait` on the staged snap file, then wait up to `waitS` for LXD to respond, whether or not it
+   * is ready. The snapd change cannot finish while other members run an older version. With `settles`, wait for snapd
+   * to be idle instead, because this LXD is expected to fail until the nodes table is corrected.
    */
   | { readonly kind: 'install-staged'; readonly revision: string; readonly waitS: number; readonly settles?: true }
   /**
-   * Check that LXD keeps responding on this member and that as many instances are running as before the installation.
+   * Check that LXD keeps responding on this member and that as many instances are running as before the new snap was
+   * installed.
    */
   | { readonly kind: 'check-upgraded'; readonly revision: string; readonly waitS: number }
   /**
-   * Unblock snap store access, restore the cohort and the refresh hold, and remove the staged files. Also restore the
-   * channel if the member does not have `revision`. Waits up to `waitS`, because snapd runs one change at a time.
+   * Unblock snap store access, restore the snap's cohort and the refresh hold, and remove the staged files. Also
+   * restore the channel if the member does not have `revision`. Waits up to `waitS`, because snapd runs one change at a
+   * time.
    */
   | { readonly kind: 'tidy-upgrade'; readonly revision: string; readonly waitS: number }
   /** Run `systemctl start --no-block` on both LXD sockets and the service. */

@@ -9,12 +9,12 @@ import { hash } from 'node:crypto';
 export function canonicalJson(value: unknown): string {
   if (value === null || typeof value === 'boolean' || typeof value === 'string') return JSON.stringify(value);
   if (typeof value === 'number') {
-    if (!Number.isFinite(value)) throw new Error('a number without a canonical form');
+    if (!Number.isFinite(value)) throw new Error('cannot serialize a non-finite number as canonical JSON');
     return JSON.stringify(value);
   }
   if (Array.isArray(value)) return `[${value.map((item: unknown) => canonicalJson(item ?? null)).join(',')}]`;
   if (typeof value === 'object') return canonicalObject(value);
-  throw new Error(`a ${typeof value} without a canonical form`);
+  throw new Error(`cannot serialize a value of type ${typeof value} as canonical JSON`);
 }
 
 function canonicalObject(value: object): string {

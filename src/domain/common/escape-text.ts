@@ -3,7 +3,7 @@
  * characters, escape sequences, bidirectional overrides, invisible characters) is made visible. Every renderer passes
  * all text through this module. Escaping platform markup is left to each platform's adapter.
  */
-// oxlint-disable-next-line no-control-regex -- control characters are what it looks for
+// oxlint-disable-next-line no-control-regex -- the pattern must match control characters
 const CONTROL = /[\u0000-\u001f\u007f]/g;
 const HIDDEN =
   // oxlint-disable-next-line no-misleading-character-class -- single code points, one of them a joiner

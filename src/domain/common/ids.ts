@@ -1,6 +1,7 @@
 /**
  * Branded identifiers. A plain string becomes an identifier only through a validating parser (the configuration for
- * names, `Ids` for generated ids), so that user input cannot accidentally be used as a member name.
+ * names, `Ids` for generated ids), so that user input cannot accidentally be used as a member name. Also builds the
+ * header that ties a patch file to its run.
  */
 declare const brand: unique symbol;
 type Brand<Name extends string> = string & { readonly [brand]: Name };
@@ -26,22 +27,22 @@ export const RUN_ID_PATTERN = /^r[0-9a-z]{6}$/;
 export const INCIDENT_ID_PATTERN = /^i[0-9a-z]{6}$/;
 
 export function requireClusterName(text: string): ClusterName {
-  if (!CLUSTER_NAME_PATTERN.test(text)) throw new Error(`not a cluster name: ${JSON.stringify(text)}`);
+  if (!CLUSTER_NAME_PATTERN.test(text)) throw new Error(`invalid cluster name: ${JSON.stringify(text)}`);
   return text as ClusterName;
 }
 
 export function requireMemberName(text: string): MemberName {
-  if (!MEMBER_NAME_PATTERN.test(text)) throw new Error(`not a member name: ${JSON.stringify(text)}`);
+  if (!MEMBER_NAME_PATTERN.test(text)) throw new Error(`invalid member name: ${JSON.stringify(text)}`);
   return text as MemberName;
 }
 
 export function requireRunId(text: string): RunId {
-  if (!RUN_ID_PATTERN.test(text)) throw new Error(`not a run id: ${JSON.stringify(text)}`);
+  if (!RUN_ID_PATTERN.test(text)) throw new Error(`invalid run id: ${JSON.stringify(text)}`);
   return text as RunId;
 }
 
 export function requireIncidentId(text: string): IncidentId {
-  if (!INCIDENT_ID_PATTERN.test(text)) throw new Error(`not an incident id: ${JSON.stringify(text)}`);
+  if (!INCIDENT_ID_PATTERN.test(text)) throw new Error(`invalid incident id: ${JSON.stringify(text)}`);
   return text as IncidentId;
 }
 

@@ -6,8 +6,8 @@
 /** Quotes a value that must be ASCII for an error message, and points out its first non-ASCII character. */
 export function quoteForError(text: string): string {
   const quoted = JSON.stringify(text.length > 60 ? `${text.slice(0, 60)}…` : text);
-  const pattern = findUnexpectedChar(text);
-  return pattern === null ? quoted : `${quoted} (${pattern})`;
+  const unexpected = findUnexpectedChar(text);
+  return unexpected === null ? quoted : `${quoted} (${unexpected})`;
 }
 
 /**

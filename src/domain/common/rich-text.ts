@@ -5,7 +5,7 @@
 interface CommandSegment {
   /** The command as typed after `/lxd`. */
   readonly line: string;
-  /** The prefix that the command gets in plain text, for example in the `next` field of JSON output. */
+  /** The prefix of a suggested command in plain text, for example in the `next` field of JSON output. */
   readonly prefix: '/lxd ' | '';
 }
 

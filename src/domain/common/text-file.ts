@@ -14,7 +14,7 @@ export interface TextFile {
   /** The decoded text, with line endings normalized to LF and Unicode spaces replaced by ASCII spaces. */
   readonly text: string;
   /** Positions of invalid UTF-8, at most one per line. The text contains U+FFFD at these positions. */
-  readonly foreign: readonly TextPosition[];
+  readonly invalidUtf8: readonly TextPosition[];
 }
 
 const REPLACEMENT_CHAR = '\ufffd';
@@ -28,7 +28,7 @@ export function decodeTextFile(bytes: Uint8Array): TextFile {
   const encoding = detectEncoding(bytes);
   const text = new TextDecoder(encoding).decode(bytes).replace(/\r\n?/g, '\n');
   const normalized = normalizeWhitespace(text);
-  return { text: normalized, foreign: encoding === 'utf-8' ? findInvalidUtf8(bytes, normalized) : [] };
+  return { text: normalized, invalidUtf8: encoding === 'utf-8' ? findInvalidUtf8(bytes, normalized) : [] };
 }
 
 /** Replaces Unicode spaces with ASCII spaces and removes invisible characters. */

@@ -29,8 +29,8 @@ export interface VersionCheckResult {
   readonly count: number | null;
   readonly schema: number | null;
   /**
-   * The first release of the series with the downgrade fix, which makes members wait instead of failing. Null if there
-   * is none.
+   * The first release of the target's series with LXD's downgrade fix (canonical/lxd#15314), which makes members wait
+   * on version skew instead of failing. Null if there is none.
    */
   readonly fixedIn: string | null;
   /** The members to change, all in parallel. Empty unless the verdict is `safe`. */
@@ -45,8 +45,8 @@ interface ClassifiedReasons {
 }
 
 /**
- * `published` lists the versions in the snap store's channels. It is needed only for a version that is neither in the
- * release table nor on a member.
+ * `published` lists the versions in the snap store's channels. It is needed only for a version that is neither in
+ * Lockstep's table of LXD releases nor on a member.
  */
 export function checkVersionChange(
   observation: ClusterObservation,
@@ -227,7 +227,7 @@ function listLostExtensions(context: DiagnosisContext, target: VersionTarget): r
   return target.names.length === 0 ? [] : longest.filter((one) => !targetNames.has(one));
 }
 
-/** Checks the track of the target. LXD supports downgrades only within one LTS track. */
+/** Checks the release track of the target version. LXD supports downgrades only within one LTS track. */
 function checkTrack(context: DiagnosisContext, target: VersionTarget): Partial<ClassifiedReasons> {
   const present = listInstalledSeries(context.releases, context.reached);
   const highest = getHighestRecordedCount(context);

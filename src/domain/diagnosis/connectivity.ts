@@ -87,9 +87,9 @@ function findLastHeartbeat(
 }
 
 /**
- * Returns the age of the member's heartbeat at the time of the live table read. Null if there was no live read or the
- * members' clocks are skewed. The leader writes heartbeats with its own clock, and the leader is not known here, so the
- * median of the members' clocks is used instead.
+ * Returns the age of the member's heartbeat at the time of the live read of the nodes table. Null if there was no live
+ * read or the members' clocks are skewed. The leader writes heartbeats with its own clock, and the leader is not known
+ * here, so the median of the members' clocks is used instead.
  */
 export function getHeartbeatAgeMs(context: DiagnosisContext, node: MemberContext): number | null {
   const rows = context.rows;

@@ -26,8 +26,8 @@ function listMembersWithoutDatabase(context: DiagnosisContext): readonly Reachab
   // Without quorum no query can succeed, and `quorum-lost` already reports that.
   if (rows?.source === 'live' || lacksQuorum(context)) return [];
   const clustered = reached.filter(({ facts }) => facts.clustered !== false);
-  // While some members are starting or failing to start, a single timed-out query proves nothing. A later probe will
-  // decide.
+  // While some members are starting or failing to start, a single timed-out database query proves nothing. A later
+  // probe will decide.
   const failing = clustered.filter(
     (node) => isMemberOnline(node) && node.facts.failedParts.some(({ part }) => part === 'global'),
   );
@@ -90,8 +90,8 @@ function findRecentDatabaseError(node: ReachableMember): LogFact | null {
 }
 
 /**
- * After `lxc cluster rename`, a daemon keeps its old name until it restarts. The row with its address identifies the
- * member.
+ * After `lxc cluster rename`, a daemon keeps its old name until it restarts. The row of the nodes table with its
+ * address identifies the member.
  */
 export function usesOldName({ rows }: DiagnosisContext, node: ReachableMember): boolean {
   const { api, clusterAddress } = node.facts;

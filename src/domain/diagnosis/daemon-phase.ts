@@ -1,5 +1,5 @@
 /**
- * Determines a daemon's phase from several facts: two samples of the restart counter, the readiness response, the
+ * Determines a daemon's phase from several facts: two samples of systemd's restart counter, the readiness response, the
  * snap's state file and the log. A single sample is not enough. During a crash loop the unit is `active` and the socket
  * exists about half of the time, and a waiting daemon returns the same 503 as a daemon that is about to fail.
  */
@@ -38,7 +38,9 @@ export function getDaemonPhase(facts: MemberFacts, now: number | null = null): D
   }
 }
 
-/** Returns whether systemd has scheduled a restart, or the restart counter increased between the two samples. */
+/**
+ * Returns whether systemd has scheduled a restart, or its restart counter increased between the probe's two samples.
+ */
 function isRestarting(unit: UnitFacts): boolean {
   if (unit.subState === 'auto-restart' || unit.subState === 'auto-restart-queued') return true;
   return unit.restarts !== null && unit.restartsLater !== null && unit.restartsLater > unit.restarts;

@@ -55,8 +55,9 @@ function isDisabled(node: ReachableMember): boolean {
 }
 
 /**
- * Returns whether the cluster has a recent heartbeat from the member. If the service is down, this means that it has
- * only just stopped, or that another LXD (for example one installed with apt next to the snap) uses its address.
+ * Returns whether the cluster has a recent heartbeat from the member. If the LXD snap's service is down, this means
+ * that it has only just stopped, or that another LXD (for example one installed with apt next to the snap) uses its
+ * address.
  */
 function hasRecentHeartbeat(context: DiagnosisContext, node: ReachableMember): boolean {
   const age = getHeartbeatAgeMs(context, node);
@@ -64,8 +65,8 @@ function hasRecentHeartbeat(context: DiagnosisContext, node: ReachableMember): b
 }
 
 /**
- * Returns whether the member has logged nothing for three times the offline threshold, which rules out that it has only
- * just stopped.
+ * Returns whether the member has logged nothing for three times `cluster.offline_threshold`, which rules out that it
+ * has only just stopped.
  */
 function hasStaleLog(context: DiagnosisContext, node: ReachableMember): boolean {
   const last = pickNewestLine(node.facts.log)?.at ?? null;
@@ -158,7 +159,10 @@ function checkUnitState(context: DiagnosisContext): readonly Finding[] {
   return findings;
 }
 
-/** Returns what must be re-enabled on these members. Null if the members differ or the unit is masked. */
+/**
+ * Returns whether the LXD snap or its sockets must be re-enabled on these members. Null if the members differ or the
+ * unit is masked.
+ */
 function getDisabledComponent(disabled: readonly ReachableMember[]): 'snap' | 'sockets' | null {
   if (disabled.every(({ facts }) => facts.snap?.disabled === true)) return 'snap';
   const areSocketsDisabled = disabled.every(
@@ -259,7 +263,8 @@ function checkOtherFailures(context: DiagnosisContext): readonly Finding[] {
   const other = failed.filter((node) => {
     const { line } = node;
     if (node.phase !== 'crash-looping') return false;
-    // "LXD failed to start" without a cause is not useful, so such a member is left to the fallback rule.
+    // "LXD failed to start" without a cause is not useful, so such a member is left to the fallback rule in
+    // `unexplained.ts`.
     return (
       !isWrapperError(line) && !PATTERNS_WITH_OWN_FINDING.has(line.pattern) && !RAFT_ERROR_PATTERNS.has(line.pattern)
     );

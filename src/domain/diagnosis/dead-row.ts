@@ -1,7 +1,7 @@
 /**
- * Rule for `dead-row-blocks`: the row of an unreachable member blocks the other members. It applies when all reachable
- * members have the same API extension count and every row with a different count belongs to an unreachable member. The
- * finding is about the row and does not claim that the member is dead.
+ * Rule for `dead-row-blocks`: an unreachable member's row in the nodes table blocks the other members from starting. It
+ * applies when all reachable members have the same API extension count and every row with a different count belongs to
+ * an unreachable member. The finding is about the row and does not claim that the member is dead.
  */
 import { type Finding, createFinding } from '../finding/finding.ts';
 import type { NodeRow } from '../observation/observation.ts';

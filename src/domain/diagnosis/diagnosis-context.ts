@@ -59,8 +59,8 @@ export function buildDiagnosisContext(rawObservation: ClusterObservation, releas
 }
 
 /**
- * Returns the downgrade fix status of another member with the same revision and architecture, whose log may have
- * revealed it.
+ * Returns whether the build has LXD's downgrade fix (canonical/lxd#15314), as known from another member with the same
+ * revision and architecture, whose log may have revealed it.
  */
 function getFixFromSameBuild(own: MemberAssessment, all: readonly MemberAssessment[]): boolean | null {
   const same = all.filter(

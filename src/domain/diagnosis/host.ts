@@ -40,8 +40,8 @@ function checkClockSkew(context: DiagnosisContext): readonly Finding[] {
 }
 
 /**
- * Returns the members whose clock offset is further than the limit from the median, or all members if there is no clear
- * median.
+ * Returns the members whose clock offset is further than `MAX_CLOCK_SKEW_MS` from the median, or all members if there
+ * is no clear median.
  */
 function findClockOutliers(measured: readonly MemberWithOffset[]): readonly MemberWithOffset[] {
   const offsets = measured.map((node) => node.offsetMs).toSorted((a, b) => a - b);

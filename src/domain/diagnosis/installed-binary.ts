@@ -1,8 +1,8 @@
 /**
  * Determines the API extension counts of a member's installed binary and of its running daemon, and whether the binary
- * has LXD's downgrade fix. The two counts can differ: a refresh replaces the binary immediately, but the daemon only
- * when it restarts. A version string does not determine the count, so the release table is the last resort, and every
- * count records its source.
+ * has LXD's downgrade fix (canonical/lxd#15314). The two counts can differ: a refresh replaces the binary immediately,
+ * but the daemon only when it restarts. A version string does not determine the count, so Lockstep's table of LXD
+ * releases is the last resort, and every count records its source.
  */
 import type { BinaryFacts, MemberFacts, MemberObservation } from '../observation/observation.ts';
 import { findRelease, type ReleaseTable, type Release, findTrack } from '../observation/release.ts';
@@ -92,8 +92,8 @@ function countFromApi(facts: MemberFacts, releases: ReleaseTable): CountCandidat
 }
 
 /**
- * Takes the count from another member with the same revision. The architecture must match too, because snap revisions
- * are per architecture.
+ * Takes the API extension count from another member with the same revision. The architecture must match too, because
+ * snap revisions are per architecture.
  */
 function countFromPeers(
   own: MemberObservation,

@@ -113,7 +113,8 @@ function getReportedName(memberContext: ReachableMember): string | null {
 }
 
 /**
- * Finds members whose address is recorded in another member's row, for example because addresses were swapped or moved.
+ * Finds members whose address is recorded in another member's row of the nodes table, for example because addresses
+ * were swapped or moved.
  */
 function findAddressMismatches(context: DiagnosisContext): readonly MismatchWithEvidence[] {
   return context.reached.flatMap((memberContext) => {
@@ -121,7 +122,7 @@ function findAddressMismatches(context: DiagnosisContext): readonly MismatchWith
     const { row } = memberContext;
     if (reported === null || row === null || normalizeAddress(row.address) === reported) return [];
     const addressRow = context.rows?.rows.find((one) => normalizeAddress(one.address) === reported);
-    // An address that is in no row at all is reported as `own-row-missing`.
+    // An address that is in no row of the nodes table is reported as `own-row-missing`.
     if (addressRow === undefined) return [];
     return [
       {
@@ -168,8 +169,8 @@ function findUnknownRows(context: DiagnosisContext): readonly MismatchWithEviden
 }
 
 /**
- * Returns the rows whose name is not in the configuration. Pending rows are ignored because those members are still
- * joining.
+ * Returns the rows of the nodes table whose name is not in the configuration. Pending rows are ignored because those
+ * members are still joining.
  */
 function listUnconfiguredRows(context: DiagnosisContext): readonly NodeRow[] {
   const configured = new Set<string>(context.members.map((memberContext) => memberContext.member));
@@ -236,8 +237,8 @@ function findCertificateMismatches(context: DiagnosisContext): readonly Mismatch
 }
 
 /**
- * Reports members whose address is in no row. LXD's `UPDATE nodes … WHERE address = ?` then matches nothing, and the
- * daemon cannot start regardless of its version.
+ * Reports members whose address is in no row of the nodes table. LXD's `UPDATE nodes … WHERE address = ?` then matches
+ * nothing, and the daemon cannot start regardless of its version.
  */
 function checkOwnRow(context: DiagnosisContext): readonly Finding[] {
   const affected = context.reached.filter(

@@ -1,6 +1,6 @@
 /**
  * Rules for version skew that has no visible effect yet: an online daemon whose API extension count differs from its
- * row (`latent-skew`), and a daemon that runs a different binary than its next start will
+ * row in the nodes table (`latent-skew`), and a daemon that runs a different binary than its next start will
  * (`running-differs-from-installed`). In both cases the cluster appears healthy until a daemon restarts.
  */
 import { type Finding, createFinding } from '../finding/finding.ts';
@@ -54,28 +54,34 @@ function checkLatentSkew(context: DiagnosisContext): readonly Finding[] {
   ];
 }
 
-/** Returns whether the member's start is waiting or has failed because of the other members' rows. */
+/**
+ * Returns whether the member's start is waiting or has failed because of the other members' rows in the nodes table.
+ */
 function isBlockedBySkew(node: ReachableMember): boolean {
   return node.phase === 'waiting' || isSkewFailure(findCurrentFatal(node));
 }
 
 /**
- * Returns the API extension count that the running daemon uses for its row and for version checks, or null if unknown.
+ * Returns the API extension count that the running daemon uses for its row in the nodes table and for version checks,
+ * or null if unknown.
  */
 function getDaemonCount(node: ReachableMember): number | null {
   return node.running === null ? null : node.running.extensions + (node.facts.extensionBump ?? 0);
 }
 
-/** Returns the daemon's API extension count minus the count in its row, or 0 if either is unknown. */
+/**
+ * Returns the daemon's API extension count minus the count in its row of the nodes table, or 0 if either is unknown.
+ */
 function getRowCountGap(node: ReachableMember): number {
   const count = getDaemonCount(node);
-  // A pending row is written by the member that accepts the join, not by the joining member.
+  // A pending row in the nodes table is written by the member that accepts the join, not by the joining member.
   if (count === null || node.row === null || node.row.state === 'pending') return 0;
   return count - node.row.apiExtensions;
 }
 
 /**
- * Returns the API extensions that the newest of the skewed daemons has and the first member with an older binary lacks.
+ * Returns the API extensions that the newest daemon in `skewed` has and that the first member with an older binary
+ * lacks.
  */
 function listLatentMissingExtensions(context: DiagnosisContext, skewed: readonly ReachableMember[]): readonly string[] {
   const highest = Math.max(...skewed.map((node) => node.running?.extensions ?? 0));

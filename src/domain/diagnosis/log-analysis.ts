@@ -5,27 +5,27 @@
  */
 import type { LogFact, MemberFacts } from '../observation/observation.ts';
 
-/** Patterns that only a successfully started daemon logs. Any failure logged before them is resolved. */
+/** Log patterns that only a successfully started daemon logs. Any failure logged before them is resolved. */
 const STARTED_PATTERNS = new Set(['notify_failed', 'out_of_date', 'auto_update']);
 
 /** Generic wrapper errors, which report that a start failed but not why. */
 const WRAPPER_PATTERNS = new Set(['daemon_start_failed', 'global_db_failed', 'snap_failed']);
 
 /**
- * Pattern for a start that failed because the database leader exited. It does not reveal the member's own problem:
- * crash-looping members cause this error in each other.
+ * Log pattern for an LXD start that failed because the database leader exited. It does not reveal the member's own
+ * problem: crash-looping members cause this error in each other.
  */
 export const LEADER_EXITED = 'leader_ended';
 
 /**
- * Pattern for a start that lost the database leader while another voter is known to fail the version check, which
- * explains the loss. Assigned by `lost-leader.ts`.
+ * Log pattern for an LXD start that lost the database leader while another voter is known to fail the version check,
+ * which explains the loss. Assigned by `lost-leader.ts`.
  */
 export const PEER_BEHIND = 'peer_behind';
 
 const FATAL_SEVERITIES = new Set(['fatal', 'fatal_refuse']);
 
-/** Patterns that are fatal for some other command, not for the daemon's start. */
+/** Log patterns that are fatal for some other LXD command, not for the daemon's start. */
 const NON_STARTUP_PATTERNS = new Set(['join_mismatch']);
 
 export const WAITING_FOR_VERSIONS: readonly string[] = ['ahead_wait_old', 'misaligned_wait_new'];
@@ -34,10 +34,13 @@ export const WAITING_FOR_LEADER: readonly string[] = ['no_leader', 'connecting_g
 /** Severity of an error line that matches no known pattern. */
 const UNRECOGNIZED_ERROR = 'trouble';
 
-/** Patterns that separate start attempts: the unit was started, or systemd scheduled a restart. */
+/** Log patterns that separate LXD's start attempts: the unit was started, or systemd scheduled a restart. */
 const START_BOUNDARIES = new Set(['start_begins', 'systemd_restart']);
 
-/** If the log has no start boundaries, lines within this window are treated as one start attempt. */
+/**
+ * If the log has no systemd lines that separate start attempts, lines within this window are treated as one start
+ * attempt.
+ */
 const ATTEMPT_WINDOW_MS = 5_000;
 
 /** A failed start older than this is not considered current. */
@@ -61,9 +64,9 @@ export function findNewestLine(facts: MemberFacts, patterns: readonly string[]):
 }
 
 /**
- * Returns the line that best explains the newest failed start, or null if there is no current fatal line. A wrapper
- * error without a cause is returned only if there is nothing more specific. If that start failed because the database
- * leader exited, the previous attempt is examined instead.
+ * Returns the line that best explains the newest failed start, or null if there is no current fatal line. A generic
+ * "failed to start" error without a cause is returned only if there is nothing more specific. If that start failed
+ * because the database leader exited, the previous attempt is examined instead.
  */
 export function findNewestFatal(facts: MemberFacts): LogFact | null {
   return findCause(getCurrentLog(facts));
@@ -84,8 +87,8 @@ function isLostLeader({ pattern }: LogFact): boolean {
 }
 
 /**
- * The start failed because of version skew: either in the member's own version check, or because another voter failed
- * that check and the database leader was lost.
+ * Whether the log line shows that a start failed because of version skew: either in the member's own version check, or
+ * because another voter failed that check and the database leader was lost.
  */
 export function isSkewFailure(line: LogFact | null): boolean {
   return line?.pattern === 'behind_fatal' || line?.pattern === PEER_BEHIND;
@@ -122,8 +125,8 @@ export function findUnrecognizedError(facts: MemberFacts): LogFact | null {
 }
 
 /**
- * Returns the first line with the same pattern as the newest line. A launcher may log several errors, and the first one
- * is the cause.
+ * Returns the first line with the same pattern as the newest line. A failed start may log several errors of one kind,
+ * and the first one is the cause.
  */
 function findFirstOfNewestPattern(causes: readonly LogFact[]): LogFact | null {
   const last = pickNewestLine(causes);
@@ -135,8 +138,8 @@ export function isFatal(line: LogFact): boolean {
 }
 
 /**
- * Returns the lines of the start attempt that contains `last`: those since the preceding start boundary, or within a
- * few seconds if the log has no boundaries.
+ * Returns the lines of the start attempt that contains `last`: those since systemd last started or restarted the unit,
+ * or within a few seconds if the log has no such lines.
  */
 function getAttemptLines(log: readonly LogFact[], last: LogFact): readonly LogFact[] {
   const end = getLatestPossibleTime(last);

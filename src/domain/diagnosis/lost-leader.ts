@@ -1,7 +1,8 @@
 /**
- * When a voter exits on the version check, the database can lose its leader, and any member's start can then fail with
- * a database error. Such an error is a consequence of the version skew, not a separate cause. This module relabels it
- * before any rule reads the logs, so that the diagnosis does not depend on which failure a probe happens to see last.
+ * When a voter exits on LXD's startup version check, the database can lose its leader, and any member's start can then
+ * fail with a database error. Such an error is a consequence of the version skew, not a separate cause. This module
+ * relabels it before any rule reads the logs, so that the diagnosis does not depend on which failure a probe happens to
+ * see last.
  */
 import type { ClusterObservation, LogFact, MemberFacts, MemberObservation } from '../observation/observation.ts';
 import { isFatal, isRecentLine, LEADER_EXITED, findNewestFatal, PEER_BEHIND } from './log-analysis.ts';

@@ -1,6 +1,6 @@
 /**
  * Rules for cluster membership: a member has no LXD, has an LXD that is not the snap, is not clustered, is evacuated or
- * is still joining. The facts come from the host's probe output or from the state in its row.
+ * is still joining. The facts come from the host's probe output or from the state in its row of the nodes table.
  */
 import { type Finding, createFinding } from '../finding/finding.ts';
 import { buildNextCommand } from '../finding/remediation.ts';

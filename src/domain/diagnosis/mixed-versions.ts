@@ -7,7 +7,7 @@
 import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
 import type { FindingData } from '../message-params/finding-params.ts';
-import type { BuildGroup as GroupSays } from '../message-params/version-findings.ts';
+import type { BuildGroup as BuildGroupParams } from '../message-params/version-findings.ts';
 import { UNREADABLE_VERSION } from '../observation/observation.ts';
 import { findTrack } from '../observation/release.ts';
 import { isSkewFailure, findNewestLine, getWaitReason, WAITING_FOR_VERSIONS } from './log-analysis.ts';
@@ -71,7 +71,8 @@ function listWaitingForUpgrade(context: DiagnosisContext, nodes: readonly Measur
 }
 
 /**
- * Returns whether this is only an unfinished upgrade: all newer members are waiting and all older members are online.
+ * Returns whether the mix of LXD versions is only an unfinished upgrade: all newer members are waiting and all older
+ * members are online.
  */
 function isUnfinishedUpgrade(nodes: readonly MeasuredMember[], waiting: readonly MeasuredMember[]): boolean {
   const highest = Math.max(...nodes.map(getEffectiveCount));
@@ -115,8 +116,8 @@ function reportMixedBinaries(context: DiagnosisContext, nodes: readonly Measured
 }
 
 /**
- * Returns the majority's build as the target for the differing members. Null if no member is online or the differing
- * members are not a minority.
+ * Returns the LXD build of the majority as the target for `outliers`, the members with a different build. Null if no
+ * member is online or the outliers are not a minority.
  */
 function findMajorityBuild(
   context: DiagnosisContext,
@@ -196,8 +197,8 @@ function isOnWrongTrack(
 }
 
 /**
- * Reports waiting members that are on the wrong track. Upgrading the other members is not the fix, because it would
- * convert the database irreversibly.
+ * Reports waiting members that are on a different snap track than the rest of the cluster. Upgrading the other members
+ * is not the fix, because it would convert the database irreversibly.
  */
 function reportWrongTrack(
   context: DiagnosisContext,
@@ -298,7 +299,8 @@ function checkSameCountBuilds(context: DiagnosisContext, all: readonly MeasuredM
 type MemberGroup = readonly MeasuredMember[];
 
 /**
- * Groups members by effective API extension count, installed count and schema version, lowest effective count first.
+ * Groups members by the API extension count that they present to the cluster (lowest first), the count of their
+ * installed binary, and their schema version.
  */
 function groupByCount(nodes: readonly MeasuredMember[]): readonly MemberGroup[] {
   return groupBy(
@@ -333,7 +335,7 @@ function getGroupCount(group: MemberGroup): number {
   return group[0] === undefined ? 0 : getEffectiveCount(group[0]);
 }
 
-function toBuildGroup(group: MemberGroup): GroupSays {
+function toBuildGroup(group: MemberGroup): BuildGroupParams {
   const counts = getGroupCount(group);
   return {
     members: memberNames(group),

@@ -16,8 +16,8 @@ interface Candidate {
 }
 
 /**
- * Prefers a live read from an online member, then any live read, then the most up-to-date dump. Ties go to the newest
- * copy.
+ * Prefers a live read of the nodes table from an online member, then any live read, then the most up-to-date database
+ * dump on disk. Ties go to the newest copy.
  */
 export function chooseNodesTable(observation: ClusterObservation): ChosenNodesTable | null {
   const all = listCandidates(observation);
@@ -26,7 +26,7 @@ export function chooseNodesTable(observation: ClusterObservation): ChosenNodesTa
   return best === null ? null : { ...best.table, member: best.member };
 }
 
-/** Returns the live reads whose rows differ from the chosen table, ignoring heartbeats. */
+/** Returns the live reads of the nodes table whose rows differ from `chosen`, ignoring heartbeats. */
 export function listConflictingReads(
   observation: ClusterObservation,
   chosen: ChosenNodesTable | null,
@@ -41,24 +41,25 @@ export function listConflictingReads(
 function listCandidates(observation: ClusterObservation): readonly Candidate[] {
   return observation.members.flatMap(({ member, facts }) => {
     if (facts === null || facts.nodes === null || facts.clustered === false) return [];
-    // Skip an empty table, which is a truncated dump, and the table of a standalone server, which has one row without a
-    // real address.
+    // Skip an empty nodes table, which is a truncated dump, and the table of a standalone server, which has one row
+    // without a real address.
     if (facts.nodes.rows.every((row) => row.address === STANDALONE_ADDRESS)) return [];
     return [{ member, table: toLocalClock(facts.nodes, facts.clockOffsetMs ?? 0), ready: facts.ready === 'ready' }];
   });
 }
 
 /**
- * Converts a dump's timestamp from the member's clock to Lockstep's clock, so that dumps from different members can be
- * compared.
+ * Converts a database dump's timestamp from the member's clock to Lockstep's clock, so that dumps from different
+ * members can be compared.
  */
 function toLocalClock(table: NodesTable, offsetMs: number): NodesTable {
   return table.source === 'live' ? table : { ...table, at: table.at - offsetMs };
 }
 
 /**
- * Returns the dumps with the newest heartbeat. A voter that exits before replaying its log dumps the state of its last
- * raft snapshot, which can be hours older than the file. The heartbeats in a dump show how current it really is.
+ * Returns the database dumps with the newest heartbeat. A voter that exits before replaying its log dumps the state of
+ * its last raft snapshot, which can be hours older than the file. The heartbeats in a dump show how current it really
+ * is.
  */
 function filterMostCurrent(dumps: readonly Candidate[]): readonly Candidate[] {
   const latest = Math.max(...dumps.map(getLastHeartbeat));

@@ -160,7 +160,7 @@ function findNoLeaderEvidence(memberContext: ReachableMember): readonly Evidence
   }));
   const line = findNewestLine(memberContext.facts, WAITING_FOR_LEADER);
   if (line === null || !isRecentLine(line, getMemberTime(memberContext.observation))) return fromParts;
-  // If the daemon is not ready, its newest line shows what it is waiting for. If it is online, only a fresh line
+  // If the daemon is not ready, its newest log line shows what it is waiting for. If it is online, only a fresh line
   // counts, because older lines date from its startup.
   const fresh = line.at !== null && getMemberTime(memberContext.observation) - line.at < NO_LEADER_MAX_AGE_MS;
   if (isMemberOnline(memberContext) ? !fresh : getWaitReason(memberContext.facts) !== 'leader') return fromParts;
@@ -188,9 +188,9 @@ function isRaftNodeOf(raftNode: RaftNode, memberContext: ReachableMember): boole
 }
 
 /**
- * Reports online members whose last heartbeat is older than the offline threshold. Offline members are covered by other
- * rules. LXD shows members as OFFLINE just after a start, so the finding is only informational after a recent start, or
- * while all heartbeats are stale.
+ * Reports online members whose last heartbeat is older than `cluster.offline_threshold`. Offline members are covered by
+ * other rules. LXD shows members as OFFLINE just after a start, so the finding is only informational after a recent
+ * start, or while all heartbeats are stale.
  */
 function checkHeartbeats(context: DiagnosisContext): readonly Finding[] {
   const threshold = getOfflineThresholdMs(context);
@@ -203,7 +203,7 @@ function checkHeartbeats(context: DiagnosisContext): readonly Finding[] {
   const stale = withHeartbeat.filter((memberContext) => memberContext.ageMs > threshold);
   if (stale.length === 0) return [];
   const fresh = stale.length < withHeartbeat.length;
-  // A recent start explains missing heartbeats, but only for a limited time.
+  // A recent LXD start explains missing heartbeats, but only for a limited time.
   const isExplainedByStart = stale.every(
     (memberContext) => hasStartedRecently(memberContext) || (!fresh && memberContext.ageMs < HEARTBEAT_STARTUP_MS),
   );
@@ -243,8 +243,8 @@ function checkHeartbeats(context: DiagnosisContext): readonly Finding[] {
 const HEARTBEAT_STARTUP_MS = 5 * 60_000;
 
 /**
- * Returns whether the log shows a failed or blocked start within the last minute, or the restart counter changed during
- * the probe.
+ * Returns whether the log shows a failed or blocked start within the last minute, or systemd's restart counter changed
+ * during the probe.
  */
 function hasStartedRecently(memberContext: ReachableMember): boolean {
   const now = getMemberTime(memberContext.observation);

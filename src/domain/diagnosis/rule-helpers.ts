@@ -80,8 +80,8 @@ export function runningEvidence(node: ReachableMember): readonly Evidence[] {
 }
 
 /**
- * Builds evidence for the given rows, or for all rows by default. Rows from a dump name the member that holds the dump.
- * Empty if there is no nodes table.
+ * Builds evidence for the given rows of the nodes table, or for all rows by default. Rows from a dump name the member
+ * that holds the dump. Empty if there is no nodes table.
  */
 export function rowEvidence(context: DiagnosisContext, selected?: readonly NodeRow[]): readonly Evidence[] {
   const rows = context.rows;
@@ -113,7 +113,8 @@ export function toFailureLine(line: LogFact): FailureLine {
 }
 
 /**
- * Returns the line's innermost error, or else its full text, on a single line. The result is untrusted member output.
+ * Returns the log line's innermost error, or else its full text, on a single line. The result is untrusted member
+ * output.
  */
 export function getErrorText(line: LogFact): string {
   return toSingleLine(line.said ?? line.text);

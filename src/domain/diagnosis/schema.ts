@@ -55,9 +55,9 @@ function getLoggedSchema(node: ReachableMember): number {
 }
 
 /**
- * Returns the highest schema version of the database or of any row. Rows that only reflect their own member's installed
- * binary are ignored: they indicate an upgrade in progress, and the database is not converted until the last member is
- * upgraded.
+ * Returns the highest schema version of the database or of any row in the nodes table. Rows that only reflect their own
+ * member's installed binary are ignored: they indicate an upgrade in progress, and the database is not converted until
+ * the last member is upgraded.
  */
 function getRequiredSchema(context: DiagnosisContext): number {
   const rows = context.rows;
@@ -78,8 +78,8 @@ function databaseEvidence(context: DiagnosisContext, schema: number | null): rea
 }
 
 /**
- * Reports members with a newer schema but fewer API extensions than another member's row, or the reverse. This is fatal
- * with or without the downgrade fix.
+ * Reports members with a newer schema but fewer API extensions than another member's row in the nodes table, or the
+ * reverse. This is fatal with or without LXD's downgrade fix (canonical/lxd#15314).
  */
 function checkSchemaInconsistent(context: DiagnosisContext): readonly Finding[] {
   const rows = listComparedRows(context);

@@ -5,6 +5,7 @@
 import { type Finding, createFinding } from '../finding/finding.ts';
 import { matchesChannel, parseReleaseVersion, findSnapTrack, findTrack } from '../observation/release.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
+import { HOUR_MS } from '../time/units.ts';
 import { getMemberTime, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
 import { isMemberOnline, listMeasuredMembers } from './version-skew.ts';
 import { suggestCheckCommand } from './version-target.ts';
@@ -22,9 +23,9 @@ export function snapRules(context: DiagnosisContext): readonly Finding[] {
 }
 
 /**
- * Seconds within which an online member refreshes itself after it sees a newer row. LXD's cluster update ignores
- * refresh holds and installs the head of the member's channel, after the next heartbeat plus a random delay of up to 30
- * s.
+ * Seconds within which an online member refreshes itself after it sees a newer version in another member's row of the
+ * nodes table. LXD's cluster update ignores refresh holds and installs the head of the member's channel, after the next
+ * heartbeat plus a random delay of up to 30 s.
  */
 export const SELF_REFRESH_S = 40;
 
@@ -123,8 +124,8 @@ function checkChannelMismatch(context: DiagnosisContext): readonly Finding[] {
 }
 
 /**
- * Grace period before unblocking snap store access counts as overdue. The timer's service retries for a while if snapd
- * is busy.
+ * Grace period before unblocking snap store access counts as overdue. The systemd timer job that unblocks it retries
+ * for a while if snapd is busy.
  */
 const UNBLOCK_GRACE_MS = 5 * 60_000;
 
@@ -173,7 +174,7 @@ function checkRefreshNotHeld(context: DiagnosisContext): readonly Finding[] {
 }
 
 /** A refresh hold that expires within this time is reported, because it does not protect the coming days. */
-const HOLD_EXPIRY_WARNING_MS = 48 * 3_600_000;
+const HOLD_EXPIRY_WARNING_MS = 48 * HOUR_MS;
 
 function checkHoldExpiring(context: DiagnosisContext): readonly Finding[] {
   const affected = context.reached.flatMap((node) => {

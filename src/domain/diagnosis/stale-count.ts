@@ -34,7 +34,7 @@ import {
   rowEvidence,
 } from './rule-helpers.ts';
 
-/** The members, their common API extension count, and the rows that record a higher count. */
+/** The members, their common API extension count, and the rows of the nodes table that record a higher count. */
 interface StaleRows {
   readonly nodes: readonly MeasuredMember[];
   readonly common: CommonCount;
@@ -64,8 +64,8 @@ export function staleCountRules(context: DiagnosisContext): readonly Finding[] {
 }
 
 /**
- * Returns whether a member's newest failed start has a different cause, in which case the rows are stale but are not
- * why LXD is down.
+ * Returns whether a member's newest failed start has a cause other than version skew, in which case the recorded API
+ * extension counts are stale but are not why LXD is down.
  */
 function failsForOtherReason({ nodes }: StaleRows): boolean {
   return nodes.some((node) => {
@@ -74,7 +74,7 @@ function failsForOtherReason({ nodes }: StaleRows): boolean {
   });
 }
 
-/** `isSecondary` means that the log shows a different cause for the current failure. */
+/** `isSecondary` means that the log shows a cause other than the stale API extension counts for the current failure. */
 function reportStaleCount(context: DiagnosisContext, stale: StaleRows, isSecondary: boolean): Finding {
   const { nodes, above, common } = stale;
   const { cluster } = context;
@@ -100,14 +100,15 @@ function reportStaleCount(context: DiagnosisContext, stale: StaleRows, isSeconda
 }
 
 /**
- * Reports stale rows while some members are online. Other members cannot start, because their version check finds a row
- * with a higher count.
+ * Reports stale API extension counts in the nodes table while some members are online. Other members cannot start,
+ * because their version check finds a row with a higher count.
  */
 function checkStaleCountWhileOnline(context: DiagnosisContext, stale: StaleRows): readonly Finding[] {
   if (!isClusterOperational(context)) return [];
   const { nodes, common, above } = stale;
   const online = nodes.filter(isMemberOnline);
-  // The row of a daemon that still runs the newer binary is correct. `running-differs-from-installed` covers that case.
+  // If a daemon still runs the binary from before the downgrade, its row in the nodes table is correct.
+  // `running-differs-from-installed` covers that case.
   if (online.some((node) => getEffectiveCount(node) !== common.extensions)) return [];
   const blocked = nodes.filter(isMemberDown);
   const owners = nodes.filter((node) => !isMemberOnline(node) && above.some((row) => row.name === node.member));
@@ -160,8 +161,8 @@ function reportSelfHealing(context: DiagnosisContext, stale: StaleRows): Finding
 }
 
 /**
- * Reports waiting members that have the downgrade fix when the installed binaries differ. These members wait instead of
- * failing.
+ * Reports waiting members that have LXD's downgrade fix (canonical/lxd#15314) when the installed binaries differ. These
+ * members wait instead of failing.
  */
 function checkSelfHealingWhenMixed(context: DiagnosisContext): readonly Finding[] {
   const nodes = listMeasuredMembers(context);

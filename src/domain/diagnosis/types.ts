@@ -8,23 +8,23 @@ import type { NodeRow, NodesTable, DaemonPhase } from '../observation/observatio
 
 /**
  * The source of an installed binary's API extension count, most reliable first: measured in the binary, reported by its
- * API, taken from a member with the same binary, or looked up in the release table.
+ * API, taken from a member with the same binary, or looked up in Lockstep's table of LXD releases.
  */
 export type CountSource = 'binary' | 'api' | 'peer' | 'table';
 
 export interface InstalledCount {
   readonly extensions: number;
-  /** The global database schema version. Null if only the count is known. */
+  /** The global database schema version. Null if only the API extension count is known. */
   readonly schema: number | null;
   /** API extension names in order. Null if unknown. */
   readonly names: readonly string[] | null;
   readonly source: CountSource;
-  /** Less reliable sources that report a different count. They do not affect the result. */
+  /** Less reliable sources that report a different API extension count. They do not affect the result. */
   readonly disagreeing: readonly { readonly source: CountSource; readonly extensions: number }[];
 }
 
 export interface RunningCount {
-  /** Excludes LXD_ARTIFICIALLY_BUMP_API_EXTENSIONS, which LXD applies only to rows and version checks. */
+  /** Excludes LXD_ARTIFICIALLY_BUMP_API_EXTENSIONS, which LXD applies only to the nodes table and version checks. */
   readonly extensions: number;
   readonly schema: number | null;
   readonly source: 'api' | 'process';

@@ -5,7 +5,7 @@
 import type { Finding } from '../finding/finding.ts';
 import type { ClusterName, MemberName } from '../common/ids.ts';
 
-/** The target's API extension count, and the highest count recorded in the cluster database. */
+/** The target version's API extension count, and the highest count recorded in the cluster database. */
 interface CountComparison {
   readonly extensions: number;
   readonly recorded: number;
@@ -18,7 +18,7 @@ interface SchemaComparison {
 }
 
 export type VersionCheckReason =
-  /** The target could not be resolved to an API extension count and a schema version. */
+  /** The target version could not be resolved to an API extension count and a schema version. */
   | { readonly of: 'no-version' | 'unlisted' | 'no-binary' | 'several-binaries' | 'several-architectures' }
   | { readonly of: 'other-count'; readonly version: string; readonly extensions: number; readonly usual: number }
   | { readonly of: 'not-downloaded' | 'schema-unread' | 'no-record' | 'track-unknown' | 'old-copy' }

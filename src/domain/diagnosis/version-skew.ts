@@ -1,6 +1,6 @@
 /**
  * Queries about API extension counts, schema versions and member state that several rules share. LXD's startup check
- * compares only rows with `state=0`, while its out-of-date check also reads evacuated rows.
+ * compares only rows of the nodes table with `state=0`, while its out-of-date check also reads evacuated rows.
  */
 import type { NodeRow } from '../observation/observation.ts';
 import { findTrack } from '../observation/release.ts';
@@ -43,7 +43,7 @@ export function findCommonCount(nodes: readonly MeasuredMember[]): CommonCount |
 /**
  * Returns the API extension count that a member currently presents to the cluster: that of the running daemon if it is
  * online, otherwise that of the installed binary. Includes LXD_ARTIFICIALLY_BUMP_API_EXTENSIONS, because LXD applies it
- * to rows and version checks.
+ * to the nodes table and version checks.
  */
 export function getEffectiveCount(node: MeasuredMember): number {
   const bump = node.facts.extensionBump ?? 0;
@@ -52,14 +52,14 @@ export function getEffectiveCount(node: MeasuredMember): number {
   return count + bump;
 }
 
-/** Returns the rows that a starting daemon compares its own version with. */
+/** Returns the rows of the nodes table that a starting daemon compares its own version with. */
 export function listComparedRows(context: DiagnosisContext): readonly NodeRow[] {
   return (context.rows?.rows ?? []).filter((row) => row.state === 'created' || row.state === 'unknown');
 }
 
 /**
- * Returns the rows with the same schema version as `common` but a higher API extension count. Includes evacuated rows
- * and excludes pending rows.
+ * Returns the rows of the nodes table with the same schema version as `common` but a higher API extension count.
+ * Includes evacuated rows and excludes pending rows.
  */
 export function listRowsAbove(context: DiagnosisContext, common: CommonCount): readonly NodeRow[] {
   return (context.rows?.rows ?? []).filter(
@@ -70,7 +70,7 @@ export function listRowsAbove(context: DiagnosisContext, common: CommonCount): r
   );
 }
 
-/** Returns whether the database or any row has a newer schema version than `schema`. */
+/** Returns whether the database or any row of the nodes table has a newer schema version than `schema`. */
 export function hasNewerSchema(context: DiagnosisContext, schema: number | null): boolean {
   if (schema === null || context.rows === null) return false;
   return getHighestSchema(context) > schema;

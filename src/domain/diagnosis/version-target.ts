@@ -1,7 +1,7 @@
 /**
  * Resolves the target of a version change to its API extension count and schema versions. A revision can be resolved
- * only if a member still has its binary. A version is looked up in the release table, but a binary measured on a member
- * takes precedence.
+ * only if a member still has its binary. A version is looked up in Lockstep's table of LXD releases, but a binary
+ * measured on a member takes precedence.
  */
 import type { NextCommand } from '../message-params/actions.ts';
 import type { BinaryFacts } from '../observation/observation.ts';
@@ -27,7 +27,7 @@ export interface VersionTarget {
   readonly lts: boolean;
   /** API extension names. Empty if unknown. */
   readonly names: readonly string[];
-  /** Notes for the user about the source of these values. */
+  /** Notes for the user about where the target's API extension count and schema versions come from. */
   readonly notes: readonly VersionCheckReason[];
 }
 
@@ -60,7 +60,10 @@ export function suggestCheckCommand(context: DiagnosisContext, schema = 0): Next
     : { name: 'check', cluster, options: { to: version } };
 }
 
-/** Returns the first release of a series that has the downgrade fix, or null if the series has none. */
+/**
+ * Returns the first release of a series that has LXD's downgrade fix (canonical/lxd#15314), or null if the series has
+ * none.
+ */
 export function findFirstFixedRelease(releases: ReleaseTable, series: string | null): string | null {
   return releases.releases.find((one) => one.series === series && one.hasFix)?.version ?? null;
 }
@@ -86,8 +89,8 @@ function resolveVersion(context: DiagnosisContext, text: string): VersionTargetR
 }
 
 /**
- * Resolves a release that is missing from the release table, using the binary on a member that has it installed or
- * retained.
+ * Resolves a release that is missing from Lockstep's table of LXD releases, using the binary on a member that has it
+ * installed or retained.
  */
 function resolveUnlistedVersion(context: DiagnosisContext, version: string | null): VersionTargetResult {
   if (version === null) return { kind: 'unknown', reason: { of: 'no-version' } };
@@ -157,7 +160,8 @@ function findRetainedBinary(node: ReachableMember, revision: string): readonly C
 
 /**
  * Returns the releases with this API extension count and schema version, within the series of the version `label` or
- * else within the cluster's current series. Empty if `label` is a release that is missing from the table.
+ * else within the cluster's current series. Empty if `label` is a release that is missing from Lockstep's table of LXD
+ * releases.
  */
 function listMatchingReleases(
   context: DiagnosisContext,

@@ -1,6 +1,6 @@
 /**
- * All finding kinds, and the traits that determine how each is handled. Findings of equal severity are shown in table
- * order.
+ * All finding kinds, and the traits that determine how each is handled. Findings of equal severity are shown in the
+ * order of `FINDING_TRAITS`.
  */
 import type { RefusalCode } from '../codes/refusal-codes.ts';
 

@@ -26,11 +26,11 @@ interface FindingDetails {
   readonly severity: Severity;
   /**
    * The members whose state this finding explains, if that differs from `members`: for example, members that wait for
-   * these or would fail too.
+   * those in `members` or would fail too.
    */
   readonly covers?: readonly MemberName[];
   readonly evidence: readonly Evidence[];
-  /** The API extensions that the older binary lacks, if their names are known. */
+  /** For version skew, the API extensions that the older LXD binary lacks, if their names are known. */
   readonly extensionsMissing: readonly string[];
   readonly way: FindingRemediation;
   /** Set if the cluster is otherwise healthy, so that an advisory on its own does not read like an alert. */

@@ -142,7 +142,7 @@ export function buildIncidentEntry(
   };
 }
 
-/** `leadUp` holds the sequence numbers of the entries that led up to the incident. */
+/** `leadUp` holds the sequence numbers of the timeline entries that led up to the incident. */
 export function buildOpenedEntry(incident: Incident, leadUp: readonly number[]): UnrenderedEntry {
   const { id, severity, title } = incident;
   const payload = { code: 'incident-opened', incident: id, severity, title } as const;

@@ -1,13 +1,14 @@
 /**
- * Selects the lead-up of an incident: entries that were recorded before it was opened but belong in its timeline. These
- * entries keep their position and hash. The entry that opens the incident lists them, so the hash chain covers the
- * link.
+ * Selects the lead-up of an incident: timeline entries that were recorded before it was opened but belong in its
+ * timeline. These entries keep their position and hash. The entry that opens the incident lists them, so the hash chain
+ * covers the link.
  *
  * The lead-up is everything recorded since the problem began. If the cause is known, it also includes the entry that
  * first reported the cause, regardless of its age.
  */
 import type { FindingKind } from '../finding/finding-kinds.ts';
 import type { IncidentId } from '../common/ids.ts';
+import { DAY_MS } from '../time/units.ts';
 import { getReportedState, type MemberState, type TimelineEntry } from '../timeline/timeline.ts';
 import { isAdvisory } from '../watch/assessment.ts';
 
@@ -27,8 +28,11 @@ export interface IncidentOpening {
   readonly because: IncidentCause | null;
 }
 
-/** Entries older than this are assumed to be unrelated or to describe a long-standing condition. */
-export const MAX_LEAD_UP_MS = 24 * 3_600_000;
+/**
+ * Timeline entries older than this are assumed to be unrelated to a new incident or to describe a long-standing
+ * condition.
+ */
+export const MAX_LEAD_UP_MS = DAY_MS;
 const MAX_LEAD_UP_ENTRIES = 200;
 const DOWN_STATES: ReadonlySet<MemberState> = new Set([
   'waiting',
@@ -39,8 +43,8 @@ const DOWN_STATES: ReadonlySet<MemberState> = new Set([
 ]);
 
 /**
- * Returns the sequence numbers of the lead-up entries, oldest first. `entries` must be the cluster's entries in
- * sequence order.
+ * Returns the sequence numbers of the timeline entries that led up to the incident, oldest first. `entries` must be the
+ * cluster's entries in sequence order.
  */
 export function findLeadUp(entries: readonly TimelineEntry[], opening: IncidentOpening): readonly number[] {
   const { because } = opening;
@@ -62,11 +66,11 @@ export function findLeadUp(entries: readonly TimelineEntry[], opening: IncidentO
 }
 
 interface ActiveProblems {
-  /** The entries that report problems that are still active. */
+  /** The timeline entries that report problems that are still active. */
   readonly active: ReadonlySet<TimelineEntry>;
   /**
-   * Sequence number of the first entry of the probe that first observed the problem. Null if there is no active
-   * problem.
+   * Sequence number of the first timeline entry of the probe that first observed the problem. Null if there is no
+   * active problem.
    */
   readonly began: number | null;
 }
@@ -86,8 +90,8 @@ function findActiveProblems(
 }
 
 /**
- * Groups entries that were written in the same transaction. If one probe clears a finding and reports another, the
- * cluster was not healthy in between.
+ * Groups timeline entries that were written in the same transaction. If one probe clears a finding and reports another,
+ * the cluster was not healthy in between.
  */
 function groupByProbe(entries: readonly TimelineEntry[]): readonly (readonly TimelineEntry[])[] {
   const batches: TimelineEntry[][] = [];

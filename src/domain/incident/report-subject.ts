@@ -1,7 +1,7 @@
 /**
- * The format-independent content of an export: entries in chronological order, their runs and incident, the members,
- * and the members' states before the first entry. Anything on which two export formats could disagree is decided here
- * or in `swimlanes.ts`.
+ * The format-independent content of a timeline export: entries in chronological order, their runs and incident, the
+ * members, and the members' states before the first entry. Anything on which two export formats could disagree is
+ * decided here or in `swimlanes.ts`.
  */
 import type { Incident } from './incident.ts';
 import type { Run } from '../run/run.ts';
@@ -10,7 +10,7 @@ import { getReportedState, type TimelineEntry } from '../timeline/timeline.ts';
 
 export type ReportSubjectKind = 'incident' | 'run' | 'cluster' | 'everything';
 
-/** The last entry of the hash chain. */
+/** The last entry of the timeline's hash chain. */
 interface ChainHead {
   readonly sequence: number;
   readonly hash: string;
@@ -33,10 +33,11 @@ export interface ReportSubjectInput {
   /** The runs that the entries refer to, in any order. */
   readonly runs: readonly Run[];
   readonly incident: Incident | null;
-  /** The head of the whole hash chain at export time. Null if the timeline is empty. */
+  /** The head of the timeline's whole hash chain at export time. Null if the timeline is empty. */
   readonly head: ChainHead | null;
   /**
-   * The member state entries of the covered clusters, in any order. They may include entries that are not in `entries`.
+   * The timeline entries that report member states in the exported clusters, in any order. They may include entries
+   * that are not in `entries`.
    */
   readonly states: readonly TimelineEntry[];
 }

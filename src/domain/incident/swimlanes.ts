@@ -15,9 +15,9 @@ export interface StateSegment {
    * known.
    */
   readonly earliest: number;
-  /** When a different state was observed, or the end of the time range. */
+  /** When a different state was observed, or the end of the report's time range. */
   readonly to: number;
-  /** The sequence number of the entry that reports the state. */
+  /** The sequence number of the timeline entry that reports the state. */
   readonly sequence: number;
 }
 
@@ -80,8 +80,8 @@ function buildSwimlane(
 }
 
 /**
- * Returns only the entries that change the state. A step and the next probe may report the same state, and the first
- * report marks its start.
+ * Returns only the timeline entries that change a member's state. A run's step and the next probe may report the same
+ * state, and the first report marks its start.
  */
 function listStateChanges(
   entries: readonly TimelineEntry[],
@@ -128,7 +128,7 @@ interface Slice extends Omit<Outage, 'whole'> {
 }
 
 interface Transition {
-  /** The earliest time at which this transition can have happened. */
+  /** The earliest time at which this change of member state can have happened. */
   readonly earliest: number;
   readonly out: number;
   readonly known: number;

@@ -1,6 +1,6 @@
 /**
  * Message params for the action that a user should take after a refusal, and for the equivalent commands to run
- * manually on members.
+ * manually on members. Also defines the Lockstep command that is suggested next.
  */
 import type { MemberName, RunId, ClusterName } from '../common/ids.ts';
 
@@ -82,7 +82,7 @@ export type ManualCommandParams =
   | {
       readonly of: 'sql';
       readonly member: MemberName;
-      /** Whether the statements must be run before any other step. */
+      /** Whether the SQL statements must be run before any other recovery step. */
       readonly isFirst: boolean;
       readonly statements: readonly CountUpdateParams[];
     }

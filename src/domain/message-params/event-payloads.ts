@@ -79,7 +79,9 @@ interface LifecycleEvents {
   };
   starts: { readonly run: RunId; readonly strategy: Strategy; readonly stages: number };
   'taken-up': { readonly run: RunId; readonly open: number };
-  /** `steps` is empty if no step was unresolved. */
+  /**
+   * A user resumed a paused run. `steps` lists the failed or unknown steps that the decision covers, and may be empty.
+   */
   resumed: {
     readonly run: RunId;
     readonly by: string;
@@ -97,7 +99,10 @@ interface LifecycleEvents {
   };
   'patch-again': NoFields;
   'wait-again': { readonly members: readonly MemberName[] };
-  /** These entries were moved from the timeline to an archive file. `hash` is the hash of the last archived entry. */
+  /**
+   * The entries from `first` to `last` were moved from the timeline to an archive file. `hash` is the hash of the last
+   * archived entry.
+   */
   archived: {
     readonly first: number;
     readonly last: number;
@@ -117,13 +122,16 @@ interface ReasonEvents {
   'digest-differs': NoFields;
   /** The plan no longer matches the cluster. */
   changed: { readonly changed: Exclude<PlanChangeParams, { readonly of: 'refused' }> };
-  /** The remaining steps no longer match the cluster. */
+  /** The run's remaining steps no longer match the cluster. */
   misfit: { readonly misfit: StepMismatchParams };
   /** A resume was refused, and nothing was sent to any member. */
   'not-resumed': { readonly why: readonly RunEvent[] };
   'needs-approval': NoFields;
   'ready-to-resume': NoFields;
-  /** A weaker statement than `nothing-changed`, used if the run's record may be incomplete. */
+  /**
+   * No change to a member is recorded for the run. Used instead of `nothing-changed` if the run's record may be
+   * incomplete.
+   */
   'no-change-recorded': NoFields;
   'other-version': { readonly did: 'drafted' | 'begun'; readonly by: string; readonly now: string };
   'not-configured': { readonly cluster: ClusterName };
@@ -209,9 +217,12 @@ interface LeftoverEvents {
     readonly to?: string | null;
     readonly hasEnded?: boolean;
   };
-  /** Members that are not back in their cohort yet, and members whose channel was restored without its branch. */
+  /**
+   * After an upgrade: members that are not back in their snap cohort yet, and members whose channel was restored
+   * without its branch.
+   */
   'settings-left': { readonly cohort: readonly MemberName[]; readonly branch: readonly MemberName[] };
-  /** Snap store access was deliberately left blocked until its timer unblocks it. */
+  /** Snap store access was deliberately left blocked until a timer on each member unblocks it. */
   'store-closed': { readonly members: readonly MemberName[] };
   /** Snap store access may still be blocked on these members. */
   'upgrade-left': { readonly members: readonly MemberName[] };
@@ -248,13 +259,13 @@ interface RemediationEvents {
    */
   decide: { readonly run: RunId; readonly canBeDone: boolean | null };
   /**
-   * The paused run is waiting for approval. If `isLeaseLost` is set, only new approvals count and the change window
+   * The paused run is waiting for approval. If `isLeaseLost` is set, only new approvals count and the maintenance window
    * applies.
    */
   'approve-again': {
     readonly run: RunId;
     readonly isLeaseLost: boolean;
-    /** The retry that was refused and will be carried out once the run is approved. */
+    /** The step retry that was refused for lack of approval and will be carried out once the run is approved. */
     readonly retry: { readonly by: string; readonly step: string | null; readonly member: MemberName | null } | null;
   };
   'abort-and-plan': { readonly run: RunId; readonly cluster: ClusterName };

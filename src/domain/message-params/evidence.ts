@@ -35,7 +35,10 @@ interface BuildEvidence {
 }
 
 interface DatabaseEvidence {
-  /** `dumpOf`: the member whose dump on disk supplied the row, if no live read was possible. */
+  /**
+   * `dumpOf`: the member whose database dump on disk supplied this row of the nodes table, if no live read was
+   * possible.
+   */
   row: {
     readonly name: string;
     readonly schema: number;
@@ -43,10 +46,10 @@ interface DatabaseEvidence {
     readonly state: string;
     readonly dumpOf: MemberName | null;
   };
-  /** A member's own row, and the row that contains the member's address. */
+  /** A member's own row in the nodes table, and the row that contains the member's address. */
   'row-addresses': { readonly rows: readonly { readonly name: string; readonly address: string }[] };
   'database-schema': { readonly schema: number };
-  /** `thresholdS`: the offline threshold, if the heartbeat age was compared with it. */
+  /** `thresholdS`: `cluster.offline_threshold` in seconds, if the heartbeat age was compared with it. */
   heartbeat: {
     readonly of: MemberName;
     readonly agoS: number;

@@ -117,7 +117,7 @@ interface DatabaseFindingParams {
     /** The database error on one line. Untrusted member output. */
     readonly said: string | null;
     readonly isDisk: boolean;
-    /** Members with the spare role, whose copy of the database is not needed. */
+    /** Members with the spare database role, whose copy of the database is not needed. */
     readonly spares: readonly MemberName[];
   };
 }
@@ -143,7 +143,7 @@ interface HostFindingParams {
 export type EssentialPart = 'snap' | 'service' | 'database';
 
 interface IncompleteProbeParams {
-  'probe-incomplete': /** `nobody`: no member is configured. `behind`: the member fails its version check, and the other members' versions are unknown. `daemon`: the daemon's state is unclear. */
+  'probe-incomplete': /** `nobody`: no member is configured. `behind`: the member fails LXD's startup version check, and the other members' versions are unknown. `daemon`: the daemon's state is unclear. */
     | { readonly of: 'nobody' | 'garbled' | 'busy' | 'tables-differ' | 'behind' | 'daemon' }
     | { readonly of: 'parts'; readonly parts: readonly EssentialPart[] }
     /** The nodes table could not be read live. `hasCopy`: a dump on disk was read instead. */
@@ -188,7 +188,7 @@ interface MembershipFindingParams {
   'not-a-snap': NoParams;
   'not-clustered':
     | { readonly of: 'alone' }
-    /** LXD was reinstalled on the member, and the cluster still has its row. */
+    /** LXD was reinstalled on the member, and the cluster still has its row in the nodes table. */
     | { readonly of: 'empty'; readonly serving: readonly MemberName[] };
   /** `stuck`: the evacuated members that are offline. */
   'member-evacuated': { readonly stuck: readonly MemberName[] };
@@ -202,7 +202,10 @@ interface MembershipFindingParams {
     readonly recorded: readonly number[];
     readonly extensions: number;
     readonly held: readonly MemberName[];
-    /** Whether members that are blocked by the row fail to start, rather than wait. */
+    /**
+     * Whether members that are blocked by the unreachable member's row in the nodes table fail to start, rather than
+     * wait.
+     */
     readonly isFatal: boolean;
     readonly mayBeGivenUp: boolean;
   };
@@ -224,11 +227,11 @@ interface ConnectivityFindingParams {
 interface SnapFindingParams {
   'refresh-in-progress':
     | {
-        /** snapd has stopped LXD for the change. `change` is the snapd change id. */
+        /** snapd has stopped LXD for a snap change. `change` is the snapd change id. */
         readonly of: 'halted';
         readonly change: string;
         readonly forMs: number | null;
-        /** The start time as snapd prints it, used if `forMs` is unknown. Untrusted member output. */
+        /** The snapd change's start time as snapd prints it, used if `forMs` is unknown. Untrusted member output. */
         readonly since: string | null;
       }
     | { readonly of: 'stuck'; readonly change: string; readonly forMs: number }

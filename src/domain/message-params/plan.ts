@@ -18,8 +18,8 @@ export type DowntimeParams =
   /** No downtime: the plan only removes a patch file. */
   | { readonly code: 'none' }
   /**
-   * The API is already down, and returns soon after the patch is applied on the members in `on`. Plans from Lockstep
-   * 0.1.1 and earlier name a single member in `by`.
+   * The API is already down, and returns soon after the patch file that corrects the nodes table is applied on the
+   * members in `on`. Plans from Lockstep 0.1.1 and earlier name a single member in `by`.
    */
   | { readonly code: 'patched'; readonly down: Members; readonly on?: Members; readonly by?: MemberName }
   | { readonly code: 'without-dead'; readonly down: Members; readonly dead: MemberName }
@@ -79,7 +79,7 @@ export type IrreversibleParams =
       readonly rows: readonly { readonly member: MemberName; readonly from: number; readonly to: number }[];
     }
   | { readonly code: 'dead-row'; readonly member: MemberName; readonly from: number; readonly to: number }
-  /** The excluded dead member needs a manual follow-up. */
+  /** The dead member that the plan excludes needs a manual follow-up. */
   | { readonly code: 'follow-up' }
   /** A downgrade does not undo data changes made by the newer LXD. */
   | { readonly code: 'data'; readonly to: PlanBuild }
@@ -96,11 +96,11 @@ export type IrreversibleParams =
 
 /** How a plan can be rolled back. */
 export type RollbackParams =
-  /** The same patch can be planned again. */
+  /** The plan only removes a patch file, so the same patch can be planned again. */
   | { readonly code: 'draft-again' }
   /**
-   * Refresh all members to the newer revision again. `revision` is null if no revision is known to be retained on every
-   * member.
+   * Refresh all members back to the newer snap revision that they had before the downgrade. `revision` is null if no
+   * revision is known to be retained on every member.
    */
   | { readonly code: 'forward'; readonly revision: string | null; readonly isDevmode: boolean }
   | { readonly code: 'dead-row'; readonly dead: MemberName }
@@ -112,7 +112,7 @@ export type RollbackParams =
       readonly isPatched: boolean;
       readonly before: readonly { readonly member: MemberName; readonly revision: string | null }[];
     }
-  /** The file of the current snap is kept on each member. */
+  /** The snap file from before the upgrade is kept on each member, so that it can be installed again. */
   | {
       readonly code: 'old-file';
       readonly isSchemaRaised: boolean;
@@ -132,7 +132,7 @@ export type PlanWarningParams =
         | 'still-mixed'
         | 'store-closed';
     }
-  /** `cluster.healing_threshold` is set to 0, either as the first step (`isFirst`) or as part of the patch. */
+  /** `cluster.healing_threshold` is set to 0, either in the run's first step (`isFirst`) or by its patch file. */
   | { readonly code: 'healing'; readonly thresholdS: number; readonly isFirst: boolean }
   | { readonly code: 'maybe-alive' | 'healed-elsewhere'; readonly dead: MemberName }
   | { readonly code: 'stay-stopped' | 'change-hangs' | 'hold-stays'; readonly members: Members }
@@ -159,8 +159,8 @@ export type FollowUpParams =
       readonly living: Members;
       readonly version: string;
       /**
-       * The API extension count that the member would record again if it returned unchanged. Null if it would fail to
-       * start instead.
+       * The API extension count that the excluded member would record in the nodes table again if it returned
+       * unchanged. Null if it would fail to start instead.
        */
       readonly records: number | null;
     };

@@ -6,8 +6,8 @@ import type { ManualCommandParams } from './actions.ts';
 
 interface FindingRefusals {
   /**
-   * A finding is itself the reason, and `as` selects its wording. `what-is-wrong` is used when the recorded API
-   * extension counts are correct and the finding is the actual problem.
+   * A finding is itself the reason for the refusal, and `as` selects its wording. `what-is-wrong` is used when the
+   * recorded API extension counts are correct and the finding is the actual problem.
    */
   finding: { readonly finding: FindingTitleData; readonly as: 'title' | 'sentence' | 'what-is-wrong' };
 }
@@ -82,7 +82,10 @@ export interface MemberRefusals {
   'no-cluster': WithMembers;
   unread: WithMembers & { readonly why: 'host-key-changed' | 'auth-failed' | 'sudo-refused' | 'member-unreachable' };
   'no-table': WithoutMembers;
-  /** The dump on disk has no rows for these members, and the live database could not be read. */
+  /**
+   * The database dump on disk has no rows in the nodes table for these members, and the live database could not be
+   * read.
+   */
   'no-row-in-copy': WithMembers;
   'no-row': WithMembers;
   /** The nodes table has rows for members that are not in the configuration. */
@@ -168,7 +171,9 @@ export interface UpgradeRefusals {
    * that the new snap supports.
    */
   'zfs-unsupported': WithMembers & { readonly module: string | null; readonly tools: readonly string[] };
-  /** The snap has no tools for these members' ZFS module, and no member could report whether a ZFS pool exists. */
+  /**
+   * The staged snap has no tools for these members' ZFS module, and no member could report whether a ZFS pool exists.
+   */
   'zfs-unread': WithMembers;
   'certificate-expired': WithMembers;
   /** These members are neither online nor waiting for other members. */

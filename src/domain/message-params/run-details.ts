@@ -9,7 +9,7 @@ import type { DaemonPhase, Reachability } from '../observation/observation.ts';
 import type { ChangedFact } from './plan.ts';
 import type { RefusalParams } from './refusal-params.ts';
 
-/** The API extension count and schema version in a member's row. */
+/** The API extension count and schema version in a member's row of the nodes table. */
 interface RecordedVersion {
   readonly extensions: number;
   readonly schema: number;
@@ -43,7 +43,7 @@ type UnmetMemberCheck = { readonly member: MemberName } & (
       readonly installed: number | null;
       readonly planned: number;
     }
-  /** The row of the excluded dead member. `extensions` is null if it has no row. */
+  /** The nodes table row of the dead member that the plan excludes. `extensions` is null if it has no row. */
   | { readonly code: 'dead-row'; readonly extensions: number | null; readonly planned: number }
   /** The member's status in LXD's cluster list, in lowercase. Untrusted member output. Null if no member lists it. */
   | { readonly code: 'status'; readonly listed: string | null }
@@ -89,7 +89,7 @@ export type StepMismatchParams =
 export type StepNote =
   /** The result line that the step's script printed last: a status, and values that are untrusted member output. */
   | { readonly code: 'answer'; readonly status: string; readonly values: Readonly<Record<string, string>> }
-  /** The script exited without printing a result line. */
+  /** The step's script exited without printing a result line. */
   | { readonly code: 'exit'; readonly exit: number }
   | {
       readonly code:
@@ -107,7 +107,7 @@ export type StepNote =
       readonly code: 'host-key';
       readonly reason: Extract<Reachability, { readonly kind: 'host-key-refused' }>['reason'];
     }
-  /** The script was not sent, so it certainly did not run. */
+  /** The step's script was not sent, so it certainly did not run. */
   | { readonly code: 'not-sent'; readonly why: StepNote }
   /** The result of a postcondition check. `look-exit` means that the check itself exited without a result. */
   | { readonly code: 'look'; readonly found: 'done' | 'not-done' }

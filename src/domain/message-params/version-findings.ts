@@ -26,9 +26,9 @@ export interface VersionFindingParams {
     readonly extensions: number;
     /** The higher API extension counts recorded in the cluster database, in ascending order. */
     readonly recorded: readonly number[];
-    /** The number of rows with a higher count. */
+    /** The number of rows in the nodes table that record a higher API extension count than the members have. */
     readonly rows: number;
-    /** Whether the log shows a different cause for the current failure. */
+    /** Whether the log shows a cause other than the stale API extension counts for the current failure. */
     readonly isBesides: boolean;
   };
   'stale-counter-while-serving': {
@@ -53,14 +53,16 @@ export interface VersionFindingParams {
   'mixed-binaries': {
     /** Sorted by API extension count, lowest first. */
     readonly groups: readonly BuildGroup[];
-    /** Members whose effective API extension count is lower than the highest. */
+    /** Members that present a lower API extension count to the cluster than another member does. */
     readonly lower: readonly MemberName[];
-    /** Whether all members in `lower` have the downgrade fix, and so wait instead of failing. */
+    /**
+     * Whether all members in `lower` have LXD's downgrade fix (canonical/lxd#15314), and so wait instead of failing.
+     */
     readonly lowerWait: boolean;
     readonly higher: readonly MemberName[];
     /** A recorded API extension count that is higher than any member's. Null if there is none. */
     readonly recorded: number | null;
-    /** Members whose effective API extension count differs from that of their installed binary. */
+    /** Members that present a different API extension count to the cluster than their installed binary has. */
     readonly replaced: readonly MemberName[];
     /** If only a minority of members differs, the majority's build and whether changing to it is an upgrade. */
     readonly shortest: { readonly build: InstalledBuild; readonly isForward: boolean } | null;
@@ -69,7 +71,7 @@ export interface VersionFindingParams {
     | {
         readonly of: 'unfinished';
         readonly ahead: InstalledBuild;
-        /** The members being waited for. Empty if unknown. */
+        /** The members that the upgraded members are waiting for. Empty if unknown. */
         readonly behind: readonly MemberName[];
         /**
          * The members in `behind` that are online and about to refresh themselves. `channels` lists their channels,
@@ -104,9 +106,9 @@ export interface VersionFindingParams {
   };
   'latent-skew': {
     readonly counts: readonly { readonly member: MemberName; readonly runs: number; readonly recorded: number }[];
-    /** Whether any of these rows records a lower count than its member runs. */
+    /** Whether any affected row of the nodes table records a lower API extension count than its member runs. */
     readonly isRowLow: boolean;
-    /** Members whose start fails or waits because of these rows. */
+    /** Members whose start fails or waits because of the incorrect rows in the nodes table. */
     readonly held: readonly MemberName[];
   };
   'running-differs-from-installed':
@@ -136,7 +138,7 @@ export interface UpdateFindingParams {
     readonly counted: {
       readonly extensions: number;
       readonly hasFix: boolean | null;
-      /** The release from which these values were taken, if no member has the binary to measure. */
+      /** The release from which `extensions` and `hasFix` were taken, if no member has the binary to measure. */
       readonly assumedOf: string | null;
     } | null;
     readonly direction: UpdateDirection;

@@ -73,14 +73,14 @@ export interface SnapFacts {
 
 export interface SnapChange {
   readonly id: string;
-  /** `ResultHandler`, `Doing`, `Do`, `Error`, `Undoing`, `BlockingRunState`, … */
+  /** The status as snapd reports it: `Done`, `Doing`, `Do`, `Error`, `Undoing`, `Hold`, … */
   readonly status: string;
   readonly summary: string;
-  /** The start time as snapd prints it. */
+  /** The change's start time as snapd prints it. */
   readonly spawn: string | null;
   /**
-   * The start time on the member's clock (epoch ms). `begun`, `ended` and `error` are present only if snapd's API
-   * responded.
+   * The change's start time on the member's clock (epoch ms). `begun`, `ended` and `error` are present only if snapd's
+   * API responded.
    */
   readonly begun?: number | null;
   readonly ended?: number | null;
@@ -124,15 +124,15 @@ export interface BinaryFacts {
 /** The snap that is staged on the member for an upgrade. Its binary is listed in `binaries` under the same revision. */
 export interface StagedFacts {
   readonly revision: string;
-  /** The version in the snap's metadata. */
+  /** The version in the staged snap's metadata. */
   readonly version: string;
-  /** Hex SHA-256 of the snap file. It is the same on all members of one architecture. */
+  /** Hex SHA-256 of the staged snap file. It is the same on all members of one architecture. */
   readonly sha256: string;
   readonly bytes: number;
   /** The base snap, such as `core24`. Null if the snap declares none. */
   readonly base: string | null;
   readonly hasBase: boolean;
-  /** The minimum snapd version that the snap requires, such as `2.75`. Null if the snap declares none. */
+  /** The minimum snapd version that the staged snap requires, such as `2.75`. Null if the snap declares none. */
   readonly snapdWanted: string | null;
   /** The member's snapd version, such as `2.68.3`. Null if snapd did not report it. */
   readonly snapd: string | null;
@@ -145,8 +145,8 @@ export interface StagedFacts {
   /** When the cluster certificate expires (epoch ms). Null if it could not be read. */
   readonly certificateUntil: number | null;
   /**
-   * The member's running kernel. `kernelWanted` is the oldest kernel that the snap's documentation supports. Each is
-   * null if unknown.
+   * The member's running kernel. `kernelWanted` is the oldest kernel that the staged snap's documentation supports.
+   * Each is null if unknown.
    */
   readonly kernel: string | null;
   readonly kernelWanted: string | null;
@@ -158,7 +158,7 @@ export interface StagedFacts {
 }
 
 interface ZfsFacts {
-  /** The ZFS module versions for which the snap ships tools, such as `2.2`. */
+  /** The ZFS module versions for which the staged snap ships tools, such as `2.2`. */
   readonly tools: readonly string[];
   /** The version of the loaded ZFS module, such as `2.1.5-1ubuntu6`. Null if none is loaded. */
   readonly module: string | null;
@@ -212,7 +212,7 @@ export interface NodeRow {
 /** The `nodes` table as read from one member. */
 export interface NodesTable {
   readonly source: 'live' | 'disk';
-  /** The time of the query or, for `disk`, the time of the dump on the member's clock. */
+  /** The time of the query or, for `disk`, the time of the database dump on the member's clock. */
   readonly at: number;
   readonly rows: readonly NodeRow[];
   /** The highest version in the `schema` table. */
@@ -259,7 +259,7 @@ export type LockFacts =
       readonly kind: 'held';
       readonly installation: string;
       readonly run: string;
-      /** The requester of the run, as a single token. */
+      /** The requester of the run that holds the lock, as one word without spaces. */
       readonly by: string;
       /** Whether the lock belongs to any run of this installation. */
       readonly isOurs: boolean;
@@ -319,7 +319,7 @@ interface AutostartRow {
  */
 export interface AutostartFacts {
   readonly rows: readonly AutostartRow[];
-  /** Whether the list was truncated. */
+  /** Whether the list of autostart instances was truncated. */
   readonly more: boolean;
 }
 
@@ -364,7 +364,7 @@ export interface MemberFacts {
    * material.
    */
   readonly clusterCertificate: string | null;
-  /** Null if the instances could not be read. */
+  /** Null if the autostart instances could not be read. */
   readonly autostart: AutostartFacts | null;
   /** False if LXD runs as a standalone server. */
   readonly clustered: boolean | null;

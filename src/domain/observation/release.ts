@@ -12,8 +12,8 @@ export interface Release {
   readonly schema: number;
   readonly localSchema: number | null;
   /**
-   * Whether the release has the downgrade fix (canonical/lxd#15314): on version skew the daemon waits and corrects its
-   * row by itself.
+   * Whether the release has LXD's downgrade fix (canonical/lxd#15314): on version skew the daemon waits and corrects
+   * its row in the nodes table by itself.
    */
   readonly hasFix: boolean;
 }
@@ -33,13 +33,13 @@ export function parseReleaseVersion(snapVersion: string): string | null {
   return match?.[1] ?? null;
 }
 
-/** What can be inferred about a release even if it is newer than the release table. */
+/** What can be inferred about a release even if it is newer than Lockstep's table of LXD releases. */
 export interface Track {
   readonly series: string;
   readonly lts: boolean;
   /**
-   * Whether the release has the downgrade fix. Later releases of a series keep the fix. Null for an unlisted release
-   * that is older than the newest listed one.
+   * Whether the release has LXD's downgrade fix (canonical/lxd#15314). Later releases of a series keep the fix. Null
+   * for an unlisted release that is older than the newest listed one.
    */
   readonly hasFix: boolean | null;
 }

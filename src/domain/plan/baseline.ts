@@ -8,7 +8,10 @@ export interface MemberTarget {
   readonly schema: number;
 }
 
-/** The targets and the pre-run state that verification compares the cluster with. */
+/**
+ * Each member's expected API extension count and schema version, and the pre-run state that verification compares the
+ * cluster with.
+ */
 export interface Baseline {
   readonly targets: readonly MemberTarget[];
   readonly databaseSchema: number;

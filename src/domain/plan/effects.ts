@@ -78,7 +78,7 @@ export interface UpgradeFacts {
 export interface RollbackTarget {
   readonly run: RunId;
   /**
-   * The highest recorded API extension count that the run's patch was meant to replace, or null if the run had no
+   * The highest recorded API extension count that the run's patch file was meant to replace, or null if the run had no
    * patch.
    */
   readonly count: number | null;

@@ -46,7 +46,7 @@ function factIfKnown<K extends PlanFact['of']>(
   about: string,
   is: Extract<PlanFact, { readonly of: K }>['is'] | null | undefined,
 ): readonly PlanFact[] {
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the value is that of its name, which the parameters say
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the parameter types tie `is` to the kind `of`
   return is === null || is === undefined ? [] : [{ of, about, is } as PlanFact];
 }
 
@@ -106,8 +106,8 @@ function collectRowFacts({ rows }: Diagnosis): readonly PlanFact[] {
 }
 
 /**
- * The healing threshold is a plan fact because the plan restores that exact value. The list is empty if no member could
- * report it.
+ * `cluster.healing_threshold` is a plan fact because the plan restores that exact value. The list is empty if no member
+ * could report it.
  */
 function collectHealingFacts({ members }: ClusterObservation): readonly PlanFact[] {
   const thresholds = members.flatMap(({ facts }) =>

@@ -74,8 +74,8 @@ export function requiresBreakGlass({ strategy, takesOver }: Pick<Plan, 'strategy
 }
 
 /**
- * Whether the plan restores the healing threshold. False if healing is off, or if the plan upgrades to an LXD version
- * without that feature.
+ * Whether the plan restores `cluster.healing_threshold`. False if healing is off, or if the plan upgrades to an LXD
+ * version without that feature.
  */
 export function restoresHealing({ stages }: Pick<Plan, 'stages'>): boolean {
   return stages.some(({ steps }) => steps.some(({ call }) => call.kind === 'healing-back'));

@@ -19,7 +19,7 @@ interface LeftoverArtifact {
 export interface PreemptedRun {
   readonly installation: string;
   readonly run: RunId;
-  /** The requester of that run, as a single token without spaces. */
+  /** The requester of the preempted run, as a single token without spaces. */
   readonly by: string;
   /** When the lock was acquired, in ms on Lockstep's clock, or null if unknown. */
   readonly since: number | null;
@@ -27,7 +27,9 @@ export interface PreemptedRun {
   readonly members: readonly MemberName[];
   /** The run's strategy, read from the file next to its lock file. Null if an older Lockstep version wrote the lock. */
   readonly planned: string | null;
-  /** The value of `cluster.healing_threshold` before that run, in seconds. Null if the run does not change it. */
+  /**
+   * The value of `cluster.healing_threshold` before the preempted run, in seconds. Null if the run does not change it.
+   */
   readonly healingS: number | null;
   /** Artifacts that the run left behind. Older plans store them as text. */
   readonly traces: readonly (string | LeftoverArtifact)[];

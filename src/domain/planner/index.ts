@@ -51,8 +51,8 @@ export function planRecovery(input: PlanInput, stepTypes: StepTraitsByKind): Pla
 }
 
 /**
- * Builds the baseline for verification: the plan's targets, plus the processes and snapd changes currently on the
- * members.
+ * Builds the baseline for verification: each member's expected API extension count and schema version, plus the
+ * processes and snapd changes currently on the members.
  */
 export function captureBaseline(input: PlanInput): Baseline {
   const context = buildPlannerContext(input);
@@ -71,7 +71,7 @@ function refuse(context: PlannerContext, reasons: readonly Reason[], instead: St
     reasons: withFindingMessages(context, reasons),
     next: {
       way: remediation,
-      isFound: context.input.diagnosis.findings.some((finding) => finding.way === remediation),
+      isFromFinding: context.input.diagnosis.findings.some((finding) => finding.way === remediation),
     },
     alternatives: listAlternatives(context, null),
   };

@@ -10,13 +10,13 @@ import type { Reason } from '../strategies/shared/reasons.ts';
 export interface RefusalNextStep {
   readonly way: FindingRemediation;
   /** The remediation comes from a finding and is displayed with the same wording. */
-  readonly isFound: boolean;
+  readonly isFromFinding: boolean;
 }
 
 export interface StrategyOption {
   readonly strategy: Strategy;
   /** The first reason that blocks the strategy, or null if it can be planned now. */
-  readonly against: RefusalParams | null;
+  readonly blocker: RefusalParams | null;
 }
 
 export type PlannerResult =

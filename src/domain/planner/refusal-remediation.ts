@@ -26,7 +26,10 @@ export interface RefusalDetails {
   readonly reasons: readonly Reason[];
   /** The recommended strategy, if it can be planned now and the user requested a different one. */
   readonly possible: Strategy | null;
-  /** The blockers of the default strategy. Used when `reasons` only say that the requested strategy does not apply. */
+  /**
+   * The blockers of the default strategy, `patch-in-place`. Used when `reasons` only say that the requested strategy
+   * does not apply.
+   */
   readonly defaultBlockers: readonly Reason[];
 }
 
@@ -81,14 +84,17 @@ function findRemediation(context: PlannerContext, { code }: Reason): FindingReme
   return findDiagnosedRemediation(context, code) ?? REMEDIATION_BUILDERS[code]?.(context) ?? null;
 }
 
-/** Returns the manual SQL only if `sql-live` could be planned. What its guards refuse is no safer when run by hand. */
+/**
+ * Returns SQL for the operator to run only if the `sql-live` strategy could be planned. SQL that its guards refuse is
+ * no safer when run by hand.
+ */
 function findManualSql(context: PlannerContext): ManualCommandParams | null {
   return STRATEGY_RULES['sql-live'].findBlockers(context).length > 0 ? null : buildManualSql(context);
 }
 
 /**
- * Suggests correcting the rows with manual SQL if that is safe, or else resolving the blocker. A waiting member
- * rewrites its own row within a minute.
+ * Suggests correcting the nodes table with manual SQL if that is safe, or else resolving whatever blocks `sql-live`. A
+ * waiting member rewrites its own row within a minute.
  */
 const suggestFixRows: RemediationBuilder = (context) => {
   const [blocked] = STRATEGY_RULES['sql-live'].findBlockers(context).filter(isAboutCluster);

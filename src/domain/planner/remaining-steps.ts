@@ -20,7 +20,7 @@ interface RemainingStepsContext extends ProbeResult {
   readonly isLeaseLost: boolean;
 }
 
-/** Facts that no step changes. */
+/** Plan facts that no step changes. */
 const FIXED_FACTS: ReadonlySet<PlanFact['of']> = new Set([
   'address',
   'architecture',
@@ -30,7 +30,7 @@ const FIXED_FACTS: ReadonlySet<PlanFact['of']> = new Set([
   'lxd-debug',
   'rows',
 ]);
-/** Facts that change only when a step installs another revision. */
+/** Plan facts that change only when a step installs another revision. */
 const BUILD_FACTS: ReadonlySet<PlanFact['of']> = new Set(['build', 'extensions', 'schema', 'extension-names']);
 
 const INSTALLS: ReadonlySet<StepKind> = new Set(['refresh', 'install-staged']);
@@ -51,8 +51,9 @@ export function findPlanMismatch(
 }
 
 /**
- * While the lease is intact, the run may continue without an unreachable member. Otherwise the other members could
- * never be restarted. The steps on the unreachable member then fail, or an approver marks them as done.
+ * While the run still holds its locks on the members, it may continue without an unreachable member. Otherwise the
+ * other members could never be restarted. The steps on the unreachable member then fail, or an approver marks them as
+ * done.
  */
 function checkMembers({ members, isLeaseLost }: RemainingStepsContext): StepMismatchParams | null {
   const unreachable = members.find(({ reachable }) => !reachable);
@@ -84,7 +85,7 @@ function checkRevisions({ run, steps, members }: RemainingStepsContext): StepMis
     const found = members.find((one) => one.member === member)?.revision ?? null;
     if (found === null || found === call.revision) continue;
     if (record.state === 'done') return { of: 'revision', member, expected: call.revision, found };
-    // Aborting a stuck change makes snapd revert to a revision that the plan does not know.
+    // Aborting a stuck snapd change makes snapd revert to a revision that the plan does not know.
     if (steps.some((step) => step.member === member && step.call.kind === 'end-change')) continue;
     const build = getStoredFacts(run.plan).find((fact) => fact.of === 'build' && fact.about === member);
     const original = build?.of === 'build' ? build.is.revision : null;
@@ -94,8 +95,8 @@ function checkRevisions({ run, steps, members }: RemainingStepsContext): StepMis
 }
 
 /**
- * Checks that the patch is still needed. LXD applies a patch file at its next start, and on a cluster that does not
- * need it the patch would cause the downtime that it is meant to fix.
+ * Checks that the planned patch file is still needed. LXD applies a patch file at its next start, and on a cluster that
+ * does not need it the patch would cause the downtime that it is meant to fix.
  */
 function checkPatch(context: RemainingStepsContext): StepMismatchParams | null {
   const { steps, members, isLeaseLost } = context;
@@ -108,7 +109,7 @@ function checkPatch(context: RemainingStepsContext): StepMismatchParams | null {
     if (found !== expected) return { of: 'extensions', member, expected, found };
   }
   if (writes.every(({ record }) => record.state === 'done')) return null;
-  // This run's own patch file explains any corrected rows and online members.
+  // This run's own patch file explains any corrected rows in the nodes table and online members.
   if (!isLeaseLost && writes.some(({ record }) => record.state !== 'pending' && record.state !== 'failed')) return null;
   const serving = hasRemaining(steps, STOPS) ? undefined : members.find(({ phase }) => phase === 'serving');
   return serving === undefined ? checkRows(context, call.patch) : { of: 'serving', member: serving.member };

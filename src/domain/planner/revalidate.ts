@@ -27,8 +27,8 @@ export type RevalidationResult =
 const FROM_DATABASE: ReadonlySet<string> = new Set(['row', 'rows', 'database-schema', 'healing']);
 
 /**
- * Whether the rows may be stale. Database dumps from crash-looping members alternate between the current state and
- * their last Raft snapshot.
+ * Whether the rows read from the nodes table may be stale. Database dumps from crash-looping members alternate between
+ * the current state and their last Raft snapshot.
  */
 export function mayRowsBeStale(diagnosis: Diagnosis): boolean {
   return diagnosis.rows?.source === 'disk' && hasUnstableMember(diagnosis);
@@ -49,7 +49,7 @@ export function revalidatePlan(approved: Plan, input: PlanInput, stepTypes: Step
 function findPlanDifference(approved: Plan, result: PlannerResult): PlanChangeParams | null {
   if (result.kind === 'refusal') {
     const [first] = result.reasons;
-    if (first === undefined) throw new Error('a refusal without a reason');
+    if (first === undefined) throw new Error('planner refusal has no reason');
     return { of: 'refused', says: first.says };
   }
   const before = stepsByKey(approved);

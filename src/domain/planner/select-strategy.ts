@@ -22,6 +22,6 @@ export function listAlternatives(context: PlannerContext, planned: Strategy | nu
   );
   return others.map((strategy) => {
     const [first] = STRATEGY_RULES[strategy].findBlockers(context);
-    return { strategy, against: first?.says ?? null };
+    return { strategy, blocker: first?.says ?? null };
   });
 }

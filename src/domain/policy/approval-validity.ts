@@ -13,11 +13,11 @@ import type { InvalidApprovalParams, InvalidationReason } from '../message-param
 export interface GivenApproval {
   readonly record: ApprovalRecord;
   /**
-   * The approver as the platform currently describes them. Null if those details were never saved, in which case the
-   * approval remains valid.
+   * The approver as the chat platform currently describes them. Null if those details were never saved, in which case
+   * the approval remains valid.
    */
   readonly person: Person | null;
-  /** The platform could not confirm the approver's groups, so `person` has none. */
+  /** The chat platform could not confirm the approver's groups, so `person` has none. */
   readonly isUnconfirmed?: boolean;
 }
 

@@ -1,12 +1,12 @@
 /**
- * Evaluates change windows (`days`, `from`, `to` and the time zone) for a timestamp that the caller provides. `days`
+ * Evaluates maintenance windows (`days`, `from`, `to` and the time zone) for a timestamp that the caller provides. `days`
  * are the days on which the window opens, so `fri 22:00–02:00` is still open on Saturday at 01:00.
  */
 import type { ChangeWindow, Weekday } from '../observation/cluster-config.ts';
+import { MINUTE_MS } from '../time/units.ts';
 
 const WEEK: readonly Weekday[] = ['sun', 'mon', 'tue', 'wed', 'thu', 'fri', 'sat'];
 const MINUTES_PER_DAY = 24 * 60;
-const MINUTE_MS = 60_000;
 
 interface LocalTime {
   readonly day: Weekday;
@@ -35,13 +35,13 @@ export function findNextOpening(window: ChangeWindow, now: number): number | nul
   // Search two weeks, because a weekly window can fall entirely within the hour that daylight saving time skips.
   for (let day = 0; day <= 14; day += 1) {
     const guess = thisMinute + (day * MINUTES_PER_DAY + from - sinceMidnight) * MINUTE_MS;
-    // Adjust for a daylight saving change in between. If the opening hour is skipped, the window opens in the following
-    // hour.
+    // Adjust for a daylight saving change between now and the opening. If the opening hour is skipped, the window opens
+    // in the following hour.
     const offsetMinutes = from - toLocalTime(window.timezone, guess).minute;
     const opening = [guess + offsetMinutes * MINUTE_MS, guess].find((at) => at > now && isWithinWindow(window, at));
     if (opening !== undefined) return opening;
   }
-  throw new Error(`the window never opens: ${JSON.stringify(window)}`);
+  throw new Error(`change window never opens: ${JSON.stringify(window)}`);
 }
 
 function toLocalTime(timezone: string, atMs: number): LocalTime {
@@ -55,7 +55,7 @@ function toLocalTime(timezone: string, atMs: number): LocalTime {
   const parts = new Map(format.formatToParts(atMs).map((part) => [part.type, part.value]));
   const weekday = parts.get('weekday')?.toLowerCase() ?? '';
   const day = WEEK.find((name) => weekday.startsWith(name));
-  if (day === undefined) throw new Error(`no weekday in ${JSON.stringify(weekday)}`);
+  if (day === undefined) throw new Error(`cannot parse weekday ${JSON.stringify(weekday)}`);
   return { day, minute: Number(parts.get('hour')) * 60 + Number(parts.get('minute')) };
 }
 

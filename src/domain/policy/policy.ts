@@ -1,6 +1,6 @@
 /**
  * Authorization for cluster actions: pure checks of a user's current identity and groups against the cluster's
- * configuration. Covers roles, the four-eyes rule, console approvals and break-glass. The change window and expiry have
+ * configuration. Covers roles, the four-eyes rule, console approvals and break-glass. The maintenance window and expiry have
  * separate checks.
  *
  * Operators and approvers can also view. If roles are omitted, the configuration makes everyone a viewer and grants
@@ -50,7 +50,10 @@ function mayOperate(person: Person, cluster: ClusterConfig): boolean {
   return isListed(cluster, person, cluster.roles.operators);
 }
 
-/** Checks only the role. `authorize` also applies the four-eyes and console rules. */
+/**
+ * Checks only the role. `authorize` also applies the rules against approving one's own request and approving from the
+ * console.
+ */
 function mayApprove(person: Person, cluster: ClusterConfig): boolean {
   return isListed(cluster, person, cluster.roles.approvers);
 }

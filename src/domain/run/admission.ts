@@ -2,7 +2,6 @@
  * Types and helpers for run admission (the transition to `running`) that the engine and the commands share. The check
  * itself is in `src/engine/admission/admit.ts`.
  */
-import type { RunId } from '../common/ids.ts';
 import { changesMember, type StepTraitsByKind } from '../plan/step-type.ts';
 import type { ApprovalCountParams } from '../message-params/access.ts';
 import type { RunEvent } from '../message-params/event-payloads.ts';
@@ -21,16 +20,8 @@ export type ApprovalScope = 'start' | 'all' | 'renewed';
 export interface ApprovalStatus {
   /** Null if the run has enough valid approvals. */
   readonly shortfall: ApprovalCountParams | null;
-  /** The run has a valid break-glass approval, so the change window does not apply. */
+  /** The run has a valid break-glass approval, so the maintenance window does not apply. */
   readonly isBreakGlass: boolean;
-}
-
-/**
- * Returns the `meta` key that stores the expiry time (ms) of the run's lease. A value of `0` means that the run has no
- * lease.
- */
-export function leaseKey(run: RunId): string {
-  return `run-held-until:${run}`;
 }
 
 /** Whether a step that changes a member was sent, whatever its outcome. */

@@ -7,8 +7,8 @@ import type { DowntimeCause } from '../message-params/plan.ts';
 import type { Run, StepRecord } from './run.ts';
 
 /**
- * A member that responded immediately may have been up earlier. Its time counts only if the wait started within this
- * many ms of the previous step.
+ * A member that responded immediately may have been up earlier. Its response time counts only if its `await-ready` step
+ * started within this many ms of the previous step.
  */
 const MAX_WAIT_GAP_MS = 3_000;
 
@@ -27,14 +27,16 @@ export function measuredDowntime({ plan, steps }: Pick<Run, 'plan' | 'steps'>): 
   return Number.isFinite(answered - stopped) && answered > stopped ? answered - stopped : null;
 }
 
-/** Returns null for a recovery, and for an upgrade planned by Lockstep 0.1.1. */
+/**
+ * Returns the planned cause of downtime. Null for a recovery, and for an upgrade planned by Lockstep 0.1.1 or earlier.
+ */
 export function expectedDowntime({ outage }: Pick<Plan, 'outage'>): DowntimeCause | null {
   return typeof outage !== 'string' && outage.code === 'upgraded' ? (outage.downtime ?? null) : null;
 }
 
 /**
  * Returns the downtime of the newest comparable run. Two runs are comparable if both restart all members without a
- * patch, and both or neither upgrade the schema.
+ * patch file, and both or neither upgrade the schema.
  */
 export function predictDowntime(plan: Plan, newestFirst: readonly Run[]): number | null {
   const comparable = newestFirst.filter(

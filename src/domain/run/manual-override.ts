@@ -2,11 +2,27 @@
  * Manual overrides: steps or a final state that a user marks as done although Lockstep did not observe them. A
  * significant override requires an approver, and the run then ends as `accepted` instead of `succeeded`.
  */
-import { listOpenSteps, type Run, type StepRecord, type OperatorDecision } from './run.ts';
+import type { MemberName, RunId } from '../common/ids.ts';
 import type { RunEvent } from '../message-params/event-payloads.ts';
 import { findStepType, type StepTraitsByKind } from '../plan/step-type.ts';
+import { listOpenSteps, type Run, type StepRecord, type OperatorDecision } from './run.ts';
 
-/** Returns the current records of the open steps that an operator decision applies to. */
+export interface ResumeRequest {
+  readonly run: RunId;
+  readonly verdict: 'retry' | 'done';
+  /** The step ID, or null for every step that failed or has an unknown outcome. */
+  readonly step: string | null;
+  readonly member: MemberName | null;
+  /** Display name of the user who made the decision. */
+  readonly by: string;
+  /**
+   * Set if the user may override only steps that the run's final verification checks again. The engine enforces this
+   * too, because a different step may be awaiting a decision by now.
+   */
+  readonly onlyLight?: true;
+}
+
+/** Returns the current records of the failed or unresolved steps that an operator decision applies to. */
 export function listDecisionSteps(run: Pick<Run, 'steps'>, { step, member }: OperatorDecision): readonly StepRecord[] {
   return listOpenSteps(run).filter(
     (one) => (step === null || one.id === step) && (member === null || one.member === member),
@@ -25,8 +41,8 @@ export function requiresApprover(
 }
 
 /**
- * Lists the significant steps that were marked as done manually, grouped by user. Empty if Lockstep observed all of
- * them itself.
+ * Lists the steps that were marked as done manually and that verification does not check again, grouped by user. Empty
+ * if Lockstep observed all of them itself.
  */
 export function listManualOverrides(
   stepTypes: StepTraitsByKind,

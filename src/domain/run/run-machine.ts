@@ -32,7 +32,7 @@ export const RUN_TRANSITIONS: Readonly<Record<RunState, readonly RunState[]>> = 
 
 /**
  * A `done` step restarts only if a check shows that it had no effect, for example when the patch file is gone but the
- * rows are unchanged.
+ * nodes table is unchanged.
  */
 export const STEP_TRANSITIONS: Readonly<Record<StepState, readonly StepState[]>> = {
   pending: ['started'],

@@ -119,7 +119,7 @@ export function listOpenSteps(run: Pick<Run, 'steps'>): readonly StepRecord[] {
 
 export interface OperatorDecision {
   readonly verdict: 'retry' | 'done';
-  /** The step ID, or null for every open step. */
+  /** The step ID, or null for every step that failed or has no known outcome. */
   readonly step: string | null;
   readonly member: MemberName | null;
 }
@@ -129,9 +129,10 @@ interface DecidableRun extends Pick<Run, 'steps'> {
 }
 
 /**
- * Whether the operator decision applies to the paused run. A named step must be open. `done` without an open step
- * accepts the cluster's current state, which requires every step to be done, because a step that never started cannot
- * have been observed. The exception is `tidy-upgrade`, which runs anyway when the run ends.
+ * Whether the operator decision applies to the paused run. A named step must be open (failed, or with no known
+ * outcome). `done` without an open step accepts the cluster's current state, which requires every step to be done,
+ * because a step that never started cannot have been observed. The exception is `tidy-upgrade`, which runs anyway when
+ * the run ends.
  */
 export function acceptsDecision(run: DecidableRun, { verdict, step, member }: OperatorDecision): boolean {
   const open = listOpenSteps(run);

@@ -2,7 +2,10 @@
 import type { PlanStage, PlanStep } from '../plan/step.ts';
 import type { Run, StepRecord, StepState } from './run.ts';
 
-/** A planned step with its record. The record is a snapshot: each commit returns a new run with new records. */
+/**
+ * A planned step with its execution record. The record is a snapshot: each write to Lockstep's database returns a new
+ * run with new records.
+ */
 export interface RunStep extends PlanStep {
   /** `id@member`, unique within a run. */
   readonly key: string;
@@ -17,7 +20,7 @@ export function listRunSteps(run: Run): readonly RunStep[] {
     stage.steps.map((step) => {
       const key = getStepKey(step);
       const record = records.get(key);
-      if (record === undefined) throw new Error(`run ${run.id} has no record of ${key}`);
+      if (record === undefined) throw new Error(`run ${run.id} has no record for step ${key}`);
       return { ...step, key, stage, record };
     }),
   );
@@ -27,12 +30,15 @@ function getStepKey({ id, member }: Pick<PlanStep, 'id' | 'member'>): string {
   return `${id}@${member}`;
 }
 
-/** A step without its record, which every commit makes stale. Read the record from the run that the commit returned. */
+/**
+ * A step without its record, which every write to Lockstep's database makes stale. Read the record from the run that
+ * the write returned.
+ */
 export type Step = Omit<RunStep, 'record'>;
 
 export function requireStepRecord(run: Run, step: Step): StepRecord {
   const found = run.steps.find(({ id, member }) => id === step.id && member === step.member);
-  if (found === undefined) throw new Error(`run ${run.id} has no record of ${step.key}`);
+  if (found === undefined) throw new Error(`run ${run.id} has no record for step ${step.key}`);
   return found;
 }
 

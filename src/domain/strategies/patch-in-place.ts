@@ -90,7 +90,7 @@ function buildPatchInPlaceStages(context: PlannerContext): readonly StageDraft[]
 
 /**
  * Lists the members that get the patch file. In a single probe a crash-looping member can appear to be waiting, so the
- * approved list is kept as long as one of its members is still crash-looping.
+ * member list of the approved plan is kept as long as one of its members is still crash-looping.
  */
 function listMembersToPatch(context: PlannerContext): readonly ReachedMember[] {
   const [approved = []] = listApprovedMembers(context, 'write-patch');

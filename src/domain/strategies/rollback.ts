@@ -1,8 +1,8 @@
 /**
  * The `rollback` strategy undoes a run that wrote a patch file. If LXD has not consumed the file, the rollback only
  * removes it, which has no impact on the cluster. Otherwise it removes any remaining copies and upgrades all members
- * together to the previous build, subject to the guards of any version change. It runs no SQL, because the inverse
- * statement would recreate the deadlock.
+ * together to the build that they had before the downgrade, subject to the guards of any version change. It runs no
+ * SQL, because the inverse statement would recreate the version skew that kept LXD from starting.
  */
 import { buildPatchHeader } from '../common/ids.ts';
 import type { PlanEffects, ExcludedMember } from '../plan/effects.ts';
@@ -73,8 +73,8 @@ function findRollbackBlockers(context: PlannerContext): readonly Reason[] {
 }
 
 /**
- * Whether the reason is only that the excluded member is unreachable, which does not block the rollback. Any other
- * unreachable member does.
+ * Whether the refusal reason is only that the dead member excluded by the original run is unreachable, which does not
+ * block the rollback. Any other unreachable member does.
  */
 function isOnlyExcludedUnreachable(
   context: PlannerContext,
@@ -87,7 +87,7 @@ function isOnlyExcludedUnreachable(
 
 function buildRollbackStages(context: PlannerContext): readonly StageDraft[] {
   const undo = context.input.undo ?? null;
-  // The removal step runs on every member, to assert that no patch file remains.
+  // The `remove-patch` step runs on every member, to assert that no patch file remains.
   const removal =
     undo !== null && listUnconsumedPatchMembers(context).length > 0 ? [buildRemovePatchStage(context, undo.run)] : [];
   return isFileRemovalOnly(context)
@@ -137,7 +137,7 @@ function resolveRollbackChange(context: PlannerContext): VersionChangeResult {
 
 function requireRollbackChange(context: PlannerContext): VersionChange {
   const result = resolveRollbackChange(context);
-  if (result.kind === 'unknown') throw new Error(`a rollback was planned without a build: ${result.reason.of}`);
+  if (result.kind === 'unknown') throw new Error(`rollback was planned without a target build: ${result.reason.of}`);
   return result.change;
 }
 

@@ -122,7 +122,10 @@ function buildSqlLiveTargets(context: PlannerContext): PlannedTargets {
   return withCurrentSchema(context, listCorrectedTargets(context));
 }
 
-/** The guards ensure that every corrected row has the same schema version as the database. */
+/**
+ * This strategy's guards ensure that every corrected row of the nodes table has the same schema version as the
+ * database.
+ */
 function listCorrectedTargets(context: PlannerContext): readonly MemberTarget[] {
   const { binary } = context;
   if (binary === null) {

@@ -52,7 +52,10 @@ function buildStopPatchStartStages(context: PlannerContext): readonly StageDraft
   ]);
 }
 
-/** Includes members that are already stopped, because socket activation could start LXD in the middle of the backup. */
+/**
+ * Includes members that are already stopped if their snap's stop script handles a daemon that is not ready, because
+ * socket activation could start LXD in the middle of the backup.
+ */
 function listMembersToStop(context: PlannerContext): readonly ReachedMember[] {
   return context.reached.filter(({ phase, facts }) => phase !== 'stopped' || facts.stopKnowsCrashed === true);
 }

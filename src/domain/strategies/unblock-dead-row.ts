@@ -5,7 +5,7 @@
  *
  * The patch file is written to every surviving member. With one voter gone, the rest need each other for a majority,
  * and a member without its own file could exit during another member's transaction. The members may apply the file at
- * different times, and the statement's guard makes all but the first a no-op.
+ * different times, and the SQL statement's `WHERE` condition makes all but the first a no-op.
  */
 import type { PatchParams } from '../codes/step-kinds.ts';
 import { isSkewFailure, findNewestFatal, getWaitReason } from '../diagnosis/log-analysis.ts';
@@ -131,8 +131,8 @@ function guardSchemas(context: PlannerContext): readonly Reason[] {
 }
 
 /**
- * Refuses if a surviving member's row is incorrect too. Those rows need a regular patch or an upgrade of all members
- * instead.
+ * Refuses if a surviving member's row in the nodes table is incorrect, not only the dead member's. Those rows need a
+ * regular patch or an upgrade of all members instead.
  */
 function guardOtherRows(context: PlannerContext): readonly Reason[] {
   const extensions = context.binary?.extensions ?? null;
@@ -145,8 +145,8 @@ function guardOtherRows(context: PlannerContext): readonly Reason[] {
 }
 
 /**
- * Every surviving member must report that another row blocks it, in the direction in which the dead member's row
- * differs.
+ * Every surviving member's log must show that another member's recorded version blocks its start, in the same direction
+ * (newer or older) in which the dead member's row in the nodes table differs.
  */
 function guardCause(context: PlannerContext): readonly Reason[] {
   const isRaising = raisesDeadRow(context);

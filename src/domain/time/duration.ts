@@ -4,14 +4,15 @@
  * and time parsing.
  */
 import { err, ok, type Result } from '../common/result.ts';
+import { DAY_MS, HOUR_MS } from './units.ts';
 
 const INVALID_DURATION: DurationError = { of: 'no-span' };
 
 /** Units in the order in which they must appear, largest first: `1 d 2 h 30 min`. */
 const UNITS: readonly { readonly names: RegExp; readonly ms: number }[] = [
   { names: /^w(?:ks?|eeks?)?$/, ms: 604_800_000 },
-  { names: /^d(?:ays?)?$/, ms: 86_400_000 },
-  { names: /^h(?:rs?|ours?)?$/, ms: 3_600_000 },
+  { names: /^d(?:ays?)?$/, ms: DAY_MS },
+  { names: /^h(?:rs?|ours?)?$/, ms: HOUR_MS },
   { names: /^m(?:ins?|inutes?)?$/, ms: 60_000 },
   { names: /^s(?:ecs?|econds?)?$/, ms: 1000 },
   { names: /^ms(?:ecs?)?$|^milliseconds?$/, ms: 1 },

@@ -5,8 +5,8 @@
  */
 import { err, ok, type Result } from '../common/result.ts';
 import { parseDuration, type TimeError } from './duration.ts';
+import { DAY_MS } from './units.ts';
 
-const DAY_MS = 86_400_000;
 const MONTHS = [
   'january',
   'february',
@@ -134,8 +134,8 @@ function parseDay(text: string, context: DateContext): Result<number, TimeError>
 }
 
 /**
- * Among the candidate days, returns the first on which the time is still in the future, or the last on which it has
- * passed, depending on `direction`.
+ * Among the candidate days, returns the first on which the parsed time of day is still in the future, or the last on
+ * which it has passed, depending on `direction`.
  */
 function pickNearestDay({ now, timeOfDayMs, direction }: DateContext, dayAt: (step: number) => number): number {
   const days = [-1, 0, 1].map(dayAt);

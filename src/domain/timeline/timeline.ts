@@ -109,7 +109,7 @@ export interface NewTimelineEntry extends TimelineExtras {
   readonly actor: string;
   /** One or two sentences. */
   readonly text: string;
-  /** Member output or a quoted message, at most 2 kB. Untrusted. */
+  /** Output from a member or a quoted chat message, at most 2 kB. Untrusted. */
   readonly evidence: string | null;
 }
 

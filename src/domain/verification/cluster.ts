@@ -1,6 +1,7 @@
 /**
  * Cluster-level verification: the database has the planned schema, each member has the expected status, and heartbeats
- * continue after all members are ready. Matching rows and an ONLINE status alone do not prove recovery.
+ * continue after all members are ready. Matching rows in the nodes table and an ONLINE status alone do not prove
+ * recovery.
  */
 import type { MemberName } from '../common/ids.ts';
 import type { MemberTarget } from '../plan/baseline.ts';
@@ -36,10 +37,13 @@ function checkSchema({ plan, diagnosis }: VerificationInput): readonly UnmetCond
   ];
 }
 
-/** Every member that can read the live database must report the original healing threshold. */
-function checkHealing({ plan, observation, settingsAreBack }: VerificationInput): readonly UnmetCondition[] {
+/**
+ * Every member that can read the live database must report the value that `cluster.healing_threshold` had before the
+ * run.
+ */
+function checkHealing({ plan, observation, areSettingsRestored }: VerificationInput): readonly UnmetCondition[] {
   const wanted = plan.healingS;
-  if (wanted === undefined || settingsAreBack !== true || !restoresHealing(plan)) return [];
+  if (wanted === undefined || areSettingsRestored !== true || !restoresHealing(plan)) return [];
   const thresholds = observation.members.flatMap(({ facts }) =>
     facts?.nodes?.source === 'live' && facts.settings !== null ? [facts.settings.healingThresholdS ?? 0] : [],
   );
@@ -49,8 +53,8 @@ function checkHealing({ plan, observation, settingsAreBack }: VerificationInput)
 }
 
 /**
- * An excluded member is not probed, so only its row is checked. The row must have the planned value, which shows that
- * the member has not rewritten it.
+ * A dead member that the plan excludes is not probed, so only its row in the nodes table is checked. The row must have
+ * the planned value, which shows that the member has not rewritten it.
  */
 function checkExcludedMember({ plan, diagnosis }: VerificationInput): readonly UnmetCondition[] {
   const { givenUp } = plan;
@@ -61,8 +65,9 @@ function checkExcludedMember({ plan, diagnosis }: VerificationInput): readonly U
 }
 
 /**
- * Every member's cluster list must show the target as `Online`, or as `Evacuated` if its row says so. LXD 5.21.4 and
- * later list all members as `Blocked` while rows differ, which is expected after `sql-live` on mixed binaries.
+ * Every member's cluster list must show the verified member as `Online`, or as `Evacuated` if its row in the nodes
+ * table says so. LXD 5.21.4 and later list all members as `Blocked` while rows differ, which is expected after
+ * `sql-live` on mixed binaries.
  */
 function checkStatus(
   { plan, observation, diagnosis }: VerificationInput,

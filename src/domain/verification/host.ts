@@ -52,7 +52,7 @@ function isRefreshed({ plan }: VerificationInput, member: MemberName): boolean {
   );
 }
 
-/** Whether snapd itself reverted the revision change, after which the step retries it. */
+/** Whether snapd itself reverted the revision change, after which the run's refresh or install step retries it. */
 function isUndone({ status, summary }: SnapChange): boolean {
   return (status === 'Error' || status === 'Undone') && REVISION_CHANGE_SUMMARY.test(summary);
 }

@@ -11,8 +11,8 @@ import type { UnmetCondition } from './types.ts';
 type LxcfsRecord = Baseline['lxcfs'][number];
 
 /**
- * Records the LXCFS processes that the running containers depend on. If the mapping is unknown, records the process
- * that LXD started last.
+ * Records the LXCFS processes that the running containers depend on. If it is unknown which container uses which
+ * process, records the LXCFS process that LXD started last.
  */
 export function captureLxcfs(member: MemberName, { instances, lxcfsPid }: MemberFacts): readonly LxcfsRecord[] {
   const serves = new Map<number, number[]>();

@@ -1,6 +1,7 @@
 /**
  * Daemon-level verification of one member: LXD is ready, runs as a new process if the plan restarted it, can read the
- * database, and is not restarting. Its row, running daemon and installed binary must have the same API extension count.
+ * database, and is not restarting. Its row in the nodes table, running daemon and installed binary must have the same
+ * API extension count.
  */
 import type { MemberAssessment } from '../diagnosis/types.ts';
 import type { MemberFacts } from '../observation/observation.ts';
@@ -42,7 +43,10 @@ function checkProcess({ input, target, facts }: MemberCheckInput): readonly Unme
   return now === before ? [{ code: 'old-process', member, lasting: true }] : [];
 }
 
-/** Checks the row as this member itself reads it from the live database, not as another member reports it. */
+/**
+ * Checks the member's row in the nodes table as the member itself reads it from the live database, not as another
+ * member reports it.
+ */
 function checkRow({ target, facts }: MemberCheckInput): readonly UnmetCondition[] {
   const { member, extensions, schema } = target;
   const table = facts.nodes;

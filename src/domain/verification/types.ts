@@ -13,7 +13,7 @@ export interface StartRecord {
   readonly pids: Readonly<Record<string, number | null>>;
 }
 
-/** Data accumulated from all probes since the last step. */
+/** Data accumulated from all probes since the run's last step. */
 export interface VerifyHistory {
   readonly start: StartRecord;
   /** Start time of the first probe that found every member ready, or null until then. */
@@ -40,5 +40,5 @@ export interface VerificationInput {
   /** The history, already updated with `observation`. */
   readonly history: VerifyHistory;
   /** The settings that the run changed temporarily have been restored, so they are verified too. */
-  readonly settingsAreBack?: boolean;
+  readonly areSettingsRestored?: boolean;
 }

@@ -9,8 +9,8 @@ import type { MemberName } from '../common/ids.ts';
 
 export interface Alert {
   /**
-   * A deduplication key made of the kind and the members. It stays the same across probes even if the finding's numbers
-   * change.
+   * A deduplication key made of the finding's kind and members. It stays the same across probes even if the finding's
+   * numbers change.
    */
   readonly key: string;
   readonly kind: FindingKind;
@@ -113,7 +113,10 @@ function detectRollingRefresh(
   return { waiting: waiting.map(({ member }) => member), waitingFor: behind.map(({ member }) => member) };
 }
 
-/** Returns whether the member has fewer API extensions than its own row records, which an upgrade never causes. */
+/**
+ * Returns whether the member has fewer API extensions than its own row in the nodes table records, which an upgrade
+ * never causes.
+ */
 function isBelowRow({ installed, row }: MemberAssessment): boolean {
   return installed !== null && row !== null && row.state !== 'pending' && installed.extensions < row.apiExtensions;
 }

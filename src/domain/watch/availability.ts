@@ -13,8 +13,8 @@ interface Period {
 }
 
 export interface AvailabilityHistory {
-  readonly inStepMs: number;
-  readonly outMs: number;
+  readonly healthyMs: number;
+  readonly unhealthyMs: number;
   readonly unknownMs: number;
   /** Oldest first. */
   readonly outages: readonly Period[];
@@ -24,7 +24,7 @@ export interface AvailabilityHistory {
 
 export interface HistoryOptions extends Period {
   /** The time of the last probe (epoch ms), or null if there was none. */
-  readonly seenUntil: number | null;
+  readonly lastProbeAt: number | null;
   readonly members: readonly string[];
 }
 
@@ -45,8 +45,8 @@ export function computeHistory(entries: readonly TimelineEntry[], options: Histo
   }
   if (to > at) appendPeriod(periods[getHealth(replay, options.members)], { from: at, to });
   return {
-    inStepMs: sumDurations(periods['in-step']),
-    outMs: sumDurations(periods.out),
+    healthyMs: sumDurations(periods['in-step']),
+    unhealthyMs: sumDurations(periods.out),
     unknownMs: sumDurations(periods.unknown),
     outages: periods.out,
     revisions: entries.filter(
@@ -59,8 +59,8 @@ export function computeHistory(entries: readonly TimelineEntry[], options: Histo
  * Returns the fraction of the observed time during which the cluster was healthy, from 0 to 1. Null if nothing was
  * observed.
  */
-export function computeAvailability({ inStepMs, outMs }: AvailabilityHistory): number | null {
-  return inStepMs + outMs === 0 ? null : inStepMs / (inStepMs + outMs);
+export function computeAvailability({ healthyMs, unhealthyMs }: AvailabilityHistory): number | null {
+  return healthyMs + unhealthyMs === 0 ? null : healthyMs / (healthyMs + unhealthyMs);
 }
 
 type Health = 'in-step' | 'out' | 'unknown';
@@ -86,7 +86,7 @@ function getHealth({ states, findings, openGaps }: ReplayState, members: readonl
 }
 
 /** Returns the state changes in chronological order. Changes with the same time stay in recording order. */
-function listChanges(entries: readonly TimelineEntry[], { seenUntil }: HistoryOptions): readonly Change[] {
+function listChanges(entries: readonly TimelineEntry[], { lastProbeAt }: HistoryOptions): readonly Change[] {
   const lastChangeAt = new Map<string, number>();
   const changes = withoutRepeats(entries).flatMap((entry) => {
     const entryChanges = toChanges(entry, lastChangeAt);
@@ -96,7 +96,7 @@ function listChanges(entries: readonly TimelineEntry[], { seenUntil }: HistoryOp
       : entryChanges;
   });
   const finalGap = [
-    { at: seenUntil ?? Number.NEGATIVE_INFINITY, apply: (replay: ReplayState): void => void (replay.openGaps += 1) },
+    { at: lastProbeAt ?? Number.NEGATIVE_INFINITY, apply: (replay: ReplayState): void => void (replay.openGaps += 1) },
   ];
   return [...changes, ...finalGap].toSorted((a, b) => a.at - b.at);
 }

@@ -4,13 +4,14 @@
  * until it clears. It counts as cleared only if every member responded.
  */
 import type { MemberName } from '../common/ids.ts';
+import { DAY_MS } from '../time/units.ts';
 import type { Assessment, Alert } from './assessment.ts';
 import type { Suspicion, WatchState } from './watch-state.ts';
 
 /** How long upgraded members may wait for the others during a rolling refresh before the refresh counts as stuck. */
 export const REFRESH_GRACE_MS = 10 * 60_000;
 /** A warning that recurs within this time is not reported again. */
-const WARNING_DEDUP_MS = 86_400_000;
+const WARNING_DEDUP_MS = DAY_MS;
 
 export interface StuckRefresh {
   readonly waiting: readonly MemberName[];
@@ -22,7 +23,7 @@ export type WatchNotification =
   | {
       readonly kind: 'trouble';
       /** The new alerts, most severe first. Never empty. */
-      readonly troubles: readonly Alert[];
+      readonly alerts: readonly Alert[];
       /** The time of the last healthy probe. The problem began between this time and `badSince`. */
       readonly lastGood: number | null;
       readonly badSince: number;
@@ -45,7 +46,7 @@ export interface WatchConditions {
 
 export interface WatchDecision {
   readonly state: WatchState;
-  readonly words: readonly WatchNotification[];
+  readonly notifications: readonly WatchNotification[];
   /** Whether to probe again soon, to confirm something that was observed for the first time. */
   readonly again: boolean;
 }
@@ -84,32 +85,32 @@ function handleAlerts(before: WatchState, assessment: Assessment, { quiet }: Wat
   const stuck = findStuckRefresh(before, assessment);
   const badSince = before.badSince ?? (stuck === null ? assessment.at : assessment.at - stuck.forMs);
   const state = { ...before, badSince, goodSince: null };
-  if (fresh.length === 0) return { state: { ...state, suspicion: null }, words: [], again: false };
+  if (fresh.length === 0) return { state: { ...state, suspicion: null }, notifications: [], again: false };
   // Ignore problems that are observed during a run, because the run itself may cause them.
-  if (quiet === 'run') return { state: { ...state, suspicion: null }, words: [], again: false };
+  if (quiet === 'run') return { state: { ...state, suspicion: null }, notifications: [], again: false };
   const isConfirmed = stuck !== null || (before.suspicion !== null && confirmsSuspicion(before.suspicion, fresh));
   if (isConfirmed && quiet === null) {
     const notified = [...new Set([...before.told, ...assessment.out.map(({ key }) => key)])];
     const notification: WatchNotification = {
       kind: 'trouble',
-      troubles: fresh,
+      alerts: fresh,
       lastGood: before.lastGood,
       badSince,
       stuck,
       anyServes: assessment.anyServes,
     };
-    return { state: { ...state, told: notified, suspicion: null }, words: [notification], again: false };
+    return { state: { ...state, told: notified, suspicion: null }, notifications: [notification], again: false };
   }
   return {
     state: { ...state, suspicion: updateSuspicion(before.suspicion, fresh, assessment.at) },
-    words: [],
+    notifications: [],
     again: !isConfirmed,
   };
 }
 
 /**
- * Returns whether the new alerts confirm the suspected problem. Symptoms can change between probes, so a shared member
- * is enough.
+ * Returns whether the new alerts confirm a problem that an earlier probe observed but that is not confirmed yet.
+ * Symptoms can change between probes, so a shared member is enough.
  */
 function confirmsSuspicion(suspicion: Suspicion, fresh: readonly Alert[]): boolean {
   return fresh.some(
@@ -137,25 +138,30 @@ function handleNoAlerts(
   { quiet, isMitigated }: WatchConditions,
 ): WatchDecision {
   const isHealthy = assessment.complete && assessment.out.length === 0 && assessment.rolling === null;
-  if (!isHealthy) return { state: before, words: [], again: false };
+  if (!isHealthy) return { state: before, notifications: [], again: false };
   const flaps = before.flaps + (before.suspicion === null ? 0 : 1);
   const state = { ...before, suspicion: null, flaps, lastGood: assessment.at };
   if (before.told.length === 0 && !isMitigated) {
-    return { state: { ...state, badSince: null, goodSince: null }, words: [], again: false };
+    return { state: { ...state, badSince: null, goodSince: null }, notifications: [], again: false };
   }
-  if (quiet === 'run') return { state: { ...state, goodSince: null }, words: [], again: false };
-  if (before.goodSince === null) return { state: { ...state, goodSince: assessment.at }, words: [], again: true };
-  if (quiet === 'muted') return { state, words: [], again: false };
+  if (quiet === 'run') return { state: { ...state, goodSince: null }, notifications: [], again: false };
+  if (before.goodSince === null)
+    return { state: { ...state, goodSince: assessment.at }, notifications: [], again: true };
+  if (quiet === 'muted') return { state, notifications: [], again: false };
   const notification: WatchNotification = {
     kind: 'over',
     badSince: before.told.length === 0 ? null : before.badSince,
     goodSince: before.goodSince,
   };
-  return { state: { ...state, told: [], badSince: null, goodSince: null }, words: [notification], again: false };
+  return {
+    state: { ...state, told: [], badSince: null, goodSince: null },
+    notifications: [notification],
+    again: false,
+  };
 }
 
 function withWarnings(
-  { state, words, again }: WatchDecision,
+  { state, notifications, again }: WatchDecision,
   assessment: Assessment,
   isSuppressed: boolean,
 ): WatchDecision {
@@ -171,7 +177,7 @@ function withWarnings(
       hinted: unconfirmed,
       warned: { ...warned, ...Object.fromEntries(due.map(({ key }) => [key, null])) },
     },
-    words: due.length === 0 ? words : [...words, { kind: 'warning', warnings: due }],
+    notifications: due.length === 0 ? notifications : [...notifications, { kind: 'warning', warnings: due }],
     again: again || (isFirst && !isSuppressed),
   };
 }

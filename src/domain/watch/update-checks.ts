@@ -6,11 +6,12 @@
 import type { MemberName } from '../common/ids.ts';
 import type { ClusterObservation, SnapFacts } from '../observation/observation.ts';
 import type { AvailableUpdate, UpdateCheckResult } from '../observation/snap-updates.ts';
+import { HOUR_MS } from '../time/units.ts';
 
 /** The interval between update checks for one channel. snapd queries the snap store equally often. */
-const CHECK_INTERVAL_MS = 6 * 3_600_000;
+const CHECK_INTERVAL_MS = 6 * HOUR_MS;
 /** The retry interval after a failed update check. */
-const RETRY_INTERVAL_MS = 3_600_000;
+const RETRY_INTERVAL_MS = HOUR_MS;
 
 export interface UpdateCheckRecord {
   /** The member's channel and revision at the time of the check. The result is valid only while both are unchanged. */

@@ -37,14 +37,17 @@ interface UpdateCounts {
   readonly hasFix: boolean | null;
   /** The release that matches both the build's version and its API extension count. Null if none does. */
   readonly release: string | null;
-  /** Whether the values were measured in the binary on a member, rather than taken from the release table. */
+  /**
+   * Whether `extensions` and `schema` were measured in the binary on a member, rather than taken from Lockstep's table
+   * of LXD releases.
+   */
   readonly isMeasured: boolean;
 }
 
 export interface UpdateFindingInput {
   readonly observation: ClusterObservation;
   readonly diagnosis: Diagnosis;
-  readonly memory: UpdateCheckState;
+  readonly updateChecks: UpdateCheckState;
   readonly releases: ReleaseTable;
 }
 
@@ -59,7 +62,7 @@ export interface UpdateFinding {
 
 export function listUpdateFindings(input: UpdateFindingInput): readonly UpdateFinding[] {
   return groupByChannel(input.observation).flatMap((group) => {
-    const update = findLatestUpdate(input.memory, group);
+    const update = findLatestUpdate(input.updateChecks, group);
     if (update === null) return [];
     const outdated = group.flatMap((one): readonly OutdatedMember[] => {
       const assessed = input.diagnosis.members.find(({ member }) => member === one.member);
@@ -76,8 +79,8 @@ function buildUpdateKey({ from, revision }: ReportedUpdate): string {
 }
 
 /**
- * Returns the most recently reported update in the group. An "up to date" result is ignored, because it applies only to
- * the queried member.
+ * Returns the most recently reported update among members with the same channel and architecture. An "up to date"
+ * result is ignored, because it applies only to the queried member.
  */
 function findLatestUpdate(state: UpdateCheckState, group: readonly TrackingMember[]): ReportedUpdate | null {
   const updates = group.flatMap((from): readonly ReportedUpdate[] => {
@@ -91,7 +94,7 @@ function findLatestUpdate(state: UpdateCheckState, group: readonly TrackingMembe
 
 /**
  * Returns the update's API extension count and schema version: measured on a member that has the same build, or else
- * from the release table. Null if neither is available.
+ * from Lockstep's table of LXD releases. Null if neither is available.
  */
 function findUpdateCounts(
   { observation, releases }: UpdateFindingInput,

@@ -3,7 +3,7 @@
  * recovery after a crash, restore or takeover. A run is admitted if its approvals are valid, it holds the lease, and
  * its remaining steps are still valid according to a fresh probe.
  *
- * Acquiring a lease also requires an open change window. A run that lost its lease needs a new approval too. A run with
+ * Acquiring a lease also requires an open maintenance window. A run that lost its lease needs a new approval too. A run with
  * an intact lease may finish outside the window, so that a change is not left half done.
  *
  * No step is sent without a granted lease, and only this module grants a new one (enforced by
@@ -38,13 +38,13 @@ import { saveRunStart } from './start-record.ts';
 export type Admission =
   | { readonly kind: 'admitted'; readonly run: Run }
   | AdmissionDenial
-  /** The process is shutting down, or the run's state changed during the check. */
+  /** The process is shutting down, or the run's state changed during the admission check. */
   | { readonly kind: 'interrupted'; readonly run: Run };
 
 export interface AdmissionRequest {
   /** Builds the timeline entry for the commit that moves the run to `running`. */
   readonly entry: () => NewTimelineEntry;
-  /** Called after the check has passed and before the run moves to `running`. */
+  /** Called after the admission check has passed and before the run moves to `running`. */
   readonly onPassed?: () => Promise<void>;
 }
 
@@ -84,7 +84,8 @@ async function checkContinuation(context: RunContext, run: Run): Promise<Admissi
   const lease = await confirmLease(context, run);
   if (lease.kind === 'refused') return deny('retry', ...lease.reasons);
   if (lease.kind === 'held') return checkIntactLease(context, run, lease);
-  // If the previous process died between releasing the lease and recording the outcome, no steps remain to be sent.
+  // If a previous Lockstep process died between releasing the lease and recording the run's outcome, no steps remain to
+  // be sent.
   const wasEnding = run.state === 'running' && run.steps.every(({ state }) => state === 'done');
   if (wasEnding && lease.reasons.every(({ code }) => code === 'marker-gone')) {
     return checkNewLease(context, run, () => checkPermission(context, run, { scope: 'all', at: 'any-time' }));

@@ -1,5 +1,5 @@
 /**
- * The part of the admission check that contacts no member: approvals, the change window, and the plan's integrity and
+ * The part of the admission check that contacts no member: approvals, the maintenance window, and the plan's integrity and
  * age.
  */
 import { computePlanDigest } from '../../domain/plan/digest.ts';
@@ -15,7 +15,7 @@ import type { RunContext } from '../run-context.ts';
 const MAX_START_DELAY_MS = 5 * 60_000;
 
 /**
- * Returns null if the approvals are valid and the change window is open at `at`. A break-glass approval bypasses the
+ * Returns null if the approvals are valid and the maintenance window is open at `at`. A break-glass approval bypasses the
  * window.
  */
 export async function checkPermission(

@@ -17,14 +17,14 @@ import type { RunContext } from '../run-context.ts';
 
 const PROBE_INTERVAL_MS = 2_000;
 /**
- * How long a difference may be transient. A crash-looping member fails every few seconds, or once a minute on a busy
- * host, and can appear to be in another state in between.
+ * How long a difference between the plan and the cluster may be transient. A crash-looping member fails every few
+ * seconds, or once a minute on a busy host, and can appear to be in another state in between.
  */
 const TRANSIENT_MS = 90_000;
 
 export interface PlanDifference {
   readonly what: RunEvent;
-  /** A key that identifies the same difference across probes, regardless of its details. */
+  /** A key that identifies the same difference between plan and cluster across probes, regardless of its details. */
   readonly topic: string;
   /** Another probe could give a different result. */
   readonly mayBeTransient: boolean;
@@ -36,8 +36,8 @@ export type PlanCheck =
   | { readonly kind: 'draining' };
 
 /**
- * Returns a predicate that confirms a difference once two consecutive probes report it. A possibly transient difference
- * is confirmed only after `TRANSIENT_MS`.
+ * Returns a predicate that confirms a difference between the plan and the cluster once two consecutive probes report
+ * it. A possibly transient difference is confirmed only after `TRANSIENT_MS`.
  */
 export function createDifferenceFilter({ deps }: RunContext): (difference: PlanDifference) => boolean {
   const until = deps.clock.monotonicMs() + TRANSIENT_MS;
@@ -53,7 +53,7 @@ export async function waitBetweenProbes({ deps, draining }: RunContext): Promise
   await deps.timers.sleep(PROBE_INTERVAL_MS, draining);
 }
 
-/** Probes repeatedly until the plan is valid or a difference is confirmed. */
+/** Probes repeatedly until the plan is valid or a difference between the plan and the cluster is confirmed. */
 export async function checkPlan(
   context: RunContext,
   run: Run,
@@ -100,14 +100,17 @@ export function findDifference(
 }
 
 /**
- * Treats an unresponsive member as a difference, because without its lock file other installations cannot see the lease
- * there.
+ * Treats an unresponsive member as a difference from the plan, because without its lock file other installations cannot
+ * see the run's lease there.
  */
 export function toUnresponsiveDifference([member]: readonly MemberName[]): PlanDifference | null {
   return member === undefined ? null : { what: { code: 'silent', member }, topic: member, mayBeTransient: true };
 }
 
-/** Stores a refusal as formatted text, because the structure of its params may change between Lockstep versions. */
+/**
+ * Converts a plan change to a run event. A planner refusal is stored as formatted text, because the structure of its
+ * params may change between Lockstep versions.
+ */
 function toChangeEvent(changed: PlanChangeParams): RunEvent {
   return changed.of === 'refused' ? { code: 'text', text: formatPlanChange(changed) } : { code: 'changed', changed };
 }

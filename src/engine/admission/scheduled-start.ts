@@ -33,7 +33,7 @@ export async function awaitStart(context: RunContext): Promise<boolean> {
   const { deps, draining, id } = context;
   while (!draining.aborted) {
     const remainingMs = await pollTimeUntilStart(context).catch((cause: unknown) => {
-      deps.log.warn('a run that waits for its time could not be read', { run: id, why: String(cause) });
+      deps.log.warn('cannot read scheduled run', { run: id, why: String(cause) });
       return POLL_INTERVAL_MS;
     });
     if (remainingMs === null || remainingMs <= 0) return remainingMs !== null;
@@ -51,7 +51,7 @@ async function pollTimeUntilStart(context: RunContext): Promise<number | null> {
   return remainingMs;
 }
 
-/** Posts the reminder once, unless the run was approved less than an hour before its start. */
+/** Posts a reminder of the scheduled start once, unless the run was approved less than an hour before its start. */
 async function remindIfNeeded(context: RunContext, run: Run): Promise<void> {
   const { deps, journal } = context;
   const { id, plan, approvals } = run;

@@ -6,6 +6,7 @@ import { z } from 'zod';
 import type { Baseline } from '../../domain/plan/baseline.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { StartRecord } from '../../domain/verification/index.ts';
+import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { Store } from '../../ports/store.ts';
 import { requireMemberName } from '../../domain/common/ids.ts';
 import { parseJson } from '../../domain/common/json.ts';
@@ -15,18 +16,18 @@ export interface RunStart extends StartRecord {
 }
 
 export async function saveRunStart(store: Store, run: Run, start: RunStart): Promise<void> {
-  await store.setMeta(metaKey(run), JSON.stringify(start));
+  await store.setMeta(META_KEYS.runStart(run.id), JSON.stringify(start));
 }
 
 /**
- * Loads the saved start state. Falls back to the plan's baseline for runs from older Lockstep versions, which did not
- * save one.
+ * Loads the members' state as saved when the run started. Falls back to the plan's baseline for runs from older
+ * Lockstep versions, which did not save one.
  */
 export async function loadRunStart(store: Store, run: Run): Promise<RunStart> {
-  const text = await store.getMeta(metaKey(run));
+  const text = await store.getMeta(META_KEYS.runStart(run.id));
   if (text === null) return { baseline: run.plan.baseline, heartbeats: {}, pids: {} };
   const start = RUN_START_SCHEMA.safeParse(parseJson(text));
-  if (!start.success) throw new Error(`what was kept of the start of ${run.id} is damaged`, { cause: start.error });
+  if (!start.success) throw new Error(`saved start state of run ${run.id} is corrupt`, { cause: start.error });
   return start.data;
 }
 
@@ -46,7 +47,3 @@ const RUN_START_SCHEMA = z.looseObject({
   heartbeats: BY_MEMBER,
   pids: BY_MEMBER,
 });
-
-function metaKey({ id }: Run): string {
-  return `run-start:${id}`;
-}

@@ -92,7 +92,7 @@ async function sendUnlessDone(
 
 /**
  * Performs the final cleanup on the members, whatever the run's outcome, and returns what could not be removed. The
- * locks are released last, so that no other installation can interfere.
+ * run's locks are released last, so that no other installation can interfere.
  */
 export async function releaseMembers(context: RunContext, run: Run): Promise<readonly RunEvent[]> {
   return [...(await cleanUpUpgrade(context, run)), ...(await releaseLease(context, run))];

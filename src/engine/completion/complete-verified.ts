@@ -65,7 +65,10 @@ export async function completeVerifiedRun(
   return transition.run;
 }
 
-/** Builds the verification summary, including the required follow-up for an excluded member. */
+/**
+ * Builds the verification summary. If the plan excluded a dead member, the summary says what the operator must still do
+ * about it.
+ */
 function buildVerifiedSummary({ cluster }: RunContext, { plan }: Run, holdsRefreshes: boolean): readonly RunEvent[] {
   const ready = plan.baseline.targets.length;
   if (ready === 0) return [{ code: 'only-file-gone' }];
@@ -88,8 +91,8 @@ function buildSideNotes(plan: Plan, { observation, diagnosis }: RunSnapshot): re
 }
 
 /**
- * Reports a problem that remains after the run. For example, `sql-live` on mixed binaries succeeds but leaves version
- * skew, which needs another run.
+ * Reports a problem that remains after the run. For example, the `sql-live` strategy succeeds on members with different
+ * LXD versions but leaves version skew, which needs another run.
  */
 function reportRemainingProblem({ givenUp }: Plan, { findings }: RunSnapshot['diagnosis']): readonly RunEvent[] {
   const open = findings.find(({ kind, severity }) => severity !== 'info' && !isAdvisory(kind));

@@ -1,6 +1,6 @@
 /**
- * Applies a run's outcome: cleans up on the members, then commits the new state with the reason, any unreverted changes
- * and the next command.
+ * Applies a run's outcome: cleans up on the members, then commits the run's new state with the reason, any unreverted
+ * changes and the command that the operator should run next.
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
@@ -82,7 +82,10 @@ export function explainDenial({ remedy, why }: AdmissionDenial): readonly RunEve
   return remedy === 'approval' || remedy === 'new-approval' ? [{ code: 'needs-approval' }, ...why] : why;
 }
 
-/** Returns the next step after a denial. `retry` is the resume request to execute once the run is approved. */
+/**
+ * Returns what the operator should do after admission was denied. `retry` is the resume request to execute once the run
+ * is approved.
+ */
 export function getNextStepAfterDenial(
   run: Run,
   { remedy }: AdmissionDenial,
@@ -97,8 +100,8 @@ export function getNextStepAfterDenial(
 export async function endAsStale(context: RunContext, run: Run, why: readonly RunEvent[]): Promise<Run> {
   const { journal } = context;
   const hasStarted = run.startedAt !== null;
-  // If the database is an older copy, the locks may belong to the original installation, which may still be executing
-  // the run.
+  // If Lockstep's database is an older copy, the members' locks may belong to the original installation, which may
+  // still be executing the run.
   const isCopy = why.some(({ code }) => code === 'earlier-copy' || code === 'unknown-traces');
   const explanation: readonly RunEvent[] = [
     ...why,

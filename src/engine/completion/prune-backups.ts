@@ -7,6 +7,7 @@ import type { BackupPolicy } from '../../domain/observation/cluster-config.ts';
 import type { RunId } from '../../domain/common/ids.ts';
 import { isEnded, type Run } from '../../domain/run/run.ts';
 import { MAX_PRUNED_RUNS } from '../../lxd/shell/prune.ts';
+import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { RunContext } from '../run-context.ts';
 
 const MAX_RUNS_SCANNED = 500;
@@ -38,17 +39,13 @@ export async function pruneBackups(context: RunContext): Promise<void> {
   const runs = await deps.store.listRuns({ cluster: cluster.name, limit: MAX_RUNS_SCANNED });
   const due: RunId[] = [];
   for (const run of listPrunableRuns(runs, id, cluster.backups, deps.clock.nowMs())) {
-    if (due.length < MAX_PRUNED_RUNS && (await deps.store.getMeta(prunedKey(run.id))) === null) due.push(run.id);
+    if (due.length < MAX_PRUNED_RUNS && (await deps.store.getMeta(META_KEYS.backupsPruned(run.id))) === null)
+      due.push(run.id);
   }
   if (due.length === 0) return;
   const members = cluster.members.map(({ name }) => name);
   const failedMembers = await deps.leaseClient.pruneBackups(cluster, members, due);
   await journal.note([journal.entry('note', { code: 'pruned', runs: due, left: failedMembers })]);
   if (failedMembers.length > 0) return;
-  for (const run of due) await deps.store.setMeta(prunedKey(run), String(deps.clock.nowMs()));
-}
-
-/** Returns the `meta` key that stores when the run's backups were pruned (ms). */
-export function prunedKey(run: RunId): string {
-  return `backups-pruned:${run}`;
+  for (const run of due) await deps.store.setMeta(META_KEYS.backupsPruned(run), String(deps.clock.nowMs()));
 }

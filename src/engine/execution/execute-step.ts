@@ -1,6 +1,6 @@
 /**
- * Executes one step on one member: commit the intent, send the script, then commit the outcome. If the previous outcome
- * is unknown, the postcondition is checked first. This module also limits the number of attempts.
+ * Executes one step on one member: commit the intent, send the script, then commit the outcome. If an earlier attempt's
+ * outcome is unknown, the step's postcondition is checked first. This module also limits the number of attempts.
  */
 import type { Run, StepState } from '../../domain/run/run.ts';
 import { sendStep } from '../send.ts';

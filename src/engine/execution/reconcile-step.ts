@@ -21,9 +21,10 @@ interface ReconcileResult {
 }
 
 /**
- * Reconciles a step after a lost connection or a crash. If an early check can be trusted and finds the step's effect,
- * the step is done even if its command is still running. Otherwise this waits until the step has timed out, so that it
- * can no longer be running, and checks again. `not-done` is then conclusive, and `unknown` requires an operator.
+ * Reconciles a step after a lost connection or a crash. If the step type trusts an early postcondition check and that
+ * check finds the step's effect, the step is done even if its command is still running. Otherwise this waits until the
+ * step has timed out, so that it can no longer be running, and checks again. `not-done` is then conclusive, and
+ * `unknown` requires an operator.
  *
  * A read-only step may safely run twice at once, so it is checked without waiting. A step whose resend would join the
  * operation in progress is polled until a check is conclusive.
@@ -37,7 +38,8 @@ export async function reconcileStep(
   const result = (await checkBeforeTimeout(context, step, record)) ?? (await checkWithRetries(context, step));
   const { kind, note } = result;
   if (context.draining.aborted && kind !== 'done') return { kind: 'unknown', run };
-  // After `not-done` the attempt is over, so a record that is still `started` must be updated below.
+  // A `not-done` check result means that the attempt is over, so a step record that is still `started` must be updated
+  // below.
   if (kind === 'not-done' && record.state !== 'started') return { kind, run };
   const stepNote = { code: kind === 'unknown' ? 'looked-in-vain' : 'looked', look: note } as const;
   return {
@@ -63,8 +65,8 @@ async function checkBeforeTimeout(
   const until = deps.clock.monotonicMs() + remaining;
   const stepType = findStepType(STEP_TYPES, step);
   if (stepType?.joinsPreviousAttempt) return pollPostcondition(context, step, until);
-  // Trust an early check only on the first attempt. Leftovers from an earlier attempt could be mistaken for the effect
-  // of this one.
+  // Trust a postcondition check before the step's timeout only on the first attempt. Leftovers from an earlier attempt
+  // could be mistaken for the effect of this one.
   const isFirst = attempts === 1;
   if (isFirst && stepType?.trustsEarlyCheck && !draining.aborted) {
     const result = await checkOnce(context, step);

@@ -1,9 +1,9 @@
 /**
- * Automatic retries for patch files and for the waits that follow them.
+ * Automatic retries for the step that writes `patch.global.sql` and for the wait steps that follow it.
  *
  * A missing patch file does not prove that the patch was applied, because LXD deletes the file inside a transaction
- * that it may still roll back. If a fresh probe shows that the file is gone and the rows are unchanged, the patch is
- * written again, up to three times. A timeout alone never triggers a rewrite.
+ * that it may still roll back. If a fresh probe shows that the file is gone and the rows in the nodes table are
+ * unchanged, the patch is written again, up to three times. A timeout alone never triggers a rewrite.
  *
  * A wait that ended early is repeated instead of pausing the run, because LXD may have failed on the old rows just
  * before they were corrected. Waits are read-only, so repeating them is safe.
@@ -48,7 +48,7 @@ export async function preparePatchRetry(context: RunContext, run: Run): Promise<
 
 async function isGoneWithoutEffect(context: RunContext, run: Run, writing: readonly RunStep[]): Promise<boolean> {
   const { observation, diagnosis } = await reprobeCluster(context);
-  // No patch was written to the excluded member.
+  // If the plan excludes a dead member, skip it: no patch file was written there.
   const members = observation.members.filter(({ member }) => member !== run.plan.givenUp?.member);
   const call = writing[0]?.call;
   if (call?.kind !== 'write-patch' || diagnosis.rows === null) return false;
@@ -60,7 +60,7 @@ async function isGoneWithoutEffect(context: RunContext, run: Run, writing: reado
   return unchanged && gone && noneOnline;
 }
 
-/** Checks whether the patch had an effect, but only after a member has failed to become ready. */
+/** Checks whether the database patch had an effect, but only after a member has failed to become ready. */
 export async function reviewPatch(context: RunContext, run: Run, stage: PlanStage): Promise<PatchRetryResult> {
   if (!stage.steps.some(({ call }) => call.kind === 'await-ready')) return 'unproven';
   if (run.steps.some(({ id, state }) => state === 'unknown' && stage.steps.some((step) => step.id === id)))
@@ -68,7 +68,7 @@ export async function reviewPatch(context: RunContext, run: Run, stage: PlanStag
   return preparePatchRetry(context, run);
 }
 
-/** One wait after each of the four patch writes, plus two more. */
+/** Maximum attempts of a wait step: one after each of the four possible writes of the patch file, plus two more. */
 const MAX_WAITS = 6;
 
 /** If the only unfinished steps in the stage are waits that ended early, marks them to be repeated and returns true. */

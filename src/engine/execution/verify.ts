@@ -25,8 +25,8 @@ import {
 /** Interval between probes while members are starting. */
 const PROBE_INTERVAL_MS = 2_000;
 /**
- * Interval between probes once all members are ready. Only heartbeats are outstanding then, and any delay postpones the
- * result for the user.
+ * Interval between probes once all members are ready. Verification then only waits for new heartbeats, and any delay
+ * postpones the result for the user.
  */
 const READY_PROBE_INTERVAL_MS = 500;
 /** Timeout for all members to become ready after the last step. */
@@ -55,7 +55,7 @@ export async function verifyRun(context: RunContext, run: Run): Promise<RunOutco
       plan,
       ...snapshot,
       history,
-      settingsAreBack: due.length === 0,
+      areSettingsRestored: due.length === 0,
     });
     if (met && due.length === 0) {
       // Confirm the lease, because the run must not claim a result that was reached while it did not hold the locks.
@@ -66,7 +66,8 @@ export async function verifyRun(context: RunContext, run: Run): Promise<RunOutco
     if (met) {
       const failure = await extendLease(context, run, VERIFY_LEASE_MS);
       if (failure !== null) return buildLeaseFailureOutcome(current, failure);
-      // All conditions so far are met. The next probe also verifies the settings that these steps restore.
+      // All conditions so far are met, so run the steps that waited for verification. The next probe also verifies the
+      // settings that they restore.
       if (await runSteps(context, current, due)) continue;
       const after = await context.journal.read();
       if (draining.aborted || after.abortRequestedBy !== null || !hasLease(context)) continue;

@@ -1,25 +1,25 @@
 /**
  * Recovers runs that a previous process left unfinished. A run continues automatically only if it passes admission, the
- * change window is open, the Lockstep version is the same, and it has been resumed fewer than three times. Otherwise it
+ * maintenance window is open, the Lockstep version is the same, and it has been resumed fewer than three times. Otherwise it
  * pauses for an operator and reports which stages are done.
  */
+import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { hasSentChange } from '../../domain/run/admission.ts';
 import type { Run } from '../../domain/run/run.ts';
-import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { STEP_TYPES } from '../../lxd/steps/index.ts';
 import { formatStageTitle } from '../../messages/plans/stages.ts';
 import { admit } from '../admission/admit.ts';
-import type { RunContext } from '../run-context.ts';
-import { endAsStale, pauseRun, stopDeniedRun } from '../completion/finish-run.ts';
-import type { AdmissionDenial } from '../outcome.ts';
 import { checkPermission, checkStart } from '../admission/permission.ts';
-import { executeRun } from '../execution/execute-stages.ts';
+import { endAsStale, pauseRun, stopDeniedRun } from '../completion/finish-run.ts';
+import { executeRun } from '../lifecycle.ts';
+import type { AdmissionDenial } from '../outcome.ts';
+import type { RunContext } from '../run-context.ts';
 
 /** Maximum number of automatic resumes after a crash. After that, the run waits for an operator. */
 const MAX_AUTO_RESUMES = 3;
 
 export interface CrashRecoveryOptions {
-  /** Why the database may be an older copy, or null if there is no sign of that. */
+  /** Why Lockstep's database may be an older copy, or null if there is no sign of that. */
   readonly staleStoreWarning: RunEvent | null;
 }
 

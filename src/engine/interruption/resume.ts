@@ -1,23 +1,27 @@
 /**
- * Applies an operator decision to a paused run. `done` marks the step as done, and `retry` sends it again. If no step
- * is open, `retry` continues the run, and `done` accepts the cluster's current state provided that every step is done.
- * A decision that resumes the run is recorded only if the run is admitted.
+ * Applies an operator decision to a paused run. `done` marks the step at which the run paused as done, and `retry`
+ * sends it again. If there is no such step, `retry` continues the run, and `done` accepts the cluster's current state
+ * provided that every step is done. A decision that resumes the run is recorded only if the run is admitted.
  */
 import { canonicalJson } from '../../domain/common/canonical-json.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import type { PlanStep } from '../../domain/plan/step.ts';
 import { listPauseReasons } from '../../domain/run/admission.ts';
-import { listUnrevertedChanges } from '../../domain/run/unreverted-changes.ts';
-import { listDecisionSteps, listManualOverrides, requiresApprover } from '../../domain/run/manual-override.ts';
+import {
+  listDecisionSteps,
+  listManualOverrides,
+  requiresApprover,
+  type ResumeRequest,
+} from '../../domain/run/manual-override.ts';
 import { acceptsDecision, type Run } from '../../domain/run/run.ts';
 import { listRunSteps, type RunStep } from '../../domain/run/steps.ts';
+import { listUnrevertedChanges } from '../../domain/run/unreverted-changes.ts';
 import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
 import { STEP_TYPES } from '../../lxd/steps/index.ts';
 import { admit } from '../admission/admit.ts';
 import { releaseMembers } from '../completion/clean-up.ts';
 import { endAsStale, explainDenial, shouldEndAsStale, getNextStepAfterDenial } from '../completion/finish-run.ts';
 import { summarizeFindings } from '../completion/remaining-findings.ts';
-import type { ResumeRequest } from '../deps.ts';
 import { preparePatchRetry } from '../execution/retries.ts';
 import type { AdmissionDenial } from '../outcome.ts';
 import { reprobeCluster } from '../reprobe.ts';
@@ -31,8 +35,8 @@ export async function applyOperatorDecision(context: RunContext, request: Resume
   if (open.length === 0 && request.verdict === 'done') return acceptFinalState(context, run, request);
   const admission = await admit(context, run, {
     entry: () => buildResumedEntry(context, request, open),
-    // Record the override before the run resumes, so that a crash in between cannot resend a step that was marked as
-    // done.
+    // Record the manual override before the run resumes, so that a crash in between cannot resend a step that was
+    // marked as done.
     async onPassed() {
       if (request.verdict === 'done') for (const step of open) await markStepDone(context, step, request.by);
     },
@@ -41,8 +45,8 @@ export async function applyOperatorDecision(context: RunContext, request: Resume
   const resumed = admission.run;
   if (admission.kind === 'interrupted') return resumed;
   if (request.verdict === 'retry') for (const step of open) context.stepsToRepeat.add(step.key);
-  // Pausing removed the run's patch file. If LXD had not applied it, it must be written again, or the wait could never
-  // succeed.
+  // Pausing removed the run's patch file. If LXD had not applied it, it must be written again, or the wait for LXD to
+  // become ready could never succeed.
   if (request.verdict === 'retry') await preparePatchRetry(context, resumed);
   return resumed;
 }
@@ -61,7 +65,10 @@ function buildResumedEntry(
   return journal.entry('run-resumed', { code: 'resumed', run: id, by, verdict, steps }, { actor: by });
 }
 
-/** Keeps the run paused. Its card shows the refusal first, followed by the original reason for the pause. */
+/**
+ * Keeps the run paused after a resume was denied. Its card shows the denial first, followed by the original reason for
+ * the pause.
+ */
 async function refuseResume(
   context: RunContext,
   run: Run,

@@ -8,7 +8,7 @@ import { StoreError } from '../../ports/store.ts';
 import type { RunContext } from '../run-context.ts';
 import { pauseRun } from '../completion/finish-run.ts';
 
-/** Rejects if the new state cannot be written either. */
+/** Pauses or ends the run of a failed worker. Rejects if the run's new state cannot be written to the database. */
 export async function handleWorkerFailure(context: RunContext, cause: unknown): Promise<Run> {
   const run = await context.journal.read();
   const problem = cause instanceof StoreError ? cause.problem.text : null;

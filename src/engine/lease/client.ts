@@ -40,13 +40,16 @@ export interface LeaseRenewal {
 
 interface LeaseClaim extends LeaseRenewal {
   /**
-   * Returns the ID if this installation's run is known to have ended, in which case its leftover lock can be replaced.
-   * Otherwise returns null.
+   * Returns the ID of `run` if that run belongs to this installation and is known to have ended, in which case its
+   * leftover lock can be replaced. Otherwise returns null.
    */
   readonly findEndedRun: (run: string) => Promise<RunId | null>;
   /** Runs of other installations whose locks an operator decided to preempt. */
-  readonly outranks?: readonly PreemptedRun[];
-  /** Saved next to the lock file, for an installation that may have to take over from this run. */
+  readonly preempts?: readonly PreemptedRun[];
+  /**
+   * A summary of the run's plan. It is saved next to the lock file, for an installation that may have to take over from
+   * this run.
+   */
   readonly plan?: Pick<Plan, 'strategy' | 'healingS'>;
 }
 
@@ -146,17 +149,17 @@ export function createLeaseClient(deps: LeaseClientDeps): LeaseClient {
     member: Member,
     { replaces, renewOnly }: LockMode,
   ): Promise<MemberLockResult> {
-    const lifeS = Math.min(MAX_LOCK_TTL_S, Math.max(MIN_TTL_S, Math.ceil((2 * claim.needMs) / 1000)));
-    const { run, by, outranks = [], plan } = claim;
+    const ttlS = Math.min(MAX_LOCK_TTL_S, Math.max(MIN_TTL_S, Math.ceil((2 * claim.needMs) / 1000)));
+    const { run, by, preempts = [], plan } = claim;
     const planned = plan === undefined ? {} : { planned: { strategy: plan.strategy, healingS: plan.healingS ?? null } };
     const script = buildAcquireLockScript({
       installation,
       run,
       by,
-      ttlS: lifeS,
+      ttlS,
       replaces,
       renewOnly,
-      outranks,
+      preempts,
       ...planned,
     });
     const reply = await send(claim.cluster, member, ACQUIRE_LOCK_KIND, script);
@@ -279,7 +282,10 @@ function parseArtifacts(member: MemberName, values: Readonly<Record<string, stri
   };
 }
 
-/** Each value is a single token that the script has validated and the parser has truncated. */
+/**
+ * Builds the event that names the owner of a member's lock. Each value is a single token that the lock script has
+ * validated and `parseStepResult` has truncated.
+ */
 function toLockOwnerEvent(member: MemberName, values: Readonly<Record<string, string>>, until: number): RunEvent {
   const { installation = null, run = null, by = null } = values;
   return { code: 'held-by', member, installation, run, by, until: Number.isFinite(until) ? until : null };

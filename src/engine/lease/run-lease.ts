@@ -8,15 +8,15 @@
  */
 import { requireRunId, type MemberName, type RunId } from '../../domain/common/ids.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
-import { leaseKey } from '../../domain/run/admission.ts';
 import { isEnded, type Run } from '../../domain/run/run.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
+import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { Store } from '../../ports/store.ts';
 import type { RunContext } from '../run-context.ts';
 import type { LeaseHeld, LeaseLost, LeaseRefused, LeaseRenewal } from './client.ts';
 import { computeExecTimeoutMs } from '../send.ts';
 
-/** A stage's lease covers every attempt of its longest step, plus a margin for the checks in between. */
+/** A stage's lease covers every attempt of its longest step, plus a margin for the postcondition checks in between. */
 const ATTEMPTS = 3;
 const MARGIN_MS = 60_000;
 /** Lease duration needed for the verification and the steps that follow it. */
@@ -29,26 +29,29 @@ export function computeStageLeaseMs(context: RunContext, { steps }: PlanStage): 
   return ATTEMPTS * Math.max(...steps.map((step) => computeExecTimeoutMs(context, step))) + MARGIN_MS;
 }
 
-/** False before admission, after release, and after expiry, which can happen while the process is suspended. */
+/**
+ * Whether the run holds its lease. False before admission, after release, and after expiry, which can happen while the
+ * process is suspended.
+ */
 export function hasLease({ lease, deps }: RunContext): boolean {
   return lease.until > deps.clock.nowMs();
 }
 
 /**
- * Creates the lock files. Steps cannot be sent until `grantLease` is called. If any member refuses, all locks are
+ * Creates the run's lock files. Steps cannot be sent until `grantLease` is called. If any member refuses, all locks are
  * released again.
  */
 export async function acquireLease(context: RunContext, run: Run): Promise<LeaseHeld | LeaseRefused> {
   const { deps, journal } = context;
-  // A takeover is approved only for the run's first start.
-  const outranks = run.state === 'approved' ? (run.plan.takesOver ?? []) : [];
-  const claim = { ...buildRenewal(context, run, ADMISSION_LEASE_MS), outranks, plan: run.plan };
+  // Approval to preempt another installation's locks applies only to the run's first start.
+  const preempts = run.state === 'approved' ? (run.plan.takesOver ?? []) : [];
+  const claim = { ...buildRenewal(context, run, ADMISSION_LEASE_MS), preempts, plan: run.plan };
   const result = await deps.leaseClient.acquire({ ...claim, findEndedRun: (id) => findEndedRunId(context, id) });
   if (result.kind === 'refused') {
     return { kind: 'refused', reasons: [...result.reasons, ...(await releaseLease(context, run))] };
   }
   if (result.takenOver.length > 0) {
-    const event: RunEvent = { code: 'taken-over', members: result.takenOver, wasApproved: outranks.length > 0 };
+    const event: RunEvent = { code: 'taken-over', members: result.takenOver, wasApproved: preempts.length > 0 };
     await journal.note([journal.entry('note', event)]);
   }
   await deps.failpoints.hit('after-marker');
@@ -58,13 +61,13 @@ export async function acquireLease(context: RunContext, run: Run): Promise<Lease
 /** Allows steps to be sent until the time `until`. */
 export async function grantLease({ deps, lease, id }: RunContext, until: number): Promise<void> {
   lease.lastUntil = until;
-  await deps.store.setMeta(leaseKey(id), String(until));
+  await deps.store.setMeta(META_KEYS.leaseExpiry(id), String(until));
   lease.until = until;
 }
 
 /** Records that the lease is lost, regardless of which lock files exist on the members now or later. */
 export async function revokeLease(store: Store, run: RunId): Promise<void> {
-  await store.setMeta(leaseKey(run), '0');
+  await store.setMeta(META_KEYS.leaseExpiry(run), '0');
 }
 
 /**
@@ -77,13 +80,14 @@ export async function confirmLease(
   needMs: number = ADMISSION_LEASE_MS,
 ): Promise<LeaseHeld | LeaseRefused | LeaseLost> {
   const { store, clock, leaseClient } = context.deps;
-  const recorded = Number(await store.getMeta(leaseKey(run.id)));
+  const recorded = Number(await store.getMeta(META_KEYS.leaseExpiry(run.id)));
   if (!Number.isFinite(recorded) || recorded <= 0) return markLeaseLost(context, run, [{ code: 'lease-lost' }]);
   if (recorded <= clock.nowMs()) return markLeaseLost(context, run, [{ code: 'lease-expired', until: recorded }]);
   const result = await leaseClient.renew(buildRenewal(context, run, needMs));
   if (result.kind === 'lost') {
     const lost = await markLeaseLost(context, run, result.reasons);
-    // Release the locks on the other members, so that they do not block the new owner.
+    // The lease is lost on at least one member. Release the run's remaining locks, so that they do not block a new
+    // owner.
     return { ...lost, reasons: [...lost.reasons, ...(await releaseLease(context, run))] };
   }
   // The lock on an unresponsive member still has its previous expiry time.
@@ -139,7 +143,7 @@ export async function releaseUnlessRunning(context: RunContext, run: Run): Promi
 
 /** Returns the note on a paused run's card that says until when other installations are locked out. */
 export async function readLeaseNotice({ deps, id }: RunContext): Promise<readonly RunEvent[]> {
-  const until = Number(await deps.store.getMeta(leaseKey(id)));
+  const until = Number(await deps.store.getMeta(META_KEYS.leaseExpiry(id)));
   return until > deps.clock.nowMs() ? [{ code: 'others-kept-out', until }] : [];
 }
 

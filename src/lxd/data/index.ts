@@ -10,7 +10,7 @@ export interface LogPattern {
   readonly id: string;
   readonly pattern: RegExp;
   readonly severity: string;
-  /** One sentence that explains what a matching log line means. */
+  /** Explains what a matching log line means. For readers of the data file only: Lockstep does not display it. */
   readonly meaning: string;
 }
 

@@ -13,8 +13,8 @@ const MAX_EXTENSIONS = 5000;
 const MAX_MEMBERS = 2000;
 
 /**
- * Reads readiness from the `http` part, which has one `NAME STATUS_CODE` line per request. If that part is absent, the
- * API was not queried.
+ * Reads LXD's readiness from the `http` part of the probe's output, which has one `NAME STATUS_CODE` line per request.
+ * If that part is absent, the API was not queried.
  */
 export function parseReady(parts: ProbeParts): ReadinessStatus {
   const part = parts.get('http');
@@ -26,7 +26,9 @@ export function parseReady(parts: ProbeParts): ReadinessStatus {
   return code === '503' ? 'not-ready' : 'no-answer';
 }
 
-/** Returns the body of the named response. A missing response is reported as a timeout if curl exited with 28. */
+/**
+ * Returns the body of the named LXD API response. A missing response is reported as a timeout if curl exited with 28.
+ */
 function getResponseBody(parts: ProbeParts, name: string): Parsed<string> {
   if (parts.has(name) || parts.get('http')?.code !== 28) return getPartText(parts, name);
   return err(failedPart(name, 'timed-out', PROBE_READ_ERRORS.daemonTimeout()));

@@ -15,8 +15,8 @@ const TABLE_HEADER = /^Name\s+Version\s+Rev\s/;
 const UP_TO_DATE = /^All snaps up to date\.?$/;
 
 /**
- * Any output other than the table or the "up to date" message is an error, so that an unreachable snap store is not
- * mistaken for "no update available".
+ * Any output of `snap refresh --list` other than a table of updates or the "up to date" message is an error, so that an
+ * unreachable snap store is not mistaken for "no update available".
  */
 export function parseAvailableUpdate(parts: ProbeParts): Parsed<AvailableUpdate> {
   const text = getPartText(parts, 'offer');

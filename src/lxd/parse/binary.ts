@@ -24,7 +24,9 @@ export interface BinariesFacts {
   readonly exe: string | null;
   /** The API extension count of the binary that the running daemon executes. */
   readonly runningExtensions: number | null;
-  /** All measurements known after this probe. The caller passes them to the next probe as a cache. */
+  /**
+   * The measurements of all lxd binaries known after this probe. The caller passes them to the next probe as a cache.
+   */
   readonly measured: ReadonlyMap<string, MeasuredBinary>;
   readonly failed: readonly FailedPart[];
 }

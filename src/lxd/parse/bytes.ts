@@ -5,7 +5,7 @@
 
 const DECODER = new TextDecoder('utf-8');
 
-/** The maximum number of characters of member output to keep in a failed part or a log fact. */
+/** The maximum number of characters of member output to keep in an error text or a parsed log line. */
 const MAX_TEXT_LENGTH = 500;
 
 /** Decodes UTF-8. Invalid sequences become U+FFFD and NUL bytes are dropped. */

@@ -37,8 +37,8 @@ function parseDiskTable(parts: ProbeParts, name: string): ResultTable | undefine
 }
 
 /**
- * Returns the modification time in ms of the newest database dump file, or null if the files changed while they were
- * copied.
+ * Returns the modification time in ms of the newest database dump file, or null if the files changed while the probe
+ * copied them.
  */
 function parseDumpTime(parts: ProbeParts, name: string): number | null {
   const text = getPartText(parts, name);

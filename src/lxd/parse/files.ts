@@ -44,7 +44,7 @@ function parseLeftovers(parts: ProbeParts, lines: readonly string[]): Parsed<Lef
   });
 }
 
-/** The SHA-256 of empty input, which the probe reports if the file contains no certificate. */
+/** The SHA-256 of empty input, which the probe reports if `cluster.crt` contains no certificate. */
 const EMPTY_SHA256 = 'e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855';
 
 function parseFingerprint(text: string | null): string | null {

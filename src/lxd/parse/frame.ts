@@ -10,7 +10,7 @@ import { PROBE_READ_ERRORS } from '../../messages/probe-errors.ts';
 export interface ProbeFrame {
   /** The member's clock when the probe started, in ms. Null if `date` did not print a number. */
   readonly memberMs: number | null;
-  /** How long the script ran on the member, in ms. */
+  /** How long the probe script ran on the member, in ms. */
   readonly elapsedMs: number | null;
   readonly parts: ProbeParts;
 }

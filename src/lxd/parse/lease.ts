@@ -17,7 +17,9 @@ export type LockLine =
 
 const LOCK_LINE =
   /^(\d{1,12}) lockstep-marker 1 ([A-Za-z0-9][A-Za-z0-9.-]{0,63}) (r[0-9a-z]{6}) (\d{1,12}) \d{1,12} ([A-Za-z0-9@._:+-]{1,80})$/;
-/** A deadline more than this many seconds ahead is invalid. The script that acquires the lock uses the same limit. */
+/**
+ * A lock deadline more than this many seconds ahead is invalid. The script that acquires the lock uses the same limit.
+ */
 const MAX_DEADLINE_AHEAD_S = 86_400;
 
 /** `value` is the rest of the `marker` line in the probe's output, or null if there is no lock file. */

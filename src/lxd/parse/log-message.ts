@@ -7,7 +7,10 @@ import { clipText } from './bytes.ts';
 
 const JOURNAL_PREFIX = /^\d{4}-\d{2}-\d{2}T\S+ \S+ [^:[\]]{1,80}\[\d{1,10}\]: /;
 
-/** A value ends at the quote before the next key, because LXD does not always escape quotes inside a value. */
+/**
+ * Matches the `err="…"` field of a log line. The value ends at the quote before the next key, because LXD does not
+ * always escape quotes inside a value.
+ */
 const ERROR_VALUE = /\berr(?:or)?="([^\n]*?)"(?= [A-Za-z_]{1,40}=|\s*$)/;
 const MESSAGE_VALUE = /\bmsg="([^\n]*?)"(?= [A-Za-z_]{1,40}=|\s*$)/;
 
@@ -15,7 +18,9 @@ const MESSAGE_VALUE = /\bmsg="([^\n]*?)"(?= [A-Za-z_]{1,40}=|\s*$)/;
 const ERROR_WRAPPER =
   /^(?:Error: |Failed (?:to start the daemon|starting daemon|to initiali[sz]e global database|initiali[sz]ing global database)(?:: |$)|[Ff]ailed (?:to open cluster database|opening cluster database|to ensure schema|ensuring schema)(?:: |$)|=> LXD failed to start$|Daemon stopped$)/;
 
-/** An error with fewer words than this is unclear on its own, so the prefix just before it is kept. */
+/**
+ * An error with fewer words than this is unclear on its own, so the innermost "Failed to …" prefix around it is kept.
+ */
 const MIN_SENTENCE_WORDS = 4;
 
 /** Returns the innermost error message of a log line, or null if the line only says that something failed. */

@@ -39,8 +39,8 @@ function parseLineTime(line: string, source: LogFact['source']): number | null {
 }
 
 /**
- * Pseudo-patterns for two more kinds of line: an error that matches no known pattern, and the last line of the log,
- * which shows how far startup got.
+ * Pattern IDs for two kinds of line that `log-patterns.json` does not cover: an error that matches no known pattern,
+ * and the last line of lxd.log, which shows how far startup got.
  */
 const UNKNOWN_ERROR = { id: 'trouble', severity: 'trouble' };
 const LAST_LINE = { id: 'last_line', severity: 'info' };
@@ -66,8 +66,8 @@ function parseLogLine(
 }
 
 /**
- * Returns the log facts of one source, oldest first. Only the end of the log is read, and only the newest matches of
- * each pattern are kept.
+ * Returns the significant lines of one log (lxd.log or the journal), oldest first. Only the end of the log is read, and
+ * only the newest matches of each pattern are kept.
  */
 export function parseLog(text: string, source: LogFact['source'], patterns: readonly LogMatcher[]): readonly LogFact[] {
   const matchCounts = new Map<string, number>();

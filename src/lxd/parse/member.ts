@@ -1,7 +1,7 @@
 /**
- * Converts a probe's output into the facts of one member. This file decides which part supplies which fact and
- * reconciles parts that overlap; the other files in this folder parse the individual formats. It never throws: a fact
- * that could not be read is null, and a failed part records the reason.
+ * Converts a probe's output into the facts of one member. The output has one named part per command. This file decides
+ * which part supplies which fact and reconciles parts that overlap; the other files in this folder parse the individual
+ * formats. It never throws: a fact that could not be read is null, and `failedParts` records the reason.
  */
 import type { FailedPart, MemberFacts, ProcessFacts } from '../../domain/observation/observation.ts';
 import type { ReleaseTable } from '../../domain/observation/release.ts';
@@ -21,7 +21,7 @@ import { parseStaged } from './staged.ts';
 import { parseUnit } from './unit.ts';
 
 export interface ParseContext {
-  /** When the output was received, in ms on Lockstep's clock. */
+  /** When the probe's output was received, in ms on Lockstep's clock. */
   readonly receivedAt: number;
   /** When the probe was sent, in ms on Lockstep's clock. */
   readonly sentAt: number;
@@ -73,7 +73,7 @@ function detectInstall(parts: ProbeParts, snapListed: boolean | null, files: Fil
 }
 
 /**
- * Returns the process in the PID file if it is an LXD daemon. Otherwise returns any daemon that the PID file does not
+ * Returns the process in LXD's PID file if it is an LXD daemon. Otherwise returns any daemon that the PID file does not
  * name; the binary of such a daemon was not measured.
  */
 function findDaemonProcess(binaries: BinariesFacts, table: ProcessTable | null): ProcessFacts | null {
@@ -86,7 +86,7 @@ function findDaemonProcess(binaries: BinariesFacts, table: ProcessTable | null):
 }
 
 /**
- * Returns the PID of LXCFS. In a crash loop, the process in the PID file may have been replaced by a newer one before
+ * Returns the PID of LXCFS. In a crash loop, the process in `lxcfs.pid` may have been replaced by a newer one before
  * the process table is read.
  */
 function findLxcfsPid(files: FileFacts | null, table: ProcessTable | null): number | null {

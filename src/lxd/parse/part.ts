@@ -1,10 +1,13 @@
-/** One part of a probe's output, and helpers that report why a part yields no fact. */
+/**
+ * One part of a probe's output, holding the result of one command, and helpers that report why a part could not be
+ * parsed.
+ */
 import type { FailedPart } from '../../domain/observation/observation.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import { clipText, decodeText } from './bytes.ts';
 
 export interface ProbePart {
-  /** The exit code of the command that produced the part. */
+  /** The exit code of the command that produced this part of the probe's output. */
   readonly code: number;
   readonly bytes: Uint8Array;
 }
@@ -29,7 +32,9 @@ function toFailureReason(code: number): FailedPart['reason'] {
   return code === 126 || code === 127 ? 'command-missing' : 'failed';
 }
 
-/** Returns the text of a part if its exit code is one of `codes`, and a failed part otherwise. */
+/**
+ * Returns the text of the named part of a probe's output if its exit code is one of `codes`, and an error otherwise.
+ */
 export function getPartText(parts: ProbeParts, name: string, codes: readonly number[] = [0]): Parsed<string> {
   const part = parts.get(name);
   if (part === undefined) return err(failedPart(name, 'failed', 'no answer'));

@@ -60,8 +60,8 @@ function parseSystemHold(parts: ProbeParts, nowMs: number): number | null {
 }
 
 /**
- * Adds the system-wide refresh hold and the details from snapd's API to the facts from `snap list`. If both holds
- * exist, the later end time applies.
+ * Adds the system-wide refresh hold and the details from snapd's API to the facts from `snap list`. If the LXD snap
+ * also has its own hold, the later end time applies.
  */
 export function withHolds(snap: SnapFacts, parts: ProbeParts, nowMs: number): SnapFacts {
   const [all, answer] = [parseSystemHold(parts, nowMs), parseSnapResponse(parts)];

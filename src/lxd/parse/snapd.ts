@@ -39,8 +39,8 @@ function toSnapChange(value: unknown): SnapChange | null {
 }
 
 /**
- * Returns the changes oldest first, like `snap changes`. Null means that the caller must fall back to the output of
- * that command.
+ * Returns the snapd changes from the REST response oldest first, like `snap changes`. Null means that the caller must
+ * fall back to the output of that command.
  */
 export function parseChangesResponse(parts: ProbeParts): readonly SnapChange[] | null {
   const result = parseSyncResult(parts, 'snapd-changes');

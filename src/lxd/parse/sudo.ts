@@ -24,7 +24,7 @@ const SUDO_MESSAGES = [
 ];
 
 const REFUSALS: readonly RegExp[] = [
-  // Not anchored, because the message can directly follow a login banner that has no trailing newline.
+  // Not anchored, because sudo's message can directly follow a login banner that has no trailing newline.
   new RegExp(`sudo(?:-rs)?: (?:${SUDO_MESSAGES.join('|')})`, 'im'),
   /^(?:sudo(?:-rs)?: )?Sorry, user .{1,256} (?:may not run .{1,256} on|is not allowed to execute) /m,
   /^.{1,256} is not in the sudoers file\./m,

@@ -2,7 +2,7 @@
  * Probe query for the instances that LXD will start when it becomes ready (canonical/lxd, `instanceShouldAutoStart`):
  * those with `boot.autostart` enabled or, if that key is unset, those last recorded as running. Start-protected
  * instances are excluded. The query is sent separately and last, so that a release with different tables does not make
- * the other queries fail.
+ * the probe's other queries fail.
  */
 
 /** The maximum number of instances to report. The query fetches one more to detect that the list is incomplete. */
@@ -25,8 +25,8 @@ function buildConfigValueSql(key: string): string {
 const TRUE_VALUES = `('true', '1', 'yes', 'on')`;
 
 /**
- * The query is one line without double quotes, because it is embedded in JSON and in a shell argument. Its first row is
- * always present and empty.
+ * The query is one line without double quotes, because it is embedded in JSON and in a shell argument. It always
+ * returns an empty first row, which distinguishes "no instances" from "nothing was read".
  */
 export const AUTOSTART_SQL = [
   `SELECT '' AS member, '' AS project, '' AS name UNION ALL SELECT member, project, name FROM (`,

@@ -7,8 +7,8 @@
  */
 
 /**
- * `word N` prints a number as eight hex bytes in the file's byte order. `numbers FILE OFFSET LENGTH` prints the 64-bit
- * numbers in that range of the file.
+ * `word N` prints a number as eight hex bytes in the ELF file's byte order. `numbers FILE OFFSET LENGTH` prints the
+ * 64-bit numbers in that range of the file.
  */
 const NUMBERS = `word() {
   hex=$(printf %016x "$1") bytes=
@@ -48,7 +48,7 @@ const SEEK = `seek() {
  * `header FILE` parses an ELF64 header and sets `$order` (the byte order) and `$segments` (`address,offset,size` of
  * each loaded segment). `address OFFSET` converts a file offset to a memory address. Both fixed-address and
  * position-independent binaries work, because linkers write a Go binary's pointers in place. If a linker leaves them to
- * relocations only, no list is found.
+ * relocations only, the API extension list is not found.
  */
 const HEADER = `header() {
   file=$1 why=not-elf

@@ -17,7 +17,10 @@ export const SETTINGS_SQL = `SELECT key, value FROM config WHERE key IN (${SETTI
 export const RAFT_SQL = 'SELECT * FROM raft_nodes';
 export const ADDRESS_SQL = `SELECT key, value FROM config WHERE key = 'cluster.https_address'`;
 
-/** The statements of one request. LXD splits them at the semicolons and returns one result for each. */
+/**
+ * The SQL statements that are sent in one `/internal/sql` request. LXD splits them at the semicolons and returns one
+ * result for each.
+ */
 const GLOBAL_SQL = [NODES_SQL, SCHEMA_SQL, SETTINGS_SQL].join('; ');
 const LOCAL_SQL = [RAFT_SQL, SCHEMA_SQL, ADDRESS_SQL].join('; ');
 
@@ -41,8 +44,8 @@ const GLOBAL_REQUEST = buildCurlArgs('global', '/internal/sql', 3, ` -d ${buildS
 
 /**
  * `read_journal` reads the journal at most once. `has_opened` tests whether a daemon that is not ready has opened the
- * global database anyway. That is the case while a release without the upstream fix waits for older members. The wait
- * message must be newer than the last start.
+ * global database anyway. That is the case while a release without LXD's version skew fix (canonical/lxd#15314) waits
+ * for older members. Its "Wait for other cluster nodes" message must be newer than the last start.
  */
 const JOURNAL = `read_journal() {
   [ -e "$T/journal.rc" ] || run journal 3 journalctl -u ${SERVICE_UNIT} -n 300 -o short-iso-precise --no-pager -q
@@ -55,9 +58,9 @@ has_opened() {
 `;
 
 /**
- * `ask_curl` sends all requests with one curl process over one connection, and `--fail-early` stops at the first
- * failure. `-q` must come first and disables root's `.curlrc`, in which an `ipv4` line would make curl refuse a Unix
- * socket.
+ * `ask_curl` sends the probe's LXD API requests with one curl process over one connection, and `--fail-early` stops at
+ * the first failure. `-q` must come first and disables root's `.curlrc`, in which an `ipv4` line would make curl refuse
+ * a Unix socket.
  */
 const ASK_CURL = `ask_curl() {
   timeout -k 1 7 curl -q --fail-early ${buildCurlArgs('ready', '/internal/ready', 2)} \\
@@ -112,8 +115,8 @@ const ASK_CLI = `ask_cli() {
 `;
 
 /**
- * `show` queries the socket unit too. The service has no install section, so only the socket shows whether LXD is
- * disabled.
+ * `show` runs `systemctl show` for both LXD's service and its socket unit. The service has no install section, so only
+ * the socket shows whether LXD is disabled.
  */
 const SHOW = `show() {
   run "$1" 3 systemctl show ${SERVICE_UNIT} ${SOCKET_UNIT} --property=LoadState,ActiveState,SubState,UnitFileState,Result,MainPID,NRestarts
@@ -121,8 +124,8 @@ const SHOW = `show() {
 `;
 
 /**
- * `daemon` returns as soon as a healthy member has answered. Otherwise it also samples the restart counter again, reads
- * the journal, and reads the tables from disk.
+ * `daemon` returns as soon as a healthy member has answered. Otherwise it also samples systemd's restart counter again,
+ * reads the journal, and reads the database tables from disk.
  */
 const DAEMON = `daemon() {
   active= ready=000

@@ -3,7 +3,7 @@
  * supply its sections, and `../parse/` parses its output. Scripts that change a member are built elsewhere: `../steps/`
  * has one step type per file, and `../shell/` has the script builder and the shared fragments.
  *
- * The output consists of a header with a nonce, then the name, exit code and exact length of each part with its
+ * The output consists of a header with a nonce, then one part per command with its name, exit code, exact length and
  * contents, then an end line. This framing reveals truncated output and cannot be forged by anything a member prints.
  */
 import { NO_LXD_SCRIPT } from './no-lxd.ts';
@@ -20,7 +20,10 @@ import { STAGED_SCRIPT } from './staged.ts';
 export interface ProbeScriptOptions {
   /** Unique for each probe and echoed in the first and last line of the output. Must match `[A-Za-z0-9_-]{1,64}`. */
   readonly nonce: string;
-  /** The keys of binaries that were measured earlier and need not be read again. Malformed keys are ignored. */
+  /**
+   * The cache keys (revision, size, mtime and inode) of lxd binaries that were measured earlier and need not be read
+   * again. Malformed keys are ignored.
+   */
   readonly knownBinaries?: readonly string[];
 }
 

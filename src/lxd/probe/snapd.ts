@@ -5,8 +5,8 @@
  */
 const TIMEOUT_S = 8;
 /**
- * A response larger than this is discarded in favor of the `snap` command's tables. It can be large because it lists
- * every task of every change.
+ * A snapd API response larger than this is discarded in favor of the `snap` command's tables. It can be large because
+ * it lists every task of every change.
  */
 const MAX_RESPONSE_BYTES = 1048576;
 

@@ -6,7 +6,7 @@
 import { RECORD_START, PRINT_FRAME, buildNonceLine, FRAME_SETUP } from './frame.ts';
 import { PROLOGUE } from './prologue.ts';
 
-/** The timeout on the member, in seconds. On its own, `snap` would wait for two minutes. */
+/** The timeout of a snap store query on the member, in seconds. On its own, `snap` would wait for two minutes. */
 export const UPDATE_CHECK_TIMEOUT_S = 30;
 
 const LIST_UPDATES = `run offer ${String(UPDATE_CHECK_TIMEOUT_S)} snap refresh --list &

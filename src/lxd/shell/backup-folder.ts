@@ -12,7 +12,7 @@ export const EXTERNAL_BACKUP_DIR = '$R/var/backups/lockstep';
  * still has the size and hash recorded at creation.
  */
 export function buildBackupCheck(run: RunId): string {
-  if (!RUN_ID_PATTERN.test(run)) throw new Error('not a run id');
+  if (!RUN_ID_PATTERN.test(run)) throw new Error('invalid run ID');
   return `folder="$C/lockstep/${run}"
 whole() {
   [ -s "$folder/database.tgz" ] || return 1

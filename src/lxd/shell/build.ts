@@ -137,7 +137,7 @@ ask_sql() {
 export type LibraryPart = keyof typeof LIBRARY;
 
 export interface ScriptSpec {
-  /** Identifies the script in its result line, where it follows `lockstep-result`. */
+  /** Identifies the script in its result line: the last line of output, `lockstep-result KIND status=…`. */
   readonly kind: string;
   /** The timeout for the whole script, in seconds. */
   readonly seconds: number;
@@ -170,7 +170,7 @@ export function buildMemberScript({ kind, seconds, uses, body }: ScriptSpec): st
  */
 export function formatBoundedInt(value: number, min: number, max: number): string {
   if (!Number.isSafeInteger(value) || value < min || value > max)
-    throw new Error(`not in ${String(min)}..${String(max)}`);
+    throw new Error(`expected an integer from ${String(min)} to ${String(max)}`);
   return String(value);
 }
 

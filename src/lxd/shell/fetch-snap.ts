@@ -5,11 +5,12 @@
  * download` fails, because snapd may have a proxy in its environment. Both methods resume an interrupted download.
  */
 
-/** The number of attempts for each download method. */
+/** The number of attempts for each download method: `snap download` and snapd's download API. */
 const MAX_DOWNLOAD_ATTEMPTS = 3;
 
 /**
- * `download COMMAND…` runs the command until it exits or the `cancel` file appears. It stores the exit code in `$code`.
+ * `download COMMAND…` runs the command until it exits or a `cancel` file appears in the staging directory. It stores
+ * the exit code in `$code`.
  */
 const DOWNLOAD = `download() {
   "$@" &
@@ -39,9 +40,9 @@ by_snap() {
 
 /**
  * `by_snapd` downloads through snapd, whose response body is the snap file (snapd, daemon/api_download.go). Resuming
- * requires the token from the first response's headers and a `Range` header, because curl's `-C` would resume the
- * upload of the request body instead. The revision assertion is then requested by the file's hash, converted from hex
- * to base64url. The other assertions came with the installed snap.
+ * requires the download token from the first response's headers and a `Range` header, because curl's `-C` would resume
+ * the upload of the request body instead. The `snap-revision` assertion is then requested by the file's hash, converted
+ * from hex to base64url. The other assertions that snapd requires came with the installed snap.
  */
 const BY_SNAPD = `snapd_download() {
   exec curl -q -sS -f --unix-socket "$R/run/snapd.socket" -H 'Content-Type: application/json' -H "Range:$range" -D "$heads" \\
@@ -78,7 +79,7 @@ by_snapd() {
 }
 `;
 
-/** `fetch` places the wanted revision at `$file`. */
+/** `fetch` places the snap file of revision `$wanted` at `$file`. */
 export const FETCH_SNAP = `${DOWNLOAD}${BY_SNAP}${BY_SNAPD}fetch() {
   [ -s "$file" ] && { [ -s "$folder/lxd_$wanted.assert" ] || [ -e "$snaps/lxd_$wanted.snap" ]; } && return
   if [ -s "$snaps/lxd_$wanted.snap" ]; then

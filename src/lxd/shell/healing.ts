@@ -15,8 +15,9 @@ export function formatThreshold(seconds: number): string {
 }
 
 /**
- * Defines `survey`, which sets `$row` (the database value) and `$copy` (the daemon's in-memory value, from `/1.0`) to
- * `from`, `to` or `other`. A missing value counts as 0.
+ * Defines `survey`, which compares `cluster.healing_threshold` with the given values. It sets `$row` (the database
+ * value) and `$copy` (the daemon's in-memory value, from `/1.0`) to `from`, `to` or `other`. A missing value counts as
+ * 0.
  */
 function buildSurvey(from: string, to: string): string {
   return `from=${from} to=${to} setting=${KEY}
@@ -52,7 +53,10 @@ ask_server() {
 `;
 }
 
-/** `change` sends the PATCH request and stores LXD's response in `$said`. It fails if there is no response. */
+/**
+ * `change` sets the healing threshold with a PATCH request and stores LXD's response in `$said`. It fails if there is
+ * no response.
+ */
 const CHANGE = `change() {
   wanted="{\\"config\\":{\\"$setting\\":\\"$to\\"}}"
   if command -v curl >/dev/null; then

@@ -33,12 +33,12 @@ export interface LockClaim extends LockOwner {
   /**
    * Runs of other installations that an operator decided to take over. Their locks may be replaced before they expire.
    */
-  readonly outranks?: readonly LockOwner[];
+  readonly preempts?: readonly LockOwner[];
   /** A summary of the plan, saved on the member for anyone who has to take over from this run. */
   readonly planned?: { readonly strategy: Strategy; readonly healingS: number | null };
 }
 
-/** The result kinds of the lease scripts. */
+/** The names that identify the lease scripts in their `lockstep-result` output line. */
 export const ACQUIRE_LOCK_KIND = 'take-marker';
 export const RELEASE_LOCK_KIND = 'drop-marker';
 export const READ_LEFTOVERS_KIND = 'read-traces';
@@ -47,8 +47,8 @@ export const MAX_LOCK_TTL_S = 21_600;
 const INSTALLATION_PATTERN = /^[A-Za-z0-9][A-Za-z0-9.-]{0,63}$/;
 const TIMEOUT_S = 15;
 /**
- * A deadline more than this many seconds ahead is invalid: either the clock was wrong or Lockstep did not write the
- * file.
+ * A lock deadline more than this many seconds ahead is invalid: either the clock was wrong or Lockstep did not write
+ * the lock file.
  */
 const MAX_DEADLINE_AHEAD_S = 86_400;
 
@@ -80,8 +80,8 @@ case $now in ''|*[!0-9]*) failed reason=clock ;; esac
 `;
 
 function buildOwnerSetup({ installation, run }: LockOwner): string {
-  if (!INSTALLATION_PATTERN.test(installation)) throw new Error('not an installation');
-  if (!RUN_ID_PATTERN.test(run)) throw new Error('not a run id');
+  if (!INSTALLATION_PATTERN.test(installation)) throw new Error('invalid installation ID');
+  if (!RUN_ID_PATTERN.test(run)) throw new Error('invalid run ID');
   return `${LOCK_SETUP}${READ_LOCK}me=${installation} run=${run}
 own() { [ "$there" = yes ] && [ "$inst" = "$me" ] && [ "$holder" = "$run" ]; }
 `;
@@ -90,7 +90,7 @@ own() { [ "$there" = yes ] && [ "$inst" = "$me" ] && [ "$holder" = "$run" ]; }
 function buildPreemptionTest(owners: readonly LockOwner[]): string {
   if (owners.length === 0) return 'outranked() { return 1; }\n';
   const patterns = owners.map(({ installation, run }) => {
-    if (!INSTALLATION_PATTERN.test(installation) || !RUN_ID_PATTERN.test(run)) throw new Error('not an owner');
+    if (!INSTALLATION_PATTERN.test(installation) || !RUN_ID_PATTERN.test(run)) throw new Error('invalid lock owner');
     return `'${installation} ${run}'`;
   });
   return `outranked() { case "$inst $holder" in ${patterns.join('|')}) return 0 ;; esac; return 1; }\n`;
@@ -102,7 +102,10 @@ function buildPatchMarkTemplate(variable: string): string {
   return buildPatchHeader(placeholder).replace(placeholder, variable);
 }
 
-/** `clear RUN` removes the files of that run that could still take effect: its unconsumed patch file and its draft. */
+/**
+ * `clear RUN` removes the files of that run that could still take effect: its unconsumed `patch.global.sql` and the
+ * temporary file from which that is created.
+ */
 const CLEAR_PATCH_FILES = `clear() {
   patch="$D/patch.global.sql" mark="${buildPatchMarkTemplate('$1')}"
   rm -f "$D/.lockstep.$1.sql"
@@ -113,7 +116,7 @@ const CLEAR_PATCH_FILES = `clear() {
 
 function buildPlanRecord({ run, planned }: LockClaim): string {
   if (planned === undefined) return '';
-  if (!STRATEGIES.includes(planned.strategy)) throw new Error('not a strategy');
+  if (!STRATEGIES.includes(planned.strategy)) throw new Error('unknown strategy');
   const healing = planned.healingS === null ? 'none' : formatBoundedInt(planned.healingS, 1, 999_999_999);
   return `echo ${run} ${planned.strategy} ${healing} >"$folder/planned" || :\n  `;
 }
@@ -131,12 +134,12 @@ const RENEW_ONLY = `[ "$there" = damaged ] || { [ "$there" = yes ] && [ "$until"
  */
 export function buildAcquireLockScript(claim: LockClaim): string {
   const ttl = formatBoundedInt(claim.ttlS, 60, MAX_LOCK_TTL_S);
-  if (claim.replaces !== null && !RUN_ID_PATTERN.test(claim.replaces)) throw new Error('not a run id');
+  if (claim.replaces !== null && !RUN_ID_PATTERN.test(claim.replaces)) throw new Error('invalid run ID');
   return buildMemberScript({
     kind: ACQUIRE_LOCK_KIND,
     seconds: TIMEOUT_S,
     uses: ['patch'],
-    body: `${buildOwnerSetup(claim)}${buildPreemptionTest(claim.outranks ?? [])}${CLEAR_PATCH_FILES}replaces=${claim.replaces ?? 'none'} draft="$folder/.marker.$run"
+    body: `${buildOwnerSetup(claim)}${buildPreemptionTest(claim.preempts ?? [])}${CLEAR_PATCH_FILES}replaces=${claim.replaces ?? 'none'} draft="$folder/.marker.$run"
 mkdir -p "$folder" && chmod 0700 "$folder" || failed reason=folder
 {
   flock -w 8 9 || failed reason=locked
@@ -239,7 +242,7 @@ export interface GuardedStep {
  * still holds the lock. `kind` is the step's kind, so that a refusal has the form of that step's result line.
  */
 export function buildLockGuardScript({ installation, run }: LockOwner, { kind, isCleanup }: GuardedStep): string {
-  if (!INSTALLATION_PATTERN.test(installation) || !RUN_ID_PATTERN.test(run)) throw new Error('not an owner');
+  if (!INSTALLATION_PATTERN.test(installation) || !RUN_ID_PATTERN.test(run)) throw new Error('invalid lock owner');
   const expired = isCleanup ? '' : ` || ! [ "$until" -gt "$(date +%s)" ] 2>/dev/null`;
   return `R=\${LOCKSTEP_ROOT:-} inst= holder= until=
 [ -f "$R/var/snap/lxd/common/lockstep/marker" ] && read -r _ _ inst holder until _ <"$R/var/snap/lxd/common/lockstep/marker"

@@ -1,6 +1,6 @@
 /**
- * Builds the shell variables for a run's patch file: its path, the first line that identifies the run, the path of its
- * draft, and the run's log directory.
+ * Builds the shell variables for a run's patch file: its path, the first line that identifies the run, the path of the
+ * temporary file that is written first, and the run's log directory.
  */
 import { buildPatchHeader, type RunId } from '../../domain/common/ids.ts';
 

@@ -41,8 +41,9 @@ read_snap() {
 `;
 
 /**
- * `read_host` collects the member's side of the requirements. It queries the database only if LXD is online, because
- * connecting to the socket would otherwise start LXD. `zfs.external` counts only if the new snap supports that option.
+ * `read_host` collects the member's facts that are compared with the new snap's requirements, such as its snapd, kernel
+ * and ZFS versions. It queries the database only if LXD is online, because connecting to the socket would otherwise
+ * start LXD. `zfs.external` counts only if the new snap supports that option.
  */
 export const READ_HOST = `count() { is_ready && count_in "$@" && echo "$number" || echo unknown; }
 read_host() {

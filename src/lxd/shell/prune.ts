@@ -14,7 +14,7 @@ const TIMEOUT_S = 60;
 
 export function buildPruneBackupsScript(runs: readonly RunId[]): string {
   if (runs.length === 0 || runs.length > MAX_PRUNED_RUNS || !runs.every((run) => RUN_ID_PATTERN.test(run))) {
-    throw new Error('not a list of runs');
+    throw new Error('invalid list of run IDs');
   }
   return buildMemberScript({
     kind: PRUNE_BACKUPS_KIND,

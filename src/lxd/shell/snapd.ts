@@ -6,13 +6,13 @@
 const REVISION = /^x?[1-9]\d{0,8}$/;
 
 /**
- * Sets `$wanted` to the given revision and defines `snap_state`. That function sets `$change` to the ID of a change in
- * progress, then `$revision` and `$notes` from `snap list`, and fails if snapd does not answer. Because of this order,
- * the revision reflects any change that ends between the two queries. A change in status `Wait` counts as finished,
- * since it only waits for a reboot.
+ * Sets `$wanted` to the given revision and defines `snap_state`. That function sets `$change` to the ID of a snapd
+ * change in progress, then `$revision` and `$notes` from `snap list`, and fails if snapd does not answer. Because of
+ * this order, the revision reflects any change that ends between the two queries. A change in status `Wait` counts as
+ * finished, since it only waits for a reboot.
  */
 export function buildSnapState(revision: string): string {
-  if (!REVISION.test(revision)) throw new Error('not a snap revision');
+  if (!REVISION.test(revision)) throw new Error('invalid snap revision');
   return `wanted=${revision}
 ${SNAP_STATE}`;
 }

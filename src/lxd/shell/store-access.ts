@@ -18,8 +18,8 @@ const STORE_BLOCK_TTL_S = 1800;
 export const KEEP_STORE_BLOCKED = 'export LOCKSTEP_KEEP_STORE_CLOSED=yes\n';
 
 /**
- * Functions that manage the unblock timer. `Persistent` handles a deadline that passed while the host was off, and
- * `OnActiveSec` handles a clock that was set back.
+ * Functions that manage the systemd timer that unblocks snap store access. `Persistent` handles a deadline that passed
+ * while the host was off, and `OnActiveSec` handles a clock that was set back.
  */
 const TIMER_FUNCTIONS = `timer=${STORE_TIMER} units="${SYSTEMD_UNIT_DIR}" opener=lockstep-store.service
 stop_unit() {
@@ -50,11 +50,12 @@ remove_timer() {
 `;
 
 /**
- * `store_state` sets `$store` to `open`, `offline` or another value of `store.access`. If access was already blocked
- * before the run (`$old_store`), it stays blocked.
+ * `store_state` sets `$store` to `open`, `offline` or another value of snapd's `store.access`. If snap store access was
+ * already blocked before the run (`$old_store`), it stays blocked.
  *
  * `open_store` unblocks access only if it can verify that no other member is newer, because LXD would otherwise refresh
- * itself within a minute. If it cannot, access stays blocked, the timer is restarted, and `$store_note` reports this.
+ * itself within a minute. If it cannot, access stays blocked, the timer that unblocks it later is restarted, and
+ * `$store_note` reports this.
  */
 export const STORE_ACCESS = `${TIMER_FUNCTIONS}store_state() {
   store=$(timeout -k 1 15 snap get system store.access 2>&1) || case $store in *'configuration option'*) store=open ;; *) return 1 ;; esac

@@ -5,9 +5,10 @@
 import { STAGING_DIR } from '../probe/staged.ts';
 
 /**
- * Sets the staging paths and defines `remembered`, which loads the settings saved before the first change: `$old_store`
- * (`ours` or `closed`), `$old_channel`, `$old_cohort` (the key, or `no`), `$old_hold`, `$old_instances` (a count) and
- * `$old_unavailable` (pools and networks). It fails if nothing was saved.
+ * Sets the staging paths and defines `remembered`, which loads the member's settings as saved before the upgrade:
+ * `$old_store` (`closed` if snap store access was already blocked, otherwise `ours`), `$old_channel`, `$old_cohort`
+ * (the key, or `no`), `$old_hold`, `$old_instances` (a count) and `$old_unavailable` (pools and networks). It fails if
+ * nothing was saved.
  */
 export const UPGRADE_SETUP = `G="${STAGING_DIR}" notes_file="$G/prepared" staged_file="$G/lxd_$wanted.snap" cohort_file="\${G%/*}/cohort"
 remembered() {
@@ -118,10 +119,11 @@ export const FIND_UNAVAILABLE = `${API_GET}find_unavailable() {
 `;
 
 /**
- * `tidy_up SECONDS` restores the saved settings, starting with snap store access. A member that does not have the new
- * LXD also gets its channel and hold back. snapd rejects `snap switch` during a change, and the change cannot finish on
- * a member that waits for the others. In that case the cohort, which the installation made the snap leave, is saved in
- * a file outside the staging directory and reported in `$left`.
+ * `tidy_up SECONDS` restores the settings saved before the upgrade, starting with snap store access. A member that does
+ * not have the new LXD also gets its channel and refresh hold back. Installing from a file takes the snap out of its
+ * cohort, and rejoining requires `snap switch`. snapd rejects that during a change, and the change cannot finish on a
+ * member that waits for the others. In that case the cohort key is kept in a file outside the staging directory, and
+ * `$left` reports this.
  */
 export const RESTORE_SETTINGS = `tidy_up() {
   left= store_note=

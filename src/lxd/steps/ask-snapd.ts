@@ -14,7 +14,7 @@ type AskSnapdParams = StepParamsOf<'ask-snapd'>;
 export const askSnapd: StepType<AskSnapdParams> = {
   effect: 'read',
   timeoutMs: (params) => waitTimeoutMs(params) + STORE_TIMEOUT_MS,
-  /** An operator can quickly clear the usual causes, such as an open session. */
+  /** An operator can quickly clear the usual causes of failure, such as an open `lxc` session. */
   mayFailTransiently: true,
   buildScript,
   buildCheck,

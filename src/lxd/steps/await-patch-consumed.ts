@@ -1,4 +1,6 @@
-/** Step that waits until LXD has consumed the patch file. A missing file does not prove that the patch was applied. */
+/**
+ * Step that waits until LXD has consumed `patch.global.sql`. A missing file does not prove that the patch was applied.
+ */
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
 import { waitTimeoutMs } from '../timeouts.ts';
 import { formatWaitSeconds, type ScriptBody } from '../shell/build.ts';
@@ -16,7 +18,7 @@ export const awaitPatchConsumed: StepType<AwaitPatchConsumedParams> = {
 
 /**
  * An online LXD never reads the patch file, so the wait also ends when LXD is ready. That happens if another member's
- * patch file has already corrected the rows. A later step removes the unread file.
+ * patch file has already corrected the nodes table. A later step removes the unread file.
  */
 function buildScript({ waitS }: AwaitPatchConsumedParams): ScriptBody {
   return {

@@ -1,4 +1,6 @@
-/** Step that verifies that the revision is installed, no snapd change is in progress, and LXD is not online. */
+/**
+ * Step that verifies that the target snap revision is installed, no snapd change is in progress, and LXD is not online.
+ */
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
 import { buildSnapState } from '../shell/snapd.ts';
 import { shortTimeoutMs } from '../timeouts.ts';

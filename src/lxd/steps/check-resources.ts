@@ -17,7 +17,7 @@ export const checkResources: StepType<CheckResourcesParams> = {
   buildCheck,
 };
 
-/** Extra time for the last round of API requests. */
+/** Extra time for a round of API requests that starts just before the step's wait ends. */
 const LAST_ROUND_MS = 60_000;
 
 function buildScript({ member, waitS }: CheckResourcesParams): ScriptBody {

@@ -14,18 +14,18 @@ type CheckStagedParams = StepParamsOf<'check-staged'>;
 export const checkStaged: StepType<CheckStagedParams> = {
   effect: 'read',
   timeoutMs: (params) => waitTimeoutMs(params) + HASH_TIMEOUT_MS,
-  /** An operator can quickly clear the usual causes, such as an open session. */
+  /** An operator can quickly clear the usual causes of failure, such as an open `lxc` session. */
   mayFailTransiently: true,
   buildScript,
   buildCheck,
 };
 
-/** Extra time to hash 120 MB on a slow disk. */
+/** Extra time to hash the staged snap file (120 MB) on a slow disk. */
 const HASH_TIMEOUT_MS = 60_000;
 const SHA256 = /^[0-9a-f]{64}$/;
 
 function buildScript({ revision, sha256, waitS }: CheckStagedParams): ScriptBody {
-  if (!SHA256.test(sha256)) throw new Error('not a hash');
+  if (!SHA256.test(sha256)) throw new Error('invalid SHA-256 hash');
   return {
     uses: [],
     body: `${buildSnapState(revision)}${FIND_SESSION}${UPGRADE_SETUP}snap_state || failed reason=snapd

@@ -20,7 +20,8 @@ export const checkUpgraded: StepType<CheckUpgradedParams> = {
 
 const SNAPD_TIMEOUT_MS = 30_000;
 /**
- * How long the same process must keep responding, in seconds. A crash-looping daemon gets a new PID sooner than that.
+ * How long the same LXD process must keep responding, in seconds. A crash-looping daemon gets a new PID sooner than
+ * that.
  */
 const MIN_STABLE_S = 6;
 

@@ -27,7 +27,10 @@ const ACTIVATION_UNIT = 'snap.lxd.activate.service';
 /** A daemon that handles SIGTERM exits within this many seconds. */
 const SIGTERM_GRACE_S = 10;
 
-/** The activation service is stopped only once, because snapd starts it again for the restored revision. */
+/**
+ * The script stops the snap's activation service only once, because snapd starts it again after reverting to the
+ * previous revision.
+ */
 function buildScript({ revision, waitS }: EndChangeParams): ScriptBody {
   return {
     uses: ['processes', 'state', 'ready', 'units'],

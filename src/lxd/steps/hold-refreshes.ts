@@ -16,8 +16,8 @@ export const holdRefreshes: StepType<HoldRefreshesParams> = {
 };
 
 /**
- * The file `$mark` is kept if it is unknown whether the hold was set. Without that file, Lockstep would later mistake
- * its own hold for an operator's and never release it.
+ * The file `$mark` records that Lockstep placed the refresh hold, and is kept if it is unknown whether the hold was
+ * set. Without that file, Lockstep would later mistake its own hold for an operator's and never release it.
  */
 function buildScript(): ScriptBody {
   return {

@@ -19,7 +19,7 @@ export const installStaged: StepType<InstallStagedParams> = {
   effect: 'idempotent',
   timeoutMs: waitTimeoutMs,
   startsDaemon: true,
-  /** snapd runs only one change at a time. */
+  /** snapd runs only one change at a time, so a second attempt waits for the change that the first one started. */
   joinsPreviousAttempt: true,
   buildScript,
   buildCheck,

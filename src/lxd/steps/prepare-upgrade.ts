@@ -13,7 +13,7 @@ type PrepareUpgradeParams = StepParamsOf<'prepare-upgrade'>;
 
 export const prepareUpgrade: StepType<PrepareUpgradeParams> = {
   effect: 'idempotent',
-  /** Allows for several snapd requests on a busy host, and possibly for copying 120 MB. */
+  /** Allows for several snapd requests on a busy host, and possibly for copying the current snap file (120 MB). */
   timeoutMs: () => 240_000,
   trustsEarlyCheck: true,
   buildScript,
@@ -23,7 +23,7 @@ export const prepareUpgrade: StepType<PrepareUpgradeParams> = {
 const CHANNEL = /^[a-z0-9][a-z0-9./-]{0,60}$/;
 
 function requireValidChannel({ channel = '' }: PrepareUpgradeParams): string {
-  if (channel !== '' && !CHANNEL.test(channel)) throw new Error('not a channel');
+  if (channel !== '' && !CHANNEL.test(channel)) throw new Error('invalid snap channel');
   return channel;
 }
 

@@ -15,7 +15,7 @@ export const refresh: StepType<RefreshParams> = {
   effect: 'idempotent',
   timeoutMs: waitTimeoutMs,
   startsDaemon: true,
-  /** snapd runs only one change at a time. */
+  /** snapd runs only one change at a time, so a second attempt waits for the change that the first one started. */
   joinsPreviousAttempt: true,
   buildScript,
   buildCheck,
@@ -27,7 +27,10 @@ const REQUEST_REFRESH = buildSnapRequest(
   "*'network error'*|*' dial tcp'*|*' contact '*' store'*|*'marked offline'*|*'too many requests'*) why=store ;;",
 );
 
-/** A failed snapd change is retried once, because the startup of the older LXD can make snapd undo the installation. */
+/**
+ * A failed snapd change is retried once, because in a downgrade the startup of the older LXD can make snapd undo the
+ * installation.
+ */
 function buildScript({ revision, waitS }: RefreshParams): ScriptBody {
   return {
     uses: [],

@@ -11,7 +11,10 @@ export const removePatch: StepType<RemovePatchParams> = {
   effect: 'idempotent',
   timeoutMs: shortTimeoutMs,
   trustsEarlyCheck: true,
-  /** This run's patch file must not take effect while another installation is working on the member. */
+  /**
+   * Sent even if another installation has locked the member, because this run's patch file must not take effect while
+   * that installation works there.
+   */
   bypassesLock: true,
   buildScript,
   buildCheck,

@@ -1,8 +1,9 @@
 /**
- * Step that runs the guarded SQL statements against the live database of an online member. It counts the matching rows,
- * sends the statements only if the rows are still as observed, and counts again. It sends no SQL to a member that is
- * not online. If the script is interrupted between sending and counting, the postcondition check decides the outcome.
- * By then the statements' deadline has passed, so they can no longer take effect.
+ * Step that updates the recorded API extension counts with SQL on the live database of an online member. It counts the
+ * matching rows, sends the statements only if the rows are still as observed during planning, and counts again. It
+ * sends no SQL to a member that is not online. If the script is interrupted between sending and counting, the
+ * postcondition check decides the outcome. Each statement has a deadline in its WHERE clause, which has passed by then,
+ * so it can no longer take effect.
  */
 import type { PatchParams } from '../../domain/codes/step-kinds.ts';
 import { RUN_ID_PATTERN } from '../../domain/common/ids.ts';
@@ -25,14 +26,15 @@ export const runSql: StepType<RunSqlParams> = {
 const USES: readonly LibraryPart[] = ['state', 'ready', 'sql'];
 
 /**
- * Formats one line per statement: target count, number of rows, schema version, row IDs and guard condition. None of
- * these needs quoting in JSON or inside double quotes.
+ * Formats one line per SQL statement: target API extension count, number of rows, schema version, row IDs and WHERE
+ * condition. None of these needs quoting in JSON or inside double quotes.
  */
 function formatStatementLines(statements: readonly PatchParams[]): string {
-  if (statements.length === 0 || statements.length > 100) throw new Error('no statement to run');
+  if (statements.length === 0 || statements.length > 100) throw new Error('expected 1 to 100 SQL statements');
   return statements
     .map((patch) => {
-      if (patch.oldCounts.includes(patch.target)) throw new Error('an old count is the target');
+      if (patch.oldCounts.includes(patch.target))
+        throw new Error('the target API extension count equals one of the old counts');
       const target = formatBoundedInt(patch.target, 1, 99_999);
       const rows = formatBoundedInt(new Set(patch.rowIds).size, 1, 1000);
       return `${target} ${rows} ${formatBoundedInt(patch.schema, 1, 99_999)} ${patch.rowIds.map((id) => formatBoundedInt(id, 1, 999_999_999)).join(',')} ${buildRowCondition(patch)}\n`;
@@ -41,8 +43,8 @@ function formatStatementLines(statements: readonly PatchParams[]): string {
 }
 
 /**
- * Defines `survey`, which counts the rows that have the target value (`$right`), the rows that are still as observed
- * (`$old`), and all affected rows (`$total`).
+ * Defines `survey`, which counts the rows of the nodes table that have the target API extension count (`$right`), those
+ * that are still as observed during planning (`$old`), and all affected rows (`$total`).
  */
 function buildSurvey(statements: readonly PatchParams[]): string {
   return `statements() {
@@ -65,7 +67,7 @@ LINES
 }
 
 function buildScript({ run, statements }: RunSqlParams): ScriptBody {
-  if (!RUN_ID_PATTERN.test(run)) throw new Error('not a run id');
+  if (!RUN_ID_PATTERN.test(run)) throw new Error('invalid run ID');
   const ttl = formatBoundedInt(Math.min(...statements.map(({ lifetimeS }) => lifetimeS)), 1, MAX_PATCH_TTL_S);
   return {
     uses: USES,

@@ -29,14 +29,14 @@ const KILL_TIMEOUT_MS = 120_000;
 const STARTUP_WINDOW_S = 30;
 
 /**
- * The daemon is frozen with SIGSTOP before `crashed` is written, and is killed only after the unit is down. If it
- * exited earlier, its start script would rewrite the state file, and a stop script that read the briefly empty file
- * would assume a host shutdown. The stop script is assumed to have read the state once `systemctl stop` returns, or
- * once systemd has moved on to signals, which happens if the daemon is in the unit's control group.
+ * The daemon is frozen with SIGSTOP before `crashed` is written to the snap's state file, and is killed only after the
+ * unit is down. If it exited earlier, its start script would rewrite the state file, and a stop script that read the
+ * briefly empty file would assume a host shutdown. The stop script is assumed to have read the state once `systemctl
+ * stop` returns, or once systemd has moved on to signals, which happens if the daemon is in the unit's control group.
  *
- * Two situations are left over from an interrupted attempt of this step: `crashed` in the state file of a live daemon,
- * and a frozen daemon with a recorded PID whose unit is down. Any other daemon is killed only if it has just started,
- * reports that it is not ready, or refuses the connection.
+ * An interrupted attempt of this step can leave two situations: `crashed` in the state file of a live daemon, and a
+ * frozen daemon with a recorded PID whose unit is down. Any other daemon is killed only if it has just started, reports
+ * that it is not ready, or refuses the connection.
  */
 function buildScript(): ScriptBody {
   return {

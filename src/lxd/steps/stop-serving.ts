@@ -21,8 +21,8 @@ export const stopServing: StepType<StopServingParams> = {
 };
 
 /**
- * The script may be sent again while the daemon is shutting down. The `terminated` file tells the second attempt that
- * the signal was already sent.
+ * The script may be sent again while the daemon is shutting down. It writes the daemon's PID to a `terminated` file,
+ * which tells the second attempt that SIGTERM was already sent.
  */
 function buildScript({ waitS }: StopServingParams): ScriptBody {
   return {

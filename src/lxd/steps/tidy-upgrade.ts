@@ -17,14 +17,15 @@ export const tidyUpgrade: StepType<TidyUpgradeParams> = {
   effect: 'idempotent',
   timeoutMs: (params) => waitTimeoutMs(params) + SNAPD_TIMEOUT_MS,
   /**
-   * Attempts are serialized by `flock` on the staging directory, and the second attempt finds the directory removed.
+   * Attempts are serialized by `flock` on the staging directory. The first attempt removes the directory, so a second
+   * one has nothing to do.
    */
   joinsPreviousAttempt: true,
   buildScript,
   buildCheck,
 };
 
-/** Extra time for the snapd requests before and after the wait. */
+/** Extra time for the snapd requests before and after the step waits for a snapd change to finish. */
 const SNAPD_TIMEOUT_MS = 180_000;
 
 function buildScript({ revision, waitS }: TidyUpgradeParams): ScriptBody {

@@ -1,7 +1,8 @@
 /**
- * Step that writes `patch.global.sql` with the guarded statement, which LXD runs on its next start. The file is created
- * with `ln`, which never overwrites, and a patch file from any other source is never touched. The statement has a
- * deadline, so that a forgotten file has no effect.
+ * Step that writes `patch.global.sql`, which LXD runs on its next start. Its UPDATE statement corrects the recorded API
+ * extension counts, but only in rows that are still as observed and only before a deadline, so that a forgotten file
+ * has no effect. The file is created with `ln`, which never overwrites, and a patch file from any other source is never
+ * touched.
  */
 import type { PatchParams } from '../../domain/codes/step-kinds.ts';
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
@@ -17,7 +18,9 @@ type WritePatchParams = StepParamsOf<'write-patch'>;
 
 export const writePatch: StepType<WritePatchParams> = {
   effect: 'once',
-  /** Includes time to verify the backup's hash again. */
+  /**
+   * Includes time to verify the hash of the run's database backup, which the script does before it writes the patch.
+   */
   timeoutMs: (_params, member) =>
     Math.max(shortTimeoutMs(), Math.round(shortTimeoutMs() / 2 + estimateDatabaseReadMs(member))),
   trustsEarlyCheck: true,
@@ -68,13 +71,14 @@ finish_done deadline=$deadline
 }
 
 /**
- * Builds the UPDATE statement without the value of its deadline. Throws on values that would make the guard
- * ineffective.
+ * Builds the UPDATE statement for the nodes table. The script appends the Unix time after which it has no effect.
+ * Throws on counts that would make its WHERE condition ineffective.
  */
 export function buildGuardedStatement(patch: PatchParams): string {
-  if (patch.oldCounts.includes(patch.target)) throw new Error('an old count is the target');
+  if (patch.oldCounts.includes(patch.target))
+    throw new Error('the target API extension count equals one of the old counts');
   if (patch.mayRaise !== true && patch.oldCounts.some((count) => count < patch.target)) {
-    throw new Error('an old count is not above the target');
+    throw new Error('the target API extension count is higher than one of the old counts');
   }
   return [
     `UPDATE nodes SET api_extensions=${formatBoundedInt(patch.target, 1, 99_999)}`,
@@ -84,8 +88,8 @@ export function buildGuardedStatement(patch: PatchParams): string {
 }
 
 /**
- * Builds the second statement, which disables cluster healing while the members come back one by one. Returns null if
- * there is nothing to disable.
+ * Builds the patch file's second statement, which disables cluster healing while the members come back one by one.
+ * Returns null if there is nothing to disable.
  */
 function buildHealingStatement({ healingS }: PatchParams): string | null {
   if (healingS === undefined) return null;

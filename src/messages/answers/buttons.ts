@@ -1,4 +1,4 @@
-/** What stands on the buttons of a run, and in what they ask before they do anything. */
+/** Labels of the buttons on a run card, and the text of their confirmation dialogs. */
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { Run, StepRecord } from '../../domain/run/run.ts';
 import { formatScheduledTime } from '../time.ts';
@@ -9,61 +9,69 @@ interface ConfirmDialog {
 }
 
 export function planAgainLabel(): string {
-  return 'Draft the new plan';
+  return 'Plan again';
 }
 
 export function approveConfirm({ id, strategy, cluster, plan, state }: Run): ConfirmDialog {
   if (state === 'paused') {
-    return { title: `Approve ${id} again?`, text: `This allows the remaining steps of ${strategy} on ${cluster}.` };
+    return {
+      title: `Approve run ${id} again?`,
+      text: `This allows the remaining steps of strategy ${strategy} to run on ${cluster}.`,
+    };
   }
-  const when = plan.startsAt === undefined ? 'at once' : `at ${formatScheduledTime(plan.startsAt)}`;
-  return { title: `Approve ${id}?`, text: `It runs ${strategy} on ${cluster} ${when}.` };
+  const when = plan.startsAt === undefined ? 'immediately' : `at ${formatScheduledTime(plan.startsAt)}`;
+  return { title: `Approve run ${id}?`, text: `This runs strategy ${strategy} on ${cluster} ${when}.` };
 }
 
-/** The reason is typed there. */
+/** Returns the text of the form in which an approver enters the break-glass reason. */
 export function breakGlassPrompt({ id, cluster, plan }: Pick<Run, 'id' | 'cluster' | 'plan'>): {
   readonly title: string;
   readonly label: string;
 } {
   return {
-    title: `Break the glass: ${id} on ${cluster}`,
-    label: `Why ${formatBreakGlassAction(plan)}, and how you know that it is down`,
+    title: `Break-glass: ${id} on ${cluster}`,
+    label: `Why ${formatBreakGlassAction(plan)}? How do you know it is down?`,
   };
 }
 
 function formatBreakGlassAction({ givenUp, takesOver }: Plan): string {
   return takesOver === undefined
-    ? `${givenUp?.member ?? 'a member'} is given up`
-    : `you take over from ${takesOver.map(({ installation }) => installation).join(', ')}`;
+    ? `exclude ${givenUp?.member ?? 'a member'}`
+    : `take over from ${takesOver.map(({ installation }) => installation).join(', ')}`;
 }
 
 export function acceptConfirm({ id }: Pick<Run, 'id'>): ConfirmDialog {
-  return { title: `Accept the end of ${id}?`, text: 'It was not verified, and does not count as a success.' };
+  return {
+    title: `Mark run ${id} as complete?`,
+    text: 'The result was not verified, so the run will not count as a success.',
+  };
 }
 
 export function acceptLabel(): string {
-  return 'Accept as it is';
+  return 'Mark as complete';
 }
 
-/** Of a run that is to start later. */
+/** Returns the label of the button that cancels a scheduled run. */
 export function cancelLabel(): string {
-  return 'Call it off';
+  return 'Cancel run';
 }
 
 export function cancelConfirm({ id }: Pick<Run, 'id'>): ConfirmDialog {
-  return { title: `Call ${id} off?`, text: 'It ends here. Nothing of it was done yet.' };
+  return { title: `Cancel run ${id}?`, text: 'The scheduled run will not start. None of its steps have run.' };
 }
 
 export function abortLabel(isRunning: boolean): string {
-  return isRunning ? 'Stop after this step' : 'Stop here';
+  return isRunning ? 'Abort after this step' : 'Abort';
 }
 
 export function abortConfirm({ id }: Pick<Run, 'id'>, isRunning: boolean): ConfirmDialog {
-  const when = isRunning ? 'It stops after the step that is under way.' : 'It ends here.';
-  return { title: `Stop ${id}?`, text: `${when} What is done stays done.` };
+  const when = isRunning ? 'The run stops after the current step.' : 'The run ends now.';
+  return { title: `Abort run ${id}?`, text: `${when} Completed steps are not undone.` };
 }
 
-/** `stage`: from 1. `isAlone`: no other step waits for a verdict. */
+/**
+ * The step that a button acts on. `stage` counts from 1. `isAlone` is true if no other step needs an operator decision.
+ */
 export interface StepButton {
   readonly stage: number;
   readonly member: StepRecord['member'];
@@ -71,16 +79,16 @@ export interface StepButton {
 }
 
 export function retryLabel({ stage, member, isAlone }: StepButton): string {
-  return `Try step ${stage} again${isAlone ? '' : ` on ${member}`}`;
+  return isAlone ? 'Retry step' : `Retry step ${stage} on ${member}`;
 }
 
 export function doneLabel({ stage, member, isAlone }: StepButton): string {
-  return `Step ${stage} is done${isAlone ? '' : ` on ${member}`}`;
+  return isAlone ? 'Mark as done' : `Mark step ${stage} as done on ${member}`;
 }
 
 export function doneConfirm(): ConfirmDialog {
   return {
-    title: 'Take it as done?',
-    text: 'Only if you looked on the member yourself. It takes an approver who did not ask for the run.',
+    title: 'Mark this step as done?',
+    text: 'Confirm only if you have checked the result on the member yourself. This requires an approver other than the requester.',
   };
 }

@@ -1,8 +1,8 @@
-/** Where the card is of what somebody asked for or decided. */
+/** Tells a requester or approver where the card of their run or incident was posted. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { RunId } from '../../domain/common/ids.ts';
 
-/** `link`: the text of one. `failure`: as the platform gave it. */
+/** `link` selects the label of a link to the card. `failure` is the delivery error from the chat platform. */
 export type CardLocation =
   | { readonly at: 'on-its-way' | 'channel' | 'link' }
   | { readonly at: 'stuck'; readonly failure: string };
@@ -10,18 +10,18 @@ export type CardLocation =
 export function formatCardLocation(location: CardLocation): string {
   switch (location.at) {
     case 'on-its-way':
-      return 'Its card is on its way.';
+      return 'The card will be posted shortly.';
     case 'stuck':
-      return `Its channel has no card of it yet: ${location.failure}`;
+      return `The card could not be posted to the channel yet: ${location.failure}`;
     case 'channel':
-      return 'Its card is in the cluster’s channel.';
+      return "The card is in the cluster's channel.";
     case 'link':
-      return 'See its card';
+      return 'View the card';
     default:
       return assertNever(location);
   }
 }
 
 export function formatAwaitingApproval(run: RunId): string {
-  return `${run} waits for approval.`;
+  return `Run ${run} is awaiting approval.`;
 }

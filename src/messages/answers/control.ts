@@ -1,4 +1,4 @@
-/** What is answered to somebody who aborts a run, resumes it, waits for it, or asks for another beside it. */
+/** Replies to `abort`, `resume` and `wait`, and reasons why a new run or a rollback is refused. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { ClusterName, RunId } from '../../domain/common/ids.ts';
 import { type RichText, lxdCommand, richText } from '../../domain/common/rich-text.ts';
@@ -8,70 +8,70 @@ import { formatScheduledTime } from '../time.ts';
 type RunIdAndState = Pick<Run, 'id' | 'state'>;
 
 export function formatRunAlreadyEnded({ id, state }: RunIdAndState): string {
-  return `${id} is ${state} already.`;
+  return `Run ${id} has already ended (${state}).`;
 }
 
 export function formatRunNotPaused({ id, state }: RunIdAndState): string {
-  return `${id} is ${state}; only a paused run can be resumed.`;
+  return `Run ${id} is not paused (state: ${state}). Only a paused run can be resumed.`;
 }
 
-/** `open`: the steps that do wait for a verdict. */
+/** `open` lists the steps that need an operator decision. */
 export function formatStepNeedsNoDecision(run: RunId, open: readonly Pick<StepRecord, 'id' | 'member'>[]): string {
   if (open.length === 0)
-    return `No step of ${run} waits for a verdict; "retry" goes on with those that have not begun.`;
-  return `${run} has no such open step. Open: ${open.map(({ id, member }) => `${id}@${member}`).join(', ')}.`;
+    return `No step of run ${run} needs a decision. Use "retry" to continue with the steps that have not started.`;
+  return `That step of run ${run} does not need a decision. Steps that do: ${open.map(({ id, member }) => `${id}@${member}`).join(', ')}.`;
 }
 
 export function formatStoppedWaiting(run: RunId): string {
-  return `Not waiting any longer; ${run} goes on.`;
+  return `Stopped waiting. Run ${run} continues.`;
 }
 
-/** What a run does that is in the way. `appointed`: it is approved, and starts later. */
+/** The state of the run that blocks a new one. `appointed` means approved and scheduled to start later. */
 export type BlockingRunState = 'waits' | 'works' | 'paused' | 'appointed';
 
-/** A cluster takes one run at a time. */
+/** Explains that a new run is blocked, because a cluster allows only one run at a time. */
 export function formatRunAlreadyActive(
   cluster: ClusterName,
   blockingRun: Run,
   blockingState: BlockingRunState,
 ): string {
   const status = {
-    waits: 'waits for approval',
-    works: 'is at work',
+    waits: 'is awaiting approval',
+    works: 'is in progress',
     paused: 'is paused',
-    appointed: `is approved for ${formatScheduledTime(blockingRun.plan.startsAt ?? 0)}`,
+    appointed: `is scheduled for ${formatScheduledTime(blockingRun.plan.startsAt ?? 0)}`,
   }[blockingState];
-  return `${blockingRun.id}, which ${blockingRun.requesterDescribedAs} asked for, ${status}; ${cluster} takes one run at a time.`;
+  return `Run ${blockingRun.id}, requested by ${blockingRun.requesterDescribedAs}, ${status}. Cluster ${cluster} allows only one run at a time.`;
 }
 
-/** What can be typed about it. */
+/** Suggests the commands that continue or end the blocking run. */
 export function formatBlockingRunCommands(run: RunId, blockingState: BlockingRunState): RichText {
   return {
-    waits: richText`${lxdCommand(`approve ${run}`)}, or ${lxdCommand(`reject ${run}`)}`,
-    works: richText`${lxdCommand(`wait ${run}`)}, or ${lxdCommand(`abort ${run}`)}`,
-    paused: richText`${lxdCommand(`resume ${run} retry`)}, or ${lxdCommand(`abort ${run}`)}`,
-    appointed: richText`${lxdCommand(`abort ${run}`)}, which calls it off`,
+    waits: richText`${lxdCommand(`approve ${run}`)} or ${lxdCommand(`reject ${run}`)}`,
+    works: richText`${lxdCommand(`wait ${run}`)} or ${lxdCommand(`abort ${run}`)}`,
+    paused: richText`${lxdCommand(`resume ${run} retry`)} or ${lxdCommand(`abort ${run}`)}`,
+    appointed: richText`${lxdCommand(`abort ${run}`)} to cancel the scheduled run`,
   }[blockingState];
 }
 
-/** `rows-are-true`: it wrote what each LXD has. */
+/** `rows-are-true` means that the run recorded the API extension count that each member's LXD really has. */
 export type RollbackBlocker = 'other-cluster' | 'not-over' | 'rows-are-true' | 'no-patch';
 
 export function formatRollbackBlocker({ id, state }: Pick<Run, 'id' | 'state'>, reason: RollbackBlocker): string {
   switch (reason) {
     case 'other-cluster':
-      return `${id} is a run on another cluster.`;
+      return `Run ${id} belongs to another cluster.`;
     case 'not-over':
-      return `${id} is ${state}: only a run that succeeded, was accepted or aborted can be undone.`;
+      return `The state of run ${id} is "${state}". Only a run that succeeded, was marked as complete or was aborted can be rolled back.`;
     case 'rows-are-true':
-      return `After ${id} the rows record what each LXD has. Writing the old numbers back would block the cluster again.`;
+      return `Since run ${id}, the cluster database records the correct API extension count for each member. Restoring the old counts would block the cluster again.`;
     case 'no-patch':
-      return `${id} wrote no patch. To go to another version: --strategy planned-downgrade or align-revision, with --to.`;
+      return `Run ${id} did not write a database patch, so there is no patch to roll back. To change the LXD version, use --strategy planned-downgrade or align-revision with --to.`;
     default:
       return assertNever(reason);
   }
 }
 
 export function formatOfRequiresRollback(): string {
-  return '--of names the run to undo and goes with --strategy rollback.';
+  return '--of selects the run to roll back and requires --strategy rollback.';
 }

@@ -1,46 +1,46 @@
-/** What is answered to somebody who approves or rejects a run. */
+/** Replies to `approve` and `reject`. */
 import type { RunId } from '../../domain/common/ids.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { formatScheduledTime } from '../time.ts';
 import { type RichText, lxdCommand } from '../../domain/common/rich-text.ts';
 
 export function formatNeedsAnotherApproval(run: RunId): string {
-  return `Approved ${run}; it needs somebody else’s approval too.`;
+  return `Approved run ${run}. It still needs approval from another approver.`;
 }
 
-/** `at`: ms; null where it starts now. */
+/** `at` is the scheduled start in epoch ms, or null if the run starts immediately. */
 export function formatApprovedAndStarting(run: RunId, at: number | null): string {
-  return `Approved ${run}; it starts${at === null ? '' : ` at ${formatScheduledTime(at)}`}.`;
+  return `Approved run ${run}. It starts ${at === null ? 'now' : `at ${formatScheduledTime(at)}`}.`;
 }
 
 export function formatReapproved(run: RunId, { resumes }: { readonly resumes: boolean }): string {
-  return `Approved ${run}; ${resumes ? 'it is checked again and resumed' : 'an operator can resume it now'}.`;
+  return `Approved run ${run}. ${resumes ? 'Lockstep will recheck it and resume it' : 'An operator can now resume it'}.`;
 }
 
 export function formatRunRejected(run: RunId): string {
-  return `Rejected ${run}.`;
+  return `Rejected run ${run}.`;
 }
 
-/** Why nothing is to be decided about it. */
+/** Explains why a run can no longer be approved or rejected. */
 export function formatNotAwaitingApproval({ id, state }: Pick<Run, 'id' | 'state'>): string {
-  if (state === 'expired') return `${id} expired: nobody approved it in time.`;
-  if (state === 'stale') return `${id} is stale and cannot run any more.`;
-  return `${id} is ${state}: there is nothing to decide.`;
+  if (state === 'expired') return `Run ${id} expired because it was not approved in time.`;
+  if (state === 'stale') return `Run ${id} is stale: its plan is out of date and can no longer run.`;
+  return `Run ${id} is not awaiting approval (state: ${state}).`;
 }
 
 export function formatAlreadyApproved(run: RunId): string {
-  return `You approved ${run} already; it needs somebody else too.`;
+  return `You have already approved run ${run}. It still needs approval from another approver.`;
 }
 
 export function formatSelfApprovalDenied(): string {
-  return 'You asked for this run, so somebody else has to approve it.';
+  return 'You requested this run, so another approver must approve it.';
 }
 
 export function formatConfirmStopRequired(stops: number): string {
-  return `This plan stops ${stops} running instance${stops === 1 ? '' : 's'}; approving it takes --confirm-stop ${stops}, in so many words.`;
+  return `This plan stops ${stops} running instance${stops === 1 ? '' : 's'}. To approve it, confirm that number with --confirm-stop ${stops}.`;
 }
 
-/** What can be typed instead. */
+/** Builds the `approve` command with the option that the plan requires. */
 export function buildApproveCommand(run: RunId, by: { readonly stops: number } | 'glass'): RichText {
   return by === 'glass'
     ? lxdCommand(`approve ${run} --break-glass "reason"`)
@@ -48,9 +48,9 @@ export function buildApproveCommand(run: RunId, by: { readonly stops: number } |
 }
 
 export function formatClusterNotConfigured(cluster: string): string {
-  return `Cluster ${cluster} is not configured any more.`;
+  return `Cluster ${cluster} is no longer configured.`;
 }
 
 export function formatReconfigureHint(): string {
-  return 'Put the cluster back into clusters.yaml, and start Lockstep again.';
+  return 'Add the cluster to clusters.yaml again and restart Lockstep.';
 }

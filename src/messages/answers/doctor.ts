@@ -1,4 +1,4 @@
-/** What to do about a check of `doctor` that a member fails. */
+/** Hints for the `doctor` checks of members and local storage that fail or warn. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { MemberObservation, Reachability } from '../../domain/observation/observation.ts';
@@ -17,19 +17,19 @@ export function formatConnectivityHint(
   switch (reach.kind) {
     case 'timed-out':
     case 'lost':
-      return `${member.member} let Lockstep in and then gave no whole answer: look for load, a hanging disk or a command that waits there: ${login}`;
+      return `Lockstep logged in to ${member.member} but did not get a complete response. Check for high load, a hung disk or a blocked command: ${login}`;
     case 'unreachable':
-      return `Check that ${member.host}:${member.port} answers: ${login}`;
+      return `Check that ${member.host}:${member.port} is reachable: ${login}`;
     case 'host-key-refused':
       return formatHostKeyHint(name, ssh.knownHostsPath, member, reach.reason);
     case 'auth-failed':
-      return `Put the public key of Lockstep into authorized_keys of ${ssh.user} on ${member.member}.`;
+      return `Add Lockstep's public key to the authorized_keys file of user ${ssh.user} on ${member.member}.`;
     case 'sudo-refused':
-      return `Let ${ssh.user} run sudo -n on ${member.member} (deploy/sudoers), or set ssh.user to root and sudo to false.`;
+      return `Allow ${ssh.user} to run sudo -n on ${member.member} (see deploy/sudoers), or set ssh.user to root and sudo to false.`;
     case 'busy':
       return `Lockstep is running a step on ${member.member}. Run doctor again when it has finished.`;
     case 'garbled':
-      return `${member.member} answered with something else than the probe's answer: look for a login banner or a forced command.`;
+      return `${member.member} returned unexpected output instead of the probe result. Check for a login banner or a forced SSH command.`;
     default:
       return assertNever(reach);
   }
@@ -43,11 +43,11 @@ function formatHostKeyHint(
 ): string {
   switch (reason) {
     case 'unknown':
-      return `Compare the fingerprint with the one on ${member}'s own console, then: lockstep trust ${cluster}`;
+      return `Check the host key fingerprint on the console of ${member}, then run: lockstep trust ${cluster}`;
     case 'changed':
-      return `The key of ${host} is not the known one. Find out why before anything else; then remove the old line from ${knownHosts}.`;
+      return `The host key of ${host} has changed. Find out why first, and only then remove the old entry from ${knownHosts}.`;
     case 'revoked':
-      return `The key of ${host} is marked as revoked in ${knownHosts}. Don't connect.`;
+      return `The host key of ${host} is marked as revoked in ${knownHosts}. Do not connect to this host.`;
     case 'known-hosts-unreadable':
       return `Make ${knownHosts} readable, or create it with: lockstep trust ${cluster}`;
     default:
@@ -57,17 +57,17 @@ function formatHostKeyHint(
 
 export function formatSnapMissingHint(member: string, install: 'not-a-snap' | 'absent'): string {
   return install === 'not-a-snap'
-    ? 'LXD here is not the snap; Lockstep knows the snap alone.'
-    : `Install the LXD snap on ${member}, or take it out of the configuration.`;
+    ? 'LXD on this member was not installed from the snap. Lockstep supports only the LXD snap.'
+    : `Install the LXD snap on ${member}, or remove the member from the configuration.`;
 }
 
-/** What goes on without a command, poorer. */
+/** Optional commands on a member, each with the effect of its absence. */
 const OPTIONAL_COMMAND_EFFECTS: Readonly<Record<string, string>> = {
-  curl: 'LXD is asked through its command line, which is slower',
-  sqlite3: 'the tables of a member whose LXD does not answer can’t be read',
+  curl: 'Lockstep queries LXD through the slower command-line client',
+  sqlite3: 'Lockstep cannot read the database tables of a member while its LXD is down',
 };
 
-/** Null for a command without which nothing works. */
+/** Returns the effect of a missing optional command, or null if the command is required. */
 export function findMissingCommandEffect(command: string): string | null {
   return OPTIONAL_COMMAND_EFFECTS[command] ?? null;
 }
@@ -78,42 +78,43 @@ export function formatMissingCommandsHint(
 ): string {
   const names = missing.map(({ name }) => {
     const effect = findMissingCommandEffect(name);
-    return effect === null ? name : `${name} (without it ${effect})`;
+    return effect === null ? name : `${name} (without it, ${effect})`;
   });
   const packages = [...new Set(missing.map((each) => each.package))].join(' ');
-  return `Not found there: ${names.join(', ')}. On ${member}: sudo apt install ${packages}`;
+  return `Missing commands: ${names.join(', ')}. Run on ${member}: sudo apt install ${packages}`;
 }
 
 export function formatInvalidLockFileHint(): string {
-  return `Something lies at ${LOCK_FILE_PATH} that is no marker: find out who put it there and remove it.`;
+  return `${LOCK_FILE_PATH} is not a valid lock file. Find out who created it, then remove it.`;
 }
 
 export function formatLockedHint(lock: Parameters<typeof formatLockHolders>[0][number]): string {
-  return `Held by ${formatLockHolders([lock])}: finish or abort that run there, or wait for its deadline.`;
+  return `Locked by ${formatLockHolders([lock])}. Finish or abort that run in the installation that owns it, or wait for the lock to expire.`;
 }
 
-/** `offsetMs`: above 0 where the member's clock is ahead; null where it could not be read. */
+/** `offsetMs` is positive if the member's clock is ahead, and null if the clock could not be read. */
 export function formatClockSkewHint(offsetMs: number | null): string {
-  if (offsetMs === null) return 'The clock could not be read; type doctor again.';
+  if (offsetMs === null) return 'Could not read the clock of this member. Run doctor again.';
   const seconds = Math.round(Math.abs(offsetMs) / 1000);
-  return `The clock is ${seconds} s ${offsetMs > 0 ? 'ahead' : 'behind'}: check time synchronisation (timedatectl).`;
+  return `The clock is ${seconds} s ${offsetMs > 0 ? 'ahead' : 'behind'}. Check time synchronization with timedatectl.`;
 }
 
-/** On Lockstep's own disk. */
+/** Warns about low disk space in Lockstep's own data directory. */
 export function formatLowDiskSpaceHint(freeBytes: number): string {
-  return `${Math.round(freeBytes / 1024 ** 2)} MiB are free: make room, or move the data directory.`;
+  return `Only ${Math.round(freeBytes / 1024 ** 2)} MiB of disk space is left. Free up space or move the data directory.`;
 }
 
-/** `entry`: at which the chain breaks; 0 where that is not what is wrong. */
+/** `entry` is the sequence number at which the hash chain breaks, or 0 if the indexes are corrupt instead. */
 export function formatCorruptTimelineHint(entry: number): string {
-  const problem = entry === 0 ? "The timeline's indexes are damaged" : `The timeline's chain breaks at entry ${entry}`;
-  return `${problem}: restore the data directory from a copy.`;
+  const problem =
+    entry === 0 ? "The timeline's indexes are corrupt" : `The timeline's hash chain is broken at entry ${entry}`;
+  return `${problem}. Restore the data directory from a backup.`;
 }
 
-/** `opensAt`: ms UTC; null without a timer. */
+/** `opensAt` is the epoch ms at which a timer unblocks snap store access, or null if there is no timer. */
 export function formatSnapStoreBlockedHint(member: string, opensAt: number | null): string {
-  const blocked = `The snap store is closed on ${member}, so no snap is refreshed there.`;
+  const blocked = `Snap store access is blocked on ${member}, so none of its snaps are refreshed.`;
   return opensAt === null
-    ? `${blocked} If that is not intended: sudo snap unset system store.access`
-    : `${blocked} An upgrade closed it until ${new Date(opensAt).toISOString().slice(11, 16)} UTC.`;
+    ? `${blocked} If this is not intended, run: sudo snap unset system store.access`
+    : `${blocked} An upgrade blocked access until ${new Date(opensAt).toISOString().slice(11, 16)} UTC.`;
 }

@@ -1,45 +1,47 @@
-/** What is answered before a command begins, and where something in Lockstep went wrong. */
+/** Replies sent before a command starts (access, rate limit, expired buttons) and after an internal error. */
 import type { Problem } from '../../domain/common/problem.ts';
 import type { Run } from '../../domain/run/run.ts';
 
 type ProblemText = Pick<Problem, 'text' | 'next'>;
 
+export const NO_ACTION_TITLE = 'No action taken';
+
 export function formatNoViewableClusters(): string {
-  return 'You may not view any of the configured clusters.';
+  return 'You do not have permission to view any of the configured clusters.';
 }
 
 export function formatAskForRoleHint(): string {
-  return 'Ask for a role in clusters.yaml.';
+  return 'Ask an administrator to give you a role in clusters.yaml.';
 }
 
 export function formatInternalError(): ProblemText {
   return {
-    text: 'Something in Lockstep itself went wrong; the log has the details. What was under way is on record.',
-    next: 'Type "runs" to see where things stand, or "doctor".',
+    text: 'Lockstep hit an internal error. See its log for details. The state of any work in progress is saved.',
+    next: 'Type "runs" to check the current state, or "doctor" to check the setup.',
   };
 }
 
-/** `most` commands a minute; the next one counts after `waitS`. */
+/** `most` is the limit in commands per minute. The next command is accepted after `waitS` seconds. */
 export function formatRateLimited(limit: number, waitS: number): ProblemText {
   return {
-    text: `${limit} commands a minute is the most that one person gets in a chat.`,
-    next: `Please wait ${waitS} s. Approving, rejecting, "abort" and "resume" always work.`,
+    text: `Rate limit reached: each user can send at most ${limit} chat commands per minute.`,
+    next: `Try again in ${waitS} s. The limit does not apply to "approve", "reject", "abort" or "resume".`,
   };
 }
 
 export function formatInvalidButton(): string {
-  return 'That button does not stand for anything any more.';
+  return 'This button is no longer valid.';
 }
 
 export function formatButtonAlreadyUsed({ id, state }: Pick<Run, 'id' | 'state'>): string {
-  return `That button was used already; ${id} is ${state}.`;
+  return `This button has already been used. The state of run ${id} is "${state}".`;
 }
 
-/** On a person's own page. */
+/** Label of the button on a user's home page that opens a pending plan. */
 export function formatPendingPlanLabel(cluster: string): string {
-  return `Plan for ${cluster}`;
+  return `View plan for ${cluster}`;
 }
 
 export function formatClusterStatusLabel(cluster: string): string {
-  return `Look at ${cluster}`;
+  return `Status of ${cluster}`;
 }

@@ -1,4 +1,4 @@
-/** What is answered about incidents, and what stands on their buttons. */
+/** Replies to `incident` commands and to adding a chat message as a note, and the text of the resolve dialog. */
 import type { ClusterName, IncidentId } from '../../domain/common/ids.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import { unprefixedCommand } from '../../domain/common/rich-text.ts';
@@ -8,59 +8,59 @@ import { didYouMean, quoteInput } from './parse-errors.ts';
 
 type IncidentRef = Pick<Incident, 'id' | 'cluster' | 'state'>;
 
-/** As a new trouble belongs to it. */
+/** Reports whether a new problem opened an incident, joined the open one or reopened an earlier one. */
 export function formatIncidentOpened(how: 'opened' | 'joined' | 'reopened', { id, cluster, title }: Incident): string {
   return {
-    opened: `Opened ${id} on ${cluster}.`,
-    joined: `${cluster} has an open incident already: ${id}, ${title}. What comes now belongs to it.`,
-    reopened: `Opened ${id} again: what comes now belongs to it.`,
+    opened: `Opened incident ${id} on ${cluster}.`,
+    joined: `${cluster} already has an open incident: ${id} (${title}). New events are added to that incident.`,
+    reopened: `Reopened incident ${id}. New events are added to it.`,
   }[how];
 }
 
 const CHANGE_MESSAGES: Readonly<Record<IncidentChange['kind'], string>> = {
-  acknowledge: 'is acknowledged: you have it',
+  acknowledge: 'is acknowledged',
   mitigate: 'is mitigated',
   resolve: 'is resolved',
-  reopen: 'is open again',
+  reopen: 'is reopened',
   lead: 'has a new lead',
-  worsen: 'is worse than it was',
+  worsen: 'now has a higher severity',
 };
 
 export function formatIncidentChanged(incident: IncidentId, change: IncidentChange['kind']): string {
-  return `${incident} ${CHANGE_MESSAGES[change]}.`;
+  return `Incident ${incident} ${CHANGE_MESSAGES[change]}.`;
 }
 
 export function formatInvalidIncidentTransition({ id, state }: IncidentRef): string {
-  return `${id} is ${state}: that can’t be done with it now.`;
+  return `This action is not available while incident ${id} is ${state}.`;
 }
 
 export function formatOtherIncidentOpen(cluster: ClusterName, other: IncidentId): string {
-  return `${cluster} has another open incident, ${other}; only one at a time.`;
+  return `${cluster} already has another open incident, ${other}. A cluster can have only one open incident.`;
 }
 
 export function formatNoteNotAddedTitle(): string {
-  return 'Nothing noted';
+  return 'Note not added';
 }
 
-/** `about`: an incident, a run or a cluster. `entry`: its number, where it is known. */
+/** `about` comes from `formatTimelineSubject`. `entry` is the note's sequence number, or null if it is unknown. */
 export function formatNoteAdded(about: string, entry: number | null): string {
-  return `Noted in the timeline of ${about}${entry === null ? '' : ` as entry ${entry}`}.`;
+  return `Added the note to the timeline of ${about}${entry === null ? '' : ` as entry ${entry}`}.`;
 }
 
 export function formatEntryNotFound(incident: IncidentId, entry: number): string {
-  return `There is no entry ${entry} in the timeline of ${incident}.`;
+  return `The timeline of incident ${incident} has no entry ${entry}.`;
 }
 
 export function formatIncidentExpectsCluster(action: string, typed: string): string {
-  return `incident ${action} takes a cluster, not ${quoteInput(typed)}.`;
+  return `"incident ${action}" expects a cluster name, but got ${quoteInput(typed)}.`;
 }
 
 export function formatOpenRequiresCluster(): string {
-  return 'incident open needs the cluster that it is about.';
+  return '"incident open" requires a cluster name.';
 }
 
 export function formatNoteRequiresText(): string {
-  return 'incident note needs the words to keep.';
+  return '"incident note" requires the text of the note.';
 }
 
 export function formatNoteExample(incident: IncidentId): string {
@@ -68,7 +68,7 @@ export function formatNoteExample(incident: IncidentId): string {
 }
 
 export function buildResolveDialog({ id }: Pick<Incident, 'id'>): { readonly title: string; readonly label: string } {
-  return { title: `Resolve ${id}`, label: 'What it was, and what helped' };
+  return { title: `Resolve incident ${id}`, label: 'What was the cause, and what fixed it?' };
 }
 
 export function formatWhichIncidentTitle(): string {
@@ -76,30 +76,30 @@ export function formatWhichIncidentTitle(): string {
 }
 
 export function formatIncidentMentionedInText(named: string): string {
-  return `You name ${named} among other words. Put the one that you mean first.`;
+  return `Your text mentions incident ${named}. Put the ID of the incident you mean before the text.`;
 }
 
 export function formatAmbiguousIncident(incidents: readonly IncidentRef[]): string {
-  return `Several incidents fit: ${formatIncidentList(incidents)}.`;
+  return `Several incidents match: ${formatIncidentList(incidents)}.`;
 }
 
 export function formatAmbiguousIncidentPrefix(id: string, incidents: readonly IncidentRef[]): string {
-  return `Several incidents begin with ${id}: ${formatIncidentList(incidents)}.`;
+  return `Several incident IDs start with ${id}: ${formatIncidentList(incidents)}.`;
 }
 
 export function formatIncidentNotFound(id: string, suggestion: string | null): string {
-  return `There is no incident ${id}.${didYouMean(suggestion)}`;
+  return `Incident ${id} was not found.${didYouMean(suggestion)}`;
 }
 
-/** `group`: the cluster or the run that was named. */
+/** `group` is the cluster or run that the user named, if any. */
 export function formatNoMatchingIncident(
   states: readonly IncidentState[],
   newest: IncidentRef | undefined,
   group: string | undefined,
 ): string {
-  const scope = group === undefined ? '' : ` of ${group}`;
-  if (newest === undefined) return `There has been no incident${scope} yet.`;
-  return `No incident${scope} is ${states.join(' or ')}; the newest, ${newest.id} on ${newest.cluster}, is ${newest.state}.`;
+  const scope = group === undefined ? '' : ` for ${group}`;
+  if (newest === undefined) return `No incidents have been recorded${scope} yet.`;
+  return `No incident${scope} is ${states.join(' or ')}. The latest incident, ${newest.id} on ${newest.cluster}, is ${newest.state}.`;
 }
 
 const MAX_LISTED = 8;
@@ -113,23 +113,23 @@ function formatIncidentList(incidents: readonly IncidentRef[]): string {
 
 export function formatMessageHasNoText(): Pick<Problem, 'text' | 'next'> {
   return {
-    text: 'That message has no words, so nothing was noted.',
-    next: unprefixedCommand('incident note <what it shows>'),
+    text: 'That message has no text, so no note was added.',
+    next: unprefixedCommand('incident note <description>'),
   };
 }
 
 export function formatMessageClusterUnknown(): Pick<Problem, 'text' | 'next'> {
   return {
-    text: 'It is not clear which cluster this message is about.',
-    next: 'Use it in the thread of a run or an incident, or in the channel of one cluster.',
+    text: 'Cannot determine which cluster this message belongs to.',
+    next: 'Use this action in the thread of a run or incident, or in a channel that belongs to a single cluster.',
   };
 }
 
 export function formatMessageAdded(author: string): string {
-  return `Added a message of ${author}.`;
+  return `Added a message from ${author}.`;
 }
 
-/** Behind a text that was cut. */
+/** Returns the suffix for truncated text. */
 export function formatTruncationSuffix(count: number): string {
   return `… (${count} more characters)`;
 }

@@ -1,4 +1,4 @@
-/** What is said of a typed line that can't be read: each time what is wrong, and what would be right. */
+/** Errors for a chat or console command that cannot be parsed. Each states the problem and the expected input. */
 import type { Problem } from '../../domain/common/problem.ts';
 import type { TimeError } from '../../domain/time/duration.ts';
 import { formatTimeError } from '../time.ts';
@@ -7,20 +7,20 @@ type ProblemText = Pick<Problem, 'text' | 'next'>;
 
 const MAX_QUOTE_LENGTH = 60;
 
-/** A word as it was typed: cut, and quoted so that blanks in it are seen. */
+/** Truncates user input and quotes it, so that whitespace in it is visible. */
 export function quoteInput(text: string): string {
   return JSON.stringify(text.length > MAX_QUOTE_LENGTH ? `${text.slice(0, MAX_QUOTE_LENGTH)}…` : text);
 }
 
-/** After the sentence that says what there is not. */
+/** Returns a suggestion to append to a "not found" message, or an empty string if there is no close match. */
 export function didYouMean(suggestion: string | null): string {
   return suggestion === null ? '' : ` Did you mean ${suggestion}?`;
 }
 
-/** A person who types `prod; reboot` should learn that nothing of it was run. */
+/** Returns a notice if the input has shell syntax, so that a user who types `prod; reboot` knows that nothing ran. */
 function formatShellSyntaxNotice(typed: string): string {
   return /[;|&<>`$(){}\\*]/.test(typed)
-    ? ' Lockstep is not a shell: such signs mean nothing here, and nothing was run.'
+    ? ' Lockstep is not a shell and does not interpret shell syntax. Nothing was run.'
     : '';
 }
 
@@ -32,40 +32,41 @@ function formatNameList(names: readonly string[]): string {
 }
 
 export function formatEmptyCommand(): string {
-  return 'There is no command in that line.';
+  return 'No command was given.';
 }
 
 export function formatCommandTooLong(length: number, maxLength: number): ProblemText {
   return {
-    text: `That line has ${length} characters; a command has at most ${maxLength}.`,
-    next: 'Shorten the text, or type "help" for what a command looks like.',
+    text: `The command is too long: ${length} characters, and the limit is ${maxLength}.`,
+    next: 'Shorten the text, or type "help" to see the command syntax.',
   };
 }
 
 export function formatUnknownCommand(typed: string, suggestion: string | null): string {
-  return `There is no command ${quoteInput(typed)}.${didYouMean(suggestion)}`;
+  return `Unknown command ${quoteInput(typed)}.${didYouMean(suggestion)}`;
 }
 
 export function formatUnknownCluster(typed: string, suggestion: string | null, configured: readonly string[]): string {
-  const all = configured.length === 0 ? 'No cluster is configured.' : `Configured: ${formatNameList(configured)}.`;
-  return `There is no cluster ${quoteInput(typed)}.${suggestion === null ? ` ${all}` : didYouMean(suggestion)}${formatShellSyntaxNotice(typed)}`;
+  const all =
+    configured.length === 0 ? 'No clusters are configured.' : `Configured clusters: ${formatNameList(configured)}.`;
+  return `Unknown cluster ${quoteInput(typed)}.${suggestion === null ? ` ${all}` : didYouMean(suggestion)}${formatShellSyntaxNotice(typed)}`;
 }
 
-/** `owners`: the clusters of that member. */
+/** `owners` lists the clusters that have a member with the typed name. */
 export function formatMemberIsNotCluster(typed: string, owners: readonly string[]): string {
-  return `There is no cluster ${quoteInput(typed)}: that is a member of ${formatNameList(owners)}.`;
+  return `${quoteInput(typed)} is not a cluster. It is a member of ${formatNameList(owners)}.`;
 }
 
 export function formatUnknownClusterBrief(typed: string): string {
-  return `There is no cluster ${quoteInput(typed)}.`;
+  return `Unknown cluster ${quoteInput(typed)}.`;
 }
 
 export function formatUnknownTimelineSubject(typed: string, suggestion: string | null): string {
-  return `There is no cluster, run or incident ${quoteInput(typed)}.${didYouMean(suggestion)}`;
+  return `No cluster, run or incident matches ${quoteInput(typed)}.${didYouMean(suggestion)}`;
 }
 
 export function formatEmptyText(name: string): ProblemText {
-  return { text: `${name} is empty.`, next: 'Give it a text in quotation marks.' };
+  return { text: `${name} must not be empty.`, next: 'Enter the text in quotes.' };
 }
 
 const ID_KINDS = {
@@ -76,8 +77,8 @@ const ID_KINDS = {
 export function formatInvalidId(kind: keyof typeof ID_KINDS, typed: string): ProblemText {
   const { named, example, list } = ID_KINDS[kind];
   return {
-    text: `${quoteInput(typed)} is no ${kind}: ${named} looks like ${example}.${formatShellSyntaxNotice(typed)}`,
-    next: `Type "${list}" to see them.`,
+    text: `${quoteInput(typed)} is not a valid ${kind} ID. The ID of ${named} looks like ${example}.${formatShellSyntaxNotice(typed)}`,
+    next: `Type "${list}" to list the IDs.`,
   };
 }
 
@@ -87,8 +88,8 @@ export function formatInvalidInteger(
   { min, max }: { readonly min: number; readonly max: number },
 ): ProblemText {
   return {
-    text: `${name} takes a whole number from ${min} to ${max}, not ${quoteInput(typed)}.`,
-    next: `For example ${name} ${min}.`,
+    text: `${name} must be an integer from ${min} to ${max}, but got ${quoteInput(typed)}.`,
+    next: `Try ${name} ${min}`,
   };
 }
 
@@ -97,17 +98,20 @@ export function formatInvalidDuration(
   typed: string,
   error: TimeError | { readonly of: 'out-of-range' },
 ): ProblemText {
-  const reason = error.of === 'out-of-range' ? 'is not between a moment and a year' : formatTimeError(error);
+  const reason =
+    error.of === 'out-of-range'
+      ? 'is out of range (it must be greater than zero and at most one year)'
+      : formatTimeError(error);
   return {
-    text: `${name} takes a span of time such as 7d; ${quoteInput(typed)} ${reason}.`,
-    next: `For example ${name} 7d.`,
+    text: `${name} expects a duration such as 7d, but ${quoteInput(typed)} ${reason}.`,
+    next: `Try ${name} 7d`,
   };
 }
 
 export function formatInvalidTime(name: string, typed: string, error: TimeError): ProblemText {
   return {
     text: `${name}: ${quoteInput(typed)} ${formatTimeError(error)}.`,
-    next: `For example ${name} "tue 02:00"; times are UTC.`,
+    next: `Try ${name} "tue 02:00" (times are in UTC)`,
   };
 }
 
@@ -118,60 +122,63 @@ export function formatInvalidChoice(
   suggestion: string | null,
 ): ProblemText {
   return {
-    text: `${name} takes one of ${formatNameList(values)}, not ${quoteInput(typed)}.${didYouMean(suggestion)}`,
-    // The name of an option is typed, that of an argument is not.
-    next: `For example ${name.startsWith('-') ? `${name} ` : ''}${suggestion ?? values[0] ?? ''}.`,
+    text: `Invalid value ${quoteInput(typed)} for ${name}. Valid values: ${formatNameList(values)}.${didYouMean(suggestion)}`,
+    // Include the name only for an option, because a positional argument is typed without its name.
+    next: `Try ${name.startsWith('-') ? `${name} ` : ''}${suggestion ?? values[0] ?? ''}`,
   };
 }
 
-/** `char`: what can't be seen in the word. */
+/** `char` is the invisible character that was found in `typed`. */
 export function formatInvisibleCharacter(typed: string, char: string): ProblemText {
   const code = `U+${(char.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0')}`;
   return {
-    text: `There is an invisible character (${code}) in ${quoteInput(typed.replace(char, `<${code}>`))}, so nothing was done.`,
-    next: 'Type that word by hand instead of pasting it.',
+    text: `${quoteInput(typed.replace(char, `<${code}>`))} contains an invisible character (${code}). The command was not run.`,
+    next: 'Retype that word instead of pasting it.',
   };
 }
 
 const OPTION_MISUSE_MESSAGES = {
-  twice: 'stands there twice',
-  'with-value': 'takes no value',
-  'without-value': 'needs a value',
+  twice: 'was given more than once',
+  'with-value': 'does not take a value',
+  'without-value': 'requires a value',
 } as const;
 
 export function formatOptionMisuse(option: string, how: keyof typeof OPTION_MISUSE_MESSAGES): string {
   return `--${option} ${OPTION_MISUSE_MESSAGES[how]}.`;
 }
 
-/** `inText`: the command takes free text, and the word may be meant as part of it. */
+/** `inText` is true if the command accepts free text, so the unknown option may be meant as part of that text. */
 export function formatUnknownOption(
   command: string,
   typed: string,
   suggestion: string | null,
   inText: boolean,
 ): string {
-  const hint = inText ? ' If it is part of the text, put the text in quotation marks.' : '';
-  return `${command} has no option ${quoteInput(typed)}.${didYouMean(suggestion === null ? null : `--${suggestion}`)}${hint}`;
+  const hint = inText ? ' If it is part of the text, put the text in quotes.' : '';
+  return `Unknown option ${quoteInput(typed)} for "${command}".${didYouMean(suggestion === null ? null : `--${suggestion}`)}${hint}`;
 }
 
 export function formatUnclosedQuote(mark: string): ProblemText {
-  return { text: `A quotation mark (${mark}) is opened and not closed.`, next: 'Close it, or leave both marks out.' };
+  return {
+    text: `The command has an unclosed quote (${mark}).`,
+    next: 'Add the closing quote, or remove the opening one.',
+  };
 }
 
-/** Of a parameter: the values that it takes, or what it is. */
+/** Reports a missing argument, with either its allowed values or its name and help text. */
 export function formatMissingArgument(
   command: string,
   missing: { readonly values: readonly string[] } | { readonly name: string; readonly help: string },
 ): string {
   const what = 'values' in missing ? `one of ${missing.values.join(', ')}.` : `${missing.name}: ${missing.help}`;
-  return `${command} needs ${what}`;
+  return `"${command}" requires ${what}`;
 }
 
-/** `behind`: the line from the first word that was not read. */
+/** `behind` is the rest of the command line, starting at the first unparsed token. */
 export function formatUnexpectedArgument(command: string, extra: string, rest: string): string {
-  return `${command} does not know what to do with ${quoteInput(extra)}.${formatShellSyntaxNotice(rest)}`;
+  return `Unexpected argument ${quoteInput(extra)} for "${command}".${formatShellSyntaxNotice(rest)}`;
 }
 
 export function formatQuestionNotRun(command: string): string {
-  return `That reads as a question, so nothing was done. To run ${command}, type it without the question mark.`;
+  return `This looks like a question, so the command was not run. To run "${command}", type it without the question mark.`;
 }

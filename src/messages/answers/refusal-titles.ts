@@ -1,6 +1,7 @@
-/** What a refusal says in its heading: what is not done, and with what. */
+/** An action that can be refused. The title of a refusal names the action and its target. */
 export type RefusedAction =
   | 'abort'
+  | 'abort-staging'
   | 'approve'
   | 'reject'
   | 'resume'
@@ -14,27 +15,28 @@ export type RefusedAction =
   | 'change-watch';
 
 const TITLE_PREFIXES: Readonly<Record<RefusedAction, string>> = {
-  abort: 'Not aborting',
-  approve: 'Not approving',
-  reject: 'Not rejecting',
-  resume: 'Not resuming',
-  wait: 'Not waiting for',
-  undo: 'Not undoing',
-  recover: 'Not recovering',
-  upgrade: 'Not upgrading',
-  plan: 'Not planned for',
-  'open-incident': 'Not opening an incident on',
-  change: 'Not changing',
-  'change-watch': 'Not changing the watch of',
+  abort: 'Cannot abort run',
+  'abort-staging': 'Cannot abort the upgrade download on',
+  approve: 'Cannot approve run',
+  reject: 'Cannot reject run',
+  resume: 'Cannot resume run',
+  wait: 'Cannot wait for run',
+  undo: 'Cannot roll back run',
+  recover: 'Cannot recover',
+  upgrade: 'Cannot upgrade',
+  plan: 'Cannot schedule a run on',
+  'open-incident': 'Cannot open an incident on',
+  change: 'Cannot update incident',
+  'change-watch': 'Cannot change monitoring for',
 };
 
 export function formatRefusedActionTitle(action: RefusedAction, target: string): string {
   return `${TITLE_PREFIXES[action]} ${target}`;
 }
 
-/** Refused before its command began. */
+/** Returns the title for a command that was refused before it started. */
 export function formatRefusedCommandTitle(command: string, cluster: string | null): string {
   if (cluster !== null && (command === 'recover' || command === 'upgrade'))
     return formatRefusedActionTitle(command, cluster);
-  return cluster === null ? `Not doing ${command}` : `Not doing ${command} on ${cluster}`;
+  return cluster === null ? `Cannot run "${command}"` : `Cannot run "${command}" on ${cluster}`;
 }

@@ -1,4 +1,4 @@
-/** What is asked back where it is not clear which run is meant. */
+/** Replies for a command that does not identify exactly one run. */
 import type { RunId } from '../../domain/common/ids.ts';
 import type { Run, RunState } from '../../domain/run/run.ts';
 import { formatStageTitle } from '../plans/stages.ts';
@@ -6,9 +6,9 @@ import { didYouMean } from './parse-errors.ts';
 
 type RunRef = Pick<Run, 'id' | 'cluster' | 'state'>;
 
-/** `command`: as it is typed. */
+/** `command` is the command name as the user types it, such as `approve`. */
 export function formatWhichRunTitle(command: string): string {
-  return `Which run to ${toVerbPhrase(command)}?`;
+  return `Which run do you want to ${toVerbPhrase(command)}?`;
 }
 
 export function formatNoRunTitle(command: string): string {
@@ -16,7 +16,7 @@ export function formatNoRunTitle(command: string): string {
 }
 
 export function formatWhichPlanTitle(command: string): string {
-  return `Which plan did you read? Name it to ${toVerbPhrase(command)} it`;
+  return `Specify the ID of the plan you reviewed to ${toVerbPhrase(command)} it`;
 }
 
 function toVerbPhrase(command: string): string {
@@ -24,38 +24,38 @@ function toVerbPhrase(command: string): string {
 }
 
 export function formatRunMentionedInText(named: string, matching: RunId): string {
-  return `You name ${named}, but what fits is ${matching}. Put the one that you mean first.`;
+  return `Your text mentions run ${named}, but the command would apply to run ${matching}. Put the ID of the run you mean before the text.`;
 }
 
 export function formatAmbiguousRunPrefix(id: string, runs: readonly RunRef[]): string {
-  return `Several runs begin with ${id}: ${formatRunList(runs)}.`;
+  return `Several run IDs start with ${id}: ${formatRunList(runs)}.`;
 }
 
 export function formatAmbiguousRun(runs: readonly RunRef[]): string {
-  return `Several runs fit: ${formatRunList(runs)}.`;
+  return `Several runs match: ${formatRunList(runs)}.`;
 }
 
-/** `group`: a cluster or an incident. */
+/** `group` is the cluster or incident that the user named. */
 export function formatNoMatchingRunInGroup(group: string, matching: readonly RunRef[]): string {
-  return `None of ${group} fits. What fits: ${formatRunList(matching)}.`;
+  return `This command does not apply to any run of ${group}. It applies to: ${formatRunList(matching)}.`;
 }
 
 export function formatRunNotFound(id: string, suggestion: string | null): string {
-  return `There is no run ${id}.${didYouMean(suggestion)}`;
+  return `Run ${id} was not found.${didYouMean(suggestion)}`;
 }
 
 export function formatNoMatchingRun(matching: readonly RunState[], newest: RunRef | undefined): string {
-  if (newest === undefined) return 'There has been no run yet.';
+  if (newest === undefined) return 'No runs have been recorded yet.';
   const wanted = matching.map(formatState).join(', ');
-  return `No run is ${wanted}; the newest, ${newest.id} on ${newest.cluster}, is ${newest.state}.`;
+  return `No run is in a matching state (${wanted}). The latest run is ${newest.id} on ${newest.cluster} (${newest.state}).`;
 }
 
-/** What a plan is recognised by: two sentences. */
+/** Returns two sentences that help an approver identify a plan: its origin and its steps. */
 export function formatPlanIdentification(run: Run): readonly string[] {
   const { id, state, strategy, cluster, requesterDescribedAs, plan } = run;
   return [
-    `${id} is ${formatState(state)}: ${strategy} on ${cluster}, asked for by ${requesterDescribedAs}.`,
-    `${id} does this: ${plan.stages.map((stage) => formatStageTitle(plan, stage)).join('; ')}.`,
+    `Run ${id} (${formatState(state)}): strategy ${strategy} on ${cluster}, requested by ${requesterDescribedAs}.`,
+    `Steps of run ${id}: ${plan.stages.map((stage) => formatStageTitle(plan, stage)).join('; ')}.`,
   ];
 }
 

@@ -1,4 +1,4 @@
-/** Why a run can't be planned for that moment. */
+/** Errors for the requested start time (`--at`) of a run. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
 import type { AccessDenialParams } from '../../domain/message-params/access.ts';
@@ -8,7 +8,7 @@ import { formatScheduledTime, formatTimeError } from '../time.ts';
 import { quoteInput } from './parse-errors.ts';
 
 export type StartTimeError =
-  | { readonly of: 'unread'; readonly typed: string; readonly fault: TimeError }
+  | { readonly of: 'unread'; readonly typed: string; readonly error: TimeError }
   | { readonly of: 'over' | 'passed' | 'too-far'; readonly at: number }
   | { readonly of: 'no-window'; readonly cluster: ClusterName }
   | { readonly of: 'outside'; readonly at: number; readonly window: AccessDenialParams };
@@ -16,17 +16,17 @@ export type StartTimeError =
 export function formatStartTimeError(error: StartTimeError): string {
   switch (error.of) {
     case 'unread':
-      return `${quoteInput(error.typed)} ${formatTimeError(error.fault)}.`;
+      return `${quoteInput(error.typed)} ${formatTimeError(error.error)}.`;
     case 'over':
-      return `${formatScheduledTime(error.at)} is over.`;
+      return `${formatScheduledTime(error.at)} is in the past.`;
     case 'passed':
       return `The start time, ${formatScheduledTime(error.at)}, passed while the plan was being prepared.`;
     case 'too-far':
-      return `${formatScheduledTime(error.at)} is more than 30 days ahead.`;
+      return `${formatScheduledTime(error.at)} is more than 30 days in the future.`;
     case 'no-window':
-      return `Cluster ${error.cluster} has no change window.`;
+      return `Cluster ${error.cluster} has no maintenance window (changeWindow) configured.`;
     case 'outside':
-      return `${formatScheduledTime(error.at)} is outside of the change window. ${formatAccessDenied(error.window)}`;
+      return `${formatScheduledTime(error.at)} is outside the maintenance window. ${formatAccessDenied(error.window)}`;
     default:
       return assertNever(error);
   }
@@ -34,10 +34,10 @@ export function formatStartTimeError(error: StartTimeError): string {
 
 export function formatStartTimeHint(isOutside: boolean): string {
   return isOutside
-    ? 'Name a moment within it, or take the next one with --at window.'
-    : 'Name a moment in UTC, as in --at "tue 02:00".';
+    ? 'Choose a time within the window, or use --at window for the next one.'
+    : 'Specify a time in UTC, for example --at "tue 02:00".';
 }
 
 export function formatLaterStartHint(): string {
-  return 'Choose a later time, or leave out --at to start on approval.';
+  return 'Choose a later time, or omit --at to start as soon as the run is approved.';
 }

@@ -1,20 +1,20 @@
-/** What is answered where a timeline can't be shown as it was asked for. */
+/** Replies for a timeline that cannot be shown as requested. */
 import type { IncidentId } from '../../domain/common/ids.ts';
 import type { Hint } from '../hint.ts';
 
-/** `why`: as it was drawn in vain; null where nothing draws here. */
+/** `error` is the rendering error, or null if this installation has no image renderer. */
 export function formatImageRenderError(error: string | null): string {
-  return `There is no picture: ${error ?? 'this installation draws no pictures'}.`;
+  return `Could not render the timeline image: ${error ?? 'this installation has no image renderer'}.`;
 }
 
-/** What can be typed behind the timeline of an incident that goes on. */
+/** Returns the command that is suggested below the timeline of an unresolved incident. */
 export function buildNoteCommand(incident: IncidentId): string {
   return `incident note ${incident} <text>`;
 }
 
 export function formatMaybeArchivedHint(id: string): Hint {
   return {
-    text: 'It may have been archived with the older part of the timeline.',
-    next: `On Lockstep's host, with a file from archive/ in its data directory: lockstep archive FILE ${id}`,
+    text: 'It may have been archived with older timeline entries.',
+    next: `On the Lockstep host, pick a file from archive/ in the data directory and run: lockstep archive FILE ${id}`,
   };
 }

@@ -1,46 +1,48 @@
-/** Why there is nothing to upgrade to, or not with what the members were given; and what can be done. */
+/** Errors and next steps for an upgrade that has no valid target or whose staged snap cannot be used. */
 import type { ClusterName, MemberName } from '../../domain/common/ids.ts';
 import { type RichText, lxdCommand, richText } from '../../domain/common/rich-text.ts';
 
 export type UpgradeTargetError =
   | { readonly of: 'several-architectures' }
   | { readonly of: 'no-version'; readonly to: string }
-  /** `channel`: a user's text. */
+  /** `channel` is untrusted user input. */
   | { readonly of: 'no-channel'; readonly channel: string }
-  /** The tracked channel is of another series, and the store has no track for this version. */
+  /** The members track a channel of another series, and the snap store has no track for this version. */
   | { readonly of: 'no-track'; readonly version: string }
-  /** `why`: remote text. */
+  /** `why` is untrusted output from the member. */
   | { readonly of: 'store-silent'; readonly member: MemberName | null; readonly why: string | null }
-  /** `revision`: the highest that a member runs; null where all run the same. */
+  /** `revision` is the newest revision that any member runs, or null if all members run the same one. */
   | { readonly of: 'store-closed'; readonly member: MemberName; readonly revision: string | null }
   | {
       readonly of: 'there-already';
       readonly revision: string;
       readonly version: string | null;
-      /** Nothing was named: it is the newest. */
+      /** True if the user gave no target and the members already run the newest release of their channel. */
       readonly isNewest: boolean;
-      /** The channel that was asked for, where members track another one. */
+      /** The requested channel, if the members track a different one. */
       readonly switchTo: string | null;
     };
 
 export function formatUpgradeTargetError(error: UpgradeTargetError): string {
   switch (error.of) {
     case 'several-architectures':
-      return 'The members have several architectures, and each counts its revisions by itself.';
+      return 'The members have different CPU architectures, and snap revision numbers differ between architectures.';
     case 'no-version':
-      return `No channel has LXD ${error.to} now, and no member keeps it.`;
+      return `LXD ${error.to} is not currently available in any snap channel, and no member has a copy of it.`;
     case 'no-channel':
-      return `The store lists no channel ${error.channel} for LXD, or could not be asked.`;
+      return `The snap store has no LXD channel ${error.channel}, or the snap store could not be queried.`;
     case 'no-track':
-      return `LXD ${error.version} is not of the track that the members follow, and the store has no track for it. snapd's next refresh would replace it.`;
+      return `LXD ${error.version} is not in the track that the members follow, and the snap store has no track for it. The next automatic snap refresh would replace it.`;
     case 'store-silent':
-      return `What the channel has could not be asked on ${error.member ?? 'any member'}${error.why === null ? '' : `: ${error.why}`}.`;
+      return `Could not query the snap store for the channel's current release on ${error.member ?? 'any member'}${error.why === null ? '' : `: ${error.why}`}.`;
     case 'store-closed':
-      return `The snap store is closed on ${error.member}, so the newest release of its channel is unknown.`;
+      return `Snap store access is blocked on ${error.member}, so the newest release in its channel is unknown.`;
     case 'there-already': {
       const { revision, version, isNewest } = error;
       const release = version === null ? `revision ${revision}` : `LXD ${version} (revision ${revision})`;
-      return isNewest ? `Every member has the newest of its channel: ${release}.` : `Every member has ${release}.`;
+      return isNewest
+        ? `All members already have the newest release in their channel: ${release}.`
+        : `All members already have ${release}.`;
     }
     default:
       return error satisfies never;
@@ -50,23 +52,23 @@ export function formatUpgradeTargetError(error: UpgradeTargetError): string {
 export function formatUpgradeTargetHint(cluster: ClusterName, error: UpgradeTargetError): RichText {
   switch (error.of) {
     case 'several-architectures':
-      return richText`Name the version: ${lxdCommand(`upgrade ${cluster} --to 5.21.4`)}`;
+      return richText`Specify a version, for example ${lxdCommand(`upgrade ${cluster} --to 5.21.4`)}`;
     case 'no-version':
-      return richText`Name its revision, as in ${lxdCommand(`upgrade ${cluster} --to 32455`)}`;
+      return richText`Specify its snap revision, for example ${lxdCommand(`upgrade ${cluster} --to 32455`)}`;
     case 'no-channel':
     case 'no-track':
-      return richText`List the channels on a member (snap info lxd) and name one, as in ${lxdCommand(`upgrade ${cluster} --to 5.21/stable`)}`;
+      return richText`Run "snap info lxd" on a member and choose one of the listed channels, for example ${lxdCommand(`upgrade ${cluster} --to 5.21/stable`)}`;
     case 'store-silent':
-      return `Look on ${error.member ?? 'a member'}: snap refresh --list`;
+      return `Run on ${error.member ?? 'a member'}: snap refresh --list`;
     case 'store-closed':
       return error.revision === null
-        ? richText`See when it reopens: ${lxdCommand(`status ${cluster}`)}`
+        ? richText`To see when access is unblocked: ${lxdCommand(`status ${cluster}`)}`
         : richText`To finish the upgrade: ${lxdCommand(`upgrade ${cluster} --to ${error.revision}`)}`;
     case 'there-already':
       if (error.switchTo !== null)
-        return `To change only the channel, on each member: sudo snap switch lxd --channel=${error.switchTo}`;
+        return `To change only the channel, run on each member: sudo snap switch lxd --channel=${error.switchTo}`;
       return error.isNewest
-        ? richText`For another one: ${lxdCommand(`upgrade ${cluster} --to VERSION`)}`
+        ? richText`To choose another version: ${lxdCommand(`upgrade ${cluster} --to VERSION`)}`
         : lxdCommand(`status ${cluster}`);
     default:
       return error satisfies never;
@@ -74,10 +76,10 @@ export function formatUpgradeTargetHint(cluster: ClusterName, error: UpgradeTarg
 }
 
 export function formatSnapFileMismatch(member: MemberName): string {
-  return `${member} was given another file than the others for the same revision. Nothing of it is used.`;
+  return `${member} received a snap file that differs from the other members' file for the same revision. The download will not be used.`;
 }
 
-/** What the new LXD lacks stands in the reason, with the command for it. */
+/** The next step after a refusal whose reason already names the missing prerequisite and the command that fixes it. */
 export function formatFixAndRetryHint(cluster: ClusterName): RichText {
-  return richText`Do that, and ask again: ${lxdCommand(`upgrade ${cluster}`)}`;
+  return richText`Fix this, then retry: ${lxdCommand(`upgrade ${cluster}`)}`;
 }

@@ -1,11 +1,12 @@
-/** The short answers: help, a refusal, a check, a platform that is away. */
+/** Text of the short reply cards: help, refusals, version checks, doctor results and disconnected chat platforms. */
 import type { CheckData } from '../../domain/json-output.ts';
 import type { Platform } from '../../domain/common/person.ts';
+import { plural } from '../grammar.ts';
 
-export const VERDICT_MESSAGES: Readonly<Record<CheckData['verdict'], string>> = {
-  safe: 'can be done',
-  unsafe: 'would strand the cluster',
-  unknown: 'can’t be judged',
+const VERDICT_MESSAGES: Readonly<Record<CheckData['verdict'], string>> = {
+  safe: 'is safe',
+  unsafe: 'would break the cluster',
+  unknown: 'could not be checked',
 };
 
 const PLATFORM_NAMES: Readonly<Record<Platform, string>> = {
@@ -19,15 +20,44 @@ export function platformName(platform: Platform): string {
 }
 
 export const ANSWER_CARD = {
-  noReason: () => 'there is no reason on record.',
-  schemaThere: () => 'Database schema there',
-  absent: (platform: string) => `${platform} is not connected: cards and answers do not get there now.`,
-  meanwhile: () => 'It is tried again until it works. Everything can be done from here meanwhile; no run waits for it.',
+  noReason: () => 'no reason was recorded.',
+  moreReasons: (count: number) => `${plural(count, 'more reason')} not shown.`,
+  nextAsk: () => 'Next: Ask ',
+  checkTitle: (cluster: string, to: string, verdict: CheckData['verdict']) =>
+    `${cluster}: the version change to ${to} ${VERDICT_MESSAGES[verdict]}`,
+  targetExtensions: () => 'Target API extensions',
+  targetSchema: () => 'Target database schema',
+  fixedIn: () => 'Downgrade crash loop fixed in LXD',
+  order: () => 'Refresh order',
+  disconnected: (platform: string) => `${platform} is disconnected, so it receives no cards or replies.`,
+  reason: () => 'Reason: ',
+  reconnecting: () => 'Lockstep keeps trying to reconnect. All commands still work here, and no run is blocked.',
 } as const;
 
 export const HELP_CARD = {
-  title: () => 'What Lockstep can do',
+  title: () => 'Lockstep commands',
   lead: () =>
-    'Members of an LXD cluster must move in lockstep. When they do not, Lockstep says why, and brings them back.',
-  does: () => 'what it does',
+    'All members of an LXD cluster must run the same version. Lockstep diagnoses version skew and recovers the cluster.',
+  columns: () => ['command', 'role', 'description'],
+  parameterColumns: () => ['parameter', 'description'],
+  usage: () => 'Usage',
+  examples: () => 'Examples',
+  role: (role: string) => `Required role: ${role}.`,
+} as const;
+
+export const DOCTOR_CARD = {
+  /** The displayed name of a check. The ID `marker` is kept in JSON output. */
+  name: (id: string) => (id === 'marker' ? 'lock' : id),
+  title: (total: number, failed: number, warned: number) =>
+    failed + warned === 0
+      ? `All ${plural(total, 'check')} passed`
+      : [
+          ...(failed > 0 ? [`${plural(failed, 'check')} failed`] : []),
+          ...(warned > 0 ? [plural(warned, 'warning')] : []),
+        ].join(', '),
+  check: (sign: string, id: string, target: string, next: string | null) =>
+    `${sign} ${id} (${target})${next === null ? '' : `: ${next}`}`,
+  more: (count: number) => `${count} more listed below.`,
+  passed: (count: number) => `${plural(count, 'other check')} passed.`,
+  columns: () => ['', 'check', 'target'],
 } as const;

@@ -1,4 +1,4 @@
-/** How the members of a cluster stand, in the words of a lock screen. Pure. */
+/** Summarizes the state of a cluster's members in a headline that is short enough for a push notification. */
 import type { Diagnosis } from '../../domain/diagnosis/types.ts';
 import type { MemberState } from '../../domain/timeline/timeline.ts';
 import { listAll } from '../grammar.ts';
@@ -12,10 +12,10 @@ export function listMemberStates({ members }: Diagnosis): readonly MemberStateEn
   return members.map(({ member, reachable, phase }) => ({ member, state: reachable ? phase : 'unreachable' }));
 }
 
-/** Longer lists are told by their number. */
+/** Maximum number of members named in the headline. Longer lists are shown as a count. */
 const MAX_NAMES = 3;
 
-/** `LXD is down on all 3 members`; null where all of them serve. */
+/** Returns a headline such as `LXD is down on all 3 members`, or null if all members are online. */
 export function formatOutageHeadline(states: readonly MemberStateEntry[]): string | null {
   const unresponsive = states.filter(({ state }) => state === 'unreachable' || state === 'unknown');
   const offline = states.filter((one) => one.state !== 'serving' && !unresponsive.includes(one));
@@ -25,7 +25,7 @@ export function formatOutageHeadline(states: readonly MemberStateEntry[]): strin
       : [`LXD is ${offline.every(isWaiting) ? 'not ready' : 'down'} on ${formatMembers(offline, states)}`]),
     ...(unresponsive.length === 0 ? [] : [formatUnresponsive(unresponsive, states)]),
   ];
-  return parts.length === 0 ? null : parts.join(', ');
+  return parts.length === 0 ? null : parts.join('; ');
 }
 
 function isWaiting({ state }: MemberStateEntry): boolean {
@@ -40,6 +40,6 @@ function formatMembers(selected: readonly MemberStateEntry[], all: readonly Memb
 }
 
 function formatUnresponsive(unresponsive: readonly MemberStateEntry[], all: readonly MemberStateEntry[]): string {
-  if (unresponsive.length === all.length && all.length > 1) return 'no member answers';
-  return `${formatMembers(unresponsive, all)} ${unresponsive.length === 1 ? 'does' : 'do'} not answer`;
+  if (unresponsive.length === all.length && all.length > 1) return 'no member is responding';
+  return `${formatMembers(unresponsive, all)} ${unresponsive.length === 1 ? 'is' : 'are'} not responding`;
 }

@@ -1,21 +1,27 @@
-/** An incident on its card and in a list. */
+/** Text of the incident card and the incident list. */
 import type { Incident } from '../../domain/incident/incident.ts';
 import { formatDuration } from '../time.ts';
 
 export function formatIncidentsTitle(count: number, open: number): string {
-  return `${count === 1 ? 'One incident' : `${count} incidents, the newest first`}; ${open} open`;
+  return `${count === 1 ? '1 incident' : `${count} incidents, newest first`} (${open} open)`;
 }
 
 export const INCIDENT_CARD = {
-  mitigated: (incident: Incident) => `in step again, ${formatIncidentDuration(incident)}`,
-  resolved: (incident: Incident) => `resolved, ${formatIncidentDuration(incident)}`,
-  nobodyOnIt: (what: string) => `${what}. Nobody on it yet`,
-  lead: (lead: string, { state }: Incident) => (state === 'resolved' ? `led by ${lead}` : `${lead} is on it`),
-  none: () => 'There has been no incident yet.',
+  mitigated: (incident: Incident) => `incident mitigated ${formatIncidentDuration(incident)}`,
+  resolved: (incident: Incident) => `incident resolved ${formatIncidentDuration(incident)}`,
+  unassigned: (headline: string) => `${headline} (unassigned)`,
+  resolution: (summary: string) => `Resolution: ${summary}`,
+  footnote: ({ id, severity, lead }: Incident, openedAt: string) =>
+    `Incident ${id} · severity ${severity} · opened ${openedAt}${lead === null ? '' : ` · led by ${lead}`}`,
+  none: () => 'No incidents have been recorded.',
+  columns: () => ['incident', 'cluster', 'state', 'severity', 'opened', 'lead', 'title'],
 } as const;
 
-/** Until its harm was over. One that was opened again had good time in between, so its span is no outage. */
+/**
+ * Formats the time from opening to mitigation or resolution. A reopened incident includes healthy periods, so its
+ * duration is worded differently and does not read as downtime.
+ */
 function formatIncidentDuration({ opened, mitigated, resolved, reopens }: Incident): string {
   const duration = formatDuration((mitigated ?? resolved ?? opened).at - opened.at);
-  return reopens === 0 ? `after ${duration}` : `${duration} after it first began`;
+  return reopens === 0 ? `after ${duration}` : `${duration} after it was first opened`;
 }

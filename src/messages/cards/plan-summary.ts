@@ -1,7 +1,4 @@
-/**
- * A plan in four lines, made of its steps alone: what it does, who is without LXD meanwhile, what becomes of instances, and what has no
- * way back. Pure.
- */
+/** Summarizes a plan as the labeled lines of its approval card: action, downtime, instances and rollback. */
 import type { PatchParams, StepParams, StepKind } from '../../domain/codes/step-kinds.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
 import type { IrreversibleParams, PlanWarningParams } from '../../domain/message-params/plan.ts';
@@ -18,9 +15,9 @@ import { formatPlan } from '../plans/index.ts';
 import { formatStageTitle } from '../plans/stages.ts';
 import { formatDowntime, shortVersion } from './values.ts';
 
-/** What is no part of the plan: it may be otherwise by the time that it runs. */
+/** Context for an upgrade card. It is not part of the approved plan and may change before the run starts. */
 export interface UpgradeCardContext {
-  /** Who had the client of LXD open when it was planned. */
+  /** The `lxc` client sessions that were open when the plan was created. */
   readonly sessions: readonly ClientSession[];
   /** The downtime of the last comparable upgrade of this cluster, in ms; null where there was none. */
   readonly lastGapMs: number | null;
@@ -32,10 +29,10 @@ export function summarizePlan(plan: Plan, context?: UpgradeCardContext): readonl
   if (plan.upgrade !== undefined) return summarizeUpgrade(plan, plan.upgrade, context);
   const steps = plan.stages.flatMap((stage) => stage.steps);
   return [
-    ['Does', formatAction(plan, steps)],
-    ['Outage', formatRecoveryDowntime(steps)],
+    ['Action', formatAction(plan, steps)],
+    ['Downtime', formatRecoveryDowntime(steps)],
     ['Instances', formatInstanceImpact(plan)],
-    ['No way back', formatRecoveryRollback(plan, steps)],
+    ['Rollback', formatRecoveryRollback(plan, steps)],
   ];
 }
 
@@ -50,29 +47,36 @@ function summarizeUpgrade(
   );
   const warnings = plan.warnings.flatMap((one) => (typeof one === 'string' ? [] : summarizeWarning(one)));
   const lines: readonly SummaryLine[] = [
-    ['LXD', formatVersionChange(upgrade)],
+    ['Action', formatVersionChange(upgrade)],
     ['Channel', formatChannelSettings(upgrade)],
-    ['For good', irreversible.join('; ')],
+    ['Irreversible', irreversible.join('; ')],
     ['Warning', warnings.join('; ')],
-    ['Outage', formatUpgradeDowntime(plan, lastGapMs)],
+    ['Downtime', formatUpgradeDowntime(plan, lastGapMs)],
     ['Instances', formatInstanceImpact(plan)],
-    ['To close', formatSessions(sessions)],
-    ['Way back', formatUpgradeRollback(upgrade)],
+    ['Sessions to close', formatSessions(sessions)],
+    ['Rollback', formatUpgradeRollback(upgrade)],
   ];
   return lines.filter(([, text]) => text !== '');
 }
 
 function formatUpgradeDowntime(plan: Plan, lastMs: number | null): string {
   const expected = expectedDowntime(plan);
-  if (expected === 'none') return 'none: members restart in turn';
-  if (expected === 'patch') return `API down for ${PATCHED_DOWNTIME}`;
-  return `API down for ${lastMs === null ? USUAL_DOWNTIME : `about ${formatDowntime(lastMs)}, as last time`}`;
+  if (expected === 'none') return 'None. Members restart in turn.';
+  if (expected === 'patch') return `API unavailable for ${PATCHED_DOWNTIME}.`;
+  return `API unavailable for ${lastMs === null ? USUAL_DOWNTIME : `about ${formatDowntime(lastMs)}, based on the last comparable upgrade`}.`;
 }
 
-/** `5.21/stable, in cohort, held`; where members differ, each group with its names. */
+/**
+ * Formats the snap settings after the upgrade, such as `5.21/stable, in cohort, refreshes held`. If members differ,
+ * lists each group with its members.
+ */
 function formatChannelSettings({ afterwards, channel }: UpgradeFacts): string {
   const groups = groupBy(afterwards ?? [], (one) =>
-    [one.channel ?? 'none', ...(one.inCohort ? ['in cohort'] : []), one.held ? 'held' : 'not held'].join(', '),
+    [
+      one.channel ?? 'none',
+      ...(one.inCohort ? ['in cohort'] : []),
+      one.held ? 'refreshes held' : 'refreshes not held',
+    ].join(', '),
   );
   const settings = groups.map(([text, group]) =>
     groups.length === 1
@@ -82,13 +86,15 @@ function formatChannelSettings({ afterwards, channel }: UpgradeFacts): string {
   return `${channel === undefined ? '' : 'switches to '}${settings.join('; ') || (channel ?? '')}`;
 }
 
-/** The details have the full sentences. */
+/** Returns the short form of an irreversible effect. The Details view has the full sentence. */
 function summarizeIrreversible(irreversible: IrreversibleParams): readonly string[] {
   if (irreversible.code === 'healing-removed') return ['automatic healing is removed'];
   if (irreversible.code === 'nvidia-removed') return ['nvidia.runtime is removed'];
-  if (irreversible.code === 'data') return ['the newer LXD’s data changes stay'];
-  if (irreversible.code === 'schema') return [`database schema ${irreversible.schema}, no downgrade`];
-  if (irreversible.code === 'local-schema') return [`local schema ${irreversible.schema}, from the first member on`];
+  if (irreversible.code === 'data') return ['data changes made by the newer LXD remain'];
+  if (irreversible.code === 'schema')
+    return [`the cluster database moves to schema ${irreversible.schema}, which prevents a downgrade`];
+  if (irreversible.code === 'local-schema')
+    return [`each member's local database moves to schema ${irreversible.schema} when the new LXD first starts`];
   return irreversible.code === 'extensions-removed'
     ? [`${plural(irreversible.names.length, 'API extension')} removed`]
     : [];
@@ -96,31 +102,33 @@ function summarizeIrreversible(irreversible: IrreversibleParams): readonly strin
 
 function summarizeWarning(warning: PlanWarningParams): readonly string[] {
   if (warning.code === 'kernel-old')
-    return [`kernel below ${warning.wanted} on ${plural(warning.members.length, 'member')}`];
-  if (warning.code === 'hold-ends') return ['the hold has a time limit'];
-  return warning.code === 'microcloud' ? ['MicroCloud upgrade order applies'] : [];
+    return [`kernel older than ${warning.wanted} on ${plural(warning.members.length, 'member')}`];
+  if (warning.code === 'hold-ends') return ['the snap refresh hold will expire'];
+  return warning.code === 'microcloud' ? ['follow the MicroCloud upgrade order'] : [];
 }
 
-/** `5.21.2 → 5.21.3, revision 32455` */
+/** Formats the version change, such as `Change LXD from 5.21.2 to 5.21.3 (revision 32455).` */
 function formatVersionChange({ from, version, builds }: UpgradeFacts): string {
   const [old, now] = [[...new Set(from.map(shortVersion))], shortVersion(version)];
-  const names = old.includes(now) ? `${from.join(', ')} → ${version}` : `${old.join(', ')} → ${now}`;
-  return `${names}, revision ${builds.map(({ revision }) => revision).join(' and ')}`;
+  const names = old.includes(now) ? `${from.join(', ')} to ${version}` : `${old.join(', ')} to ${now}`;
+  return `Change LXD from ${names} (revision ${builds.map(({ revision }) => revision).join(' and ')}).`;
 }
 
-/** Names on a card; the step that waits for them names each. */
+/** Maximum number of client sessions named on the card. The step that waits for the sessions lists all of them. */
 const MAX_SESSIONS = 2;
 
 function formatSessions(sessions: readonly ClientSession[]): string {
   const shown = sessions.slice(0, MAX_SESSIONS).map(({ member, user, command }) => {
-    return `lxc${command === 'unknown' ? '' : ` ${command}`} of ${user} on ${member}`;
+    return `lxc${command === 'unknown' ? '' : ` ${command}`} by ${user} on ${member}`;
   });
   const more = sessions.length - shown.length;
   return `${shown.join(', ')}${more === 0 ? '' : ` and ${more} more`}`;
 }
 
 function formatUpgradeRollback({ schema }: UpgradeFacts): string {
-  return schema.after > schema.before ? 'until the last member has it' : 'the old snap stays on each member';
+  return schema.after > schema.before
+    ? 'Possible only until the last member is upgraded.'
+    : 'Each member keeps the previous snap.';
 }
 
 function listStepParams<K extends StepKind>(steps: readonly PlanStep[], kind: K): readonly StepParamsOf<K>[] {
@@ -132,28 +140,28 @@ function listStepMembers(steps: readonly PlanStep[], ...kinds: readonly StepKind
 }
 
 function formatAction(plan: Plan, steps: readonly PlanStep[]): string {
-  if (steps.every(({ call }) => call.kind === 'remove-patch')) return 'removes a patch file that was not taken';
+  if (steps.every(({ call }) => call.kind === 'remove-patch')) return 'Remove a patch file that LXD did not apply.';
   const [refresh] = listStepParams(steps, 'refresh');
   const [patch] = listStepParams(steps, 'write-patch');
   const stops = listStepMembers(steps, 'stop-serving', 'stop-not-ready', 'stop-plain');
   const parts = [
     ...(refresh === undefined
       ? []
-      : [`refreshes ${formatMembers(listStepMembers(steps, 'refresh'), plan)} to revision ${refresh.revision}`]),
-    ...(stops.length === 0 || refresh !== undefined ? [] : [`stops LXD on ${formatMembers(stops, plan)}`]),
-    ...(patch === undefined ? [] : [`writes ${formatCountChange(patch.patch)} by a one-time file`]),
+      : [`Refresh LXD on ${formatMembers(listStepMembers(steps, 'refresh'), plan)} to revision ${refresh.revision}.`]),
+    ...(stops.length === 0 || refresh !== undefined ? [] : [`Stop LXD on ${formatMembers(stops, plan)}.`]),
+    ...(patch === undefined ? [] : [`Set ${formatCountChange(patch.patch)} with patch.global.sql.`]),
     ...listStepParams(steps, 'run-sql').flatMap(({ statements }) =>
-      statements.map((each) => `writes ${formatCountChange(each)}`),
+      statements.map((each) => `Set ${formatCountChange(each)} in the live database.`),
     ),
-    ...(stops.length === 0 || refresh !== undefined ? [] : ['starts it again']),
+    ...(stops.length === 0 || refresh !== undefined ? [] : ['Start LXD again.']),
   ];
   if (parts.length === 0) return plan.stages.map((stage) => formatStageTitle(plan, stage)).join('; ');
-  return stops.length === 0 && refresh === undefined ? `${parts.join(', ')}; stops nothing` : parts.join(', ');
+  return stops.length === 0 && refresh === undefined ? `${parts.join(' ')} No service is stopped.` : parts.join(' ');
 }
 
-/** `387 for 402` */
+/** Formats a database change, such as `nodes.api_extensions from 402 to 387`. */
 function formatCountChange({ target, oldCounts }: PatchParams): string {
-  return `${target} for ${oldCounts.join(' and ')}`;
+  return `nodes.api_extensions from ${oldCounts.join(' or ')} to ${target}`;
 }
 
 function formatMembers(members: readonly string[], { baseline }: Plan): string {
@@ -165,32 +173,44 @@ function formatMembers(members: readonly string[], { baseline }: Plan): string {
 function formatRecoveryDowntime(steps: readonly PlanStep[]): string {
   const serving = listStepMembers(steps, 'stop-serving', 'stop-plain');
   const refreshed = listStepMembers(steps, 'refresh');
-  if (serving.length > 0) return `LXD on ${plural(serving.length, 'member')}, about a minute`;
+  if (serving.length > 0) return `LXD is down on ${plural(serving.length, 'member')} for about a minute.`;
   const isPatched = listStepMembers(steps, 'write-patch').length > 0;
   if (refreshed.length > 0) {
-    return `LXD on ${plural(refreshed.length, 'member')}, ${isPatched ? PATCHED_DOWNTIME : 'mostly under a minute'}`;
+    return `LXD is down on ${plural(refreshed.length, 'member')}, ${isPatched ? `for ${PATCHED_DOWNTIME}` : 'usually for less than a minute'}.`;
   }
-  if (listStepMembers(steps, 'stop-not-ready').length > 0) return 'none on top; back within a minute';
-  return isPatched ? 'none on top; usually back in 30 s' : 'none';
+  if (listStepMembers(steps, 'stop-not-ready').length > 0)
+    return 'No additional downtime. The API should be back within a minute.';
+  return isPatched ? 'No additional downtime. The API is usually back within 30 s.' : 'None.';
 }
 
 function formatInstanceImpact({ baseline, instancesStopped, starts }: Plan): string {
   const running = baseline.instances.reduce((sum, { pids }) => sum + pids.length, 0);
   const autoStarted = (starts ?? []).reduce((sum, { instances, more }) => sum + instances.length + more, 0);
-  const qualifier = baseline.instances.length < baseline.targets.length ? 'at least ' : '';
+  const qualifier = baseline.instances.length < baseline.targets.length ? 'At least ' : '';
   const first =
     instancesStopped > 0
-      ? `${instancesStopped} of ${running} are SHUT DOWN`
-      : `${qualifier}${running} running, untouched`;
-  return autoStarted === 0 ? first : `${first}; LXD itself starts ${autoStarted} more`;
+      ? `${instancesStopped} of ${running} running will be SHUT DOWN.`
+      : `${qualifier}${running} running, not affected.`;
+  return autoStarted === 0 ? first : `${first} LXD will auto-start ${autoStarted} more.`;
 }
 
-/** Of what can’t be undone, in characters; the details have all of it. */
-const MAX_IRREVERSIBLE_LENGTH = 100;
+/** Maximum length of an irreversible effect on the card, in characters. The Details view has the full text. */
+const MAX_IRREVERSIBLE_LENGTH = 160;
 
 function formatRecoveryRollback(plan: Plan, steps: readonly PlanStep[]): string {
   const old = listStepParams(steps, 'write-patch').flatMap(({ patch }) => patch.oldCounts);
-  if (old.length > 0) return `${[...new Set(old)].join(' and ')} can’t be written again`;
+  if (old.length > 0) {
+    return `The API extension count cannot be set back to ${[...new Set(old)].join(' or ')}.${formatRollbackHint(plan)}`;
+  }
   const [first] = formatPlan(plan).irreversible;
-  return first === undefined ? 'nothing: all of it can be undone' : truncateSentences(first, MAX_IRREVERSIBLE_LENGTH);
+  return first === undefined
+    ? 'All changes can be undone.'
+    : `Not reversible. ${truncateSentences(first, MAX_IRREVERSIBLE_LENGTH)}`;
+}
+
+/** Says how to return to the newer LXD after a patch, if the plan allows it. The Details view has the command. */
+function formatRollbackHint({ rollback }: Plan): string {
+  if (typeof rollback === 'string') return '';
+  if (rollback.code === 'forward') return ' Upgrade all members again instead.';
+  return rollback.code === 'back-up' ? ' Refresh all members to their previous revision instead.' : '';
 }

@@ -1,52 +1,74 @@
-/** A plan on its card and in full. */
+/** Text of the approval card and its Details view. */
 import type { PatchParams } from '../../domain/codes/step-kinds.ts';
 import { requiresBreakGlass, type Plan } from '../../domain/plan/plan.ts';
 import { shortVersion } from './values.ts';
 
-/** Break-glass is loud from the first line on. */
+/**
+ * Returns the headline of a plan that needs approval. A break-glass plan is flagged here, so that the notification
+ * shows it.
+ */
 export function formatApprovalHeadline(
   plan: Pick<Plan, 'strategy' | 'takesOver' | 'upgrade'>,
   isPartlyApproved: boolean,
 ): string {
-  const subject = plan.upgrade === undefined ? 'a recovery' : `an upgrade to LXD ${shortVersion(plan.upgrade.version)}`;
-  return `${requiresBreakGlass(plan) ? 'BREAK-GLASS: ' : ''}${subject} waits for ${isPartlyApproved ? 'one more approval' : 'approval'}`;
+  const subject = plan.upgrade === undefined ? 'recovery' : `upgrade to LXD ${shortVersion(plan.upgrade.version)}`;
+  return `${requiresBreakGlass(plan) ? 'BREAK-GLASS: ' : ''}${subject} needs ${isPartlyApproved ? 'one more approval' : 'approval'}`;
 }
 
-/** What follows the new count: where and when alone it is written. */
+/**
+ * Formats the conditions under which the API extension count is written. The text continues the sentence that
+ * `PLAN_CARD.change` starts.
+ */
 export function formatPatchConditions({ strategy }: Plan, patch: PatchParams): string {
   const rows = patch.rowIds.length === 1 && strategy === 'sql-live' ? 'row' : 'rows';
   const rest =
     patch.healingS === undefined
-      ? 'Nothing else is written.'
-      : `Beside it only cluster.healing_threshold, from ${patch.healingS} to 0.`;
-  return ` in ${rows} ${patch.rowIds.join(', ')}, only where it is ${patch.oldCounts.join(' or ')} and the schema is ${patch.schema}, and only within ${patch.lifetimeS} s. ${rest}`;
+      ? 'Nothing else is changed.'
+      : `The only other change sets cluster.healing_threshold from ${patch.healingS} to 0.`;
+  return ` in ${rows} ${patch.rowIds.join(', ')} of the nodes table. The change applies only where the count is ${patch.oldCounts.join(' or ')} and the schema version is ${patch.schema}, and it expires after ${patch.lifetimeS} s. ${rest}`;
 }
 
-/** The approvers follow. */
-export function formatApprovalsNeeded(plan: Plan, approvals: number): string {
-  if (requiresBreakGlass(plan)) return 'Needs a break-glass approval, with a reason, by ';
-  return `Needs ${approvals === 1 ? 'one approval' : `${approvals} approvals`} by `;
+/** Returns the start of the sentence that asks for approval. The caller appends the approvers. */
+export function formatApprovalsNeeded(plan: Plan, approvals: number, isPartlyApproved: boolean): string {
+  if (requiresBreakGlass(plan)) return 'Needs a break-glass approval, with a reason, from ';
+  return `Needs ${approvals} ${isPartlyApproved ? 'more ' : ''}${approvals === 1 ? 'approval' : 'approvals'} from `;
 }
 
 export function formatNoApprovers(plan: Plan): string {
-  return `nobody: ${requiresBreakGlass(plan) ? 'approvals.breakGlass is empty' : 'no approver is configured'}`;
+  return `an approver, but ${requiresBreakGlass(plan) ? 'approvals.breakGlass is empty' : 'none is configured'}`;
 }
 
 export function formatRequester(requestedBy: string, reason: string | null): string {
-  return reason === null ? `${requestedBy} asked for it.` : `${requestedBy} asked: “${reason}”`;
+  return reason === null ? `Requested by ${requestedBy}.` : `Requested by ${requestedBy}: “${reason}”`;
 }
 
 export const PLAN_CARD = {
-  dryRunDetailsTitle: (cluster: string) => `The plan for ${cluster} in full`,
-  detailsTitle: (run: string) => `${run}: the plan in full`,
-  irreversible: () => 'Can’t be undone',
-  rollback: () => 'If it goes wrong',
-  locksAndBackups: (subject: string) => `On the members: ${subject}`,
-  digest: (digest: string) => `Digest ${digest}: an approval covers these very texts.`,
-  notAskedFor: () => 'a plan, not asked for yet',
-  takesOver: (installation: string) => `This takes the cluster over from ${installation}. `,
-  givesUp: (member: string) => `This gives ${member} up.`,
-  neverRecommended: () => ' It is never recommended.',
-  change: () => 'The change itself: the recorded number of API extensions becomes ',
-  notPossible: (strategies: string) => `Not possible now: ${strategies}. Why: `,
+  dryRunDetailsTitle: (cluster: string) => `${cluster}: plan details (dry run)`,
+  detailsTitle: (run: string) => `Run ${run}: plan details`,
+  strategy: (description: string, isRecommended: boolean) => `: ${description}.${isRecommended ? ' Recommended.' : ''}`,
+  strategyLabel: () => 'Strategy ',
+  footnote: (run: string, strategy: string) => `Run ${run} · strategy ${strategy}`,
+  fullScripts: () => 'Long scripts are not shown in full here. To read them, run ',
+  starts: () => 'Starts',
+  downtime: () => 'Downtime',
+  instances: () => 'Instances',
+  irreversible: () => 'Irreversible',
+  nothingIrreversible: () => 'Nothing.',
+  rollback: () => 'Rollback',
+  locksAndBackups: (notes: string) => `Locks and backups: ${notes}`,
+  digest: (digest: string) => `Plan digest ${digest}. An approval covers exactly these scripts.`,
+  dryRun: () => 'dry run, no approval requested',
+  takesOver: (installation: string) => `This plan takes over the cluster from ${installation}. `,
+  excludes: (member: string | undefined) => `This plan excludes ${member ?? 'a member'} as dead.`,
+  neverRecommended: () => ' Lockstep never recommends this strategy.',
+  change: () => 'Database change: the recorded API extension count is set to ',
+  stepColumns: () => ['', 'step', 'members', 'timeout'],
+  script: (step: string, members: string) => `Script of step ${step} on ${members}:`,
+  alternativeColumns: () => ['alternative', 'status', 'reason'],
+  availability: (isPossible: boolean) => (isPossible ? 'available' : 'unavailable'),
+  alternative: () => 'Alternative: ',
+  notPossible: (strategies: string) => `Unavailable strategies: ${strategies}. To see why, run `,
+  approvedBy: (approvers: string) => `Approved by ${approvers}. `,
+  notRequester: (requester: string) => ` (${requester} cannot self-approve)`,
+  expires: (left: string, at: string) => `. Expires in ${left} (${at}).`,
 } as const;

@@ -1,4 +1,4 @@
-/** A run on its card, in full and in a list. */
+/** Text of the run card, its Details view and the run list. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
@@ -12,7 +12,7 @@ import { formatScheduledTime, formatDuration } from '../time.ts';
 import { formatApprovalHeadline } from './plan.ts';
 import { runNoun, formatDowntime, shortVersion } from './values.ts';
 
-/** What is so, before any id. */
+/** Returns the headline of a run card: the state of the run, without its ID. */
 export function formatRunHeadline(run: Run): string {
   const noun = runNoun(run);
   switch (run.state) {
@@ -22,51 +22,51 @@ export function formatRunHeadline(run: Run): string {
     case 'approved':
       return `${noun} approved, ${formatStart(run)}`;
     case 'running':
-      return `${noun === 'upgrade' ? 'upgrading' : 'recovering'}, ${formatProgress(run)}`;
+      return `${noun === 'upgrade' ? 'upgrading' : 'recovering'}, ${formatProgress(run, 'with-title')}`;
     case 'paused':
-      return `${noun} paused at ${formatProgress(run)}`;
+      return `${noun} paused at ${formatProgress(run, 'number-only')}`;
     case 'succeeded':
       return formatSuccess(run.plan);
     case 'accepted':
-      return `${noun} ended on a person’s word, not verified`;
+      return `${noun} marked as complete (not verified)`;
     case 'failed':
       return `${noun} failed, nothing was changed`;
     case 'rolled-back':
-      return `the ${noun} was undone`;
+      return `${noun} rolled back`;
     case 'aborted':
-      return `${noun} stopped by a person`;
+      return `${noun} aborted`;
     case 'rejected':
       return `${noun} rejected`;
     case 'expired':
-      return `nobody approved the ${noun} in time`;
+      return `${noun} expired without approval`;
     case 'superseded':
-      return `the ${noun} gave way to a newer plan`;
+      return `${noun} superseded by a newer plan`;
     case 'stale':
-      return `${run.startedAt === null ? 'not started' : 'not continued'}, ${formatStaleReason(run)}`;
+      return `${noun} ${run.startedAt === null ? 'not started' : 'stopped'} because ${formatStaleReason(run)}`;
     default:
       return assertNever(run.state);
   }
 }
 
 const STALE_REASONS: Readonly<Partial<Record<RunEvent['code'], string>>> = {
-  'start-missed': 'Lockstep was off at that time',
-  'approvals-lapsed': 'its approval no longer counts',
+  'start-missed': 'Lockstep was down at the scheduled time',
+  'approvals-lapsed': 'its approval is no longer valid',
   'approval-expired': 'its approval expired',
-  'outside-window': 'the change window does not allow it',
+  'outside-window': 'it is outside the maintenance window',
   'other-version': 'Lockstep was updated after the approval',
-  'digest-differs': 'the stored plan is not the approved one',
+  'digest-differs': 'the stored plan differs from the approved plan',
   'not-configured': 'the cluster is no longer configured',
-  'worker-lost': 'Lockstep had an error',
+  'worker-lost': 'Lockstep had an internal error',
   restored: 'Lockstep was restored from a backup',
-  'earlier-copy': 'Lockstep’s data may be an earlier copy',
-  'unknown-traces': 'Lockstep’s data is an earlier copy',
-  'held-by': 'another Lockstep is working on the cluster',
-  'no-marker': 'its lease could not be acquired',
-  'not-marked': 'its lease could not be acquired',
-  silent: 'a member did not answer',
-  'lease-expired': 'its lease expired',
-  'lease-lost': 'its lease was lost',
-  'marker-gone': 'its lease was lost',
+  'earlier-copy': "Lockstep's database may be an outdated copy",
+  'unknown-traces': "Lockstep's database is an outdated copy",
+  'held-by': 'another Lockstep installation has locked the cluster',
+  'no-marker': 'its lock could not be acquired',
+  'not-marked': 'its lock could not be acquired',
+  silent: 'a member did not respond',
+  'lease-expired': 'its lock expired',
+  'lease-lost': 'its lock was lost',
+  'marker-gone': 'its lock was lost',
 };
 
 function formatStaleReason({ explanation }: Run): string {
@@ -75,30 +75,37 @@ function formatStaleReason({ explanation }: Run): string {
 }
 
 function formatSuccess({ upgrade, givenUp }: Plan): string {
-  if (upgrade !== undefined) return `every member has LXD ${shortVersion(upgrade.version)}`;
-  return givenUp === undefined ? 'in step again' : `in step again, without ${givenUp.member}`;
+  if (upgrade !== undefined) return `upgraded to LXD ${shortVersion(upgrade.version)}`;
+  return givenUp === undefined ? 'recovered' : `recovered without ${givenUp.member}`;
 }
 
 function formatStart({ plan }: Run): string {
   return plan.startsAt === undefined ? 'about to start' : `starts ${formatScheduledTime(plan.startsAt)}`;
 }
 
-/** `step 3 of 5: wait until LXD has taken the patch`; the verification is what comes after the last. */
-function formatProgress(run: Run): string {
+/**
+ * Formats the current position, such as `step 3 of 5: wait for LXD to apply the patch`. Verification follows the last
+ * stage.
+ */
+function formatProgress(run: Run, form: 'with-title' | 'number-only'): string {
   const { stages } = run.plan;
   const at = getCurrentStageIndex(run);
   const stage = stages[at];
-  if (stage === undefined) return 'the last step: make sure that all is well';
-  return `step ${at + 1} of ${stages.length}: ${lowercaseFirst(formatStageTitle(run.plan, stage))}`;
+  if (stage === undefined) return 'final verification';
+  const position = `step ${at + 1} of ${stages.length}`;
+  return form === 'with-title' ? `${position}: ${lowercaseFirst(formatStageTitle(run.plan, stage))}` : position;
 }
 
-/** What people noticed of an upgrade. */
+/** Formats the measured API downtime of a finished upgrade. Returns null if it was not measured. */
 export function formatMeasuredDowntime(run: Run): string | null {
   const ms = isEnded(run.state) ? measuredDowntime(run) : null;
   return ms === null ? null : `API downtime: ${formatDowntime(ms)}.`;
 }
 
-/** `m1, m2`; where members differ, or something needs a look, `m1 failed, m2 and m3 done`. */
+/**
+ * Lists the members of a stage, such as `m1, m2`. Adds their states, as in `m1 failed; m2, m3 done`, unless all are
+ * done or all are pending.
+ */
 export function formatStageMembers(steps: readonly StepRecord[]): string {
   const members = [...new Set(steps.map(({ member }) => member))];
   const stateOf = (member: MemberName): StepState => getWorstStepState(steps.filter((step) => step.member === member));
@@ -117,11 +124,14 @@ const STEP_STATE_LABELS: Readonly<Record<StepState, string>> = {
   unknown: 'unknown',
   failed: 'failed',
   started: 'running',
-  pending: 'waiting',
+  pending: 'pending',
   done: 'done',
 };
 
-/** `Approved by Ben and Cleo`, `Rejected by Ben: not now`; nothing where nobody decided. */
+/**
+ * Formats the decision, such as `Approved by Ben and Cleo` or `Rejected by Ben: not now`. Empty if there is no decision
+ * yet.
+ */
 export function formatRunDecision({ approvals }: Run, before: string): string {
   const rejected = approvals.find(({ decision }) => decision === 'reject');
   if (rejected !== undefined) {
@@ -137,7 +147,7 @@ export function formatRunDuration(run: Run, now: number): string | null {
   return formatDuration((run.endedAt ?? now) - run.startedAt);
 }
 
-/** `402 → 387 on m1, m2, m3.`, once it is proved. */
+/** Formats the change to the recorded API extension count. Returns null unless the run patched it and succeeded. */
 export function formatRecordedCountChange(run: Run): string | null {
   if (run.state !== 'succeeded') return null;
   const before = new Set<number>();
@@ -147,37 +157,49 @@ export function formatRecordedCountChange(run: Run): string | null {
   }
   if (before.size === 0 || after.size === 0) return null;
   const members = run.plan.baseline.targets.map(({ member }) => member);
-  const where = run.plan.givenUp === undefined ? formatMembers(members) : `in the row of ${run.plan.givenUp.member}`;
-  return `${[...before].join(', ')} → ${[...after].join(', ')} ${where}.`;
+  const where = run.plan.givenUp === undefined ? formatMembers(members) : `for ${run.plan.givenUp.member}`;
+  return `The recorded API extension count changed from ${[...before].join(' and ')} to ${[...after].join(' and ')} ${where}.`;
 }
 
 function formatMembers(members: readonly string[]): string {
-  return members.length <= 6 ? `on ${listAll(members)}` : `on all ${members.length} members`;
+  return members.length <= 6 ? `for ${listAll(members)}` : `for all ${members.length} members`;
 }
 
 export function formatRunsTitle(count: number): string {
-  return count === 1 ? 'One run' : `${count} runs, the newest first`;
+  return count === 1 ? '1 run' : `${count} runs, newest first`;
 }
 
 export const RUN_CARD = {
-  appointed: (decided: string) =>
-    `${decided}. Before it starts the members are looked at again. Nothing runs until then.`,
-  untouched: () => 'No instance was touched.',
-  footnote: (run: string, strategy: string, requester: string) => `${run} · ${strategy} · asked for by ${requester}`,
-  output: (step: string, member: string) => `${step} on ${member}: last lines of its output`,
-  askedBy: () => 'Asked for by',
-  textsTitle: (run: string) => `${run}: what each step runs, exactly`,
-  digest: (digest: string) => `Digest ${digest}. An approval covers these texts and nothing else.`,
+  scheduled: (decision: string) =>
+    `${decision}. Nothing runs until the scheduled time. Lockstep checks the members again before it starts.`,
+  untouched: () => 'No instance was restarted.',
+  took: (duration: string) => `Took ${duration}.`,
+  footnote: (run: string, strategy: string, requester: string) =>
+    `Run ${run} · strategy ${strategy} · requested by ${requester}`,
+  title: (run: string, cluster: string, state: string, took: string | null = null) =>
+    `Run ${run} on ${cluster}: ${state}${took === null ? '' : ` after ${took}`}`,
+  output: (step: string, member: string) => `Last output lines of step ${step} on ${member}`,
+  stepNote: (step: string, member: string, note: string) => `Step ${step} on ${member}: ${note}`,
+  strategy: (name: string, description: string) => `Strategy ${name}: ${description}.`,
+  requestedBy: () => 'Requested by',
+  decision: () => 'Decision',
+  duration: () => 'Duration',
+  databaseChange: () => 'Database change',
+  stepColumns: () => ['', 'step', 'members'],
+  listColumns: () => ['run', 'cluster', 'strategy', 'state', 'requested at', 'requested by'],
+  scheduledFor: (at: string) => `scheduled for ${at}`,
+  scriptsTitle: (run: string) => `Run ${run}: exact script of each step`,
+  digest: (digest: string) => `Plan digest ${digest}. An approval covers exactly these scripts.`,
   noneTitle: () => 'No runs yet',
-  none: () => 'There has been no run yet.',
-  stillToDo: () => 'Still to do. ',
-  stopAsked: (person: string) => `${person} asked to stop; it stops after the step that is under way.`,
+  none: () => 'No runs have been recorded.',
+  followUp: () => 'Follow-up required: ',
+  abortRequested: (person: string) => `${person} requested an abort. The run stops after the current step.`,
 } as const;
 
 export const BACKUP_TABLE = {
-  kind: () => 'what it is',
-  restorable: () => 'whole, of a stopped database',
-  evidence: () => 'evidence, not restorable',
-  pruned: () => 'removed by policy',
-  places: () => 'Where they lie, and their hashes',
+  columns: () => ['backup on', 'bytes', 'age', 'status'],
+  restorable: () => 'restorable (LXD was stopped)',
+  evidence: () => 'for diagnosis only, not restorable',
+  pruned: () => 'removed by the retention policy',
+  paths: () => 'Backup paths and checksums',
 } as const;

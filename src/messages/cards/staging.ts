@@ -1,27 +1,33 @@
-/** While the snap of an upgrade is laid ready. */
+/** Text of the cards shown while the snap for an upgrade is staged, and of the upgrade dry run. */
 
 export const STAGING_CARD = {
   title: (cluster: string, target: string, ready: number, all: number) =>
-    `${cluster}: getting ${target} ready, ${ready} of ${all} staged`,
-  harmless: () => 'Nothing that runs is changed.',
+    `${cluster}: staging ${target}, ${ready} of ${all} members done`,
+  downloaded: (doneMb: number, totalMb: number) => `${doneMb} of about ${totalMb} MB downloaded`,
+  harmless: () => 'Staging downloads the snap to each member. It does not affect the running LXD.',
   ready: (cluster: string, target: string, members: string) =>
-    `${cluster}: ${target} lies ready on ${members}. What it changes is on the next card.`,
-  brokenOff: (cluster: string) =>
-    `${cluster}: getting the upgrade ready was broken off. Nothing that runs was changed.`,
-  already: (cluster: string) => `An upgrade of ${cluster} is being prepared already; its card shows how far it is.`,
+    `${cluster}: ${target} is staged on ${members}. The next card shows the upgrade plan.`,
+  interrupted: (cluster: string) =>
+    `${cluster}: the upgrade download was interrupted. The running LXD was not changed.`,
+  already: (cluster: string) => `An upgrade of ${cluster} is already being staged. Its card shows the progress.`,
   none: (cluster: string) => `No upgrade of ${cluster} is being staged.`,
-  several: (clusters: string) => `An upgrade is being staged on ${clusters}, and something else is in progress too.`,
-  aborting: (cluster: string) => `${cluster}: stopping the download.`,
+  several: (clusters: string) =>
+    `An upgrade is being staged on ${clusters}, and another operation is also in progress.`,
+  aborting: (cluster: string) => `${cluster}: stopping the upgrade download.`,
   aborted: (cluster: string, by: string) =>
-    `${cluster}: staging aborted by ${by}. LXD was not changed, and the downloaded files are being removed.`,
+    `${cluster}: the upgrade download was aborted by ${by}. LXD was not changed, and the downloaded files are being removed.`,
 } as const;
 
 export const PREVIEW_CARD = {
   title: (cluster: string, target: string) => `${cluster}: dry run of the upgrade to ${target}`,
-  keeps: () => 'none; every member has the file',
-  afterStaging: () => 'decided after the download, from the version in the snap',
+  revision: () => 'Revision',
+  channel: () => 'Channel',
+  download: () => 'Download',
+  downloadOn: (members: string) => `needed on ${members}`,
+  noDownload: () => 'not needed, every member already has the snap',
+  afterStaging: () => 'determined after the download, from the version in the snap',
   tracking: (channel: string | null, hold: boolean) =>
-    `${channel === null ? 'unchanged' : `switches to ${channel}`}${hold ? '; refreshes are held, because its head is not this revision' : ''}`,
+    `${channel === null ? 'unchanged' : `switches to ${channel}`}${hold ? '; refreshes will be held because this is not the latest revision in the channel' : ''}`,
   unchecked: () =>
     'Nothing was downloaded or changed. Schema, API extensions, ZFS tools, kernel and base snap are checked after the download.',
 } as const;

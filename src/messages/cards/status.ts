@@ -1,49 +1,108 @@
-/** How a cluster stands and stood: status, explanation, watch, and the page of the app. */
+/** Text of the status, explanation, history and monitoring cards, and of the app home page. */
 import { computeAvailability, type AvailabilityHistory } from '../../domain/watch/availability.ts';
 import { formatDuration } from '../time.ts';
 import { plural, listAll } from '../grammar.ts';
 
 export function formatAvailability(history: AvailabilityHistory): string {
-  const { inStepMs, outMs, unknownMs } = history;
+  const { healthyMs, unhealthyMs, unknownMs } = history;
   const share = computeAvailability(history);
-  const unknown = unknownMs === 0 ? '' : ` Not seen, so not known: ${formatDuration(unknownMs)}.`;
-  if (share === null) return 'Nothing was seen of it, so nothing is known.';
-  const out = outMs === 0 ? '' : `; out of step ${formatDuration(outMs)}`;
-  return `In step ${formatPercent(share)} of the ${formatDuration(inStepMs + outMs)} that were seen${out}.${unknown}`;
+  const unknown = unknownMs === 0 ? '' : ` It was not monitored for the other ${formatDuration(unknownMs)}.`;
+  if (share === null) return 'No monitoring data for this period.';
+  const out = unhealthyMs === 0 ? '' : ` and unhealthy for ${formatDuration(unhealthyMs)}`;
+  return `The cluster was healthy for ${formatPercent(share)} of the monitored time (${formatDuration(healthyMs + unhealthyMs)})${out}.${unknown}`;
 }
 
-/** Rounded down: 100 % means that nothing was missing. */
+/** Formats a ratio as a percentage. Rounds down, so that 100% is shown only if the cluster was never unhealthy. */
 function formatPercent(share: number): string {
-  return `${(Math.floor(share * 10_000) / 100).toString()} %`;
+  return `${(Math.floor(share * 10_000) / 100).toString()}%`;
 }
 
 export function formatEarlierEntries(entries: number, cluster: string): string {
-  return `${plural(entries, 'earlier entry', 'earlier entries')} left out: /lxd timeline ${cluster}`;
+  return `${plural(entries, 'earlier entry', 'earlier entries')} not shown: /lxd timeline ${cluster}`;
 }
 
 export const STATUS_CARD = {
-  asked: (cluster: string) => `${cluster}: the members were asked; what came of it is the next card.`,
-  needsAttention: () => 'works, and needs attention',
-  nothingElse: () => 'Nothing else was recorded.',
-  noRecords: () => 'without the cluster’s own records',
-  recordsFromDisk: (member: string, age: string) => `records from ${member}’s disk, ${age} old`,
-  outFrom: () => 'out of step from',
-  noRevisions: () => 'No member was seen to change its revision.',
-  otherStates: () => 'in other states',
-  flap: () => 'A flap is something that one look saw and the next did not: counted, and not announced.',
+  probed: (cluster: string) => `${cluster}: probe finished. The next card shows the result.`,
+  healthy: () => 'healthy',
+  allOnline: (total: number) => `${total} of ${plural(total, 'member')} online`,
+  needsAttention: () => 'online, but needs attention',
+  moreFindings: (count: number) => plural(count, 'more finding'),
+  build: (release: string | null, revision: string | null) => `LXD ${release ?? '?'} (rev ${revision ?? '?'})`,
+  instances: (count: number, isPartial: boolean) =>
+    `${isPartial ? 'at least ' : ''}${plural(count, 'instance')} running`,
+  checked: (at: string, took: string) => `checked ${at} in ${took}`,
+  noRecords: () => 'cluster database not readable',
+  recordsLive: (member: string) => `cluster database queried through ${member}`,
+  recordsFromDisk: (member: string, age: string) =>
+    `cluster database unavailable, using the copy on ${member}'s disk (${age} old)`,
+} as const;
+
+export const MEMBER_TABLE = {
+  noResponse: () => '? not responding',
+  others: (count: number) => [plural(count, 'other member'), 'various states'],
+  /** `recorded` is the count in the cluster database, or null if it is unknown or equals the installed count. */
+  extensions: (installed: number | null, isAssumed: boolean, recorded: number | null) => {
+    const notes = [...(isAssumed ? ['assumed'] : []), ...(recorded === null ? [] : [`database expects ${recorded}`])];
+    return [`${installed ?? '?'} API extensions`, ...notes].join(', ');
+  },
+  range: (first: string, last: string) => `${first} to ${last}`,
+} as const;
+
+export const HISTORY_CARD = {
+  title: (cluster: string, duration: string) => `${cluster}: history of the last ${duration}`,
+  outageColumns: () => ['unhealthy from', 'unhealthy until', 'duration'],
+  moreOutages: (count: number) => `${plural(count, 'earlier period')} not shown.`,
+  revisionColumns: () => ['time', 'LXD snap revision change'],
+  moreRevisions: (count: number) => `${plural(count, 'earlier change')} not shown.`,
+  noRevisions: () => 'No change of the LXD snap revision was observed.',
+  entryColumns: () => ['time', 'event'],
+  noEntries: () => 'No other events were recorded.',
+} as const;
+
+export const WATCH_CARD = {
+  title: (monitored: number, total: number) => `Monitoring is on for ${monitored} of ${plural(total, 'cluster')}`,
+  columns: () => ['cluster', 'monitoring', 'set by', 'last checked', 'alert', 'transient problems'],
+  off: () => 'off',
+  every: (period: string, mutedUntil: string | null) =>
+    `every ${period}${mutedUntil === null ? '' : `, muted until ${mutedUntil}`}`,
+  setByConfiguration: () => 'config file',
+  neverChecked: () => 'never',
+  alert: (incident: string | null, isAlerting: boolean) =>
+    incident === null ? (isAlerting ? 'yes' : 'none') : `incident ${incident}`,
+  flap: () => 'A transient problem is one that was gone by the next check. It is counted but raises no alert.',
 } as const;
 
 export const EXPLANATION_CARD = {
-  nothing: () => 'nothing to explain',
+  nothing: () => 'no findings to explain',
   whatToDo: () => 'What to do: ',
-  missingExtensions: (count: number) => `API extensions that the lower LXD does not have (${count})`,
+  members: (members: string) => `Applies to ${members}.`,
+  evidence: () => 'Evidence',
+  missingExtensions: (count: number) => `API extensions missing from the older LXD (${count})`,
+  more: (count: number, noun: 'line' | 'name', cluster: string) =>
+    `${plural(count, `more ${noun}`)} not shown: /lxd explain ${cluster}`,
 } as const;
 
 export const HOME_PAGE = {
-  noIncident: () => 'no open incident',
-  nothingToApprove: () => 'nothing to approve',
-  waits: () => 'Waits for approval',
-  notLookedAt: () => ': not looked at yet',
+  summary: (clusters: number, incidents: number, approvals: number) =>
+    [
+      plural(clusters, 'cluster'),
+      incidents === 0 ? 'no open incidents' : plural(incidents, 'open incident'),
+      approvals === 0 ? 'nothing to approve' : `${plural(approvals, 'run')} to approve`,
+    ].join(', '),
+  awaitingApproval: () => 'Awaiting approval',
+  openIncidents: () => 'Open incidents',
+  inProgress: () => 'In progress',
+  clusters: () => 'Clusters',
+  runLabel: () => 'Run ',
+  runStrategy: (cluster: string) => ` on ${cluster}: strategy `,
+  expiresIn: (duration: string) => `, expires in ${duration}`,
+  incidentLabel: () => 'Incident ',
+  incident: (state: string, lead: string | null) =>
+    ` · ${state} · ${lead === null ? 'unassigned' : `led by ${lead}`} · opened `,
+  notChecked: () => ': not checked yet',
+  allOnline: (total: number, age: string) => `: ${total} of ${plural(total, 'member')} online, checked ${age} ago.`,
+  someOnline: (online: number, total: number) => `: ${online} of ${plural(total, 'member')} online`,
+  checked: (age: string) => `Checked ${age} ago, at `,
 } as const;
 
 export interface ProbeAttempt {
@@ -51,7 +110,7 @@ export interface ProbeAttempt {
   readonly max: number;
 }
 
-/** `answered`: null while that member is waited for. */
+/** Formats the progress of a probe. `answered` is null while that member's response is pending. */
 export function formatProbeProgress(
   cluster: string,
   members: readonly { readonly name: string; readonly answered: boolean | null }[],
@@ -62,12 +121,12 @@ export function formatProbeProgress(
     return names.length === 0 ? [] : [format(listAll(names))];
   };
   const parts = [
-    ...describeGroup(true, (names) => `${names} answered`),
-    ...describeGroup(false, (names) => `${names} did not`),
+    ...describeGroup(true, (names) => `${names} responded`),
+    ...describeGroup(false, (names) => `${names} did not respond`),
     ...describeGroup(null, (names) => `waiting for ${names}`),
   ];
   if (retry !== null) {
     return `${cluster}: the probe was inconclusive, probing again (attempt ${retry.number} of ${retry.max})… ${parts.join(', ')}`;
   }
-  return `${cluster}: asking ${plural(members.length, 'member')}… ${parts.join(', ')}`;
+  return `${cluster}: probing ${plural(members.length, 'member')}… ${parts.join(', ')}`;
 }

@@ -1,7 +1,4 @@
-/**
- * How values read: times, durations, lists, daemon phases, run and step states, strategies. One place, so that every card says
- * the same thing in the same words. Pure.
- */
+/** Formats the values that all cards share: times, durations, daemon phases, and run and step states. */
 import type { Strategy } from '../../domain/codes/strategy-names.ts';
 import type { Severity } from '../../domain/finding/finding.ts';
 import type { DaemonStateData } from '../../domain/json-output.ts';
@@ -9,28 +6,28 @@ import { parseReleaseVersion } from '../../domain/observation/release.ts';
 import { isScheduled, type Run, type RunState, type StepState } from '../../domain/run/run.ts';
 import { formatDuration, formatScheduledTime } from '../time.ts';
 
-/** A span that goes on: nobody needs its milliseconds. */
+/** Formats the elapsed time of something in progress. Shows at least 1 s, never milliseconds. */
 export function formatElapsed(ms: number): string {
   return formatDuration(Math.max(1000, ms));
 }
 
-/** ISO-8601 UTC with ms. */
+/** Formats a timestamp as ISO 8601 in UTC, with milliseconds. */
 export function isoTime(at: number): string {
   return new Date(at).toISOString();
 }
 
-/** `2026-03-02 01:15:09Z` */
+/** Formats a timestamp as `2026-03-02 01:15:09Z`. */
 export function shortTime(at: number): string {
   return `${isoTime(at).slice(0, 19).replace('T', ' ')}Z`;
 }
 
-/** `04:55Z`, and the day where it is not that of `now`: `03-01 23:50Z`. */
+/** Formats a timestamp as `04:55 UTC`, or as `03-01 23:50 UTC` if it is not on the same day as `now`. */
 export function clockTime(at: number, now: number): string {
   const [day, hour] = [isoTime(at).slice(0, 10), isoTime(at).slice(11, 16)];
-  return day === isoTime(now).slice(0, 10) ? `${hour}Z` : `${day.slice(5)} ${hour}Z`;
+  return day === isoTime(now).slice(0, 10) ? `${hour} UTC` : `${day.slice(5)} ${hour} UTC`;
 }
 
-/** A value for a table cell: unknown is a question mark, never a guess. */
+/** Formats a value for a table cell. An unknown value is shown as `?`. */
 export function orUnknown(value: string | number | null): string {
   return value === null ? '?' : String(value);
 }
@@ -38,7 +35,7 @@ export function orUnknown(value: string | number | null): string {
 export const SEVERITY_SYMBOLS: Readonly<Record<Severity, string>> = { critical: '✗', warning: '!', info: '·' };
 
 export const DAEMON_LABELS: Readonly<Record<DaemonStateData, string>> = {
-  serving: '✓ serving',
+  serving: '✓ online',
   waiting: '… waiting',
   'crash-looping': '✗ crash-looping',
   stopped: '■ stopped',
@@ -55,32 +52,32 @@ export const STEP_LABELS: Readonly<Record<StepState, string>> = {
 
 export const RUN_STATE_LABELS: Readonly<Record<RunState, string>> = {
   drafted: 'drafted',
-  'awaiting-approval': 'waits for approval',
+  'awaiting-approval': 'awaiting approval',
   approved: 'approved, about to start',
   running: 'running',
-  paused: 'paused: a person has to decide',
+  paused: 'paused, needs an operator decision',
   succeeded: 'succeeded',
-  accepted: 'accepted on a person’s word, no success',
+  accepted: 'marked as complete (not verified)',
   failed: 'failed before anything was changed',
   'rolled-back': 'rolled back',
   aborted: 'aborted',
   rejected: 'rejected',
-  expired: 'expired: nobody approved in time',
+  expired: 'expired without approval',
   superseded: 'superseded by a newer plan',
-  stale: 'stale: the facts changed after the approval, nothing was done',
+  stale: 'stale, not run because conditions changed after the approval',
 };
 
-/** `5.21.3` of `5.21.3-75def3c`; as it is where it names no release. */
+/** Shortens `5.21.3-75def3c` to `5.21.3`. A version without a release number is returned unchanged. */
 export function shortVersion(version: string): string {
   return parseReleaseVersion(version) ?? version;
 }
 
-/** What a run is to people: most mend a cluster, and one brings a newer LXD. */
+/** Returns the user-facing noun for a run. Every strategy except `upgrade` is a recovery. */
 export function runNoun({ strategy }: { readonly strategy: Strategy }): 'recovery' | 'upgrade' {
   return strategy === 'upgrade' ? 'upgrade' : 'recovery';
 }
 
-/** What asks for another plan of that kind. */
+/** Returns the command that creates a new plan of the same kind as this run. */
 export function buildReplanCommand({
   strategy,
   cluster,
@@ -91,14 +88,14 @@ export function buildReplanCommand({
   return `${strategy === 'upgrade' ? 'upgrade' : 'recover'} ${cluster}`;
 }
 
-/** How it stands; one that was approved for later, until when it waits. */
+/** Formats the state of a run, including the start time if the run is scheduled. */
 export function formatRunState(run: Pick<Run, 'state' | 'plan'>): string {
   return isScheduled(run)
     ? `approved, starts ${formatScheduledTime(run.plan.startsAt ?? 0)}`
     : RUN_STATE_LABELS[run.state];
 }
 
-/** To the nearest second. */
+/** Formats a downtime to the nearest second, with a minimum of 1 s. */
 export function formatDowntime(ms: number): string {
   return formatElapsed(Math.max(1, Math.round(ms / 1000)) * 1000);
 }

@@ -1,169 +1,169 @@
-/** What the console says before and after a conversation, and the rehearsal that it opens. */
+/** Messages from the console itself: startup, exit, input and attach errors, and the simulator that it can open. */
 import type { Hint } from '../hint.ts';
 import { didYouMean } from '../answers/parse-errors.ts';
 
 interface GreetingParams {
   readonly version: string;
   readonly clusters: readonly string[];
-  /** Who types. */
+  /** The name of the console user. */
   readonly name: string;
 }
 
-/** `scenario`: of a rehearsal; null for real clusters. */
+/** `scenario` is the simulator scenario, or null if the console is connected to real clusters. */
 export function formatGreeting({ version, clusters, name }: GreetingParams, scenario: string | null): string {
   const names = clusters.join(', ');
   return scenario === null
     ? `Lockstep ${version}, clusters: ${names}. You are ${name}.`
-    : `Lockstep ${version}, REHEARSAL "${scenario}": cluster ${names} is simulated on this machine, NOT production. ` +
-        `You are ${name}. Try "status"; "/as alice" may operate, "/as bob" may approve.`;
+    : `Lockstep ${version}, SIMULATION "${scenario}": cluster ${names} is simulated on this machine, NOT production. ` +
+        `You are ${name}. Try "status". Switch users with "/as alice" (operator) or "/as bob" (approver).`;
 }
 
 export function formatAttachedGreeting({ version, clusters, name }: GreetingParams, pid: number): string {
-  return `Attached to the running Lockstep ${version} (process ${pid}), clusters: ${clusters.join(', ')}. You are ${name}.`;
+  return `Attached to the Lockstep ${version} service (PID ${pid}), clusters: ${clusters.join(', ')}. You are ${name}.`;
 }
 
 export function formatConsoleHelpHint(): string {
-  return '"help" lists the commands.';
+  return 'Type "help" to list the commands.';
 }
 
-/** What becomes of a run when the console ends. `service`: it is attached to one. */
+/** Explains what happens to a run when the console exits. `service` means that the console is attached to a service. */
 export function formatExitEffect(mode: 'own' | 'service'): string {
   return mode === 'own'
-    ? 'A run that is under way finishes its step first, and goes on at the next start.'
-    : 'The service stays, and a run that is under way goes on.';
+    ? 'A run in progress finishes its current step first and continues the next time Lockstep starts.'
+    : 'The service keeps running, and any run in progress continues.';
 }
 
 export function formatConsoleStopping(mode: 'own' | 'service'): string {
   return mode === 'own'
-    ? 'asked to end; what is under way finishes its step, and goes on at the next start.'
-    : 'asked to end; the service stays, and what is under way goes on.';
+    ? 'shutting down. A run in progress finishes its current step and continues the next time Lockstep starts.'
+    : 'detaching. The service keeps running, and any run in progress continues.';
 }
 
 export function formatServiceStopped(): string {
-  return 'the service has ended. What was under way is on record, and goes on at its next start.';
+  return 'the service has stopped. Any run in progress is saved and continues the next time the service starts.';
 }
 
 export function formatStdoutWriteError(reason: string): Hint {
   return {
-    text: `answers could not be written to standard output (${reason}).`,
-    next: 'make room there, then type "status" and "runs" again.',
+    text: `could not write replies to standard output (${reason}).`,
+    next: 'Free up space at the output destination, then check the current state with "status" and "runs".',
   };
 }
 
 export const CONSOLE_STARTUP_ERRORS = {
   conflictingOptions: (): Hint => ({
-    text: '--scenario belongs to the rehearsal, --config to real clusters.',
-    next: 'Leave out --config to open the rehearsal, or --scenario to open your clusters.',
+    text: '--scenario (simulated cluster) and --config (real clusters) cannot be used together.',
+    next: 'Omit --config to use the simulator, or omit --scenario to use your clusters.',
   }),
   simulatorFailed: (reason: string): Hint => ({
-    text: `The rehearsal can’t be started: ${reason}.`,
-    next: 'Name your own clusters: lockstep console --config clusters.yaml',
+    text: `Cannot start the simulator: ${reason}.`,
+    next: 'To use your own clusters instead: lockstep console --config clusters.yaml',
   }),
   realData: (dataDir: string, clusters: readonly string[], command: string): Hint => ({
-    text: `${dataDir} holds the data of real clusters (${clusters.join(', ')}). Without --config the console is a simulation, which does not open it.`,
+    text: `${dataDir} contains data for real clusters (${clusters.join(', ')}). Without --config the console runs a simulation, which cannot use this directory.`,
     next: command,
   }),
   unknownScenario: (typed: string, suggestion: string | null): Hint => ({
-    text: `There is no rehearsal scenario ${JSON.stringify(typed)}.${didYouMean(suggestion)}`,
-    next: '"lockstep help rehearsal" lists them.',
+    text: `Unknown simulator scenario ${JSON.stringify(typed)}.${didYouMean(suggestion)}`,
+    next: 'Run "lockstep help rehearsal" to list the scenarios.',
   }),
   cannotCreateDirectory: (path: string, reason: string): Hint => ({
-    text: `The data directory ${path} can’t be made (${reason}).`,
-    next: 'Name a directory that this user may write to, with --data DIR or LOCKSTEP_DATA.',
+    text: `Cannot create the data directory ${path} (${reason}).`,
+    next: 'Set --data DIR or LOCKSTEP_DATA to a directory that this user can write to.',
   }),
 } as const;
 
-/** Below the problems of a configuration. */
+/** Returns the summary line that follows the list of configuration errors. */
 export function formatConfigErrorSummary(errors: number): string {
-  return `${errors === 1 ? 'this has' : `these ${errors} have`} to be put right first; nothing was connected.`;
+  return `fix ${errors === 1 ? 'this error' : `these ${errors} errors`} first. No connections were opened.`;
 }
 
 export const SIMULATOR_ERRORS = {
-  incomplete: (usage: string): Hint => ({ text: 'A rehearsal needs a scenario and a directory.', next: usage }),
+  incomplete: (usage: string): Hint => ({ text: '"rehearsal" requires --scenario and --dir.', next: usage }),
   series: (typed: string): Hint => ({
-    text: `There is no series ${JSON.stringify(typed)}.`,
+    text: `Unknown LXD series ${JSON.stringify(typed)}.`,
     next: '--series 5.21 or --series 5.0',
   }),
   failed: (reason: string): Hint => ({
-    text: `The rehearsal can’t run: ${reason}.`,
-    next: 'Name another directory with --dir, or end the one that runs there.',
+    text: `Cannot run the simulator: ${reason}.`,
+    next: 'Choose another directory with --dir, or stop the simulator that is using this one.',
   }),
 } as const;
 
 export function formatSimulatorRunning(scenario: string, config: string): string {
-  return `Rehearsal "${scenario}" runs, NOT production. Open it: lockstep console --config ${config}`;
+  return `Simulation "${scenario}" is running (NOT production). Connect with: lockstep console --config ${config}`;
 }
 
-/** At the end of the help. */
+/** Returns the footer of the `help` reply. */
 export function formatClustersFooter(clusters: readonly string[]): string {
   return `Clusters: ${clusters.join(', ')}.`;
 }
 
 export function formatSimulatorFooter(scenario: string): string {
-  return `This is the rehearsal "${scenario}", not production. Others: start again with --scenario NAME; "lockstep help rehearsal" lists them.`;
+  return `This is the simulation "${scenario}", not production. To try another, restart with --scenario NAME (see "lockstep help rehearsal").`;
 }
 
 export function formatSimulationNotice(command: string): string {
-  return `This is a simulation, not your configured clusters. To open those: ${command}`;
+  return `This is a simulation, not your configured clusters. To connect to them, run: ${command}`;
 }
 
 export const CONSOLE_INPUT_ERRORS = {
   name: (): Hint => ({
-    text: '/as takes a name of letters, digits, dots, hyphens and underscores.',
+    text: '/as requires a name that contains only letters, digits, dots, hyphens and underscores.',
     next: '/as alice',
   }),
   bytes: (): Hint => ({
-    text: 'The line holds bytes that are no UTF-8 text, so nothing was done.',
+    text: 'The input is not valid UTF-8. The command was not run.',
     next: 'Type the command again, or send it as UTF-8.',
   }),
   button: (typed: string): Hint => ({
-    text: `There is no button ${typed} on the last card.`,
-    next: 'Type the command itself, such as "approve"; "help" lists them.',
+    text: `The last card has no button ${typed}.`,
+    next: 'Type the command instead, for example "approve". Type "help" to list the commands.',
   }),
   shuttingDown: (): Hint => ({
-    text: 'Lockstep is ending: nothing new is taken, and what is under way finishes its step.',
-    next: 'Type it again once Lockstep runs.',
+    text: 'Lockstep is shutting down and is not accepting commands. Runs in progress finish their current step.',
+    next: 'Try again after Lockstep has restarted.',
   }),
 } as const;
 
 export const ATTACH_ERRORS = {
   forbidden: (dataDir: string): Hint => ({
-    text: `${dataDir} belongs to another user.`,
-    next: 'Type this as that user, or as root.',
+    text: `Permission denied: ${dataDir} belongs to another user.`,
+    next: 'Run this command as that user or as root.',
   }),
   notResponding: (dataDir: string): Hint => ({
-    text: `The service that has ${dataDir} does not answer.`,
-    next: 'Look into its log, and start it anew: a run goes on from its record.',
+    text: `The service that uses ${dataDir} is not responding.`,
+    next: 'Check the service log and restart the service. Any run in progress continues from its saved state.',
   }),
   version: (dataDir: string, serviceVersion: string, consoleVersion: string): Hint => ({
-    text: `The service that has ${dataDir} is Lockstep ${serviceVersion}, and this is ${consoleVersion}.`,
-    next: 'Start the service anew, or take the console of its version.',
+    text: `Version mismatch: the service that uses ${dataDir} runs Lockstep ${serviceVersion}, but this console is ${consoleVersion}.`,
+    next: 'Restart the service, or use a console of the same version.',
   }),
   refused: (dataDir: string): Hint => ({
-    text: `The service that has ${dataDir} did not let this console in.`,
-    next: 'Look into its log.',
+    text: `The service that uses ${dataDir} refused the connection from this console.`,
+    next: 'Check the service log.',
   }),
 } as const;
 
-/** After Ctrl-C, while something is waited for. */
+/** Printed when the user presses Ctrl-C while the console is waiting for a command to finish. */
 export function formatWaitInterrupted(): string {
-  return 'Not waiting any longer. What is under way goes on; "runs" shows it, "abort" stops it after its step.';
+  return 'Stopped waiting. Any run in progress continues: type "runs" to see it, or "abort" to stop it after the current step.';
 }
 
-/** `afterwards`: what becomes of a run then. */
+/** `exitEffect` is a sentence that explains what happens to a run when the console exits. */
 export function formatQuitHint(exitEffect: string): string {
-  return `Ctrl-D or "exit" leaves. ${exitEffect}`;
+  return `Press Ctrl-D or type "exit" to quit. ${exitEffect}`;
 }
 
 export function formatInputCanceled(): string {
-  return 'Nothing was done.';
+  return 'Canceled. Nothing was run.';
 }
 
-/** `failed`: the code of the system; null where it was written. */
+/** `failed` is the system error code, or null if the file was written. */
 export function formatFileSaveResult(path: string, errorCode: string | null): string {
-  return errorCode === null ? `Written to ${path}` : `Could not write ${path} (${errorCode}).`;
+  return errorCode === null ? `Saved to ${path}` : `Could not write ${path} (${errorCode}).`;
 }
 
 export function formatFileNotSaved(name: string): string {
-  return `Not kept here: ${name}`;
+  return `File not saved: ${name}`;
 }

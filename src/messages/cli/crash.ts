@@ -1,7 +1,10 @@
-/** The last sentence, about what nobody caught. Loads nothing. */
+/**
+ * Formats the message for an uncaught error. This module has no imports, so it works even if other modules fail to
+ * load.
+ */
 export function formatCrashLines(error: string): readonly string[] {
   return [
-    `lockstep: something in Lockstep itself went wrong: ${error}`,
-    'Next: run "lockstep doctor"; if it stays, report this text.',
+    `lockstep: internal error: ${error}`,
+    'Next: run "lockstep doctor". If the error persists, report it with this output.',
   ];
 }

@@ -1,4 +1,4 @@
-/** The words and the commands of the guided tour. Written for somebody who has never looked inside LXD, and is tired. Text alone. */
+/** Narration and commands of `lockstep demo`. The text assumes no knowledge of LXD internals. */
 import type { Hint } from '../hint.ts';
 import { formatDuration } from '../time.ts';
 
@@ -12,44 +12,45 @@ export interface DemoChapter {
 const CLUSTER = 'rehearsal';
 
 export const DEMO_INTRODUCTION =
-  'This is a rehearsal: three simulated LXD members on this machine. Nothing real is touched. The rest is the real program.';
+  'This demo runs the real Lockstep against three simulated LXD members on this machine. No real cluster is touched.';
 
 export const DEMO_CHAPTERS: readonly DemoChapter[] = [
   {
-    title: 'What is wrong?',
+    title: 'Check the cluster',
     narration:
-      'LXD was upgraded on all three members, then put back to the old version. Alice is on call: the containers run, but nobody can manage them.',
+      'LXD was upgraded on all three members and then downgraded again. Alice is on call. The containers are still running, but the LXD API is down.',
     person: 'alice',
     line: `status ${CLUSTER}`,
   },
   {
-    title: 'Why?',
+    title: 'Find the cause',
     narration:
-      'The new LXD left a number in the database: 402. The old one counts 387, thinks that it is outdated, and gives up, on every member, again and again. No data is lost.',
+      'The newer LXD recorded 402 API extensions in the cluster database. The older LXD has only 387, so it considers itself outdated and crash-loops on every member. No data is lost.',
     person: 'alice',
     line: `explain ${CLUSTER}`,
   },
   {
-    title: 'What helps?',
-    narration: 'Lockstep looks again and proposes the gentlest way. Nothing is changed yet.',
+    title: 'Plan the recovery',
+    narration: 'Lockstep probes the cluster again and proposes the least disruptive fix. Nothing is changed yet.',
     person: 'alice',
-    line: `recover ${CLUSTER} --reason "taken back after the upgrade"`,
+    line: `recover ${CLUSTER} --reason "rolled back after the upgrade"`,
   },
   {
-    title: 'May Alice start it?',
-    narration: 'She is in a hurry. But nobody approves their own plan.',
+    title: 'Alice tries to approve',
+    narration: 'Alice is in a hurry, but a requester cannot approve their own plan.',
     person: 'alice',
     line: 'approve',
   },
   {
-    title: 'Bob approves, and it runs',
-    narration: 'He reads the plan first. Lockstep checks that nothing has changed since, and looks after each step.',
+    title: 'Bob approves and the plan runs',
+    narration:
+      'Bob reviews the plan first. Lockstep confirms that the cluster has not changed since planning, then verifies each step.',
     person: 'bob',
     line: 'approve',
   },
   {
-    title: 'Is it really well again?',
-    narration: 'A fresh look at every member, not a memory.',
+    title: 'Confirm the recovery',
+    narration: 'Lockstep probes every member again. The result does not come from a cache.',
     person: 'alice',
     line: `status ${CLUSTER}`,
   },
@@ -57,27 +58,27 @@ export const DEMO_CHAPTERS: readonly DemoChapter[] = [
 
 export function formatDemoFailed(reason: string): Hint {
   return {
-    text: `The demo stopped: ${reason}.`,
-    next: 'A rehearsal needs Linux. With your own cluster: lockstep console --config clusters.yaml',
+    text: `The demo failed: ${reason}.`,
+    next: 'The simulator requires Linux. To use your own cluster: lockstep console --config clusters.yaml',
   };
 }
 
 export function formatDemoInterrupted(): string {
-  return 'the tour was ended before its end, and its cluster with it.';
+  return 'the demo was interrupted, and its simulated cluster was stopped.';
 }
 
-/** Null where the cluster is not in step again. */
+/** `tookMs` is the duration of the demo, or null if the cluster did not recover. */
 export function formatDemoResult(tookMs: number | null): string {
   return tookMs === null
-    ? 'The cluster is NOT in step: this should not happen. The cards above say where it stopped.'
-    : `The cluster is in step again. The tour took ${formatDuration(tookMs)}.`;
+    ? 'The cluster did NOT recover, which is unexpected. The cards above show where the recovery stopped.'
+    : `The cluster is healthy again. The demo took ${formatDuration(tookMs)}.`;
 }
 
-/** Above the path of the picture. */
+/** Introduces the paths of the exported timeline files. */
 export function formatDemoExportsIntro(): string {
-  return 'Who did what, and when, as a picture; beside it as a report and for programs:';
+  return 'The timeline of who did what and when is saved as this image. A report and a machine-readable export are in the same directory:';
 }
 
 export function formatTryItHint(command: string): string {
-  return `Next: "${command}" gives you such a cluster to try yourself.`;
+  return `Next: run "${command}" to try a simulated cluster yourself.`;
 }

@@ -1,36 +1,36 @@
-/** What `register` says of the commands in Discord. `scope`: a server, or null for every one. */
+/** Output of `lockstep register`. `scope` is a Discord server ID, or null for global commands. */
 import type { Hint } from '../hint.ts';
 
 export function formatNoDiscordToken(): Hint {
   return {
-    text: 'There is no token for Discord in the environment or in .env; Slack needs no registration.',
-    next: 'Set DISCORD_BOT_TOKEN (the developer portal, "Bot", "Reset Token").',
+    text: 'No Discord token was found in the environment or in .env. Only Discord needs command registration; Slack does not.',
+    next: 'Set DISCORD_BOT_TOKEN. Get the token in the Discord developer portal under "Bot" > "Reset Token".',
   };
 }
 
 export function formatInvalidClearScope(typed: string, usage: string): Hint {
-  return { text: `--clear takes the word global or a server's id, not ${JSON.stringify(typed)}.`, next: usage };
+  return { text: `--clear expects "global" or a server ID, but got ${JSON.stringify(typed)}.`, next: usage };
 }
 
 export function formatCannotClearActiveScope(scope: string | null): Hint {
   return {
-    text: `${formatScope(scope)} is where the commands belong: DISCORD_GUILD_ID ${scope === null ? 'is not set' : 'says so'}.`,
-    next: 'To move them, change DISCORD_GUILD_ID first.',
+    text: `Cannot clear the commands for ${formatScope(scope)}: Lockstep uses this registration because DISCORD_GUILD_ID ${scope === null ? 'is not set' : 'is set to that server'}.`,
+    next: 'To register the commands elsewhere, change DISCORD_GUILD_ID first.',
   };
 }
 
 export function formatCommandsCleared(scope: string | null, names: readonly string[]): string {
   return names.length === 0
-    ? `Nothing to take away: no command of Lockstep is registered for ${formatScope(scope)}.`
-    : `Taken away for ${formatScope(scope)}: ${names.join(', ')}.`;
+    ? `Nothing to remove: no Lockstep commands are registered for ${formatScope(scope)}.`
+    : `Removed the commands registered for ${formatScope(scope)}: ${names.join(', ')}.`;
 }
 
 export function formatFixThenRunHint(command: string): string {
-  return `correct that, then: ${command}`;
+  return `fix the problem, then run: ${command}`;
 }
 
 function formatScope(scope: string | null): string {
-  return scope === null ? 'every server' : `server ${scope}`;
+  return scope === null ? 'all servers' : `server ${scope}`;
 }
 
 type RegistrationResult =
@@ -38,11 +38,13 @@ type RegistrationResult =
   | { readonly kind: 'changed'; readonly names: readonly string[] };
 
 export function formatRegistrationResult(result: RegistrationResult, scope: string | null): string {
-  const where = scope === null ? 'for every server' : `in server ${scope}`;
+  const where = scope === null ? 'for all servers' : `in server ${scope}`;
   if (result.kind === 'unchanged') {
-    return `Nothing changed: the ${result.commands} commands ${where} are current.`;
+    return `No changes: the ${result.commands} commands ${where} are up to date.`;
   }
   const delayNotice =
-    scope === null ? ' It can take a while until every server shows them; with DISCORD_GUILD_ID it is at once.' : '';
+    scope === null
+      ? ' Global commands can take a while to appear. Set DISCORD_GUILD_ID to make them available immediately.'
+      : '';
   return `Registered ${where}: ${result.names.join(', ')}.${delayNotice}`;
 }

@@ -1,7 +1,7 @@
-/** The command line, as `lockstep help` and the manual tell it. */
+/** Help text for the command line, used by `lockstep help` and the manual. */
 interface ManualEntry {
   readonly usage: string;
-  /** One line; `more` is for whoever asks about this command. */
+  /** A one-line summary for the command list. `more` is added in the help for the individual command. */
   readonly brief: string;
   readonly more?: string;
 }
@@ -9,80 +9,80 @@ interface ManualEntry {
 export const MANUAL: readonly ManualEntry[] = [
   {
     usage: 'console [--config FILE] [--data DIR] [--as NAME] [--json] [--scenario NAME] [--fresh]',
-    brief: 'Type commands here.',
+    brief: 'Open an interactive console.',
     more:
-      'Where a service has the data directory it attaches to it. With neither --config nor a service it opens a ' +
-      'rehearsal cluster: simulated members on this machine; --fresh begins it anew. A rehearsal refuses a data directory that holds real clusters.',
+      'If a service is using the data directory, the console attaches to it. With no service and no --config, it starts a ' +
+      'simulated cluster on this machine; --fresh resets that cluster. The simulator refuses a data directory that contains real clusters.',
   },
   {
     usage: 'demo [--data DIR]',
-    brief: 'The guided tour, in under a minute.',
-    more: 'Unattended: a cluster that was downgraded is explained and brought back.',
+    brief: 'Run a guided demo in under a minute.',
+    more: 'The demo needs no input. It diagnoses and recovers a simulated cluster that is down after a downgrade.',
   },
   {
     usage: 'start [--config FILE] [--data DIR] [--wait]',
-    brief: 'Connects to the chats whose tokens are configured, and stays.',
-    more: 'With --wait it waits while another process has the data directory or the disk is full, instead of ending.',
+    brief: 'Run the service in the foreground.',
+    more: 'The service connects to each chat platform that has a token configured. With --wait, it waits instead of exiting while another process is using the data directory or the disk is full.',
   },
   {
     usage: 'reload [--data DIR]',
-    brief: 'Has the running service take a changed configuration.',
-    more: 'A bad one is refused with every problem named, and the one from before goes on.',
+    brief: 'Reload the configuration of the running service.',
+    more: 'If the new configuration is invalid, all errors are listed and the previous configuration stays in effect.',
   },
   {
     usage: 'register [--clear global|SERVER-ID]',
-    brief: 'Puts the commands into Discord, when they changed.',
-    more: '("start" does the same.) --clear takes them away where they stand besides, when people see each of them twice.',
+    brief: 'Register the commands with Discord if they have changed.',
+    more: '"start" also does this. If users see each command twice, use --clear to remove the duplicate registration.',
   },
   {
     usage: 'doctor [--config FILE] [--data DIR]',
-    brief: 'Checks what Lockstep needs, and says what to do.',
+    brief: 'Check the setup and suggest fixes.',
   },
   {
     usage: 'trust <cluster> [--config FILE]',
-    brief: 'Shows the host keys of the members, and asks to trust them.',
-    more: 'After a yes they are written into known_hosts.',
+    brief: "Review and trust the members' SSH host keys.",
+    more: 'The keys are written to known_hosts after you confirm them.',
   },
   {
     usage: 'audit verify [--data DIR] [--expect HASH]',
-    brief: 'Proves that nothing in the timeline was changed or cut off.',
+    brief: 'Verify that the timeline was not modified or truncated.',
   },
   {
     usage: 'archive FILE [NAME] [--format FORMAT]',
-    brief: 'Proves and shows what "keep" has taken out of the timeline.',
-    more: 'NAME is an incident, a run, a cluster or everything; FORMAT is md, json, csv, html or svg.',
+    brief: 'Verify and show archived timeline entries.',
+    more: 'The "keep" setting moves old entries into archive files. NAME is an incident, a run, a cluster or "everything". FORMAT is md, json, csv, html or svg.',
   },
   {
     usage: 'backup FILE [--data DIR]',
-    brief: "Writes Lockstep's own data into one file, also while it runs.",
+    brief: "Back up Lockstep's database, even while it is running.",
   },
   {
     usage: 'restore FILE [--data DIR]',
-    brief: 'Puts such a file back while Lockstep is stopped.',
-    more: 'The previous data is set aside. No run of the backup continues without a new approval.',
+    brief: 'Restore a backup. Lockstep must be stopped.',
+    more: 'The existing data is moved aside. Runs in the backup do not continue without a new approval.',
   },
   {
     usage: 'rehearsal --scenario NAME --dir DIR [--fresh]',
-    brief: 'Runs a rehearsal cluster by itself, until Ctrl-C.',
+    brief: 'Run a standalone simulated cluster until Ctrl-C.',
   },
 ];
 
-/** Where they are the same for every command that takes them. */
+/** Help text for the options that mean the same in every command that accepts them. */
 export const OPTIONS: Readonly<Record<string, string>> = {
   '--config FILE':
-    'Your clusters; else LOCKSTEP_CONFIG, else clusters.yaml in this folder. The console rehearses without it.',
-  '--data DIR': 'Where Lockstep keeps its data; else LOCKSTEP_DATA, else ~/.local/state/lockstep.',
-  '--as NAME': 'Who types; else the user of this machine.',
-  '--json': 'Answers as JSON lines, for programs.',
+    'Cluster configuration. Default: LOCKSTEP_CONFIG, then ./clusters.yaml. Without this option, the console uses the simulator.',
+  '--data DIR': 'Data directory. Default: LOCKSTEP_DATA, then ~/.local/state/lockstep.',
+  '--as NAME': 'User name in the console. Default: your login name.',
+  '--json': 'Print replies as JSON lines.',
 };
 
-/** `lockstep audit verify [--data DIR] [--expect HASH]` */
+/** Returns the usage line of a command, such as `lockstep audit verify [--data DIR] [--expect HASH]`. */
 export function formatShellUsage(command: string): string {
   return `lockstep ${MANUAL.find(({ usage }) => usage.split(' ')[0] === command)?.usage ?? command}`;
 }
 
 export function formatMoreHelpHint(): string {
-  return 'Options: "lockstep help <command>". Commands of the chat: "help" in the console.';
+  return 'Options: "lockstep help <command>". Chat commands: "help" in the console.';
 }
 
 export function formatOtherCommands(names: readonly string[]): string {
@@ -90,5 +90,5 @@ export function formatOtherCommands(names: readonly string[]): string {
 }
 
 export function formatScenarioList(names: readonly string[]): string {
-  return `Rehearsal scenarios ("help rehearsal" explains them): ${names.join(', ')}.`;
+  return `Simulator scenarios (see "lockstep help rehearsal"): ${names.join(', ')}.`;
 }

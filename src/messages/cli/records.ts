@@ -1,4 +1,4 @@
-/** What `audit`, `archive`, `backup` and `restore` say of Lockstep's own records. */
+/** Output of the `audit`, `archive`, `backup` and `restore` commands. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
@@ -21,42 +21,42 @@ type ChainCheckResult =
 export function formatChainCheckResult(chain: ChainCheckResult): string {
   if (chain.ok) {
     if (chain.head === null) return 'The timeline is empty.';
-    return `The chain is whole: ${chain.head.sequence} entries, the last is ${chain.head.hash}.`;
+    return `The timeline's hash chain is intact: ${chain.head.sequence} entries, last hash ${chain.head.hash}.`;
   }
   const { reason, sequence } = chain;
   switch (reason) {
     case 'head':
-      return 'The chain is whole but does not hold the expected hash: its end was cut off, or it is another one.';
+      return 'The hash chain is valid but does not contain the expected hash. The timeline was truncated, or this is a different timeline.';
     case 'gap':
-      return `The chain is broken: entry ${sequence} is missing, or stands elsewhere.`;
+      return `The hash chain is broken: entry ${sequence} is missing or out of order.`;
     case 'unreadable':
-      return `The chain is broken at entry ${sequence}: it can't be read, the database is damaged.`;
+      return `The hash chain is broken at entry ${sequence}: the entry cannot be read because the database is corrupt.`;
     case 'damaged':
-      return 'The chain is whole, but the indexes of the timeline are damaged: a list of some of its entries may lack one.';
+      return "The hash chain is intact, but the timeline's indexes are corrupt. Filtered lists of entries may be incomplete.";
     case 'previous-hash':
     case 'hash':
-      return `The chain is broken at entry ${sequence}: it, or the one before, was changed.`;
+      return `The hash chain is broken at entry ${sequence}: this entry or the previous one was modified.`;
     default:
       return assertNever(reason);
   }
 }
 
 export function formatArchivesIntact(files: number, folder: string): string {
-  return `What was archived is whole too: ${files} ${files === 1 ? 'file' : 'files'} in ${folder}.`;
+  return `The archives are also intact: ${files} ${files === 1 ? 'file' : 'files'} in ${folder}.`;
 }
 
 export function formatArchiveMissing({ sequence, hash }: TimelineHead, folder: string): string {
-  return `Entries up to ${sequence} were archived, and no file in ${folder} ends with ${hash}: put it back there.`;
+  return `An archive is missing. Entries up to ${sequence} were archived, but no file in ${folder} ends with hash ${hash}. Restore the file to that directory.`;
 }
 
 const UNREADABLE_REASONS: Readonly<Record<string, string>> = {
-  foreign: 'it is no archive of Lockstep',
-  'long-line': 'it has a line of more than 64 MiB',
-  malformed: 'a record in it is incomplete',
-  later: 'a later Lockstep wrote it',
+  foreign: 'it is not a Lockstep archive',
+  'long-line': 'it contains a line longer than 64 MiB',
+  malformed: 'it contains an incomplete record',
+  later: 'it was written by a newer version of Lockstep',
 };
 
-/** An archive that is not what was written. */
+/** Explains why an archive file failed verification or could not be read. */
 export function formatArchiveError(
   path: string,
   read:
@@ -65,10 +65,10 @@ export function formatArchiveError(
     | { readonly kind: 'unreadable'; readonly reason: string },
 ): string {
   if (read.kind === 'other-file')
-    return `${path} is not what was archived: its SHA-256 is not the one recorded in the timeline.`;
+    return `${path} failed verification: its SHA-256 does not match the checksum recorded in the timeline.`;
   return read.kind === 'changed'
-    ? `${path} is not what was archived: entry ${read.sequence} was changed, or is missing.`
-    : `${path} can't be read: ${UNREADABLE_REASONS[read.reason] ?? read.reason}.`;
+    ? `${path} failed verification: entry ${read.sequence} was modified or is missing.`
+    : `Cannot read ${path}: ${UNREADABLE_REASONS[read.reason] ?? read.reason}.`;
 }
 
 interface ArchiveContents {
@@ -80,14 +80,14 @@ interface ArchiveContents {
 }
 
 export function formatPartialVerification(): string {
-  return "Only this file's timeline entries were verified. To verify its runs and incidents too, put it into archive/ in its data directory.";
+  return "Only this file's timeline entries were verified. To also verify its runs and incidents, put the file in archive/ in its original data directory.";
 }
 
 export function formatEmptyArchive(): string {
-  return 'There is nothing in it.';
+  return 'The archive is empty.';
 }
 
-/** One line each. */
+/** Lists the contents of an archive: a summary, one line per incident and run, and a suggested command. */
 export function formatArchiveContents(
   file: string,
   { first, final, last, incidents, runs }: ArchiveContents,
@@ -95,7 +95,7 @@ export function formatArchiveContents(
   const line = (id: string, at: number, cluster: ClusterName, about: string): string =>
     `  ${id}  ${formatDate(at)}  ${cluster}: ${about}`;
   return [
-    `Entries ${first.sequence} to ${last.sequence}, ${formatDate(first.recordedAt)} to ${formatDate(final.recordedAt)}, are whole. The last is ${last.hash}.`,
+    `Entries ${first.sequence} to ${last.sequence} (${formatDate(first.recordedAt)} to ${formatDate(final.recordedAt)}) are intact. The last hash is ${last.hash}.`,
     ...incidents.map(({ id, cluster, opened, title }) => line(id, opened.at, cluster, title)),
     ...runs.map(({ id, cluster, createdAt, strategy, state }) => line(id, createdAt, cluster, `${strategy}, ${state}`)),
     `Next: lockstep archive ${file} ${incidents[0]?.id ?? runs[0]?.id ?? 'everything'}`,
@@ -107,35 +107,41 @@ function formatDate(ms: number): string {
 }
 
 export function formatNotInArchive(typed: string, suggestion: string | null): Hint {
-  return { text: `There is nothing about ${JSON.stringify(typed)} in it.`, next: suggestion ?? 'everything' };
+  return {
+    text: `The archive has no incident, run or cluster ${JSON.stringify(typed)}.`,
+    next: `Use "${suggestion ?? 'everything'}" as the name.`,
+  };
 }
 
 export function formatBackupCreated(file: string, dataDir: string, head: TimelineHead | null): string {
-  const last = head === null ? '' : `, the last is ${head.hash}`;
-  return `${file} holds all of ${dataDir}. Its timeline is whole: ${head?.sequence ?? 0} entries${last}.`;
+  const last = head === null ? '' : `, last hash ${head.hash}`;
+  return `Backed up ${dataDir} to ${file}. The timeline is intact: ${head?.sequence ?? 0} entries${last}.`;
 }
 
 export function formatArchivesNotIncluded(folder: string): string {
-  return `What was archived is not in it: copy ${folder} as well.`;
+  return `The backup does not include archived entries. Copy ${folder} as well.`;
 }
 
 export function formatBackupVerificationFailed(file: string): Hint {
-  return { text: `${file} was written, but its timeline is not whole.`, next: 'lockstep audit verify' };
+  return {
+    text: `The backup was written to ${file}, but its timeline failed verification.`,
+    next: 'lockstep audit verify',
+  };
 }
 
-/** `aside`: where the data from before is; `stopped`: the runs that were open in the backup. */
+/** `previousDataPath` is the path that the previous data was moved to. `stopped` lists the runs that were open in the backup. */
 export function formatRestoreResult(
   { file, dataDir }: { readonly file: string; readonly dataDir: string },
   previousDataPath: string | null,
   stopped: readonly Pick<Run, 'id' | 'cluster' | 'state'>[],
 ): readonly string[] {
   return [
-    `${dataDir} is what ${file} held.`,
-    ...(previousDataPath === null ? [] : [`What was there before is in ${previousDataPath}.`]),
+    `Restored ${dataDir} from ${file}.`,
+    ...(previousDataPath === null ? [] : [`The previous data was moved to ${previousDataPath}.`]),
     ...stopped.map(({ id, cluster, state }) =>
       state === 'paused'
-        ? `Run ${id} on ${cluster} was in progress in the backup. It is paused, and needs a new approval to continue.`
-        : `Run ${id} on ${cluster} had changed nothing when the backup was made. It is stale; plan it again if it is still needed.`,
+        ? `Run ${id} on ${cluster} was in progress when the backup was made. It is now paused and needs a new approval to continue.`
+        : `Run ${id} on ${cluster} had made no changes when the backup was made. It is now stale. Plan it again if you still need it.`,
     ),
   ];
 }

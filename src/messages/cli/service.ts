@@ -1,4 +1,4 @@
-/** What the service says of itself, and what is said to whoever attaches to it or reloads it. */
+/** Status messages of the service, and replies to `lockstep reload` and to consoles that try to attach. */
 import { formatRunExplanation } from '../runs/run.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import { isScheduled, type Run, type RunState } from '../../domain/run/run.ts';
@@ -7,8 +7,8 @@ import type { Hint } from '../hint.ts';
 
 export function formatNoChatConfigured(): Hint {
   return {
-    text: 'No chat is configured: there is no token in the environment or in .env.',
-    next: 'Set SLACK_BOT_TOKEN and SLACK_APP_TOKEN, or DISCORD_BOT_TOKEN; or use "lockstep console".',
+    text: 'No chat platform is configured: no token was found in the environment or in .env.',
+    next: 'Set SLACK_BOT_TOKEN and SLACK_APP_TOKEN, or DISCORD_BOT_TOKEN. To work without chat, run "lockstep console".',
   };
 }
 
@@ -21,42 +21,42 @@ export function formatServiceStarting({ version, clusters }: StartupParams, data
   return `Lockstep ${version}; clusters: ${clusters.join(', ')}; data: ${dataDir}`;
 }
 
-/** `as`: its name there; `reason`: why it is not connected yet. */
+/** `as` is the bot's name on the platform. `reason` explains why the connection is not up yet. */
 export function formatChatConnectionStatus(
   platform: string,
   started: { readonly kind: 'ready'; readonly as: string } | { readonly kind: 'not-yet'; readonly reason: string },
 ): string {
   return started.kind === 'ready'
     ? `${platform}: connected as ${started.as}.`
-    : `${platform}: not connected yet, and tried again until it works. ${started.reason}`;
+    : `${platform}: not connected yet, will keep retrying. ${started.reason}`;
 }
 
-/** `cause`: of an error that nobody caught; null where the database can't be written. */
+/** `cause` is the message of an uncaught error, or null if the database cannot be written. */
 export function formatOrphanedRunError(cause: string | null): Hint {
-  const reason = cause ?? 'a run has no worker, and the database can not be written';
+  const reason = cause ?? 'the run has no worker and the database is not writable';
   return {
-    text: `a run can not go on in this process: ${reason}`,
-    next: 'lockstep doctor. Started again, Lockstep takes the run up.',
+    text: `this process cannot continue a run: ${reason}`,
+    next: 'Run "lockstep doctor". Lockstep recovers the run when it is restarted.',
   };
 }
 
 export function formatShuttingDown(): string {
-  return 'Ending: nothing new is taken, and what is under way finishes its step. A second signal ends at once.';
+  return 'Shutting down: new commands are refused, and runs in progress finish their current step. Send a second signal to exit immediately.';
 }
 
-/** For systemd, which shows one line. */
+/** Returns the one-line shutdown status for systemd. */
 export function formatShutdownStatus(): string {
-  return 'Ending: what is under way finishes its step.';
+  return 'Shutting down: runs in progress are finishing their current step.';
 }
 
 const RUN_STATE_LABELS: Readonly<Partial<Record<RunState, string>>> = {
-  approved: 'at work',
-  running: 'at work',
+  approved: 'in progress',
+  running: 'in progress',
   paused: 'paused',
-  'awaiting-approval': 'waiting for approval',
+  'awaiting-approval': 'awaiting approval',
 };
-const SCHEDULED_LABEL = 'approved for later';
-const LABEL_ORDER = ['at work', 'paused', 'waiting for approval', SCHEDULED_LABEL];
+const SCHEDULED_LABEL = 'scheduled';
+const LABEL_ORDER = ['in progress', 'paused', 'awaiting approval', SCHEDULED_LABEL];
 
 type RunSchedule = Parameters<typeof isScheduled>[0];
 
@@ -66,36 +66,36 @@ export function formatActiveRuns(runs: readonly RunSchedule[]): string {
     const count = labels.filter((one) => one === what).length;
     return count === 0 ? [] : [`${count} ${count === 1 ? 'run' : 'runs'} ${what}`];
   });
-  return parts.length === 0 ? 'Nothing is under way.' : `${parts.join(', ')}.`;
+  return parts.length === 0 ? 'No active runs.' : `${parts.join(', ')}.`;
 }
 
-/** For whoever watches from outside. */
+/** Returns the health check response for a stalled event loop. */
 export function formatEventLoopStalled(seconds: number): string {
-  return `The service's loop has not turned for ${seconds} s.`;
+  return `The event loop has been stalled for ${seconds} s.`;
 }
 
 export function formatServiceNotReady(): string {
-  return 'Starting, or waiting for its data.';
+  return 'Not ready: the service is starting or waiting for its data directory.';
 }
 
 export function formatMethodNotAllowed(): string {
-  return 'This is only read.';
+  return 'Method not allowed: this endpoint is read-only.';
 }
 
 export function formatEndpointError(): string {
-  return 'This could not be read; the log says why.';
+  return 'Could not produce this response. See the log for the error.';
 }
 
 export function formatChatTimeoutHint(seconds: number): string {
-  return `No answer within ${seconds} s: let this host reach it, or name the way out in HTTPS_PROXY.`;
+  return `No response within ${seconds} s. Allow outbound access from this host to the chat platform, or set HTTPS_PROXY.`;
 }
 
-/** What of a new configuration waits for the next start. */
+/** Settings that a reload cannot apply. They take effect at the next restart. */
 export type RestartOnlySetting = 'slack' | 'discord' | 'data' | 'log-level' | 'metrics' | 'proxy';
 
 const RESTART_ONLY_LABELS: Readonly<Record<RestartOnlySetting, string>> = {
-  slack: 'the settings of Slack',
-  discord: 'the settings of Discord',
+  slack: 'the Slack settings',
+  discord: 'the Discord settings',
   data: 'LOCKSTEP_DATA',
   'log-level': 'LOCKSTEP_LOG_LEVEL',
   metrics: 'LOCKSTEP_METRICS_PORT and LOCKSTEP_METRICS_HOST',
@@ -107,32 +107,32 @@ export function formatReloaded(
   needsRestart: readonly RestartOnlySetting[],
 ): readonly string[] {
   return [
-    `Reloaded. Clusters: ${clusters.join(', ')}.`,
+    `Configuration reloaded. Clusters: ${clusters.join(', ')}.`,
     ...(needsRestart.length === 0
       ? []
       : [
-          `Counts from the next start of Lockstep: ${needsRestart.map((what) => RESTART_ONLY_LABELS[what]).join(', ')}.`,
+          `Restart Lockstep to apply the changes to ${needsRestart.map((what) => RESTART_ONLY_LABELS[what]).join(', ')}.`,
         ]),
   ];
 }
 
-/** `failed`: something in Lockstep itself, and not in the configuration. */
+/** `failed` is true for an internal error and false for an invalid configuration. */
 export function formatReloadFailed(failed: boolean): string {
   return failed
-    ? 'Not reloaded: something went wrong, and the log says what.'
-    : 'Not reloaded: the configuration from before still counts.';
+    ? 'Reload failed because of an internal error. See the log for details.'
+    : 'Reload failed. The previous configuration is still in effect.';
 }
 
 export function formatRemovedClusterInUse({ id, state }: Pick<Run, 'id' | 'state'>): Hint {
   return {
-    text: `This cluster is gone, and its run ${id} is ${state === 'approved' ? 'scheduled' : state}.`,
-    next: `Put it back, and take it out when the run has ended. To end the run now: abort ${id}`,
+    text: `This cluster was removed from the configuration, but its run ${id} is still ${state === 'approved' ? 'scheduled' : state}.`,
+    next: `Add the cluster back, and remove it after the run has ended. To end the run now: abort ${id}`,
   };
 }
 
-/** After a reload under which a scheduled run can no longer start. */
+/** Reports a scheduled run that was canceled because the reloaded configuration does not allow it to start. */
 export function formatScheduledRunCanceled(run: Run): string {
-  return `The scheduled run ${run.id} on ${run.cluster} is cancelled. ${formatRunExplanation(run) ?? ''}`;
+  return `The scheduled run ${run.id} on ${run.cluster} was canceled. ${formatRunExplanation(run) ?? ''}`;
 }
 
 interface ServiceProcess {
@@ -141,7 +141,7 @@ interface ServiceProcess {
   readonly command: string;
 }
 
-/** Why the service did not take a reload. `error`: the code of the system. */
+/** Why a reload request did not reach the service or got no reply. `error` is the system error code, such as EPERM. */
 export type ReloadError =
   | { readonly of: 'none' }
   | { readonly of: 'other'; readonly holder: ServiceProcess }
@@ -150,33 +150,42 @@ export type ReloadError =
 
 export function formatReloadError(dataDir: string, failure: ReloadError): Hint {
   if (failure.of === 'none') {
-    return { text: `No service uses ${dataDir}.`, next: 'Name its data directory with --data DIR, or start it.' };
+    return {
+      text: `No running service is using ${dataDir}.`,
+      next: 'Start the service, or specify its data directory with --data DIR.',
+    };
   }
   const { pid, host, command } = failure.holder;
   const who = `process ${pid} on ${host} (${command})`;
   switch (failure.of) {
     case 'other':
-      return { text: `${dataDir} is used by ${who}, which can't reload.`, next: 'End it and start it anew.' };
+      return {
+        text: `${dataDir} is in use by ${who}, which does not support reloading.`,
+        next: 'Restart that process.',
+      };
     case 'silent':
-      return { text: `The service, ${who}, has not answered for 30 s.`, next: 'Look into its log.' };
+      return { text: `The service, ${who}, did not respond within 30 s.`, next: 'Check the service log.' };
     case 'not-told':
       return {
-        text: `The service, ${who}, can't be told (${failure.error}).`,
+        text: `Cannot send the reload signal to the service, ${who}: ${failure.error}.`,
         next:
           failure.error === 'EPERM'
-            ? 'Type this as the user of the service, or as root.'
-            : 'Type this on its own host.',
+            ? 'Run this command as the service user or as root.'
+            : 'Run this command on the host of the service.',
       };
     default:
       return assertNever(failure);
   }
 }
 
-/** `command`: what starts a console of its own. */
+/** `command` is the shell command that opens a standalone console. */
 export function formatServiceNotRunning(dataDir: string, command: string): Pick<Problem, 'text' | 'next'> {
-  return { text: `The service that has its data in ${dataDir} does not run.`, next: `Start it, or type ${command}` };
+  return {
+    text: `The service for data directory ${dataDir} is not running.`,
+    next: `Start the service, or run: ${command}`,
+  };
 }
 
 export function formatAttachHint(command: string): string {
-  return `A Lockstep service is running here. Next: ${command} attaches to it.`;
+  return `A Lockstep service is running on this host. To attach to it, run: ${command}`;
 }

@@ -1,66 +1,66 @@
-/** What is wrong with what a file says of clusters, their members and their people. */
+/** Errors and warnings about the clusters, members and users in the configuration file. */
 import { quoteForError } from '../../domain/common/quoting.ts';
 import type { Hint } from '../hint.ts';
 
-/** What two members have in common that no two may. */
+/** A value that must be unique but is shared by two members. */
 export type DuplicateMemberField =
   | { readonly of: 'name'; readonly name: string }
   | { readonly of: 'host'; readonly host: string; readonly port: number };
 
 export const CLUSTER_CONFIG_ERRORS = {
-  none: (): Hint => ({ text: 'There is no cluster.', next: 'Add one, as in deploy/clusters.example.yaml.' }),
+  none: (): Hint => ({ text: 'No clusters are defined.', next: 'Add a cluster. See deploy/clusters.example.yaml.' }),
   name: (name: string): Hint => ({
-    text: `${quoteForError(name)} is not a name for a cluster.`,
-    next: 'Use letters, digits, dots, dashes and underscores, 63 characters at most.',
+    text: `${quoteForError(name)} is not a valid cluster name.`,
+    next: 'Use at most 63 letters, digits, dots, hyphens and underscores.',
   }),
   noMember: (): Hint => ({
-    text: 'A cluster has at least one member.',
-    next: 'Add - {name: m1, host: 10.0.0.1}.',
+    text: 'A cluster must have at least one member.',
+    next: 'Add a member, for example: - {name: m1, host: 10.0.0.1}',
   }),
   shortAddress: (host: string): Hint => ({
-    text: `${host} is no whole address: the system fills the gap with zeros before the last number.`,
-    next: 'Write all four numbers.',
+    text: `${host} is an incomplete IPv4 address. The system would insert zeros before the last number.`,
+    next: 'Specify all four octets.',
   }),
   whitespaceInName: (name: string): Hint => ({
-    text: `The name ${quoteForError(name)} has a blank in it.`,
-    next: 'Compare it with what lxc cluster list shows.',
+    text: `The member name ${quoteForError(name)} contains whitespace.`,
+    next: 'Check the name against the output of "lxc cluster list".',
   }),
   memberName: (name: string): Hint => ({
-    text: `${quoteForError(name)} is not the name of a member.`,
-    next: 'Write it as lxc cluster list shows it.',
+    text: `${quoteForError(name)} is not a valid member name.`,
+    next: 'Use the name shown by "lxc cluster list".',
   }),
   duplicateMember: (duplicate: DuplicateMemberField, line: number): Hint => ({
-    text: `The ${duplicate.of === 'name' ? `name ${duplicate.name}` : `host ${duplicate.host}, port ${duplicate.port}`} stands on line ${line} already.`,
-    next: 'Each member has a name and an address of its own: correct one of the two.',
+    text: `The ${duplicate.of === 'name' ? `name ${duplicate.name}` : `host ${duplicate.host} with port ${duplicate.port}`} is already used on line ${line}.`,
+    next: 'Each member needs a unique name and address. Correct one of the two entries.',
   }),
   duplicateIdentity: (principal: string, owner: string): Hint => ({
-    text: `${principal} belongs to ${JSON.stringify(owner)} already.`,
-    next: 'Name each identity once.',
+    text: `${principal} is already assigned to ${JSON.stringify(owner)}.`,
+    next: 'List each identity only once.',
   }),
 
   wildcardRole: (): Hint => ({
-    text: '"*" lets everybody who can write to the bot change this cluster.',
-    next: 'Name people, groups or roles instead.',
+    text: '"*" allows anyone who can message the bot to change this cluster.',
+    next: 'List specific users, groups or roles instead.',
   }),
   tooManyMentions: (limit: number, rest: readonly string[]): Hint => ({
-    text: `An incident mentions at most ${limit} entries per chat platform. Not notified: ${rest.slice(0, limit).join(', ')}${rest.length > limit ? ' and others' : ''}.`,
-    next: 'Name a Slack user group or a Discord role instead.',
+    text: `An incident can mention at most ${limit} entries per chat platform. These will not be notified: ${rest.slice(0, limit).join(', ')}${rest.length > limit ? ' and others' : ''}.`,
+    next: 'Use a Slack user group or a Discord role instead.',
   }),
   tooFewApprovers: (required: number, named: number): Hint => ({
-    text: `${required} approvals are required, but only ${named} approver${named === 1 ? ' is' : 's are'} named.`,
-    next: 'Name more people under roles.approvers, or require fewer.',
+    text: `${required} approvals are required, but only ${named} approver${named === 1 ? ' is' : 's are'} configured.`,
+    next: 'Add users to roles.approvers, or lower approvals.required.',
   }),
   noDay: (): Hint => ({
-    text: 'No day is left to change anything.',
-    next: 'Write days: [mon, tue], or leave days out.',
+    text: 'The maintenance window has no days, so changes would never be allowed.',
+    next: 'List the days, for example days: [mon, tue], or omit days.',
   }),
   consoleApprovalsEnabled: (): Hint => ({
-    text: 'An approval that is typed on the console counts, and whoever types there may give any name.',
-    next: 'Write approvals: {console: false}, since there is a chat.',
+    text: 'Console approvals are enabled, but a console user can claim any name.',
+    next: 'Chat is configured, so disable them with approvals: {console: false}.',
   }),
-  /** `variable`: what gives that platform its token. */
+  /** `variable` is the environment variable for the token of the channel's platform. */
   noToken: (channel: string, variable: string): Hint => ({
-    text: `Nothing will be posted in channel ${channel}: its platform has no token.`,
+    text: `Nothing will be posted to channel ${channel} because no token is set for its platform.`,
     next: `Set ${variable} in .env, or remove the channel.`,
   }),
 } as const;

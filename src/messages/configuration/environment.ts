@@ -1,4 +1,4 @@
-/** What is wrong with variables: their file, their names, and the forms of tokens. Of a secret nothing is shown. */
+/** Errors in environment variables and the .env file. These messages never include the value of a secret. */
 import { quoteForError } from '../../domain/common/quoting.ts';
 import type { Hint } from '../hint.ts';
 
@@ -8,78 +8,84 @@ const TOKEN_LOCATIONS: Readonly<Record<SlackTokenPrefix, string>> = {
   'xapp-': '"Basic Information" (app-level token)',
 };
 
-/** `odd`: a character that does not belong there, and its column. */
+/** `invalidChar` describes an invalid character and its column, or is null if there is none. */
 const formatInvalidCharacter = (invalidChar: string | null): string =>
-  invalidChar === null ? '' : `: it holds ${invalidChar}`;
+  invalidChar === null ? '' : `: it contains ${invalidChar}`;
 
 export const ENVIRONMENT_ERRORS = {
   invalidLine: (invalidChar: string | null): Hint => ({
     text: `This line is neither NAME=value nor a comment${formatInvalidCharacter(invalidChar)}.`,
-    next: 'Write NAME=value, or begin it with #.',
+    next: 'Use NAME=value, or start the line with #.',
   }),
-  unclosedQuote: (quote: string): Hint => ({ text: 'This quote is never closed.', next: `Close it with ${quote}.` }),
+  unclosedQuote: (quote: string): Hint => ({
+    text: 'This value has an unclosed quote.',
+    next: `Add the closing ${quote}.`,
+  }),
   unknown: (validNames: readonly string[], nearest: string | undefined): Hint => ({
     text: 'Unknown variable.',
-    next: nearest === undefined ? `Known are ${validNames.join(', ')}.` : `Did you mean ${nearest}?`,
+    next: nearest === undefined ? `Valid variables: ${validNames.join(', ')}.` : `Did you mean ${nearest}?`,
   }),
 
   slackSwapped: (prefix: SlackTokenPrefix, other: SlackTokenPrefix): Hint => ({
-    text: `This is the other token, which begins with ${other}: the two are swapped.`,
-    next: `Copy it from ${TOKEN_LOCATIONS[prefix]} of your Slack app.`,
+    text: `This token starts with ${other}, so the bot token and the app token appear to be swapped.`,
+    next: `Copy the token from ${TOKEN_LOCATIONS[prefix]} in your Slack app's settings.`,
   }),
   slackShort: (prefix: SlackTokenPrefix): Hint => ({
-    text: 'This token is too short: its end is missing.',
-    next: `Copy it from ${TOKEN_LOCATIONS[prefix]} of your Slack app.`,
+    text: 'This token is too short and appears to be truncated.',
+    next: `Copy the token from ${TOKEN_LOCATIONS[prefix]} in your Slack app's settings.`,
   }),
   slackToken: (prefix: SlackTokenPrefix, invalidChar: string | null): Hint => ({
-    text: `This is not a token that begins with ${prefix}${formatInvalidCharacter(invalidChar)}.`,
-    next: `Copy it from ${TOKEN_LOCATIONS[prefix]} of your Slack app.`,
+    text: `This is not a valid ${prefix} token${formatInvalidCharacter(invalidChar)}.`,
+    next: `Copy the token from ${TOKEN_LOCATIONS[prefix]} in your Slack app's settings.`,
   }),
   signingSecret: (invalidChar: string | null): Hint => ({
-    text: `This is not a signing secret${formatInvalidCharacter(invalidChar)}.`,
-    next: 'Copy it from "Basic Information", "App Credentials" of your Slack app: 32 digits and letters a to f.',
+    text: `This is not a valid signing secret${formatInvalidCharacter(invalidChar)}.`,
+    next: 'Copy the 32 hexadecimal digits from "Basic Information" > "App Credentials" in your Slack app\'s settings.',
   }),
   discordToken: (invalidChar: string | null): Hint => ({
-    text: `This is not a bot's token${formatInvalidCharacter(invalidChar)}.`,
-    next: 'Copy it from "Bot", "Reset Token" in the Discord developer portal, without a prefix.',
+    text: `This is not a valid Discord bot token${formatInvalidCharacter(invalidChar)}.`,
+    next: 'Copy the token from "Bot" > "Reset Token" in the Discord developer portal, without any prefix.',
   }),
   server: (value: string): Hint => ({
-    text: `${quoteForError(value)} is not an id.`,
-    next: 'Copy the id of the server, digits only.',
+    text: `${quoteForError(value)} is not a valid Discord server ID.`,
+    next: 'Copy the server ID, which contains only digits.',
   }),
   port: (value: string): Hint => ({
-    text: `${quoteForError(value)} is not a port.`,
-    next: 'Write a number from 1 to 65535, such as 3000.',
+    text: `${quoteForError(value)} is not a valid port.`,
+    next: 'Use a number from 1 to 65535, such as 3000.',
   }),
   listen: (value: string): Hint => ({
-    text: `${quoteForError(value)} is not an address to listen on.`,
-    next: 'Write an address of this machine, such as 127.0.0.1, or 0.0.0.0 for all of them.',
+    text: `${quoteForError(value)} is not a valid listen address.`,
+    next: 'Use an address of this machine, such as 127.0.0.1, or 0.0.0.0 for all interfaces.',
   }),
   logLevel: (value: string, levels: readonly string[]): Hint => ({
-    text: `${quoteForError(value)} is not a log level.`,
-    next: `Write one of ${levels.join(', ')}.`,
+    text: `${quoteForError(value)} is not a valid log level.`,
+    next: `Use one of: ${levels.join(', ')}.`,
   }),
 
-  /** `wanted`: all that Slack over HTTP needs; null where it is Socket Mode. `others`: those that are set. */
+  /**
+   * Reports incomplete Slack settings. `required` lists the variables that HTTP mode requires, or is null for Socket
+   * Mode. `others` lists the variables that are set.
+   */
   slackIncomplete: (
     first: string,
     missing: string,
     required: readonly string[] | null,
     others: readonly string[],
   ): Hint => ({
-    text: `${first} is set, ${missing} is not.`,
-    next: `${required === null ? 'Slack needs both' : `Slack over HTTP needs ${required.join(', ')}`}: add ${missing}, or remove ${others.join(', ')}.`,
+    text: `${first} is set, but ${missing} is not.`,
+    next: `${required === null ? 'Slack requires both' : `Slack over HTTP requires ${required.join(', ')}`}. Set ${missing}, or remove ${others.join(', ')}.`,
   }),
   slackModeConflict: (): Hint => ({
-    text: 'Both ways to receive from Slack are set: an app token (Socket Mode) and a signing secret or port (HTTP).',
-    next: 'Keep SLACK_APP_TOKEN for Socket Mode, or SLACK_SIGNING_SECRET and SLACK_PORT for HTTP.',
+    text: 'Slack is configured for both Socket Mode (app token) and HTTP (signing secret or port).',
+    next: 'Keep either SLACK_APP_TOKEN for Socket Mode, or SLACK_SIGNING_SECRET and SLACK_PORT for HTTP.',
   }),
   samePort: (port: number): Hint => ({
-    text: `SLACK_PORT is ${port} too.`,
-    next: 'Name another port for one of them.',
+    text: `Port ${port} is also used by SLACK_PORT.`,
+    next: 'Use different ports for metrics and Slack.',
   }),
   proxy: (): Hint => ({
-    text: 'This is not the address of an HTTP proxy, so Slack and Discord are reached without one.',
-    next: 'Write it as http://proxy.example.com:3128, or remove it.',
+    text: 'This is not a valid HTTP proxy URL, so Lockstep connects to Slack and Discord directly.',
+    next: 'Use the form http://proxy.example.com:3128, or remove the variable.',
   }),
 } as const;

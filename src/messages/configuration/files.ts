@@ -1,143 +1,150 @@
-/** What is wrong with files that the configuration names, and with itself as files. */
+/** Errors about the configuration files and the files they refer to: keys, known_hosts and secrets. */
 import { quoteForError } from '../../domain/common/quoting.ts';
 import type { Hint } from '../hint.ts';
 
 const UNREADABLE_REASONS: Readonly<Record<string, string>> = {
   'no-regular-file': 'it is not a regular file',
   'too-large': 'it is larger than 1 MiB',
-  'not-ours': 'this user may not read it',
+  'not-ours': 'permission denied',
 };
 
-/** Why a file can't be read: one of ours, or the code of the system. */
+/** `reason` is a key of `UNREADABLE_REASONS`, or a system error code that is shown unchanged. */
 function formatReadError(reason: string): string {
   return UNREADABLE_REASONS[reason] ?? reason;
 }
 
 function formatMissingFile(reason: string | null): string {
-  return reason === null ? 'There is no such file.' : `It can't be read (${formatReadError(reason)}).`;
+  return reason === null ? 'File not found.' : `Cannot read the file (${formatReadError(reason)}).`;
 }
 
-/** What people's programs call a file instead. */
+/**
+ * Suggests renaming a file that was saved under a similar name, for example by an editor that changed the extension.
+ */
 function formatRenameHint(similar: string, name: string): string {
-  return `There is ${similar}: rename it to ${name}.`;
+  return `Found ${similar}. Rename it to ${name}.`;
 }
 
 export interface SimilarFile {
   readonly path: string;
-  /** What it should be called. */
+  /** The file name that Lockstep expects. */
   readonly name: string;
 }
 
-/** `why`: null where there is no such file. */
+/** In these messages, `reason` is the reason a file cannot be read, or null if the file does not exist. */
 export const CONFIG_FILE_ERRORS = {
   env: (reason: string | null, similar: SimilarFile | null): Hint => ({
     text: formatMissingFile(reason),
     next:
-      similar === null ? 'Copy .env.example to it, or correct the path.' : formatRenameHint(similar.path, similar.name),
+      similar === null
+        ? 'Copy .env.example to this path, or correct the path.'
+        : formatRenameHint(similar.path, similar.name),
   }),
   clusters: (reason: string | null, similar: SimilarFile | null): Hint => ({
     text: formatMissingFile(reason),
     next:
       similar === null
-        ? 'Copy deploy/clusters.example.yaml there and fill it in, or name yours with --config or LOCKSTEP_CONFIG.'
+        ? 'Copy deploy/clusters.example.yaml to this path and edit it, or select your file with --config or LOCKSTEP_CONFIG.'
         : formatRenameHint(similar.path, similar.name),
   }),
   tokensExposed: (path: string): Hint => ({
-    text: 'Others on this machine may read the tokens in this file.',
+    text: 'Other users on this machine can read the tokens in this file.',
     next: `Run chmod 600 ${path}`,
   }),
   relativeDataDir: (written: string, path: string): Hint => ({
-    text: `${quoteForError(written)} is a folder below the one where Lockstep is started: from another one it finds none of its data.`,
-    next: `Write ${path}.`,
+    text: `${quoteForError(written)} is a relative path. Lockstep will not find its data if it is started from another directory.`,
+    next: `Use the absolute path ${path}.`,
   }),
 
   noKnownHosts: (path: string): Hint => ({
-    text: `There is no ${path} yet: every member's host key will be refused.`,
-    next: 'Run lockstep trust with the name of the cluster.',
+    text: `${path} does not exist yet, so the host key of every member will be rejected.`,
+    next: 'Run "lockstep trust <cluster>".',
   }),
   knownHosts: (path: string, reason: string): Hint => ({
-    text: `${path} can't be read (${formatReadError(reason)}).`,
-    next: 'Name a file in the format of known_hosts that this user may read.',
+    text: `Cannot read ${path} (${formatReadError(reason)}).`,
+    next: 'Specify a file in known_hosts format that this user can read.',
   }),
   noLogin: (): Hint => ({
-    text: 'Neither key nor agent is given.',
-    next: 'Add key: with the path of a private key, or agent: true.',
+    text: 'No SSH key or agent is configured.',
+    next: 'Set key: to the path of a private key, or set agent: true.',
   }),
   noAgent: (): Hint => ({
-    text: 'No ssh-agent can be reached: SSH_AUTH_SOCK is not set.',
-    next: 'Start ssh-agent and add the key, or write key: instead.',
+    text: 'Cannot connect to ssh-agent: SSH_AUTH_SOCK is not set.',
+    next: 'Start ssh-agent and add the key, or use key: instead.',
   }),
 
   noKey: (path: string): Hint => ({
-    text: `There is no key file ${path}.`,
-    next: 'Name the private key, or make one with ssh-keygen -t ed25519.',
+    text: `The key file ${path} does not exist.`,
+    next: 'Specify an existing private key, or create one with ssh-keygen -t ed25519.',
   }),
   keyUnreadable: (path: string, reason: string): Hint => ({
-    text: `The key file ${path} can't be read (${formatReadError(reason)}).`,
-    next: 'Name the private key, a regular file.',
+    text: `Cannot read the key file ${path} (${formatReadError(reason)}).`,
+    next: 'Specify a regular file that contains the private key.',
   }),
   keyPermissionDenied: (path: string): Hint => ({
-    text: `The key file ${path} may not be read by this user.`,
-    next: 'chown it to the user who runs Lockstep.',
+    text: `Cannot read the key file ${path} (permission denied).`,
+    next: 'Use chown to make the user that runs Lockstep the owner of the file.',
   }),
   keyExposed: (path: string, mode: number): Hint => ({
-    text: `The key file ${path} may be read by others (mode ${mode.toString(8).padStart(4, '0')}).`,
+    text: `The key file ${path} is readable by other users (mode ${mode.toString(8).padStart(4, '0')}).`,
     next: `Run chmod 600 ${path}`,
   }),
   keyPublic: (path: string): Hint => ({
     text: `${path} is a public key.`,
-    next: 'Name the private key, the file without .pub.',
+    next: 'Specify the private key, which is the file without the .pub extension.',
   }),
   notAPrivateKey: (path: string): Hint => ({
-    text: `${path} holds no private key.`,
-    next: 'Name the private key that ssh -i would take.',
+    text: `${path} does not contain a private key.`,
+    next: 'Specify the private key file that you would pass to ssh -i.',
   }),
   keyHasPassphrase: (path: string): Hint => ({
-    text: `The key ${path} has a passphrase, and nobody is there to type it.`,
-    next: 'Load it into ssh-agent and write agent: true in place of key:, or use a key without a passphrase.',
+    text: `The key ${path} is protected by a passphrase, and Lockstep cannot prompt for it.`,
+    next: 'Load the key into ssh-agent and replace key: with agent: true, or use a key without a passphrase.',
   }),
 
   duplicateSecret: (name: string, by: 'value' | 'systemd'): Hint => ({
-    text: by === 'value' ? `${name} is set as well.` : `systemd hands over a credential ${name} as well.`,
-    next: 'Keep one of the two.',
+    text: by === 'value' ? `${name} is also set directly.` : `${name} is also provided as a systemd credential.`,
+    next: 'Provide the secret in only one way.',
   }),
   secretUnreadable: (path: string, reason: string | null, variable: string): Hint => ({
-    text: `The file ${path} ${reason === null ? 'is not there' : `can't be read (${formatReadError(reason)})`}.`,
-    next: `Name the file that holds the secret, or remove ${variable}.`,
+    text: `The file ${path} ${reason === null ? 'does not exist' : `cannot be read (${formatReadError(reason)})`}.`,
+    next: `Specify the file that contains the secret, or remove ${variable}.`,
   }),
   secretEmpty: (path: string, variable: string): Hint => ({
     text: `The file ${path} is empty.`,
-    next: `Write the secret into it, or remove ${variable}.`,
+    next: `Put the secret in the file, or remove ${variable}.`,
   }),
   secretExposed: (written: string, path: string): Hint => ({
-    text: `Everybody on this machine may read the secret in ${written}.`,
+    text: `All users on this machine can read the secret in ${written}.`,
     next: `Run chmod o-r '${path}'`,
   }),
   credentialUnreadable: (reason: string): Hint => ({
-    text: `This credential can't be read (${formatReadError(reason)}), and counts as none.`,
-    next: 'Correct its owner and mode.',
+    text: `This credential cannot be read (${formatReadError(reason)}) and is ignored.`,
+    next: 'Fix the owner and permissions of the credential file.',
   }),
 } as const;
 
-/** `people`: of the group, or null where nobody knows who is in it. */
+/**
+ * Reports a file or directory that other users can write to. `people` lists the group's members, or is null if they
+ * are unknown.
+ */
 export function formatWritableByOthers(
   path: string,
   isFile: boolean,
   who: 'everybody' | { readonly group: string; readonly people: readonly string[] | null },
 ): Hint {
-  const action = isFile ? `change ${path}` : `put other files into ${path}`;
-  const consequence = 'and so decide what happens to the clusters';
+  const action = isFile ? `modify ${path}` : `replace files in ${path}`;
+  const consequence = 'which gives them control over the clusters';
   if (who === 'everybody') {
-    return { text: `Everybody on this machine may ${action}, ${consequence}.`, next: `Run chmod o-w '${path}'` };
+    return { text: `All users on this machine can ${action}, ${consequence}.`, next: `Run chmod o-w '${path}'` };
   }
   const { group, people } = who;
   return {
-    text: `The group ${group} (${formatGroupMembers(people)}) may ${action}, ${consequence}.`,
-    next: `If it is not meant to, run chmod g-w '${path}'`,
+    text: `Members of the group ${group} (${formatGroupMembers(people)}) can ${action}, ${consequence}.`,
+    next: `If this is not intended, run chmod g-w '${path}'`,
   };
 }
 
 function formatGroupMembers(people: readonly string[] | null): string {
-  if (people === null) return 'nobody here knows who is in it';
+  if (people === null) return 'membership unknown';
   return people.length > 3 ? `${people.slice(0, 3).join(', ')} and others` : people.join(', ');
 }

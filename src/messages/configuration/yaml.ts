@@ -1,8 +1,8 @@
-/** What is wrong with a file of clusters before it is about clusters: YAML, keys, and the kinds of values. */
+/** Structural errors in the configuration file: YAML syntax, keys and value types. */
 import { quoteForError } from '../../domain/common/quoting.ts';
 import type { Hint } from '../hint.ts';
 
-/** What stands where something else is wanted. */
+/** The YAML value that was found where another type was expected. */
 export type FoundYamlValue =
   | { readonly kind: 'map' | 'list' | 'other' }
   | { readonly kind: 'text' | 'value'; readonly text: string };
@@ -19,124 +19,130 @@ function formatFoundValue(found: FoundYamlValue): string {
       return 'a list';
     case 'other':
     default:
-      return 'no plain value';
+      return 'an unsupported value';
   }
 }
 
 export const YAML_ERRORS = {
   unreadable: (): Hint => ({
-    text: 'This is not YAML that can be read.',
+    text: 'The file is not valid YAML.',
     next: 'Start from deploy/clusters.example.yaml.',
   }),
   syntax: (detail: string): Hint => ({
-    text: `YAML can't be read here: ${detail}.`,
-    next: 'Correct the YAML on this line or just above; a value with special characters goes in quotes.',
+    text: `Invalid YAML: ${detail}.`,
+    next: 'Fix the YAML on this line or just above it. Put values with special characters in quotes.',
   }),
   tab: (): Hint => ({
-    text: 'A tab stands where YAML wants spaces.',
+    text: 'YAML does not allow tabs for indentation.',
     next: 'Indent this line with two spaces per level.',
   }),
   secondDocument: (): Hint => ({
-    text: 'A second document begins here.',
-    next: 'Remove the line --- and keep every cluster under one clusters:.',
+    text: 'A second YAML document starts here, but only one is supported.',
+    next: 'Remove the --- line and put all clusters under a single clusters: key.',
   }),
-  fence: (): Hint => ({ text: 'The ``` of a chat or a wiki was copied along.', next: 'Remove this line.' }),
-  /** `odd`: the character and its column. */
+  fence: (): Hint => ({
+    text: 'This line is a Markdown code fence (```), probably copied from a chat or wiki.',
+    next: 'Remove this line.',
+  }),
+  /** `invalidChar` describes the character and its column. */
   lookAlike: (invalidChar: string): Hint => ({
-    text: `A character here only looks like one of YAML's: ${invalidChar}.`,
-    next: 'Write the plain one of the keyboard: a colon and a blank, a comma, a hyphen, straight quotes.',
+    text: `This line contains a character that looks like YAML syntax but is not: ${invalidChar}.`,
+    next: 'Replace it with the ASCII equivalent: a colon and a space, a comma, a hyphen or straight quotes.',
   }),
   invalidEncoding: (column: number): Hint => ({
-    text: `Column ${column} is not UTF-8: this file was saved in another encoding.`,
-    next: 'Save it as UTF-8.',
+    text: `Invalid UTF-8 at column ${column}. The file was saved in another encoding.`,
+    next: 'Save the file as UTF-8.',
   }),
   alias: (name: string): Hint => ({
-    text: `The alias *${name} is not used in this file's format.`,
-    next: 'Write the value out here.',
+    text: `YAML aliases are not supported (*${name}).`,
+    next: 'Replace the alias with its value.',
   }),
   anchor: (name: string): Hint => ({
-    text: `The anchor &${name} is not used in this file's format.`,
-    next: 'Remove it, and write the value out wherever it is wanted.',
+    text: `YAML anchors are not supported (&${name}).`,
+    next: 'Remove the anchor and repeat the value wherever it is needed.',
   }),
-  tag: (name: string): Hint => ({ text: `The tag ${name} is not used in this file's format.`, next: 'Remove it.' }),
+  tag: (name: string): Hint => ({ text: `YAML tags are not supported (${name}).`, next: 'Remove the tag.' }),
   invalidTopLevel: (isEmpty: boolean): Hint => ({
-    text: isEmpty ? 'The file is empty.' : 'The file does not begin with a map.',
-    next: 'Begin it with clusters: as in deploy/clusters.example.yaml.',
+    text: isEmpty ? 'The file is empty.' : 'The top level of the file must be a map.',
+    next: 'Start the file with the clusters: key. See deploy/clusters.example.yaml.',
   }),
 
   missingKey: (key: string): Hint => ({
-    text: `The key ${key} is missing.`,
-    next: `Add ${key}: here, as in deploy/clusters.example.yaml.`,
+    text: `The required key ${key} is missing.`,
+    next: `Add ${key}: here. See deploy/clusters.example.yaml.`,
   }),
   unknownKey: (key: string, validKeys: readonly string[], nearest: string | undefined): Hint => ({
     text: `Unknown key ${quoteForError(key)}.`,
-    next: nearest === undefined ? `Known here: ${validKeys.join(', ')}.` : `Did you mean ${nearest}?`,
+    next: nearest === undefined ? `Valid keys: ${validKeys.join(', ')}.` : `Did you mean ${nearest}?`,
   }),
-  invalidKey: (): Hint => ({ text: 'A key has to be a word.', next: 'Write it as key: value.' }),
-  duplicate: (line: number): Hint => ({ text: `This stands on line ${line} already.`, next: 'Keep one of the two.' }),
-  emptyItem: (): Hint => ({ text: 'This item of the list is empty.', next: 'Fill it in, or remove it.' }),
+  invalidKey: (): Hint => ({ text: 'A key must be a plain string.', next: 'Use the form key: value.' }),
+  duplicate: (line: number): Hint => ({
+    text: `This is already defined on line ${line}.`,
+    next: 'Remove one of the two definitions.',
+  }),
+  emptyItem: (): Hint => ({ text: 'This list item is empty.', next: 'Add a value, or remove the item.' }),
   emptyText: (): Hint => ({
-    text: 'This text is empty or holds control characters.',
-    next: 'Write one line of text.',
+    text: 'This value is empty or contains control characters.',
+    next: 'Use a single line of text.',
   }),
 
   expectedMap: (found: FoundYamlValue): Hint => ({
-    text: `This is ${formatFoundValue(found)}, not a map.`,
-    next: 'Write key: value pairs below it.',
+    text: `Expected a map, but found ${formatFoundValue(found)}.`,
+    next: 'Add key: value pairs below this key.',
   }),
   expectedList: (found: FoundYamlValue): Hint => ({
-    text: `This is ${formatFoundValue(found)}, not a list.`,
-    next: 'Write it as [first, second].',
+    text: `Expected a list, but found ${formatFoundValue(found)}.`,
+    next: 'Use the form [first, second].',
   }),
-  /** `torn`: what it becomes without the blank behind its colon, where that made a map of it. */
+  /** If a space after a colon made YAML parse the value as a map, `joinedValue` is the value without that space. */
   expectedString: (found: FoundYamlValue, joinedValue: string | null): Hint => ({
-    text: `This is ${formatFoundValue(found)}, not a text.`,
+    text: `Expected a string, but found ${formatFoundValue(found)}.`,
     next:
       joinedValue === null
-        ? 'Write one word, in quotes if need be.'
-        : `Take away the blank behind the colon: ${joinedValue}.`,
+        ? 'Use a single value, in quotes if necessary.'
+        : `Remove the space after the colon: ${joinedValue}.`,
   }),
   expectedBoolean: (found: FoundYamlValue): Hint => ({
-    text: `This is ${formatFoundValue(found)}, neither true nor false.`,
-    next: 'Write true or false.',
+    text: `Expected a boolean, but found ${formatFoundValue(found)}.`,
+    next: 'Use true or false.',
   }),
-  expectedInteger: (
-    found: FoundYamlValue,
-    { least, most }: { readonly least: number; readonly most: number },
-  ): Hint => ({
-    text: `This is ${formatFoundValue(found)}, not a whole number from ${least} to ${most}.`,
-    next: `Write a number from ${least} to ${most}.`,
+  expectedInteger: (found: FoundYamlValue, { min, max }: { readonly min: number; readonly max: number }): Hint => ({
+    text: `Expected an integer from ${min} to ${max}, but found ${formatFoundValue(found)}.`,
+    next: `Use a number from ${min} to ${max}.`,
   }),
 } as const;
 
-/** Keys that restrict or address somebody: what to write when nothing is left behind one. */
+/** Hints for access and notification keys that were left empty. Each also states the effect of removing the key. */
 const EMPTY_KEY_HINTS: Readonly<Record<string, string>> = {
-  channels: 'Write the ids of its channels, or remove it: then nothing is posted by itself.',
-  notify: 'Write who is called when an incident opens, or remove it: then nobody is.',
-  roles: 'Write who may do what, or remove it: then everybody may look, and nobody may change anything.',
-  guests: 'Write true or false, or remove it: then "*" means the people of your own workspace.',
-  approvals: 'Write what an approval takes, or remove it: then one person other than who asked.',
-  changeWindow: 'Write from: and to:, or remove it: then changes may begin at any time.',
-  slack: "Write the channel's id, which begins with C, or remove the key.",
-  discord: "Write the channel's id, digits in quotes, or remove the key.",
+  channels: 'Add the channel IDs, or remove the key to disable automatic posts.',
+  notify: 'List the users to mention when an incident opens, or remove the key to mention no one.',
+  roles: 'Assign the roles, or remove the key to give everyone read access and no one write access.',
+  guests: 'Use true or false, or remove the key so that "*" matches only members of your own workspace.',
+  approvals: 'Add the approval rules, or remove the key to require one approver other than the requester.',
+  changeWindow: 'Add from: and to:, or remove the key to allow changes at any time.',
+  slack: 'Add the channel ID, which starts with C, or remove the key.',
+  discord: 'Add the numeric channel ID in quotes, or remove the key.',
   people:
-    'Write which identities are one person, or remove it: then somebody with two of them may approve their own plan.',
-  viewers: 'Write [] for nobody, or remove it: then everybody may look.',
-  required: 'Write how many people approve a plan, or remove it: then one.',
-  console: 'Write false or true, or remove it: then an approval typed on the console counts.',
-  days: 'Write days as in [mon, tue], or remove it: then every day.',
-  timezone: 'Write one like Europe/Berlin, or remove it: then UTC.',
+    'List the identities that belong to each person, or remove the key. Without it, a person with two identities can approve their own plan.',
+  viewers: 'Use [] for no viewers, or remove the key to give everyone read access.',
+  required: 'Set the number of approvals that a plan requires, or remove the key to require one.',
+  console: 'Use true or false, or remove the key to allow approvals from the console.',
+  days: 'List the days, for example [mon, tue], or remove the key to allow every day.',
+  timezone: 'Use a time zone name such as Europe/Berlin, or remove the key to use UTC.',
 };
 
-/** `isIdentity`: the key is the name of a person. `hasComment`: what was meant as its value begins with `#`. */
+/**
+ * Reports a key without a value. `isIdentity` is true if the key is a person's name. `hasComment` is true if the
+ * intended value starts with `#`, which makes it a YAML comment.
+ */
 export function formatEmptyKey(
   key: string,
   { isIdentity, hasComment }: { isIdentity: boolean; hasComment: boolean },
 ): Hint {
   return {
-    text: `${key} is empty${hasComment ? ': what stands behind # is a comment' : ''}.`,
+    text: `${key} is empty${hasComment ? ': YAML treats the text after # as a comment' : ''}.`,
     next: isIdentity
-      ? 'Write the identities of this person as a list, or remove the name.'
-      : (EMPTY_KEY_HINTS[key] ?? 'Fill it in, or remove it.'),
+      ? 'List the identities of this person, or remove the name.'
+      : (EMPTY_KEY_HINTS[key] ?? 'Add a value, or remove the key.'),
   };
 }

@@ -1,4 +1,4 @@
-/** What each refusal of Discord means, and what mends it. */
+/** Explanations and fixes for Discord API errors. */
 
 export interface DeliveryAttempt {
   readonly what: 'post' | 'edit';
@@ -6,52 +6,52 @@ export interface DeliveryAttempt {
   readonly thread: string | null;
 }
 
-/** The permissions that this attempt takes, as Discord's settings name them. */
+/** Lists the permissions that the request requires, as they are named in Discord's settings. */
 function formatRequiredPermissions({ what, thread }: DeliveryAttempt): string {
   if (what === 'edit') return 'View Channel and Read Message History';
   const write = thread === null ? 'Send Messages' : 'Create Public Threads and Send Messages in Threads';
   return `View Channel, ${write}, Embed Links, Attach Files and Read Message History`;
 }
 
-const SETTINGS = 'in the channel’s settings, "Permissions"';
+const SETTINGS = 'under "Permissions" in the channel settings';
 
 export const TOKEN_REFUSED =
-  'Discord refuses the token: reset it under "Bot" in the developer portal, put it into DISCORD_BOT_TOKEN and restart Lockstep.';
+  'Discord rejected the bot token. Reset it under "Bot" in the developer portal, update DISCORD_BOT_TOKEN and restart Lockstep.';
 
 export const NO_SERVER =
-  'No server is named, so commands are taken from none: set DISCORD_GUILD_ID, or channels.discord in clusters.yaml.';
+  'No Discord server is configured, so all commands are refused. Set DISCORD_GUILD_ID, or set channels.discord in clusters.yaml.';
 
 export const DISCORD_API_ERRORS = {
-  rateLimited: () => 'Discord asks for a pause; it is tried again.',
-  temporarilyDisabled: () => 'Discord has turned this off for a moment; it is tried again.',
+  rateLimited: () => 'Rate limited by Discord. Lockstep will retry.',
+  temporarilyDisabled: () => 'Discord has temporarily disabled this feature. Lockstep will retry.',
   cloudflare: () =>
-    'Cloudflare keeps this host from Discord: see whether others behind its address send too much. It is tried again.',
+    'Cloudflare is blocking requests from this host to Discord. Check whether other clients that share its IP address send too many requests. Lockstep will retry.',
   badToken: () => TOKEN_REFUSED,
-  twoFactor: () => 'Discord wants two-factor authentication of the bot’s owner: turn it on in the owner’s account.',
-  unverified: () => 'Discord wants the bot’s account to be verified: see the developer portal.',
+  twoFactor: () => "Discord requires two-factor authentication for the bot's owner. Enable it in the owner's account.",
+  unverified: () => "Discord requires the bot's account to be verified. See the developer portal.",
   noChannel: ({ channel, thread }: DeliveryAttempt) =>
-    `Channel ${channel}${thread === null ? '' : ` or its thread ${thread}`} does not exist any more, or the id is wrong: correct channels.discord in clusters.yaml.`,
+    `Channel ${channel}${thread === null ? '' : ` or its thread ${thread}`} no longer exists, or the ID is wrong. Correct channels.discord in clusters.yaml.`,
   noAccess: ({ channel }: DeliveryAttempt) =>
-    `Lockstep may not see channel ${channel}, or was removed from the server: invite it again, and allow View Channel ${SETTINGS}.`,
+    `The bot cannot view channel ${channel} or was removed from the server. Invite it again and allow View Channel ${SETTINGS}.`,
   noPermission: (attempt: DeliveryAttempt) =>
-    `Lockstep lacks a permission in channel ${attempt.channel}: allow ${formatRequiredPermissions(attempt)} ${SETTINGS}; "lockstep doctor" names the missing one.`,
+    `The bot is missing a permission in channel ${attempt.channel}. Allow ${formatRequiredPermissions(attempt)} ${SETTINGS}. Run "lockstep doctor" to see which one is missing.`,
   wrongChannelType: ({ channel }: DeliveryAttempt) =>
-    `Channel ${channel} takes no messages of this kind: put a text channel’s id into channels.discord in clusters.yaml.`,
+    `Channel ${channel} does not accept this type of message. Set channels.discord in clusters.yaml to the ID of a text channel.`,
   serverRules: ({ channel }: DeliveryAttempt) =>
-    `The server’s rules keep the bot out of channel ${channel}: see its verification level, or give the bot a role.`,
+    `The server's rules block the bot from channel ${channel}. Check the server's verification level, or give the bot a role.`,
   autoMod: ({ channel }: DeliveryAttempt) =>
-    `The server’s AutoMod refused the message: exempt the bot’s role or channel ${channel} from its rules.`,
+    `The server's AutoMod blocked the message. Exempt the bot's role or channel ${channel} from the AutoMod rules.`,
   threadLocked: ({ channel, thread }: DeliveryAttempt) =>
-    `Thread ${thread ?? channel} is archived or locked: unlock it, or type the command in the channel.`,
-  tooManyThreads: () => 'The server has as many active threads as Discord allows: archive some.',
-  deleted: () => 'The message was deleted in Discord: type the command again for a new card.',
-  notEditable: () => 'The message belongs to somebody else and can’t be changed.',
-  replyExpired: () => 'The command’s own answer can’t be used any more: type it again.',
-  noDirectMessages: () => 'That person takes no direct messages from the bot.',
-  filesTooLarge: () => 'The files are larger than this server takes.',
-  filesRefused: () => 'The server takes no such files at present.',
+    `Thread ${thread ?? channel} is archived or locked. Unlock it, or type the command in the channel.`,
+  tooManyThreads: () => "The server has reached Discord's limit on active threads. Archive some threads.",
+  deleted: () => 'The message was deleted in Discord. Run the command again to get a new card.',
+  notEditable: () => 'The message was posted by another user and cannot be edited.',
+  replyExpired: () => 'The reply to this command has expired. Run the command again.',
+  noDirectMessages: () => 'That user does not accept direct messages from the bot.',
+  filesTooLarge: () => "The files exceed this server's upload limit.",
+  filesRefused: () => 'The server does not currently allow these file uploads.',
   invalidFormat: () =>
-    'Discord refuses the message’s form. This is an error of Lockstep: look for a newer version, and see its log.',
+    'Discord rejected the format of the message. This is a bug in Lockstep. See the Lockstep log and check for a newer version.',
   tooManyCommands: () =>
-    'The application has as many commands as Discord allows, or made too many today: remove some, or wait a day.',
+    "The application has reached Discord's limit on total commands or on commands created per day. Remove some commands, or wait a day.",
 } as const;

@@ -1,11 +1,11 @@
-/** How the application presents itself in Discord, and what it answers before a command is read. */
+/** Names and descriptions of the Discord application, and replies that the adapter sends without running a command. */
 
 export const DISCORD_APP = {
   noteCommand: () => 'Add to LXD timeline',
   description: () => 'LXD clusters: status, recovery, approvals, timeline',
   otherServer: () =>
-    'Lockstep works in the channels of its own server. Type the command there. Is this the one? Set DISCORD_GUILD_ID to it.',
-  confirmationForOtherUser: () => 'That question was put to somebody else.',
+    'Lockstep accepts commands only in the channels of its configured server. If this is the right server, set DISCORD_GUILD_ID to its ID.',
+  confirmationForOtherUser: () => 'This confirmation is for another user.',
   areYouSure: (label: string) => `${label}: are you sure?`,
-  noteAdded: () => 'Kept in the timeline.',
+  noteAdded: () => 'Added to the timeline.',
 } as const;

@@ -1,22 +1,23 @@
-/** Why Discord is not reached, or a call did not go through. */
+/** Errors for failed Discord connections and API calls. */
 
 export const DISCORD_CONNECTION = {
-  badShard: () => 'Discord refused the shard of this connection: this is an error of Lockstep.',
-  tooManyServers: () => 'This bot is in too many servers for one connection: Lockstep is meant for one.',
-  oldGateway: () => 'Discord no longer speaks this version of the gateway: update Lockstep.',
-  badIntents: () => 'Discord refused the intents: this is an error of Lockstep.',
+  badShard: () => 'Discord rejected the shard of this connection. This is a bug in Lockstep.',
+  tooManyServers: () => 'This bot is in too many servers for a single connection. Lockstep is designed for one server.',
+  oldGateway: () => 'Discord no longer supports this gateway version. Update Lockstep.',
+  badIntents: () => 'Discord rejected the gateway intents as invalid. This is a bug in Lockstep.',
   intentsForbidden: () =>
-    'Discord refused the intents: Lockstep asks for Guilds alone, so this is an error of Lockstep.',
-  noResponseYet: () => 'Discord has not answered yet.',
-  libraryError: () => 'Its library met an error of its own.',
-  closed: (code: number) => `Discord closed the connection for good (${code}).`,
-  loginStatus: (status: number, code: number | null) => `Discord answered ${status} (code ${code ?? 'none'}).`,
-  loginUnreachable: (cause: string) => `Discord can't be reached: ${cause}`,
-  rateLimit: (seconds: number) => `Discord asks to wait ${seconds} s (rate limit).`,
-  status: (status: number) => `Discord answered ${status}; it is tried again.`,
+    'Discord did not allow the gateway intents. Lockstep needs only the Guilds intent, so this is a bug in Lockstep.',
+  noResponseYet: () => 'Discord has not responded yet.',
+  libraryError: () => 'The Discord client library hit an internal error.',
+  closed: (code: number) => `Discord closed the connection permanently (close code ${code}).`,
+  loginStatus: (status: number, code: number | null) =>
+    `Discord returned HTTP ${status} (error code ${code ?? 'none'}).`,
+  loginUnreachable: (cause: string) => `Cannot reach Discord: ${cause}`,
+  rateLimit: (seconds: number) => `Rate limited by Discord for ${seconds} s.`,
+  status: (status: number) => `Discord returned HTTP ${status}. Lockstep will retry.`,
   proxyStatus: (status: number) =>
-    `Something between Lockstep and Discord answered ${status}, a proxy perhaps: let this host reach discord.com. It is tried again.`,
-  unreachable: (cause: string) => `Discord can't be reached: ${cause}.`,
+    `A proxy or another intermediary returned HTTP ${status} instead of Discord. Allow this host to reach discord.com. Lockstep will retry.`,
+  unreachable: (cause: string) => `Cannot reach Discord: ${cause}.`,
   unknownError: (status: number, code: number | null, response: string) =>
-    `Discord refused it (${status}, code ${code}): ${response}. It is tried again.`,
+    `Discord rejected the request (HTTP ${status}, error code ${code}): ${response}. Lockstep will retry.`,
 } as const;

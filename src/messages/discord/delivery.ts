@@ -1,16 +1,18 @@
-/** What is said beside a message that Discord took only in part, or in another place. */
+/** Notices for Discord messages that were truncated or delivered to a fallback location. */
 
 export const DISCORD_DELIVERY = {
   lineEnd: (block: string) => `the end of a line of ${block}`,
   paragraphEnd: () => 'the end of a paragraph',
   wordEnds: () => 'the end of very long words',
   cellEnds: () => 'the end of long cells',
+  tooLongToShow: (lines: number) => `${lines} lines, too long to show`,
+  longScripts: (count: number) => `${count} long scripts`,
   notShown: (parts: string, fullOutputHint: string) => `-# Not shown here: ${parts}. ${fullOutputHint}`,
-  fullOutputCommand: (command: string) => `All of it: ${command}`,
-  fullOutputCommandOrConsole: (command: string) => `All of it: ${command}, or the console.`,
-  fullOutputInConsole: (command: string) => `All of it: the same command in ${command} on its machine.`,
-  fileTooLarge: (file: string, mebibytes: number) => `the file ${file}, ${mebibytes} MiB (Discord takes 10)`,
-  fileTooMany: (file: string, limit: number) => `the file ${file} (Discord takes ${limit} at once)`,
-  sentHereInstead: (reason: string) => `Here, since this can't be said there. ${reason}`,
-  mayNotWrite: () => 'Lockstep may not write in this channel.',
+  fullOutputCommand: (command: string) => `Full output: ${command}`,
+  fullOutputCommandOrConsole: (command: string) => `Full output: ${command}, or use the console.`,
+  fullOutputInConsole: (command: string) => `Full output: use ${command} on the Lockstep host.`,
+  fileTooLarge: (file: string, mebibytes: number) => `the file ${file} (${mebibytes} MiB, limit 10 MiB)`,
+  fileTooMany: (file: string, limit: number) => `the file ${file} (limit ${limit} files per message)`,
+  sentHereInstead: (reason: string) => `Sent here because the bot cannot post in the intended channel. ${reason}`,
+  mayNotWrite: () => 'Lockstep is not allowed to post in this channel.',
 } as const;

@@ -1,33 +1,33 @@
-/** What the doctor finds wrong with the Discord application, each with what to click. */
+/** Hints for failed `doctor` checks of the Discord application. Each names the setting to change. */
 
-/** What to do about commands that are registered for one server and for every server. */
+/** Explains how to remove duplicates of commands that are registered both globally and for one server. */
 export function formatDuplicateCommandsHint(
   names: readonly string[],
   server: string,
   configured: string | null,
 ): string {
-  const problem = `${names.join(', ')}: registered for every server and for server ${server}, so people there see them twice.`;
+  const problem = `${names.join(', ')}: registered both globally and for server ${server}, so users of that server see duplicates.`;
   const clear = configured === null ? server : 'global';
   return `${problem} Run "lockstep register --clear ${clear}".`;
 }
 
 export const DISCORD_DOCTOR = {
   notInServer: (server: string, invite: string) =>
-    `The bot is not in server ${server}: open ${invite} and choose it, or correct DISCORD_GUILD_ID.`,
+    `The bot is not in server ${server}. Open ${invite} and select that server, or correct DISCORD_GUILD_ID.`,
   noServerChannel: (channel: string) =>
-    `${channel} is no channel of a server: put a text channel's id into channels.discord.`,
-  otherServer: (channel: string) => `${channel} is a channel of another server than DISCORD_GUILD_ID.`,
+    `${channel} is not a server channel. Set channels.discord to the ID of a text channel.`,
+  otherServer: (channel: string) => `Channel ${channel} is not in the server set in DISCORD_GUILD_ID.`,
   noTextChannel: (channel: string) =>
-    `${channel} is no text channel, and takes no cards: put a text channel's id into channels.discord.`,
+    `${channel} is not a text channel, so cards cannot be posted there. Set channels.discord to the ID of a text channel.`,
   notMentionable: (roles: string) =>
-    `Mentions of ${roles} notify no one: in "Server Settings", "Roles", turn on "Allow anyone to @mention this role".`,
+    `Mentions of ${roles} do not notify anyone. Under "Server Settings" > "Roles", enable "Allow anyone to @mention this role".`,
   allow: (channel: string, permissions: string) =>
-    `In ${channel}: "Edit Channel", "Permissions", the bot's role, and allow ${permissions}.`,
+    `In ${channel}, open "Edit Channel" > "Permissions", select the bot's role and allow ${permissions}.`,
   noChannel: (channel: string) =>
-    `There is no channel ${channel}: right-click the channel, "Copy Channel ID", and correct channels.discord.`,
+    `Channel ${channel} was not found. Right-click the channel, select "Copy Channel ID" and correct channels.discord.`,
   hiddenChannel: (channel: string, invite: string) =>
-    `The bot may not see channel ${channel}: "Edit Channel", "Permissions", add the bot's role and allow View Channel; or invite it: ${invite}`,
-  outdatedCommands: (commands: string) => `Not current: ${commands}. Run "lockstep register".`,
+    `The bot cannot view channel ${channel}. Under "Edit Channel" > "Permissions", add the bot's role and allow View Channel, or invite the bot: ${invite}`,
+  outdatedCommands: (commands: string) => `These commands are out of date: ${commands}. Run "lockstep register".`,
   noCommandScope: (invite: string) =>
-    `Without the scope applications.commands nothing can be registered: open ${invite}`,
+    `Registering commands requires the scope applications.commands. To grant it, open ${invite}`,
 } as const;

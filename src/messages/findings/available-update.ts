@@ -1,4 +1,4 @@
-/** The channel holds another LXD: what becomes of a member that gets it, whether it comes by itself, and what to do first. */
+/** Messages for an available update: its effect on a member, whether snapd will install it automatically, and what to do first. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
 import type { FindingData } from '../../domain/message-params/finding-params.ts';
@@ -11,14 +11,14 @@ export const UPDATE_FINDING_MESSAGES: FindingMessages<'newer-in-channel'> = {
   'newer-in-channel': ({ says }) => (isHeldUpgrade(says) ? formatUpdateNotice(says) : formatUpdateWarning(says)),
 };
 
-/** It can be taken, and comes to no member by itself. */
+/** True if the update is known not to be a downgrade and refreshes are held on every member that does not have it yet. */
 function isHeldUpgrade({ direction, behind }: UpdateParams): boolean {
   const isForward = direction === 'same' || direction === 'more' || direction === 'newer-schema';
   return isForward && behind.every(({ isHeld }) => isHeld);
 }
 
 function formatUpdateChannel({ channel }: UpdateParams): string {
-  return channel === null ? 'the channel of the snap' : `the channel ${channel}`;
+  return channel === null ? 'the tracked channel' : `channel ${channel}`;
 }
 
 function formatUpdateNotice(params: UpdateParams): FindingText {
@@ -26,25 +26,25 @@ function formatUpdateNotice(params: UpdateParams): FindingText {
   const updateName = release === null ? `Revision ${revision}` : `LXD ${release}`;
   const schemaNote =
     raisesSchema === null
-      ? 'whether it changes the database schema is not known'
+      ? 'unknown whether it changes the database schema'
       : raisesSchema
-        ? 'it raises the database schema, for good'
+        ? 'it upgrades the database schema irreversibly'
         : 'safe, schema unchanged';
   const countNote = counted === null ? '' : `, ${counted.extensions} API extensions`;
   return {
-    title: `${updateName} is in ${formatUpdateChannel(params)}: ${schemaNote}`,
+    title: `${updateName} is available in ${formatUpdateChannel(params)}: ${schemaNote}`,
     cause: joinSentences(
-      `It is revision ${revision}${countNote}; ${formatInstalledBuilds(params)}.`,
+      `The update is revision ${revision}${countNote}; ${formatInstalledBuilds(params)}.`,
       ...formatHolds(params),
     ),
-    act: 'All members get it in one approved step',
+    act: 'Upgrade all members together (requires approval)',
   };
 }
 
 function formatUpdateWarning(params: UpdateParams): FindingText {
   const { release, revision, counted } = params;
-  const count = counted === null ? 'number of API extensions not known' : `${counted.extensions} API extensions`;
-  const build = `${release === null ? 'a build of no known release' : `LXD ${release}`} (revision ${revision}, ${count})`;
+  const count = counted === null ? 'API extension count unknown' : `${counted.extensions} API extensions`;
+  const build = `${release === null ? 'an unrecognized build' : `LXD ${release}`} (revision ${revision}, ${count})`;
   const [first = '', ...rest] = formatUpdateChannel(params);
   return {
     title: `${first.toUpperCase()}${rest.join('')} offers ${build}; ${formatInstalledBuilds(params)}`,
@@ -53,13 +53,13 @@ function formatUpdateWarning(params: UpdateParams): FindingText {
       ...formatHolds(params),
       counted === null || counted.assumedOf === null
         ? null
-        : `(${counted.extensions} is the number of release ${counted.assumedOf}: no member has this build to read it from.)`,
+        : `(The count of ${counted.extensions} is assumed from release ${counted.assumedOf}, because no member has this build to read it from.)`,
     ),
     act: formatUpdateAction(params),
   };
 }
 
-/** `m1 has 5.0.1 (313 API extensions), m2 and m3 have 5.0.2 (318 API extensions)` */
+/** Lists the installed builds: `m1 has 5.0.1 (313 API extensions), m2 and m3 have 5.0.2 (318 API extensions)`. */
 function formatInstalledBuilds({ behind }: UpdateParams): string {
   return [...new Set(behind.map(({ has }) => formatBuild(has)))]
     .map((build) => {
@@ -70,49 +70,49 @@ function formatInstalledBuilds({ behind }: UpdateParams): string {
 }
 
 function formatUpdateEffect({ direction, behind, counted }: UpdateParams): string {
-  const waits = 'waits, and its API hangs, until every other member has it too; running instances go on';
+  const waits = 'will wait, with its API unresponsive, until all other members have it too. Instances keep running';
   switch (direction) {
     case 'unknown':
-      return `How many API extensions it has is not known here, so take it that the number differs: then a member that gets it ${waits}.`;
+      return `The update's API extension count is unknown, so assume that it differs: a member that installs it ${waits}.`;
     case 'unread': {
       const unread = behind.filter(({ has }) => has.extensions === null);
-      return `The number of API extensions on ${listTruncated(memberNames(unread))} could not be read, so take it that it differs: then a member that gets this LXD ${waits}.`;
+      return `The API extension count on ${listTruncated(memberNames(unread))} could not be read, so assume that it differs: a member that installs the update ${waits}.`;
     }
     case 'older-schema':
-      return 'It knows only an older database schema than the members have: LXD does not start with it at all.';
+      return 'The update supports only an older database schema than the members have, so LXD would not start at all.';
     case 'newer-schema':
-      return `The number of API extensions is the same and the database schema is newer: a member that gets it ${waits}, and there is no way back.`;
+      return `The update has the same API extension count but a newer database schema, so it cannot be rolled back. A member that installs it ${waits}.`;
     case 'fewer':
       return counted?.hasFix === true
-        ? `It has fewer: a member that gets it ${waits}.`
-        : 'It has fewer: a member that gets it exits and is restarted over and over, and when all have it none can correct the record for the others.';
+        ? `The update has fewer API extensions, so a member that installs it ${waits}.`
+        : 'The update has fewer API extensions, so a member that installs it will crash-loop. Once all members have it, none of them can correct the recorded count for the others.';
     case 'same':
-      return 'Number of API extensions and database schema are the same: members with either go on together.';
+      return 'The update has the same API extension count and database schema, so members on either build can run together.';
     case 'more':
-      return `It has more: a member that gets it ${waits}.`;
+      return `The update has more API extensions, so a member that installs it ${waits}.`;
     default:
       return assertNever(direction);
   }
 }
 
-/** LXD refreshes itself on a serving member that finds another row above its own, and a hold does not keep it from that. */
+/** Explains the effect of snap holds. An online member refreshes itself when another member records a newer version, even with a hold. */
 function formatHolds({ direction, behind }: UpdateParams): readonly string[] {
   const held = behind.filter(({ isHeld }) => isHeld);
   const unheld = behind.filter(({ isHeld }) => !isHeld);
   const follows = direction === 'more';
   if (unheld.length === 0) {
-    const follow = follows ? '; but once one member is moved, LXD has the others follow, hold or not' : '';
+    const follow = follows ? '. However, once one member is upgraded, LXD refreshes the others despite the hold' : '';
     return [
-      `Refreshes of LXD are held on ${listTruncated(memberNames(held))}, so it does not come by itself${follow}.`,
+      `LXD refreshes are held on ${listTruncated(memberNames(held))}, so snapd will not install the update automatically${follow}.`,
     ];
   }
-  const timing = unheld.length === 1 ? 'at a moment of its own choice' : 'on each at another moment';
-  const first = `Refreshes of LXD are not held on ${listTruncated(memberNames(unheld))}: snapd brings it there by itself, ${timing}, and from the first one on the cluster is out of step.`;
+  const timing = unheld.length === 1 ? 'at an unpredictable time' : 'at a different time on each member';
+  const first = `LXD refreshes are not held on ${listTruncated(memberNames(unheld))}, so snapd will install the update automatically, ${timing}. The cluster has version skew from the first refresh on.`;
   if (held.length === 0) return [first];
   const then = follows
-    ? 'there LXD itself fetches it once another member is ahead'
-    : 'there it does not come by itself';
-  return [first, `They are held on ${listTruncated(memberNames(held))}: ${then}.`];
+    ? 'LXD will still refresh itself there once another member is ahead'
+    : 'the update will not be installed there automatically';
+  return [first, `Refreshes are held on ${listTruncated(memberNames(held))}: ${then}.`];
 }
 
 function formatUpdateAction({ direction, behind }: UpdateParams): string {
@@ -120,18 +120,18 @@ function formatUpdateAction({ direction, behind }: UpdateParams): string {
   const hold =
     unheld.length === 0
       ? ''
-      : `Hold it before it comes, on ${listTruncated(memberNames(unheld))}: sudo snap refresh --hold lxd. `;
+      : `Hold refreshes on ${listTruncated(memberNames(unheld))} before snapd installs the update: sudo snap refresh --hold lxd. `;
   switch (direction) {
     case 'same':
     case 'more':
     case 'newer-schema':
-      return `${hold}Then all members get it in one approved step`;
+      return `${hold}Then upgrade all members together (requires approval)`;
     case 'unknown':
-      return `${hold}An upgrade reads it before anybody approves`;
+      return `${hold}Request an upgrade, which inspects the build before asking for approval`;
     case 'unread':
     case 'fewer':
     case 'older-schema':
-      return `${hold}Let no member have it before you have asked what it would do`;
+      return `${hold}Check what the update would do before any member installs it`;
     default:
       return assertNever(direction);
   }

@@ -1,4 +1,4 @@
-/** Members that did not answer, and why. */
+/** Messages for findings about members that Lockstep cannot reach or log in to. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { listTruncated, joinSentences, inflect } from '../grammar.ts';
 import type { FindingMessages } from './types.ts';
@@ -8,40 +8,40 @@ export const CONNECTIVITY_FINDING_MESSAGES: FindingMessages<
 > = {
   'member-unreachable': ({ members, says: { isEverybody, heard } }) => {
     const names = listTruncated(members);
-    const unreachableTitle = `${names} ${inflect(members.length, 'does', 'do')} not answer`;
+    const unreachableTitle = `${names} ${inflect(members.length, 'is', 'are')} unreachable over SSH`;
     return {
-      title: isEverybody ? `No member can be reached: ${unreachableTitle}` : `${unreachableTitle} over SSH`,
+      title: isEverybody ? `No member is reachable over SSH (${names})` : unreachableTitle,
       cause: joinSentences(
-        `Lockstep got no answer from ${names}, so nothing is known about LXD there: unreachable is not down.`,
-        `It may be the host, its network, or the way from here to it.`,
+        `Lockstep got no response from ${names}, so LXD there may or may not be running.`,
+        `The problem may be the host, its network or the route from the Lockstep host.`,
         ...heard.map(({ member, agoS, isLost }) =>
           isLost
-            ? `The cluster has not heard of ${member} for ${agoS} s either.`
-            : `The cluster still heard of ${member} ${agoS} s before: LXD runs there, the way from here is broken.`,
+            ? `The cluster has had no heartbeat from ${member} for ${agoS} s either.`
+            : `The cluster had a heartbeat from ${member} ${agoS} s before this check, so LXD is running there and only the route from the Lockstep host is broken.`,
         ),
         isEverybody
           ? null
-          : `The other findings are about the members that answered; no change is made while a member can't be asked.`,
+          : `The other findings cover only the reachable members, and Lockstep makes no changes while a member is unreachable.`,
       ),
-      act: 'Check the hosts and the network, then',
+      act: 'Check the hosts and the network. Then run',
     };
   },
 
   'auth-failed': ({ members }) => ({
-    title: `The SSH login on ${listTruncated(members)} failed`,
+    title: `SSH authentication failed on ${listTruncated(members)}`,
     cause:
-      `The host answers, but the configured user and key did not get in on ${listTruncated(members)}. Nothing is known about LXD there. ` +
-      `Either the key is not in the user's authorized_keys, or user or key in the configuration are not the right ones, ` +
-      `or the key or the ssh-agent on this machine can't be used: the evidence says which.`,
-    act: 'Put the key in place, then',
+      `Lockstep reached ${listTruncated(members)} but could not log in with the configured user and key, so the state of LXD there is unknown. ` +
+      `Either the key is not in the user's authorized_keys, the configuration has the wrong user or key, ` +
+      `or the key or ssh-agent on the Lockstep host is unusable. The evidence shows which.`,
+    act: 'Set up the SSH key. Then run',
   }),
 
   'sudo-refused': ({ members }) => ({
-    title: `${listTruncated(members)} refused sudo without a password`,
+    title: `Passwordless sudo failed on ${listTruncated(members)}`,
     cause:
-      `The login worked, but "sudo -n" did not on ${listTruncated(members)}, and LXD's files and database can only be read as root. ` +
-      `Nothing is known about LXD there. A sudoers rule for the configured user is missing, or sudo itself is not installed.`,
-    act: 'Install the sudoers rule (or log in as root with sudo: false), then',
+      `The SSH login to ${listTruncated(members)} succeeded but "sudo -n" failed, and only root can read LXD's files and database. ` +
+      `The state of LXD there is unknown. Either the configured user has no sudoers rule, or sudo is not installed.`,
+    act: 'Install the sudoers rule (or log in as root and set sudo: false). Then run',
   }),
 
   'host-key-changed': ({ members, says: { reason } }) => {
@@ -49,35 +49,35 @@ export const CONNECTIVITY_FINDING_MESSAGES: FindingMessages<
     switch (reason) {
       case 'changed':
         return {
-          title: `The SSH host key of ${names} is not the known one`,
+          title: `The SSH host key of ${names} has changed`,
           cause:
-            `Another key than the recorded one was shown for ${names}. The host was installed again, the address now belongs to another machine, or somebody stands in between. ` +
-            `Lockstep did not log in and sent nothing. Compare the fingerprint on the host's own console before trusting it.`,
-          act: 'Compare the fingerprint on the console, correct known_hosts, then',
+            `${names} presented a host key that does not match known_hosts. Either the host was reinstalled, the address now belongs to another machine, or this is a man-in-the-middle attack. ` +
+            `Lockstep did not log in or send anything. Verify the fingerprint on the host's own console before you trust it.`,
+          act: `Verify the fingerprint on the host's console and update known_hosts. Then run`,
         };
       case 'revoked':
         return {
-          title: `The SSH host key of ${names} is marked as revoked`,
+          title: `The SSH host key of ${names} is revoked`,
           cause:
-            `The key that ${names} showed is marked @revoked in known_hosts: somebody decided that it must never be trusted again. ` +
-            `Lockstep did not log in and sent nothing.`,
-          act: 'Give the host a new key, record it in known_hosts, then',
+            `The key that ${names} presented is marked @revoked in known_hosts, which means that it must never be trusted again. ` +
+            `Lockstep did not log in or send anything.`,
+          act: 'Generate a new key on the host and add it to known_hosts. Then run',
         };
       case 'unknown':
         return {
-          title: `The SSH host key of ${names} is not recorded in known_hosts`,
+          title: `The SSH host key of ${names} is not in known_hosts`,
           cause:
-            `There is no entry for ${names} in the configured known_hosts file, and Lockstep never trusts a key at first sight. ` +
-            `It did not log in. Nothing is known about LXD there.`,
-          act: 'Record the key after comparing its fingerprint, then',
+            `The configured known_hosts file has no entry for ${names}, and Lockstep never trusts a key on first use. ` +
+            `It did not log in, so the state of LXD there is unknown.`,
+          act: 'Verify the fingerprint and add the key to known_hosts. Then run',
         };
       case 'known-hosts-unreadable':
         return {
-          title: `The known_hosts file can't be read, so the host key of ${names} was refused`,
+          title: `Cannot read known_hosts, so the host key of ${names} was rejected`,
           cause:
-            `Without the known_hosts file no host key can be checked, and Lockstep does not log in unchecked. ` +
-            `The fault is on this machine, not on the members.`,
-          act: 'Correct the path or the rights of known_hosts, then',
+            `Lockstep cannot verify host keys without the known_hosts file, and it never logs in to an unverified host. ` +
+            `The problem is on the Lockstep host, not on the members.`,
+          act: 'Fix the path or the permissions of known_hosts. Then run',
         };
       default:
         return assertNever(reason);

@@ -1,4 +1,4 @@
-/** A member's own LXD: stopped, given up, hanging, failing. */
+/** Messages for findings about one member's LXD daemon: stopped, disabled, hung or crash-looping. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { formatDuration } from '../time.ts';
 import { listTruncated, quoteOutput, joinSentences, inflect } from '../grammar.ts';
@@ -27,36 +27,36 @@ export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
         return {
           title: `LXD is stopped on ${names}`,
           cause: joinSentences(
-            `The service is not active on ${names} and nothing will start it by itself.`,
-            `A start compares the versions of all members first: where other findings speak of versions, settle those before starting.`,
-            `Even a harmless "lxc" command can start a stopped daemon, and with it the instances that start automatically.`,
+            `The LXD service is inactive on ${names} and will not start on its own.`,
+            `LXD compares the versions of all members at startup, so resolve any version findings before you start it.`,
+            `Even a read-only "lxc" command can start a stopped daemon, and with it all autostart instances.`,
             says.heard.length === 0
               ? null
-              : `The cluster heard of ${listTruncated(says.heard)} a moment ago all the same: either LXD has just been stopped there, or another LXD runs, as one from apt beside the snap (${FIND_OTHER_LXD_COMMAND}).`,
+              : `However, the cluster has a recent heartbeat from ${listTruncated(says.heard)}: either LXD was only just stopped there, or a second LXD is running, such as one from apt (${FIND_OTHER_LXD_COMMAND}).`,
           ),
-          act: 'See whether a start is safe',
+          act: 'Check whether it is safe to start LXD',
         };
       case 'starting':
         return {
-          title: `LXD on ${names} is alive, but not ready yet`,
+          title: `LXD is still starting on ${names}`,
           cause: joinSentences(
-            `The daemon runs on ${names}${says.forMs === null ? '' : ` for ${formatDuration(says.forMs)}`} and does not serve yet.`,
+            `The daemon on ${names} ${says.forMs === null ? 'is running' : `has been running for ${formatDuration(says.forMs)}`} but is not online yet.`,
             says.isLeaderless
-              ? `Its log says that it looks for a leader of the database: other members must run before it can go on.`
-              : `It has just been started, or it is about to notice that the others are in step, which takes up to a minute.`,
+              ? `Its log shows that it is looking for a database leader, so it cannot continue until other members are running.`
+              : `Either it has just started, or it has not yet noticed that all versions match, which takes up to a minute.`,
           ),
-          act: 'Look again in a minute',
+          act: 'Check again in a minute',
         };
       case 'hanging':
         return {
-          title: `LXD on ${names} was started ${formatDuration(says.forMs)} ago and is still not ready${says.said === null ? '' : `: the last that it says is ${quoteOutput(says.said)}`}`,
+          title: `LXD startup on ${names} has been stuck for ${formatDuration(says.forMs)}${says.said === null ? '' : `, last log line: ${quoteOutput(says.said)}`}`,
           cause:
-            `A start takes minutes at most, and this one waits for no other member: it hangs. Every command on ${names} hangs with it; running instances go on. ` +
+            `Startup normally takes a few minutes at most and LXD is not waiting for another member, so it is hung. All LXD commands on ${names} hang too, but instances keep running. ` +
             `${HANG_HINTS[says.at].likelyCause} ` +
-            `Restarting it ends in the same place while that is so.`,
+            `Until that is fixed, a restart will hang at the same point.`,
           act:
-            `On ${names} look at ${HANG_HINTS[says.at].whatToCheck}. ` +
-            `To see where it hangs: sudo snap set lxd daemon.debug=true && sudo systemctl reload snap.lxd.daemon, then read its log. After that`,
+            `On ${names}, check ${HANG_HINTS[says.at].whatToCheck}. ` +
+            `To find where LXD hangs, enable debug logging (sudo snap set lxd daemon.debug=true && sudo systemctl reload snap.lxd.daemon) and read the log. Then run`,
         };
       default:
         return assertNever(says);
@@ -72,28 +72,28 @@ export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
         return formatFailedUnit(names, says);
       case 'switched-off':
         return {
-          title: `LXD is switched off on ${names}`,
+          title: `LXD is disabled on ${names}`,
           cause:
-            `The snap or its service is disabled or masked on ${names}, so neither a restart nor a reboot brings LXD back. ` +
-            `Somebody did this on purpose; ask before undoing it.`,
-          // With both kinds, or a mask, nothing short is right.
-          act: `Enable it on the host when it is meant to run${says.by === null ? '' : says.by === 'snap' ? ' (sudo snap enable lxd)' : ` (${ENABLE_SOCKETS_COMMAND} && ${START_LXD_COMMAND})`}, then`,
+            `The snap or its service is disabled or masked on ${names}, so LXD will not come back after a restart or a reboot. ` +
+            `This was done deliberately, so find out why before you undo it.`,
+          // No single command applies if a unit is masked, or if the snap and the sockets are both disabled.
+          act: `If LXD should be running, enable it on the host${says.by === null ? '' : says.by === 'snap' ? ' (sudo snap enable lxd)' : ` (${ENABLE_SOCKETS_COMMAND} && ${START_LXD_COMMAND})`}. Then run`,
         };
       case 'not-after-reboot':
         return {
-          title: `LXD on ${names} runs, and does not come back after a reboot`,
+          title: `LXD on ${names} is running but will not start after a reboot`,
           cause:
-            `The sockets that start LXD are disabled on ${names}, as "snap stop --disable" leaves them. ` +
-            `Nothing is wrong before the next reboot; after it LXD and ${inflect(count, 'its', 'their')} instances stay down.`,
-          act: `On ${names}: ${ENABLE_SOCKETS_COMMAND}. Then`,
+            `The socket units that start LXD are disabled on ${names}, for example by "snap stop --disable". ` +
+            `There is no impact until the next reboot, after which LXD and the instances on ${inflect(count, 'that member', 'those members')} will stay down.`,
+          act: `Enable the sockets on ${names}: ${ENABLE_SOCKETS_COMMAND}. Then run`,
         };
       case 'broken':
         return {
-          title: `snapd calls the LXD snap on ${names} broken`,
+          title: `snapd reports the LXD snap on ${names} as broken`,
           cause:
-            `snapd can't read the revision that is installed on ${names}; mostly its file is not mounted. ` +
-            `${inflect(count, 'That LXD', 'Each of these LXDs')} can't be started again before that is mended, and no refresh works.`,
-          act: `On ${names} mount it again: sudo systemctl restart snap-lxd-${says.revision}.mount. Then`,
+            `snapd cannot read the installed revision on ${names}, usually because the snap file is not mounted. ` +
+            `Until this is fixed, LXD cannot be restarted or refreshed on ${inflect(count, 'that member', 'those members')}.`,
+          act: `Remount the snap on ${names}: sudo systemctl restart snap-lxd-${says.revision}.mount. Then run`,
         };
       default:
         return assertNever(says);
@@ -101,57 +101,57 @@ export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
   },
 
   'socket-missing': ({ members }) => ({
-    title: `LXD runs on ${listTruncated(members)}, but does not answer on its socket`,
+    title: `LXD is running on ${listTruncated(members)} but its socket is not responding`,
     cause:
-      `The service is active and its process lives, but its unix socket is missing, refuses, or stays silent. ` +
-      `The socket unit may be stopped, the socket file removed, or the daemon hangs. ` +
-      `Without it neither the local tools nor Lockstep can ask this daemon anything.`,
-    act: 'Look at the socket unit on the host, then',
+      `The service is active and the process is running, but the unix socket is missing, refuses connections or does not respond. ` +
+      `The socket unit may be stopped, the socket file may have been deleted, or the daemon may be hung. ` +
+      `Without the socket, neither local tools nor Lockstep can query this daemon.`,
+    act: 'Check the socket unit on the host. Then run',
   }),
 
   'crash-loop-other-cause': ({ members, says: { line } }) => {
     const names = listTruncated(members);
-    const headline = `${names} ${inflect(members.length, 'fails', 'fail')} at every start`;
+    const headline = `LXD is crash-looping on ${names}`;
     if (line === null) {
       return {
-        title: `${headline}, and the log does not say why`,
+        title: `${headline}, cause unknown`,
         cause:
-          `LXD is started again and again on ${names}, and no line that was recognised explains it. ` +
-          `Without a proven cause no repair is offered.`,
-        act: `Read its log: sudo journalctl -u snap.lxd.daemon -n 100 on ${names}. Then`,
+          `LXD keeps restarting on ${names}, and Lockstep found no log line that explains why. ` +
+          `Lockstep does not offer a recovery without a confirmed cause.`,
+        act: `Read the log on ${names}: sudo journalctl -u snap.lxd.daemon -n 100. Then run`,
       };
     }
     const { reason, action } = explainStartupError(line);
     return {
       title: `${headline}: ${quoteOutput(line.said)}`,
       cause:
-        `Every start of LXD fails on ${names}: ${reason}. ` +
-        `Versions are not the cause, so a change of recorded numbers would not help, and Lockstep offers none.`,
-      act: `${action}, then`,
+        `LXD fails to start on ${names}: ${reason}. ` +
+        `This is not version skew, so changing the recorded API extension counts would not help and Lockstep does not offer it.`,
+      act: `${action}. Then run`,
     };
   },
 
   'raft-damaged': ({ members, says: { said } }) => ({
-    title: `The database files on ${listTruncated(members)} can't be opened${said === null ? '' : `: ${quoteOutput(said)}`}`,
+    title: `LXD cannot open its database files on ${listTruncated(members)}${said === null ? '' : `: ${quoteOutput(said)}`}`,
     cause:
-      `LXD fails on ${listTruncated(members)} before it looks at any version: its database engine can't start from the files on disk. ` +
-      `Damaged files, a full disk or a taken port do that. ` +
-      `Every restart fails in the same way, and no change of the table's content can help. Keep the files as they are and make a copy before anything else.`,
-    act: `Before anything else copy /var/snap/lxd/common/lxd/database on ${listTruncated(members)}. Look at the disk there (df -h, dmesg), then`,
+      `The database engine on ${listTruncated(members)} cannot start from the files on disk, so LXD fails before it compares versions. ` +
+      `Possible causes are corrupt files, a full disk or a port that is already in use. ` +
+      `Every restart will fail the same way, and editing the nodes table cannot help. Do not modify the files, and back them up before you do anything else.`,
+    act: `First back up /var/snap/lxd/common/lxd/database on ${listTruncated(members)}, and check the disk there (df -h, dmesg). Then run`,
   }),
 };
 
-/** LXD says which part it brings up next: that is where it hangs. */
+/** The likely cause of a hung startup and what to check, by the subsystem that LXD's log says it was about to initialize. */
 const HANG_HINTS = {
   storage: {
-    likelyCause: `Mostly it is storage that does not answer: a pool, a network mount, or a process that can't be ended.`,
-    whatToCheck: 'pools and mounts (zpool status, ceph -s, df -h, ps axo stat,pid,args | grep ^D)',
+    likelyCause: `The usual cause is unresponsive storage: a pool, a network mount or an unkillable process.`,
+    whatToCheck: 'the storage pools and mounts (zpool status, ceph -s, df -h, ps axo stat,pid,args | grep ^D)',
   },
   networks: {
     likelyCause:
-      'It was about to bring up its networks: a bridge, OVN or a firewall tool that does not answer holds it up.',
+      'LXD was about to initialize its networks, and is blocked by an unresponsive bridge, OVN or firewall tool.',
     whatToCheck:
-      'its networks (ip -br link, for OVN: ovs-vsctl show) and at commands that hang (ps axo stat,etime,pid,args --sort=-etime)',
+      'the networks (ip -br link; for OVN, ovs-vsctl show) and look for hung commands (ps axo stat,etime,pid,args --sort=-etime)',
   },
 };
 
@@ -160,34 +160,34 @@ type FailedUnitParams = Extract<FindingData<'unit-failed-or-disabled'>['says'], 
 function formatFailedUnit(names: string, { why, line }: FailedUnitParams): FindingText {
   const failure = why === 'line' && line !== null ? explainStartupError(line) : null;
   const cause = joinSentences(
-    `LXD failed on ${names} so often or so quickly that systemd stopped trying.`,
-    `It will not come up by itself, also when the cause is gone: the unit must be reset and started.`,
+    `LXD failed on ${names} so often or so quickly that systemd stopped restarting it.`,
+    `It will stay down even after the cause is fixed, until the unit is reset and started.`,
     failure !== null
-      ? `Why it failed: ${failure.reason}.`
+      ? `Cause: ${failure.reason}.`
       : why === 'unread'
-        ? 'What was read of its log does not say why it failed.'
-        : 'The newest fatal line in the log says why it failed.',
+        ? 'The log lines that Lockstep read do not show why it failed.'
+        : 'The most recent fatal line in the log shows why it failed.',
   );
-  const title = `systemd has given up starting LXD on ${names}${line === null ? '' : `: ${quoteOutput(line.said)}`}`;
+  const title = `systemd gave up restarting LXD on ${names}${line === null ? '' : `: ${quoteOutput(line.said)}`}`;
   if (failure !== null) {
     return {
       title,
       cause,
-      act: `${failure.action}; then on ${names}: ${RESET_AND_START_LXD_COMMAND}. How it stands after that`,
+      act: `${failure.action}. Next, start LXD on ${names}: ${RESET_AND_START_LXD_COMMAND}. Then run`,
     };
   }
   switch (why) {
     case 'versions':
-      return { title, cause, act: 'Bring the versions in step, after an approval' };
+      return { title, cause, act: 'Fix the version skew (requires approval)' };
     case 'unread':
       return {
         title,
         cause,
-        act: `Read its log: sudo journalctl -u snap.lxd.daemon -n 100 on ${names}. When the cause is gone: ${RESET_AND_START_LXD_COMMAND}. How it stands after that`,
+        act: `Read the log on ${names}: sudo journalctl -u snap.lxd.daemon -n 100. Once the cause is fixed, start LXD: ${RESET_AND_START_LXD_COMMAND}. Then run`,
       };
     case 'elsewhere':
     case 'line':
-      return { title, cause, act: 'Settle the cause first' };
+      return { title, cause, act: 'Fix the underlying cause first' };
     default:
       return assertNever(why);
   }

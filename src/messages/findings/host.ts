@@ -1,54 +1,54 @@
-/** The hosts under LXD: clocks, disk, LXCFS, and the cluster's own healing. */
-import { listTruncated, formatMebibytes, inflect } from '../grammar.ts';
+/** Messages for findings about the hosts (clocks, disk space, LXCFS) and LXD's automatic cluster healing. */
+import { listTruncated, formatMebibytes } from '../grammar.ts';
 import type { FindingMessages } from './types.ts';
 
 export const HOST_FINDING_MESSAGES: FindingMessages<'clock-skew' | 'disk-low' | 'lxcfs-dead' | 'healing-on'> = {
   'clock-skew': ({ members, says }) => {
     if (says.of === 'logged') {
       return {
-        title: `LXD on ${listTruncated(members)} has noticed that clocks differ between members`,
+        title: `Clock skew reported by LXD on ${listTruncated(members)}`,
         cause:
-          `LXD logged a difference of more than 5 s between the leader's clock and its own, and the clock could not be measured from here. ` +
-          `Ages of heartbeats can't be trusted while it lasts.`,
-        act: 'Check the clocks (NTP), then',
+          `LXD logged that its clock differs from the leader's by more than 5 s, and Lockstep could not measure the clock itself. ` +
+          `Heartbeat ages are unreliable until the clocks agree.`,
+        act: 'Check time synchronization (NTP). Then run',
       };
     }
     const offsets = says.offsets.map(({ member, offsetMs }) => `${member} ${formatClockOffset(offsetMs)}`);
-    const reference = says.of === 'members' ? 'each other' : 'the machine that runs Lockstep';
+    const reference = says.of === 'members' ? 'between members' : 'from the Lockstep host';
     return {
-      title: `Clocks differ by more than 5 s from ${reference}: ${listTruncated(offsets)}`,
+      title: `Clock skew of more than 5 s ${reference}: ${listTruncated(offsets)}`,
       cause:
-        `Measured against this machine, the clock of ${listTruncated(members)} is off. ` +
-        `LXD judges who is alive by comparing clock times between members, so a wrong clock makes a healthy member look offline, and the times of log lines can't be put in order. ` +
-        `A repair with a time limit could also expire at once, so no change is made before the clocks agree.`,
-      act: 'Set the clocks (NTP), then',
+        `The clock on ${listTruncated(members)} differs from the clock on the Lockstep host. ` +
+        `LXD compares timestamps between members to decide which are alive, so clock skew can make a healthy member appear offline and puts log lines out of order. ` +
+        `A recovery with a deadline could also expire immediately, so Lockstep makes no changes until the clocks agree.`,
+      act: 'Synchronize the clocks (NTP). Then run',
     };
   },
 
   'disk-low': ({ says: { free, factor } }) => ({
-    title: `Little disk space is left for LXD's database on ${listTruncated(free.map(({ member, bytes }) => `${member} (${formatMebibytes(bytes)} free)`))}`,
+    title: `Low disk space for the LXD database on ${listTruncated(free.map(({ member, bytes }) => `${member} (${formatMebibytes(bytes)} free)`))}`,
     cause:
-      `Before any change the database directory is copied, and LXD itself writes segments of 8 MiB: ${factor} times the size of the database, at least 64 MiB, must be free. ` +
-      `When the disk is full, LXD can't start its database and fails at its next restart.`,
-    act: 'Free some space, then',
+      `Free space must be ${factor} times the database size and at least 64 MiB, because Lockstep backs up the database directory before any change and LXD writes 8 MiB segments. ` +
+      `If the disk fills up, LXD cannot start its database and will fail on its next restart.`,
+    act: 'Free up disk space. Then run',
   }),
 
   'lxcfs-dead': ({ members }) => ({
-    title: `Instances run on ${listTruncated(members)}, but LXCFS does not`,
+    title: `LXCFS is down on ${listTruncated(members)} while instances are running`,
     cause:
-      `LXCFS gives containers their own view of memory and load, and it was ended under running instances, as a stop of LXD in the middle of a failed start does. ` +
+      `LXCFS, which gives containers their own view of memory and load, was terminated while instances were running. This happens when LXD is stopped during a failed start. ` +
       `Containers on ${listTruncated(members)} get "Transport endpoint is not connected" when they read /proc/meminfo. ` +
-      `Only a restart of those containers repairs them; virtual machines are not affected.`,
-    act: 'Plan a restart of the containers there; see',
+      `The only fix is to restart those containers. Virtual machines are not affected.`,
+    act: 'Schedule a restart of the affected containers. For details, run',
   }),
 
   'healing-on': ({ members, says: { thresholdS } }) => ({
-    title: `Automatic healing is on (${thresholdS} s) while ${listTruncated(members)} ${inflect(members.length, 'is', 'are')} not known to serve`,
+    title: `Automatic healing is enabled (${thresholdS} s) while ${listTruncated(members)} may be offline`,
     cause:
-      `With cluster.healing_threshold set, LXD evacuates a member that it has not heard of for ${thresholdS} s and starts its instances elsewhere. ` +
-      `A member whose daemon is down still runs its containers, so an instance could run twice on one volume, which damages data. ` +
-      `Set the threshold to 0 before any repair, and put it back afterwards.`,
-    act: 'Settle the other findings; the plan names the setting',
+      `Because cluster.healing_threshold is set, LXD evacuates a member after ${thresholdS} s without a heartbeat and starts its instances elsewhere. ` +
+      `Containers keep running when their member's daemon is down, so an instance could run twice on the same volume and corrupt its data. ` +
+      `Set the threshold to 0 before any recovery, and restore it afterward.`,
+    act: 'Resolve the other findings. The recovery plan lists this setting',
   }),
 };
 

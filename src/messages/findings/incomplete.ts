@@ -1,13 +1,13 @@
-/** What could not be read or told. */
+/** Messages for findings about data that a probe could not read or interpret. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { EssentialPart } from '../../domain/message-params/finding-params.ts';
 import { listTruncated, inflect } from '../grammar.ts';
 import type { FindingMessages } from './types.ts';
 
 const PART_LABELS: Readonly<Record<EssentialPart, string>> = {
-  snap: 'the snap',
-  service: 'the service',
-  database: 'files in the database directory',
+  snap: 'the snap state',
+  service: 'the service state',
+  database: 'the database directory',
 };
 
 export const INCOMPLETE_FINDING_MESSAGES: FindingMessages<'probe-incomplete' | 'unknown-version'> = {
@@ -17,67 +17,68 @@ export const INCOMPLETE_FINDING_MESSAGES: FindingMessages<'probe-incomplete' | '
     switch (says.of) {
       case 'nobody':
         return {
-          title: 'No member is configured for this cluster',
-          cause: 'There was nobody to ask, so nothing is known. The configuration of the cluster has no members.',
-          act: 'Add members to the configuration, then',
+          title: 'No members are configured for this cluster',
+          cause:
+            'The configuration lists no members for this cluster. Lockstep has no host to probe, so the state of the cluster is unknown.',
+          act: 'Add members to the configuration. Then run',
         };
       case 'garbled':
         return {
-          title: `${names} answered with something that is not a probe's answer`,
+          title: `Invalid probe output from ${names}`,
           cause:
-            `The login on ${names} worked, but what came back could not be read: a login banner, a forced command, or a connection that was cut. ` +
-            `Nothing is known about LXD there.`,
-          act: 'Look again',
+            `The SSH login to ${names} succeeded, but the output could not be parsed. Possible causes are a login banner, a forced command or a dropped connection. ` +
+            `The state of LXD there is unknown.`,
+          act: 'Check again',
         };
       case 'busy':
         return {
           title: `${names} ${inflect(count, 'was', 'were')} not probed: Lockstep is running a step there`,
-          cause: `Lockstep runs one command at a time on a member, and the current one on ${names} took longer than a probe waits. This says nothing about LXD there.`,
-          act: 'Wait for the step to finish, then',
+          cause: `Lockstep runs one command at a time on each member, and the probe timed out waiting for the current command on ${names}. This says nothing about the state of LXD there.`,
+          act: 'Wait for the step to finish. Then run',
         };
       case 'parts':
         return {
-          title: `${names} did not tell everything: no facts about ${says.parts.map((part) => PART_LABELS[part]).join(', ')}`,
+          title: `Incomplete probe of ${names}: cannot read ${says.parts.map((part) => PART_LABELS[part]).join(', ')}`,
           cause:
-            `${names} answered, but parts of the answer are missing, so the other findings may miss something there. ` +
-            `A slow or overloaded host does that; so does a missing command.`,
-          act: 'Look again',
+            `${names} responded, but parts of the probe output are missing, so the other findings may be incomplete. ` +
+            `Possible causes are a slow or overloaded host, or a missing command.`,
+          act: 'Check again',
         };
       case 'table':
         return {
           title: says.hasCopy
-            ? `${names} ${inflect(count, 'serves', 'serve')}, but the live table of members could not be read`
-            : `The table of members could not be read from ${names}`,
+            ? `${names} ${inflect(count, 'is', 'are')} online, but the live nodes table could not be read`
+            : `The nodes table could not be read from ${names}`,
           cause:
-            `Which versions the cluster has recorded is not known${says.hasCopy ? ' for certain: there is only an older copy on disk' : ''}. ` +
-            `Without that, nobody can say what a restart of a member would do, so nothing is guessed and nothing is changed.`,
-          act: 'Look again',
+            `The versions recorded in the cluster database are ${says.hasCopy ? 'uncertain, because only an older copy on disk is available' : 'unknown'}. ` +
+            `Without them, Lockstep cannot predict what a member would do on restart, so it makes no changes.`,
+          act: 'Check again',
         };
       case 'tables-differ':
         return {
-          title: `${names} gave different tables of members`,
+          title: `${names} returned different nodes tables`,
           cause:
-            `The same table was read through several members within seconds, and the answers differ. ` +
-            `Either it changed in between, as it does while members start, or the members do not share one database. ` +
-            `Look again before anything is done.`,
-          act: 'Look again',
+            `Lockstep read the nodes table through several members within seconds and got different results. ` +
+            `Either the table changed between the reads, which is normal while members start, or the members do not share the same database. ` +
+            `Check again before you change anything.`,
+          act: 'Check again',
         };
       case 'behind':
         return {
-          title: `${names} ${inflect(count, 'fails', 'fail')} with "version is behind", but what the other members have is not known`,
+          title: `${names} ${inflect(count, 'fails', 'fail')} with "version is behind", but the other members' versions are unknown`,
           cause:
-            `LXD on ${names} sees a higher version recorded in the database and exits at every start. ` +
-            `Whether the record is outdated or another member really has that version can't be told: a member or the table could not be read. ` +
-            `A change on a guess could make things worse.`,
-          act: 'Look again in a minute',
+            `LXD on ${names} finds a newer version recorded in the cluster database and exits on every start. ` +
+            `Lockstep could not read a member or the nodes table, so it cannot tell whether that record is stale or another member really has that version. ` +
+            `A change based on a guess could make things worse.`,
+          act: 'Check again in a minute',
         };
       case 'daemon':
         return {
-          title: `What LXD does on ${names} could not be told`,
+          title: `The state of LXD on ${names} is unknown`,
           cause:
-            `${names} answered, but the answers do not say whether LXD serves, waits or fails there. ` +
-            `It may be between two states; a second look in a minute often settles it.`,
-          act: 'Look again in a minute',
+            `${names} responded, but the probe does not show whether LXD is online, waiting or failing there. ` +
+            `LXD may be between two states, in which case another check in a minute usually gives a clear result.`,
+          act: 'Check again in a minute',
         };
       default:
         return assertNever(says);
@@ -85,11 +86,11 @@ export const INCOMPLETE_FINDING_MESSAGES: FindingMessages<'probe-incomplete' | '
   },
 
   'unknown-version': ({ members }) => ({
-    title: `How many API extensions the LXD on ${listTruncated(members)} has could not be found out`,
+    title: `The API extension count of LXD on ${listTruncated(members)} is unknown`,
     cause:
-      `The number was looked for in the installed binary, at its daemon, on members with the same revision, and in the table of releases, without success. ` +
-      `It decides whether a member can start, and the label of a snap does not determine it, so it is not guessed. ` +
-      `No repair is planned before it is known.`,
-    act: 'Check that the binary can be read there, then',
+      `Lockstep could not get the count from the installed binary, the running daemon, other members with the same revision or its table of releases. ` +
+      `The count decides whether a member can start, and it cannot be inferred from the snap's version label. ` +
+      `Lockstep does not plan a recovery until the count is known.`,
+    act: 'Check that the LXD binary is readable there. Then run',
   }),
 };

@@ -1,4 +1,4 @@
-/** What is said of a finding. Whoever shows one asks here, so that a sentence is made where somebody reads it. */
+/** Formats the title, cause and next step of a finding. Findings carry only data, and are turned into text when they are displayed. */
 import type { Finding } from '../../domain/finding/finding.ts';
 import type { FindingData, FindingTitleData } from '../../domain/message-params/finding-params.ts';
 import { formatAction } from '../actions.ts';
@@ -37,28 +37,28 @@ function formatFindingText<K extends FindingData['kind']>(data: FindingData<K>):
   return FINDING_MESSAGES[data.kind](data);
 }
 
-/** One line, no remote text except names that were checked. */
+/** The finding's one-line title, without the note that the cluster is otherwise healthy. */
 export function formatPlainFindingTitle(finding: FindingData): string {
   return formatFindingText(finding).title;
 }
 
-/** The same where nothing else says that the cluster is in step. */
+/** The finding's title. An advisory about a healthy cluster says so, so that it does not read like an alert. */
 export function formatFindingTitle(finding: FindingTitleData): string {
   const title = formatPlainFindingTitle(finding);
-  return finding.besides === 'in-step' ? `In step. ${title}` : title;
+  return finding.besides === 'in-step' ? `${title} (the cluster is otherwise healthy)` : title;
 }
 
-/** What happened and what each member does on its next restart. Two to six sentences, for a tired reader. */
+/** Explains what happened and what each member will do on its next restart. */
 export function formatFindingCause(finding: Finding): string {
   return formatFindingText(finding).cause;
 }
 
-/** What a person does next, without the command that follows and without a full stop. */
+/** The action that the operator should take next, without the Lockstep command that follows it and without a final period. */
 export function formatFindingAction({ way }: Pick<Finding, 'way'>): RichText {
   return 'kind' in way.act ? formatFindingText(way.act).act : formatAction(way.act);
 }
 
-/** `Wait for its end, then: status prod`; `typed` says how the command stands in plain text. */
+/** The action followed by its command, such as `Check again: status prod`. `renderCommand` formats the command. */
 export function formatRemediation(
   { way }: Pick<Finding, 'way'>,
   renderCommand: (line: string) => RichText = unprefixedCommand,

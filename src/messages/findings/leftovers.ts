@@ -1,7 +1,7 @@
-/** What somebody left on a member, or does there now: files that its next start takes, other binaries, another Lockstep. */
+/** Messages for findings about leftover files, overridden binaries and locks held by another Lockstep installation. */
 import { LOCK_FILE_PATH } from '../../domain/diagnosis/lock-files.ts';
 import { formatLockHolders } from '../lock-holders.ts';
-import { listTruncated, joinSentences, inflect } from '../grammar.ts';
+import { listTruncated, joinSentences } from '../grammar.ts';
 import type { FindingMessages } from './types.ts';
 
 type LeftoverFindingKind =
@@ -14,59 +14,59 @@ type LeftoverFindingKind =
 
 export const LEFTOVER_FINDING_MESSAGES: FindingMessages<LeftoverFindingKind> = {
   'patch-left-over': ({ members }) => ({
-    title: `A database patch file lies on ${listTruncated(members)} and runs at the next start of LXD`,
+    title: `Leftover database patch file on ${listTruncated(members)} will run when LXD next starts`,
     cause:
-      `LXD runs the SQL in such a file once, at its next start, whenever that is, and then deletes it. ` +
-      `A file that was right for one moment can break the cluster at a later one; one whose SQL fails keeps LXD from starting at all. ` +
-      `Lockstep never overwrites it and makes no change while it is there: find out whose it is, and remove it.`,
-    act: 'Read it, remove it on the host when nobody needs it, then',
+      `LXD runs the SQL in a patch file once at its next start, whenever that is, and then deletes the file. ` +
+      `A patch that was correct when it was written can break the cluster later, and one whose SQL fails prevents LXD from starting. ` +
+      `Lockstep never overwrites the file and makes no changes while it exists, so find out who created it and remove it.`,
+    act: 'Review the file, and remove it from the host if it is no longer needed. Then run',
   }),
 
   'recovery-tarball': ({ members, says: { edited, isIdle } }) => ({
-    title: `A recovery that LXD itself prepared is under way on ${listTruncated(members)}: each takes its part at its next start`,
+    title: `LXD's own cluster recovery is pending on ${listTruncated(members)} and applies at the next start`,
     cause: joinSentences(
-      `Somebody has run "lxd cluster edit"${edited.length > 0 ? ` on ${listTruncated(edited)}` : ''}.`,
-      `It leaves a tarball that replaces the database of the other members, and a patch.global.sql on the first one that gives the rows their new addresses.`,
-      `These files belong together: with one of them taken away the members come up with two histories of one database.`,
-      `Lockstep makes no change while they are there.`,
+      `A recovery was started with "lxd cluster edit"${edited.length > 0 ? ` on ${listTruncated(edited)}` : ''}.`,
+      `That command creates a tarball that replaces the database on the other members, and a patch.global.sql on the first member that writes the new addresses to the nodes table.`,
+      `These files belong together: if one is removed, the members start with diverging copies of the database.`,
+      `Lockstep makes no changes while they exist.`,
     ),
     act:
-      `Ask who began it. To finish it, see that every other member has the tarball${isIdle ? `, then start LXD on all members at the same time: sudo systemctl start --no-block snap.lxd.daemon.unix.socket snap.lxd.daemon` : ' and restart them'}. ` +
-      `To undo it, stop all and put the database directory of every member back from the db_backup archive that it made; never remove one file alone. Then`,
+      `Find out who started the recovery. To finish it, make sure that every other member has the tarball${isIdle ? `, then start LXD on all members at the same time: sudo systemctl start --no-block snap.lxd.daemon.unix.socket snap.lxd.daemon` : ' and restart them'}. ` +
+      `To undo it, stop LXD on all members and restore each member's database directory from the db_backup archive that LXD created. Never remove just one of the files. Then run`,
   }),
 
   'lxd-debug': ({ members }) => ({
-    title: `${listTruncated(members)} ${inflect(members.length, 'starts', 'start')} a private LXD binary instead of the snap's`,
+    title: `A custom lxd.debug binary overrides the snap's LXD on ${listTruncated(members)}`,
     cause:
-      `An executable "lxd.debug" beside LXD's directory takes the place of the snap's own binary at every start. ` +
-      `What the snap's version says about ${listTruncated(members)} is then not what runs, and a refresh changes nothing. ` +
-      `No repair is planned while it is there.`,
-    act: 'Remove lxd.debug when nobody needs it, then',
+      `An executable named "lxd.debug" next to LXD's data directory is started instead of the snap's binary. ` +
+      `The snap version on ${listTruncated(members)} therefore does not show what is running, and a refresh has no effect. ` +
+      `Lockstep does not plan a recovery while the file exists.`,
+    act: 'Remove lxd.debug if it is no longer needed. Then run',
   }),
 
   'extension-bump-env': ({ members }) => ({
-    title: `A test setting falsifies the number of API extensions on ${listTruncated(members)}`,
+    title: `A test setting overrides the API extension count on ${listTruncated(members)}`,
     cause:
       `LXD_ARTIFICIALLY_BUMP_API_EXTENSIONS is set for the daemon on ${listTruncated(members)}. ` +
-      `It is made for LXD's own tests and changes the number that is recorded and compared, but not what the binary can do. ` +
-      `Numbers read here do not mean what they say, so no repair is planned with it.`,
-    act: `Remove the setting from the service's environment, then`,
+      `This variable is meant for LXD's own tests: it changes the count that LXD records and compares, but not what the binary supports. ` +
+      `The counts are unreliable while it is set, so Lockstep does not plan a recovery.`,
+    act: `Remove the variable from the service's environment. Then run`,
   }),
 
   'held-elsewhere': ({ members, says: { cluster, markers } }) => ({
-    title: `Another Lockstep works on ${listTruncated(members)}: ${formatLockHolders(markers)}`,
+    title: `Another Lockstep has locked ${listTruncated(members)}: ${formatLockHolders(markers)}`,
     cause:
-      `Two repairs at the same time would undo each other. While its marker lies on a member and its deadline has not passed, ` +
-      `nothing is planned or started here. What is read may change under its hands. ` +
-      `If the host of that Lockstep is gone for good, "recover ${cluster} --take-over" goes on without it.`,
-    act: 'Finish or abort that run there, or wait for its deadline, then',
+      `Two recoveries at the same time would undo each other, so this Lockstep does not plan or start a run while the other holds an unexpired lock on any member. ` +
+      `The other run may change the state shown here at any time. ` +
+      `If the other Lockstep's host is permanently gone, take over with "recover ${cluster} --take-over".`,
+    act: 'Finish or abort the run on the other installation, or wait for its lock to expire. Then run',
   }),
 
   'marker-unreadable': ({ members }) => ({
-    title: `Something lies on ${listTruncated(members)} where the marker of a run would, and is none`,
+    title: `Invalid lock file on ${listTruncated(members)}`,
     cause:
-      `Lockstep never overwrites it: it may be the marker of a newer version, or somebody's own. ` +
-      `Nothing is planned or started while it is there.`,
-    act: `Find out who put it there, remove it on the host (sudo rm ${LOCK_FILE_PATH}), then`,
+      `Lockstep cannot parse the file at its lock path and never overwrites it, because it may belong to a newer Lockstep version or may have been created by hand. ` +
+      `No run can be planned or started while the file exists.`,
+    act: `Find out who created the file, and remove it from the host (sudo rm ${LOCK_FILE_PATH}). Then run`,
   }),
 };

@@ -1,4 +1,4 @@
-/** What a member is to the cluster, and whether configuration, table and hosts speak of the same members. */
+/** Messages for findings about cluster membership, including mismatches between the configuration, the nodes table and the hosts. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { InventoryMismatch } from '../../domain/message-params/finding-params.ts';
 import { formatCounts, listTruncated, joinSentences, inflect } from '../grammar.ts';
@@ -23,17 +23,17 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
   'lxd-missing': ({ members }) => ({
     title: `LXD is not installed on ${listTruncated(members)}`,
     cause:
-      `${listTruncated(members)} ${inflect(members.length, 'answers', 'answer')}, but there is no LXD snap and no other LXD. ` +
-      `Either the snap was removed, or the configuration names the wrong host.`,
-    act: 'Compare the host with the configuration, then',
+      `${listTruncated(members)} ${inflect(members.length, 'is', 'are')} reachable, but no LXD is installed there, either as a snap or otherwise. ` +
+      `Either the snap was removed, or the configuration points to the wrong host.`,
+    act: 'Check that the configuration points to the right host. Then run',
   }),
 
   'not-a-snap': ({ members }) => ({
-    title: `LXD on ${listTruncated(members)} is not the snap`,
+    title: `LXD on ${listTruncated(members)} is not installed as a snap`,
     cause:
-      `LXD was installed in another way than as a snap, so its files, its service and its way to refresh are not those that Lockstep knows. ` +
-      `Lockstep explains what it sees and changes nothing there.`,
-    act: 'See what could be read',
+      `Lockstep knows only the snap's file paths, services and refresh procedure, and this LXD was installed another way. ` +
+      `Lockstep reports what it can read there but makes no changes.`,
+    act: 'See what Lockstep could read',
   }),
 
   'not-clustered': ({ members, says }) => {
@@ -42,20 +42,20 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
       return {
         title: `LXD on ${names} is not part of a cluster`,
         cause:
-          `${names} ${inflect(members.length, 'runs', 'run')} LXD on ${inflect(members.length, 'its', 'their')} own. ` +
-          `Versions need to agree only inside a cluster, so there is nothing to compare. ` +
-          `Either the member was removed from the cluster, or the configuration names the wrong host.`,
-        act: 'Compare the host with the configuration, then',
+          `${names} ${inflect(members.length, 'runs', 'run')} LXD in standalone mode. ` +
+          `Versions have to match only within a cluster, so there is nothing to compare. ` +
+          `Either the member was removed from the cluster, or the configuration points to the wrong host.`,
+        act: 'Check that the configuration points to the right host. Then run',
       };
     }
-    const onlineMembers = says.serving.length === 0 ? 'a serving member' : listTruncated(says.serving, 'or');
+    const onlineMembers = says.serving.length === 0 ? 'an online member' : listTruncated(says.serving, 'or');
     return {
-      title: `LXD on ${names} is new and empty: it is not in the cluster, which still has the row of the old one`,
+      title: `LXD on ${names} is a fresh install, but the cluster still lists the old member`,
       cause:
-        `LXD was removed from ${names} and installed again, or its database was lost. The new server knows nothing of the cluster, ` +
-        `and the old row is a ghost that others wait for at their start. The configuration is right. ` +
-        `What only the old LXD on ${names} knew, its local instances above all, is lost to the cluster: look for them before the row goes.`,
-      act: `On ${onlineMembers}: lxc cluster remove ${names} --force. Then join ${names} anew with a token (lxc cluster add ${names}) and the same LXD as the others. After that`,
+        `LXD was reinstalled on ${names} or lost its database, so it is no longer part of the cluster. ` +
+        `The old member's row is still in the nodes table, and other members wait for it when they start. The Lockstep configuration is correct. ` +
+        `Anything that only the old LXD on ${names} knew about, especially its local instances, is lost to the cluster. Look for those instances before you remove the member.`,
+      act: `On ${onlineMembers}, remove the old member: lxc cluster remove ${names} --force. Rejoin ${names} with a new token (lxc cluster add ${names}) and the same LXD version as the others. Then run`,
     };
   },
 
@@ -66,95 +66,95 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
     return {
       title:
         stuck.length > 0
-          ? `${listTruncated(stuck)} ${inflect(stuck.length, 'is', 'are')} evacuated, and ${inflect(stuck.length, 'does', 'do')} not serve`
+          ? `${listTruncated(stuck)} ${inflect(stuck.length, 'is', 'are')} evacuated and not online`
           : `${names} ${inflect(count, 'is', 'are')} evacuated`,
       cause:
-        `Somebody moved the instances off ${names} for maintenance. Until ${inflect(count, 'it is', 'they are')} restored, ` +
-        `none of ${inflect(count, 'its', 'their')} instances ${inflect(count, 'runs', 'run')} there and no new ones are placed there. ` +
-        `LXD leaves an evacuated member out when others compare versions, and its list shows it as evacuated also when it is stuck. ` +
-        `${inflect(count, 'It still compares', 'They still compare')} with all others at ${inflect(count, 'its', 'their')} own start.`,
-      act: `When the maintenance is over, on any serving member: ${restore}. Then`,
+        `${names} ${inflect(count, 'was', 'were')} evacuated for maintenance. Until ${inflect(count, 'it is', 'they are')} restored, ` +
+        `none of ${inflect(count, 'its', 'their')} instances run there and no new instances are placed there. ` +
+        `Other members ignore an evacuated member when they compare versions, and LXD lists it as evacuated even if it is stuck. ` +
+        `An evacuated member still compares its version with all others when it starts.`,
+      act: `When the maintenance is over, restore ${inflect(count, 'it', 'them')} from any online member: ${restore}. Then run`,
     };
   },
 
   'member-pending': ({ members }) => ({
-    title: `${members.length > 0 ? listTruncated(members) : 'A member that is not configured here'} ${inflect(Math.max(members.length, 1), 'is', 'are')} still joining the cluster`,
+    title: `${members.length > 0 ? listTruncated(members) : 'A member that is not in the configuration'} ${inflect(Math.max(members.length, 1), 'is', 'are')} still joining the cluster`,
     cause:
-      `A row of the cluster's table is marked as pending: a join that is under way, or one that broke off. ` +
-      `LXD does not compare versions with it, and no change of the table is made while it stands. ` +
-      `A join that broke off is removed with "lxc cluster remove --force".`,
-    act: 'Wait for the join, or remove it, then',
+      `A row in the nodes table is marked as pending, which means that a join is in progress or was interrupted. ` +
+      `LXD ignores that row when it compares versions, and Lockstep does not change the table while the row is pending. ` +
+      `Remove an interrupted join with "lxc cluster remove --force".`,
+    act: 'Wait for the join to finish, or remove the pending member. Then run',
   }),
 
   'inventory-mismatch': ({ members, says: { misfits, isOldCopy } }) => ({
-    title: `The configured members and the cluster's own list do not match${members.length > 0 ? `: see ${listTruncated(members)}` : ''}`,
+    title: `The configured members do not match the cluster's member list${members.length > 0 ? `: check ${listTruncated(members)}` : ''}`,
     cause: joinSentences(
-      `Lockstep must be sure which host is which member before it changes anything, and here it is not.`,
+      `Lockstep cannot tell for certain which host is which cluster member.`,
       ...misfits.slice(0, MAX_MISMATCHES_SHOWN).map((mismatch) => formatMismatch(mismatch, isOldCopy)),
-      `No change is made to this cluster until that is settled.`,
+      `Lockstep makes no changes to this cluster until the mismatch is resolved.`,
     ),
-    act: 'Correct the members in the configuration, then',
+    act: 'Correct the member list in the configuration. Then run',
   }),
 
   'own-row-missing': ({ members }) => ({
-    title: `${listTruncated(members)} ${inflect(members.length, 'does', 'do')} not find ${inflect(members.length, 'its', 'their')} own row in the cluster's table`,
+    title: `${listTruncated(members)} cannot find ${inflect(members.length, 'its own row', 'their own rows')} in the nodes table`,
     cause:
-      `A starting member writes its version into the row that has its cluster address, and there is no such row for ${listTruncated(members)}. ` +
-      `Its address was changed, or its row was removed while it was away. ` +
-      `Every restart fails on this before versions are compared, so a change of recorded versions does not help.`,
-    act: 'Compare the cluster address on the host with the table',
+      `At startup, a member writes its version to the row that has its cluster address, and no such row exists for ${listTruncated(members)}. ` +
+      `Either the address changed, or the row was removed while the member was offline. ` +
+      `Every restart fails at this point, before versions are compared, so changing the recorded versions would not help.`,
+    act: 'Compare the cluster address on the host with the nodes table',
   }),
 
   'raft-node-left-over': ({ members, says: { addresses, hasVote } }) => ({
-    title: `The database still counts ${inflect(addresses.length, 'a node', `${addresses.length} nodes`)} that ${inflect(addresses.length, 'is', 'are')} no member any more`,
+    title: `The database still lists ${inflect(addresses.length, 'a raft node that is no longer a cluster member', `${addresses.length} raft nodes that are no longer cluster members`)}`,
     cause: joinSentences(
-      `A member was removed, and its entry in the database's own list of nodes stayed.`,
+      `A member was removed from the cluster, but its entry in the database's raft configuration remains.`,
       hasVote
-        ? `It has a vote, so the cluster loses its majority earlier than it should.`
-        : `It has no vote now, but could be given one.`,
-      `The configuration and the cluster's table fit each other and are right. No change is made to this cluster until the entry is gone.`,
+        ? `The stale node is a voter, so the cluster will lose quorum sooner than it should.`
+        : `The stale node is not a voter, but it could be promoted to one.`,
+      `The Lockstep configuration and the nodes table match and are correct. Lockstep makes no changes to this cluster until the entry is removed.`,
     ),
-    act: `On ${listTruncated(members)}: ${addresses.map((address) => `sudo lxd cluster remove-raft-node ${address}`).join(' && ')}. Then`,
+    act: `Remove the stale ${inflect(addresses.length, 'node', 'nodes')} on ${listTruncated(members)}: ${addresses.map((address) => `sudo lxd cluster remove-raft-node ${address}`).join(' && ')}. Then run`,
   }),
 
   'name-outdated': ({ members, says: { oldNames } }) => {
     const names = listTruncated(members);
     const count = members.length;
     return {
-      title: `${names} ${inflect(count, 'was', 'were')} renamed, and LXD there still goes by the old ${inflect(count, 'name', 'names')}`,
+      title: `${names} ${inflect(count, 'was', 'were')} renamed, but LXD there still uses the old ${inflect(count, 'name', 'names')}`,
       cause:
-        `The cluster's table has the new ${inflect(count, 'name', 'names')}, and so has the configuration, which is right. ` +
-        `The running ${inflect(count, 'daemon keeps', 'daemons keep')} the old one until the next start, and members look for each other under names that nobody has: ` +
-        `creating instances then fails with "Missing event connection with target cluster member".`,
-      act: `Restart LXD on ${names}${count === 1 ? '' : ', one after the other'}; instances go on: ${RELOAD_LXD_COMMAND}. Leave the configuration as it is (not ${listTruncated(oldNames)}). Then`,
+        `The nodes table and the Lockstep configuration both correctly have the new ${inflect(count, 'name', 'names')}. ` +
+        `The running ${inflect(count, 'daemon keeps the old name', 'daemons keep the old names')} until restarted, so members look each other up by names that no longer exist. ` +
+        `Creating an instance then fails with "Missing event connection with target cluster member".`,
+      act: `Restart LXD on ${names}${count === 1 ? '' : ', one at a time'} (instances keep running): ${RELOAD_LXD_COMMAND}. Do not change the configuration back to ${listTruncated(oldNames)}. Then run`,
     };
   },
 
   'dead-row-blocks': ({ members, says: { recorded, extensions, held, isFatal, mayBeGivenUp } }) => {
     const names = listTruncated(members);
-    const outcome = isFatal ? 'thinks it is outdated and exits' : 'waits for that member';
+    const outcome = isFatal ? 'considers itself outdated and exits' : 'waits for the unreachable member';
     return {
-      title: `The row of ${names}, which did not answer, records ${formatCounts(recorded)} API extensions; all members that answered have ${extensions}`,
+      title: `Version skew: ${names} ${inflect(members.length, 'is', 'are')} unreachable and recorded with ${formatCounts(recorded)} API extensions, but all reachable members have ${extensions}`,
       cause: joinSentences(
-        `LXD compares itself with every row when it starts, also with that of a member that is gone.`,
+        `At startup, LXD compares its version with every row in the nodes table, including the row of a dead member.`,
         held.length > 0
-          ? `${listTruncated(held)} ${inflect(held.length, 'meets', 'meet')} that row and can't serve: ${inflect(held.length, 'it', 'each')} ${outcome}.`
-          : `Any member that restarts now meets that row and ${outcome}.`,
-        `The right way is to bring ${names} back, or to move all members to one version.`,
-        `Only when ${inflect(members.length, 'it', 'they')} will never return may a person decide to change that one row.`,
+          ? `That row keeps ${listTruncated(held)} from coming online: ${inflect(held.length, 'it', 'each')} ${outcome}.`
+          : `Any member that restarts now finds that row and ${outcome}.`,
+        `The proper fix is to bring ${names} back, or to put all members on the same version.`,
+        `An operator should decide to change that row only if ${names} will never return.`,
       ),
       act: mayBeGivenUp
-        ? `Bring ${names} back, then look again. Only if that will never be, by break-glass`
-        : `Bring ${names} back, then`,
+        ? `Bring ${names} back and check again. Only if ${inflect(members.length, 'it is', 'they are')} permanently lost, use break-glass`
+        : `Bring ${names} back. Then run`,
     };
   },
 };
 
 function formatMismatch(mismatch: InventoryMismatch, isOldCopy: boolean): string {
-  const sourceNote = isOldCopy ? ' (as of an older copy on disk)' : '';
+  const sourceNote = isOldCopy ? ' (according to an older copy on disk)' : '';
   if (mismatch.of === 'unknown-rows') {
     const { rows } = mismatch;
-    return `The cluster's table has ${inflect(rows, 'a row', `${rows} rows`)} of ${inflect(rows, 'a member', 'members')} that ${inflect(rows, 'is', 'are')} not configured here${sourceNote}.`;
+    return `The nodes table has ${inflect(rows, 'a row for a member that is', `${rows} rows for members that are`)} not in the configuration${sourceNote}.`;
   }
   const names = listTruncated(mismatch.members);
   const count = mismatch.members.length;
@@ -162,17 +162,17 @@ function formatMismatch(mismatch: InventoryMismatch, isOldCopy: boolean): string
     case 'same-host':
       return `${names} are configured with the same host and port.`;
     case 'same-address':
-      return `${names} lead to one and the same host: its cluster address is the same.`;
+      return `${names} point to the same host: they report the same cluster address.`;
     case 'other-name':
-      return `The host configured as ${names} calls itself by another name in the cluster.`;
+      return `The host configured as ${names} has a different member name in the cluster.`;
     case 'other-address':
-      return `The cluster address of the host configured as ${names} belongs to another member's row.`;
+      return `The host configured as ${names} has a cluster address that the nodes table assigns to another member.`;
     case 'no-row':
-      return `${names} ${inflect(count, 'is', 'are')} configured, but ${inflect(count, 'has', 'have')} no row in the cluster's table${sourceNote}.`;
+      return `${names} ${inflect(count, 'is', 'are')} configured but ${inflect(count, 'has', 'have')} no row in the nodes table${sourceNote}.`;
     case 'certificates':
-      return `The cluster certificates of ${names} are not one and the same.`;
+      return `${names} do not have the same cluster certificate.`;
     case 'other-certificate':
-      return `${names} ${inflect(count, 'has', 'have')} another cluster certificate than the others.`;
+      return `${names} ${inflect(count, 'has', 'have')} a different cluster certificate from the other members.`;
     default:
       return assertNever(mismatch);
   }

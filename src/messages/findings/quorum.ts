@@ -1,4 +1,4 @@
-/** The database without a majority, without a leader, without a pulse, or without an answer. */
+/** Messages for findings about the cluster database: lost quorum, no leader, stale heartbeats and unanswered queries. */
 import type { DialErrorKind } from '../../domain/message-params/finding-params.ts';
 import { listTruncated, quoteOutput, joinSentences, inflect } from '../grammar.ts';
 import { formatDuration } from '../time.ts';
@@ -6,45 +6,45 @@ import { RELOAD_LXD_COMMAND } from './shell-commands.ts';
 import type { FindingText, FindingMessages } from './types.ts';
 
 interface DialErrorText {
-  /** After "they run, but". */
+  /** A clause that completes "m1 and m2 are running but". */
   readonly symptom: string;
   readonly action: string;
 }
 
 const DIAL_ERROR_MESSAGES: Readonly<Record<DialErrorKind, DialErrorText>> = {
   expired: {
-    symptom: 'refuse each other’s certificate',
+    symptom: "reject each other's certificates",
     action:
-      'Look at the clocks first (timedatectl): a wrong clock makes a valid certificate expired or not yet valid. ' +
-      'If it has really expired, nobody can renew it through the API without a leader: put one valid pair cluster.crt and cluster.key ' +
-      'into /var/snap/lxd/common/lxd on every member, then on each: sudo systemctl reload snap.lxd.daemon',
+      'Check the clocks first (timedatectl), because a wrong clock makes a valid certificate appear expired or not yet valid. ' +
+      'If the certificate really has expired, it cannot be renewed through the API without a leader. In that case, copy the same valid cluster.crt and cluster.key ' +
+      'to /var/snap/lxd/common/lxd on every member and reload LXD on each: sudo systemctl reload snap.lxd.daemon',
   },
   certificate: {
-    symptom: 'refuse each other’s certificate',
+    symptom: "reject each other's certificates",
     action:
-      'All members must hold the same certificate of the cluster: compare sha256sum /var/snap/lxd/common/lxd/cluster.crt on each. ' +
-      'Where it differs put the pair cluster.crt and cluster.key of the others, and there: sudo systemctl reload snap.lxd.daemon',
+      'Check that all members have the same cluster certificate: sha256sum /var/snap/lxd/common/lxd/cluster.crt. ' +
+      'On any member where it differs, copy cluster.crt and cluster.key from the others and reload LXD: sudo systemctl reload snap.lxd.daemon',
   },
   forbidden: {
-    symptom: 'do not accept each other (403)',
+    symptom: "reject each other's requests (HTTP 403)",
     action:
-      'A member that was removed, or whose certificate is not known to the others, is refused: compare lxc cluster list on them',
+      'Compare the output of lxc cluster list on each member. LXD rejects a member that was removed or whose certificate is unknown to the others',
   },
   names: {
-    symptom: 'can’t resolve each other’s names',
-    action: 'Mend the name service, or write the members into /etc/hosts',
+    symptom: "cannot resolve each other's hostnames",
+    action: 'Fix DNS, or add the members to /etc/hosts',
   },
   'own-address': {
-    symptom: 'have lost their own cluster address',
-    action: 'Give the host its cluster address back (ip address)',
+    symptom: 'no longer have their cluster addresses',
+    action: 'Restore the cluster address on each host (ip address)',
   },
   network: {
-    symptom: 'do not reach each other on the cluster’s network',
-    action: 'Mend the network between the members: port 8443 must be open among all of them (firewall, VLAN, MTU)',
+    symptom: 'cannot reach each other on the cluster network',
+    action: 'Fix the network so that port 8443 is open between all members (check the firewall, VLAN and MTU)',
   },
   nobody: {
-    symptom: 'find nobody listening at the others’ addresses',
-    action: 'See whether LXD listens there (ss -ltnp) and whether the addresses are still those of the members',
+    symptom: "find nothing listening at each other's addresses",
+    action: 'Check that LXD is listening there (ss -ltnp) and that the addresses still belong to the members',
   },
 };
 
@@ -56,25 +56,23 @@ export const QUORUM_FINDING_MESSAGES: FindingMessages<'quorum-lost' | 'heartbeat
     return {
       title:
         stopped.length > 0
-          ? `The cluster has no majority: ${stopped.length} of ${voters} voters are stopped`
-          : `${alive} alone ${inflect(members.length, 'has', 'have')} no majority: ${running} of ${voters} voters ${inflect(running, 'is', 'are')} known to run, ${needed} are needed`,
+          ? `Quorum lost: ${stopped.length} of ${voters} database voters ${inflect(stopped.length, 'is', 'are')} stopped`
+          : `No quorum on ${alive}: ${running} of ${voters} voters ${inflect(running, 'is', 'are')} known to be running, ${needed} are required`,
       cause: joinSentences(
-        `LXD's database works only while more than half of its voting members run, and that is not so now.`,
+        `The cluster database has no quorum: it works only while more than half of its voters are running.`,
         stopped.length > 0 ? `${listTruncated(stopped)} ${inflect(stopped.length, 'is', 'are')} stopped.` : null,
-        unseen.length > 0
-          ? `What ${listTruncated(unseen)} ${inflect(unseen.length, 'does', 'do')} is not known.`
-          : null,
-        `${alive} can read and change nothing until enough voters are back; running instances go on.`,
-        `This is not a question of versions.`,
+        unseen.length > 0 ? `The state of ${listTruncated(unseen)} is unknown.` : null,
+        `${alive} cannot read or change anything until enough voters are back, but instances keep running.`,
+        `This is not version skew.`,
         survivor === null
           ? null
-          : `Is ${listTruncated(unseen)} gone for good? Then LXD has a way of its own to go on without: it makes one survivor the only voter, ` +
-              `and throws away what only the lost ones had. While they can come back, that would split the cluster.`,
+          : `If ${listTruncated(unseen)} ${inflect(unseen.length, 'is', 'are')} permanently lost, LXD's quorum loss recovery can make one surviving member the only voter, ` +
+              `discarding any data that only the lost members had. Do not use it if they might come back, because that would split the cluster.`,
       ),
       act:
         survivor === null
-          ? `Start LXD on ${listTruncated(stopped)}, then`
-          : `Bring ${listTruncated(unseen)} back, if that can be. Only if never: ${formatQuorumLossRecovery(survivor, unseen)}. Then`,
+          ? `Start LXD on ${listTruncated(stopped)}. Then run`
+          : `Bring ${listTruncated(unseen)} back if at all possible. Only if ${inflect(unseen.length, 'it is', 'they are')} permanently lost: ${formatQuorumLossRecovery(survivor, unseen)}. Then run`,
     };
   },
 
@@ -82,65 +80,65 @@ export const QUORUM_FINDING_MESSAGES: FindingMessages<'quorum-lost' | 'heartbeat
     const count = members.length;
     const ageLabels = ages.map(({ member, ageMs }) => `${member} ${formatDuration(ageMs)}`);
     return {
-      title: `${listTruncated(members)} ${inflect(count, 'serves', 'serve')}, but the cluster's last heartbeat of ${inflect(count, 'it', 'them')} is old: ${listTruncated(ageLabels)}`,
+      title: `${listTruncated(members)} ${inflect(count, 'is online but its heartbeat is', 'are online but their heartbeats are')} stale: ${listTruncated(ageLabels)}`,
       cause: joinSentences(
-        `The leader notes when it last heard of each member, and after ${thresholdS} s without news it shows the member as offline.`,
-        `After a start this is normal for up to ${Math.round(thresholdS * 1.5) + 10} s.`,
+        `The leader records the last heartbeat of each member, and shows a member as offline after ${thresholdS} s without one.`,
+        `A stale heartbeat is normal for up to ${Math.round(thresholdS * 1.5) + 10} s after LXD starts.`,
         areOthersFresh
-          ? `When it lasts, the members can't reach each other on the cluster's network, or their clocks differ.`
+          ? `If it persists, either the members cannot reach each other on the cluster network or their clocks differ.`
           : isStart
-            ? `No member's heartbeat is fresh, as after a start or a change of leader.`
-            : `No member's heartbeat is fresh, and no start explains it: nobody sends them, so the cluster has no working leader, or the leader reaches nobody. ` +
-              `The cluster takes every member for offline then, also for moving instances.`,
+            ? `No member has a recent heartbeat, which is expected after a start or a leader change.`
+            : `No member has a recent heartbeat and no recent start explains it, so either the cluster has no working leader or the leader cannot reach any member. ` +
+              `LXD then treats every member as offline, including when it moves instances.`,
       ),
       act: isStart
-        ? 'Look again in a minute'
-        : `Look at the log of the leader (lxc cluster list names it) for "heartbeat", and at the network between the members. ` +
-          `A reload gives the cluster another leader, and instances go on: ${RELOAD_LXD_COMMAND} there. Then`,
+        ? 'Check again in a minute'
+        : `Search the leader's log for "heartbeat" (lxc cluster list shows the leader), and check the network between the members. ` +
+          `To get a new leader, reload LXD on the current one (instances keep running): ${RELOAD_LXD_COMMAND}. Then run`,
     };
   },
 
   'database-silent': ({ members, says: { said, isDisk, spares } }) => ({
-    title: `LXD runs on ${listTruncated(members)}, but the cluster's database answers nobody${said === null ? '' : `: ${quoteOutput(said)}`}`,
+    title: `LXD is running on ${listTruncated(members)}, but the cluster database is not responding${said === null ? '' : `: ${quoteOutput(said)}`}`,
     cause:
-      `${listTruncated(members)} ${inflect(members.length, 'says that it is', 'say that they are')} ready, yet no question to the cluster's database comes back. ` +
-      `So nearly every lxc command hangs or fails, and nothing can be changed; running instances go on. ` +
-      `The daemons hold on to a database connection that is dead, or have no leader. This is no matter of versions.`,
+      `LXD on ${listTruncated(members)} reports that it is ready, but queries to the cluster database get no response. ` +
+      `Almost every lxc command hangs or fails and nothing can be changed, but instances keep running. ` +
+      `The daemons are either stuck on a dead database connection or have no leader. This is not version skew.`,
     act:
-      `${isDisk ? 'Look at the disk of every member first (df -h, dmesg). ' : ''}Reload LXD on every member, one after the other; instances go on: ${RELOAD_LXD_COMMAND}. When that does not help, stop LXD everywhere, ` +
-      `move database/global aside on members that are no database members${spares.length === 0 ? '' : ` (${listTruncated(spares)})`}, and start all. Then`,
+      `${isDisk ? 'First check the disk on every member (df -h, dmesg). ' : ''}Reload LXD on every member, one at a time (instances keep running): ${RELOAD_LXD_COMMAND}. If that does not help, stop LXD on all members, ` +
+      `move database/global aside on the members that have no database role${spares.length === 0 ? '' : ` (${listTruncated(spares)})`}, and start LXD on all members. Then run`,
   }),
 };
 
-/** Enough voters run: what is missing is not they, but the way between them. */
+/** Formats the case where enough voters are running for a quorum but cannot communicate with each other. */
 function formatDisconnectedVoters(
   running: readonly string[],
   dialError: DialErrorKind | null,
   logLine: string | null,
 ): FindingText {
   const names = listTruncated(running);
-  const intro = `LXD's database needs a majority of its voters that talk to each other. Enough of them run, so nobody has to be started. `;
+  const intro = `The cluster database requires a majority of its voters to be in contact with each other. Enough voters are running, so no member needs to be started. `;
   if (dialError === null) {
     return {
-      title: `${names} ${inflect(running.length, 'runs', 'run')}, but ${inflect(running.length, 'has', 'have')} found no leader of the database`,
-      cause: `${intro}Their logs do not say what keeps them apart. Right after a start the search for a leader takes up to a minute.`,
-      act: `When it lasts longer than a minute, restart the daemons that search; instances go on: ${RELOAD_LXD_COMMAND} on ${names}. Then`,
+      title: `No database leader: ${names} ${inflect(running.length, 'is', 'are')} running but cannot find one`,
+      cause: `${intro}Their logs do not show why they cannot connect. Right after a start, finding a leader can take up to a minute.`,
+      act: `If this lasts longer than a minute, restart LXD on ${names} (instances keep running): ${RELOAD_LXD_COMMAND}. Then run`,
     };
   }
   const { symptom, action } = DIAL_ERROR_MESSAGES[dialError];
   return {
-    title: `${names} run, but ${symptom}${logLine === null ? '' : `: “${logLine}”`}`,
-    cause: `${intro}What each of them says of the others is in the evidence. Until that is mended nobody can read or change anything; running instances go on.`,
-    act: `${action}. Then`,
+    title: `No quorum: ${names} are running but ${symptom}${logLine === null ? '' : `: “${logLine}”`}`,
+    cause: `${intro}The evidence shows the connection errors that each member logs. Until they are fixed, nothing can be read or changed, but instances keep running.`,
+    act: `${action}. Then run`,
   };
 }
 
-/** LXD's documented way after the loss of a majority; the survivor does not serve, so nothing is stopped by stopping it. */
+/** LXD's documented procedure for recovering from quorum loss. The survivor is not online, so stopping its daemon adds no downtime. */
 function formatQuorumLossRecovery(survivor: string, lost: readonly string[]): string {
   const remove = lost.map((member) => `lxc cluster remove ${member} --force`).join(' && ');
   return (
-    `on ${survivor} stop LXD without touching its instances (sudo systemctl stop snap.lxd.daemon.unix.socket; echo crashed | sudo tee /var/snap/lxd/common/state; ` +
+    `on ${survivor}, stop LXD without stopping its instances (sudo systemctl stop snap.lxd.daemon.unix.socket; echo crashed | sudo tee /var/snap/lxd/common/state; ` +
     `sudo systemctl stop --no-block snap.lxd.daemon; sudo kill -9 $(cat /var/snap/lxd/common/lxd.pid)), run sudo /snap/bin/lxd cluster recover-from-quorum-loss, ` +
-    `start it (sudo systemctl start --no-block snap.lxd.daemon.unix.socket snap.lxd.daemon)${remove === '' ? '' : `, then ${remove}`}`
+    `start LXD (sudo systemctl start --no-block snap.lxd.daemon.unix.socket snap.lxd.daemon)${remove === '' ? '' : `, and run ${remove}`}`
   );
 }

@@ -1,4 +1,4 @@
-/** A schema that a member's LXD does not know, which no change of recorded numbers can repair. */
+/** Messages for findings about a database schema that a member's LXD does not support. Changing recorded counts cannot fix these. */
 import { listTruncated, inflect } from '../grammar.ts';
 import type { FindingMessages } from './types.ts';
 
@@ -7,31 +7,31 @@ export const SCHEMA_FINDING_MESSAGES: FindingMessages<'schema-newer' | 'schema-i
     const names = listTruncated(members);
     const count = members.length;
     return {
-      title: `The database has ${schema === null ? 'a newer schema' : `schema ${schema}`}, which the LXD on ${names} does not know`,
+      title: `${schema === null ? 'The database schema' : `Database schema ${schema}`} is too new for LXD on ${names}`,
       cause:
-        `A newer LXD has written this schema into the database, and that can't be undone. ` +
-        `An LXD that does not know the schema refuses to start: ${names} ${inflect(count, 'fails', 'fail')} at ${inflect(count, 'its', 'their')} next restart, or ${inflect(count, 'fails', 'fail')} already. ` +
-        `Changing numbers in the database would not help and could damage it. ` +
-        `The only way is forward: the LXD that made this schema, or a newer one, on every member.`,
-      act: 'Find a version that knows the schema',
+        `A newer LXD has migrated the cluster database to this schema, and the migration cannot be undone. ` +
+        `LXD refuses to start on a schema that it does not support, so ${names} will fail on ${inflect(count, 'its', 'their')} next restart, if ${inflect(count, 'it is', 'they are')} not failing already. ` +
+        `Changing the recorded versions would not help and could damage the database. ` +
+        `The only fix is to upgrade every member to the LXD version that created this schema, or a newer one.`,
+      act: 'Find a version that supports the schema',
     };
   },
 
   'schema-inconsistent': ({ members }) => ({
-    title: `Schema and number of API extensions contradict each other on ${listTruncated(members)}: tracks were mixed`,
+    title: `Mixed snap tracks: schema and API extension count conflict on ${listTruncated(members)}`,
     cause:
-      `One member has the newer database schema and another one more API extensions, which happens when members come from different tracks, such as 5.0 and 5.4. ` +
-      `LXD can't tell who is ahead and refuses to start, in every release. ` +
-      `On a restart ${listTruncated(members)} ${inflect(members.length, 'fails', 'fail')}. No change of a number in the database can repair this: all members must move forward to one version of one track.`,
-    act: 'See which member comes from which track',
+      `One member has the newer database schema while another has more API extensions, which happens when members are on different tracks, such as 5.0 and 5.4. ` +
+      `No LXD release can tell which member is ahead in this state, so it refuses to start. ` +
+      `${listTruncated(members)} will fail on restart. Editing the database cannot fix this: all members must be upgraded to the same version on the same track.`,
+    act: 'See which track each member is on',
   }),
 
   'local-schema-newer': ({ members }) => ({
-    title: `The local database of ${listTruncated(members)} is newer than its LXD`,
+    title: `The local database on ${listTruncated(members)} is too new for the installed LXD`,
     cause:
-      `Each member keeps a small database of its own beside the cluster's, and a newer LXD has converted the one on ${listTruncated(members)}. ` +
-      `The installed LXD refuses to open it, at every restart. ` +
-      `The cluster's table has nothing to do with it, so a change there does not help. The member needs the newer LXD again.`,
-    act: 'Find a newer version that fits',
+      `A newer LXD has migrated the local database on ${listTruncated(members)}, which each member keeps in addition to the cluster database. ` +
+      `The installed LXD refuses to open it on every start. ` +
+      `The nodes table is not involved, so changing it would not help. The member needs the newer LXD again.`,
+    act: 'Find a newer version that is compatible',
   }),
 };

@@ -1,4 +1,4 @@
-/** What snapd does to LXD, or may do. */
+/** Messages for findings about snapd: refreshes, holds, channels and snap store access. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { formatDuration } from '../time.ts';
 import { listTruncated, joinSentences, inflect } from '../grammar.ts';
@@ -21,34 +21,34 @@ export const SNAP_FINDING_MESSAGES: FindingMessages<SnapFindingKind> = {
       case 'halted': {
         const since =
           says.forMs !== null
-            ? `, for ${formatDuration(says.forMs)}`
+            ? ` for ${formatDuration(says.forMs)}`
             : says.since === null
               ? ''
-              : `, since ${says.since}`;
+              : ` since ${says.since}`;
         return {
-          title: `snapd has stopped LXD on ${names} in the middle of a refresh${since}`,
+          title: `A snap refresh has kept LXD stopped on ${names}${since}`,
           cause:
-            `snapd stops LXD, copies its data and starts the new revision; on ${names} it is between the two. Instances go on, the API is away. ` +
-            `That takes a minute, a large data directory some more. When the change does not move, LXD stays down until somebody ends it. ` +
-            `Nothing is changed by Lockstep until it has ended.`,
-          act: `See whether it moves: snap change ${says.change}. When it does not, on ${names}: sudo snap abort ${says.change}, or sudo systemctl restart snapd. Then`,
+            `snapd has stopped LXD on ${names} to copy its data and has not started the new revision yet. The API is down there, but instances keep running. ` +
+            `This normally takes a minute, or longer with a large data directory. If the snap change is stuck, LXD stays down until you abort it. ` +
+            `Lockstep makes no changes until the refresh has finished.`,
+          act: `Check whether the refresh is making progress: snap change ${says.change}. If it is not, run sudo snap abort ${says.change} or sudo systemctl restart snapd on ${names}. Then run`,
         };
       }
       case 'stuck':
         return {
-          title: `snapd has been at a change of LXD on ${names} for ${formatDuration(says.forMs)} and does not end it (change ${says.change})`,
+          title: `Snap change ${says.change} of LXD on ${names} is stuck after ${formatDuration(says.forMs)}`,
           cause:
-            `A refresh takes minutes, and this one hangs: a download that does not move, a store that does not answer, or a process that can't be ended. ` +
-            `While it is there snapd takes no other change of LXD on ${names}, and Lockstep changes nothing.`,
-          act: `On ${names} see where it hangs: snap change ${says.change}. End it with sudo snap abort ${says.change}; if it stays, sudo systemctl restart snapd. Then`,
+            `A refresh normally takes minutes, so this one is hung. Possible causes are a stalled download, an unresponsive snap store or an unkillable process. ` +
+            `Until it ends, snapd accepts no other change to LXD on ${names} and Lockstep makes no changes.`,
+          act: `On ${names}, find the stuck task: snap change ${says.change}. Abort it with sudo snap abort ${says.change}, or with sudo systemctl restart snapd if that does not work. Then run`,
         };
       case 'moving':
         return {
-          title: `snapd is ${says.isUndoing ? 'putting the LXD of before back' : 'changing LXD'} on ${names} right now`,
+          title: `snapd is ${says.isUndoing ? 'reverting LXD to the previous revision' : 'changing the LXD snap'} on ${names}`,
           cause:
-            `A change of the snap is under way on ${names}, so what was read may be old in a moment, and the daemon may be restarted by it. ` +
-            `Nothing is changed by Lockstep until it has ended.`,
-          act: 'Wait for its end, then',
+            `A snap change is in progress on ${names}, so the daemon may restart and these results may soon be out of date. ` +
+            `Lockstep makes no changes until it has finished.`,
+          act: 'Wait for the snap change to finish. Then run',
         };
       default:
         return assertNever(says);
@@ -56,63 +56,64 @@ export const SNAP_FINDING_MESSAGES: FindingMessages<SnapFindingKind> = {
   },
 
   'refresh-blocked-by-lxd': ({ members }) => ({
-    title: `A change of the snap on ${listTruncated(members)} can't end, because LXD does not come up there`,
+    title: `A snap change on ${listTruncated(members)} cannot finish because LXD is not starting`,
     cause:
-      `snapd waits for LXD to become ready before it finishes its change, and LXD on ${listTruncated(members)} does not become ready. ` +
-      `The change is a symptom: it ends by itself when the members are in step again. ` +
-      `Until then snapd refuses other changes of LXD there.`,
-    act: 'Settle the finding that keeps LXD from coming up',
+      `snapd cannot finish its change until LXD is ready, and LXD on ${listTruncated(members)} is not becoming ready. ` +
+      `The blocked change is only a symptom, and will finish on its own once the members' versions are consistent. ` +
+      `Until then, snapd rejects other changes to LXD there.`,
+    act: 'Resolve the finding that keeps LXD from starting',
   }),
 
   'refresh-failed': ({ members, says: { change, agoMs } }) => ({
-    title: `The last refresh of LXD on ${listTruncated(members)} failed, and snapd put back what was there before (change ${change})`,
+    title: `The last LXD refresh on ${listTruncated(members)} failed and was reverted (snap change ${change})`,
     cause:
-      `It ended with an error${agoMs === null ? '' : ` ${formatDuration(agoMs)} ago`}. ` +
-      `The same refresh can fail in the same way, so find out why before it is asked for again.`,
-    act: `On ${listTruncated(members)} see which task failed: snap change ${change}. Then`,
+      `The refresh ended with an error${agoMs === null ? '' : ` ${formatDuration(agoMs)} ago`}, and snapd restored the previous state. ` +
+      `It may fail the same way again, so find the cause before you retry.`,
+    act: `On ${listTruncated(members)}, find the task that failed: snap change ${change}. Then run`,
   }),
 
   'reboot-due': ({ members }) => ({
-    title: `snapd waits for a reboot of ${listTruncated(members)}`,
+    title: `snapd is waiting for a reboot of ${listTruncated(members)}`,
     cause:
-      `A change of snaps is done on ${listTruncated(members)} and takes effect with the next boot; a new kernel is the usual reason. ` +
-      `LXD is not held up by it, and neither is a recovery. A reboot ${inflect(members.length, 'stops its instances', 'stops their instances')}.`,
-    act: 'Reboot one host after the other, when it suits; after each one',
+      `A snap change on ${listTruncated(members)} takes effect at the next boot, usually because it installed a new kernel. ` +
+      `This does not block LXD or a recovery. A reboot stops the instances on ${inflect(members.length, 'that member', 'those members')}.`,
+    act: 'Reboot one host at a time when convenient. After each reboot, run',
   }),
 
   'channel-differs': ({ members, says: { channel, home } }) => ({
-    title: `${listTruncated(members)} ${inflect(members.length, 'follows', 'follow')} ${channel}, the others ${home}`,
+    title: `Channel mismatch: ${listTruncated(members)} ${inflect(members.length, 'tracks', 'track')} ${channel}, the others track ${home}`,
     cause:
-      `The next refresh takes ${listTruncated(members)} to a release of another track, with another database schema: no way leads back from that, ` +
-      `and ${inflect(members.length, 'it waits', 'they wait')} for members that can't follow. ` +
-      `A hold does not prevent it, since LXD refreshes a member by itself when another one is ahead.`,
-    act: `Before any refresh, on ${listTruncated(members)}: sudo snap switch lxd --channel=${home} (it changes nothing that runs). Then`,
+      `The next refresh will move ${listTruncated(members)} to another track with a different database schema, which cannot be rolled back. ` +
+      `${inflect(members.length, 'It', 'They')} will then wait for members that cannot follow. ` +
+      `A hold does not prevent this, because LXD refreshes a member automatically when another member is ahead.`,
+    act: `Before any refresh, switch the channel on ${listTruncated(members)} (this restarts nothing): sudo snap switch lxd --channel=${home}. Then run`,
   }),
 
   'channel-mismatch': ({ members, says: { channel, release, track } }) => ({
     title: `${listTruncated(members)} ${inflect(members.length, 'runs', 'run')} LXD ${release} but ${inflect(members.length, 'tracks', 'track')} ${channel}`,
     cause:
-      `The installed LXD is not from the tracked channel, so snapd's next refresh replaces it with a release of another series. ` +
-      `A lower series cannot open the database, and a higher one cannot be rolled back.`,
-    act: `On ${listTruncated(members)} run sudo snap switch lxd --channel=${track}/stable (it restarts nothing). Then`,
+      `The installed LXD is not from the tracked channel, so the next snap refresh will replace it with a release from another series. ` +
+      `An older series cannot open the database, and a newer one cannot be rolled back.`,
+    act: `Switch the channel on ${listTruncated(members)} (this restarts nothing): sudo snap switch lxd --channel=${track}/stable. Then run`,
   }),
 
   'store-closed': ({ members, says: { opensAt, isOverdue } }) => {
-    const blockedTitle = `The snap store is closed on ${listTruncated(members)}`;
-    const effect = 'While store.access is offline, snapd refreshes no snap on the host, and LXD cannot refresh itself.';
-    const unblockStep = `on ${listTruncated(members)}: sudo snap unset system store.access. Then`;
+    const blockedTitle = `Snap store access is blocked on ${listTruncated(members)}`;
+    const effect =
+      'While store.access is set to offline, snapd does not refresh any snap on the host, and LXD cannot refresh itself.';
+    const unblockStep = `on ${listTruncated(members)}: sudo snap unset system store.access. Then run`;
     if (opensAt === null) {
       return {
         title: blockedTitle,
-        cause: `${effect} No Lockstep timer will reopen it: it was closed on purpose, or by an interrupted upgrade of Lockstep 0.1.1.`,
-        act: `If that is not intended, run ${unblockStep}`,
+        cause: `${effect} No Lockstep timer will unblock it: access was blocked either deliberately or by an interrupted upgrade run with Lockstep 0.1.1.`,
+        act: `If this is not intended, unblock it ${unblockStep}`,
       };
     }
     const time = `${new Date(opensAt).toISOString().slice(11, 16)} UTC`;
     return {
-      title: isOverdue ? `${blockedTitle} and should have reopened at ${time}` : `${blockedTitle} until ${time}`,
-      cause: `${effect} An upgrade closed it, and lockstep-store.timer ${isOverdue ? 'has failed to reopen it' : 'reopens it, also after a reboot'}.`,
-      act: isOverdue ? `Run ${unblockStep}` : `Finish or roll back the upgrade before ${time}. Then`,
+      title: isOverdue ? `${blockedTitle} and should have been unblocked at ${time}` : `${blockedTitle} until ${time}`,
+      cause: `${effect} An upgrade blocked access, and lockstep-store.timer ${isOverdue ? 'has failed to unblock it' : 'will unblock it, even after a reboot'}.`,
+      act: isOverdue ? `Unblock it ${unblockStep}` : `Finish or roll back the upgrade before ${time}. Then run`,
     };
   },
 
@@ -121,24 +122,24 @@ export const SNAP_FINDING_MESSAGES: FindingMessages<SnapFindingKind> = {
     if (says.of === 'for-now') {
       const end = `${new Date(says.until).toISOString().slice(0, 16).replace('T', ' ')}Z`;
       return {
-        title: `Refreshes of LXD on ${names} are held only until ${end}`,
+        title: `The hold on LXD refreshes on ${names} expires at ${end}`,
         cause:
-          `The hold has a time limit. After it snapd may give ${names} another LXD at any moment, ` +
-          `and the cluster is out of step until all members have it. A hold without an end lets you choose the moment.`,
-        act: `Hold them without an end on ${names} (sudo snap refresh --hold lxd), and before the next refresh ask what it would do`,
+          `Once the hold expires, snapd may refresh LXD on ${names} at any time, ` +
+          `causing version skew until all members have the same version. An indefinite hold lets you choose when to upgrade.`,
+        act: `Hold refreshes indefinitely on ${names} (sudo snap refresh --hold lxd). Before the next refresh, check what it would do`,
       };
     }
     const count = members.length;
     return {
-      title: `Refreshes of LXD are not held on ${names}: snapd may change it at any time`,
+      title: `LXD refreshes are not held on ${names}: snapd may update LXD at any time`,
       cause: joinSentences(
-        `Automatic refreshes of the snap are not held on ${names}.`,
-        `${inflect(count, 'It', 'Each')} can get another LXD at ${inflect(count, 'any', 'its own')} moment, and the cluster is out of step until all have it.`,
+        `Automatic refreshes of the LXD snap are not held on ${names}.`,
+        `${inflect(count, 'That member can be refreshed at any time', 'Each member can be refreshed at a different time')}, causing version skew until all members have the same version.`,
         says.allServe
-          ? `Nothing is wrong now; a hold on all members keeps it so until you choose the moment.`
-          : `During a repair that would change the ground under it.`,
+          ? `Nothing is wrong yet, and a hold on all members lets you choose when to upgrade.`
+          : `A refresh during a recovery would change the versions that the recovery relies on.`,
       ),
-      act: `Hold them on ${names} (sudo snap refresh --hold lxd), and before the next refresh ask what it would do`,
+      act: `Hold refreshes on ${names} (sudo snap refresh --hold lxd). Before the next refresh, check what it would do`,
     };
   },
 };

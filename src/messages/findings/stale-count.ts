@@ -1,4 +1,4 @@
-/** The database records counts that no binary has any more. */
+/** Messages for findings where the cluster database records a higher API extension count than any installed LXD has. */
 import { formatBuild, formatCounts, listTruncated, inflect } from '../grammar.ts';
 import type { FindingMessages } from './types.ts';
 
@@ -9,55 +9,55 @@ export const STALE_COUNT_FINDING_MESSAGES: FindingMessages<
     const recordedCounts = formatCounts(recorded);
     if (isBesides) {
       return {
-        title: `Besides, the database records ${recordedCounts} API extensions where the members have ${extensions}`,
+        title: `Version skew (secondary issue): the members have ${extensions} API extensions, but the database records ${recordedCounts}`,
         cause:
-          `All members were moved to an LXD with fewer API extensions, and the database remembers the higher number. ` +
-          `That is not why LXD fails now: its log names another cause. ` +
-          `It is the next thing in the way once that cause is gone, and then it can be corrected.`,
-        act: 'Settle first why LXD fails, then',
+          `All members were downgraded to an LXD with fewer API extensions, but the cluster database still records the higher count. ` +
+          `This is not why LXD is failing now: its log shows a different cause. ` +
+          `Once that cause is fixed, the stale count will block startup and can then be corrected.`,
+        act: 'Fix the current startup failure first. Then run',
       };
     }
     return {
-      title: `Every member runs ${formatBuild(runs)}, but the database still records ${recordedCounts}`,
+      title: `Version skew after a downgrade: all members run ${formatBuild(runs)}, but the database expects ${recordedCounts}`,
       cause:
-        `All members were moved to an LXD with fewer API extensions, and the database remembers the higher number. ` +
-        `When a member starts, it sees ${inflect(rows, 'a row', 'rows')} with ${recordedCounts}, thinks it is outdated, undoes its own correction and exits. ` +
-        `So every restart of every member fails in the same way, and none can repair the table for the others. ` +
-        `No data is lost and running instances are not touched by this; the LXD API is down until the recorded number is lowered to ${extensions}.`,
-      act: 'Lower the recorded number with a guarded statement, after an approval',
+        `All members were downgraded to an LXD with fewer API extensions, but the cluster database still records the higher count. ` +
+        `At startup, each member finds ${inflect(rows, 'a row', 'rows')} with ${recordedCounts} API extensions in the nodes table, considers itself outdated, rolls back the update of its own row and exits. ` +
+        `Every restart therefore fails the same way, and no member can correct the table for the others. ` +
+        `No data is lost and running instances are not affected, but the LXD API is down until the recorded count is lowered to ${extensions}.`,
+      act: 'Lower the recorded API extension count with a guarded SQL update (requires approval)',
     };
   },
 
   'stale-counter-while-serving': ({ members, says: { serving, extensions, recorded, rows } }) => ({
-    title: `${listTruncated(serving)} ${inflect(serving.length, 'serves', 'serve')} with ${extensions} API extensions, but the database records ${formatCounts(recorded)} for others`,
+    title: `Version skew: ${listTruncated(serving)} ${inflect(serving.length, 'is', 'are')} online with ${extensions} API extensions, but the database records ${formatCounts(recorded)} for other members`,
     cause:
-      `Every member has the same LXD, yet the database records a higher number of API extensions in ${inflect(rows, 'one row', `${rows} rows`)}. ` +
-      `${listTruncated(members)} can't start: ${inflect(members.length, 'it', 'each')} sees the higher row, thinks it is outdated and exits. ` +
-      `${listTruncated(serving)} would fail in the same way at the next restart, so do not restart anything now. ` +
-      `Since somebody serves, the rows can be corrected in the live database.`,
-    act: 'Correct the rows through a serving member, after an approval',
+      `All members have the same LXD version, but ${inflect(rows, 'one row in the nodes table records', `${rows} rows in the nodes table record`)} a higher API extension count. ` +
+      `${listTruncated(members)} cannot start: ${inflect(members.length, 'it', 'each')} finds the higher count, considers itself outdated and exits. ` +
+      `Do not restart anything now, because ${listTruncated(serving)} would fail the same way. ` +
+      `As long as a member is online, the rows can be corrected in the live database.`,
+    act: 'Correct the recorded counts through an online member (requires approval)',
   }),
 
   'self-healing-version': ({ members, says }) => {
     if (says.of === 'some') {
       return {
-        title: `${listTruncated(members)} ${inflect(members.length, 'waits', 'wait')} for the same LXD everywhere and will come up without a change to the database`,
+        title: `Version skew: ${listTruncated(members)} ${inflect(members.length, 'is', 'are')} waiting until all members have the same LXD version`,
         cause:
-          `From 5.21.4 and 6.4 on, a member whose version differs from another one's does not fail: it waits and looks again every minute. ` +
-          `As soon as all members have the same LXD, it comes up by itself. Changing the database would not help.`,
-        act: 'Bring all members to one version',
+          `Since LXD 5.21.4 and 6.4, a member whose version differs from the others waits and rechecks every minute instead of failing. ` +
+          `It comes online automatically once all members have the same version. Changing the database is not needed and would not help.`,
+        act: 'Put all members on the same version',
       };
     }
     const { runs, recorded, stopped, isReset } = says;
     const reset = isReset ? 'sudo systemctl reset-failed snap.lxd.daemon.service && ' : '';
-    const start = `Start LXD on ${listTruncated(stopped)} (${reset}sudo systemctl start --no-block snap.lxd.daemon.unix.socket snap.lxd.daemon.service), wait a minute`;
+    const start = `Start LXD on ${listTruncated(stopped)} (${reset}sudo systemctl start --no-block snap.lxd.daemon.unix.socket snap.lxd.daemon.service) and wait a minute`;
     return {
-      title: `Every member runs ${formatBuild(runs)}, which corrects the recorded ${formatCounts(recorded)} by itself`,
+      title: `Temporary version skew: all members run ${formatBuild(runs)}, which corrects the recorded count of ${formatCounts(recorded)} itself`,
       cause:
-        `The database records more API extensions than the installed LXD has, but this LXD does not fail on that: a starting member writes its own row and waits for the others. ` +
-        `When the last member has started, all of them come up within a minute. ` +
-        `No change to the database is needed; a member that stays down keeps the others waiting.`,
-      act: `${stopped.length === 0 ? 'Wait a minute' : start}, then look again`,
+        `The cluster database records more API extensions than the installed LXD has, but this version tolerates that: each member updates its own row at startup and waits for the others. ` +
+        `All members come online within a minute after the last one has started. ` +
+        `The database does not need to be changed, but a member that stays down keeps the others waiting.`,
+      act: `${stopped.length === 0 ? 'Wait a minute' : start}. Then run`,
     };
   },
 };

@@ -1,113 +1,114 @@
-/** What a known line of a failed start means, and what to do, where versions have nothing to do with it. */
+/** Explanations and fixes for known LXD startup errors that are unrelated to version skew. */
 import type { FailureLine } from '../../domain/message-params/finding-params.ts';
 
 interface StartupErrorText {
-  /** A clause after "Every start of LXD fails on m1:". */
+  /** A clause that completes "LXD fails to start on m1:". */
   readonly reason: string;
-  /** What a person does on the host; ends before "then". */
+  /** What the operator should do on the host, without a final period. */
   readonly action: string;
 }
 
-const BACK_UP_FIRST = 'Before anything else copy /var/snap/lxd/common/lxd/database on that member';
+const BACK_UP_FIRST = 'First back up /var/snap/lxd/common/lxd/database on that member';
 
 const STARTUP_ERRORS: Readonly<Record<string, StartupErrorText>> = {
   patch_sql_failed: {
-    reason: 'a patch file in its database directory holds SQL that fails',
-    action: 'Correct the file that the line names, or move it away',
+    reason: 'a patch file in its database directory contains SQL that fails',
+    action: 'Fix or move the file named in the error',
   },
   patch_apply_failed: {
-    reason: 'one of its own built-in updates fails',
-    action: `${BACK_UP_FIRST}. Put right what the line names`,
+    reason: 'one of its built-in patches fails',
+    action: `${BACK_UP_FIRST}. Fix the problem named in the error`,
   },
   local_buckets: {
-    reason: 'this release refuses storage buckets on local storage',
-    action: 'Go back to the release before, and move the buckets',
+    reason: 'this release does not support storage buckets on local storage',
+    action: 'Go back to the previous release and move the buckets',
   },
   upgrade_path: {
     reason: 'its database is too old for this release',
-    action: 'Install LXD 4.0 first, and go up from there',
+    action: 'Install LXD 4.0 first and upgrade from there',
   },
   recovery_patch_conflict: {
-    reason: 'a patch file and a recovery tarball lie side by side',
-    action: 'Keep the one that belongs to the recovery that was begun last',
+    reason: 'both a patch file and a recovery tarball are present',
+    action: 'Keep only the file that belongs to the most recent recovery',
   },
   schema_update_failed: {
     reason:
-      'the conversion of the database to its own schema fails, and is rolled back each time. ' +
-      'Data that the conversion does not expect does that',
-    action: `${BACK_UP_FIRST}. Look the message up among LXD's issues, where such data has a known correction`,
+      'the database schema migration fails and is rolled back on every attempt. ' +
+      'This happens when the database contains data that the migration does not expect',
+    action: `${BACK_UP_FIRST}. Search LXD's issue tracker for the error to find the known fix for that data`,
   },
   tool_missing: {
     reason:
-      'a program that its storage needs is missing, or does not fit the kernel that runs. ' +
-      'With ZFS the version of the tools must fit that of the kernel module',
-    action: 'Make storage tool and kernel fit: look at `zfs version` and `uname -r`, update or reboot the host',
+      'a required storage tool is missing or incompatible with the running kernel. ' +
+      'The ZFS tools must match the version of the ZFS kernel module',
+    action: 'Compare `zfs version` with `uname -r`, and update or reboot the host so that the tools match the kernel',
   },
   bind_failed: {
     reason:
-      'it can’t listen on its own address: the network was not up yet, the address has gone, or something else listens there',
-    action: 'See that the host has that address (ip address) and that nothing else listens there (ss -ltnp)',
+      'it cannot bind to its address, because the network was not up yet, the address is gone or another process is using it',
+    action: 'Check that the host has that address (ip address) and that no other process is listening on it (ss -ltnp)',
   },
   aborted: {
     reason:
-      'the process ends itself, because it meets a state that it takes for impossible. Its database engine does that on files that it can’t read as they are',
-    action: `${BACK_UP_FIRST}. Take no other member to this release. Look the message up among LXD's issues`,
+      'the process aborts on an unexpected internal state. The database engine does this when it cannot read its files',
+    action: `${BACK_UP_FIRST}. Do not install this release on any other member. Search LXD's issue tracker for the error`,
   },
   confined: {
     reason:
-      'snapd’s launcher fails before it runs LXD itself. After a refresh an AppArmor profile or a mount namespace is missing or outdated',
+      'the snapd launcher fails before it runs LXD. An AppArmor profile or a mount namespace is missing or outdated after a refresh',
     action:
-      'Load the profiles again and restart snapd: sudo systemctl restart snapd.apparmor.service snapd.service. If it stays so, reboot the host',
+      'Reload the AppArmor profiles and restart snapd: sudo systemctl restart snapd.apparmor.service snapd.service. If that does not help, reboot the host',
   },
   base_missing: {
-    reason: 'the base snap that LXD runs on is not there, so LXD itself is never run',
-    action: 'Install the base that the line names, with sudo snap install',
+    reason: 'the base snap that LXD requires is not installed, so LXD is never launched',
+    action: 'Install the base snap named in the error with sudo snap install',
   },
   already_running: {
-    reason: 'another LXD answers there already: an old process that did not end, or the LXD of another package',
+    reason:
+      'another LXD is already running there, either an old process that did not exit or an LXD from another package',
     action:
-      'Look which one it is (ps -C lxd -o pid,lstart,args). Its instances may be running, so end nothing before you know',
+      'Identify the other process (ps -C lxd -o pid,lstart,args). It may have running instances, so do not kill it until you know what it is',
   },
   out_of_memory: {
-    reason: 'the host has no memory left, and its kernel ends the process',
-    action: 'See what takes the memory (free -h, systemd-cgtop), and make room',
+    reason: 'the host is out of memory and the kernel kills the process',
+    action: 'Find out what is using the memory (free -h, systemd-cgtop) and free some',
   },
   illegal_instruction: {
-    reason: 'this build uses an instruction that the processor of that host does not have',
+    reason: 'this build uses an instruction that the CPU of that host does not support',
     action:
-      'Compare the processor with that of the other members (lscpu). Take no member with the same one to this release',
+      'Compare its CPU with those of the other members (lscpu). Do not install this release on any member with the same CPU',
   },
   not_spawned: {
-    reason: 'systemd can’t run snapd’s launcher, so LXD itself is never reached',
-    action: 'See that snapd is installed there and whole (snap version)',
+    reason: 'systemd cannot run the snapd launcher, so LXD is never launched',
+    action: 'Check that snapd is installed and working there (snap version)',
   },
   database_locked: {
     reason:
-      'somebody else was writing to its database. Of members that start together one can lose that race, and its next start gets through',
+      'its database was locked by another writer. When members start at the same time, one can lose this race and then succeed on its next start',
     action:
-      'Look again in a minute. If it stays so, see who has the database open (sudo lsof +D /var/snap/lxd/common/lxd/database)',
+      'Check again in a minute. If the error persists, find out which process has the database open (sudo lsof +D /var/snap/lxd/common/lxd/database)',
   },
   engine_error: {
-    reason: 'its database engine gives the transaction up. Versions are not compared at all at that point',
+    reason: 'its database engine aborts the transaction before any versions are compared',
     action:
-      'Look at the disk and at the leader of the database: a leader that restarts does this once, a damaged file each time',
+      'Check the disk and the database leader: a leader restart causes this error once, while a corrupt file causes it every time',
   },
   no_space: {
     reason: 'the disk is full',
-    action: 'Free space where /var/snap/lxd/common lies',
+    action: 'Free up space on the filesystem that contains /var/snap/lxd/common',
   },
 };
 
 const UNKNOWN_ERROR: StartupErrorText = {
   reason:
-    'the line above is the innermost error of its newest start. Lockstep does not know it, and it says nothing of versions',
-  action: 'Put right what that line names',
+    'the quoted line is the innermost error from its latest start. Lockstep does not recognize this error, and it does not mention versions',
+  action: 'Fix the problem named in the error',
 };
 
-/** Only ZFS has to fit the kernel. */
+/** For a missing storage tool other than ZFS. Only the ZFS tools must match the kernel. */
 const MISSING_TOOL_ERROR: StartupErrorText = {
-  reason: 'a program that its storage needs is missing',
-  action: 'Install the package that has it on that host',
+  reason: 'a required storage tool is missing',
+  action: 'Install the package that provides the tool on that host',
 };
 
 export function explainStartupError({ pattern, tool }: FailureLine): StartupErrorText {

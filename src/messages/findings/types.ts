@@ -1,16 +1,16 @@
-/** What the words of a finding are made of, and what they are. */
+/** Types shared by the finding message catalogs. */
 import type { FindingData } from '../../domain/message-params/finding-params.ts';
 
 export interface FindingText {
-  /** One line, no remote text except names that were checked. */
+  /** One short line, used as a card's first line and as the notification text. */
   readonly title: string;
-  /** What happened and what each member does on its next restart. Two to six sentences, for a tired reader. */
+  /** What happened and what each member will do on its next restart, in a few sentences. Cards show the first sentence on its own. */
   readonly cause: string;
-  /** What a person does next, without the command that follows and without a full stop. */
+  /** What the operator should do next. It has no final period, because ": COMMAND" is appended to it. */
   readonly act: string;
 }
 
-/** One function for each kind. */
+/** A message catalog with one formatter per finding kind. */
 export type FindingMessages<K extends FindingData['kind']> = {
   readonly [P in K]: (finding: FindingData<P>) => FindingText;
 };

@@ -1,4 +1,4 @@
-/** What members run and what the database records of it: in step, different, or about to be. */
+/** Messages for findings that compare the members' LXD versions with each other and with the cluster database. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { SELF_REFRESH_S } from '../../domain/diagnosis/snap.ts';
 import type { BuildGroup } from '../../domain/message-params/version-findings.ts';
@@ -6,8 +6,10 @@ import { formatBuild, formatChannels, listTruncated, joinSentences, inflect } fr
 import { FIND_OTHER_LXD_COMMAND } from './shell-commands.ts';
 import type { FindingMessages } from './types.ts';
 
-/** Groups named in a title. */
+/** Maximum number of version groups listed in a title. */
 const MAX_GROUPS_SHOWN = 4;
+/** In a larger cluster, a title counts the members of a large group, because their names would not fit on a card. */
+const MAX_NAMED_MEMBERS = 5;
 
 type VersionFindingKind =
   | 'in-step'
@@ -21,42 +23,40 @@ export const VERSION_FINDING_MESSAGES: FindingMessages<VersionFindingKind> = {
   'in-step': ({ members: { length: count }, says: { runs } }) => ({
     title:
       count === 1
-        ? `The only member runs ${formatBuild(runs)}, as recorded`
-        : `All ${count} members run ${formatBuild(runs)}, as recorded`,
+        ? `Healthy: the only member runs ${formatBuild(runs)}`
+        : `Healthy: all ${count} members run ${formatBuild(runs)}`,
     cause:
-      `Every member serves, has the same LXD, and the database records what each of them runs. ` +
-      `A restart of any member brings it back without waiting for others.`,
-    act: 'Before the next refresh ask what it would do',
+      `All members are online and run the same LXD version, which matches the cluster database. ` +
+      `Any member can restart without waiting for the others.`,
+    act: 'Before the next refresh, check what it would do',
   }),
 
   'mixed-binaries': ({ members, says }) => {
     const { groups, lower, lowerWait, higher, recorded, replaced, shortest } = says;
     const count = lower.length;
-    const fails = lowerWait
-      ? `${inflect(count, 'waits', 'wait')} without serving`
-      : `${inflect(count, 'exits and is', 'exit and are')} restarted over and over`;
+    const fails = lowerWait ? 'wait without coming online' : 'crash-loop';
     const equalCountsNote =
       replaced.length === 0
-        ? `Their numbers of extensions are equal, but their database schemas are not.`
-        : `What runs now counts the same on all of them; the next restart of ${listTruncated(replaced)} brings up the installed LXD, and then the numbers differ.`;
+        ? `Their API extension counts are equal, but their database schemas differ.`
+        : `The running daemons all have the same count, but the counts will differ once ${listTruncated(replaced)} ${inflect(replaced.length, 'restarts', 'restart')} with the installed version.`;
     const newerMembersNote =
       recorded === null
-        ? `A higher member that restarts while a lower row is in the table (${listTruncated(higher)}) waits for the others.`
-        : `The database records ${recorded}, more than any of them has, so ${listTruncated(higher)} can't start either.`;
+        ? `If a member with the newer version (${listTruncated(higher)}) restarts while the nodes table has a lower count, it will wait for the others.`
+        : `The cluster database records ${recorded} API extensions, more than any member has, so ${listTruncated(higher)} cannot start either.`;
     return {
-      title: `Members run different LXDs: ${formatVersionGroups(groups)}`,
+      title: `Version skew: ${formatVersionGroups(groups)}`,
       cause: joinSentences(
-        `The members do not have the same LXD, and LXD only starts when all of them count the same API extensions.`,
+        `The members have different LXD versions, and LXD starts only when all members have the same API extension count.`,
         count === 0
           ? equalCountsNote
-          : `On ${inflect(count, 'its', 'their')} next restart ${listTruncated(lower)} (lower) ${inflect(count, 'finds itself', 'find themselves')} behind and ${fails}.`,
+          : `${listTruncated(lower)} ${inflect(count, 'has', 'have')} an older version and will ${fails} after ${inflect(count, 'its', 'their')} next restart.`,
         count === 0 ? null : newerMembersNote,
-        `A change to the database would only move the failure to the other side: the binaries must be made equal first.`,
+        `Changing the database would only move the failure to the other members, so the installed versions must match first.`,
         shortest === null
           ? null
-          : `${shortest.isForward ? 'Rolling forward' : 'Bringing'} ${listTruncated(members)} to ${formatBuild(shortest.build)} is the shortest way; no SQL is needed.`,
+          : `The quickest fix is to ${shortest.isForward ? 'upgrade' : 'switch'} ${listTruncated(members)} to ${formatBuild(shortest.build)}, which requires no SQL.`,
       ),
-      act: 'Bring all members to one version, after an approval',
+      act: 'Put all members on the same version (requires approval)',
     };
   },
 
@@ -71,19 +71,19 @@ export const VERSION_FINDING_MESSAGES: FindingMessages<VersionFindingKind> = {
         const refreshingCount = refreshing.length;
         return {
           title:
-            `${names} ${inflect(count, 'is', 'are')} ahead with ${ahead} and ${inflect(count, 'waits', 'wait')} for ${others}` +
+            `Incomplete upgrade: ${names} ${inflect(count, 'has', 'have')} ${ahead} and ${inflect(count, 'is', 'are')} waiting for ${others}` +
             (refreshingCount === 0
               ? ''
               : `; ${listTruncated(refreshing)} may refresh ${inflect(refreshingCount, 'itself', 'themselves')} within ${SELF_REFRESH_S} s`),
           cause: joinSentences(
-            `${names} ${inflect(count, 'was', 'were')} upgraded and can't serve before every member counts the same API extensions.`,
-            `${inflect(count, 'Its', 'Their')} API hangs meanwhile, although the cluster may show ${inflect(count, 'it', 'them')} as online; running instances go on.`,
-            `${others}: on the next restart with the lower LXD ${inflect(behind.length, 'it finds', 'each finds')} the higher row and can't come up either.`,
+            `${names} ${inflect(count, 'was', 'were')} upgraded and cannot come online until all members have the same API extension count.`,
+            `Until then ${inflect(count, 'its', 'their')} API hangs, although LXD may list ${inflect(count, 'it', 'them')} as online. Instances keep running.`,
+            `If ${others} ${inflect(behind.length, 'restarts', 'restart')} on the older version, ${inflect(behind.length, 'it', 'they')} will find the higher recorded count and will not come online either.`,
             refreshingCount === 0
               ? null
-              : `If the head of ${formatChannels(channels)} is not the installed revision, LXD refreshes ${listTruncated(refreshing)} to it, even with a hold. ` +
-                  `If that is not ${ahead}, nobody serves after that.`,
-            `Finishing the upgrade on the others resolves this without a change to the database.`,
+              : `If the latest revision in ${formatChannels(channels)} is not the installed one, LXD will refresh ${listTruncated(refreshing)} to it, even with a hold. ` +
+                  `If that revision is not ${ahead}, no member will be online afterward.`,
+            `Finishing the upgrade on the remaining members fixes this without changing the database.`,
           ),
           act: `Finish the upgrade on ${others}`,
         };
@@ -93,14 +93,14 @@ export const VERSION_FINDING_MESSAGES: FindingMessages<VersionFindingKind> = {
         const migrationNote =
           schemas === null
             ? ''
-            : `, which converts the database from schema ${schemas.from ?? '?'} to ${schemas.to ?? '?'}`;
+            : ` and migrate the database from schema ${schemas.from ?? '?'} to ${schemas.to ?? '?'}`;
         return {
-          title: `${names} ${inflect(count, 'was', 'were')} put on another track: ${formatBuild(ahead)}, while ${listTruncated(others)} ${inflect(others.length, 'has', 'have')} ${formatBuild(home)}`,
+          title: `Track mismatch: ${names} ${inflect(count, 'was', 'were')} moved to ${formatBuild(ahead)}, while ${listTruncated(others)} ${inflect(others.length, 'has', 'have')} ${formatBuild(home)}`,
           cause:
-            `${names} ${inflect(count, 'waits', 'wait')} until all members have the same LXD; ${inflect(count, 'its', 'their')} API hangs meanwhile, running instances go on. ` +
-            `Don't take the others there: that is a change of track${migrationNote}, and no way leads back. ` +
-            `Put ${names} back instead. The database has not been converted, so nothing but the snap has to change.`,
-          act: `Put ${names} back to the LXD of the others, after an approval`,
+            `${names} ${inflect(count, 'is', 'are')} on a different track and waiting until all members have the same LXD version. ${inflect(count, 'Its', 'Their')} API hangs until then, but instances keep running. ` +
+            `Do not move the other members to that version: that would change their track${migrationNote}, which cannot be undone. ` +
+            `Roll ${names} back instead. The database has not been migrated, so only the snap has to change.`,
+          act: `Roll ${names} back to the version of the other members (requires approval)`,
         };
       }
       case 'failing': {
@@ -109,22 +109,20 @@ export const VERSION_FINDING_MESSAGES: FindingMessages<VersionFindingKind> = {
         const otherCount = others.length;
         return {
           title:
-            `${names} ${inflect(count, 'waits', 'wait')} for ${otherNames}, which ${inflect(otherCount, 'has', 'have')} the same LXD and ` +
+            `${names} ${inflect(count, 'is', 'are')} waiting for ${otherNames}, which ${inflect(otherCount, 'has', 'have')} the same LXD version but ` +
             (areStopped
               ? `${inflect(otherCount, 'is', 'are')} stopped`
-              : `${inflect(otherCount, 'does', 'do')} not come up`),
+              : `${inflect(otherCount, 'fails', 'fail')} to start`),
           cause: joinSentences(
-            `Every member has the new LXD already, so there is nothing left to refresh.`,
-            `A member serves only when all have recorded the same version, and ${
+            `All members already have the new LXD version, so there is nothing left to refresh.`,
+            `A member comes online only after all members have recorded the same version, and ${
               areStopped
-                ? `${otherNames} ${inflect(otherCount, 'does', 'do')} that at ${inflect(otherCount, 'its', 'their')} next start.`
-                : `${otherNames} ${inflect(otherCount, 'fails', 'fail')} before that, for a reason of ${inflect(otherCount, 'its', 'their')} own.`
+                ? `${otherNames} will do that on ${inflect(otherCount, 'its', 'their')} next start.`
+                : `${otherNames} ${inflect(otherCount, 'fails', 'fail')} before that point for an unrelated reason.`
             }`,
-            `As soon as ${inflect(otherCount, 'it comes', 'they come')} up, ${names} ${inflect(count, 'follows', 'follow')} within a minute.`,
+            `Once ${otherNames} ${inflect(otherCount, 'is', 'are')} up, ${names} will come online within a minute.`,
           ),
-          act: areStopped
-            ? `Start LXD on ${otherNames}, then`
-            : `Settle why ${otherNames} ${inflect(otherCount, 'does', 'do')} not start`,
+          act: areStopped ? `Start LXD on ${otherNames}. Then run` : `Fix the startup failure on ${otherNames}`,
         };
       }
       default:
@@ -134,38 +132,38 @@ export const VERSION_FINDING_MESSAGES: FindingMessages<VersionFindingKind> = {
 
   'same-count-different-version': ({ members, says: { groups, extensions, differ, namesDiffer } }) => ({
     title: differ
-      ? `Members run different releases that all count ${extensions} API extensions: ${formatVersionGroups(groups)}`
-      : `Members are in step, but run different builds of one release: ${listTruncated(members)} ${inflect(members.length, 'differs', 'differ')}`,
+      ? `Members run different releases with the same API extension count (${extensions}): ${formatVersionGroups(groups)}`
+      : `Versions are consistent, but ${listTruncated(members)} ${inflect(members.length, 'runs', 'run')} a different build of the same release`,
     cause: joinSentences(
-      `LXD compares numbers of API extensions, not versions, and these builds have the same number, so its own check sees no difference.`,
+      `LXD compares API extension counts rather than versions, and these builds have the same count, so LXD sees no difference.`,
       namesDiffer
-        ? `The extensions behind the number are not the same: a client may find a feature on one member and not on another.`
-        : `The members start and serve side by side.`,
-      `The next refresh of one of them can bring a real difference; one revision on all members avoids that.`,
+        ? `The extensions themselves differ, so a client may find a feature on one member but not on another.`
+        : `The members can start and run together.`,
+      `The next refresh of any member could cause real version skew. Running the same revision on all members avoids that.`,
     ),
-    act: 'See the details of each member',
+    act: 'See the details for each member',
   }),
 
   'latent-skew': ({ members, says: { counts, isRowLow, held } }) => {
-    const labels = new Set(counts.map(({ runs, recorded }) => `${runs} API extensions, recorded ${recorded}`));
-    const numbers = labels.size === 1 ? [...labels].join('') : 'the numbers of API extensions differ';
-    const summary = `he database does not record what ${listTruncated(members)} ${inflect(members.length, 'runs', 'run')}: ${numbers}`;
-    const perMember = counts.map(({ member, runs, recorded }) => `${member} runs ${runs}, its row says ${recorded}`);
+    const labels = new Set(counts.map(({ runs, recorded }) => `${runs} API extensions running, ${recorded} recorded`));
+    const numbers = labels.size === 1 ? [...labels].join('') : 'running and recorded API extension counts differ';
+    const summary = `on ${listTruncated(members)}: ${numbers}`;
+    const perMember = counts.map(
+      ({ member, runs, recorded }) => `${member} has ${runs} but its row records ${recorded}`,
+    );
     return {
-      title: held.length === 0 ? `All looks well, but t${summary}` : `T${summary}`,
+      title: held.length === 0 ? `Latent version skew ${summary}` : `Version skew ${summary}`,
       cause: joinSentences(
-        `The numbers of API extensions in the database were changed by hand or by a repair of one member: ${perMember.join('; ')}.`,
+        `The API extension counts in the nodes table were changed by hand or by a repair of a single member: ${perMember.join('; ')}.`,
         isRowLow
-          ? `On its next restart such a member writes its true number back, finds the others lower and waits; its API then hangs while the cluster still shows it as online. ` +
-              `LXD then also refreshes the lower members by itself, which undoes a downgrade.`
-          : `While such a row stands, any other member that restarts thinks it is outdated and exits. ` +
-              `The member's own restart would correct its row.`,
-        held.length === 0
-          ? null
-          : `${listTruncated(held)} ${inflect(held.length, 'compares itself', 'compare themselves')} with these rows and ${inflect(held.length, 'does', 'do')} not come up.`,
-        `Restart nothing before the rows and the binaries agree.`,
+          ? `On its next restart, an affected member will record its real count, find lower counts for the others and wait. Its API will hang while LXD still lists it as online. ` +
+              `LXD will then also refresh the members with lower counts automatically, which undoes a downgrade.`
+          : `While a row records too high a count, any other member that restarts considers itself outdated and exits. ` +
+              `A restart of the affected member would correct its own row.`,
+        held.length === 0 ? null : `These rows keep ${listTruncated(held)} from coming online.`,
+        `Do not restart anything until the recorded counts match the installed versions.`,
       ),
-      act: 'Put the rows right before anything restarts',
+      act: 'Correct the recorded counts before anything restarts',
     };
   },
 
@@ -175,33 +173,31 @@ export const VERSION_FINDING_MESSAGES: FindingMessages<VersionFindingKind> = {
     switch (says.of) {
       case 'replaced':
         return {
-          title: `${names} still ${inflect(count, 'runs', 'run')} another LXD than the installed one`,
+          title: `The running LXD on ${names} differs from the installed version`,
           cause: joinSentences(
-            `The snap was replaced, but the running daemon was not restarted, or it is not the snap's own.`,
-            `The next restart of ${names} brings up the installed LXD${says.countsDiffer ? ', which counts another number of API extensions' : ''}.`,
-            says.countsDiffer
-              ? `What is in step now may not be in step after that restart.`
-              : `Nothing is wrong at this moment.`,
+            `Either the snap was replaced without restarting the daemon, or the running daemon is not from the snap.`,
+            `The next restart of ${names} will start the installed version${says.countsDiffer ? ', which has a different API extension count' : ''}.`,
+            says.countsDiffer ? `That restart may cause version skew.` : `There is no impact at the moment.`,
           ),
-          act: 'Look at what each member runs and has installed',
+          act: 'Compare the running and installed versions on each member',
         };
       case 'orphan':
         return {
-          title: `${names} ${inflect(count, 'has', 'have')} an LXD process although the service is not active`,
+          title: `Orphaned LXD process on ${names}: the service is not active`,
           cause:
-            `systemd says that LXD is not running on ${names}, yet a process of it lives: a stop that did not end it, or a daemon started by hand. ` +
-            `Starting the service now would put a second daemon beside the first on one database. ` +
-            `End the old process before anything is started.`,
-          act: `Look at the process on ${names}, then`,
+            `An LXD process is running on ${names} although systemd reports the service as inactive. Either it survived a stop, or it was started by hand. ` +
+            `Starting the service now would run two daemons on the same database. ` +
+            `Stop the old process before you start anything.`,
+          act: `Inspect the process on ${names}. Then run`,
         };
       case 'another-package':
         return {
-          title: `The snap’s LXD is stopped on ${names}, yet the cluster hears ${inflect(count, 'it', 'them')}: another LXD runs there`,
+          title: `Another LXD is running on ${names}: the snap is stopped, but heartbeats continue`,
           cause:
-            `The service of the snap has been down for longer than the cluster waits for a member, and the last heartbeat of ${names} is fresh. ` +
-            `So another LXD has ${inflect(count, 'its', 'their')} place, mostly one from apt that was never removed. ` +
-            `Starting the snap’s beside it would put two daemons on one address and one database.`,
-          act: `Start nothing on ${names} yet. See which LXD runs there (${FIND_OTHER_LXD_COMMAND}), and keep one of the two. Then`,
+            `The snap's service has been down for longer than the cluster's offline threshold, but ${names} still ${inflect(count, 'has a recent heartbeat', 'have recent heartbeats')}. ` +
+            `Another LXD must be running in its place, usually one from apt that was never removed. ` +
+            `Starting the snap as well would run two daemons on the same address and database.`,
+          act: `Do not start anything on ${names} yet. Find out which LXD is running there (${FIND_OTHER_LXD_COMMAND}), and keep only one of the two. Then run`,
         };
       default:
         return assertNever(says);
@@ -209,11 +205,13 @@ export const VERSION_FINDING_MESSAGES: FindingMessages<VersionFindingKind> = {
   },
 };
 
-/** `m3 has 5.0.1 (313 API extensions), m1 and m2 have 5.0.2 (318 API extensions)`. */
+/** Lists members by build: `m3 has 5.0.1 (313 API extensions), m1 and m2 have 5.0.2 (318 API extensions)`. */
 function formatVersionGroups(groups: readonly BuildGroup[]): string {
+  const isLarge = groups.flatMap(({ members }) => members).length > MAX_NAMED_MEMBERS;
   const labels = groups.slice(0, MAX_GROUPS_SHOWN).map(({ members, build, running }) => {
-    const runningNote = running === null ? '' : `, still running ${running}`;
-    return `${listTruncated(members)} ${inflect(members.length, 'has', 'have')} ${formatBuild(build)}${runningNote}`;
+    const names = isLarge && members.length > 2 ? `${members.length} members` : listTruncated(members);
+    const runningNote = running === null ? '' : `, still running a build with ${running}`;
+    return `${names} ${inflect(members.length, 'has', 'have')} ${formatBuild(build)}${runningNote}`;
   });
   return groups.length > MAX_GROUPS_SHOWN ? `${labels.join(', ')} and others` : labels.join(', ');
 }

@@ -1,4 +1,4 @@
-/** What becomes of an incident. */
+/** Timeline messages for the lifecycle of an incident, and default incident titles. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { IncidentEvent, EntryPayload } from '../../domain/message-params/event-payloads.ts';
 
@@ -10,19 +10,19 @@ export function formatIncidentEvent(event: IncidentEvent): string {
   const { incident } = event;
   switch (event.code) {
     case 'incident-opened':
-      return `Opened ${incident} (${event.severity}): ${event.title}`;
+      return `Opened incident ${incident} (severity ${event.severity}): ${event.title}`;
     case 'incident-acknowledged':
-      return `Acknowledged ${incident}${formatReasonSuffix(event.why)}`;
+      return `Acknowledged incident ${incident}${formatReasonSuffix(event.why)}`;
     case 'incident-mitigated':
-      return `${incident} is mitigated${formatReasonSuffix(event.why)}`;
+      return `Incident ${incident} was mitigated${formatReasonSuffix(event.why)}`;
     case 'incident-resolved':
-      return `${incident} is resolved${formatReasonSuffix(event.why)}`;
+      return `Incident ${incident} was resolved${formatReasonSuffix(event.why)}`;
     case 'incident-reopened':
-      return `Opened ${incident} again${formatReasonSuffix(event.why)}`;
+      return `Reopened incident ${incident}${formatReasonSuffix(event.why)}`;
     case 'incident-lead':
-      return `${event.who} leads ${incident}.`;
+      return `${event.who} is now the lead of incident ${incident}.`;
     case 'incident-worsened':
-      return `${incident} is ${event.severity} now${formatReasonSuffix(event.why)}`;
+      return `Incident ${incident} was escalated to severity ${event.severity}${formatReasonSuffix(event.why)}`;
     default:
       return assertNever(event);
   }
@@ -32,11 +32,11 @@ function formatReasonSuffix(reason: string | null): string {
   return reason === null ? '.' : `: ${reason}`;
 }
 
-/** What an incident is called where nobody gave it a title. */
+/** Default titles for incidents that were opened without one. */
 export function formatRecoveryIncidentTitle(): string {
-  return 'A recovery was asked for';
+  return 'Recovery requested';
 }
 
 export function formatDefaultIncidentTitle(cluster: string): string {
-  return `Something is wrong with ${cluster}`;
+  return `Unspecified problem on ${cluster}`;
 }

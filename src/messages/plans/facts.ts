@@ -1,4 +1,4 @@
-/** The facts that a plan rests on: what each is called, and how its value reads. */
+/** The name and value format of each cluster fact that a plan depends on. */
 import type { PlanFact } from '../../domain/message-params/plan.ts';
 
 interface FactMessages<K extends PlanFact['of']> {
@@ -6,9 +6,9 @@ interface FactMessages<K extends PlanFact['of']> {
   readonly value: (value: PlanFact<K>['is']) => string;
 }
 
-const formatPresence = (value: boolean): string => (value ? 'there' : 'not there');
-/** It tells one text from another, and shows nothing of it. */
-const formatFingerprint = (mark: string): string => `one with the mark ${mark}`;
+const formatPresence = (value: boolean): string => (value ? 'present' : 'absent');
+/** Formats a fingerprint, which shows that two texts differ without revealing their content. */
+const formatFingerprint = (mark: string): string => `the version with fingerprint ${mark}`;
 
 const FACT_MESSAGES: { readonly [K in PlanFact['of']]: FactMessages<K> } = {
   address: { name: (member) => `The address of ${member}`, value: String },
@@ -17,35 +17,36 @@ const FACT_MESSAGES: { readonly [K in PlanFact['of']]: FactMessages<K> } = {
     value: ({ version, revision }) => `${version} (revision ${revision ?? '?'})`,
   },
   architecture: { name: (member) => `The architecture of ${member}`, value: String },
-  extensions: { name: (member) => `The number of API extensions of LXD on ${member}`, value: String },
+  extensions: { name: (member) => `The API extension count of LXD on ${member}`, value: String },
   'extension-names': { name: (member) => `The list of API extensions of LXD on ${member}`, value: formatFingerprint },
-  schema: { name: (member) => `The schema that LXD on ${member} knows`, value: String },
-  installation: { name: (member) => `The installation of LXD on ${member}`, value: String },
-  channel: { name: (member) => `The channel of LXD on ${member}`, value: String },
-  held: { name: (member) => `The refreshing of LXD on ${member}`, value: (value) => (value ? 'held' : 'not held') },
+  schema: { name: (member) => `The database schema version of LXD on ${member}`, value: String },
+  installation: { name: (member) => `The LXD installation type on ${member}`, value: String },
+  channel: { name: (member) => `The snap channel of LXD on ${member}`, value: String },
+  held: { name: (member) => `The snap refresh of LXD on ${member}`, value: (value) => (value ? 'held' : 'not held') },
   'patch-file': {
     name: (member) => `The patch file on ${member}`,
     value: ({ mark }) => (mark === null ? formatPresence(false) : formatFingerprint(mark)),
   },
-  'local-patch-file': { name: (member) => `The patch file for the local database on ${member}`, value: formatPresence },
+  'local-patch-file': { name: (member) => `The local database patch file on ${member}`, value: formatPresence },
   'recovery-tarball': { name: (member) => `The recovery tarball on ${member}`, value: formatPresence },
-  'lxd-debug': { name: (member) => `The lxd.debug on ${member}`, value: formatPresence },
+  'lxd-debug': { name: (member) => `The lxd.debug binary on ${member}`, value: formatPresence },
   'stop-ends-crashed': {
     name: (member) => `The stop script of LXD on ${member}`,
-    value: (value) => `${value ? 'able' : 'unable'} to end a crashed LXD`,
+    value: (value) => `${value ? 'able' : 'unable'} to stop a crashed LXD`,
   },
-  'database-schema': { name: () => "The database's schema", value: String },
-  rows: { name: () => 'The list of members in the database', value: (names) => names.join(', ') },
+  'database-schema': { name: () => 'The cluster database schema version', value: String },
+  rows: { name: () => 'The member list in the cluster database', value: (names) => names.join(', ') },
   row: {
-    name: (member) => `The row of ${member} in the database`,
+    name: (member) => `The row for ${member} in the nodes table`,
     value: ({ id, address, schema, apiExtensions, state }) =>
-      `${apiExtensions} API extensions, schema ${schema}, ${state}, number ${id}, ${address}`,
+      `${apiExtensions} API extensions, schema ${schema}, ${state}, ID ${id}, ${address}`,
   },
   healing: { name: () => 'cluster.healing_threshold', value: (seconds) => (seconds === 0 ? 'off' : `${seconds} s`) },
 };
 
-/** Two values of one fact. */
+/** Describes how a fact changed, given its planned value and its current value. */
 export function formatFactChange<K extends PlanFact['of']>(was: PlanFact<K>, now: PlanFact<K>): string {
   const { name, value }: FactMessages<K> = FACT_MESSAGES[was.of];
-  return `${name(was.about)} was ${value(was.is)} and is ${value(now.is)}.`;
+  const current = now.of === 'held' && now.is === false ? 'no longer held' : `now ${value(now.is)}`;
+  return `${name(was.about)} was ${value(was.is)} and is ${current}.`;
 }

@@ -1,7 +1,8 @@
-/** What a person reads of a plan before approving it. */
+/** Formats the effects of a plan in full, for an approver to read in the Details view. */
 import type { ExcludedMember } from '../../domain/plan/effects.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { FollowUpParams, IrreversibleParams, RollbackParams } from '../../domain/message-params/plan.ts';
+import { DAY_MS } from '../../domain/time/units.ts';
 import { buildRefreshCommand } from '../manual-fixes.ts';
 import { listAll } from '../grammar.ts';
 import { formatUnknownCode } from '../unknown-code.ts';
@@ -16,11 +17,13 @@ export interface PlanText {
   readonly irreversible: readonly string[];
   readonly rollback: string;
   readonly warnings: readonly string[];
-  /** What every run does around its steps. Empty for plans that were stored without it. */
+  /** Notes on locking and backup retention, which apply to every run. Empty for plans that were stored without them. */
   readonly around: readonly string[];
 }
 
-/** Of a plan from before, what was stored with it. */
+/**
+ * Formats the effects of a plan. Plans from older Lockstep versions store finished text, which is returned unchanged.
+ */
 export function formatPlan(plan: Plan): PlanText {
   const { outage, instances, irreversible, rollback, warnings } = plan;
   return {
@@ -33,7 +36,7 @@ export function formatPlan(plan: Plan): PlanText {
   };
 }
 
-/** What has to become of a member that was given up. */
+/** Formats the manual follow-up for a dead member that the plan excluded. */
 export function formatExcludedFollowUp({ member, followUp }: ExcludedMember): string {
   return typeof followUp === 'string' ? followUp : formatFollowUp(member, followUp);
 }
@@ -41,14 +44,14 @@ export function formatExcludedFollowUp({ member, followUp }: ExcludedMember): st
 function formatFollowUp(member: string, followUp: FollowUpParams): string {
   switch (followUp.code) {
     case 'not-looked-at':
-      return `${member} did not answer and was not looked at.`;
+      return `${member} did not respond and was not checked.`;
     case 'remove-or-match': {
       const { living, version, records } = followUp;
       const otherwise =
         records === null
-          ? `as it is, its LXD fails at every start, since it is lower than all rows`
-          : `as it is, it records ${records} again: LXD on ${listAll(living)} then refreshes itself to the head of its channel, or fails at its next restart`;
-      return `${member} is not verified and must not come back as it is. If it is gone for good, on a member that serves: lxc cluster remove --force ${member}. If it returns, bring its LXD to ${version} before it starts beside the others; ${otherwise}.`;
+          ? 'its LXD fails at every start, because it is older than the cluster database expects'
+          : `it records ${records} API extensions again, and LXD on ${listAll(living)} then refreshes itself to the latest revision in its channel or fails at its next restart`;
+      return `${member} was not verified and must not rejoin unchanged. If it is permanently gone, run on an online member: lxc cluster remove --force ${member}. If it returns, install LXD ${version} on it before it rejoins. Otherwise ${otherwise}.`;
     }
     default:
       return formatUnknownCode(followUp);
@@ -58,21 +61,21 @@ function formatFollowUp(member: string, followUp: FollowUpParams): string {
 function formatIrreversible({ givenUp }: Plan, effect: IrreversibleParams): string {
   switch (effect.code) {
     case 'rows':
-      return `The API extension count of ${listAll(effect.rows)} goes from ${effect.from.join(' and ')} to ${effect.to}. Writing it back would block the cluster again.`;
+      return `The recorded API extension count of ${listAll(effect.rows)} changes from ${effect.from.join(' and ')} to ${effect.to}. Restoring the old count would block the cluster again.`;
     case 'moved-rows':
-      return `The API extension count of ${listAll(effect.rows)} goes to ${effect.to}. Writing it back would block the cluster.`;
+      return `The recorded API extension count of ${listAll(effect.rows)} changes to ${effect.to}. Restoring the old count would block the cluster.`;
     case 'live-rows': {
       const rows = effect.rows.map(({ member, from, to }) => `${member} from ${from} to ${to}`);
-      return `The recorded API extension counts: ${listAll(rows)}. Each is then what that LXD has; the old ones were wrong, and writing them back would block the cluster.`;
+      return `The recorded API extension count changes for ${listAll(rows)}, to match the installed LXD. The old counts were wrong, and restoring them would block the cluster.`;
     }
     case 'dead-row':
-      return `${effect.member} is given up: its recorded API extension count goes from ${effect.from} to ${effect.to}, although nobody knows what LXD there has. Writing it back would block the cluster again.`;
+      return `${effect.member} is excluded as dead. Its recorded API extension count changes from ${effect.from} to ${effect.to}, although its LXD version is unknown. Restoring the old count would block the cluster again.`;
     case 'follow-up':
       return givenUp === undefined ? '' : formatExcludedFollowUp(givenUp);
     case 'data':
-      return `Data changes that the higher LXD made at its upgrade stay: going down to ${formatTargetBuild(effect.to)} does not undo them.`;
+      return `Downgrading to ${formatTargetBuild(effect.to)} does not undo the data changes that the newer LXD made during its upgrade.`;
     case 'schema':
-      return `The database goes to schema ${effect.schema}, and no lower LXD can use it afterwards.`;
+      return `The cluster database is migrated to schema version ${effect.schema}, which older LXD versions cannot use.`;
     case 'healing-removed':
       return 'The new LXD has no automatic healing: instances of an offline member no longer fail over. cluster.healing_threshold is turned off before the upgrade and is not restored.';
     case 'nvidia-removed':
@@ -80,48 +83,45 @@ function formatIrreversible({ givenUp }: Plan, effect: IrreversibleParams): stri
     case 'extensions-removed':
       return `The new LXD lacks these API extensions: ${listAll(effect.names)}.`;
     case 'local-schema':
-      return `Each member's own database goes to schema ${effect.schema} at its first start: from then on that member can't go back to the LXD of before.`;
+      return `Each member's local database is migrated to schema version ${effect.schema} when the new LXD first starts. After that, the member cannot return to the previous LXD.`;
     default:
       return formatUnknownCode(effect);
   }
 }
 
-const FAILED_REFRESH_NOTE =
-  'A refresh that does not happen leaves that member as it was; the run pauses and says which.';
+const FAILED_REFRESH_NOTE = 'If a refresh fails, that member stays unchanged, and the run pauses and names it.';
 
 function formatRollback({ cluster }: Plan, rollback: RollbackParams): string {
   switch (rollback.code) {
     case 'draft-again':
-      return `The same patch can be drafted again: /lxd recover ${cluster}`;
+      return `To plan the same patch again: /lxd recover ${cluster}`;
     case 'forward':
-      return `Before LXD takes the patch: Lockstep deletes its own file. After: refresh every member forward at the same time (${buildRefreshCommand(rollback.revision, rollback.isDevmode)}); no SQL is needed.`;
+      return `Before LXD applies the patch, Lockstep can delete its patch file. Afterward, refresh all members to the newer LXD at the same time (${buildRefreshCommand(rollback.revision, rollback.isDevmode)}). No SQL is needed.`;
     case 'dead-row':
-      return `Before LXD takes the patch: Lockstep deletes its own file. After: there is nothing to undo by SQL; bringing ${rollback.dead} back with the version of the others makes its row true again.`;
+      return `Before LXD applies the patch, Lockstep can delete its patch file. Afterward, there is nothing to undo with SQL: the row for ${rollback.dead} is correct again once that member returns with the same version as the others.`;
     case 'live':
-      return 'It changes nothing but these rows, and only while each holds what was read. There is nothing to undo afterwards: the rows record what each LXD has.';
+      return 'Not needed. Only these rows change, and only if they still have the values that Lockstep read. Afterward they match the LXD on each member.';
     case 'higher':
-      return `${FAILED_REFRESH_NOTE} Going back to a lower version is a change of its own: --strategy planned-downgrade.`;
+      return `${FAILED_REFRESH_NOTE} Returning to an older version requires a separate plan: --strategy planned-downgrade.`;
     case 'back-up': {
-      const before = rollback.before.map(({ member, revision }) => `${member} ${revision ?? '?'}`).join(', ');
-      const file = rollback.isPatched ? ' Before LXD takes the patch Lockstep deletes its own file.' : '';
-      return `${FAILED_REFRESH_NOTE}${file} Back up again: refresh every member to its revision of before (${before}), all at the same time; no SQL is needed.`;
+      const before = rollback.before.map(({ member, revision }) => `${member}: ${revision ?? '?'}`).join(', ');
+      const file = rollback.isPatched ? ' Before LXD applies the patch, Lockstep can delete its patch file.' : '';
+      return `${FAILED_REFRESH_NOTE}${file} To roll back, refresh all members to their previous revision (${before}) at the same time. No SQL is needed.`;
     }
     case 'old-file': {
-      const until = rollback.isSchemaRaised ? ' until the last one has the new LXD; after that only forward' : '';
+      const until = rollback.isSchemaRaised ? ', but only until the last member is upgraded' : '';
       const before = rollback.before.find(({ revision }) => revision !== null)?.revision ?? 'REVISION';
-      return `Every member keeps the snap of before and can go back to it${until}: /lxd upgrade ${cluster} --to ${before}`;
+      return `Every member keeps the previous snap and can roll back to it${until}: /lxd upgrade ${cluster} --to ${before}`;
     }
     default:
       return formatUnknownCode(rollback);
   }
 }
 
-const DAY_MS = 86_400_000;
-
 function formatLockAndBackupNotes({ around = [] }: Plan): readonly string[] {
   if (!('keep' in around)) return around;
   return [
-    'While it runs every member carries a marker that keeps other Lockstep installations out; it is gone at the end, and on a pause it stays until its deadline.',
-    `After success backups of ended runs of this installation go that are both older than ${Math.round(around.olderThanMs / DAY_MS)} days and not among the newest ${around.keep}.`,
+    'During the run, a lock file on each member keeps other Lockstep installations out. The lock is removed when the run ends. If the run pauses, the lock stays until it expires.',
+    `After a successful run, this installation removes its backups of finished runs that are older than ${Math.round(around.olderThanMs / DAY_MS)} days, but always keeps the newest ${around.keep}.`,
   ];
 }

@@ -1,4 +1,4 @@
-/** What the stages of a plan are called on its way from the approval to the end. */
+/** Titles of the stages of a plan. Cards present each stage as a numbered step. */
 import type { StepParams } from '../../domain/codes/step-kinds.ts';
 import type { Strategy } from '../../domain/codes/strategy-names.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
@@ -7,10 +7,10 @@ import { formatUnknownCode } from '../unknown-code.ts';
 
 export function formatStageTitle({ strategy }: Pick<Plan, 'strategy'>, { title, steps }: PlanStage): string {
   const [first] = steps;
-  return title ?? (first === undefined ? 'Nothing' : formatStepTypeTitle(strategy, first.call));
+  return title ?? (first === undefined ? 'No action' : formatStepTypeTitle(strategy, first.call));
 }
 
-/** The title of its stage; its id where the plan has no such step. */
+/** Returns the title of the stage that contains the step, or the step ID if the plan has no such step. */
 export function formatStepTitle(plan: Pick<Plan, 'strategy' | 'stages'>, id: string): string {
   const stage = plan.stages.find(({ steps }) => steps.some((step) => step.id === id));
   return stage === undefined ? id : formatStageTitle(plan, stage);
@@ -19,9 +19,9 @@ export function formatStepTitle(plan: Pick<Plan, 'strategy' | 'stages'>, id: str
 export function formatStepTypeTitle(strategy: Strategy, call: StepParams): string {
   switch (call.kind) {
     case 'hold-refreshes':
-      return 'Hold refreshes';
+      return 'Hold snap refreshes';
     case 'release-hold':
-      return 'Release the hold';
+      return 'Release the snap refresh hold';
     case 'back-up':
       return call.consistent
         ? 'Check that LXD is stopped, and back up the database directory'
@@ -31,25 +31,25 @@ export function formatStepTypeTitle(strategy: Strategy, call: StepParams): strin
     case 'stop-plain':
       return 'Stop LXD and its sockets';
     case 'write-patch':
-      return 'Write the guarded patch';
+      return 'Write the database patch';
     case 'await-patch-consumed':
-      return 'Wait until LXD has taken the patch';
+      return 'Wait for LXD to apply the patch';
     case 'remove-patch':
-      return 'Make sure that no patch file is left';
+      return 'Remove any leftover patch file';
     case 'run-sql':
-      return 'Correct the rows in the live database';
+      return 'Correct the API extension counts in the live database';
     case 'end-change':
-      return 'End the change of the snap that waits for LXD';
+      return 'Abort the snap change that is waiting for LXD';
     case 'ask-snapd':
-      return 'Ask each member whether it can be refreshed';
+      return 'Check that snapd can refresh each member';
     case 'refresh':
-      return 'Refresh LXD, all at the same time';
+      return 'Refresh LXD on the members in parallel';
     case 'check-refreshed':
-      return 'Check that all have it and nobody serves';
+      return 'Check that the refresh finished and no member is online';
     case 'check-staged':
-      return 'Check what lies ready, and that snapd would take it';
+      return 'Check that snapd can install the staged snap';
     case 'prepare-upgrade':
-      return 'Prepare every member, and close the store';
+      return 'Prepare the members and block snap store access';
     case 'install-staged':
       return 'Install the new LXD';
     case 'check-upgraded':
@@ -57,15 +57,15 @@ export function formatStepTypeTitle(strategy: Strategy, call: StepParams): strin
     case 'check-resources':
       return 'Check storage pools and networks';
     case 'tidy-upgrade':
-      return 'After the verification: open the store and tidy up';
+      return 'Unblock snap store access and clean up (after verification)';
     case 'start':
       return 'Start all members together';
     case 'await-ready':
-      return strategy === 'sql-live' ? 'Wait until LXD is ready' : 'Wait until every member is ready';
+      return strategy === 'sql-live' ? 'Wait for LXD to be ready' : 'Wait for all members to be ready';
     case 'healing-off':
-      return 'Switch automatic healing off';
+      return 'Disable automatic healing';
     case 'healing-back':
-      return 'After the verification: put automatic healing back';
+      return 'Restore automatic healing (after verification)';
     default:
       return formatUnknownCode(call satisfies never);
   }

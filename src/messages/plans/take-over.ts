@@ -1,29 +1,34 @@
-/** Whom a plan takes the cluster over from. */
+/** Describes the run of another Lockstep installation whose locks a plan takes over. */
 import type { PreemptedRun, ArtifactCode } from '../../domain/plan/take-over.ts';
 import { shortTime } from '../cards/values.ts';
 
 const LEFTOVER_LABELS: Readonly<Record<ArtifactCode, string>> = {
   backup: 'a backup',
-  'patch-unread': 'an unread patch file',
-  'patch-taken': 'a patch that LXD has taken',
-  hold: 'a hold on refreshes',
+  'patch-unread': 'an unapplied patch file',
+  'patch-taken': 'a patch that LXD has applied',
+  hold: 'a snap refresh hold',
 };
 
-/** Who, since and until when; what it had planned; what is found of it; what becomes of it. */
+/**
+ * Describes who holds the locks and for how long, what that run planned and left behind, and the effect of the
+ * takeover.
+ */
 export function formatTakeover(holder: PreemptedRun): string {
   const { installation, run, by, since, until, members, planned, healingS, traces } = holder;
   const from = since === null ? '' : ` since ${shortTime(since)}`;
-  // A plan from before has them in words.
+  // Plans from older Lockstep versions store `traces` as finished text.
   const leftovers = traces.map((one) =>
     typeof one === 'string' ? one : `${LEFTOVER_LABELS[one.what]} on ${one.members.join(', ')}`,
   );
   return [
-    `${installation} holds ${members.join(', ')}${from} until ${shortTime(until)}, for its run ${run} (asked for by ${by}).`,
-    planned === null ? 'What that run had planned is not known.' : `That run had planned ${planned}.`,
-    `Found of it: ${leftovers.length === 0 ? 'nothing' : leftovers.join('; ')}.`,
+    `${installation} has locked ${members.join(', ')}${from} for its run ${run} (requested by ${by}). The lock expires at ${shortTime(until)}.`,
+    planned === null ? 'The strategy of that run is unknown.' : `The strategy of that run is ${planned}.`,
+    `It left behind: ${leftovers.length === 0 ? 'nothing' : leftovers.join('; ')}.`,
     ...(healingS === null
       ? []
-      : [`It was to put cluster.healing_threshold back to ${healingS} s; check that once every member serves.`]),
-    `An unread patch file of it is removed. Should ${installation} come back, it stops before its next step.`,
+      : [
+          `It was due to restore cluster.healing_threshold to ${healingS} s. Check that setting once all members are online.`,
+        ]),
+    `Any unapplied patch file from that run will be removed. If ${installation} comes back, it stops before its next step.`,
   ].join(' ');
 }

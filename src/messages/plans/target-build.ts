@@ -1,4 +1,4 @@
-/** How an LXD is called that members are to have. */
+/** Names the target LXD build of a plan: by version if it is known, otherwise by API extension count. */
 import type { PlanBuild } from '../../domain/message-params/plan.ts';
 
 export function formatTargetBuild({ version, extensions }: PlanBuild): string {

@@ -1,4 +1,4 @@
-/** What else a person should know of a plan before approving it. */
+/** The warnings that an approver should read before approving a plan. */
 import type { MemberAutostart } from '../../domain/plan/effects.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { PlanWarningParams } from '../../domain/message-params/plan.ts';
@@ -11,46 +11,46 @@ export function formatPlanWarning({ cluster, starts }: Plan, warning: PlanWarnin
     case 'starts':
       return formatAutoStarts(starts);
     case 'unheld':
-      return `Refreshes are not held on ${listAll(warning.members)}: snapd may refresh LXD to the head of its channel again.`;
+      return `Snap refreshes are not held on ${listAll(warning.members)}, so snapd may refresh LXD to the latest revision in its channel again.`;
     case 'lower-refreshes':
-      return 'A member with a lower LXD than another refreshes itself to the head of its channel, whatever is held: keep all members on one revision.';
+      return 'A member with an older LXD than its peers refreshes itself to the latest revision in its channel, even if refreshes are held. Keep all members on the same revision.';
     case 'evidence-only':
-      return 'The backups are taken while LXD may write: evidence, not restorable.';
+      return 'The backups are taken while LXD may be writing. They are for diagnosis only and cannot be restored.';
     case 'healing-unread':
-      return 'cluster.healing_threshold could not be read while nobody serves.';
+      return 'cluster.healing_threshold could not be read because no member is online.';
     case 'healing':
       return (
-        `cluster.healing_threshold is ${warning.thresholdS} s: it is set to 0 ${warning.isFirst ? 'first' : 'by the patch'}, so that no instance is started twice, and put back after the verification. ` +
-        `If the run stops before that it stays 0: ${buildHealingCommand(warning.thresholdS)}`
+        `cluster.healing_threshold is ${warning.thresholdS} s. It is set to 0 ${warning.isFirst ? 'first' : 'by the patch'}, so that no instance is started twice, and restored after verification. ` +
+        `If the run stops earlier, it stays 0. To restore it: ${buildHealingCommand(warning.thresholdS)}`
       );
     case 'as-before':
-      return 'Whatever that run was to mend is as it was before it.';
+      return 'The problem that the earlier run was meant to fix remains.';
     case 'still-mixed':
-      return `The members still run different LXD afterwards, and one that is lower by its row refreshes itself within a minute. Align them at once: /lxd recover ${cluster} --strategy align-revision`;
+      return `The members will still run different LXD versions, and a member whose recorded API extension count is lower refreshes itself within a minute. Align them immediately: /lxd recover ${cluster} --strategy align-revision`;
     case 'store-closed':
-      return 'The snap store is closed to all snaps of these hosts while it runs, so that LXD does not refresh itself; a timer on each opens it again after 30 min at the latest, also after a reboot.';
+      return 'Snap store access is blocked for all snaps on these hosts during the run, so that LXD does not refresh itself. A timer on each host unblocks it within 30 min, even after a reboot.';
     case 'stay-stopped':
-      return `LXD on ${listAll(warning.members)} is stopped and stays so.`;
+      return `LXD on ${listAll(warning.members)} is stopped and will stay stopped.`;
     case 'maybe-alive':
-      return `BREAK-GLASS: ${warning.dead} did not answer, and Lockstep can't tell a dead member from one that is only cut off. Make sure that it is down before you approve: a member that lives on elsewhere writes its row again.`;
+      return `BREAK-GLASS: ${warning.dead} did not respond, and Lockstep cannot tell a dead member from a network partition. Confirm that it is down before you approve: a member that is still running will overwrite its row in the cluster database.`;
     case 'healed-elsewhere':
-      return `Automatic healing is on for this cluster: once it is put back, LXD may start the instances of ${warning.dead} on other members. They must not run there any more.`;
+      return `Automatic healing is enabled on this cluster. Once it is restored, LXD may start the instances of ${warning.dead} on other members. Make sure that they are no longer running on ${warning.dead}.`;
     case 'refresh-failed':
-      return `snapd's last refresh of ${warning.member} failed, and this one may end in the same way. See why first, on ${warning.member}: snap change ${warning.change}`;
+      return `The last snap refresh on ${warning.member} failed, and this one may fail too. To see why, first run on ${warning.member}: snap change ${warning.change}`;
     case 'change-hangs':
-      return `A change of the snap hangs on ${listAll(warning.members)}, since LXD does not become ready there. It is ended first, and snapd puts back the LXD of before that change.`;
+      return `A snap change is stuck on ${listAll(warning.members)} because LXD does not become ready. Lockstep aborts that change first, and snapd restores the previous LXD revision.`;
     case 'other-channel':
-      return `${warning.member} follows ${warning.channel ?? 'another channel'}, and its next refresh would lead there again: sudo snap switch lxd --channel=${warning.wanted} on it.`;
+      return `${warning.member} tracks ${warning.channel ?? 'another channel'}, and its next refresh would install LXD from there again. Run on ${warning.member}: sudo snap switch lxd --channel=${warning.wanted}`;
     case 'may-refresh':
-      return `LXD may refresh a lower member by itself meanwhile, to the head of ${warning.channel ?? 'its channel'}: make sure that this is ${warning.version ?? 'the wanted build'}, else the run pauses and says so.`;
+      return `During the run, a member with an older LXD may refresh itself to the latest revision in ${warning.channel ?? 'its channel'}. Make sure that this revision is ${warning.version ?? 'the target build'}, or the run will pause.`;
     case 'hold-stays':
-      return `The hold on refreshes that is set on ${listAll(warning.members)} stays, or snapd's next refresh would replace this LXD with the head of the channel: sudo snap refresh --unhold lxd ends it.`;
+      return `The snap refresh hold on ${listAll(warning.members)} stays in place, because the next refresh would replace this LXD with the latest revision in the channel. To release it: sudo snap refresh --unhold lxd`;
     case 'hold-ends':
-      return `The hold on ${listAll(warning.members)} ends at ${new Date(warning.until).toISOString().slice(0, 16).replace('T', ' ')} UTC. snapd then replaces this LXD with the head of the channel, unless you run: sudo snap refresh --hold lxd`;
+      return `The snap refresh hold on ${listAll(warning.members)} expires at ${new Date(warning.until).toISOString().slice(0, 16).replace('T', ' ')} UTC. snapd then replaces this LXD with the latest revision in the channel, unless you run: sudo snap refresh --hold lxd`;
     case 'kernel-old':
       return `The new LXD supports kernel ${warning.wanted} and later. The kernel on ${listAll(warning.members)} is older.`;
     case 'microcloud':
-      return `Installed beside LXD: ${listAll(warning.snaps)}. MicroCloud's recommended order is MicroCeph, MicroOVN, LXD, MicroCloud. None of them can be refreshed while the store is closed.`;
+      return `Also installed: ${listAll(warning.snaps)}. MicroCloud's recommended upgrade order is MicroCeph, MicroOVN, LXD, MicroCloud. None of them can be refreshed while snap store access is blocked.`;
     default:
       return formatUnknownCode(warning);
   }
@@ -58,12 +58,12 @@ export function formatPlanWarning({ cluster, starts }: Plan, warning: PlanWarnin
 
 function formatAutoStarts(starts: readonly MemberAutostart[] | null): string {
   if (starts === null) {
-    return 'Which instances LXD will start when it becomes ready could not be read: those with boot.autostart, and those that ran when it last wrote their state.';
+    return 'Lockstep could not read which instances LXD will auto-start. When it becomes ready, LXD starts instances that have boot.autostart set or whose last recorded state is running.';
   }
-  if (starts.length === 0) return 'When LXD becomes ready it starts no instance that does not run now.';
+  if (starts.length === 0) return 'LXD will not auto-start any stopped instances when it becomes ready.';
   const lists = starts.map(({ member, instances, more, cut }) => {
-    const names = [...instances, ...(more > 0 ? [`${more} more`] : []), ...(cut ? ['perhaps others'] : [])];
+    const names = [...instances, ...(more > 0 ? [`${more} more`] : []), ...(cut ? ['possibly others'] : [])];
     return `${member}: ${names.join(', ')}`;
   });
-  return `When LXD becomes ready it starts instances by itself that don't run now. ${lists.join('; ')}.`;
+  return `When LXD becomes ready, it will auto-start these stopped instances: ${lists.join('; ')}.`;
 }

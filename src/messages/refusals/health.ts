@@ -1,38 +1,38 @@
-/** Reasons that lie in the state of the members. */
+/** Messages for refusals caused by the state of the members. */
 import type { HealthRefusals } from '../../domain/message-params/refusal-params.ts';
 import { listAll, inflect } from '../grammar.ts';
 import type { RefusalMessages } from './types.ts';
 
 export const HEALTH_REFUSALS: RefusalMessages<keyof HealthRefusals> = {
-  'patch-unread': ({ members }) => `Whether a patch file lies on ${listAll(members)} could not be read.`,
+  'patch-unread': ({ members }) => `Lockstep could not check for an existing patch file on ${listAll(members)}.`,
   'patch-there': ({ members }) =>
-    `A patch file already lies on ${listAll(members)}. Lockstep never overwrites one, and another could act at the same start.`,
+    `A patch file already exists on ${listAll(members)}. Lockstep never overwrites one, and a second patch could be applied during the same start.`,
   'tarball-there': ({ members }) =>
-    `A recovery tarball lies on ${listAll(members)}: the next start would replace the database with it.`,
+    `A recovery tarball exists on ${listAll(members)} and would replace the database when LXD next starts.`,
   'not-behind': ({ members }) =>
-    `It is not proven that ${listAll(members)} ${inflect(members.length, 'fails because its version is behind', 'fail because their versions are behind')}: the newest fatal line says something else, or none was found.`,
-  'snapd-at-work': ({ members }) => `snapd is changing LXD on ${listAll(members)} at this moment.`,
-  'voters-unreached': () => 'No majority of the database voters can be reached.',
+    `Lockstep cannot confirm that ${listAll(members)} ${inflect(members.length, 'is failing because its version is behind', 'are failing because their versions are behind')}: the latest fatal log line shows a different error, or none was found.`,
+  'snapd-at-work': ({ members }) => `A snap change of LXD is in progress on ${listAll(members)}.`,
+  'voters-unreached': () => 'Lockstep cannot reach a majority of the database voters.',
   'voters-stopped': ({ stopped, voters }) =>
-    `LXD is stopped on ${stopped} of ${voters} database voters, so there is no majority and no leader.`,
+    `LXD is stopped on ${stopped} of ${voters} database voters, so there is no quorum and no leader.`,
   healing: ({ thresholdS, waiting }) =>
-    `cluster.healing_threshold is ${thresholdS} s: while members look offline LXD may start their instances a second time elsewhere. ` +
+    `cluster.healing_threshold is ${thresholdS} s, so LXD may start a second copy of an instance elsewhere while its member appears offline. ` +
     (waiting.length === 0
-      ? 'The live database could not be read through a serving member, so it is not changed.'
-      : `LXD can't change it while ${listAll(waiting)} ${inflect(waiting.length, 'waits', 'wait')}, since a waiting member never answers.`),
+      ? 'Lockstep cannot change the setting, because the live database could not be read through an online member.'
+      : `LXD cannot change the setting while ${listAll(waiting)} ${inflect(waiting.length, 'is', 'are')} waiting, because a waiting member never responds.`),
   clocks: ({ spreadMs, limitMs }) =>
-    `The members' clocks differ by ${(spreadMs / 1000).toFixed(1)} s; more than ${limitMs / 1000} s makes heartbeats and the patch's deadline unreliable.`,
+    `The members' clocks differ by ${(spreadMs / 1000).toFixed(1)} s. Clock skew of more than ${limitMs / 1000} s makes heartbeats and the patch deadline unreliable.`,
   'disk-low': ({ members, factor }) =>
-    `Too little free space on ${listAll(members)}: a backup needs more than ${factor} times the size of the database.`,
-  'disk-unread': ({ members }) => `The free space on ${listAll(members)} could not be read.`,
+    `Not enough disk space on ${listAll(members)}: the backup requires more than ${factor} times the database size.`,
+  'disk-unread': ({ members }) => `The free disk space on ${listAll(members)} could not be read.`,
   'changes-unread': ({ members }) =>
     `The snap changes on ${listAll(members)} could not be read, so a refresh may be in progress.`,
   'processes-unread': ({ members }) =>
-    `The processes on ${listAll(members)} could not be listed, so it could not be verified that instances keep running.`,
+    `The processes on ${listAll(members)} could not be listed, so Lockstep could not verify that instances keep running.`,
   'buckets-unread': () =>
-    'The storage buckets could not be counted. The new LXD does not start if any is on a local disk.',
+    'The storage buckets could not be counted. The new LXD version does not start if any bucket is on local storage.',
   'heartbeat-unread': ({ members }) =>
-    `The last heartbeat of ${listAll(members)} could not be read, so it may be alive.`,
+    `The last heartbeat of ${listAll(members)} could not be read, so it may still be running.`,
   'daemon-unclear': ({ members }) =>
-    `What the daemon on ${listAll(members)} is doing could not be told from two samples.`,
+    `The state of LXD on ${listAll(members)} could not be determined from two samples.`,
 };

@@ -1,4 +1,4 @@
-/** Why a recovery is refused, for whoever asked for it. */
+/** Formats the reason why the planner refused a recovery or an upgrade. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { RefusalParams } from '../../domain/message-params/refusal-params.ts';
 import { formatFindingTitle } from '../findings/index.ts';
@@ -18,7 +18,7 @@ const REFUSAL_MESSAGES: RefusalMessages<RefusalParams['of']> = {
       case 'sentence':
         return `${title}.`;
       case 'what-is-wrong':
-        return `A recovery corrects recorded numbers, and none is known to be wrong. What is wrong: ${title}.`;
+        return `A recovery corrects recorded API extension counts, and none is known to be wrong. The actual problem: ${title}.`;
       default:
         return assertNever(as);
     }

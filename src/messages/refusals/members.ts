@@ -1,4 +1,4 @@
-/** Reasons that lie in who the members are, and whether they could be read. */
+/** Messages for refusals caused by the identity, reachability or lock state of the members. */
 import { LOCK_FILE_PATH } from '../../domain/diagnosis/lock-files.ts';
 import type { MemberRefusals } from '../../domain/message-params/refusal-params.ts';
 import { listAll, inflect } from '../grammar.ts';
@@ -6,37 +6,39 @@ import { formatLockHolders } from '../lock-holders.ts';
 import type { RefusalMessages } from './types.ts';
 
 const PROBE_FAILURES = {
-  'host-key-changed': (names: string) => `SSH does not trust the host key of ${names}`,
-  'auth-failed': (names: string) => `SSH refused the login on ${names}`,
-  'sudo-refused': (names: string) => `sudo is refused on ${names}`,
-  'member-unreachable': (names: string) => `${names} could not be read`,
+  'host-key-changed': (names: string) => `The SSH host key of ${names} is not trusted`,
+  'auth-failed': (names: string) => `SSH authentication failed on ${names}`,
+  'sudo-refused': (names: string) => `Passwordless sudo failed on ${names}`,
+  'member-unreachable': (names: string) => `${names} could not be probed`,
 } as const;
 
 export const MEMBER_REFUSALS: RefusalMessages<keyof MemberRefusals> = {
   'no-lxd': ({ members }) => `LXD is not installed on ${listAll(members)}.`,
   'not-the-snap': ({ members }) =>
-    `LXD on ${listAll(members)} is not the snap: Lockstep's steps are written for the snap's units and paths.`,
+    `LXD on ${listAll(members)} is not installed as a snap. Lockstep supports only the snap's units and paths.`,
   'no-cluster': ({ members }) => `LXD on ${listAll(members)} is not part of a cluster.`,
-  unread: ({ members, why }) => `${PROBE_FAILURES[why](listAll(members))}. A change needs the facts of every member.`,
-  'no-table': () => 'No member gave the nodes table, so the rows to change are not known.',
+  unread: ({ members, why }) =>
+    `${PROBE_FAILURES[why](listAll(members))}. Lockstep must probe every member before it makes a change.`,
+  'no-table': () =>
+    'The nodes table could not be read from any member, so Lockstep does not know which rows to change.',
   'no-row-in-copy': ({ members }) =>
-    `The cluster's database did not answer in time, and the copy on disk has no row for ${listAll(members)}: it may be an old one.`,
+    `The cluster database timed out, and the copy on disk, which may be outdated, has no row for ${listAll(members)}.`,
   'no-row': ({ members }) =>
-    `The nodes table has no row for ${listAll(members)}: LXD there can't start, and no patch of counts helps.`,
+    `The nodes table has no row for ${listAll(members)}. LXD cannot start there, and correcting API extension counts would not help.`,
   strangers: ({ rows }) =>
-    `The nodes table has ${inflect(rows, 'a row', 'rows')} that the configuration does not name. Every member must be configured.`,
+    `The nodes table has ${inflect(rows, 'a member that is', 'members that are')} not in the configuration. Every member must be configured.`,
   'rows-pending': ({ members }) =>
     members.length === 1
-      ? `The row of ${listAll(members)} is pending: a join is not finished, and the row must not be touched.`
-      : `The rows of ${listAll(members)} are pending: joins are not finished, and the rows must not be touched.`,
-  'tables-differ': () => 'The nodes table and the members of the database (raft_nodes) differ.',
+      ? `${listAll(members)} has not finished joining the cluster, and its pending row must not be changed.`
+      : `${listAll(members)} have not finished joining the cluster, and their pending rows must not be changed.`,
+  'tables-differ': () => 'The nodes table does not match the raft configuration (raft_nodes).',
   'somebody-else': ({ members }) =>
-    `The host configured as ${listAll(members)} is another member of the cluster by its own database.`,
-  'same-host': () => 'Two configured members lead to the same LXD.',
+    `The host configured as ${listAll(members)} is a different cluster member, according to its own database.`,
+  'same-host': () => 'Two configured members point to the same LXD server.',
   'certificates-differ': () =>
-    'The members do not hold one and the same cluster certificate: they belong to different clusters, or its renewal did not reach all.',
+    'The members do not have the same cluster certificate. Either they belong to different clusters, or a certificate renewal did not reach all of them.',
   held: ({ members, markers }) =>
-    `${listAll(members)} ${inflect(members.length, 'is', 'are')} held by ${formatLockHolders(markers)}.`,
+    `${listAll(members)} ${inflect(members.length, 'is', 'are')} locked by ${formatLockHolders(markers)}.`,
   'no-marker': ({ members }) =>
-    `What lies on ${listAll(members)} at ${LOCK_FILE_PATH} is no marker that can be read; it is never overwritten.`,
+    `The lock file ${LOCK_FILE_PATH} on ${listAll(members)} is invalid, and Lockstep never overwrites it.`,
 };

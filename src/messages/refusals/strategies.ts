@@ -1,4 +1,4 @@
-/** Reasons for which a strategy is no choice now. */
+/** Messages that explain why a recovery strategy, including a rollback or excluding a dead member, does not apply. */
 import type {
   StrategyRefusals,
   DeadRowRefusals,
@@ -8,65 +8,67 @@ import { listAll, inflect } from '../grammar.ts';
 import type { RefusalMessages } from './types.ts';
 
 export const STRATEGY_REFUSALS: RefusalMessages<keyof StrategyRefusals> = {
-  'target-not-taken': () => '--to goes with --strategy planned-downgrade, or with align-revision.',
-  'nobody-serves': () => 'Nobody serves, so there is no live database to write to.',
+  'target-not-taken': () => '--to requires --strategy planned-downgrade or --strategy align-revision.',
+  'nobody-serves': () => 'No member is online, so there is no live database to write to.',
   'live-unread': ({ members }) =>
-    `${listAll(members)} ${inflect(members.length, 'serves', 'serve')}, but the live database could not be read through it.`,
-  'no-row-wrong': () => 'No row of the nodes table is wrong.',
+    `${listAll(members)} ${inflect(members.length, 'is', 'are')} online, but the live database could not be read through ${inflect(members.length, 'it', 'them')}.`,
+  'no-row-wrong': () => 'All API extension counts in the nodes table are correct.',
   'row-schemas-differ': ({ members }) =>
-    `The schema of the row of ${listAll(members)}, of its LXD and of the database are not one and the same.`,
+    `The schema recorded for ${listAll(members)}, the schema of the LXD installed there and the database schema do not all match.`,
   'nothing-to-patch': ({ members }) =>
-    `${listAll(members)} ${inflect(members.length, 'waits', 'wait')}, but no row is above the binaries: there is nothing to patch.`,
+    `${listAll(members)} ${inflect(members.length, 'is', 'are')} waiting, but no recorded API extension count is too high, so there is nothing to patch.`,
   'nothing-to-repair': ({ stopped }) =>
     stopped.length === 0
-      ? 'No row of the nodes table is above the binaries: there is nothing to repair.'
-      : `No row of the nodes table is above the binaries: LXD on ${listAll(stopped)} is only stopped.`,
+      ? 'No recorded API extension count is too high, so there is nothing to recover.'
+      : `No recorded API extension count is too high. LXD is just stopped on ${listAll(stopped)}.`,
   'live-instead': ({ members }) =>
-    `${listAll(members)} ${inflect(members.length, 'serves', 'serve')}: the rows can be set through its live database, without a patch file.`,
+    `${listAll(members)} ${inflect(members.length, 'is', 'are')} online, so the recorded counts can be corrected in the live database without a patch file.`,
   'has-fix': () =>
-    'This LXD has the upstream fix: each member writes its own row and waits for the others, so no patch is needed.',
+    'No patch is needed, because this LXD version has the upstream fix: each member updates its own row and waits for the others.',
   'nobody-loops': ({ waiting }) =>
     waiting.length === 0
-      ? 'No member crash-loops, so nobody would read a patch file by itself.'
-      : `No member crash-loops. Waiting: ${listAll(waiting)}. Before 5.21.4 a patch file there does nothing: a waiting daemon rewrites its row.`,
+      ? 'No member is crash-looping, so none would restart and apply a patch file.'
+      : `No member is crash-looping, and ${listAll(waiting)} ${inflect(waiting.length, 'is', 'are')} waiting. Before LXD 5.21.4, a patch file has no effect on a waiting member, because the daemon rewrites its own row.`,
   'one-file-not-enough': ({ members }) =>
-    `LXD on ${listAll(members)} is stopped. One patch file is enough only while every member keeps retrying.`,
+    `LXD is stopped on ${listAll(members)}. Patching in place works only while every member keeps restarting.`,
   'stop-ends-lxcfs': ({ members }) =>
-    `The snap on ${listAll(members)} has no way to stop a daemon that is not ready without ending LXCFS under its containers.`,
-  'instances-uncounted': () => 'The running instances of a serving member could not be counted.',
+    `The snap on ${listAll(members)} cannot stop a daemon that is not ready without also killing LXCFS, which its running containers depend on.`,
+  'instances-uncounted': () => 'The running instances on an online member could not be counted.',
   'confirm-stop': ({ members, instances }) =>
-    `This would stop ${instances} ${inflect(instances, 'instance', 'instances')} on ${listAll(members)}. Say so with --confirm-stop ${instances}.`,
+    `This would stop ${instances} ${inflect(instances, 'instance', 'instances')} on ${listAll(members)}. To confirm, add --confirm-stop ${instances}.`,
 };
 
 export const DEAD_ROW_REFUSALS: RefusalMessages<keyof DeadRowRefusals> = {
-  'all-answer': () => 'Every configured member answers: no row of a dead member can be in the way.',
+  'all-answer': () => 'All configured members are reachable, so there is no dead member to exclude.',
   'several-silent': ({ members }) =>
-    `${listAll(members)} did not answer. Only one member can be given up, and which one must be beyond doubt.`,
+    `${listAll(members)} are unreachable. Only one member can be excluded, and it must be clear which one.`,
   'host-answers': ({ members }) =>
-    `The host of ${listAll(members)} answers, only not with what is needed: it is not dead, and its LXD may run.`,
+    `The host of ${listAll(members)} responds but could not be probed. It is not dead, and LXD may be running there.`,
   'heard-of': ({ members }) =>
-    `LXD has heard of ${listAll(members)} within the last minute: it is not dead, only not reached from here.`,
+    `The cluster had a heartbeat from ${listAll(members)} within the last minute. It is not dead, only unreachable from Lockstep.`,
   'remove-instead': ({ members }) =>
-    `${listAll(members)} ${inflect(members.length, 'serves', 'serve')}: a dead member is removed there by LXD itself, and rows are corrected with sql-live.`,
+    `${listAll(members)} ${inflect(members.length, 'is', 'are')} online, so remove the dead member there with LXD itself, and correct the recorded counts with sql-live.`,
   'stopped-beside': ({ members }) =>
-    `LXD on ${listAll(members)} is stopped. Whether the dead member's row is in the way shows only once it runs.`,
+    `LXD is stopped on ${listAll(members)}. It must be running before Lockstep can tell whether the dead member's row blocks it.`,
   'anything-newer': ({ schema, known }) =>
-    `The database or a row has schema ${schema}, and this LXD knows ${known}: only forward.`,
+    `The database or a row in the nodes table has schema ${schema}, but this LXD supports only schema ${known}. The only fix is to upgrade.`,
   'schemas-differ': ({ schema }) =>
-    `A row or the database has another schema than ${schema}, which all living members have: only counts may be corrected.`,
+    `The database or a row in the nodes table does not have schema ${schema}, which all reachable members have. Lockstep corrects only API extension counts.`,
   'other-rows-odd': ({ members }) =>
-    `The row of ${listAll(members)} does not hold what LXD there has either: it is not the dead member's row alone that is in the way.`,
+    `The nodes table does not match the installed LXD on ${listAll(members)} either, so the dead member's row is not the only problem.`,
   'not-held-back': ({ members }) =>
-    `It is not proven that ${listAll(members)} ${inflect(members.length, 'is', 'are')} held back by the row of the member that is gone.`,
-  'row-fits': ({ member }) => `The row of ${member} holds what all others have: it is in nobody's way.`,
-  'row-not-compared': ({ member, state }) => `${member} is ${state}: LXD does not compare itself with its row.`,
+    `Lockstep cannot confirm that ${listAll(members)} ${inflect(members.length, 'is', 'are')} blocked by the dead member's row.`,
+  'row-fits': ({ member }) =>
+    `The version recorded for ${member} matches all other members, so its row blocks nothing.`,
+  'row-not-compared': ({ member, state }) => `${member} is ${state}, so LXD ignores its row when it compares versions.`,
 };
 
 export const ROLLBACK_REFUSALS: RefusalMessages<keyof RollbackRefusals> = {
   'no-run-named': () =>
-    `It undoes one run that wrote a patch, named with --of: /lxd runs lists them. A backup is never put back by Lockstep: single ones are undone by LXD itself, and all of them together is an emergency's work by hand.`,
+    `A rollback undoes one run that wrote a patch. Specify the run with --of (/lxd runs lists them). Lockstep never restores backups: LXD itself undoes a restore on a single member, and restoring all members is a manual emergency procedure.`,
   'given-up': ({ member }) =>
-    `LXD has taken the file: writing the old number back would block the cluster again. Bring LXD on ${member} to the version of the others, or remove that member.`,
-  'undone-already': () => 'Every member has the LXD of before that run already.',
-  'rows-above-undo': () => 'Rows are above the LXD of before that run: refreshing alone would not do.',
+    `LXD has already applied the patch, and restoring the old API extension count would block the cluster again. Put ${member} on the same LXD version as the others, or remove it from the cluster.`,
+  'undone-already': () => 'All members already have the LXD version that they had before that run.',
+  'rows-above-undo': () =>
+    'The nodes table records more API extensions than the version from before that run has, so a refresh alone would not be enough.',
 };

@@ -1,7 +1,7 @@
-/** What the sentence of a reason is made of. */
+/** The type shared by the refusal message catalogs. */
 import type { RefusalParams } from '../../domain/message-params/refusal-params.ts';
 
-/** One function for each. */
+/** A message catalog with one formatter per refusal reason. */
 export type RefusalMessages<K extends RefusalParams['of']> = {
   readonly [P in K]: (params: RefusalParams<P>) => string;
 };

@@ -1,70 +1,71 @@
-/** Reasons against bringing members to one build. */
+/** Messages for refusals to upgrade or downgrade members. */
 import type { VersionChangeRefusals, UpgradeRefusals } from '../../domain/message-params/refusal-params.ts';
 import { listAll, inflect } from '../grammar.ts';
 import type { RefusalMessages } from './types.ts';
 
 export const VERSION_CHANGE_REFUSALS: RefusalMessages<keyof VersionChangeRefusals> = {
-  'no-revision-kept': () =>
-    'No member keeps this revision with a binary that could be read, so its API extensions are not known.',
-  'no-version': () => 'This is neither a version of the release table nor a snap revision.',
+  'no-revision-kept': () => 'No member has a readable binary of this revision, so its API extension count is unknown.',
+  'no-version': () => 'The target is neither a known LXD release nor a snap revision.',
   'nobody-has': ({ version }) =>
-    `No member has or keeps ${version}, so its snap revision is not known: name the revision.`,
-  'several-highest': () => 'Two versions share the highest number of API extensions: say which one with --to.',
-  'nobody-measured': () => 'No member could be measured.',
-  'nobody-keeps': ({ extensions }) => `No member keeps an LXD with ${extensions} API extensions.`,
-  'no-build': () => 'No such build.',
-  'several-binaries': () => 'Members have different binaries under this name.',
-  'several-revisions': () => 'Several revisions fit: name the revision.',
-  'no-patch-written': () => 'That run wrote no patch.',
+    `No member has ${version} installed or retained, so its snap revision is unknown. Specify the revision instead.`,
+  'several-highest': () => 'Two versions share the highest API extension count. Choose one with --to.',
+  'nobody-measured': () => 'The API extension count could not be read on any member.',
+  'nobody-keeps': ({ extensions }) => `No member retains an LXD revision with ${extensions} API extensions.`,
+  'no-build': () => 'No matching build was found.',
+  'several-binaries': () => 'The target refers to different binaries on different members.',
+  'several-revisions': () => 'Several revisions match. Specify the revision.',
+  'no-patch-written': () => 'That run did not write a patch.',
 
-  'same-already': () => 'Every member has the same LXD already.',
+  'same-already': () => 'All members already have the same LXD version.',
   'rows-above': ({ rows, extensions }) =>
-    `${listAll(rows)} ${inflect(rows.length, 'has a row', 'have rows')} above ${extensions}: equal binaries alone would leave every member in its crash loop. Taking all of them there is what planned-downgrade does.`,
+    `The nodes table records more than ${extensions} API extensions for ${listAll(rows)}, so aligning the versions alone would leave every member crash-looping. Use planned-downgrade to downgrade all members to that version.`,
   'no-target-named': ({ cluster }) =>
-    `It takes the whole cluster to a lower version of its LTS track, named with --to. What that would do: /lxd check ${cluster} --to VERSION`,
-  'fix-unknown': () => 'Whether that build waits for the others or fails is not known.',
-  'rows-stuck': () => 'A member that stays as it is serves, and the live database could not be read through it.',
-  'build-already': () => 'Every member has that build already.',
-  'rows-only': () => 'Every member has that build already; only the rows are wrong.',
+    `This strategy downgrades the whole cluster within its LTS track and requires --to. To preview the effect, run: /lxd check ${cluster} --to VERSION`,
+  'fix-unknown': () => 'It is unknown whether the target build waits for the other members or fails after a downgrade.',
+  'rows-stuck': () =>
+    'A member that would keep its version is online, but the live database could not be read through it.',
+  'build-already': () => 'All members already have the target build.',
+  'rows-only': () => 'All members already have the target build. Only the recorded API extension counts are wrong.',
   'not-lower': ({ extensions }) =>
-    `That build has ${extensions} API extensions and no member has more: it is not lower.`,
+    `This is not a downgrade: the target build has ${extensions} API extensions, and no member has more.`,
   'revision-unknown': ({ members, version }) =>
-    `The snap revision of ${version ?? 'that build'} for the architecture of ${listAll(members)} is not known.`,
+    `The snap revision of ${version ?? 'the target build'} for the architecture of ${listAll(members)} is unknown.`,
   'start-first': ({ members }) =>
-    `LXD on ${listAll(members)} is stopped: start it first, since all members have to come back together.`,
+    `LXD is stopped on ${listAll(members)}. Start it first, because all members must come back online together.`,
   'target-schema-older': ({ schema, known }) =>
-    `The database's schema is ${schema}, and that LXD knows ${known}: a schema never goes back. Only forward.`,
+    `The cluster database has schema ${schema}, but the target version supports only schema ${known}. A schema cannot be downgraded, so you can only upgrade.`,
   'target-local-schema-older': ({ schema, known }) =>
-    `The members' local databases have schema ${schema}, and that LXD knows ${known}.`,
+    `The members' local databases have schema ${schema}, but the target version supports only schema ${known}.`,
   'target-contradicts': () =>
-    'That LXD has the newer schema and fewer API extensions: LXD calls this inconsistent and no member would start.',
-  'tracks-unknown': ({ members }) =>
-    `Which track LXD on ${listAll(members)} belongs to can't be told from its version.`,
-  'tracks-crossed': ({ tracks }) => `The tracks ${listAll(tracks)} would be crossed, which LXD does not support.`,
-  'target-track-unknown': () => 'The track of that build could not be told from its numbers.',
-  'track-no-lts': ({ track }) => `${track} is no LTS track, and LXD supports going lower only inside one.`,
+    'The target version has a newer schema but fewer API extensions. LXD treats this as inconsistent, so no member would start.',
+  'tracks-unknown': ({ members }) => `The track of LXD on ${listAll(members)} cannot be determined from its version.`,
+  'tracks-crossed': ({ tracks }) =>
+    `This change would cross the tracks ${listAll(tracks)}, which LXD does not support.`,
+  'target-track-unknown': () =>
+    'The track of the target build cannot be determined from its schema and API extension count.',
+  'track-no-lts': ({ track }) => `${track} is not an LTS track, and LXD supports downgrades only within an LTS track.`,
 };
 
 export const UPGRADE_REFUSALS: RefusalMessages<keyof UpgradeRefusals> = {
-  'not-staged': ({ members }) => `The new LXD is not staged on ${listAll(members)} yet.`,
+  'not-staged': ({ members }) => `The new LXD version is not staged on ${listAll(members)} yet.`,
   'staged-differs': ({ members }) =>
-    `What is staged on ${listAll(members)} is not the same: members of one architecture must have one file.`,
+    `The staged snap files on ${listAll(members)} differ. Members with the same architecture must have the same file.`,
   'base-missing': ({ members, base }) =>
-    `The new LXD needs ${base}, which is not installed on ${listAll(members)}: sudo snap install ${base} there.`,
+    `The new LXD version requires ${base}, which is not installed on ${listAll(members)}. Run sudo snap install ${base} there.`,
   'snapd-too-old': ({ members, wanted }) =>
-    `The new LXD needs snapd ${wanted}, and snapd on ${listAll(members)} is older: sudo snap refresh snapd there.`,
+    `The new LXD version requires snapd ${wanted}, but snapd on ${listAll(members)} is older. Run sudo snap refresh snapd there.`,
   'local-buckets': ({ buckets, version }) =>
-    `The cluster has ${buckets} storage ${inflect(buckets, 'bucket', 'buckets')} on its members' disks, and LXD ${version} does not start with any: move ${inflect(buckets, 'it', 'them')} first.`,
+    `The cluster has ${buckets} storage ${inflect(buckets, 'bucket', 'buckets')} on local storage, which would prevent LXD ${version} from starting. Move ${inflect(buckets, 'it', 'them')} first.`,
   'zfs-unsupported': ({ members, module, tools }) =>
-    `The cluster has a ZFS pool, and ${listAll(members)} ${inflect(members.length, 'has', 'have')} ${module === null ? 'no ZFS module loaded' : `ZFS module ${module}`}, but the new snap has ${tools.length === 0 ? 'no ZFS tools' : `tools only for ZFS ${listAll(tools)}`}. LXD might not start again. Boot a kernel with a supported ZFS, or use the host's tools where the new LXD can (sudo snap set lxd zfs.external=true).`,
+    `The cluster has a ZFS pool, and ${listAll(members)} ${inflect(members.length, 'has', 'have')} ${module === null ? 'no ZFS module loaded' : `ZFS module ${module}`}, but the new snap has ${tools.length === 0 ? 'no ZFS tools' : `tools only for ZFS ${listAll(tools)}`}. LXD might not start after the upgrade. Boot a kernel with a supported ZFS version, or use the host's ZFS tools if the new LXD version supports that (sudo snap set lxd zfs.external=true).`,
   'zfs-unread': ({ members }) =>
-    `The new snap has no tools for the ZFS module on ${listAll(members)}, and no member could say whether the cluster has a ZFS pool.`,
+    `The new snap has no tools for the ZFS module on ${listAll(members)}, and Lockstep could not determine whether the cluster has a ZFS pool.`,
   'certificate-expired': ({ members }) =>
-    `The cluster's certificate has expired, as ${listAll(members)} ${inflect(members.length, 'has', 'have')} it: after a restart no member would reach another.`,
+    `The cluster certificate on ${listAll(members)} has expired. After a restart, the members could not connect to each other.`,
   'not-up': ({ members }) =>
-    `LXD on ${listAll(members)} neither serves nor waits for the others: an upgrade begins with a cluster that is up.`,
+    `LXD on ${listAll(members)} is neither online nor waiting for the other members. An upgrade requires a running cluster.`,
   'tracks-skipped': ({ from, to, between }) =>
-    `From ${from} to ${to} leads the way by ${listAll(between)}: LXD is upgraded one track at a time.`,
+    `An upgrade from ${from} to ${to} must go through ${listAll(between)}, because LXD is upgraded one track at a time.`,
   'cannot-go-lower': ({ from, to }) =>
-    `${to} is lower than ${from}, and LXD supports going lower only inside one LTS track.`,
+    `${to} is older than ${from}, and LXD supports downgrades only within the same LTS track.`,
 };

@@ -1,4 +1,4 @@
-/** Reasons that lie in what runs and what is recorded. */
+/** Messages for refusals caused by the installed, running or recorded LXD versions. */
 import { richTextToString } from '../../domain/common/rich-text.ts';
 import type { VersionRefusals } from '../../domain/message-params/refusal-params.ts';
 import { formatManualFix } from '../manual-fixes.ts';
@@ -7,35 +7,36 @@ import type { RefusalMessages } from './types.ts';
 
 export const VERSION_REFUSALS: RefusalMessages<keyof VersionRefusals> = {
   'count-unmeasured': ({ members }) =>
-    `The number of API extensions of LXD on ${listAll(members)} could not be measured, and Lockstep does not guess it.`,
-  'counts-disagree': ({ members }) => `Two measurements of the API extensions of LXD on ${listAll(members)} disagree.`,
+    `The API extension count of LXD on ${listAll(members)} could not be read, and Lockstep does not guess it.`,
+  'counts-disagree': ({ members }) =>
+    `Two sources report different API extension counts for LXD on ${listAll(members)}.`,
   'count-bumped': ({ members }) =>
-    `LXD on ${listAll(members)} runs with LXD_ARTIFICIALLY_BUMP_API_EXTENSIONS: its row and its binary differ by design.`,
+    `LXD on ${listAll(members)} runs with LXD_ARTIFICIALLY_BUMP_API_EXTENSIONS, so its recorded count deliberately differs from its binary.`,
   'lxd-debug': ({ members }) =>
-    `An lxd.debug on ${listAll(members)} replaces the snap's binary, so the installed revision says nothing.`,
+    `An lxd.debug file on ${listAll(members)} overrides the snap's binary, so the installed revision does not show what is running.`,
   'binaries-differ': ({ builds }) => {
     const labels = builds.map(
       ({ version, extensions, members }) =>
         `${version ?? 'an unknown version'} (${extensions ?? '?'} API extensions) on ${members.join(', ')}`,
     );
-    return `The members run different LXD: ${labels.join('; ')}.`;
+    return `The members have different LXD versions: ${labels.join('; ')}.`;
   },
   'rows-latent': ({ members }) =>
-    `The row of ${listAll(members)} does not hold what the daemon there runs: green today, stuck at its next restart.`,
+    `The API extension count recorded for ${listAll(members)} does not match the running daemon. LXD looks healthy now but will get stuck on its next restart.`,
   'wait-for-others': ({ members, areOthersHigher }) =>
-    `${listAll(members)} ${inflect(members.length, 'waits', 'wait')} for the others: ${areOthersHigher ? 'they have a higher LXD' : 'an upgrade was begun and not finished'}.`,
+    `${listAll(members)} ${inflect(members.length, 'is', 'are')} waiting for the other members, because ${areOthersHigher ? 'those have a newer LXD version' : 'an upgrade was started but not finished'}.`,
   'roll-forward': ({ byHand }) => `${richTextToString(formatManualFix(byHand))}.`,
-  'another-runs': ({ members }) =>
-    `The daemon on ${listAll(members)} still runs another binary than the one installed.`,
+  'another-runs': ({ members }) => `The running LXD binary on ${listAll(members)} differs from the installed one.`,
   'database-newer': ({ schema, known }) =>
-    `The database's schema is ${schema}, and this LXD knows ${known}: a lower LXD can't use it. Only forward.`,
+    `The cluster database has schema ${schema}, but this LXD supports only schema ${known} and cannot use it. The only fix is to upgrade.`,
   'rows-contradict': ({ schema }) =>
-    `Rows have a higher number of API extensions but a lower schema than ${schema}: the versions contradict each other.`,
-  'schema-unread': () => "The database's own schema version could not be read.",
-  'track-unknown': ({ version }) => `Which track ${version} belongs to can't be told from its version.`,
-  'no-lts': ({ version }) => `LXD ${version} is no LTS release, and LXD supports going lower only inside an LTS track.`,
+    `The nodes table has rows with more API extensions but an older schema than ${schema}, so the recorded versions are inconsistent.`,
+  'schema-unread': () => 'The schema version of the cluster database could not be read.',
+  'track-unknown': ({ version }) => `The track of ${version} cannot be determined from its version number.`,
+  'no-lts': ({ version }) =>
+    `LXD ${version} is not an LTS release, and LXD supports downgrades only within an LTS track.`,
   'another-track': ({ extensions, track, isShared }) =>
     isShared
-      ? `A row holds ${extensions} API extensions, as a release of another track than ${track} does which a snap here follows: the cluster was on another track.`
-      : `A row holds ${extensions} API extensions, which no release of track ${track} has: the cluster was on another track.`,
+      ? `The nodes table records ${extensions} API extensions, which matches a release outside track ${track}, on a track that a member's snap follows. The cluster was previously on another track.`
+      : `The nodes table records ${extensions} API extensions, which matches no release on track ${track}. The cluster was previously on another track.`,
 };

@@ -1,6 +1,6 @@
 /**
- * Words that all formats share: times, what kind of thing an entry is, when it was really known and what became of it, how a run
- * ended, what an incident took. Pure; escapes nothing: each format escapes in its own way.
+ * Text shared by all report formats: titles, time ranges, entry annotations, run outcomes and incident milestones. The
+ * functions are pure and return unescaped text, because each format has its own escaping.
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { formatDuration } from '../time.ts';
@@ -16,7 +16,7 @@ import type { ReportSubject, TimeRange } from '../../domain/incident/report-subj
 import { isoTime, shortTime } from '../cards/values.ts';
 
 export const STATE_LABELS: Readonly<Record<MemberState, string>> = {
-  serving: 'serving',
+  serving: 'online',
   waiting: 'waiting',
   'crash-looping': 'crash-looping',
   stopped: 'stopped',
@@ -25,7 +25,7 @@ export const STATE_LABELS: Readonly<Record<MemberState, string>> = {
   unknown: 'unknown',
 };
 
-/** Groups of kinds that a reader picks by. */
+/** Categories of timeline entries that the reader of a report can filter by. */
 export const KIND_GROUPS = ['incident', 'finding', 'member', 'run', 'approval', 'step', 'note', 'other'] as const;
 export type KindGroup = (typeof KIND_GROUPS)[number];
 
@@ -67,13 +67,13 @@ const GROUP_BY_KIND: Readonly<Record<TimelineKind, KindGroup>> = {
   note: 'note',
 };
 
-/** A kind that an older or newer version wrote counts as another. */
+/** Returns the category of an entry kind. Unknown kinds, written by another Lockstep version, map to `other`. */
 export function getKindGroup(kind: TimelineKind): KindGroup {
   const groups: Readonly<Record<string, KindGroup>> = GROUP_BY_KIND;
   return groups[kind] ?? 'other';
 }
 
-/** Whether all of it is of one day of UTC. */
+/** Returns true if the range is within a single UTC day. */
 export function isOneDay(range: TimeRange | null): boolean {
   return range !== null && isSameDay(range.from, range.to);
 }
@@ -87,11 +87,11 @@ export function formatReportTitle({ kind, name, incident, cluster }: ReportSubje
     case 'incident':
       return `Post-incident report ${name}${incident === null ? '' : ` on ${incident.cluster}: ${toVisibleLine(incident.title)}`}`;
     case 'run':
-      return `Report of run ${name}${cluster === null ? '' : ` on ${cluster}`}`;
+      return `Report for run ${name}${cluster === null ? '' : ` on ${cluster}`}`;
     case 'cluster':
-      return `Report of cluster ${name}`;
+      return `Report for cluster ${name}`;
     case 'everything':
-      return 'Report of everything on record';
+      return 'Full timeline report';
     default:
       return assertNever(kind);
   }
@@ -103,13 +103,13 @@ export function formatReportRange({ entries, range }: ReportSubject): string {
   return `${count} from ${shortTime(range.from)} to ${shortTime(range.to)} (${formatDuration(range.to - range.from)}).`;
 }
 
-/** `not so yet at 01:15:30Z`, `recorded 5 min later`. */
+/** Returns the annotations of an entry, such as `began after 01:15:30Z` or `recorded 5 min later`. */
 export function listEntryAnnotations({ entry, lateMs, correctedBy }: OrderedEntry): readonly string[] {
   return [
-    ...(entry.since === undefined ? [] : [`not so yet at ${formatEarlierTime(entry.since, entry.happenedAt)}`]),
-    ...(entry.includes === undefined ? [] : [`${formatEntryNumbers(entry.includes)} led to it`]),
+    ...(entry.since === undefined ? [] : [`began after ${formatEarlierTime(entry.since, entry.happenedAt)}`]),
+    ...(entry.includes === undefined ? [] : [`triggered by ${formatEntryNumbers(entry.includes)}`]),
     ...(lateMs === null ? [] : [`recorded ${formatDuration(lateMs)} later`]),
-    ...(entry.corrects === undefined ? [] : [`corrects ${entry.corrects}`]),
+    ...(entry.corrects === undefined ? [] : [`corrects entry ${entry.corrects}`]),
     ...(correctedBy.length === 0 ? [] : [`corrected by ${correctedBy.join(', ')}`]),
   ];
 }
@@ -118,12 +118,12 @@ function formatEarlierTime(at: number, later: number): string {
   return isSameDay(at, later) ? shortTime(at).slice(11) : shortTime(at);
 }
 
-/** What an entry says, as one line that can be shown. Every format shows exactly this. */
+/** Returns the text of an entry as one line, with control characters made visible. All formats show the same text. */
 export function formatReportEntryText({ text }: Pick<TimelineEntry, 'text'>): string {
   return toVisibleLine(text);
 }
 
-/** `done in 4 s, exit 0: backup of 12 MB`. */
+/** Formats the result of a step, such as `done in 4 s, exit 0: backup of 12 MB`. */
 export function formatStepResult({
   state,
   startedAt,
@@ -134,11 +134,11 @@ export function formatStepResult({
 }: Run['steps'][number]): string {
   const took = startedAt === null || endedAt === null ? '' : ` in ${formatDuration(endedAt - startedAt)}`;
   const exit = exitCode === null ? '' : `, exit ${exitCode}`;
-  const tries = attempts > 1 ? `, sent ${attempts} times` : '';
+  const tries = attempts > 1 ? `, ${attempts} attempts` : '';
   return `${state}${took}${exit}${tries}${note === null ? '' : `: ${toVisibleLine(noteWords(note))}`}`;
 }
 
-/** `rolled-back, 4 min, requested by …, approved by …`. */
+/** Summarizes a run, such as `succeeded after 4 min, requested by …, approved by …`. */
 export function formatReportRunSummary(run: Run): string {
   const { state, startedAt, endedAt, requesterDescribedAs, approvals } = run;
   const took = startedAt === null || endedAt === null ? '' : ` after ${formatDuration(endedAt - startedAt)}`;
@@ -149,7 +149,7 @@ export function formatReportRunSummary(run: Run): string {
   return [`${state}${took}`, `requested by ${toVisibleLine(requesterDescribedAs)}`, ...decided].join(', ');
 }
 
-/** Milestones of an incident: label and value. */
+/** Returns the milestones of an incident as label and value pairs. */
 export function listIncidentMilestones(incident: Incident): readonly (readonly [label: string, value: string])[] {
   const since = (moment: Attribution | null): string =>
     moment === null
@@ -160,11 +160,11 @@ export function listIncidentMilestones(incident: Incident): readonly (readonly [
     ['Acknowledged', since(incident.acknowledged)],
     ['Mitigated', since(incident.mitigated)],
     ['Resolved', since(incident.resolved)],
-    ...(incident.reopens === 0 ? [] : [['Opened again', String(incident.reopens)] as const]),
+    ...(incident.reopens === 0 ? [] : [['Times reopened', String(incident.reopens)] as const]),
   ];
 }
 
-/** One duration where it is known, else the two between which it lies. */
+/** Formats a duration as a single value if it is known exactly, and otherwise as a range or an upper bound. */
 export function formatDurationRange({ least, most }: DurationRange): string {
   const [from, to] = [formatDuration(least), formatDuration(most)];
   if (from === to) return to;

@@ -1,44 +1,46 @@
-/** What Markdown, HTML and the picture say around their content. Arguments come escaped and marked up. */
+/** Headings, labels and placeholders of the Markdown, HTML and SVG reports. Callers escape and format the arguments. */
 import type { ReportSubject } from '../../domain/incident/report-subject.ts';
 
 export const REPORT_PAGE = {
-  generated: (at: string, generator: string) => `Made ${at} by ${generator}. All times are UTC.`,
+  generated: (at: string, generator: string) => `Generated ${at} by ${generator}. All times are UTC.`,
   skip: () => 'Skip to the timeline',
-  chart: () => 'Picture of the timeline',
-  noResolution: () => 'Nothing is on record.',
-  openItems: () => 'Left to do',
-  noOpenItems: () => 'Nothing that the record knows of.',
-  noRun: () => 'No run belongs to this.',
-  nothingSent: () => 'Nothing was sent to any member.',
+  chart: () => 'Timeline chart',
+  noResolution: () => 'Nothing was recorded.',
+  openItems: () => 'Open items',
+  noOpenItems: () => 'No open items were recorded.',
+  noRun: () => 'This report includes no runs.',
+  nothingSent: () => 'No commands were sent to any member.',
   toFillIn: () => 'To be filled in.',
-  noMember: () => 'none: the cluster',
-  impactColumns: () => ['Member', 'Not serving', 'What it did'],
-  entryColumns: () => ['#', 'When', 'Who', 'Member', 'What', 'Known'],
+  noMember: () => 'none (cluster-wide)',
+  impactColumns: () => ['Member', 'Downtime', 'State history'],
+  entryColumns: () => ['#', 'Time', 'Actor', 'Member', 'Event', 'Remarks'],
   followUps: () => [
-    'What would have told us earlier?',
-    'What would have made this impossible?',
-    'Owner and date for each of these',
+    'How could we have detected this earlier?',
+    'How could we have prevented this?',
+    'Assign an owner and a due date to each item',
   ],
 } as const;
 
-/** `code` marks what one types, as the format does that. */
+/**
+ * Formats the footer that shows how to verify the hash chain. `code` applies the report format's inline code markup.
+ */
 export function formatChainHeadFooter({ head }: ReportSubject, code: (text: string) => string): string {
-  if (head === null) return 'The chain is empty.';
+  if (head === null) return 'The timeline is empty.';
   const check = code(`lockstep audit verify --expect ${head.hash}`);
-  return `The chain’s head when this was made: entry ${head.sequence}, ${code(head.hash)}. Check it with ${check}.`;
+  return `Head of the timeline's hash chain when this report was generated: entry ${head.sequence}, ${code(head.hash)}. Verify it with ${check}.`;
 }
 
 export const CHART_MESSAGES = {
-  changedBetween: () => 'changed in between',
-  notDrawn: (members: number) => ` ${members} more members are not drawn.`,
-  description: (range: string, more: string) => `${range} What each member did over time.${more}`,
+  changedBetween: () => 'changed between probes',
+  notDrawn: (members: number) => ` ${members} more members are not shown.`,
+  description: (range: string, more: string) => `${range} The state of each member over time.${more}`,
   older: (entries: number) =>
-    ` ${entries === 1 ? 'One entry is' : `${entries} entries are`} older than this and at the left edge.`,
-  totalOutage: () => 'No member serves',
-  partialOutage: () => 'Some members do not serve',
-  totalOutageFor: (duration: string) => `no member serves, ${duration}`,
-  ended: () => 'refused, failed, abort',
+    ` ${entries === 1 ? 'One older entry is' : `${entries} older entries are`} shown at the left edge.`,
+  totalOutage: () => 'No member online',
+  partialOutage: () => 'Some members not online',
+  totalOutageFor: (duration: string) => `no member online, ${duration}`,
+  ended: () => 'refused, failed, aborted',
   started: () => 'run started, resumed',
-  monitoringAlert: () => 'the watch spoke',
-  monitoringGap: () => 'nobody looked before',
+  monitoringAlert: () => 'monitoring notification',
+  monitoringGap: () => 'gap in monitoring',
 } as const;

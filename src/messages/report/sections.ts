@@ -1,6 +1,6 @@
 /**
- * What a report says besides its entries, as values: summary, impact, detection, what helped, what is left to do. Pure. Markdown and
- * HTML show the same sentences; all of them are plain text that the format has still to escape.
+ * Builds the report sections other than the timeline: summary, impact, detection, resolution and open items. Markdown
+ * and HTML share these sentences. The functions are pure and return plain text that the caller must escape.
  */
 import { formatDuration } from '../time.ts';
 import type { OrderedEntry } from '../../domain/timeline/timeline-order.ts';
@@ -15,6 +15,7 @@ import {
   formatReportRange,
   formatReportRunSummary,
   formatReportEntryText,
+  STATE_LABELS,
 } from './common.ts';
 import { shortTime } from '../cards/values.ts';
 
@@ -24,18 +25,18 @@ export function buildReportSummary(subject: ReportSubject): readonly LabeledValu
   const { incident, cluster, runs } = subject;
   const first: readonly LabeledValue[] =
     incident === null
-      ? [['Cluster', cluster ?? 'several']]
+      ? [['Cluster', cluster ?? 'multiple']]
       : [
           ['Cluster', incident.cluster],
           ['Severity', incident.severity],
           ['State', incident.state],
-          ['Led by', incident.lead === null ? 'nobody' : toVisibleLine(incident.lead)],
+          ['Lead', incident.lead === null ? 'unassigned' : toVisibleLine(incident.lead)],
           ...listIncidentMilestones(incident),
-          ...(incident.summary === null ? [] : [['In short', toVisibleLine(incident.summary)] as const]),
+          ...(incident.summary === null ? [] : [['Resolution summary', toVisibleLine(incident.summary)] as const]),
         ];
   return [
     ...first,
-    ['On record', formatReportRange(subject)],
+    ['Timeline', formatReportRange(subject)],
     ...runs.map((run): LabeledValue => [`Run ${run.id}`, `${run.strategy}: ${formatReportRunSummary(run)}`]),
   ];
 }
@@ -51,27 +52,29 @@ export function buildReportImpact(subject: ReportSubject): Impact {
   const totalOutages = outages.filter((outage) => outage.whole);
   const sentences =
     outages.length === 0
-      ? ['No member was seen not to serve.']
+      ? ['No member downtime was observed.']
       : [
-          `At least one member was seen not to serve for ${formatDurationRange(getOutageDuration(outages))}.`,
+          `At least one member was down for ${formatDurationRange(getOutageDuration(outages))}.`,
           totalOutages.length === 0
-            ? 'At no time did every member fail at once.'
-            : `No member that was seen served for ${formatDurationRange(getOutageDuration(totalOutages))}: nobody could manage the cluster then.`,
+            ? 'The members were never all down at the same time.'
+            : `All observed members were down for ${formatDurationRange(getOutageDuration(totalOutages))}. The cluster could not be managed during that time.`,
         ];
   const instanceImpact = subject.runs
     .filter(({ startedAt }) => startedAt !== null)
-    .map(({ id, plan }) => `Instances in run ${id}, as its plan said: ${toVisibleLine(formatPlan(plan).instances)}`);
+    .map(({ id, plan }) => `Planned impact of run ${id} on instances: ${toVisibleLine(formatPlan(plan).instances)}`);
   return {
     sentences: [...sentences, ...instanceImpact],
     members: lanes.map((lane) => ({
       member: subject.cluster === null ? `${lane.cluster ?? '?'}/${lane.member}` : lane.member,
       out: formatDurationRange(getMemberDowntime(lane)),
-      states: lane.segments.map(({ state, from }) => `${state} ${formatTimestamp(from, subject)}`).join(', '),
+      states: lane.segments
+        .map(({ state, from }) => `${STATE_LABELS[state]} ${formatTimestamp(from, subject)}`)
+        .join(', '),
     })),
   };
 }
 
-/** Without the date where all of it is of one day. */
+/** Formats a timestamp, omitting the date if the report covers a single day. */
 function formatTimestamp(at: number, { range }: ReportSubject): string {
   return isOneDay(range) ? shortTime(at).slice(11) : shortTime(at);
 }
@@ -79,20 +82,20 @@ function formatTimestamp(at: number, { range }: ReportSubject): string {
 export function buildReportDetection({ entries, incident }: ReportSubject): readonly string[] {
   const opened = incident === null ? [] : [`Opened by ${ORIGIN_LABELS[incident.origin]}.`];
   const first = entries.find(({ entry }) => entry.kind === 'finding-appeared' && entry.finding !== 'in-step');
-  if (first === undefined) return [...opened, 'No finding is on record.'];
+  if (first === undefined) return [...opened, 'No findings were recorded.'];
   const { entry } = first;
-  const between = entry.since === undefined ? '' : `, not before ${shortTime(entry.since)}`;
+  const between = entry.since === undefined ? '' : `, began after ${shortTime(entry.since)}`;
   const late =
     incident === null || incident.opened.at < entry.happenedAt
       ? ''
       : ` (the incident was opened ${formatDuration(incident.opened.at - entry.happenedAt)} later)`;
   return [
     ...opened,
-    `First finding, at ${shortTime(entry.happenedAt)}${between} (entry ${entry.sequence}): ${formatReportEntryText(entry)}${late}`,
+    `First finding at ${shortTime(entry.happenedAt)}${between} (entry ${entry.sequence}): ${formatReportEntryText(entry)}${late}`,
   ];
 }
 
-const ORIGIN_LABELS = { person: 'a person', recover: 'a recovery that was asked for', watch: 'the watch' } as const;
+const ORIGIN_LABELS = { person: 'a user', recover: 'a recovery request', watch: 'monitoring' } as const;
 
 export function buildReportResolution({ runs, entries }: ReportSubject): readonly string[] {
   const succeeded = runs.filter(({ state }) => state === 'succeeded');
@@ -100,7 +103,7 @@ export function buildReportResolution({ runs, entries }: ReportSubject): readonl
   return [
     ...succeeded.map(
       (run) =>
-        `Run ${run.id} (${run.strategy}) ended verified${run.endedAt === null ? '' : ` at ${shortTime(run.endedAt)}`}.`,
+        `Run ${run.id} (${run.strategy}) completed and was verified${run.endedAt === null ? '' : ` at ${shortTime(run.endedAt)}`}.`,
     ),
     ...(cleared.length === 0 ? [] : [formatClearedFindings(cleared)]),
   ];
@@ -108,11 +111,11 @@ export function buildReportResolution({ runs, entries }: ReportSubject): readonl
 
 function formatClearedFindings(cleared: readonly OrderedEntry[]): string {
   const last = cleared.at(-1)?.entry;
-  const when = last === undefined ? '' : `, the last at ${shortTime(last.happenedAt)} (entry ${last.sequence})`;
-  return `${cleared.length === 1 ? 'One finding was' : `${cleared.length} findings were`} seen to be gone${when}.`;
+  const when = last === undefined ? '' : `, most recently at ${shortTime(last.happenedAt)} (entry ${last.sequence})`;
+  return `${cleared.length === 1 ? 'One finding' : `${cleared.length} findings`} cleared${when}.`;
 }
 
-/** What the record itself says is not done; people add theirs. */
+/** Lists the open items that can be derived from the recorded data. Readers add their own follow-ups. */
 export function listOpenItems(subject: ReportSubject): readonly string[] {
   const { incident, runs } = subject;
   const open = runs.filter(({ endedAt, state }) => endedAt === null && state !== 'rejected');
@@ -128,10 +131,13 @@ export function listOpenItems(subject: ReportSubject): readonly string[] {
   });
   return [
     ...(incident !== null && incident.state !== 'resolved'
-      ? [`${incident.id} is ${incident.state}, not resolved.`]
+      ? [`Incident ${incident.id} is ${incident.state} and has not been resolved.`]
       : []),
-    ...open.map(({ id, state }) => `Run ${id} is ${state}.`),
-    ...accepted.map(({ id }) => `Run ${id} ended on a person's word, which is no success: see what its card says.`),
+    ...open.map(({ id, state }) => `Run ${id} has not ended (state: ${state}).`),
+    ...accepted.map(
+      ({ id }) =>
+        `Run ${id} was manually marked complete without verification and does not count as a success. See its card for details.`,
+    ),
     ...excludedMembers,
     ...membersDown,
   ];

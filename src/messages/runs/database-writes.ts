@@ -1,12 +1,12 @@
-/** What the threads of a run hear while Lockstep cannot write into its own database. */
+/** Messages posted to a run's threads when Lockstep cannot write to its own database, and when it can again. */
 import type { RunId } from '../../domain/common/ids.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import { shortTime } from '../cards/values.ts';
 
 export function formatDatabaseBlocked(run: RunId, since: number, { text }: Problem): string {
-  return `${run} waits: Lockstep cannot write to its own database since ${shortTime(since)}. ${text}`;
+  return `Run ${run} is blocked: Lockstep has been unable to write to its database since ${shortTime(since)}. ${text}`;
 }
 
 export function formatDatabaseRecovered(run: RunId, seconds: number): string {
-  return `${run} goes on: Lockstep can write to its own database again, after ${seconds} s.`;
+  return `Run ${run} is continuing: Lockstep's database is writable again after ${seconds} s.`;
 }

@@ -1,4 +1,4 @@
-/** What is told of a run: each thing a sentence or two, read one after the other. */
+/** Formats run events. Each event becomes a sentence or two, and a list of events reads as one paragraph. */
 import {
   type RichText,
   lxdCommand,
@@ -20,13 +20,13 @@ import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
 import { BREAK_GLASS_PREFIX, type TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { formatAccessDenied, formatValidApprovalCount } from '../access.ts';
 import { buildHealingCommand } from '../manual-fixes.ts';
-import { shortTime } from '../cards/values.ts';
+import { clockTime, shortTime } from '../cards/values.ts';
 import { formatPlanChange, formatPlanMismatch } from '../plan-changes.ts';
-import { listTruncated } from '../grammar.ts';
+import { listTruncated, plural } from '../grammar.ts';
 import { formatUnknownCode } from '../unknown-code.ts';
 import { formatDuration, formatScheduledTime } from '../time.ts';
 import { formatAutoStarted, formatVerificationFailure } from './verification.ts';
-import { formatStepNote } from './step.ts';
+import { formatStepSummary, formatStepNote } from './step.ts';
 
 export function formatRunEvents(payload: readonly RunEvent[]): string {
   return payload
@@ -34,23 +34,26 @@ export function formatRunEvents(payload: readonly RunEvent[]): string {
     .join(' ');
 }
 
-/** What to do next about the run, without `Next:`. */
+/** Formats the next steps for a run, without the `Next:` prefix. */
 export function formatRunNextSteps({ explanation }: Pick<Run, 'explanation'>): RichText {
   return joinRichText((explanation ?? []).filter(isNextStep).map(formatNextStep), ' ');
 }
 
-/** Why the run stands where it does, with what to do next. */
+/** Explains why a run is in its current state, followed by the next steps. */
 export function formatRunExplanation({ explanation }: Pick<Run, 'explanation'>): string | null {
   return explanation === null ? null : formatRunEvents(explanation);
 }
 
 interface EntryText {
-  readonly told: RichText;
-  /** What to do next, without `Next:`. */
+  readonly sentences: RichText;
+  /** The next steps, without the `Next:` prefix. */
   readonly next: RichText | null;
 }
 
-/** On a run's card, where buttons say what to do next: a step by its title, and once for all members on which it went the same way. */
+/**
+ * Formats events for a run card. Omits next steps, which the card offers as buttons, and raw step output, which is in
+ * Details. Members on which a step had the same result share one sentence.
+ */
 export function formatRunEventsForCard(payload: readonly RunEvent[]): RichText {
   const open = payload.filter((one) => one.code === 'step-open');
   const sentences = payload.flatMap((one): readonly RichText[] => {
@@ -58,36 +61,47 @@ export function formatRunEventsForCard(payload: readonly RunEvent[]): RichText {
     if (one.code !== 'step-open') return [formatSentence(one)];
     const sameResult = open.filter((other) => buildResultKey(other) === buildResultKey(one));
     return sameResult[0] === one
-      ? [`${formatStepOutcome(one, listTruncated(sameResult.map(({ member }) => member)))}: ${formatNote(one)}.`]
+      ? [
+          `${formatStepOutcome(one, listTruncated(sameResult.map(({ member }) => member)))}: ${formatNote(one, formatStepSummary)}.`,
+        ]
       : [];
   });
   return joinRichText(sentences, ' ');
 }
 
-function buildResultKey({ id, state, note }: RunEventFields['step-open']): string {
-  return JSON.stringify([id, state, note]);
+function buildResultKey(step: RunEventFields['step-open']): string {
+  return JSON.stringify([step.id, step.state, formatNote(step, formatStepSummary)]);
 }
 
 function formatStepOutcome({ title, state }: RunEventFields['step-open'], where: string): string {
-  return state === 'failed' ? `"${title}" failed on ${where}` : `"${title}" on ${where} is ${state}`;
+  if (state === 'failed') return `"${title}" failed on ${where}`;
+  return state === 'unknown'
+    ? `The result of "${title}" on ${where} is unknown`
+    : `"${title}" on ${where} is ${state === 'started' ? 'running' : state}`;
 }
 
-function formatNote({ note }: RunEventFields['step-open']): string {
-  return note === null ? 'no reason given' : formatStepNote(note);
+function formatNote({ note }: RunEventFields['step-open'], format: typeof formatStepNote = formatStepNote): string {
+  return note === null ? 'no reason was recorded' : format(note);
 }
 
-/** An entry is shown as it was written, but for what to do next. */
+/**
+ * Returns the text of a timeline entry and, separately, its next steps. An entry without next steps keeps its stored
+ * text.
+ */
 export function formatTimelineEntry(entry: TimelineEntry): EntryText {
   const payload = getEntryPayloads(entry).filter(isRunEvent);
   const nextSteps = payload.filter(isNextStep).map(formatNextStep);
   if (nextSteps.length > 0)
-    return { told: formatRunEvents(payload.filter((one) => !isNextStep(one))), next: joinRichText(nextSteps, ' ') };
+    return {
+      sentences: formatRunEvents(payload.filter((one) => !isNextStep(one))),
+      next: joinRichText(nextSteps, ' '),
+    };
   const [suggestedCommand] = getEntryPayloads(entry).flatMap((one) => ('advises' in one ? [one.advises] : []));
-  const told =
+  const sentences =
     suggestedCommand === undefined
       ? entry.text
       : joinRichText([entry.text.slice(0, -suggestedCommand.length), unprefixedCommand(suggestedCommand)]);
-  return { told, next: null };
+  return { sentences, next: null };
 }
 
 const NON_RUN_CODES: Readonly<Record<Exclude<EntryPayload, RunEvent>['code'], true>> = {
@@ -133,31 +147,31 @@ const STATE_MESSAGES: Readonly<Record<RunEventFields['stands']['as'], string>> =
   paused: 'is paused.',
   stale: 'is stale.',
   failed: 'failed.',
-  aborted: 'is aborted.',
-  'aborted-before-start': 'is aborted before its first step.',
-  'never-started': 'was approved and never started.',
-  accepted: 'is accepted, not verified.',
-  'rolled-back': 'is rolled back:',
+  aborted: 'was aborted.',
+  'aborted-before-start': 'was aborted before its first step.',
+  'never-started': 'was approved but never started.',
+  accepted: 'was marked as complete (not verified).',
+  'rolled-back': 'was rolled back.',
 };
 
 const ENDED: Readonly<Record<RunEventFields['ended']['as'], string>> = {
   succeeded: 'succeeded',
-  accepted: 'is accepted',
+  accepted: 'was marked as complete',
 };
 
 const ABORTED: Readonly<Record<RunEventFields['aborted']['when'], string>> = {
-  'before-start': 'aborted it before it started.',
-  'under-way': 'aborted it; what was done stays done.',
-  'at-rest': 'aborted it.',
+  'before-start': 'aborted the run before it started.',
+  'under-way': 'aborted the run. Completed steps were not undone.',
+  'at-rest': 'aborted the run.',
 };
 
-const RESTORED_NOTICE = "Lockstep's data was restored from a backup.";
+const RESTORED_NOTICE = "Lockstep's database was restored from a backup.";
 
 const RESTORED: Readonly<Record<RunEventFields['restored']['was'], string>> = {
-  'awaiting-approval': 'This plan may have been rejected or carried out since.',
-  approved: 'This run may have been started or aborted since.',
-  running: 'This run may have continued or ended since: check the members first.',
-  paused: 'This run may have continued or ended since: check the members first.',
+  'awaiting-approval': 'This plan may have been rejected or run since the backup.',
+  approved: 'This run may have been started or aborted since the backup.',
+  running: 'This run may have continued or ended since the backup, so check the members first.',
+  paused: 'This run may have continued or ended since the backup, so check the members first.',
 };
 
 const NEXT_STEP_MESSAGES: EventFormatters<RemediationCode> = {
@@ -179,133 +193,135 @@ const NEXT_STEP_MESSAGES: EventFormatters<RemediationCode> = {
 };
 
 const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
-  about: ({ run }) => `${run}:`,
-  stands: ({ run, as }) => `${run} ${STATE_MESSAGES[as]}`,
-  ended: ({ run, as, seconds }) => `${run} ${ENDED[as]} after ${seconds} s.`,
+  about: ({ run }) => `Run ${run}:`,
+  stands: ({ run, as }) => `Run ${run} ${STATE_MESSAGES[as]}`,
+  ended: ({ run, as, seconds }) => `Run ${run} ${ENDED[as]} after ${formatDuration(seconds * 1000)}.`,
   approved: ({ run, digest, glass }) =>
     glass === null
-      ? `Approved ${run}, digest ${digest}.`
-      : `${BREAK_GLASS_PREFIX} approval of ${run}, digest ${digest}: ${glass}`,
+      ? `Approved run ${run}, plan digest ${digest}.`
+      : `${BREAK_GLASS_PREFIX} approval of run ${run}, plan digest ${digest}: ${glass}`,
   reapproved: ({ run, digest, glass }) =>
     glass === null
-      ? `Approved continuing ${run}, digest ${digest}.`
-      : `${BREAK_GLASS_PREFIX} approval to continue ${run}, digest ${digest}: ${glass}`,
+      ? `Approved continuing run ${run}, plan digest ${digest}.`
+      : `${BREAK_GLASS_PREFIX} approval to continue run ${run}, plan digest ${digest}: ${glass}`,
   refused: ({ run, act, reasons }) => {
-    const what = act === 'vouch' ? `take what is open in ${run} as done` : `${act} ${run}`;
-    return `Tried to ${what} and was refused: ${reasons.join(', ')}.`;
+    const what = act === 'vouch' ? `mark the unfinished steps of run ${run} as done` : `${act} run ${run}`;
+    return `Request to ${what} was refused: ${reasons.join(', ')}.`;
   },
-  'starts-soon': ({ run, at }) => `${run} starts at ${formatScheduledTime(at).slice(-6)}, within the hour.`,
-  'abort-asked': ({ run }) => `Asked to abort ${run}.`,
-  'ended-at-rest': ({ run, was }) => `${run} is aborted; it was ${was}.`,
-  rejected: ({ run, why }) => `Rejected ${run}${formatReasonSuffix(why)}.`,
-  expired: ({ run }) => `${run} expired: nobody approved it in time. Nothing was changed.`,
+  'starts-soon': ({ run, at }) => `Run ${run} starts within the hour, at ${clockTime(at, at)}.`,
+  'abort-asked': ({ run }) => `Requested an abort of run ${run}.`,
+  'ended-at-rest': ({ run, was }) => `Run ${run} was aborted (previous state: ${was}).`,
+  rejected: ({ run, why }) => `Rejected run ${run}${formatReasonSuffix(why)}.`,
+  expired: ({ run }) => `Run ${run} expired without approval. Nothing was changed.`,
   'plan-refused': ({ reasons, strategy }) =>
-    `${strategy === 'upgrade' ? 'An upgrade' : 'A recovery'} was asked for and refused: ${reasons.join(', ')}.`,
-  drafted: ({ run, strategy, digest }) => `Drafted ${run}: ${strategy}, digest ${digest}.`,
+    `${strategy === 'upgrade' ? 'An upgrade' : 'A recovery'} request was refused: ${reasons.join(', ')}.`,
+  drafted: ({ run, strategy, digest }) => `Planned run ${run} with strategy ${strategy}, plan digest ${digest}.`,
   'approval-asked': ({ run, needs, why }) =>
-    `Asked for ${formatRequiredApprovals(needs)} of ${run}${formatReasonSuffix(why)}.`,
-  'still-waits': ({ run, leftMs }) => `${run} still waits for approval, for ${formatDuration(leftMs)} more.`,
+    `Requested ${formatRequiredApprovals(needs)} for run ${run}${formatReasonSuffix(why)}.`,
+  'still-waits': ({ run, leftMs }) => `Run ${run} still needs approval and expires in ${formatDuration(leftMs)}.`,
   'lockstep-started': ({ version, run }) =>
-    `Lockstep ${version} started${run === null ? '' : `; ${run.id} is ${run.state}`}.`,
+    `Lockstep ${version} started${run === null ? '' : `; run ${run.id} is ${run.state}`}.`,
   starts: ({ run, strategy, stages }) =>
-    `${run} starts: ${strategy}, ${stages} stages. The facts are those that were approved.`,
+    `Run ${run} started: strategy ${strategy}, ${plural(stages, 'step')}. The cluster still matches the approved plan.`,
   'taken-up': ({ run, open }) =>
-    `${run} was under way when Lockstep stopped: ${open} steps without a known outcome are looked at first.`,
+    `Run ${run} was in progress when Lockstep stopped. Checking ${plural(open, 'step')} with an unknown result first.`,
   resumed: ({ run, by, verdict, steps }) => {
-    if (steps.length === 0) return `${by} resumed ${run}.`;
+    if (steps.length === 0) return `${by} resumed run ${run}.`;
     const about = steps.map(({ id, member }) => `${id}@${member}`).join(', ');
-    return `${by} resumed ${run}: ${verdict} for ${about}.`;
+    return `${by} resumed run ${run}: ${verdict === 'done' ? 'marked as done' : 'retrying'} ${about}.`;
   },
-  'step-sent': ({ id, member }) => `${id} on ${member}.`,
-  'step-settled': ({ id, member, note }) => `${id} on ${member}: ${formatStepNote(note)}`,
-  'step-vouched': ({ id, member, by }) => `${id} on ${member}: taken as done by ${by}.`,
-  'stage-done': ({ stage, of, title, members }) => `${stage} of ${of}, done: ${title} (${members.join(', ')}).`,
-  'patch-again': () => 'The patch file is gone and the rows are unchanged: LXD rolled it back. Writing it again.',
+  'step-sent': ({ id, member }) => `Started step ${id} on ${member}.`,
+  'step-settled': ({ id, member, note }) => `Step ${id} on ${member}: ${formatStepNote(note)}`,
+  'step-vouched': ({ id, member, by }) => `Step ${id} on ${member}: marked as done by ${by}.`,
+  'stage-done': ({ stage, of, title, members }) => `Step ${stage} of ${of} done: ${title} (${members.join(', ')}).`,
+  'patch-again': () =>
+    'LXD rolled back the patch: the file is gone and the cluster database is unchanged. Writing the patch again.',
   'wait-again': ({ members }) =>
-    `LXD on ${listTruncated(members)} may have failed before the rows were corrected. Waiting for it again.`,
+    `LXD on ${listTruncated(members)} may have failed before the cluster database was corrected. Waiting for it again.`,
   archived: ({ first, last, file, sha256 }) =>
-    `Entries ${first} to ${last} stand in ${file} from now on, with the runs and incidents that they tell of. SHA-256 of that file: ${sha256}.`,
+    `Archived entries ${first} to ${last}, with their runs and incidents, to ${file}. SHA-256 of that file: ${sha256}.`,
   pruned: ({ runs, left }) =>
     left.length === 0
-      ? `Removed the backups of ended runs from every member: ${runs.join(', ')}.`
-      : `Backups of ended runs (${runs.join(', ')}) could not be removed on ${left.join(', ')}; the next run tries again.`,
+      ? `Removed the backups of finished runs from all members: ${runs.join(', ')}.`
+      : `The backups of finished runs (${runs.join(', ')}) could not be removed from ${left.join(', ')}. The next run will retry.`,
 
-  'digest-differs': () => 'What is stored is not what was approved: its digest differs.',
+  'digest-differs': () => 'The digest of the stored plan does not match the approved plan.',
   changed: ({ changed }) => formatPlanChange(changed),
   misfit: ({ misfit }) => formatPlanMismatch(misfit),
-  'not-resumed': ({ why }) => joinRichText(['Not resumed.', ...why.map(formatEvent)], ' '),
-  'needs-approval': () => 'It needs a new approval to continue.',
+  'not-resumed': ({ why }) => joinRichText(['The run was not resumed.', ...why.map(formatEvent)], ' '),
+  'needs-approval': () => 'The run needs a new approval to continue.',
   'ready-to-resume': () => 'The run has a new approval and can be resumed.',
-  'no-change-recorded': () => 'No change by this run is on record.',
-  'other-version': ({ did, by, now }) => `It was ${did} by version ${by} of Lockstep; this is ${now}.`,
-  'not-configured': ({ cluster }) => `Cluster ${cluster} is not configured any more.`,
+  'no-change-recorded': () => 'Lockstep has no record of any change by this run.',
+  'other-version': ({ did, by, now }) =>
+    `The run was ${did === 'drafted' ? 'planned' : 'started'} by Lockstep ${by}, but this is Lockstep ${now}.`,
+  'not-configured': ({ cluster }) => `Cluster ${cluster} is no longer configured.`,
   'worker-lost': ({ problem, wasRunning }) =>
-    `${wasRunning ? 'Lockstep stopped working on it: ' : ''}${problem ?? 'Something in it went wrong; its log has the details.'}`,
-  'approval-expired': () => 'Its approval expired while Lockstep was not running.',
+    `${wasRunning ? 'The run was interrupted. ' : ''}${problem ?? 'Lockstep had an internal error; see its log for details.'}`,
+  'approval-expired': () => 'The approval expired while Lockstep was not running.',
   'start-missed': ({ at }) =>
-    `It was to start at ${formatScheduledTime(at)}, and Lockstep did not run then. It does not start late.`,
+    `Lockstep was not running at the scheduled start time, ${formatScheduledTime(at)}. Scheduled runs never start late.`,
   'approvals-lapsed': formatValidApprovalCount,
   'outside-window': ({ cluster, window }) => formatAccessDenied({ of: 'window', cluster, window }),
   'often-stopped': ({ times }) =>
-    `Lockstep stopped ${times} times in the middle of it and does not take it up by itself again.`,
+    `Lockstep stopped ${times} times during this run and will not resume it automatically again.`,
   'long-down': ({ until }) =>
-    `Lockstep was down for too long: the members were this run's until ${shortTime(until)}, and may have changed since.`,
+    `Lockstep was down for too long. The run's lock expired at ${shortTime(until)}, and the members may have changed since.`,
   'unknown-traces': ({ id, member }) =>
-    `${member} has the traces of ${id}, which was never sent as far as this data directory knows: it is an earlier copy.`,
-  'earlier-copy': ({ problem }) => `This data directory may be an earlier copy. ${problem}`,
+    `Step ${id} has run on ${member}, but Lockstep has no record of sending it, so Lockstep's data directory is an outdated copy.`,
+  'earlier-copy': ({ problem }) => `Lockstep's data directory may be an outdated copy. ${problem}`,
   restored: ({ was }) => `${RESTORED_NOTICE} ${RESTORED[was]}`,
   progress: ({ done, ahead }) => {
-    const first = done.length === 0 ? 'No stage is done.' : `Done: ${quoteTitles(done)}.`;
-    return ahead.length === 0 ? first : `${first} Not begun: ${quoteTitles(ahead)}.`;
+    const first = done.length === 0 ? 'No step was completed.' : `Completed: ${quoteTitles(done)}.`;
+    return ahead.length === 0 ? first : `${first} Not started: ${quoteTitles(ahead)}.`;
   },
-  // The step in words first; its id is what the table and the commands call it.
-  'step-open': (step) => `${formatStepOutcome(step, step.member)} (${step.id}): ${formatNote(step)}.`,
+  // The title comes first for the reader. The step ID follows because commands refer to a step by its ID.
+  'step-open': (step) => `${formatStepOutcome(step, step.member)} (step ${step.id}): ${formatNote(step)}.`,
   'patch-spent': ({ run, cluster }) =>
-    richText`The patch file is gone and the rows are still unchanged. This run writes it no more, so a retry only waits again. Use ${lxdCommand(`abort ${run}`)} and then ${lxdCommand(`recover ${cluster}`)} for a new plan.`,
-  'end-missed': () => 'Every step was done, and the end is not what was planned.',
+    richText`The patch file is gone, but the cluster database is still unchanged. This run will not write the patch again, so a retry only repeats the wait. For a new plan, run ${lxdCommand(`abort ${run}`)} and then ${lxdCommand(`recover ${cluster}`)}.`,
+  'end-missed': () => 'All steps completed, but the final verification failed.',
   unmet: ({ unmet }) => formatVerificationFailure(unmet),
-  more: ({ count }) => `And ${count} more.`,
-  aborted: ({ by, when }) => `${by ?? 'Somebody'} ${ABORTED[when]}`,
-  'end-accepted': ({ by }) => `${by} accepted the end as it is; what the verification missed stands in the timeline.`,
-  undone: ({ by }) => `${by} undid it.`,
+  more: ({ count }) => `${plural(count, 'more problem')} not shown.`,
+  aborted: ({ by, when }) => `${by ?? 'An unknown user'} ${ABORTED[when]}`,
+  'end-accepted': ({ by }) => `${by} marked the run as complete. The timeline lists the failed verification checks.`,
+  undone: ({ by }) => `Run ${by} undid the changes of this run.`,
   'nothing-changed': () => 'Nothing was changed.',
 
   'held-by': ({ member, installation, run, by, until }) =>
-    `${member} is held by the Lockstep installation ${installation ?? '?'} for its run ${run ?? '?'} ` +
-    `(asked for by ${by ?? '?'}) until ${until === null ? 'an unknown time' : shortTime(until)}: the file ${LOCK_FILE_PATH} there says so. ` +
-    'Finish or abort that run, or wait until then; if that host is gone for good, "recover" with --take-over.',
+    `${member} is locked by Lockstep installation ${installation ?? '?'} for its run ${run ?? '?'} ` +
+    `(requested by ${by ?? '?'}) until ${until === null ? 'an unknown time' : shortTime(until)}, according to ${LOCK_FILE_PATH}. ` +
+    'Finish or abort that run, or wait for the lock to expire. If that host is permanently gone, use "recover" with --take-over.',
   'no-marker': ({ member }) =>
-    `On ${member} something lies in the marker's place that is no marker. Find out who put it there, then: sudo rm ${LOCK_FILE_PATH}`,
-  'not-marked': ({ member, why }) => `The marker of this run could not be placed on ${member} (${why}).`,
-  silent: ({ member }) => `${member} did not answer.`,
+    `${member} has an invalid lock file. Find out who created it, then remove it with "sudo rm ${LOCK_FILE_PATH}".`,
+  'not-marked': ({ member, why }) => `The lock for this run could not be acquired on ${member} (${why}).`,
+  silent: ({ member }) => `${member} did not respond.`,
   'marker-gone': ({ members }) =>
-    `The marker of this run was gone from ${members.join(', ')}: it ended elsewhere, or somebody took it away.`,
+    `The lock file of this run is missing on ${members.join(', ')}. Either the run was ended elsewhere or the file was removed.`,
   'marker-left': ({ run, members }) =>
-    `The marker of ${run} could not be taken away on ${members.join(', ')}; it holds nobody up after its deadline.`,
+    `The lock of run ${run} could not be released on ${members.join(', ')}. It stops blocking other runs when it expires.`,
   'taken-over': ({ members, wasApproved }) =>
-    `Took over from another Lockstep ${wasApproved ? 'as it was approved' : 'whose deadline had passed'}: ${members.join(', ')}.`,
+    `Took over ${wasApproved ? 'the locks' : 'the expired locks'} of another Lockstep installation on ${members.join(', ')}${wasApproved ? ', as approved' : ''}.`,
   'lease-expired': ({ until }) =>
-    `The run's lease on the members expired at ${shortTime(until)}, so the cluster may have been changed since.`,
-  'lease-lost': () => 'The run has lost its lease on the members, so the cluster may have been changed since.',
+    `The run's lock on the members expired at ${shortTime(until)}, so the cluster may have been changed since.`,
+  'lease-lost': () => 'The run has lost its lock on the members, so the cluster may have been changed since.',
   'others-kept-out': ({ until }) =>
-    `Its lease keeps other Lockstep installations out until ${shortTime(until)}; resuming later needs a new approval.`,
+    `The run's lock keeps other Lockstep installations out until ${shortTime(until)}. Resuming after that requires a new approval.`,
 
-  'patch-gone': ({ run, member }) => `No patch file of ${run} is left on ${member}.`,
+  'patch-gone': ({ run, member }) => `No patch file of run ${run} remains on ${member}.`,
   'patch-unsure': ({ run, member, why }) =>
-    `Whether a patch file of ${run} is left on ${member} is not known (${formatStepNote(why)}); it expires by itself within 15 minutes.`,
+    `A patch file of run ${run} may remain on ${member} (${formatStepNote(why)}). If so, it expires within 15 minutes.`,
   'refreshes-held': ({ members, isSure }) =>
     isSure
-      ? `Refreshes are still held by this run on ${members.join(', ')}: sudo snap refresh --unhold lxd releases them.`
-      : `Whether refreshes are held by this run on ${members.join(', ')} is not known: snap list lxd says so, sudo snap refresh --unhold lxd releases them.`,
+      ? `This run still holds snap refreshes on ${members.join(', ')}. To release the hold, run "sudo snap refresh --unhold lxd".`
+      : `This run may still hold snap refreshes on ${members.join(', ')}. Check with "snap list lxd". To release the hold, run "sudo snap refresh --unhold lxd".`,
   'healing-left-off': ({ thresholdS }) =>
-    `cluster.healing_threshold was ${thresholdS} s and is 0 since this run; once every member serves, on one of them: ${buildHealingCommand(thresholdS)} (a resumed run does so itself after its verification).`,
+    `This run changed cluster.healing_threshold from ${thresholdS} s to 0. Once all members are online, restore it on any member: ${buildHealingCommand(thresholdS)} (a resumed run does this itself after verification).`,
   'upgrade-split': formatPartialUpgrade,
   'settings-left': ({ cohort, branch }) =>
     [
       ...(cohort.length === 0
         ? []
         : [
-            `Lockstep restores the cohort on ${listTruncated(cohort)} once LXD is up there; by hand: sudo snap switch lxd --cohort=+`,
+            `Lockstep restores the snap cohort on ${listTruncated(cohort)} once LXD is up there. To do it manually, run "sudo snap switch lxd --cohort=+".`,
           ]),
       ...(branch.length === 0
         ? []
@@ -314,26 +330,26 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
           ]),
     ].join(' '),
   'store-closed': ({ members }) =>
-    `The snap store stays closed on ${members.join(', ')} for 30 min, so that LXD does not refresh itself there.`,
+    `Snap store access stays blocked on ${members.join(', ')} for 30 min, so that LXD does not refresh itself.`,
   'upgrade-left': ({ members }) =>
-    `What the upgrade had prepared could not be put back on ${members.join(', ')}. The store opens there by itself within half an hour; at once with: sudo snap unset system store.access`,
+    `The upgrade preparation could not be reverted on ${members.join(', ')}. Snap store access is unblocked automatically within 30 min. To unblock it now, run "sudo snap unset system store.access".`,
 
-  'only-file-gone': () => 'The patch file is gone from every member; nothing else was changed.',
+  'only-file-gone': () => 'The patch file was removed from all members. Nothing else was changed.',
   verified: formatVerified,
-  'healing-back': ({ thresholdS }) => `cluster.healing_threshold is ${thresholdS} s again.`,
+  'healing-back': ({ thresholdS }) => `cluster.healing_threshold was restored to ${thresholdS} s.`,
   'instances-started': ({ started }) => formatAutoStarted(started),
   'not-in-step': ({ title, next, command }) =>
-    richText`The cluster is not in step yet: ${title}. ${command === undefined ? next : richText`${next}: ${lxdCommand(formatNextCommand(command))}`}.`,
+    richText`The cluster is not healthy yet: ${title}. ${command === undefined ? next : richText`${next}: ${lxdCommand(formatNextCommand(command))}`}.`,
   vouched: ({ by, steps }) =>
-    `Done on the word of ${by}, not seen by Lockstep: ${steps.map(({ id, member }) => `${id} on ${member}`).join(', ')}.`,
+    `Marked as done by ${by}, not verified by Lockstep: ${steps.map(({ id, member }) => `${id} on ${member}`).join(', ')}.`,
   found: ({ findings, more }) => {
-    if (findings.length === 0) return 'A look finds no trouble on the cluster now.';
+    if (findings.length === 0) return 'The latest probe found no problems.';
     const titles = findings.map(({ title, severity }) => `${title} (${severity})`).join('; ');
-    return `Found on the cluster now: ${titles}${more === 0 ? '' : `; and ${more} more`}.`;
+    return `Current findings: ${titles}${more === 0 ? '' : `; and ${more} more`}.`;
   },
 
   'draft-again': ({ cluster, strategy }) =>
-    richText`Draft it again: ${lxdCommand(`${strategy === 'upgrade' ? 'upgrade' : 'recover'} ${cluster}`)}`,
+    richText`Create a new plan: ${lxdCommand(`${strategy === 'upgrade' ? 'upgrade' : 'recover'} ${cluster}`)}`,
   reason: ({ text }) => text,
   text: ({ text }) => text,
 };
@@ -346,9 +362,9 @@ function formatPartialUpgrade({
   to,
   hasEnded,
 }: RunEventFields['upgrade-split']): RichText {
-  const split = `The new LXD is on ${have.join(', ')} and not on ${lack.join(', ')}.`;
+  const split = `The new LXD is installed on ${have.join(', ')} but not on ${lack.join(', ')}.`;
   const back = lxdCommand(`upgrade ${cluster} --to ${revision ?? 'REVISION'}`);
-  const limit = 'Decide within half an hour: then LXD may refresh itself.';
+  const limit = 'Decide within 30 min, or LXD may refresh itself.';
   return hasEnded === true
     ? richText`${split} Within 30 min, finish with ${lxdCommand(`upgrade ${cluster}${typeof to === 'string' ? ` --to ${to}` : ''}`)} or roll back with ${back}, or LXD may refresh itself.`
     : richText`${split} Retry to upgrade the rest, or abort this run and roll back with ${back}. ${limit}`;
@@ -356,10 +372,10 @@ function formatPartialUpgrade({
 
 function formatRequiredApprovals(needs: number | 'glass'): string {
   if (needs === 'glass') return 'a break-glass approval';
-  return needs === 1 ? 'the approval' : `${needs} approvals`;
+  return needs === 1 ? 'approval' : `${needs} approvals`;
 }
 
-/** What a person gave as a reason. */
+/** Formats a user's optional reason as a suffix that starts with a colon. */
 function formatReasonSuffix(why: string | null): string {
   return why === null ? '' : `: ${why}`;
 }
@@ -368,15 +384,18 @@ function quoteTitles(titles: readonly string[]): string {
   return titles.map((title) => `"${title}"`).join(', ');
 }
 
-/** A run that corrects some rows leaves the others' question open. */
+/**
+ * Describes a successful verification. A run that corrects only some members' rows makes no claim about the other
+ * members.
+ */
 function formatVerified({ ready, all, without, holdsRefreshes }: RunEventFields['verified']): string {
-  const rest = `and nothing of this run is left${holdsRefreshes ? ' but its hold' : ''}.`;
+  const rest = `and the run left nothing behind${holdsRefreshes ? ' except its snap refresh hold' : ''}.`;
   if (without !== null) {
-    return `${ready} of ${all} members are ready and in step without ${without}; their heartbeats have advanced since, ${rest}`;
+    return `${ready} of ${all} members are ready with consistent versions (${without} is excluded). Each has sent new heartbeats, ${rest}`;
   }
   const who =
     ready === all
-      ? `All ${ready} members are ready and in step`
-      : `${ready} of ${all} members are ready with the rows that they should have`;
-  return `${who}; every heartbeat has advanced since, ${rest}`;
+      ? `All ${ready} members are ready with consistent versions`
+      : `${ready} of ${all} members are ready and have the correct recorded API extension count`;
+  return `${who}. Each has sent new heartbeats, ${rest}`;
 }

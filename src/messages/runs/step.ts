@@ -1,46 +1,74 @@
-/** What became of a step, in one line. */
+/** Formats the result of a step as one line. */
 import type { StepNote } from '../../domain/message-params/run-details.ts';
 import { formatUnknownCode } from '../unknown-code.ts';
 import { explainStepReason } from './reasons.ts';
 
+/** Formats a step result in full, including the raw values that the script printed. */
 export function formatStepNote(note: StepNote): string {
+  return formatResult(note, formatAnswerInFull);
+}
+
+/** Formats a step result for a card, without the script's raw output. */
+export function formatStepSummary(note: StepNote): string {
+  return formatResult(note, summarizeAnswer);
+}
+
+const HOST_KEY_MESSAGES: Readonly<Record<string, string>> = {
+  changed: 'the host key has changed',
+  unknown: 'the host key is not in known_hosts',
+  'known-hosts-unreadable': 'the host key could not be verified because known_hosts is unreadable',
+};
+
+/** What each status that a script can print means. Used if the script gives no known reason. */
+const STATUS_MESSAGES: ReadonlyMap<string, string> = new Map([
+  ['done', 'done'],
+  ['already', 'already done'],
+  ['waiting', 'it did not finish in time'],
+  ['refused', 'a precondition of the step was not met'],
+  ['foreign', 'it found a file that does not belong to this run'],
+  ['failed', 'the script hit an error'],
+]);
+
+type ScriptAnswer = Extract<StepNote, { readonly code: 'answer' }>;
+
+function formatResult(note: StepNote, formatAnswer: (answer: ScriptAnswer) => string): string {
   switch (note.code) {
     case 'answer':
-      return formatAnswerInFull(note);
+      return formatAnswer(note);
     case 'exit':
       return `exit code ${note.exit}`;
     case 'cut-off':
-      return 'cut off by its time limit';
+      return 'the command timed out';
     case 'signal':
-      return `the command was ended by ${note.signal}`;
+      return `the command was killed by ${note.signal}`;
     case 'no-answer':
-      return 'no answer in time';
+      return 'no response before the timeout';
     case 'connection-lost':
       return 'the connection was lost';
     case 'unreachable':
-      return 'no connection';
+      return 'the SSH connection failed';
     case 'login-refused':
-      return 'SSH refused the login';
+      return 'the SSH login was refused';
     case 'sudo-refused':
-      return 'sudo refuses the login user';
+      return 'sudo was denied for the SSH user';
     case 'host-key':
-      return `the host key is ${note.reason}`;
+      return HOST_KEY_MESSAGES[note.reason] ?? `the host key is ${note.reason}`;
     case 'not-sent':
-      return `${formatStepNote(note.why)}; nothing was sent`;
+      return `${formatResult(note.why, formatAnswer)}; the step was not sent`;
     case 'look':
-      return note.found;
+      return note.found === 'done' ? 'the step took effect' : 'the step did not take effect';
     case 'look-exit':
-      return `the look ended with exit code ${note.exit}`;
+      return `the check exited with code ${note.exit}`;
     case 'unseen':
-      return 'not looked';
+      return 'the result was not checked';
     case 'looked':
-      return `Looked: ${formatStepNote(note.look)}`;
+      return `a later check found that ${formatResult(note.look, formatAnswer)}`;
     case 'looked-in-vain':
-      return `A look did not tell: ${formatStepNote(note.look)}`;
+      return `it could not be verified afterward (${formatResult(note.look, formatAnswer)})`;
     case 'attempts':
       return `not done after ${note.attempts} attempts`;
     case 'word':
-      return `taken as done by ${note.by}`;
+      return `marked as done by ${note.by}`;
     case 'text':
       return note.text;
     default:
@@ -48,9 +76,15 @@ export function formatStepNote(note: StepNote): string {
   }
 }
 
-/** `the disk may be full (reason=write)`: words for people, and the text's own for whoever looks into it. */
-function formatAnswerInFull({ status, values }: Extract<StepNote, { readonly code: 'answer' }>): string {
+/** Explains a script's result and appends its raw values for debugging, as in `LXD is not ready (reason=not-ready)`. */
+function formatAnswerInFull({ status, values }: ScriptAnswer): string {
   const details = Object.entries(values).map(([name, value]) => `${name}=${value}`);
-  const explanation = explainStepReason(values['reason'] ?? '');
-  return explanation === null ? [status, ...details].join(' ') : `${explanation} (${details.join(' ')})`;
+  const explanation = explainStepReason(values['reason'] ?? '') ?? STATUS_MESSAGES.get(status);
+  if (explanation === undefined || explanation === status) return [status, ...details].join(' ');
+  return details.length === 0 ? explanation : `${explanation} (${details.join(' ')})`;
+}
+
+function summarizeAnswer({ status, values }: ScriptAnswer): string {
+  const meaning = STATUS_MESSAGES.get(status) ?? `the script ended with status "${status}"`;
+  return explainStepReason(values['reason'] ?? '') ?? `${meaning} (see Details for the output)`;
 }

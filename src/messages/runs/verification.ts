@@ -1,55 +1,55 @@
-/** The end of a run that is not what was planned, and instances that LXD started by itself. */
+/** Describes the result of a run's final verification: failed checks, and instances that LXD auto-started. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { RunId } from '../../domain/common/ids.ts';
 import type { UnmetCheckParams, StartedInstances } from '../../domain/message-params/run-details.ts';
 import { inflect } from '../grammar.ts';
 
-/** One sentence. */
+/** Describes one failed verification check in one sentence. */
 export function formatVerificationFailure(unmet: UnmetCheckParams): string {
   const { member } = unmet;
   switch (unmet.code) {
     case 'no-live-rows':
-      return 'No member reads the live database.';
+      return 'The live cluster database could not be read on any member.';
     case 'schema-changed':
-      return `The database's schema is ${unmet.schema ?? 'not known'}, not ${unmet.planned}.`;
+      return `The database schema version is ${unmet.schema ?? 'unknown'} (expected ${unmet.planned}).`;
     case 'healing':
       return `cluster.healing_threshold ${unmet.seconds === null ? 'could not be read' : `is ${unmet.seconds} s`}; it was ${unmet.before} s before the run.`;
     case 'dead-row':
-      return `The row of ${member}, which was given up, holds ${unmet.extensions ?? 'nothing'} and not ${unmet.planned}.`;
+      return `The recorded API extension count of the excluded member ${member} is ${unmet.extensions ?? 'missing'} (expected ${unmet.planned}).`;
     case 'status':
       return unmet.listed === null
-        ? `No member lists the status of ${member}.`
-        : `LXD lists ${member} as ${unmet.listed}.`;
+        ? `No member reports the status of ${member}.`
+        : `LXD reports ${member} as ${unmet.listed}.`;
     case 'heartbeat':
-      return `${member} has shown ${unmet.advances} of 2 new heartbeats${unmet.isSinceReady ? '' : ', none of them since all are ready'}.`;
+      return `${member} has sent ${unmet.advances} of the 2 required new heartbeats${unmet.isSinceReady ? '' : ', and none since all members became ready'}.`;
     case 'left-over':
       return unmet.isRead
-        ? `A patch file is left on ${member}.`
-        : `Whether a patch file is left on ${member} could not be read.`;
+        ? `A patch file remains on ${member}.`
+        : `${member} could not be checked for a leftover patch file.`;
     case 'snap-change':
       return `snapd changed LXD on ${member} during the run (change ${unmet.changes.join(', ')}).`;
     case 'instances-unknown':
-      return `The instances on ${member} could not be read.`;
+      return `The instances on ${member} could not be listed.`;
     case 'instances-ended':
-      return `${unmet.ended} of ${unmet.all} instances on ${member} ended during the run.`;
+      return `${unmet.ended} of ${unmet.all} instances on ${member} stopped during the run.`;
     case 'lxcfs-ended':
       return unmet.containers === null
-        ? `No LXCFS runs on ${member}; before the run one did.`
-        : `LXCFS has ended on ${member} under ${formatContainers(unmet.containers)}: memory and load can’t be read there until a restart.`;
+        ? `LXCFS was running on ${member} before the run and is not running now.`
+        : `LXCFS exited on ${member}, which affects ${formatContainers(unmet.containers)}: memory and load cannot be read inside an affected container until it is restarted.`;
     case 'unreachable':
-      return `${member} could not be read.`;
+      return `${member} could not be probed.`;
     case 'not-ready':
       return `${member} is not ready (${unmet.phase}).`;
     case 'old-process':
-      return `${member} still runs the process from before.`;
+      return `${member} is still running the LXD process from before the run.`;
     case 'no-live-read':
-      return `The database could not be read through ${member}.`;
+      return `The cluster database could not be read via ${member}.`;
     case 'row-differs':
-      return `The row of ${member} holds ${unmet.recorded.extensions} (schema ${unmet.recorded.schema}), not ${unmet.planned.extensions} (schema ${unmet.planned.schema}).`;
+      return `The cluster database records ${unmet.recorded.extensions} API extensions and schema ${unmet.recorded.schema} for ${member} (expected ${unmet.planned.extensions} and schema ${unmet.planned.schema}).`;
     case 'count-differs':
-      return `${member} runs ${unmet.running ?? 'an unknown number of'} and has ${unmet.installed ?? 'an unknown number of'} API extensions installed; planned were ${unmet.planned}.`;
+      return `The API extension count on ${member} is ${unmet.running ?? 'unknown'} for the running LXD and ${unmet.installed ?? 'unknown'} for the installed LXD (expected ${unmet.planned}).`;
     case 'restarts-unknown':
-      return `The restarts of ${member} could not be read.`;
+      return `The LXD restart count on ${member} could not be read.`;
     case 'changes-unknown':
       return `The snap changes on ${member} could not be read.`;
     case 'process-unknown':
@@ -62,15 +62,15 @@ export function formatVerificationFailure(unmet: UnmetCheckParams): string {
 }
 
 function formatContainers(count: number): string {
-  return count === 1 ? 'a container that still runs' : `${count} containers that still run`;
+  return count === 1 ? '1 running container' : `${count} running containers`;
 }
 
-/** Why its incident is mitigated. */
+/** Returns the reason that is recorded when a run mitigates its incident. */
 export function formatMitigationReason(run: RunId, as: 'succeeded' | 'accepted'): string {
-  return `${run} ${as === 'succeeded' ? 'succeeded' : 'is accepted'}, and the cluster is in step.`;
+  return `Run ${run} ${as === 'succeeded' ? 'succeeded' : 'was marked as complete'}, and the cluster is healthy.`;
 }
 
-/** A sentence; empty when there are none. */
+/** Lists the instances that LXD auto-started during the run. Empty if there are none. */
 export function formatAutoStarted(started: readonly StartedInstances[]): string {
   if (started.length === 0) return '';
   const total = started.reduce((sum, { all }) => sum + all, 0);
@@ -78,5 +78,5 @@ export function formatAutoStarted(started: readonly StartedInstances[]): string 
     const more = all > names.length ? ` and ${all - names.length} more` : '';
     return `${member}: ${names.join(', ')}${more}`;
   });
-  return `${total} ${inflect(total, 'instance runs', 'instances run')} that did not before, which is LXD’s own doing: ${lists.join('; ')}.`;
+  return `LXD auto-started ${total} ${inflect(total, 'instance that was', 'instances that were')} not running before: ${lists.join('; ')}.`;
 }

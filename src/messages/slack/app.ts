@@ -1,14 +1,14 @@
-/** How the app presents itself in Slack, and what stops working without each scope. */
+/** Names and descriptions of the Slack app, and the effect of each missing OAuth scope. */
 
 export const SLACK_APP = {
   shortcut: () => 'Add to LXD timeline',
-  withoutMentions: () => 'mentions in threads are not heard',
-  withoutGroups: () => 'roles given to user groups count for nobody',
-  withoutUsers: () => 'who was only mentioned is named by an id',
-  withoutFiles: () => 'exports and pictures can’t be sent',
-  withoutPublicChannels: () => 'this check can’t see whether the bot is in a public channel',
-  withoutPrivateChannels: () => 'this check can’t see whether the bot is in a private channel',
-  description: () => 'Keeps the members of LXD clusters in step',
-  commandDescription: () => 'Says why a cluster is out of step, and brings it back',
-  shortcutDescription: () => 'Keeps this message in the timeline of the cluster',
+  withoutMentions: () => 'the bot does not receive mentions in threads',
+  withoutGroups: () => 'roles assigned to user groups have no effect',
+  withoutUsers: () => 'mentioned users are shown by ID instead of by name',
+  withoutFiles: () => 'the bot cannot upload exports or images',
+  withoutPublicChannels: () => 'doctor cannot check whether the bot is in a public channel',
+  withoutPrivateChannels: () => 'doctor cannot check whether the bot is in a private channel',
+  description: () => 'Monitor, recover and upgrade LXD clusters',
+  commandDescription: () => 'Check, recover or upgrade an LXD cluster',
+  shortcutDescription: () => 'Save this message to the cluster timeline',
 } as const;

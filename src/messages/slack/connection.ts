@@ -1,25 +1,25 @@
-/** Why Slack is not reached, or a call did not go through. */
+/** Errors for failed Slack connections and API calls. */
 
 export const SLACK_CONNECTION = {
-  socketModeOff: () => 'Socket Mode is off for this app: "Socket Mode" in its settings, turn it on.',
+  socketModeOff: () => 'Socket Mode is disabled for this app. Enable it under "Socket Mode" in the app settings.',
   tooManySockets: () =>
-    'The app has as many sockets as Slack allows: end the other programs that use its SLACK_APP_TOKEN. Each Lockstep needs an app of its own.',
-  noSocket: (seconds: number) => `Slack opened no socket within ${seconds} s.`,
-  noResponseYet: () => 'Slack has not answered yet.',
-  closedImmediately: () => 'Slack ended the connection at once.',
-  stopping: () => 'Lockstep is stopping.',
-  portTaken: () => 'SLACK_PORT is taken by another program: end it, or name another port.',
-  portForbidden: () => 'This user may not listen on SLACK_PORT: take one above 1023.',
-  hostUnknown: () => 'SLACK_HOST is no address of this machine.',
+    "The app has reached Slack's limit on Socket Mode connections. Stop the other programs that use this SLACK_APP_TOKEN. Each Lockstep installation needs its own app.",
+  noSocket: (seconds: number) => `The Socket Mode connection to Slack timed out after ${seconds} s.`,
+  noResponseYet: () => 'Slack has not responded yet.',
+  closedImmediately: () => 'Slack closed the connection right after it opened.',
+  stopping: () => 'Lockstep is shutting down.',
+  portTaken: () => 'SLACK_PORT is in use by another program. Stop that program or choose another port.',
+  portForbidden: () => 'This user is not allowed to listen on SLACK_PORT. Choose a port above 1023.',
+  hostUnknown: () => 'SLACK_HOST is not an address of this machine.',
   listening: (host: string, port: number) => `, listening on ${host} port ${port} (SLACK_HOST, SLACK_PORT)`,
-  rateLimit: (seconds: number) => `Slack asks to wait ${seconds} s (rate limit).`,
-  unreachable: (cause: string) => `Slack can’t be reached: ${cause}.`,
-  status: (status: number) => `Slack answered ${status}. It is tried again.`,
+  rateLimit: (seconds: number) => `Rate limited by Slack for ${seconds} s.`,
+  unreachable: (cause: string) => `Cannot reach Slack: ${cause}.`,
+  status: (status: number) => `Slack returned HTTP ${status}. Lockstep will retry.`,
   proxyStatus: (status: number) =>
-    `Something between Lockstep and Slack answered ${status}, a proxy perhaps: let this host reach slack.com. It is tried again.`,
+    `A proxy or another intermediary returned HTTP ${status} instead of Slack. Allow this host to reach slack.com. Lockstep will retry.`,
   notSlack: (response: string) =>
-    `What answered is not Slack, a proxy perhaps: let this host reach slack.com. It said: ${response}`,
-  unknownError: (code: string) => `Slack refuses it: ${code}. It is tried again.`,
+    `The response did not come from Slack, but possibly from a proxy. Allow this host to reach slack.com. Response: ${response}`,
+  unknownError: (code: string) => `Slack rejected the request: ${code}. Lockstep will retry.`,
   missingScope: (scope: string) =>
-    `The app lacks the scope ${scope}. At "OAuth & Permissions", add it under Bot Token Scopes, and reinstall the app.`,
+    `The app is missing the scope ${scope}. Add it under "OAuth & Permissions" > "Bot Token Scopes" and reinstall the app.`,
 } as const;

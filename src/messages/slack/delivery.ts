@@ -1,35 +1,39 @@
-/** What is said beside a message that Slack took only in part, or in another place. Arguments come escaped. */
+/** Notices for Slack messages that were truncated or delivered to a fallback location. Callers escape the arguments. */
 import { inflect } from '../grammar.ts';
 
 export function formatFileFallbackHint(mayInvite: boolean): string {
-  const invite = mayInvite ? 'invite the bot with /invite @lockstep and ask again, or ' : '';
-  return `${invite}ask at the console on Lockstep’s own host, which writes files to its disk.`;
+  const invite = mayInvite ? 'invite the bot with /invite @lockstep and try again, or ' : '';
+  return `${invite}run the command in the console on the Lockstep host, which saves files to disk.`;
 }
 
 export const SLACK_DELIVERY = {
-  tooManyFiles: (limit: number, files: string) => `Not sent, since a message has ${limit} files at most: ${files}`,
+  tooManyFiles: (limit: number, files: string) =>
+    `Not sent because a message can have at most ${limit} files: ${files}`,
   filesFailed: (files: string, reason: string) => `Could not send ${files}: ${reason}`,
   textEnds: (texts: number) => `the end of ${texts === 1 ? 'one text' : `${texts} texts`}`,
-  allButThis: () => 'everything but this line',
+  tooLongToShow: (lines: number) => `${lines} lines, too long to show`,
+  longScripts: (count: number) => `${count} long scripts`,
+  allButThis: () => 'everything except this line',
   notShown: (parts: readonly string[], more: number) =>
     `Not shown here: ${parts.join(', ')}${more === 0 ? '' : ` and ${more} more`}.`,
-  fullOutputInConsole: (notShown: string) => `${notShown} The console shows all of it.`,
-  fullOutputCommand: (notShown: string, command: string) => `${notShown} All of it: ${command}`,
+  fullOutputInConsole: (notShown: string) => `${notShown} Use the console to see the full output.`,
+  fullOutputCommand: (notShown: string, command: string) => `${notShown} Full output: ${command}`,
   sentPrivately: (files: string, count: number) =>
-    `${files} ${inflect(count, 'comes', 'come')} as a direct message, since only you see this answer.`,
+    `${files} ${inflect(count, 'is', 'are')} sent as a direct message because this reply is visible only to you.`,
   sentWhileAbsent: (files: string, count: number, person: string | null) =>
-    `${files} ${inflect(count, 'comes', 'come')} as a direct message${person === null ? '' : ` to ${person}`}, since the bot is not in this channel.`,
-  requestedFiles: (files: string) => `What you asked for: ${files}`,
+    `${files} ${inflect(count, 'is', 'are')} sent as a direct message${person === null ? '' : ` to ${person}`} because the bot is not in this channel.`,
+  requestedFiles: (files: string) => `Files you requested: ${files}`,
   couldNotSend: () => 'Could not send ',
-  notSentDirectly: (files: string) => `Could not send ${files} directly.`,
+  asDirectMessage: (reason: string) => ` as a direct message: ${reason}`,
+  notSentDirectly: (files: string) => `Could not send ${files} as a direct message.`,
   noUpdatesNotInChannel: () =>
-    'The bot is not in this channel, so this answer can’t be kept up to date. Invite it: `/invite @lockstep`',
-  noUpdates: (reason: string) => `This answer can’t be kept up to date. ${reason}`,
-  invite: () => 'Invite it there: `/invite @lockstep`',
+    'This reply will not be updated because the bot is not in this channel. Invite the bot: `/invite @lockstep`',
+  noUpdates: (reason: string) => `This reply will not be updated. ${reason}`,
+  invite: () => 'Invite the bot to that channel: `/invite @lockstep`',
   sentHereInstead: (channel: string | null, next: string) =>
-    `Here, since the bot can’t write in ${channel ?? 'the channel'}. ${next}`,
-  parentNotPosted: () => 'The card that it belongs to has no place in the channel yet.',
-  noId: () => 'Slack took the message and named no id for it.',
+    `Sent here because the bot cannot post in ${channel ?? 'the channel'}. ${next}`,
+  parentNotPosted: () => 'The parent card has not been posted to the channel yet.',
+  noId: () => 'Slack accepted the message but did not return a message ID.',
   nameless: () => 'without a name',
-  imageInThread: (alt: string, file: string) => `${alt}: ${file} in the thread`,
+  imageInThread: (alt: string, file: string) => `${alt}: see ${file} in the thread`,
 } as const;

@@ -1,30 +1,31 @@
-/** What the doctor finds wrong with the Slack app, each with what to click. */
+/** Hints for failed `doctor` checks of the Slack app. Each names the setting to change. */
 
 export function formatSlackClockSkewHint(aheadMs: number, acceptsRequests: boolean): string {
   const offset = `${Math.round(Math.abs(aheadMs) / 1000)} s ${aheadMs > 0 ? 'ahead of' : 'behind'}`;
-  const consequence = acceptsRequests ? '' : ', so that Slack’s commands are refused as too old';
-  return `This host’s clock is ${offset} Slack’s${consequence}: turn on time synchronisation (timedatectl set-ntp true).`;
+  const consequence = acceptsRequests ? '' : ', so commands from Slack are rejected as expired';
+  return `This host's clock is ${offset} Slack's${consequence}. Enable time synchronization: timedatectl set-ntp true`;
 }
 
-/** However many are missing, one installation brings them all: it is asked for with the last. */
+/** One reinstall activates all added scopes, so only the hint for the last missing scope (`isLast`) asks for it. */
 export function formatAddScopeHint(scope: string, without: string | null, isLast: boolean): string {
-  const effect = without === null ? '' : ` Without it ${without}.`;
-  const install = isLast ? ', then "Reinstall to Workspace"' : '';
-  return `"OAuth & Permissions" of the app: add ${scope} under Bot Token Scopes${install}.${effect}`;
+  const effect = without === null ? '' : ` Without this scope, ${without}.`;
+  const install = isLast ? ', then click "Reinstall to Workspace"' : '';
+  return `In the app settings, add ${scope} under "OAuth & Permissions" > "Bot Token Scopes"${install}.${effect}`;
 }
 
 export const SLACK_DOCTOR = {
-  emptyGroup: () => 'The user group has no members, so nobody has its rights: add people to it in Slack.',
-  groupUnreadable: (reason: string) => `${reason} Until then nobody has the rights of the group.`,
+  emptyGroup: () => 'The user group is empty, so its roles apply to no one. Add users to the group in Slack.',
+  groupUnreadable: (reason: string) => `${reason} Until this is fixed, the roles of this group apply to no one.`,
   scopesUnknown: () =>
-    'Slack did not say which scopes the token has: compare "OAuth & Permissions" with deploy/slack-manifest.yaml.',
-  notListening: () => 'Lockstep does not listen on SLACK_PORT: start it, or look whether another program has the port.',
+    'Slack did not report the scopes of the token. Compare "OAuth & Permissions" with deploy/slack-manifest.yaml.',
+  notListening: () =>
+    'Lockstep is not listening on SLACK_PORT. Start Lockstep, or check whether another program is using the port.',
   sharedApp: () =>
-    'Another program takes commands of this Slack app, so that some never come here: end it, or give each Lockstep an app of its own.',
+    'Another program is connected to this Slack app and receives some of its commands. Stop that program, or give each Lockstep installation its own app.',
   badAppToken: () =>
-    '"Basic Information", "App-Level Tokens": make one with the scope connections:write, put it into SLACK_APP_TOKEN, and turn on "Socket Mode".',
-  archived: () => 'The channel is archived: unarchive it, or name another.',
-  notInChannel: () => `The bot is not in the channel. Type there: /invite @lockstep`,
+    'Under "Basic Information" > "App-Level Tokens", create a token with the scope connections:write. Set it as SLACK_APP_TOKEN and enable "Socket Mode".',
+  archived: () => 'The channel is archived. Unarchive it or configure another channel.',
+  notInChannel: () => 'The bot is not in the channel. Type this in the channel: /invite @lockstep',
   channelNotChecked: () =>
-    'Not looked at: the app may not (channels:read, groups:read). See in the channel that @lockstep is a member.',
+    'Not checked because the app lacks permission (channels:read, groups:read). Confirm in Slack that @lockstep is a member of the channel.',
 } as const;

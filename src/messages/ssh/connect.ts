@@ -1,8 +1,11 @@
-/** Why a host could not be reached, or a connection ended. `label`: `m1 (10.0.0.1:22)`. `said`: the system's or the host's own words. */
+/**
+ * Messages for SSH connection failures. `label` identifies the host, as in `m1 (10.0.0.1:22)`. The remaining text parameter is the
+ * underlying error from the operating system or the host.
+ */
 
-/** OpenSSH 9.8 and later: PerSourcePenalties, for the whole address. */
+/** OpenSSH 9.8 and later temporarily block a source address after failed logins (PerSourcePenalties). */
 const PENALTY_HINT =
-  'something else may listen there, or the host refuses this address for a moment after failed logins: wait a minute';
+  'another service may be listening on that port, or the host is temporarily blocking this address after failed logins (retry in a minute)';
 
 interface HostAndPort {
   readonly host: string;
@@ -10,17 +13,17 @@ interface HostAndPort {
 }
 
 export const SSH_CONNECT_ERRORS = {
-  refused: ({ host, port }: HostAndPort) => `connection to ${host}:${port} refused: nothing listens there`,
-  name: ({ host }: HostAndPort, code: string) => `the name ${host} can't be resolved (${code})`,
+  refused: ({ host, port }: HostAndPort) => `connection to ${host}:${port} refused: nothing is listening there`,
+  name: ({ host }: HostAndPort, code: string) => `cannot resolve hostname ${host} (${code})`,
   route: ({ host, port }: HostAndPort, code: string) => `no route to ${host}:${port} (${code})`,
-  timedOut: ({ host, port }: HostAndPort) => `no answer from ${host}:${port} (ETIMEDOUT)`,
+  timedOut: ({ host, port }: HostAndPort) => `no response from ${host}:${port} (ETIMEDOUT)`,
   failed: ({ host, port }: HostAndPort, detail: string) => `connection to ${host}:${port} failed (${detail})`,
   withTimeout: (message: string, ms: number) => `${message} within ${ms} ms`,
-  noAnswer: (label: string) => `no answer from ${label}`,
-  noHandshake: (label: string) => `no answer to the SSH handshake from ${label}`,
+  noAnswer: (label: string) => `no response from ${label}`,
+  noHandshake: (label: string) => `no response to the SSH handshake from ${label}`,
   closedBefore: (label: string) => `${label} closed the connection before the handshake; ${PENALTY_HINT}`,
   closedEarly: (label: string) => `${label} closed the connection before the login was complete`,
-  /** `isEarly`: before anything was said. `label`: null where it stands beside. */
+  /** `isEarly` is true if the connection failed before the host sent anything. `label` is null if the caller already names the host. */
   handshake: (label: string | null, detail: string, isEarly: boolean) =>
     `the SSH handshake${label === null ? '' : ` with ${label}`} failed (${detail})${isEarly ? `; ${PENALTY_HINT}` : ''}`,
   closedDuring: () => `the connection was closed during the SSH handshake; ${PENALTY_HINT}`,
@@ -30,21 +33,21 @@ export const SSH_CONNECT_ERRORS = {
 
 export const JUMP_HOST_ERRORS = {
   label: ({ host, port }: HostAndPort) => `the jump host ${host}:${port}`,
-  invalidFormat: (text: string) => `not a jump host: ${JSON.stringify(text)} (want [user@]host[:port])`,
-  port: (text: string) => `not a port in the jump host: ${JSON.stringify(text)}`,
-  timedOut: (jump: string, to: HostAndPort) => `the jump host ${jump} did not reach ${to.host}:${to.port} in time`,
+  invalidFormat: (text: string) => `invalid jump host ${JSON.stringify(text)} (expected [user@]host[:port])`,
+  port: (text: string) => `invalid port in jump host ${JSON.stringify(text)}`,
+  timedOut: (jump: string, to: HostAndPort) => `the jump host ${jump} timed out connecting to ${to.host}:${to.port}`,
   failed: (jump: string, to: HostAndPort, detail: string) =>
-    `the jump host ${jump} can't reach ${to.host}:${to.port} (${detail})`,
+    `the jump host ${jump} cannot reach ${to.host}:${to.port} (${detail})`,
 } as const;
 
-/** How a connection ended. */
+/** The reasons why an established connection can end. */
 const DISCONNECT_REASONS = {
   closed: 'the connection was closed',
   ended: 'the server ended the connection',
   ours: 'closed by Lockstep',
   stopping: 'Lockstep is closing its connections',
   reset: 'the connection was reset',
-  keepalive: 'the server stopped answering (keepalive)',
+  keepalive: 'the server stopped responding (keepalive timeout)',
   'no-exit': 'the channel was closed without an exit status',
   'not-sent': 'the connection was lost before the command was sent',
   starting: 'the connection was lost while the command was starting',
@@ -55,7 +58,7 @@ export function formatDisconnectReason(reason: keyof typeof DISCONNECT_REASONS):
 }
 
 export function formatHostBusy(): string {
-  return 'not sent in time: Lockstep was still running another command there, or connecting';
+  return 'timed out before the command was sent: Lockstep was still connecting or running another command on that host';
 }
 
 export function formatConnectionFailed(detail: string): string {
@@ -66,7 +69,7 @@ export function formatCommandNotStarted(detail: string): string {
   return `the server did not start the command (${detail})`;
 }
 
-/** A login shell that is none ends without a word, and so does a text that was announced longer than what arrived. */
+/** For a command that exits without output: either the user has no login shell, or a login file consumed part of the script from stdin. */
 export function formatNothingRan(): string {
-  return 'nothing ran: the login user has no shell, or one of its login files reads standard input';
+  return 'the command did not run: the SSH user has no login shell, or one of its shell startup files reads standard input';
 }

@@ -1,7 +1,7 @@
 /**
- * The picture of a timeline as SVG: one lane per member, above them the outage, the incident, findings, runs, approvals and notes
- * as marks, below them the axis (UTC) and a legend. Pure. No script and nothing from elsewhere; every entry is in it, with its words
- * as a title.
+ * Renders a timeline as an SVG chart with one swimlane per member. Rows for the incident, findings, runs, approvals,
+ * notes and outages are above the lanes; the UTC time axis and the legend are below. The SVG has no scripts or external
+ * resources, and includes every entry with its text as a tooltip.
  */
 import {
   buildSwimlanes,
@@ -33,7 +33,7 @@ import { renderRasterMarks, renderMark, getChartRow, type ChartRow } from './mar
 import { buildStyleSheet, type Theme } from './palette.ts';
 import { renderMilestoneLabels, renderRunBars } from './runs-row.ts';
 
-/** More members than this make no picture that anybody reads. */
+/** The maximum number of swimlanes. A chart with more members would be unreadable. */
 const MAX_LANES = 64;
 const ROW_HEIGHT: Readonly<Record<Exclude<ChartRow, 'member'>, number>> = {
   incident: 30,
@@ -52,8 +52,8 @@ const ROW_LABEL: Readonly<Record<Exclude<ChartRow, 'member'>, string>> = {
 const ROWS = ['incident', 'finding', 'run', 'approval', 'note'] as const;
 
 /**
- * `bare` leaves the words of single entries out: for a program that makes pixels of it. `embedded` shows no title: it stands under
- * one.
+ * `bare` omits the entry tooltips and is meant for rasterizing. `embedded` omits the chart title, because the
+ * surrounding page has its own.
  */
 export type Detail = 'whole' | 'bare' | 'embedded';
 const TITLE_HEIGHT = 32;
@@ -101,7 +101,7 @@ function nameOf({ cluster, member }: Swimlane, subject: ReportSubject): string {
 
 interface Rows {
   readonly parts: readonly string[];
-  /** Where the rows above the lanes begin, where the lanes do, and where they end. */
+  /** The y coordinate at which the first row starts. `bottom` is where the last swimlane ends. */
   readonly top: number;
   readonly bottom: number;
 }
@@ -128,7 +128,7 @@ function renderRows(subject: ReportSubject, lanes: readonly Swimlane[], frame: F
   }
   const [laneHeight, gap] = lanes.length <= 8 ? [28, 7] : [20, 5];
   y += 4;
-  parts.push(renderRowLabel(frame, 'outage', y + 9, 'lt-faint'), renderOutageRow(outages, frame, y));
+  parts.push(renderRowLabel(frame, 'downtime', y + 9, 'lt-faint'), renderOutageRow(outages, frame, y));
   y += 24;
   const lanesTop = y;
   const bars: string[] = [];
@@ -155,7 +155,7 @@ function renderRows(subject: ReportSubject, lanes: readonly Swimlane[], frame: F
   return { parts: [...shades, ...parts, ...bars, ...marks], top: TOP, bottom: y };
 }
 
-/** With their whole length, also those of which the picture has only the end. */
+/** Lists the outages that overlap the chart, with their full duration even if they started before the visible range. */
 function listVisibleOutages(subject: ReportSubject, { range }: Frame): readonly Outage[] {
   const from = Math.min(range.from, subject.range?.from ?? range.from);
   return findOutages(buildSwimlanes({ ...subject, range: { from, to: range.to } })).filter(({ to }) => to > range.from);
@@ -169,7 +169,10 @@ function renderShade(left: number, right: number, top: number, bottom: number): 
   return `<rect x="${left}" y="${top}" width="${round(Math.max(0.6, right - left))}" height="${bottom - top}" class="lt-some"/>`;
 }
 
-/** A thin bar while some don't serve, a full one with words while none does; pale where it may not have begun, or have ended already. */
+/**
+ * Draws a thin bar for a partial outage and a full-height labeled bar for a total outage. The bar is translucent where
+ * the start or end time is uncertain.
+ */
 function renderOutageRow(outages: readonly Outage[], frame: Frame, y: number): string {
   return outages
     .map((outage) => {

@@ -1,27 +1,29 @@
-/** Where things stand in the picture: the scale of time, and the rows from top to bottom. Pure. */
+/** Layout of the timeline chart: dimensions, the time scale, axis ticks and text measurement. */
 import type { ReportSubject, TimeRange } from '../../domain/incident/report-subject.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from '../../domain/time/units.ts';
 
 export const WIDTH = 1280;
 export const RIGHT = 24;
 export const TOP = 66;
 
 export interface Frame {
-  /** Shown range: a little more than the subject's on both sides. */
+  /** The displayed time range, which is the report's range with some padding on both sides. */
   readonly range: TimeRange;
-  /** Left edge of the time area. */
+  /** The x coordinate of the left edge of the plot area. */
   readonly left: number;
-  /** Position of a moment, held inside the area. */
+  /** Maps a timestamp to an x coordinate, clamped to the plot area. */
   readonly x: (at: number) => number;
 }
 
 const MIN_RANGE_MS = 10_000;
 
-/** So long a time before an incident is always shown, in ms. */
+/** The chart may always show this much history before an incident was opened, however short the incident. */
 const MIN_LEAD_MS = 30 * 60_000;
 
 /**
- * The span that the picture is of. What led to an incident may be days old: it takes at most half of the picture, and what is older
- * stands at its edge.
+ * Returns the time range to plot. Events that led to an incident can be days old, so the history before the incident is
+ * limited to the incident's own duration or `MIN_LEAD_MS`, whichever is longer. Older entries are drawn at the
+ * left edge.
  */
 export function computePlotRange({ range, madeAt, incident }: ReportSubject): TimeRange {
   if (range === null) return { from: madeAt - 60_000, to: madeAt };
@@ -30,7 +32,10 @@ export function computePlotRange({ range, madeAt, incident }: ReportSubject): Ti
   return { from: Math.min(range.to, Math.max(range.from, incident.opened.at - lead)), to: range.to };
 }
 
-/** A little air on both sides; after the end only as far as time had come when the picture was made. */
+/**
+ * Pads a time range on both sides. Apart from a small minimum, the padding at the end does not extend past `madeAt`,
+ * the time at which the report was generated.
+ */
 export function padRange({ from, to }: TimeRange, madeAt: number): TimeRange {
   const padding = Math.max(MIN_RANGE_MS, to - from) * 0.02;
   return {
@@ -53,7 +58,7 @@ export function round(value: number): number {
   return Math.round(value * 10) / 10;
 }
 
-/** About how wide a text is; the font of the picture is wide, so this is never much too small. */
+/** Estimates the width of a text in pixels. The estimate assumes the chart's wide font, so it is rarely too small. */
 export function estimateTextWidth(text: string, size = 12): number {
   return text.length * size * 0.62;
 }
@@ -63,41 +68,38 @@ export function truncateToWidth(text: string, width: number, size = 12): string 
   return text.length <= maxChars ? text : `${text.slice(0, maxChars - 1).toWellFormed()}…`;
 }
 
-const SECOND = 1000;
-const MINUTE = 60 * SECOND;
-const HOUR = 60 * MINUTE;
-const DAY = 24 * HOUR;
 const TICK_INTERVALS = [
-  ...[1, 2, 5, 10, 15, 30].map((n) => n * SECOND),
-  ...[1, 2, 5, 10, 15, 30].map((n) => n * MINUTE),
-  ...[1, 2, 3, 6, 12].map((n) => n * HOUR),
-  ...[1, 2, 7, 14, 28, 91, 182, 364].map((n) => n * DAY),
+  ...[1, 2, 5, 10, 15, 30].map((n) => n * SECOND_MS),
+  ...[1, 2, 5, 10, 15, 30].map((n) => n * MINUTE_MS),
+  ...[1, 2, 3, 6, 12].map((n) => n * HOUR_MS),
+  ...[1, 2, 7, 14, 28, 91, 182, 364].map((n) => n * DAY_MS),
 ];
 
 export interface Tick {
   readonly at: number;
-  /** `14:30`, `14:30:05`, `23 Nov`. */
+  /** The tick label, such as `14:30`, `14:30:05` or `23 Nov 2026`. */
   readonly label: string;
-  /** Under the label: the date, at the first tick and where a day begins. */
+  /** The date shown below the label at the first tick and at the first tick of each day. Null for other ticks. */
   readonly date: string | null;
 }
 
 export function computeTicks({ from, to }: TimeRange, maxTicks: number): readonly Tick[] {
   const step =
-    TICK_INTERVALS.find((each) => (to - from) / each <= maxTicks) ?? Math.ceil((to - from) / maxTicks / DAY) * DAY;
+    TICK_INTERVALS.find((each) => (to - from) / each <= maxTicks) ??
+    Math.ceil((to - from) / maxTicks / DAY_MS) * DAY_MS;
   const ticks: Tick[] = [];
   let day: string | null = null;
   for (let at = Math.ceil(from / step) * step; at <= to; at += step) {
     const date = formatTickDate(at);
-    const label = step >= DAY ? date : formatTickTime(at, step);
-    ticks.push({ at, label, date: step < DAY && date !== day ? date : null });
+    const label = step >= DAY_MS ? date : formatTickTime(at, step);
+    ticks.push({ at, label, date: step < DAY_MS && date !== day ? date : null });
     day = date;
   }
   return ticks;
 }
 
 function formatTickTime(at: number, step: number): string {
-  return new Date(at).toISOString().slice(11, step < MINUTE ? 19 : 16);
+  return new Date(at).toISOString().slice(11, step < MINUTE_MS ? 19 : 16);
 }
 
 const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];

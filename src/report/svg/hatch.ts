@@ -1,6 +1,6 @@
 /**
- * The patterns of states, as strokes of their own inside each bar. Pure. A `<pattern>` would be shorter, but a browser that prints turns
- * it into pixels, and a page of some hundred kilobytes becomes a file of many megabytes.
+ * Draws the hatch pattern of each member state as individual strokes. An SVG `<pattern>` would be shorter, but browsers
+ * rasterize it when printing, which turns a page of a few hundred kilobytes into many megabytes.
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { MemberState } from '../../domain/timeline/timeline.ts';
@@ -13,14 +13,14 @@ interface Box {
   readonly height: number;
 }
 
-/** Between two strokes. */
+/** The distance between two strokes, in pixels. */
 const STROKE_SPACING = 8;
 
 export function hasPattern(state: MemberState): boolean {
   return state !== 'serving';
 }
 
-/** Empty where the state has none. */
+/** Returns the SVG strokes for a state, or an empty string if the state has no pattern. */
 export function renderHatch(state: MemberState, box: Box): string {
   switch (state) {
     case 'serving':
@@ -50,7 +50,7 @@ function renderStrokes(state: MemberState, path: string, dashes: string | null =
   return path === '' ? '' : `<path d="${path}" class="lt-l-${state}" stroke-width="1.4"${dashed}/>`;
 }
 
-/** From the lower edge to the upper one, cut off at the sides. */
+/** Builds diagonal strokes that span the height of the box and are clipped at its sides. */
 function buildDiagonalPath({ x, y, width, height }: Box, direction: 'up' | 'down'): string {
   let path = '';
   for (let start = -height + STROKE_SPACING / 2; start < width; start += STROKE_SPACING) {

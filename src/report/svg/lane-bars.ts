@@ -1,4 +1,4 @@
-/** A member's lane: one bar per state, soft where nobody saw the moment of the change. Pure. */
+/** Draws a member's swimlane: one bar per state, with a gradient where the exact time of a state change is unknown. */
 import type { MemberState } from '../../domain/timeline/timeline.ts';
 import { escapeXml } from '../escape-xml.ts';
 import type { Swimlane, StateSegment } from '../../domain/incident/swimlanes.ts';
@@ -39,7 +39,7 @@ function renderLabel(state: MemberState, left: number, width: number, { y, heigh
   const text = isWide ? stateLabel : STATE_LETTER[state];
   const size = estimateTextWidth(text, 11) + (isWide ? 8 : 3);
   const at = isWide ? left + 4 : round(left + (width - size) / 2);
-  // Words stay readable on a pattern: they stand on the plain colour.
+  // Put a solid background behind the label to keep it readable on a hatched bar.
   const background = hasPattern(state)
     ? `<rect x="${at}" y="${y + height / 2 - 8}" width="${round(size)}" height="16" rx="3" class="lt-${state}"/>`
     : '';

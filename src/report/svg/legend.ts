@@ -1,4 +1,4 @@
-/** The legend: what colours, patterns, letters and shapes mean, those that occur. Pure. */
+/** Draws the legend for the colors, patterns, letters and shapes that appear in the chart. */
 import type { OrderedEntry } from '../../domain/timeline/timeline-order.ts';
 import { MEMBER_STATES, type MemberState } from '../../domain/timeline/timeline.ts';
 import type { Swimlane } from '../../domain/incident/swimlanes.ts';
@@ -26,20 +26,20 @@ export function renderLegend({ lanes, entries, y }: LegendInput): Legend {
   const states = MEMBER_STATES.filter((state) => usedStates.has(state));
   const items = [
     ...states.map((state) => ({
-      words: STATE_LABELS[state],
+      label: STATE_LABELS[state],
       sign: (x: number, at: number) => renderSwatch(state, x, at),
     })),
     ...buildTransitionItem(lanes),
-    ...listLegendSymbols(new Set(entries.map(({ entry }) => entry.kind))).map(({ shape, words }) => ({
-      words,
+    ...listLegendSymbols(new Set(entries.map(({ entry }) => entry.kind))).map(({ shape, label }) => ({
+      label: label,
       sign: (x: number, at: number) => renderShape(shape, { x: x + 11, y: at, height: 16 }),
     })),
   ];
   let [x, line] = [20, y];
-  const parts = items.map(({ words, sign }) => {
-    const width = 28 + estimateTextWidth(words, 11) + 18;
+  const parts = items.map(({ label, sign }) => {
+    const width = 28 + estimateTextWidth(label, 11) + 18;
     if (x + width > WIDTH - RIGHT) [x, line] = [20, line + 24];
-    const part = `${sign(x, line)}<text x="${round(x + 28)}" y="${line + 4}" class="lt-small lt-ink">${words}</text>`;
+    const part = `${sign(x, line)}<text x="${round(x + 28)}" y="${line + 4}" class="lt-small lt-ink">${label}</text>`;
     x += width;
     return part;
   });
@@ -55,7 +55,7 @@ function renderSwatch(state: MemberState, x: number, y: number): string {
 
 function buildTransitionItem(
   lanes: readonly Swimlane[],
-): readonly { words: string; sign: (x: number, y: number) => string }[] {
+): readonly { label: string; sign: (x: number, y: number) => string }[] {
   for (const { segments } of lanes) {
     for (const [index, { state, earliest, from }] of segments.entries()) {
       const before = segments[index - 1];
@@ -63,7 +63,7 @@ function buildTransitionItem(
       const fill = `url(#lt-g-${before.state}-${state})`;
       const sign = (x: number, y: number): string =>
         `<rect x="${round(x)}" y="${y - 8}" width="22" height="16" fill="${fill}"/>`;
-      return [{ words: CHART_MESSAGES.changedBetween(), sign }];
+      return [{ label: CHART_MESSAGES.changedBetween(), sign }];
     }
   }
   return [];

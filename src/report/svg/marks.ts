@@ -1,6 +1,6 @@
 /**
- * Entries as marks: each one is drawn once, in the row where it belongs, with its words as a title. Shapes tell kinds apart, not
- * colour alone. Pure.
+ * Draws each timeline entry as a mark in its row, with the entry's text as a tooltip. Entry kinds differ in shape as
+ * well as in color.
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { OrderedEntry } from '../../domain/timeline/timeline-order.ts';
@@ -13,9 +13,9 @@ import { CHART_MESSAGES } from '../../messages/report/page.ts';
 
 export type ChartRow = 'incident' | 'finding' | 'run' | 'approval' | 'note' | 'member';
 
-/** `hasLane`: its member has one. */
+/** Returns the chart row for an entry. `hasLane` is true if the entry's member has a swimlane. */
 export function getChartRow(entry: TimelineEntry, hasLane: boolean): ChartRow {
-  // At the moment of a finding that it is about, whose own sign it would hide.
+  // A monitoring alert has the same timestamp as its finding and would hide that mark in the findings row.
   if (entry.kind === 'watch-said') return 'note';
   const group = getKindGroup(entry.kind);
   switch (group) {
@@ -38,15 +38,18 @@ export function getChartRow(entry: TimelineEntry, hasLane: boolean): ChartRow {
 
 interface MarkSymbol {
   readonly shape: Shape;
-  /** What the legend says of it; null where the lane, or a word beside it, says it already. Kinds of one shape share their words. */
-  readonly words: string | null;
+  /**
+   * The legend label, shared by all entry kinds with this shape. Null if the swimlane or a nearby label already
+   * explains the mark.
+   */
+  readonly label: string | null;
 }
 
-const FAILURE: MarkSymbol = { shape: 'cross', words: CHART_MESSAGES.ended() };
-const SUCCESS: MarkSymbol = { shape: 'check', words: 'approved, verified' };
-const FLAG: MarkSymbol = { shape: 'flag', words: 'incident' };
-const STEP: MarkSymbol = { shape: 'tick', words: 'step' };
-const START: MarkSymbol = { shape: 'play', words: CHART_MESSAGES.started() };
+const FAILURE: MarkSymbol = { shape: 'cross', label: CHART_MESSAGES.ended() };
+const SUCCESS: MarkSymbol = { shape: 'check', label: 'approved, verified' };
+const FLAG: MarkSymbol = { shape: 'flag', label: 'incident' };
+const STEP: MarkSymbol = { shape: 'tick', label: 'step' };
+const START: MarkSymbol = { shape: 'play', label: CHART_MESSAGES.started() };
 
 const SYMBOLS: Readonly<Record<TimelineKind, MarkSymbol>> = {
   'incident-opened': FLAG,
@@ -56,18 +59,18 @@ const SYMBOLS: Readonly<Record<TimelineKind, MarkSymbol>> = {
   'incident-reopened': FLAG,
   'incident-lead': FLAG,
   'incident-worsened': FLAG,
-  'finding-appeared': { shape: 'up', words: 'finding appeared' },
-  'finding-cleared': { shape: 'down', words: 'finding gone' },
-  'watch-said': { shape: 'eye', words: CHART_MESSAGES.monitoringAlert() },
-  'not-seen': { shape: 'gap', words: CHART_MESSAGES.monitoringGap() },
-  'status-read': { shape: 'dot', words: 'somebody looked' },
-  'lockstep-started': { shape: 'power', words: 'Lockstep started' },
-  'plan-drafted': { shape: 'ring', words: 'plan drafted' },
+  'finding-appeared': { shape: 'up', label: 'finding appeared' },
+  'finding-cleared': { shape: 'down', label: 'finding cleared' },
+  'watch-said': { shape: 'eye', label: CHART_MESSAGES.monitoringAlert() },
+  'not-seen': { shape: 'gap', label: CHART_MESSAGES.monitoringGap() },
+  'status-read': { shape: 'dot', label: 'status checked' },
+  'lockstep-started': { shape: 'power', label: 'Lockstep started' },
+  'plan-drafted': { shape: 'ring', label: 'plan created' },
   'run-started': START,
   'run-resumed': START,
-  'run-paused': { shape: 'pause', words: 'paused' },
-  'run-ended': { shape: 'stop', words: 'run ended' },
-  'approval-asked': { shape: 'diamond', words: 'approval asked' },
+  'run-paused': { shape: 'pause', label: 'paused' },
+  'run-ended': { shape: 'stop', label: 'run ended' },
+  'approval-asked': { shape: 'diamond', label: 'approval requested' },
   'approval-given': SUCCESS,
   verified: SUCCESS,
   'approval-refused': FAILURE,
@@ -78,33 +81,33 @@ const SYMBOLS: Readonly<Record<TimelineKind, MarkSymbol>> = {
   'abort-asked': FAILURE,
   'plan-refused': FAILURE,
   'step-failed': FAILURE,
-  'step-unknown': { shape: 'query', words: 'outcome unknown' },
-  note: { shape: 'bubble', words: 'note' },
-  'revision-changed': { shape: 'arrow', words: 'another revision' },
+  'step-unknown': { shape: 'query', label: 'outcome unknown' },
+  note: { shape: 'bubble', label: 'note' },
+  'revision-changed': { shape: 'arrow', label: 'revision changed' },
   'step-started': STEP,
   'step-done': STEP,
-  'member-state': { shape: 'edge', words: null },
+  'member-state': { shape: 'edge', label: null },
 };
 
-/** A kind that another version wrote is a tick without words. */
+/** Returns the symbol for an entry kind. Unknown kinds, written by another Lockstep version, get an unlabeled tick. */
 function getSymbol(kind: TimelineKind): MarkSymbol {
   const symbols: Readonly<Partial<Record<string, MarkSymbol>>> = SYMBOLS;
-  return symbols[kind] ?? { shape: 'tick', words: null };
+  return symbols[kind] ?? { shape: 'tick', label: null };
 }
 
 export function getShape(kind: TimelineKind): Shape {
   return getSymbol(kind).shape;
 }
 
-/** Each sign that occurs, once, in the order of the table. */
+/** Lists the distinct legend symbols for the given entry kinds, in the order of `SYMBOLS`. */
 export function listLegendSymbols(
   kinds: ReadonlySet<string>,
-): readonly { readonly shape: Shape; readonly words: string }[] {
+): readonly { readonly shape: Shape; readonly label: string }[] {
   const found = new Map<Shape, string>();
-  for (const [kind, { shape, words }] of Object.entries(SYMBOLS)) {
-    if (words !== null && kinds.has(kind)) found.set(shape, words);
+  for (const [kind, { shape, label }] of Object.entries(SYMBOLS)) {
+    if (label !== null && kinds.has(kind)) found.set(shape, label);
   }
-  return [...found].map(([shape, words]) => ({ shape, words }));
+  return [...found].map(([shape, label]) => ({ shape, label }));
 }
 
 export function renderMark({ entry }: OrderedEntry, place: MarkPosition): string {
@@ -112,7 +115,7 @@ export function renderMark({ entry }: OrderedEntry, place: MarkPosition): string
   return `<g data-entry="${entry.sequence}" data-at="${isoTime(entry.happenedAt)}"><title>${escapeXml(title)}</title>${renderShape(getShape(entry.kind), place)}</g>`;
 }
 
-/** For pixels: no words, and what would lie on the same pixels once. */
+/** Draws marks for raster output: omits tooltips and skips marks that would cover the same pixels. */
 export function renderRasterMarks(
   marks: readonly { readonly entry: TimelineEntry; readonly place: MarkPosition }[],
 ): readonly string[] {

@@ -1,17 +1,18 @@
 /**
- * Colours and patterns of the picture, light and dark. Pure data and its style sheet. States differ in lightness and in pattern, not
- * in hue alone, so that they are told apart by people who see fewer colours and on grey paper; hues after Okabe and Ito.
+ * The light and dark palettes of the chart, and its style sheet. States differ in lightness and pattern as well as hue,
+ * so they remain distinguishable for color-blind readers and in grayscale print. The hues are based on the Okabe-Ito
+ * palette.
  */
 import { MEMBER_STATES, type MemberState } from '../../domain/timeline/timeline.ts';
 
-/** `auto` follows the reader's setting; for a browser alone. */
+/** `auto` follows the reader's color scheme preference and works only in a browser. */
 export type Theme = 'light' | 'dark' | 'auto';
 
 interface StateColors {
   readonly fill: string;
-  /** Of words on it. */
+  /** The color of text on a bar in this state. */
   readonly ink: string;
-  /** Of its pattern. */
+  /** The color of the hatch pattern. */
   readonly line: string;
 }
 
@@ -104,9 +105,9 @@ function buildRules(palette: Palette): string {
   ].join('');
 }
 
-/** A letter besides colour and pattern, for bars too narrow for a word. */
+/** The one-character label of each state, used when a bar is too narrow for the full label. */
 export const STATE_LETTER: Readonly<Record<MemberState, string>> = {
-  serving: 'S',
+  serving: 'O',
   waiting: 'W',
   'crash-looping': 'C',
   stopped: 'X',

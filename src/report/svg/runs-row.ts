@@ -1,4 +1,4 @@
-/** Runs as bars with their end in words, and the words beside an incident's flags. Pure. */
+/** Draws the run bars, labeled with each run's state, and the labels next to the flags that mark incident events. */
 import type { Run } from '../../domain/run/run.ts';
 import { escapeXml } from '../escape-xml.ts';
 import type { ReportSubject } from '../../domain/incident/report-subject.ts';
@@ -11,7 +11,7 @@ interface RowBox {
   readonly height: number;
 }
 
-/** From its start, or where it never started from when it was asked for, to its end. */
+/** Draws one bar per run from its start to its end. The bar of a run that never started begins at its creation time. */
 export function renderRunBars({ runs, range }: ReportSubject, { x, range: shown }: Frame, row: RowBox): string {
   if (range === null) return '';
   return runs
@@ -23,9 +23,9 @@ export function renderRunBars({ runs, range }: ReportSubject, { x, range: shown 
       const width = round(Math.max(3, right - left));
       const frameClass = isGood(run) ? 'lt-s-good' : 'lt-s-bad';
       const dash = isGood(run) ? '' : ' stroke-dasharray="4 3"';
-      const words = `${run.id} ${run.state}`;
-      const inside = [words, run.id].find((text) => estimateTextWidth(text, 11) + 14 < width);
-      const rest = getOverflowLabel(words, run, inside);
+      const fullLabel = `${run.id} ${run.state}`;
+      const inside = [fullLabel, run.id].find((text) => estimateTextWidth(text, 11) + 14 < width);
+      const rest = getOverflowLabel(fullLabel, run, inside);
       const label = inside === undefined ? '' : renderLabel(inside, left + 7, row, 'lt-run-ink');
       const beside =
         rest === '' || left + width + 12 + estimateTextWidth(rest, 11) > WIDTH
@@ -37,10 +37,10 @@ export function renderRunBars({ runs, range }: ReportSubject, { x, range: shown 
     .join('');
 }
 
-/** What did not fit into the bar. */
-function getOverflowLabel(words: string, run: Run, inside: string | undefined): string {
-  if (inside === words) return '';
-  return inside === undefined ? words : run.state;
+/** Returns the part of a run's label that did not fit inside its bar. */
+function getOverflowLabel(fullLabel: string, run: Run, inside: string | undefined): string {
+  if (inside === fullLabel) return '';
+  return inside === undefined ? fullLabel : run.state;
 }
 
 function renderLabel(text: string, x: number, { y, height }: RowBox, kind: string): string {
@@ -51,7 +51,10 @@ function isGood({ state }: Run): boolean {
   return state === 'succeeded' || state === 'running' || state === 'approved' || state === 'awaiting-approval';
 }
 
-/** Words where there is room, so that none lies on another; the flags themselves are all there. Flags at one place share theirs. */
+/**
+ * Labels the flags that mark incident events. Adjacent flags share one label, and a label that would overlap another is
+ * omitted. The flags themselves are always drawn.
+ */
 export function renderMilestoneLabels({ entries }: ReportSubject, { x }: Frame, y: number): string {
   const groups = groupFlags(entries, x);
   let free = -Infinity;
@@ -60,7 +63,7 @@ export function renderMilestoneLabels({ entries }: ReportSubject, { x }: Frame, 
       const text = labels.join(', ');
       const width = estimateTextWidth(text, 11);
       const isRight = last + 12 + width < Math.min(WIDTH, groups[index + 1]?.first ?? WIDTH);
-      // The end of an incident is at the end of the picture: its words stand before it.
+      // Put the label to the left of the flag if there is no room on the right, as at the end of the chart.
       const left = isRight ? last + 12 : first - 6 - width;
       if (left < free) return [];
       free = (isRight ? left + width : last) + 8;
@@ -75,7 +78,7 @@ interface FlagGroup {
   readonly labels: readonly string[];
 }
 
-/** Flags so near to each other that no word fits in between. */
+/** Groups the flag marks of incident events that are too close together to fit a label between them. */
 function groupFlags(entries: ReportSubject['entries'], x: Frame['x']): readonly FlagGroup[] {
   const groups: FlagGroup[] = [];
   for (const { entry } of entries) {

@@ -1,4 +1,4 @@
-/** The shapes of marks, as paths around their middle. Pure; what a shape stands for is decided in `marks.ts`. */
+/** SVG paths for the mark shapes, centered on the origin. `marks.ts` assigns the shapes to entry kinds. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 
 export type Shape =
@@ -24,14 +24,14 @@ export type Shape =
 
 export interface MarkPosition {
   readonly x: number;
-  /** Middle of the row. */
+  /** The vertical center of the row. */
   readonly y: number;
   readonly height: number;
-  /** A member's lane: a sign goes to its upper edge, where it hides no word. */
+  /** True in a member's swimlane, where marks are moved to the top edge so that they do not hide the state label. */
   readonly isLane?: boolean;
 }
 
-/** One shape, its middle at the place. */
+/** Draws a shape centered at the given position. */
 export function renderShape(shape: Shape, { x, y: middle, height, isLane = false }: MarkPosition): string {
   const y = isLane && shape !== 'tick' && shape !== 'edge' ? middle - height / 2 + 2 : middle;
   const at = (path: string, kind: string, width = 1.6): string =>

@@ -12,7 +12,7 @@ import type { ToolResult, ToolCall, ToolReply } from '../tools/tool.ts';
 import { readText, requireHostTool } from './files.ts';
 
 export interface Broker {
-  /** Polls the requests that are still pending. */
+  /** Polls the requests from fake tools that have no response yet. */
   poll(): void;
   /** Returns the number of callers that are waiting for a response. */
   waiting(): number;

@@ -16,8 +16,8 @@ import type { SimulatorLayout } from './layout.ts';
 import { spawnScript } from './run-script.ts';
 
 /**
- * The idle shell prints each signal that it receives, and exits with the code that it reads from standard input. End of
- * file means that the simulator has died.
+ * The script of the process that represents a simulated daemon. It prints each signal that it receives, and exits with
+ * the code that it reads from standard input. End of file means that the simulator has died.
  */
 const IDLE_SHELL = `trap 'echo TERM; hit=1' TERM
 trap 'echo PWR; hit=1' PWR
@@ -33,7 +33,7 @@ const SESSION_SCOPE = '/user.slice/user-1000.slice/user@1000.service/app.slice/s
 
 export interface ProcessEvents {
   readonly onSignal: (member: string, pid: number, signal: DaemonSignal) => void;
-  /** Called if a daemon's process exits without the model having ended it. */
+  /** Called if a daemon's process exits without the simulation having ended it. */
   readonly onDeath: (member: string, pid: number) => void;
 }
 
@@ -54,8 +54,8 @@ export function createProcesses(layout: SimulatorLayout, events: ProcessEvents):
     const [program = ''] = cmdline;
     const comm = ['lxc', 'lxcfs'].includes(program) ? program : 'lxd';
     writeFileSync(join(entry, 'comm'), `${comm}\n`);
-    // Only the start time in `stat` matters. The PID serves as the start time, because records are numbered in start
-    // order.
+    // Only the start time in `stat` matters. The PID serves as the start time, because simulated PIDs are assigned in
+    // start order.
     writeFileSync(join(entry, 'stat'), `${String(pid)} (${comm}) S 1${' 0'.repeat(17)} ${String(pid)} 0\n`);
     if (comm === 'lxc') writeFileSync(join(entry, 'cgroup'), `0::${SESSION_SCOPE}-${String(pid)}.scope\n`);
     return entry;
@@ -67,7 +67,7 @@ export function createProcesses(layout: SimulatorLayout, events: ProcessEvents):
     startDaemon(member, build) {
       const child = spawn('/bin/sh', ['-c', IDLE_SHELL], { stdio: ['pipe', 'pipe', 'ignore'], env: {} });
       const { pid } = child;
-      if (pid === undefined) throw new Error('no process could be started for a simulated daemon');
+      if (pid === undefined) throw new Error('cannot start a process for a simulated daemon');
       running.set(pid, child);
       child.stdin.on('error', () => undefined);
       child.stdout.setEncoding('utf8').on('data', (text: string) => {

@@ -24,8 +24,8 @@ export const FORWARDED_TOOLS: readonly string[] = [
 ];
 
 /**
- * The forwarding script. It uses the files `<root>.io/q/PID.*`: `.a` for the arguments, `.in` for standard input, `.r`
- * for the pipe that wakes the script, and `.o` for the response.
+ * The script that forwards a fake tool's call to the simulator. It uses the files `<root>.io/q/PID.*`: `.a` for the
+ * arguments, `.in` for standard input, `.r` for the pipe that wakes the script, and `.o` for the response.
  */
 const FORWARDER = `#!/bin/sh
 d=$LOCKSTEP_ROOT.io q=$LOCKSTEP_ROOT.io/q/$$

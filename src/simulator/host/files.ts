@@ -22,6 +22,6 @@ export function requireHostTool(name: string): string {
   const found = ['/usr/bin', '/bin', '/usr/sbin', '/sbin', '/usr/local/bin', '/run/current-system/sw/bin']
     .map((folder) => `${folder}/${name}`)
     .find((path) => existsSync(path));
-  if (found === undefined) throw new Error(`this host has no ${name}`);
+  if (found === undefined) throw new Error(`${name} is not installed on this host`);
   return found;
 }

@@ -27,7 +27,10 @@ export interface LiveSimulation {
   close(): void;
 }
 
-/** The maximum interval between ticks. The shorter interval below applies while a tool call is pending. */
+/**
+ * The maximum interval between ticks of the simulation. `PENDING_TICK_MS` applies instead while a call to a fake tool
+ * is pending.
+ */
 const MAX_TICK_MS = 250;
 const PENDING_TICK_MS = 50;
 const MIN_TICK_MS = 2;
@@ -80,7 +83,7 @@ export function startLiveSimulation(
     const context = createToolContext(layout, world, member);
     return openBroker({
       ipcDir: layout.ipcDirOf(member.name),
-      handle: (call) => step(() => handleToolCall(context, call)) ?? toolError('the rehearsal ends', 70),
+      handle: (call) => step(() => handleToolCall(context, call)) ?? toolError('the simulator is shutting down', 70),
     });
   });
   step(() => undefined);

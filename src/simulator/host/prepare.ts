@@ -26,7 +26,7 @@ import type { SimulatorLayout } from './layout.ts';
 import { SNAP_BYTES, writeSnapFile } from './snap-files.ts';
 import { FORWARDED_TOOLS, writeFakeTools } from './fake-tools.ts';
 
-/** The maximum duration of a scenario's history. */
+/** The maximum simulated time that a scenario's history may take. The history starts this long before the present. */
 const MAX_HISTORY_MS = 150_000;
 const BLOCK_BYTES = 4096;
 
@@ -35,8 +35,8 @@ export function getMemberHost(index: number): string {
 }
 
 /**
- * Writes the shared binaries and snap files. An identical existing binary is not rewritten, so that cached measurements
- * of it stay valid.
+ * Writes the lxd binaries and snap files that all simulated members share. An identical existing binary is not
+ * rewritten, so that the probe's cached measurements of it stay valid.
  */
 function writeSharedBuilds(layout: SimulatorLayout, builds: SeriesBuilds): void {
   for (const build of allBuilds(builds)) {
@@ -113,7 +113,7 @@ export function prepareScenario(options: PrepareOptions): SimulatedCluster {
   if (builds.other !== undefined) state.channels = { [builds.other.channel]: builds.other.build.revision };
   const actions = createScenarioActions(world, builds);
   bootCluster(actions);
-  scenario.happen(actions);
+  scenario.play(actions);
   advance(world, options.nowMs);
   for (const member of state.members) diskOf(member).copyTo(createHostDisk(layout, member));
   return state;
@@ -148,9 +148,9 @@ export function writeFaults(layout: SimulatorLayout, member: SimulatedMember): v
 }
 
 /**
- * Creates the processes for a state that has none: a real process with a new PID for each daemon, and a process table
- * record for everything else. Time during which the simulator was not running is skipped by postponing all scheduled
- * events by that amount.
+ * Creates the processes for a new or reloaded simulation state: a real process with a new PID for each daemon, and a
+ * process table entry for everything else. Time during which the simulator was not running is skipped by postponing all
+ * scheduled events by that amount.
  */
 export function attachProcesses(layout: SimulatorLayout, world: World, nowMs: number): void {
   const { state } = world;
@@ -179,7 +179,7 @@ function attachDaemon(world: World, member: SimulatedMember): void {
   const { daemon } = member;
   if (daemon === null) return;
   const build = state.builds.find((one) => one.revision === daemon.revision);
-  if (build === undefined) throw new Error(`no build ${daemon.revision}`);
+  if (build === undefined) throw new Error(`no simulated build has revision ${daemon.revision}`);
   const previousPid = daemon.pid;
   const pid = world.processes.startDaemon(member, build);
   daemon.pid = pid;

@@ -9,7 +9,10 @@ import type { SimulatorLayout } from './layout.ts';
 import { buildMemberPath } from './fake-tools.ts';
 
 const LXD_PATH = /\/(?:var\/snap|snap\/lxd|var\/lib\/(?:snapd|lockstep))\b/g;
-/** An LXD path must directly follow a shell variable, optionally with a closing quote in between. */
+/**
+ * Matches the shell variable, such as `$R`, that must directly precede an LXD path to keep it inside the member's root.
+ * A closing quote may come in between.
+ */
 const VARIABLE_PREFIX = /\$(?:[A-Za-z_]\w*|\{[A-Za-z_]\w*(?:[:#%?+-][^}]*)?\})"?$/;
 
 /**

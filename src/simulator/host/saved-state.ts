@@ -62,12 +62,15 @@ function readProcStat(pid: number): readonly string[] {
   return stat === null ? [] : stat.slice(stat.lastIndexOf(')') + 2).split(' ');
 }
 
-/** Returns whether the process in the info file has exited. A zombie counts as exited. */
+/** Returns whether the simulator process that `info` describes has exited. A zombie counts as exited. */
 export function hasSimulatorExited(info: SimulatorInfo): boolean {
   return readProcStat(info.pid)[0] === 'Z' || readStartTicks(info.pid) !== info.startTicks;
 }
 
-/** Returns the contents of the info file if its simulator is still running, and null otherwise. */
+/**
+ * Returns the contents of the simulator's info file (`rehearsal.json`) if that simulator is still running, and null
+ * otherwise.
+ */
 export function findRunningSimulator(layout: SimulatorLayout): SimulatorInfo | null {
   const info = parseJsonAs(readText(layout.infoFile), isInfo);
   return info !== null && readStartTicks(info.pid) === info.startTicks ? info : null;

@@ -11,7 +11,7 @@ const SAFE_ARGUMENT = /^[A-Za-z0-9_@%+=:,./-]+$/;
  * each one is written as `'\''`. Throws on NUL, which an argument cannot contain.
  */
 export function shellQuote(text: string): string {
-  if (text.includes('\0')) throw new Error('a shell word cannot hold a NUL byte');
+  if (text.includes('\0')) throw new Error('a shell argument cannot contain a NUL byte');
   return `'${text.replaceAll("'", "'\\''")}'`;
 }
 

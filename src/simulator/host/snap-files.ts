@@ -20,7 +20,7 @@ import { binaryPathInSnap, buildSnapYaml } from './disk.ts';
 import type { SimulatorLayout } from './layout.ts';
 import { compareVersions } from '../../domain/observation/release.ts';
 
-/** Smaller than a real snap (120 MB), because hashing reads the whole file. */
+/** The size of a fake snap file. It is smaller than a real snap (120 MB), because hashing reads the whole file. */
 export const SNAP_BYTES = 32_000_000;
 const HEAD_BYTES = 200;
 

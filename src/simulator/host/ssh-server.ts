@@ -26,7 +26,7 @@ export interface MemberServerOptions {
   readonly clientKey: string;
   /**
    * Starts a process for the command, or returns the reason for refusing it. `input` is the script received on standard
-   * input, which may be incomplete, or null if the command is not a script envelope.
+   * input, which may be incomplete, or null if the command was not built by `buildEnvelope`.
    */
   readonly start: (command: string, input: string | null) => ChildProcess | { readonly refusal: string };
   readonly onActivity: () => void;
@@ -105,8 +105,8 @@ function killGroup(child: ChildProcess): void {
 }
 
 /**
- * Buffers the script of an envelope command, because it is inspected before it runs. The standard input of any other
- * command is streamed.
+ * Buffers the script that a command from `buildEnvelope` receives on standard input, because the script is inspected
+ * before it runs. The standard input of any other command is streamed.
  */
 function serveExec(
   channel: ServerChannel,

@@ -20,7 +20,10 @@ export interface ClusterOptions {
   readonly addressOf: (index: number) => string;
 }
 
-/** Higher than the largest possible `pid_max` on Linux, which is 2^22. */
+/**
+ * The first PID for simulated processes that have no host process. It is higher than the largest possible `pid_max` on
+ * Linux, which is 2^22.
+ */
 const FIRST_RECORD_PID = 5_000_000;
 /** A placeholder cluster certificate. It only has to be the same on every member. */
 const CERTIFICATE = `-----BEGIN CERTIFICATE-----\n${btoa('the certificate of a rehearsed cluster')}\n-----END CERTIFICATE-----\n`;
@@ -36,7 +39,7 @@ function roleAt(index: number): SimulatedMember['role'] {
 
 export function createClusterState(options: ClusterOptions): SimulatedCluster {
   const build = options.builds.find((one) => one.revision === options.revision);
-  if (build === undefined) throw new Error(`no build ${options.revision}`);
+  if (build === undefined) throw new Error(`no simulated build has revision ${options.revision}`);
   const members = Array.from({ length: options.size }, (_, index) => createMember(options, build, index));
   const rows = members.map((member, index) => ({
     id: index + 1,

@@ -1,7 +1,7 @@
 /**
  * The life cycle of a simulated LXD daemon: process start, finding a leader, the startup check's transaction, waiting
- * or becoming ready, signals and exit. It models LXD both with and without the upstream fix. How systemd reacts to an
- * exit is modeled in `unit.ts`.
+ * or becoming ready, signals and exit. It models LXD both with and without its version skew fix (canonical/lxd#15314).
+ * How systemd reacts to an exit is modeled in `unit.ts`.
  */
 import { instanceCmdline } from '../processes.ts';
 import { changeLxcfs } from './lxcfs.ts';
@@ -106,8 +106,8 @@ function logNoLeader(world: World, member: SimulatedMember, daemon: Daemon): voi
 }
 
 /**
- * Ends the startup transaction. Without quorum at this point, its changes are lost, but the patch file has already been
- * removed.
+ * Ends the transaction of LXD's startup check. Without quorum at this point, its changes are lost, but
+ * `patch.global.sql` has already been removed.
  */
 export function onCommit(world: World, member: SimulatedMember, daemon: Daemon): void {
   const { state, timing } = world;
@@ -213,9 +213,9 @@ function stopInstances(world: World, member: SimulatedMember): void {
 }
 
 /**
- * SIGTERM stops an online daemon and leaves its instances running, while SIGPWR shuts them down first. Without the
- * upstream fix, a daemon that is not ready defers the signal until it is ready. With the fix, it exits immediately and
- * changes nothing.
+ * SIGTERM stops an online daemon and leaves its instances running, while SIGPWR shuts them down first. Without LXD's
+ * version skew fix (`hasFix`), a daemon that is not ready defers the signal until it is ready. With the fix, it exits
+ * immediately and changes nothing.
  */
 export function signalDaemon(world: World, member: SimulatedMember, signal: DaemonSignal): void {
   const { daemon } = member;

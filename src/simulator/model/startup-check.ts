@@ -22,7 +22,7 @@ export interface StartupCheckInput {
 
 export interface StartupCheckResult {
   readonly outcome: StartupOutcome;
-  /** Whether the patch ran. If so, its file is removed even if the transaction is rolled back. */
+  /** Whether `patch.global.sql` ran. If so, the file is removed even if the transaction is rolled back. */
   readonly patchConsumed: boolean;
 }
 

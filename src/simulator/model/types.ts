@@ -15,8 +15,8 @@ export interface Build {
   readonly schema: number;
   readonly localSchema: number;
   /**
-   * Whether the build has the upstream fix (canonical/lxd#15314, #15436): the daemon waits whether it is ahead or
-   * behind, and handles signals while it waits.
+   * Whether the build has LXD's version skew fix (canonical/lxd#15314, #15436): the daemon waits whether it is newer or
+   * older than other members, and handles signals while it waits.
    */
   readonly hasFix: boolean;
 }
@@ -26,7 +26,7 @@ export type DaemonSignal = 'TERM' | 'PWR';
 /**
  * `starting`: has not found a leader yet.
  * `checking`: holds the startup transaction.
- * `waiting`: is ahead of other members or, with the upstream fix, behind them.
+ * `waiting`: is newer than other members or, in a build with `hasFix`, older than them.
  * `aligned`: has passed the startup check and is becoming ready.
  * `serving`: is online.
  * `stopping`: is shutting down.
@@ -42,7 +42,7 @@ export interface Daemon {
   listening: boolean;
   dqliteUp: boolean;
   attempts: number;
-  /** Deferred signals. A daemon without the upstream fix handles signals only once it is ready. */
+  /** Deferred signals. A daemon without LXD's version skew fix (`hasFix`) handles signals only once it is ready. */
   queued: DaemonSignal[];
   /** Set by SIGSTOP. The daemon's events are postponed until SIGCONT. */
   frozen?: boolean;
@@ -94,7 +94,10 @@ export interface Instance {
 
 export type ChangeStep =
   | { readonly kind: 'stop' }
-  /** Fails if a client session is open. LXD is already stopped at that point. */
+  /**
+   * The snapd task that deactivates the current revision. It fails if a client session is open, and LXD is already
+   * stopped at that point.
+   */
   | { readonly kind: 'unlink'; readonly ignoreRunning: boolean }
   /** Stands for snapd's work between stop and start: copying data and writing profiles. */
   | { readonly kind: 'copy' }
@@ -116,7 +119,7 @@ export interface Change {
   ready: number | null;
   steps: readonly ChangeStep[];
   step: number;
-  /** The revision that the `link` step replaced. `cohortBefore` is the cohort membership at that time. */
+  /** The snap revision that was current before this change. `cohortBefore` is the cohort membership at that time. */
   before: string | null;
   cohortBefore?: boolean;
   /** The error message of the task that failed. */
@@ -200,7 +203,9 @@ export interface SimulatedMember {
   lxcfsPid: number | null;
   instances: Instance[];
   journal: JournalEntry[];
-  /** The side effects of a recovery, such as `instances-stopped …`, `lxcfs-died …` and `daemon-killed`. */
+  /**
+   * The side effects that this member has suffered, such as `instances-stopped …`, `lxcfs-died …` and `daemon-killed`.
+   */
   impact: { readonly at: number; readonly event: string }[];
   local: SqlDatabase;
   faults: InjectedFaults;
@@ -227,9 +232,9 @@ export interface SimulatedCluster {
   /** The state of the pseudo-random generator. The same seed gives the same history. */
   random: number;
   readonly builds: readonly Build[];
-  /** The revision in the tracked channel. Null means the same revision as is installed. */
+  /** The revision in the snap channel that the members track. Null means the same revision as is installed. */
   channelHead: string | null;
-  /** The revision in each of the other channels. */
+  /** The revision in each snap channel other than the tracked one. */
   channels?: Readonly<Record<string, string>>;
   database: SqlDatabase;
   leader: string | null;

@@ -146,8 +146,8 @@ export function stopUnit(world: World, member: SimulatedMember, changeKind: stri
 }
 
 /**
- * If the state is `crashed`, the stop script exits immediately and systemd kills only the start script. The daemon has
- * left the unit's control group, so it keeps running.
+ * If the snap's `state` file contains `crashed`, the stop script exits immediately and systemd kills only the start
+ * script. The daemon has left the unit's control group, so it keeps running.
  */
 function stopUnitKeepingDaemon(world: World, member: SimulatedMember): void {
   logFromSystemd(world, member, `Stopping ${DAEMON_UNIT} - Service for snap application lxd.daemon...`);
@@ -159,8 +159,8 @@ function stopUnitKeepingDaemon(world: World, member: SimulatedMember): void {
 }
 
 /**
- * Kills a daemon that did not exit in time. Without the upstream fix, a daemon that is not ready responds only to
- * SIGKILL.
+ * Kills a daemon that did not exit in time. Without LXD's version skew fix (`hasFix`), a daemon that is not ready
+ * responds only to SIGKILL.
  */
 export function onStopDeadline(world: World, member: SimulatedMember, deadline: number): void {
   const { unit, daemon } = member;

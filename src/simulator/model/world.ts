@@ -22,7 +22,8 @@ export interface MemberDisk {
 }
 
 /**
- * A member's processes as its scripts see them. A record is only a process table entry, with no host process behind it.
+ * A simulated member's processes as its scripts see them. A "record" is only a process table entry, with no host
+ * process behind it.
  */
 export interface Processes {
   /** Starts the process that represents an LXD daemon and returns its PID. */
@@ -91,13 +92,13 @@ export function allocateRecordPid(world: World): number {
 
 export function requireMember(state: SimulatedCluster, name: string): SimulatedMember {
   const member = state.members.find((one) => one.name === name);
-  if (member === undefined) throw new Error(`no simulated member ${name}`);
+  if (member === undefined) throw new Error(`no simulated member is named ${name}`);
   return member;
 }
 
 export function requireBuild(state: SimulatedCluster, revision: string): Build {
   const build = state.builds.find((one) => one.revision === revision);
-  if (build === undefined) throw new Error(`no build ${revision}`);
+  if (build === undefined) throw new Error(`no simulated build has revision ${revision}`);
   return build;
 }
 

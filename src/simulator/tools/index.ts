@@ -27,5 +27,5 @@ const TOOLS: ReadonlyMap<string, Tool> = new Map<string, Tool>([
 
 export function handleToolCall(context: ToolContext, call: ToolCall): ToolReply {
   const tool = TOOLS.get(call.tool);
-  return tool === undefined ? toolError(`${call.tool}: not played by the rehearsal`, 127) : tool(context, call);
+  return tool === undefined ? toolError(`${call.tool}: not supported by the simulator`, 127) : tool(context, call);
 }

@@ -15,8 +15,8 @@ interface ChangeSpec {
 }
 
 interface ChangeMessages {
-  /** The message to print when the change succeeds. */
-  readonly said: string;
+  /** The message to print when the snapd change succeeds. */
+  readonly successMessage: string;
   /** The prefix of the error message if the change is refused. */
   readonly refusal?: string;
 }
@@ -29,7 +29,7 @@ export function startSnapChange(
   context: ToolContext,
   args: SnapArgs,
   spec: ChangeSpec,
-  { said, refusal = '' }: ChangeMessages,
+  { successMessage, refusal = '' }: ChangeMessages,
 ): ToolReply {
   const { world, member } = context;
   const other = findChangeInProgress(member);
@@ -42,7 +42,7 @@ export function startSnapChange(
   if (args.flags.has('--no-wait')) return toolOutput(`${added.id}\n`);
   return () => {
     if (isChangeInProgress(added)) return null;
-    if (added.status === 'Done') return toolOutput(`${said}\n`);
+    if (added.status === 'Done') return toolOutput(`${successMessage}\n`);
     return toolError(`error: cannot perform the following tasks:\n${added.problem ?? '- Start snap "lxd" services'}`);
   };
 }

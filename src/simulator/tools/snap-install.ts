@@ -48,11 +48,11 @@ export function download(context: ToolContext, args: SnapArgs): ToolReply {
     return toolError('error: cannot specify both cohort and revision');
   }
   if (given !== undefined && !/^x?\d+$/.test(given)) return toolError(`error: invalid snap revision: "${given}"`);
-  const said = 'Fetching snap "lxd"\n';
+  const message = 'Fetching snap "lxd"\n';
   if (member.faults.store === 'hangs') return () => null;
   if (member.faults.store === 'refuses') {
     return withOutput(
-      said,
+      message,
       snapError('Post "https://api.snapcraft.io/v2/snaps/refresh": dial tcp: lookup api.snapcraft.io: no such host'),
     );
   }
@@ -60,7 +60,7 @@ export function download(context: ToolContext, args: SnapArgs): ToolReply {
   const build = args.names[0] === 'lxd' ? world.state.builds.find((one) => one.revision === revision) : undefined;
   if (build === undefined) {
     return withOutput(
-      said,
+      message,
       snapError(`cannot download snap "${args.names.join(' ')}": no snap revision available as specified`),
     );
   }
@@ -73,7 +73,7 @@ export function download(context: ToolContext, args: SnapArgs): ToolReply {
     if (snaps.identify(`${base}.snap`) !== build) snaps.rename(partialPath, `${base}.snap`);
     context.writeFile(`${base}.assert`, buildAssertion(build, snaps.bytes));
     return toolOutput(
-      `${said}Fetching assertions for "lxd"\nInstall the snap with:\n   snap ack ${base}.assert\n   snap install ${base}.snap\n`,
+      `${message}Fetching assertions for "lxd"\nInstall the snap with:\n   snap ack ${base}.assert\n   snap install ${base}.snap\n`,
     );
   };
   if (resumeOffset === snaps.bytes) return finish();
@@ -82,17 +82,17 @@ export function download(context: ToolContext, args: SnapArgs): ToolReply {
     const maxBytes = resumeOffset + member.faults.freeBytes;
     const reached = Math.min(bytes, snaps.bytes, maxBytes);
     if (!snaps.write(partialPath, build, reached)) {
-      return withOutput(said, snapError(`open ${partialPath}: no such file or directory`));
+      return withOutput(message, snapError(`open ${partialPath}: no such file or directory`));
     }
     if (reached === maxBytes && reached < snaps.bytes) {
-      return withOutput(said, snapError(`write ${partialPath}: no space left on device`));
+      return withOutput(message, snapError(`write ${partialPath}: no space left on device`));
     }
     return reached < snaps.bytes ? null : finish();
   };
 }
 
-function withOutput(said: string, result: ToolResult): ToolResult {
-  return { ...result, out: said };
+function withOutput(message: string, result: ToolResult): ToolResult {
+  return { ...result, out: message };
 }
 
 export function ack(context: ToolContext, args: SnapArgs): ToolResult {
@@ -160,6 +160,6 @@ export function install(context: ToolContext, args: SnapArgs): ToolReply {
     summary: `Install "lxd" snap from file "${path}"`,
     steps: buildRefreshSteps(build.revision, { cohort: false, ignoreRunning }),
   };
-  const said = `lxd ${build.version} from Canonical✓ installed`;
-  return startSnapChange(context, args, change, { said, refusal: 'cannot install snap file: ' });
+  const message = `lxd ${build.version} from Canonical✓ installed`;
+  return startSnapChange(context, args, change, { successMessage: message, refusal: 'cannot install snap file: ' });
 }

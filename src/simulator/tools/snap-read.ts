@@ -1,4 +1,5 @@
 /** The read-only subcommands of the fake `snap`, with the messages and table columns of snapd 2.63 to 2.68. */
+import { DAY_MS } from '../../domain/time/units.ts';
 import { isChangeInProgress } from '../model/snapd.ts';
 import type { Change, ChangeStep, SimulatedMember } from '../model/types.ts';
 import { getChannelHead, requireBuild } from '../model/world.ts';
@@ -91,7 +92,7 @@ function formatChangeTime(world: World, at: number | null, absolute: boolean): s
   if (at === null) return '-';
   const iso = new Date(at).toISOString();
   if (absolute) return iso.replace(/\.\d{3}Z$/, 'Z');
-  const days = Math.floor(world.state.now / 86_400_000) - Math.floor(at / 86_400_000);
+  const days = Math.floor(world.state.now / DAY_MS) - Math.floor(at / DAY_MS);
   const day = days === 0 ? 'today' : days === 1 ? 'yesterday' : `${String(days)} days ago`;
   return `${day} at ${iso.slice(11, 16)} UTC`;
 }

@@ -1,7 +1,7 @@
 /**
  * A fake `snap` for the LXD snap, with snapd's subcommands, errors and blocking behavior. This file parses the
- * arguments and handles the subcommands that change state. Changes are modeled in `../model/snapd.ts`, and the
- * read-only subcommands are in `snap-read.ts`.
+ * arguments and handles the service, refresh, revert and abort subcommands. The others are in `snap-read.ts`,
+ * `snap-install.ts` and `snap-settings.ts`. Changes are modeled in `../model/snapd.ts`.
  */
 import { abortChange, addCompletedChange, isChangeInProgress, buildRefreshSteps, START_STEPS } from '../model/snapd.ts';
 import type { ChangeStep, SimulatedMember } from '../model/types.ts';
@@ -85,7 +85,7 @@ function runSnapCommand(context: ToolContext, args: SnapArgs): ToolReply {
         context,
         args,
         { kind: 'service-control', summary: 'Running service command', steps: START_STEPS },
-        { said: 'Started.' },
+        { successMessage: 'Started.' },
       );
     case 'stop': {
       const isUp = member.unit.active === 'active' || member.unit.active === 'activating';
@@ -94,7 +94,7 @@ function runSnapCommand(context: ToolContext, args: SnapArgs): ToolReply {
         context,
         args,
         { kind: 'service-control', summary: 'Running service command', steps: [{ kind: 'stop' }] },
-        { said: `${isUp ? `${at} INFO Waiting for "snap.lxd.daemon.service" to stop.\n` : ''}Stopped.` },
+        { successMessage: `${isUp ? `${at} INFO Waiting for "snap.lxd.daemon.service" to stop.\n` : ''}Stopped.` },
       );
     }
     case 'restart': {
@@ -105,7 +105,7 @@ function runSnapCommand(context: ToolContext, args: SnapArgs): ToolReply {
         context,
         args,
         { kind: 'service-control', summary: 'Running service command', steps },
-        { said: 'Restarted.' },
+        { successMessage: 'Restarted.' },
       );
     }
     case 'revert':
@@ -150,13 +150,13 @@ function refresh(context: ToolContext, args: SnapArgs): ToolReply {
   const cohort = args.values.get('--cohort');
   const ignoreRunning = args.flags.has('--ignore-running');
   const steps = buildRefreshSteps(wanted, { cohort: cohort === undefined ? undefined : true, ignoreRunning });
-  const said = `lxd (${member.tracking}) ${build.version} from Canonical✓ refreshed`;
+  const successMessage = `lxd (${member.tracking}) ${build.version} from Canonical✓ refreshed`;
   const summary = cohort === undefined ? 'Refresh "lxd" snap' : `Refresh "lxd" snap from "${cohort}" cohort`;
   return startSnapChange(
     context,
     args,
     { kind: 'refresh-snap', summary, steps },
-    { said, refusal: 'cannot refresh "lxd": ' },
+    { successMessage, refusal: 'cannot refresh "lxd": ' },
   );
 }
 
@@ -166,8 +166,13 @@ function revert(context: ToolContext, args: SnapArgs): ToolReply {
   const wanted = args.values.get('--revision') ?? others.at(-1);
   if (wanted === undefined) return toolError('error: no revision to revert to');
   const steps = buildRefreshSteps(wanted, { cohort: false, ignoreRunning: args.flags.has('--ignore-running') });
-  const said = `lxd reverted to ${requireBuild(world.state, wanted).version}`;
-  return startSnapChange(context, args, { kind: 'revert-snap', summary: 'Revert "lxd" snap', steps }, { said });
+  const successMessage = `lxd reverted to ${requireBuild(world.state, wanted).version}`;
+  return startSnapChange(
+    context,
+    args,
+    { kind: 'revert-snap', summary: 'Revert "lxd" snap', steps },
+    { successMessage },
+  );
 }
 
 function abort({ world, member }: ToolContext, args: SnapArgs): ToolResult {

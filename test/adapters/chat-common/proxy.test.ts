@@ -123,7 +123,7 @@ test('reports the address and the HTTP status of a proxy that rejects the connec
   useProxy(await startProxy(407));
   const { chat } = await startSlackFixture(cleanup, { server: { tls: TLS }, readinessMs: 300 });
   const [token] = await chat.check();
-  expect(token).toMatchObject({ state: 'fail', next: expect.stringMatching(/proxy 127\.0\.0\.1:\d+ .*answered 407/) });
+  expect(token).toMatchObject({ state: 'fail', next: expect.stringMatching(/proxy 127\.0\.0\.1:\d+ .*HTTP 407/) });
 });
 
 test.each([

@@ -21,9 +21,9 @@ function renderOnBothPlatforms(tone, line) {
 
 describe.each([
   ['danger', '🔴', 'prod: LXD is down on all 3 members'],
-  ['warning', '🟠', 'prod: a recovery waits for an approval, until 04:55Z (15 min)'],
+  ['warning', '🟠', 'prod: a recovery is awaiting approval, until 04:55Z (15 min)'],
   ['info', '🔵', 'prod: recovering, step 3 of 5'],
-  ['good', '🟢', 'prod: in step again'],
+  ['good', '🟢', 'prod: healthy again'],
 ])('a card with the tone %s', (tone, icon, line) => {
   test('uses the tone icon and the first line as its notification text', () => {
     const { notices } = renderOnBothPlatforms(tone, line);

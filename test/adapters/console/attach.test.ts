@@ -155,7 +155,7 @@ test('rejects new commands with a notice during shutdown, then disconnects all c
   service.forwardTo({ platform: 'console', post, edit: post } as never);
   consoleServer.stopAccepting();
   await service.backend.handle(buildInbound('status'));
-  expect([count, shown.join()]).toEqual([0, expect.stringContaining('Lockstep is ending')]);
+  expect([count, shown.join()]).toEqual([0, expect.stringContaining('Lockstep is shutting down')]);
   consoleServer.close();
   await service.backend.runsIdle();
   expect(await service.backend.handle(buildInbound('status'))).toMatchObject({ kind: 'threw' });
@@ -210,13 +210,13 @@ test('keeps running without console access and logs a warning when the socket pa
 test('distinguishes an unresponsive service from one that is not running', async () => {
   await listen(() => undefined);
   const result = await tryConnect(50);
-  expect(result).toMatchObject({ kind: 'problem', problem: { text: expect.stringContaining('does not answer') } });
+  expect(result).toMatchObject({ kind: 'problem', problem: { text: expect.stringContaining('not responding') } });
 });
 
 test('reports both versions when the service runs a different Lockstep version', async () => {
   await listen((socket) => socket.write('{"kind":"hello","lockstep":"1.2.2","pid":1,"proof":"m1"}\n'));
   const result = await tryConnect();
-  expect(JSON.stringify(result)).toMatch(/is Lockstep 1\.2\.2, and this is 1\.2\.3/);
+  expect(JSON.stringify(result)).toMatch(/runs Lockstep 1\.2\.2.*this console is 1\.2\.3/);
 });
 
 test('reports an error when a program other than Lockstep listens on the socket', async () => {

@@ -90,6 +90,7 @@ describe('a console session', () => {
     const before = printed.length;
     await world.type('bob', 'approve');
     expect(printed.slice(before).join('\n')).toMatch(/^ {2}r[0-9a-z]{6}: approved, about to start$/m);
-    expect(printed.slice(before).join('\n')).not.toContain('Outage');
+    expect(printed.slice(0, before).join('\n')).toContain('Downtime');
+    expect(printed.slice(before).join('\n')).not.toContain('Downtime');
   });
 });

@@ -25,7 +25,7 @@ const CARD: Message = message(
       ],
     ),
     fields([
-      ['Outage', 'none'],
+      ['Downtime', 'none'],
       ['Instances', 'keep running'],
     ]),
     code('first\n\u001b[2Jsecond\n', 'log'),
@@ -50,7 +50,7 @@ describe('a card', () => {
         m2-with-a-name  5.21.2   a longer remark that needs two
                                  lines or more
 
-        Outage     none
+        Downtime   none
         Instances  keep running
 
         log
@@ -124,7 +124,7 @@ describe('text that users copy or compare', () => {
       '✗ Every member runs 5.21.2, but the',
       '  database records 402',
     ]);
-    expect(renderHeading('prod: in step')).toEqual(['● prod: in step']);
+    expect(renderHeading('prod: healthy')).toEqual(['● prod: healthy']);
   });
 });
 

@@ -39,7 +39,7 @@ function openWindow(columns: number, rows: number): Window {
 /** Draws a prompt with the user's pending input, the way readline does. */
 function typeOn({ stream, terminal }: Window, screen: Screen, line: string): void {
   const rowsAbove = (): number => Math.floor(line.length / terminal.columns);
-  screen.typing({ rowsAbove, draw: () => stream.write(line) });
+  screen.setInputLine({ rowsAbove, draw: () => stream.write(line) });
 }
 
 const card =
@@ -55,11 +55,11 @@ describe('a live card', () => {
     screen.print('said before');
     screen.live('run', card('🔵 prod: step 1 of 3', '▓░░'));
     screen.live('run', card('🔵 prod: step 2 of 3', '▓▓░'));
-    screen.print('said meanwhile');
-    expect(window.terminal.everything).toBe('said before\nsaid meanwhile\n🔵 prod: step 2 of 3\n▓▓░\nbob> sta');
+    screen.print('printed meanwhile');
+    expect(window.terminal.everything).toBe('said before\nprinted meanwhile\n🔵 prod: step 2 of 3\n▓▓░\nbob> sta');
     expect(window.terminal.cursor).toEqual({ x: 8, y: 4 });
     screen.print('🟢 prod: done', 'run');
-    expect(window.terminal.everything).toBe('said before\nsaid meanwhile\n🟢 prod: done\nbob> sta');
+    expect(window.terminal.everything).toBe('said before\nprinted meanwhile\n🟢 prod: done\nbob> sta');
   });
 
   test('preserves an input line that spans several rows', () => {
@@ -169,10 +169,10 @@ describe('run cards on a terminal', () => {
     await chat.post({ ...CONSOLE_ADDRESS, thread: 'incident' }, milestone, 'milestone');
     await chat.edit(CONSOLE_ADDRESS, 'card', runCard('running', 'step 2 of 2'));
     expect(window.terminal.everything).toBe('\n● a plan\n\n● step 2 of 2');
-    await chat.edit(CONSOLE_ADDRESS, 'card', runCard('succeeded', 'in step again'));
+    await chat.edit(CONSOLE_ADDRESS, 'card', runCard('succeeded', 'healthy again'));
     await chat.edit(CONSOLE_ADDRESS, 'incident', incident('mitigated'));
     await chat.post({ ...CONSOLE_ADDRESS, thread: 'incident' }, milestone, 'last milestone');
-    expect(window.terminal.everything).toBe('\n● a plan\n\n● in step again');
+    expect(window.terminal.everything).toBe('\n● a plan\n\n● healthy again');
   });
 
   test('replaces an incident card with its plan, but keeps it when an unrelated message follows', async () => {
@@ -203,7 +203,7 @@ describe('run cards on a terminal', () => {
       await chat.edit(CONSOLE_ADDRESS, 'card', { ...running, message: { ...running.message, blocks } });
       await vi.advanceTimersByTimeAsync(7_000);
       expect(window.terminal.everything).toBe('\n● a plan\n\n● step 1 of 2\n  ░░░  7 s · Approved by Ben');
-      await chat.edit(CONSOLE_ADDRESS, 'card', runCard('succeeded', 'in step again'));
+      await chat.edit(CONSOLE_ADDRESS, 'card', runCard('succeeded', 'healthy again'));
       expect(vi.getTimerCount()).toBe(0);
     } finally {
       vi.useRealTimers();

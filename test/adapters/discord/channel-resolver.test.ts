@@ -57,22 +57,22 @@ describe('resolving the parent channel of a thread', () => {
         { id: '43', guildId: '900', parentId: '42' },
       ]),
     );
-    expect(await resolver.where('43')).toEqual({ id: '43', parentId: '42' });
-    expect(await resolver.where('42')).toEqual({ id: '42', parentId: null });
+    expect(await resolver.resolveChannel('43')).toEqual({ id: '43', parentId: '42' });
+    expect(await resolver.resolveChannel('42')).toEqual({ id: '42', parentId: null });
     expect(apiCalls).toEqual([]);
   });
 
   test('calls the API on a cache miss, and assumes no parent if the call fails', async () => {
     const thread = { id: '43', type: 11, parent_id: '42' };
     const { api } = createFakeApi({ getChannel: [thread, apiError(403, 50_001)] });
-    const { where } = createChannelResolver({ api, guildId: '900', channels });
-    expect(await where('43')).toEqual({ id: '43', parentId: '42' });
-    expect(await where('43')).toEqual({ id: '43', parentId: null });
+    const { resolveChannel } = createChannelResolver({ api, guildId: '900', channels });
+    expect(await resolveChannel('43')).toEqual({ id: '43', parentId: '42' });
+    expect(await resolveChannel('43')).toEqual({ id: '43', parentId: null });
   });
 
   test('does not mistake a channel in a category for a thread', async () => {
     const { api } = createFakeApi({ getChannel: [{ id: '42', type: 0, parent_id: '7' }] });
-    expect(await createChannelResolver({ api, guildId: '900', channels }).where('42')).toEqual({
+    expect(await createChannelResolver({ api, guildId: '900', channels }).resolveChannel('42')).toEqual({
       id: '42',
       parentId: null,
     });

@@ -111,7 +111,7 @@ describe('the Discord connection', () => {
 
   test('reports not-yet when Discord does not respond within the readiness timeout', async () => {
     const { connection } = setUp([never], 1);
-    expect(await connection.start(() => {})).toEqual({ kind: 'not-yet', reason: 'Discord has not answered yet.' });
+    expect(await connection.start(() => {})).toEqual({ kind: 'not-yet', reason: 'Discord has not responded yet.' });
     await connection.stop();
   });
 

@@ -13,7 +13,7 @@ import { apiError, createFakeApi, createRecordingLog, httpError, type RecordedAp
 const CHANNEL_ADDRESS: Address = { platform: 'discord', channel: '42', user: null, thread: null };
 const THREAD_ADDRESS: Address = { ...CHANNEL_ADDRESS, thread: '1001' };
 const CARD: RenderedMessage = {
-  message: message('prod is in step', 'good', [heading('Status'), text('@everyone')]),
+  message: message('prod is healthy', 'good', [heading('Status'), text('@everyone')]),
   data: null,
 };
 
@@ -40,7 +40,7 @@ describe('posting', () => {
       externalId: '1001',
     });
     const body = getRequestBody(asked[0]);
-    expect(body).toMatchObject({ content: '🟢 prod is in step', allowed_mentions: { parse: [] }, enforce_nonce: true });
+    expect(body).toMatchObject({ content: '🟢 prod is healthy', allowed_mentions: { parse: [] }, enforce_nonce: true });
     expect(String(body.nonce).length).toBeLessThanOrEqual(25);
   });
 
@@ -49,7 +49,7 @@ describe('posting', () => {
     const calls = ['discord:role:7', 'discord:8', 'slack:U1'];
     await chat.post(CHANNEL_ADDRESS, { ...CARD, calls }, 'a');
     const body = getRequestBody(asked[0]);
-    expect(body.content).toBe('🟢 prod is in step <@&7> <@8>');
+    expect(body.content).toBe('🟢 prod is healthy <@&7> <@8>');
     expect(body.allowed_mentions).toEqual({ parse: [], roles: ['7'], users: ['8'] });
     await chat.edit(CHANNEL_ADDRESS, '1001', { ...CARD, calls });
     expect(getRequestBody(asked[1]).allowed_mentions).toEqual({ parse: [], roles: [], users: [] });
@@ -71,7 +71,7 @@ describe('posting', () => {
       'createMessage 1001',
       'createMessage 1001',
     ]);
-    expect(asked[1]).toEqual(['startThread', '42', '1001', 'prod is in step']);
+    expect(asked[1]).toEqual(['startThread', '42', '1001', 'prod is healthy']);
   });
 
   test('creates a missing thread for a card from an earlier process and names it after the root message', async () => {
@@ -123,11 +123,11 @@ describe('posting', () => {
   });
 
   test('edits the existing message when a retried post returns outdated content', async () => {
-    const existing = { id: '7', channel_id: '42', content: '🟠 prod waits for approval', embeds: [] };
+    const existing = { id: '7', channel_id: '42', content: '🟠 prod is awaiting approval', embeds: [] };
     const { chat, asked } = setUp({ createMessage: [existing] });
     expect(await chat.post(CHANNEL_ADDRESS, CARD, 'a')).toEqual({ kind: 'delivered', externalId: '7' });
     expect(formatCalls(asked)).toEqual(['createMessage 42', 'editMessage 42']);
-    expect(getRequestBody(asked[1]).content).toBe('🟢 prod is in step');
+    expect(getRequestBody(asked[1]).content).toBe('🟢 prod is healthy');
   });
 
   test('omits files that the server rejects and lists them in the message', async () => {
@@ -142,12 +142,12 @@ describe('posting', () => {
 
   test.each([
     ['Attach Files is missing', apiError(403, 50_013), /Attach Files/],
-    ['the server’s uploads are limited', apiError(400, 400_001), /takes no such files/],
+    ['the server’s uploads are limited', apiError(400, 400_001), /allow these file uploads/],
   ])('sends the message without its files and gives the reason when %s', async (_, error, reasonPattern) => {
     const { chat, asked } = setUp({ createMessage: [error] });
     const files = [{ name: 'timeline.md', mime: 'text/markdown', bytes: new Uint8Array(9) }];
     expect(await chat.post(CHANNEL_ADDRESS, { ...CARD, files }, 'a')).toMatchObject({ kind: 'delivered' });
-    expect(JSON.stringify(getRequestBody(asked[1]).embeds)).toMatch(/Left out: timeline/);
+    expect(JSON.stringify(getRequestBody(asked[1]).embeds)).toMatch(/Omitted: timeline/);
     expect(JSON.stringify(getRequestBody(asked[1]).embeds)).toMatch(reasonPattern);
   });
 
@@ -230,7 +230,7 @@ describe('ephemeral replies', () => {
     await chat.post(PRIVATE, CARD, 'b');
     if (first.kind === 'delivered') await chat.edit(PRIVATE, first.externalId, CARD);
     await reply.done();
-    expect(responses).toEqual(['first: 🟢 prod is in step', 'more: 🟢 prod is in step', 'edit p1: 🟢 prod is in step']);
+    expect(responses).toEqual(['first: 🟢 prod is healthy', 'more: 🟢 prod is healthy', 'edit p1: 🟢 prod is healthy']);
     expect(asked).toEqual([]);
   });
 
@@ -242,7 +242,7 @@ describe('ephemeral replies', () => {
     expect(await chat.post(PRIVATE, CARD, 'a')).toMatchObject({ kind: 'delivered' });
     expect(responses).toEqual([]);
     expect(getRequestBody(asked[0])).toMatchObject({
-      content: '🟢 prod is in step <@5>',
+      content: '🟢 prod is healthy <@5>',
       allowed_mentions: { parse: [], users: ['5'] },
     });
   });
@@ -262,10 +262,13 @@ describe('ephemeral replies', () => {
     const responses: string[] = [];
     const reply = replies.open({ user: '5', channel: '42' }, createFakeResponder(responses), true);
     const posted = await replies.within(reply, () => chat.post(CHANNEL_ADDRESS, CARD, 'a'));
-    expect(responses).toEqual(['first: 🟠 Lockstep may not write in this channel.', 'to all: 🟢 prod is in step']);
+    expect(responses).toEqual([
+      'first: 🟠 Lockstep is not allowed to post in this channel.',
+      'to all: 🟢 prod is healthy',
+    ]);
     await chat.post(CHANNEL_ADDRESS, CARD, 'b');
     if (posted.kind === 'delivered') await chat.edit(CHANNEL_ADDRESS, posted.externalId, CARD);
-    expect(responses.slice(2)).toEqual(['to all: 🟢 prod is in step', 'edit p2: 🟢 prod is in step']);
+    expect(responses.slice(2)).toEqual(['to all: 🟢 prod is healthy', 'edit p2: 🟢 prod is healthy']);
     // Once the interaction token has expired, the requester gets a direct message.
     time.advance(15 * 60_000);
     expect(await chat.post(CHANNEL_ADDRESS, CARD, 'c')).toMatchObject({ kind: 'delivered' });

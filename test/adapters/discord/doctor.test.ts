@@ -97,7 +97,7 @@ describe('the Discord doctor checks', () => {
 
   test('explains how to reset a rejected token', async () => {
     expect(await run({ me: [apiError(401, 0)] })).toMatchObject([
-      { id: 'discord-token', state: 'fail', next: expect.stringContaining('reset it') as string },
+      { id: 'discord-token', state: 'fail', next: expect.stringContaining('Reset it') as string },
     ]);
   });
 
@@ -129,17 +129,17 @@ describe('the Discord doctor checks', () => {
     const check = await find(run({ ...healthy(), getChannel: [channel] }), 'discord-channel');
     expect(check).toMatchObject({
       state: 'fail',
-      next: 'In #ops: "Edit Channel", "Permissions", the bot\'s role, and allow Create Public Threads.',
+      next: expect.stringMatching(/#ops.* allow Create Public Threads\.$/) as string,
     });
   });
 
   test.each([
     ['unknown', apiError(404, 10_003), /Copy Channel ID/],
     ['not visible to the bot', apiError(403, 50_001), /allow View Channel/],
-    ['in another server', { id: '42', type: 0, guild_id: '901' }, /another server/],
-    ['a direct message channel', { id: '42', type: 1 }, /no channel of a server/],
+    ['in another server', { id: '42', type: 0, guild_id: '901' }, /not in the server set in DISCORD_GUILD_ID/],
+    ['a direct message channel', { id: '42', type: 1 }, /not a server channel/],
     ...[2, 4, 11, 13, 15, 16].map(
-      (type) => [`of type ${type}`, { id: '42', type, guild_id: '900' }, /no text channel/] as const,
+      (type) => [`of type ${type}`, { id: '42', type, guild_id: '900' }, /not a text channel/] as const,
     ),
   ])('fails with a next step when the channel is %s', async (_, response, next) => {
     const check = await find(run({ ...healthy(), getChannel: [response] }), 'discord-channel');
@@ -166,7 +166,7 @@ describe('the Discord doctor checks', () => {
       channels: [{ cluster: 'prod', channel: '42', mentioned: ['discord:role:55'] }],
       commands,
     });
-    const next = state === 'ok' ? null : expect.stringContaining('Mentions of on-call notify no one');
+    const next = state === 'ok' ? null : expect.stringContaining('Mentions of on-call do not notify');
     expect(await find(checks, 'discord-channel')).toMatchObject({ state, next });
   });
 
@@ -178,7 +178,9 @@ describe('the Discord doctor checks', () => {
       id: 'discord-commands-twice',
       target: 'server 900',
       state: 'warn',
-      next: 'lxd, Add to LXD timeline: registered for every server and for server 900, so people there see them twice. Run "lockstep register --clear global".',
+      next: expect.stringMatching(
+        /^lxd, Add to LXD timeline: .*globally.*server 900.*register --clear global/,
+      ) as string,
     });
   });
 

@@ -23,7 +23,7 @@ const rateLimitError = new RateLimitError({
 
 describe('classifying Discord errors', () => {
   test.each([
-    ['a rate limit that is too long for discord.js to wait out', rateLimitError, /wait 7 s/],
+    ['a rate limit that is too long for discord.js to wait out', rateLimitError, /for 7 s/],
     ['a server error', httpError(503), /503/],
     ['a server error with a JSON body', apiError(500, 0), /500/],
     ['an HTTP 429 response', apiError(429, 0), /429/],
@@ -41,7 +41,7 @@ describe('classifying Discord errors', () => {
   });
 
   test.each([
-    ['blocked', 'a removed bot', apiError(403, 50_001), IN_CHANNEL, /invite it again.*View Channel/],
+    ['blocked', 'a removed bot', apiError(403, 50_001), IN_CHANNEL, /Invite it again.*View Channel/],
     [
       'blocked',
       'a missing permission in a channel',
@@ -59,7 +59,7 @@ describe('classifying Discord errors', () => {
     ['blocked', 'an archived thread', apiError(400, 50_083), IN_THREAD, /43 is archived or locked/],
     ['blocked', 'a locked thread', apiError(403, 160_005), IN_THREAD, /43 is archived or locked/],
     ['blocked', 'too many threads', apiError(400, 160_006), IN_THREAD, /active threads/],
-    ['blocked', 'files that are too large', apiError(413, 40_005), IN_CHANNEL, /larger/],
+    ['blocked', 'files that are too large', apiError(413, 40_005), IN_CHANNEL, /upload limit/],
     [
       'blocked',
       'an invalid request body',
@@ -69,14 +69,14 @@ describe('classifying Discord errors', () => {
     ],
     ['gone', 'an unknown channel', apiError(404, 10_003), IN_CHANNEL, /channels\.discord in clusters\.yaml/],
     ['gone', 'a deleted message', apiError(404, 10_008), IN_CHANNEL, /deleted/],
-    ['retry', 'temporarily disabled sending', apiError(403, 40_004), IN_CHANNEL, /for a moment/],
+    ['retry', 'temporarily disabled sending', apiError(403, 40_004), IN_CHANNEL, /temporarily disabled/],
     ['retry', 'a rejection by a proxy', httpError(403), IN_CHANNEL, /proxy/],
     [
       'retry',
       'an unknown error code',
       apiError(403, 999_999, 'New\nx: @everyone'),
       IN_CHANNEL,
-      /403, code 999999\): New\. It is/,
+      /403, error code 999999\): New\. Lockstep will retry/,
     ],
   ])('returns %s for %s, with an actionable reason', (kind, _, error, attempt, reason) => {
     expect(toDeliveryFailure(error, attempt)).toMatchObject({ kind, reason: expect.stringMatching(reason) as string });

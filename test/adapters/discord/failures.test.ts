@@ -13,7 +13,7 @@ afterEach(closeAll);
 const CHANNEL_ADDRESS = { platform: 'discord', channel: OPS, user: null, thread: null } as const;
 const POST = 'POST /channels/:id/messages';
 const CARD: RenderedMessage = {
-  message: message('prod is in step', 'good', [heading('Status'), text('Nothing to do.')]),
+  message: message('prod is healthy', 'good', [heading('Status'), text('Nothing to do.')]),
   data: null,
 };
 
@@ -23,7 +23,7 @@ describe('when Discord requests fail', () => {
     server.fail(POST, { kind: 'rate-limited', retryAfterSeconds: 60 });
     expect(await chat.post(CHANNEL_ADDRESS, CARD, 'm1')).toMatchObject({
       kind: 'retry',
-      reason: expect.stringContaining('rate limit') as string,
+      reason: expect.stringContaining('Rate limited') as string,
     });
     expect(server.messages(OPS)).toEqual([]);
   });
@@ -95,11 +95,11 @@ describe('when Discord requests fail', () => {
 
   test('updates the existing message when a retry after a lost response returns outdated content', async () => {
     const { server, chat } = await startDiscordFixture();
-    const waiting = { ...CARD, message: message('prod waits for approval', 'warning', []) };
+    const waiting = { ...CARD, message: message('prod is awaiting approval', 'warning', []) };
     server.fail(POST, { kind: 'lost-answer' });
     expect(await chat.post(CHANNEL_ADDRESS, waiting, 'm1')).toMatchObject({ kind: 'retry' });
     expect(await chat.post(CHANNEL_ADDRESS, CARD, 'm1')).toMatchObject({ kind: 'delivered' });
-    expect(server.messages(OPS).map(({ content }) => content)).toEqual(['🟢 prod is in step']);
+    expect(server.messages(OPS).map(({ content }) => content)).toEqual(['🟢 prod is healthy']);
   });
 
   test('still replies to a command when the bot cannot post in the channel, and shows the reason to the requester', async () => {
@@ -110,7 +110,7 @@ describe('when Discord requests fail', () => {
     server.slash(ADA, OPS, 'status', { cluster: 'prod' });
     await waitForInbound(1);
     const visibleTo = (user: string): string => JSON.stringify(server.messages(OPS, { user }));
-    await server.until(() => visibleTo(BEN).includes('prod is in step'));
+    await server.until(() => visibleTo(BEN).includes('prod is healthy'));
     expect(visibleTo(ADA)).toContain('Send Messages');
     expect(visibleTo(BEN)).not.toContain('Send Messages');
     expect(server.violations).toEqual([]);
@@ -139,7 +139,7 @@ describe('when Discord requests fail', () => {
       server.fail(POST, { kind: 'error', status: 400, code, message: '' }, 0);
       expect(outcomes[at], String(code)).toBe(isTransient ? 'retry' : 'delivered');
       const posts = JSON.stringify(server.world.messages.slice(before).map(({ content, embeds }) => [content, embeds]));
-      if (!isTransient) expect(posts, String(code)).toContain('prod is in step');
+      if (!isTransient) expect(posts, String(code)).toContain('prod is healthy');
       if (!isTransient) expect(posts, String(code)).toContain(failure.reason.slice(0, 15));
     }
   });
@@ -149,7 +149,7 @@ describe('when Discord requests fail', () => {
     server.permit(OPS, ['viewChannel', 'sendMessages', 'embedLinks', 'readMessageHistory']);
     const file = { name: 'timeline.md', mime: 'text/markdown', bytes: new TextEncoder().encode('# prod') };
     expect(await chat.post(CHANNEL_ADDRESS, { ...CARD, files: [file] }, 'm1')).toMatchObject({ kind: 'delivered' });
-    expect(JSON.stringify(server.messages(OPS))).toMatch(/Left out: timeline.*Attach Files/);
+    expect(JSON.stringify(server.messages(OPS))).toMatch(/Omitted: timeline.*Attach Files/);
   });
 
   test('scales the upload timeout with the file size', async () => {
@@ -204,7 +204,7 @@ describe('with several users or commands at once', () => {
     await server.until(() =>
       server.messages(OPS, { user: BEN }).some(({ content }) => content.endsWith('Not approving')),
     );
-    expect(server.messages(OPS, { user: ADA }).map((each) => each.content)).toEqual(['🟢 prod is in step']);
+    expect(server.messages(OPS, { user: ADA }).map((each) => each.content)).toEqual(['🟢 prod is healthy']);
     expect(server.violations).toEqual([]);
   });
 
@@ -223,7 +223,7 @@ describe('with several users or commands at once', () => {
     await waitForInbound(50);
     await server.until(
       () =>
-        server.messages(OPS, { user: ADA }).filter(({ content }) => content.endsWith('prod is in step')).length === 50,
+        server.messages(OPS, { user: ADA }).filter(({ content }) => content.endsWith('prod is healthy')).length === 50,
     );
     expect(new Set(inbound.map(({ deliveryId }) => deliveryId)).size).toBe(50);
     expect(inbound).toHaveLength(50);

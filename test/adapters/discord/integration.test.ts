@@ -15,7 +15,7 @@ import { ADA, APPROVERS, BEN, closeAll, OPS, startDiscordFixture } from './suppo
 afterEach(closeAll);
 
 const CARD: RenderedMessage = {
-  message: message('prod is in step', 'good', [heading('Status of prod'), text('Nothing to do.')]),
+  message: message('prod is healthy', 'good', [heading('Status of prod'), text('Nothing to do.')]),
   data: null,
 };
 const cardWith = (action: Partial<Action>): RenderedMessage => ({
@@ -38,9 +38,9 @@ describe('the Discord adapter with the real discord.js', () => {
     await server.until(() => server.messages(server.threads(OPS)[0]?.id ?? '').length === 1);
     await server.until(() => server.messages(OPS).length === 1);
     const [card] = server.messages(OPS);
-    expect(card).toMatchObject({ content: '🟢 prod is in step', ephemeralTo: null, author: server.botId });
+    expect(card).toMatchObject({ content: '🟢 prod is healthy', ephemeralTo: null, author: server.botId });
     expect(server.messages(card?.id ?? '')).toHaveLength(1);
-    expect(server.threads(OPS)[0]?.name).toBe('prod is in step');
+    expect(server.threads(OPS)[0]?.name).toBe('prod is healthy');
     expect(inbound).toMatchObject([
       {
         deliveryId: sent.id,
@@ -69,7 +69,7 @@ describe('the Discord adapter with the real discord.js', () => {
       handle: async (_, chat) => void (await chat.post(PRIVATE, CARD, 'm1')),
     });
     server.slash(ADA, OPS, 'status', { cluster: 'prod' });
-    await server.until(() => server.messages(OPS).some(({ content }) => content.endsWith('prod is in step')));
+    await server.until(() => server.messages(OPS).some(({ content }) => content.endsWith('prod is healthy')));
     expect(server.messages(OPS, { user: BEN })).toEqual([]);
     expect(server.messages(OPS)).toHaveLength(1);
     expect(server.violations).toEqual([]);
@@ -142,7 +142,7 @@ describe('the Discord adapter with the real discord.js', () => {
     const original = server.say(BEN, OPS, 'lxd on m1 is down since 3:10');
     server.contextMenu(ADA, original, NOTE_COMMAND_NAME);
     await server.until(() =>
-      server.messages(OPS, { user: ADA }).some(({ content }) => content.endsWith('Kept in the timeline.')),
+      server.messages(OPS, { user: ADA }).some(({ content }) => content.endsWith('Added to the timeline.')),
     );
     expect(inbound[0]?.body).toMatchObject({
       kind: 'note',
@@ -300,7 +300,7 @@ describe('the Discord adapter with the real discord.js', () => {
     const options = { token: server.token, guildId: server.guildId, rest: { api: server.apiUrl } };
     expect(await registerCommands({ ...options, commands: COMMANDS })).toEqual({
       ok: true,
-      value: { synced: { kind: 'unchanged', commands: 2 }, twins: null },
+      value: { synced: { kind: 'unchanged', commands: 2 }, duplicatesHint: null },
     });
     expect(countRegistrations()).toBe(2);
     const changed = COMMANDS.map((each) => ({ ...each, summary: `${each.summary} Now.` }));

@@ -109,12 +109,12 @@ describe('rendering for Discord', () => {
       message('Plan', 'info', [foldedCode(Array.from({ length: 20 }, () => 'echo').join('\n'), '1-back-up, exactly:')]),
     );
     expect(payload.omitted).toEqual(['20 lines of “1-back-up, exactly”']);
-    expect(payload.embeds[0]?.description).toMatch(/^-# 1-back-up, exactly: 20 lines, folded\n/);
+    expect(payload.embeds[0]?.description).toMatch(/^-# 1-back-up, exactly: 20 lines, too long to show\n/);
   });
 
   test('omits a heading that repeats the summary', () => {
-    const payload = toPayload(message('prod is in step', 'good', [heading('prod is in step'), text('Nothing to do.')]));
-    expect(payload).toMatchObject({ content: '🟢 prod is in step', embeds: [{ description: 'Nothing to do.' }] });
+    const payload = toPayload(message('prod is healthy', 'good', [heading('prod is healthy'), text('Nothing to do.')]));
+    expect(payload).toMatchObject({ content: '🟢 prod is healthy', embeds: [{ description: 'Nothing to do.' }] });
     expect(payload.embeds[0]?.title).toBeUndefined();
   });
 
@@ -138,8 +138,8 @@ describe('rendering for Discord', () => {
     const payload = renderPayload({ message: message('Export', 'info', []), data: null, files: [large, ...small] });
     expect(payload.files).toHaveLength(10);
     expect(payload.omitted).toEqual([
-      'the file big.html, 11 MiB (Discord takes 10)',
-      'the file 10.md (Discord takes 10 at once)',
+      'the file big.html (11 MiB, limit 10 MiB)',
+      'the file 10.md (limit 10 files per message)',
     ]);
   });
 
@@ -152,7 +152,7 @@ describe('rendering for Discord', () => {
     expect(renderPayload({ message: content, data: null, files: [image] }).embeds).toEqual([
       { color: 0x3b82f6, description: 'All of it', image: { url: 'attachment://timeline.png' } },
     ]);
-    expect(renderBodyText(content)).toBe('All of it\n\\[picture: timeline\\]');
+    expect(renderBodyText(content)).toBe('All of it\n\\[image: timeline\\]');
   });
 });
 
@@ -210,7 +210,7 @@ describe('Discord payloads', () => {
 
   test('renders the buttons of an approval card', () => {
     const card = message(
-      'Recovery of prod: r4k2x9a waits for approval',
+      'Recovery of prod: r4k2x9a is awaiting approval',
       'info',
       [text('patch-in-place'), nextCommand('approve r4k2x9a', 'reject r4k2x9a')],
       [

@@ -52,7 +52,7 @@ describe('stopping the Discord adapter', () => {
     expect(await chat.start({} as never)).toMatchObject({ kind: 'not-yet' });
     expect(await chat.post(CHANNEL_ADDRESS, LINE, 'm1')).toMatchObject({
       kind: 'retry',
-      reason: expect.stringContaining("can't be reached") as string,
+      reason: expect.stringContaining('Cannot reach Discord') as string,
     });
     await chat.stop();
     expect(server.messages(OPS)).toEqual([]);

@@ -55,7 +55,7 @@ describe('metrics across several scrapes', () => {
     const metrics = registry();
     metrics.recordProbe(aProbeSample());
     await metrics.read(SAMPLE_METRICS);
-    metrics.recordProbe(aProbeSample({ endedAt: PROBED_AT + 60_000, findings: [], isInStep: true }));
+    metrics.recordProbe(aProbeSample({ endedAt: PROBED_AT + 60_000, findings: [], isHealthy: true }));
     const [cluster] = SAMPLE_METRICS.clusters;
     const text = await metrics.read({ ...SAMPLE_METRICS, clusters: [{ ...cluster, members: ['m1'] }] });
     expect(listMetricSamples(text, 'lockstep_findings')).toEqual([]);

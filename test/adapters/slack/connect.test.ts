@@ -87,7 +87,7 @@ test('returns from start within the readiness timeout and gives the reason when 
   const silent = { botToken: 'xoxb-test', appToken: 'xapp-test', apiUrl: `http://127.0.0.1:${port}/api/` };
   const chat = createAdapter(silent, { lines, readinessMs: 300 });
   const started = await chat.start(CHAT_API);
-  expect(started).toMatchObject({ kind: 'not-yet', reason: expect.stringContaining('can’t be reached') });
+  expect(started).toMatchObject({ kind: 'not-yet', reason: expect.stringContaining('Cannot reach Slack') });
   expect(chat.isUp()).toBe(false);
   await chat.stop();
   await chat.stop();
@@ -166,8 +166,8 @@ test('keeps receiving on a socket that Slack is replacing until the new socket i
 });
 
 test.each([
-  ['link_disabled', 'Socket Mode is off'],
-  ['too_many_websockets', 'as many sockets as Slack allows'],
+  ['link_disabled', 'Socket Mode is disabled'],
+  ['too_many_websockets', 'limit on Socket Mode connections'],
 ] as const)(
   'backs off exponentially when Slack closes the socket immediately (%s), and reports the reason in the log and in doctor',
   async (reason, expectedText) => {
@@ -206,10 +206,10 @@ test('warns in the log and in doctor when another process uses the same app and 
   expect((await chat.check()).find(({ id }) => id === 'slack-socket')?.state).toBe('ok');
   const second = createAdapter(server, { lines });
   await second.start(CHAT_API);
-  expect(lines.filter(({ message }) => message.includes('each needs an app of its own'))).toHaveLength(1);
+  expect(lines.filter(({ message }) => message.includes('use a separate app'))).toHaveLength(1);
   expect((await second.check()).find(({ id }) => id === 'slack-socket')).toMatchObject({
     state: 'warn',
-    next: expect.stringContaining('an app of its own'),
+    next: expect.stringContaining('its own app'),
   });
 });
 

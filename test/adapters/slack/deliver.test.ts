@@ -13,7 +13,7 @@ afterEach(async () => {
 });
 
 const CHANNEL: Address = { platform: 'slack', channel: 'C1', user: null, thread: null };
-const CARD: RenderedMessage = { message: headingMessage('prod: in step', { tone: 'good' }), data: null };
+const CARD: RenderedMessage = { message: headingMessage('prod: healthy', { tone: 'good' }), data: null };
 
 function start(options: SlackFixtureOptions = {}): Promise<SlackFixture> {
   return startSlackFixture(cleanup, options);
@@ -52,10 +52,10 @@ test('posts a card, edits it in place and does not post it again for the same no
 test('posts a card once and updates its content when the response to the first attempt is lost', async () => {
   const fixture = await start();
   fixture.server.fail('chat.postMessage', { kind: 'lost-answer' });
-  const waiting: RenderedMessage = { message: headingMessage('prod waits for approval'), data: null };
+  const waiting: RenderedMessage = { message: headingMessage('prod is awaiting approval'), data: null };
   expect(await fixture.chat.post(CHANNEL, waiting, 'n1')).toMatchObject({ kind: 'retry' });
   const ts = await post(fixture, CHANNEL, CARD, 'n1');
-  expect(fixture.server.messages('C1')).toMatchObject([{ ts, text: '🟢 prod: in step' }]);
+  expect(fixture.server.messages('C1')).toMatchObject([{ ts, text: '🟢 prod: healthy' }]);
   const edits = () => fixture.server.world.calls.filter(({ method }) => method === 'chat.update').length;
   expect(edits()).toBe(1);
   await post(fixture, CHANNEL, CARD, 'n2');
@@ -145,7 +145,7 @@ test('does not spend the response URL on progress updates, and sends a direct me
     await post(fixture, CHANNEL, { message: headingMessage(`answer ${at}`), data: null }, `a${at}`);
   expect(fixture.server.messages('C1').map(({ text }) => text)).toEqual([1, 2, 3, 4, 5].map((at) => `🔵 answer ${at}`));
   const [direct] = [...fixture.server.world.channels.values()].filter(({ im }) => im);
-  expect(JSON.stringify(fixture.server.messages(direct?.id ?? ''))).toMatch(/answer 6.*can’t write in <#C1>/);
+  expect(JSON.stringify(fixture.server.messages(direct?.id ?? ''))).toMatch(/answer 6.*cannot post in <#C1>/);
   expect(fixture.server.violations).toEqual([]);
 });
 
@@ -189,7 +189,9 @@ test('posts a reply to a deleted message in the channel and shares its files in 
   const files = [{ name: 'timeline.md', mime: 'text/markdown', bytes: new Uint8Array(3) }];
   const ts = await post(fixture, { ...CHANNEL, thread: root }, { ...CARD, files }, 'n2');
   expect([...fixture.server.world.files.values()]).toMatchObject([{ shared: { channel: 'C1', thread: ts } }]);
-  expect(fixture.lines.map(({ message }) => message)).toContain('a thread is gone; its message stands in the channel');
+  expect(fixture.lines.map(({ message }) => message)).toContainEqual(
+    expect.stringContaining('thread no longer exists'),
+  );
 });
 
 test('returns a permalink for a card', async () => {
@@ -234,7 +236,7 @@ describe('error responses from Slack', () => {
     const fixture = await start();
     fixture.server.fail('chat.postMessage', { kind: 'error', error: 'invalid_blocks' }, 2);
     await post(fixture);
-    expect(JSON.stringify(fixture.server.messages('C1'))).toContain('everything but this line');
+    expect(JSON.stringify(fixture.server.messages('C1'))).toContain('everything except this line');
   });
 
   test('retries after the delay that a rate limit specifies', async () => {
@@ -311,9 +313,7 @@ describe('files', () => {
     const fixture = await start();
     await post(fixture, { ...CHANNEL, user: 'U1' }, { ...CARD, files: [file] });
     expect(listUploads(fixture)).toMatchObject([{ name: 'timeline.md', shared: { channel: direct(fixture) } }]);
-    expect(visibleText(fixture, 'U1')).toContain(
-      '`timeline.md` comes as a direct message, since only you see this answer.',
-    );
+    expect(visibleText(fixture, 'U1')).toMatch(/`timeline\.md` is sent as a direct message .*only to you/);
     expect(visibleText(fixture, 'U2')).not.toContain('timeline.md');
     expect(fixture.server.violations).toEqual([]);
   });
@@ -326,8 +326,8 @@ describe('files', () => {
     const image = { kind: 'image', alt: 'The timeline', file: 'timeline.md' } as const;
     await post(fixture, CHANNEL, { ...CARD, message: headingMessage('prod', { blocks: [image] }), files: [file] });
     expect(listUploads(fixture)).toMatchObject([{ name: 'timeline.md', shared: { channel: direct(fixture) } }]);
-    expect(visibleText(fixture, 'U2')).toContain(
-      '`timeline.md` comes as a direct message to <@U1>, since the bot is not in this channel.',
+    expect(visibleText(fixture, 'U2')).toMatch(
+      /`timeline\.md` is sent as a direct message to <@U1> .*not in this channel/,
     );
     expect(visibleText(fixture, 'U2')).not.toContain('in the thread');
     expect(fixture.server.violations).toEqual([]);
@@ -342,11 +342,9 @@ describe('files', () => {
     fixture.server.fail('chat.postMessage', { kind: 'error', error: 'messages_tab_disabled' });
     await post(fixture, CHANNEL, { ...CARD, files: [file] });
     expect(listUploads(fixture)).toEqual([]);
-    expect(visibleText(fixture, 'U1')).toContain(
-      'Could not send `timeline.md` directly: Direct messages to the app are off',
-    );
+    expect(visibleText(fixture, 'U1')).toMatch(/Could not send `timeline\.md` .*Direct messages are disabled/);
     expect(visibleText(fixture, 'U1')).toContain('/invite @lockstep');
-    expect(visibleText(fixture, 'U1')).toContain('console on Lockstep’s own host');
+    expect(visibleText(fixture, 'U1')).toContain('console on the Lockstep host');
     expect(visibleText(fixture, 'U2')).not.toContain('Could not send');
   });
 
@@ -355,6 +353,6 @@ describe('files', () => {
     fixture.server.removeBot('C1');
     await post(fixture, { ...CHANNEL, user: 'U1' }, { ...CARD, files: [file] });
     expect(listUploads(fixture)).toMatchObject([{ shared: { channel: direct(fixture), thread: expect.any(String) } }]);
-    expect(visibleText(fixture, 'U1', direct(fixture))).toContain('prod: in step');
+    expect(visibleText(fixture, 'U1', direct(fixture))).toContain('prod: healthy');
   });
 });

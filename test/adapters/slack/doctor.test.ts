@@ -78,12 +78,12 @@ test('looks up a user group that has a role and reports its member count', async
 });
 
 test.each([
-  ['a misspelled id', (server) => server.world.groups.clear(), /no user group with that id/],
-  ['an empty group', (server) => server.addGroup('S1', 'oncall', []), /has no members/],
+  ['a misspelled id', (server) => server.world.groups.clear(), /no user group with that ID/],
+  ['an empty group', (server) => server.addGroup('S1', 'oncall', []), /is empty/],
   [
     'a free workspace',
     (server) => server.fail('usergroups.users.list', { kind: 'error', error: 'plan_upgrade_required' }, 100),
-    /paid plan/,
+    /paid Slack plan/,
   ],
 ])('fails the user group check for %s, because no one could approve', async (_, prepare, pattern) => {
   const results = await runChecks({ clusters: [PROD] }, prepare);
@@ -104,7 +104,7 @@ test.each([
   const results = await runChecks({ clusters: [PROD], mode, port, ahead });
   const clock = results.find(({ id }) => id === 'slack-clock');
   expect(clock?.state).toBe(state);
-  if (state === 'fail') expect(clock?.next).toMatch(/36\d s ahead of Slack’s.*refused.*timedatectl/);
+  if (state === 'fail') expect(clock?.next).toMatch(/36\d s ahead of Slack's.*rejected.*timedatectl/);
 });
 
 test('asks to reinstall the app only once when several scopes are missing', async () => {

@@ -9,21 +9,21 @@ const platformError = (error: string, extra: object = {}): unknown =>
 
 test.each([
   ['blocked', 'channel_not_found', /invite/],
-  ['blocked', 'not_in_channel', /invite/],
-  ['blocked', 'is_archived', /unarchive/],
-  ['blocked', 'is_inactive', /unarchive/],
+  ['blocked', 'not_in_channel', /\/invite/],
+  ['blocked', 'is_archived', /Unarchive/],
+  ['blocked', 'is_inactive', /Unarchive/],
   ['blocked', 'restricted_action', /admin/],
   ['blocked', 'restricted_action_read_only_channel', /Posting permissions/],
-  ['blocked', 'restricted_action_thread_only_channel', /replies alone/],
-  ['blocked', 'restricted_action_non_threadable_channel', /no replies in threads/],
+  ['blocked', 'restricted_action_thread_only_channel', /only thread replies/],
+  ['blocked', 'restricted_action_non_threadable_channel', /not allow thread replies/],
   ['blocked', 'restricted_action_thread_locked', /locked/],
   ['blocked', 'invalid_auth', /SLACK_BOT_TOKEN/],
   ['gone', 'message_not_found', /deleted/],
-  ['retry', 'update_failed', /tried again/],
-  ['retry', 'external_channel_migrating', /moving/],
-  ['retry', 'internal_error', /tried again/],
-  ['retry', 'ratelimited', /tried again/],
-  ['retry', 'some_new_word', /some_new_word.*tried again/],
+  ['retry', 'update_failed', /will retry/],
+  ['retry', 'external_channel_migrating', /migrating/],
+  ['retry', 'internal_error', /will retry/],
+  ['retry', 'ratelimited', /will retry/],
+  ['retry', 'some_new_code', /some_new_code.*will retry/],
 ])('returns %s for %s, with a reason', (kind, code, reason) => {
   expect(toDeliveryFailure(platformError(code))).toMatchObject({ kind, reason: expect.stringMatching(reason) });
 });
@@ -54,7 +54,7 @@ test('names a missing scope and where to add it', () => {
     platformError('missing_scope', { needed: 'files:write', provided: 'commands' }),
   );
   expect(kind).toBe('blocked');
-  expect(reason).toContain('the scope files:write. At "OAuth & Permissions"');
+  expect(reason).toMatch(/the scope files:write\..*"OAuth & Permissions"/);
 });
 
 test('waits as long as a rate limit specifies, but at least one second', () => {
@@ -65,20 +65,20 @@ test('waits as long as a rate limit specifies, but at least one second', () => {
 test.each([503, 403, 404, 407, 408])('retries after HTTP status %i', (status) => {
   const { kind, reason } = toDeliveryFailure(new webApi.WebAPIHTTPError(status, 'no', {}));
   expect(kind).toBe('retry');
-  expect(reason).toContain(status < 500 ? 'a proxy perhaps' : '503');
+  expect(reason).toContain(status < 500 ? 'A proxy' : '503');
 });
 
 test('retries and suggests a proxy as the cause when the response is an HTML page', () => {
   const failure = toDeliveryFailure(platformError('<!doctype html><title>Sign in</title>'));
-  expect(failure).toMatchObject({ kind: 'retry', reason: expect.stringContaining('not Slack, a proxy perhaps') });
+  expect(failure).toMatchObject({ kind: 'retry', reason: expect.stringMatching(/not come from Slack.*proxy/) });
 });
 
 test('reports the innermost cause when Slack is unreachable', () => {
   const cause = Object.assign(new Error('connect'), { code: 'ECONNREFUSED' });
   const error = new webApi.WebAPIRequestError(new Error('fetch failed', { cause }));
-  expect(toDeliveryFailure(error)).toMatchObject({ kind: 'retry', reason: 'Slack can’t be reached: ECONNREFUSED.' });
+  expect(toDeliveryFailure(error)).toMatchObject({ kind: 'retry', reason: 'Cannot reach Slack: ECONNREFUSED.' });
 });
 
 test('escapes control characters in an error from Slack', () => {
-  expect(toDeliveryFailure(platformError('\u001b[31m\u202e')).reason).toMatch(/It said: ␛\[31m<U\+202E>$/);
+  expect(toDeliveryFailure(platformError('\u001b[31m\u202e')).reason).toMatch(/Response: ␛\[31m<U\+202E>$/);
 });

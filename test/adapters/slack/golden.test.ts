@@ -36,13 +36,13 @@ test('renders a status card', () => {
 
 test('renders an approval card', () => {
   const card = message(
-    'Recovery of prod: r4k2x9a waits for approval',
+    'Recovery of prod: r4k2x9a is awaiting approval',
     'info',
     [
-      heading('Recovery of prod: r4k2x9a waits for approval'),
+      heading('Recovery of prod: r4k2x9a is awaiting approval'),
       fields([
-        ['Asked for by', 'ada'],
-        ['Outage', 'None: nothing is stopped; the API comes back when the members find the corrected numbers.'],
+        ['Requested by', 'ada'],
+        ['Downtime', 'None: nothing is stopped; the API comes back when the members find the corrected numbers.'],
       ]),
       table(
         ['', 'what', 'where', 'at most'],

@@ -139,7 +139,7 @@ test('publishes the Home tab when a user opens it', async () => {
   const fixture = await startSlackFixture(cleanup);
   fixture.server.openHome('U1');
   await fixture.server.until(() => fixture.server.world.views.length > 0);
-  expect(JSON.stringify(fixture.server.world.views)).toContain('prod: in step');
+  expect(JSON.stringify(fixture.server.world.views)).toContain('prod: healthy');
   expect(fixture.server.violations).toEqual([]);
 });
 
@@ -208,7 +208,7 @@ test('logs an error with the next step when the app is uninstalled from the work
   await fixture.server.uninstall().ack;
   expect(fixture.lines.at(-1)).toMatchObject({
     level: 'error',
-    fields: { next: expect.stringContaining('install it again') },
+    fields: { next: expect.stringContaining('Reinstall the app') },
   });
 });
 

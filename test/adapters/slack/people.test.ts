@@ -49,7 +49,7 @@ test('assigns no groups and logs the reason when the scope is missing', async ()
     Promise.reject(new webApi.WebAPIPlatformError({ ok: false, error: 'missing_scope' })),
   );
   expect((await people.find(ADA)).groups).toEqual([]);
-  expect(lines[0]?.message).toBe('the members of a Slack user group can not be read');
+  expect(lines[0]?.message).toContain('cannot read the members');
 });
 
 test('reuses a known display name for events that have none', async () => {

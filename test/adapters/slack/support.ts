@@ -17,10 +17,10 @@ import { startSlackServer, type SlackServer, type SlackServerOptions } from '../
 
 export const RECOVER = defineCommand({
   name: 'recover',
-  summary: 'Plans the way back.',
+  summary: 'Plans a recovery.',
   params: {
     cluster: requiredArgument({ kind: 'cluster' }, 'Which cluster.'),
-    strategy: option({ kind: 'enum', values: ['one', 'two'] }, 'Another way.'),
+    strategy: option({ kind: 'enum', values: ['one', 'two'] }, 'The strategy to use.'),
     reason: option({ kind: 'text', placeholder: '"text"' }, 'Why.'),
   },
   role: 'operate',
@@ -70,7 +70,7 @@ export interface SlackFixtureOptions {
   readonly readinessMs?: number;
 }
 
-export const HOME: Message = { summary: 'prod: in step', tone: 'good', blocks: [], actions: [] };
+export const HOME: Message = { summary: 'prod: healthy', tone: 'good', blocks: [], actions: [] };
 
 export async function startSlackFixture(
   cleanup: (() => Promise<void>)[],

@@ -82,7 +82,7 @@ describe('an old recovery', () => {
     await store.changeIncident({
       incident: incident!.id,
       change: { kind: 'resolve', summary: null },
-      moment: { at: T0, by: 'a' },
+      attribution: { at: T0, by: 'a' },
     });
     const [resolved] = await store.listIncidents({});
     const farFuture = Date.parse('2100-01-01');
@@ -173,7 +173,11 @@ test('never splits a run or an incident between the archive and the database, an
           });
         } else if (eventKind === 'resolve' && incident !== null) {
           const moment = { at, by: 'alice' };
-          await store.changeIncident({ incident: incident.id, change: { kind: 'resolve', summary: null }, moment });
+          await store.changeIncident({
+            incident: incident.id,
+            change: { kind: 'resolve', summary: null },
+            attribution: moment,
+          });
         } else {
           const corrects = eventKind === 'correct' && index > 3 ? { corrects: 2 } : {};
           await store.appendTimeline([anEntry(`day ${index}`, { cluster, ...corrects })], at);

@@ -123,7 +123,7 @@ describe('the head file', () => {
     expect(first.audit.ok).toBe(true);
     expect(first.head).toMatchObject({ ok: false });
     expect(first.head.ok ? '' : first.head.problem.text).toContain(
-      'entry 4 had been recorded, the database ends at entry 2',
+      'entry 4 was recorded, but the database ends at entry 2',
     );
     await withStore((store) =>
       store.appendTimeline(
@@ -156,7 +156,7 @@ describe('the head file', () => {
     copyFileSync(join(other.path, 'lockstep.db'), file('lockstep.db'));
     other.remove();
     const { head } = await runAudit();
-    expect(head.ok ? '' : head.problem.text).toContain('entry 4 has another hash');
+    expect(head.ok ? '' : head.problem.text).toContain('hash of entry 4 differs');
   });
 
   test('detects a deleted database', async () => {
@@ -166,7 +166,7 @@ describe('the head file', () => {
   });
 
   test.each([
-    ['missing', () => rmSync(file('timeline-head.json')), 'was missing while the database held 4 entries'],
+    ['missing', () => rmSync(file('timeline-head.json')), 'was missing although the database contained 4 entries'],
     ['unreadable', () => writeFileSync(file('timeline-head.json'), '{"seq'), 'could not be read'],
   ])('is reported if it is %s', async (_what, corrupt, text) => {
     corrupt();

@@ -210,7 +210,7 @@ test('attributes errors in a backup file to that file, not to the data directory
   for (const name of ['cut', 'empty', 'text']) {
     const result = await restore(name, 'data');
     expect(result, name).toMatchObject({ ok: false, error: { code: 'data-corrupt' } });
-    expect(result.ok ? '' : result.error.text).toContain(`${tempPath(name)} is damaged`);
+    expect(result.ok ? '' : result.error.text).toContain(`${tempPath(name)} is corrupt`);
   }
 });
 

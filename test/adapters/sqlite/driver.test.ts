@@ -76,7 +76,7 @@ the module (for instance, using \`npm rebuild\` or \`npm install\`).`);
       DRIVER === 'better-sqlite3'
         ? `cd ${join(folder.path, 'node_modules', DRIVER)} && npm run build-release`
         : `cd ${folder.path} && npm rebuild ${DRIVER}`;
-    expect(problem.next).toBe(`${command} (it needs g++, make and python3)`);
+    expect(problem.next).toBe(`${command} (requires g++, make and python3)`);
   });
 
   function installBrokenDriver(message: string): void {

@@ -86,10 +86,10 @@ describe('the database format', () => {
     const before = readFileSync(database);
     const problem = requireProblem();
     expect(problem.code).toBe('data-newer');
-    expect(problem.text).toContain('format 8');
+    expect(problem.text).toContain('schema version 8');
     expect(problem.text).toContain('9.8.7');
     expect(problem.text).toContain('up to 7');
-    expect(problem.next).toContain('Start Lockstep 9.8.7');
+    expect(problem.next).toContain('Use Lockstep 9.8.7');
     expect(readFileSync(database).equals(before)).toBe(true);
   });
 

@@ -61,7 +61,10 @@ describe('the remote command line', () => {
     const request = { text: 'echo the rest of it', timeoutMs: 20_000 };
     const outcome = await harness.transport().exec(harness.world().target(server), request);
     expect(outcome).toMatchObject({ kind: 'exited', code: 1 });
-    expect([requireStdout(outcome), requireStderr(outcome)]).toEqual(['', expect.stringContaining('login files')]);
+    expect([requireStdout(outcome), requireStderr(outcome)]).toEqual([
+      '',
+      expect.stringContaining('shell startup files'),
+    ]);
   });
 });
 

@@ -42,7 +42,7 @@ describe('losing the connection while a command runs', () => {
     const transport = harness.transport({ keepaliveMs: 10 });
     const pending = transport.exec(harness.world().target(server), { text: 'true', timeoutMs: 20_000 });
     (await server.execAt(0)).connection.mute();
-    expect(await pending).toMatchObject({ kind: 'lost', reason: 'the server stopped answering (keepalive)' });
+    expect(await pending).toMatchObject({ kind: 'lost', reason: expect.stringContaining('keepalive timeout') });
   });
 
   test('reports the command as lost when the channel closes without an exit status', async () => {

@@ -73,9 +73,7 @@ describe('host key verification', () => {
     harness.world().writeKnownHosts(`# mine\n127.0.0.1 ${server.hostKeys[0]!.publicText}\n`);
     const outcome = await harness.transport().exec(harness.world().target(server), request);
     expect(outcome).toMatchObject({ kind: 'host-key-refused', reason: 'unknown' });
-    expect(outcome.kind === 'host-key-refused' && outcome.text).toMatch(
-      /known_hosts:2 without its port.*lockstep trust/,
-    );
+    expect(outcome.kind === 'host-key-refused' && outcome.text).toMatch(/known_hosts:2 without a port.*lockstep trust/);
   });
 
   test('treats a line-wrapped entry as unknown, not as changed, and names its line', async () => {
@@ -84,7 +82,7 @@ describe('host key verification', () => {
     harness.world().writeKnownHosts(`# mine\n${entry.trimEnd().slice(0, -20)}\n${entry.trimEnd().slice(-20)}\n`);
     const outcome = await harness.transport().exec(harness.world().target(server), request);
     expect(outcome).toMatchObject({ kind: 'host-key-refused', reason: 'unknown' });
-    expect(outcome.kind === 'host-key-refused' && outcome.text).toMatch(/known_hosts:2: that line is cut or damaged/);
+    expect(outcome.kind === 'host-key-refused' && outcome.text).toMatch(/known_hosts:2 is truncated or corrupt/);
   });
 
   test('refuses a revoked key even if another line trusts it', async () => {

@@ -58,7 +58,7 @@ describe('connecting through a jump host', () => {
     const member = await harness.serve();
     const target = harness.world().target(member, { jump: `127.0.0.1:${bastion.port}` });
     const outcome = await harness.transport().exec(target, request);
-    expect(outcome.kind === 'unreachable' && outcome.reason).toMatch(/jump host 127\.0\.0\.1 can't reach/);
+    expect(outcome.kind === 'unreachable' && outcome.reason).toMatch(/jump host 127\.0\.0\.1 cannot reach/);
   });
 
   test('names the jump host, not the member, when the jump host does not respond', async () => {
@@ -70,7 +70,7 @@ describe('connecting through a jump host', () => {
     await expect.poll(() => bastion.acceptedSockets()).toBe(1);
     timers.elapse(3000);
     const outcome = await pending;
-    expect(outcome.kind === 'unreachable' && outcome.reason).toMatch(/no answer.*the jump host/);
+    expect(outcome.kind === 'unreachable' && outcome.reason).toMatch(/no response.*the jump host/);
     expect(member.acceptedSockets()).toBe(0);
   });
 

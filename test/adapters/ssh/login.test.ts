@@ -20,7 +20,7 @@ describe('logging in with a key file', () => {
       harness.world().writeFile('wrong', generateTestKey().privateText),
     );
     expect(outcome.kind).toBe('auth-failed');
-    expect(text).toMatch(/refused the key .*wrong for user ubuntu.*authorized_keys/);
+    expect(text).toMatch(/rejected the key .*wrong for user ubuntu.*authorized_keys/);
     expect(server.commands).toEqual([]);
   });
 
@@ -28,8 +28,8 @@ describe('logging in with a key file', () => {
     const server = await harness.serve({ secondFactor: 'keyboard-interactive' });
     const outcome = await harness.transport().exec(harness.world().target(server), request);
     const text = outcome.kind === 'auth-failed' ? outcome.text : '';
-    expect(text).toMatch(/took the key and wants a second factor \(keyboard-interactive\).*Match User ubuntu/);
-    expect(text).not.toContain('refused');
+    expect(text).toMatch(/accepted the key.* second factor \(keyboard-interactive\).*Match User ubuntu/);
+    expect(text).not.toContain('rejected');
   });
 
   test('fails without connecting when the file does not exist', async () => {
@@ -44,7 +44,7 @@ describe('logging in with a key file', () => {
       const path = harness.world().writeFile('open', harness.world().clientKey.privateText);
       chmodSync(path, mode);
       const { text, server } = await loginWith(path);
-      expect(text).toMatch(/open to others \(mode 0\d+\).*chmod 600/);
+      expect(text).toMatch(/accessible to other users \(mode 0\d+\).*chmod 600/);
       expect(server.acceptedSockets()).toBe(0);
     },
   );
@@ -63,7 +63,7 @@ describe('logging in with a key file', () => {
 
   test('fails when the file contains only a public key', async () => {
     const { text } = await loginWith(harness.world().writeFile('id.pub', `${generateTestKey().publicText}\n`));
-    expect(text).toMatch(/holds no private key/);
+    expect(text).toMatch(/no private key found/);
   });
 
   test.each(['ecdsa', 'rsa'] as const)('succeeds with a key of type %s', async (type) => {
@@ -119,7 +119,7 @@ describe('logging in with ssh-agent', () => {
       .transport({ agentSocket: join(harness.world().directory, 'gone') })
       .exec(harness.world().target(server, agentOnly), request);
     expect(outcome).toMatchObject({ kind: 'auth-failed' });
-    expect(outcome.kind === 'auth-failed' && outcome.text).toMatch(/agent can't be used/);
+    expect(outcome.kind === 'auth-failed' && outcome.text).toMatch(/Cannot use ssh-agent/);
   });
 
   test('fails without connecting when SSH_AUTH_SOCK is not set', async () => {

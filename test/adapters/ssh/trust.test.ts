@@ -77,7 +77,7 @@ describe('scanning host keys', () => {
     const target = { label: 'm1', host: server.host, port: server.port, ssh: harness.world().target(server).ssh };
     expect(await scan(target)).toMatchObject({
       kind: 'failed',
-      failure: { kind: 'unreachable', reason: expect.stringContaining('refuses this address for a moment') },
+      failure: { kind: 'unreachable', reason: expect.stringContaining('temporarily blocking this address') },
     });
   });
 
@@ -173,7 +173,7 @@ describe('lockstep trust', () => {
     harness.world().writeKnownHosts('');
     const { summary, text, file } = await trust(buildCluster([up, down]), true);
     expect(summary).toEqual({ added: 1, alreadyKnown: 0, problems: 1, declined: false });
-    expect(text).toContain('not asked');
+    expect(text).toContain('scan failed');
     expect(file).toBe(up.knownHostsText());
   });
 

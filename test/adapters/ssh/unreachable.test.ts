@@ -19,13 +19,13 @@ describe('connection failures', () => {
   test('reports a member as unreachable when nothing listens on its port', async () => {
     const target = harness.world().target({ port: await unusedPort() });
     const outcome = await harness.transport().exec(target, request);
-    expect(outcome.kind === 'unreachable' && outcome.reason).toMatch(/refused: nothing listens there/);
+    expect(outcome.kind === 'unreachable' && outcome.reason).toMatch(/refused: nothing is listening/);
   });
 
   test('reports a member as unreachable when its host name does not resolve', async () => {
     const target = harness.world().target({ host: 'member.invalid', port: 22 });
     const outcome = await harness.transport().exec(target, { text: 'true', timeoutMs: 25_000 });
-    expect(outcome.kind === 'unreachable' && outcome.reason).toMatch(/member\.invalid can't be resolved/);
+    expect(outcome.kind === 'unreachable' && outcome.reason).toMatch(/cannot resolve hostname member\.invalid/);
   });
 
   test('reports a member as unreachable after the connect timeout when it accepts the connection but never responds', async () => {
@@ -36,7 +36,7 @@ describe('connection failures', () => {
     await expect.poll(() => server.acceptedSockets()).toBe(1);
     timers.elapse(3000);
     const outcome = await pending;
-    expect(outcome.kind === 'unreachable' && outcome.reason).toMatch(/no answer.*m1 .* within 3000 ms/);
+    expect(outcome.kind === 'unreachable' && outcome.reason).toMatch(/no response.*m1 .* within 3000 ms/);
   });
 
   test('stops connecting immediately when the attempt is aborted', async () => {

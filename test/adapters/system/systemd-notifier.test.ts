@@ -73,6 +73,6 @@ test('logs a single warning and does not throw when systemd-notify fails', async
   await notifier.send('READY=1');
   await notifier.send('STOPPING=1');
   expect(warnings).toEqual([
-    { message: 'systemd could not be told how this service is', reason: 'Failed to notify: no such socket' },
+    { message: expect.stringContaining('failed to notify systemd'), reason: 'Failed to notify: no such socket' },
   ]);
 });

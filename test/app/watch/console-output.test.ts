@@ -57,17 +57,17 @@ describe('watch list', () => {
   test('shows who enabled monitoring, the interval and the time of the last probe', async () => {
     setUp([PROD, EDGE]);
     const first = await runCommand('watch list');
-    expect(first).toContain('0 of 2 clusters watched');
-    expect(first).toContain('prod no configuration never 0');
+    expect(first).toContain('Monitoring is on for 0 of 2 clusters');
+    expect(first).toContain('prod off config file never none 0');
     expect(first).toContain('Next: /lxd watch on prod');
-    expect(await runCommand('watch on prod')).toContain('● prod is watched.');
+    expect(await runCommand('watch on prod')).toContain('● Monitoring is on for prod');
     await probe(HEALTHY);
     const second = await runCommand('watch list');
-    expect(second).toContain('1 of 2 clusters watched');
-    expect(second).toContain('prod every 1 min console:alice (OS user root) 2026-11-23 04:40:15Z 0');
-    expect(second).toContain('edge no configuration never 0');
-    expect(await runCommand('watch list edge')).toContain('0 of 1 cluster watched');
-    expect(await runCommand('watch off prod')).toContain('● prod is not watched any more.');
+    expect(second).toContain('Monitoring is on for 1 of 2 clusters');
+    expect(second).toMatch(/prod every 1 min console:alice .*2026-11-23 04:40:15Z none 0/);
+    expect(second).toContain('edge off config file never none 0');
+    expect(await runCommand('watch list edge')).toContain('Monitoring is on for 0 of 1 cluster');
+    expect(await runCommand('watch off prod')).toContain('● Monitoring is off for prod');
   });
 
   test('counts flaps without announcing them', async () => {
@@ -75,8 +75,8 @@ describe('watch list', () => {
     await runCommand('watch on prod');
     for (const observation of [HEALTHY, downgradedAll(), HEALTHY, downgradedAll(), HEALTHY]) await probe(observation);
     const output = await runCommand('watch list');
-    expect(output).toContain('2026-11-23 04:41:15Z 2 A flap is something that one look saw and the next did not');
-    expect(output).not.toContain('Incident');
+    expect(output).toContain('2026-11-23 04:41:15Z none 2 ');
+    expect(output).not.toContain('LXD is down');
   });
 
   test('shows the open incident and suggests its timeline', async () => {
@@ -85,7 +85,7 @@ describe('watch list', () => {
     for (const observation of [HEALTHY, downgradedAll(), downgradedAll()]) await probe(observation);
     const id = (await world.store.findOpenIncident(PROD.name))?.id ?? '?';
     const output = await runCommand('watch list');
-    expect(output).toContain(`2026-11-23 04:40:45Z ${id} 0`);
+    expect(output).toContain(`incident ${id} 0`);
     expect(output).toContain(`Next: /lxd timeline ${id}`);
   });
 
@@ -95,6 +95,7 @@ describe('watch list', () => {
     const defaults = {
       everySeconds: null,
       mutedUntil: null,
+      lastProbeAt: null,
       lastLookAt: null,
       inTrouble: false,
       flaps: 0,
@@ -115,21 +116,19 @@ describe('watch list', () => {
 
   test('reports an unknown cluster and enables nothing', async () => {
     setUp([PROD, EDGE]);
-    expect(await runCommand('watch list nope')).toContain('There is no cluster "nope". Next: /lxd watch list');
-    expect(await runCommand('watch on nope')).toContain('There is no cluster "nope". Next: /lxd watch list');
-    expect(await runCommand('watch on')).toContain(
-      'watch on needs the cluster that it is about. Next: /lxd watch on prod',
-    );
-    expect(await runCommand('watch list')).toContain('0 of 2 clusters watched');
+    expect(await runCommand('watch list nope')).toContain('Unknown cluster "nope". Next: /lxd watch list');
+    expect(await runCommand('watch on nope')).toContain('Unknown cluster "nope". Next: /lxd watch list');
+    expect(await runCommand('watch on')).toContain('watch on requires a cluster name. Next: /lxd watch on prod');
+    expect(await runCommand('watch list')).toContain('Monitoring is on for 0 of 2 clusters');
   });
 });
 
 describe('watch mute', () => {
   test.each([
-    ['watch mute prod', 'watch mute needs its end.'],
-    ['watch mute prod soon', '"soon" is neither a span of time nor a moment.'],
-    ['watch mute prod 90d', 'A silence lasts 30 days at most.'],
-    ['watch mute prod 2026-11-22T18:00Z', 'That moment is over.'],
+    ['watch mute prod', 'requires a duration or an end time.'],
+    ['watch mute prod soon', '"soon" is not a valid duration or time.'],
+    ['watch mute prod 90d', 'at most 30 days.'],
+    ['watch mute prod 2026-11-22T18:00Z', 'in the past.'],
   ])('refuses %s and shows valid examples', async (line, expectedError) => {
     setUp();
     expect(await runCommand(line)).toContain(
@@ -141,13 +140,13 @@ describe('watch mute', () => {
   test('shows its end time in the list, and is canceled by watch on', async () => {
     setUp();
     await runCommand('watch on prod');
-    expect(await runCommand('watch mute prod 2h')).toContain(
-      'The watch says nothing of prod for 2 h, until 2026-11-23 06:40:00Z; it goes on looking, and what it sees is on record.',
+    expect(await runCommand('watch mute prod 2h')).toMatch(
+      /prod are muted for 2 h, until 2026-11-23 06:40:00Z.*keeps probing/,
     );
-    expect(await runCommand('watch list')).toContain('every 1 min, silent until');
+    expect(await runCommand('watch list')).toMatch(/every 1 min, muted .*until .*06:40:00Z/);
     for (const observation of [HEALTHY, downgradedAll(), downgradedAll(), downgradedAll()]) await probe(observation);
     expect(await world.store.listIncidents({})).toEqual([]);
-    expect(await runCommand('watch on prod')).not.toContain('silent');
+    expect(await runCommand('watch on prod')).not.toContain('muted');
     await probe(downgradedAll());
     expect(await readNotifications()).toContain('prod: LXD is down on all 3 members');
   });
@@ -158,32 +157,33 @@ describe('watch mute', () => {
     await runCommand('watch mute prod 5m');
     for (const observation of [HEALTHY, downgradedAll(), downgradedAll()]) await probe(observation);
     world.clock.now += 300_000;
-    expect(await runCommand('watch list')).not.toContain('silent');
+    expect(await runCommand('watch list')).not.toContain('muted');
     await probe(downgradedAll());
     expect(await world.store.listIncidents({})).toHaveLength(1);
   });
 });
 
 describe('an incident opened by monitoring', () => {
-  const TITLE = 'Every member runs 5.21.2 (387 API extensions), but the database still records 402';
+  const TITLE =
+    'Version skew after a downgrade: all members run 5.21.2 (387 API extensions), but the database expects 402';
 
   test('is announced at the second failed probe, with an explanation and a recovery button', async () => {
     setUp();
     await runCommand('watch on prod');
     await probe(HEALTHY);
     await probe(downgradedAll());
-    expect(await readNotifications()).not.toContain('Incident');
+    expect(await readNotifications()).not.toContain('LXD is down');
     await probe(downgradedAll());
     const output = await readNotifications();
     const id = (await world.store.findOpenIncident(PROD.name))?.id ?? '?';
     expect(output).toContain(
-      `● prod: LXD is down on all 3 members. Nobody on it yet ${TITLE} critical, since 04:40Z · ${id}`,
+      `● prod: LXD is down on all 3 members (unassigned) ${TITLE} Incident ${id} · severity critical · opened 04:40 UTC`,
     );
-    expect(output).toContain('[4] Draft recovery');
-    expect(output).toContain(`${TITLE}. All members were moved to an LXD with fewer API extensions`);
+    expect(output).toContain('[4] Plan recovery');
+    expect(output).toContain(`${TITLE}. All members were downgraded`);
     expect(output).toContain('│ m1 [row] m1: schema 73, api_extensions 402');
     const timeline = await runCommand(`timeline ${id}`);
-    expect(timeline).toContain(`${TITLE}. All members were moved to an LXD with fewer`);
+    expect(timeline).toContain(`${TITLE}. All members were downgraded`);
     expect(timeline).not.toContain('recover prod');
   });
 
@@ -196,14 +196,14 @@ describe('an incident opened by monitoring', () => {
     }
     await readNotifications();
     const all = printed.join('\n').replace(/[\s┊]+/g, ' ');
-    expect(all.split('Nobody on it yet').length - 1).toBe(1);
-    expect(all.split('All members were moved to an LXD').length - 1).toBe(1);
+    expect(all.split('(unassigned)').length - 1).toBe(1);
+    expect(all.split('All members were downgraded').length - 1).toBe(1);
     for (const observation of [HEALTHY, HEALTHY, HEALTHY]) {
       await probe(observation);
       await restart();
     }
     const end = await readNotifications();
-    expect(end.split('prod: resolved, after').length - 1).toBe(1);
+    expect(end.split('prod: incident resolved after').length - 1).toBe(1);
   });
 
   test('resolves automatically and reports its duration and cause', async () => {
@@ -213,9 +213,9 @@ describe('an incident opened by monitoring', () => {
     expect(await readNotifications()).not.toContain('resolved');
     await probe(HEALTHY);
     const id = (await world.store.listIncidents({}))[0]?.id ?? '?';
-    expect(await readNotifications()).toContain('prod: resolved, after 30 s');
+    expect(await readNotifications()).toContain('prod: incident resolved after 30 s');
     expect(await runCommand(`timeline ${id}`)).toContain(
-      `${id} is resolved: Every member serves and is in step again after 30 s out of step; seen twice. ${TITLE}.`,
+      `${id} was resolved: All members are online and healthy again after 30 s, confirmed by two probes. Original alert: ${TITLE}.`,
     );
   });
 
@@ -223,7 +223,7 @@ describe('an incident opened by monitoring', () => {
     setUp([PROD], false);
     expect(only(await world.type('alice', 'incident ack izzzzzz'), 'problem')).toMatchObject({
       code: 'unknown-incident',
-      text: 'There is no incident izzzzzz.',
+      text: 'Incident izzzzzz was not found.',
       next: 'incident list',
     });
     expect(only(await world.type('alice', 'timeline izzzzzz'), 'problem').code).toBe('unknown-incident');
@@ -234,7 +234,7 @@ describe('an incident opened by monitoring', () => {
     await world.type('alice', 'incident open prod m1 is down');
     await world.type('alice', 'incident open edge e1 is down');
     const [first, second] = await world.store.listIncidents({});
-    const both = new RegExp(`^Several incidents begin with i: .*${first?.id ?? '?'}.*${second?.id ?? '?'}`);
+    const both = new RegExp(`^Several incident IDs start with i: .*${first?.id ?? '?'}.*${second?.id ?? '?'}`);
 
     const withoutId = only(await world.type('alice', 'incident ack'), 'refusal');
     const withPrefix = only(await world.type('alice', 'incident ack i'), 'problem');
@@ -254,18 +254,18 @@ describe('status --since', () => {
     await probe(HEALTHY);
     const output = await runCommand('status prod --since 5m');
     expect(output).toContain(
-      'prod: the last 5 min In step 100 % of the 5 min that were seen. No member was seen to change its revision.',
+      'last 5 min The cluster was healthy for 100% of the monitored time (5 min). No change of the LXD snap',
     );
-    expect(output).toContain('Nothing else was recorded.');
+    expect(output).toContain('No other events');
   });
 
   test('shows each revision change once, the unhealthy periods and the other events in chronological order', async () => {
     setUp();
     for (const observation of [HEALTHY, downgradedAll(), downgradedAll(), HEALTHY]) await probe(observation);
     const output = await runCommand('status prod --since 1h');
-    expect(output.split('m1 went from 5.0.2-838e1b2 (revision 502) to 5.21.2').length - 1).toBe(1);
-    expect(output).toContain('out of step from until for');
-    const list = output.slice(output.lastIndexOf('when what'));
+    expect(output.split('m1 changed from 5.0.2-838e1b2 (revision 502) to 5.21.2').length - 1).toBe(1);
+    expect(output).toContain('unhealthy from unhealthy until duration');
+    const list = output.slice(output.lastIndexOf('time event'));
     const timestamps = [...list.matchAll(/2026-11-23 \d\d:\d\d:\d\dZ(?= [A-Zim])/g)].map(([timestamp]) => timestamp);
     expect(timestamps.length).toBeGreaterThan(8);
     expect(timestamps.slice(0, -1)).toEqual(timestamps.slice(0, -1).toSorted());
@@ -273,14 +273,14 @@ describe('status --since', () => {
 
   test('reports that there is no data for a cluster that was never probed', async () => {
     setUp();
-    expect(await runCommand('status prod --since 7d')).toContain('Nothing was seen of it, so nothing is known.');
+    expect(await runCommand('status prod --since 7d')).toContain('No monitoring data');
   });
 
   test.each([
-    ['status nope --since 1h', 'There is no cluster "nope". Configured: prod. Next: /lxd status prod'],
+    ['status nope --since 1h', 'Unknown cluster "nope". Configured clusters: prod. Next: /lxd status prod'],
     [
       'status prod --since never',
-      '--since takes a span of time such as 7d; "never" is neither a span of time nor a moment.',
+      '--since expects a duration such as 7d, but "never" is not a valid duration or time.',
     ],
   ])('explains the error in %s', async (line, output) => {
     setUp();

@@ -54,10 +54,8 @@ describe('members on different revisions', () => {
     );
     expect(result.incidents).toEqual([]);
     expect(result.warnings).toHaveLength(1);
-    expect(result.warnings[0]).toMatch(
-      /^prod, before it becomes trouble: .*different builds of one release: m3 differs/,
-    );
-    expect(result.warnings[0]).toContain('one revision on all members avoids that');
+    expect(result.warnings[0]).toMatch(/^prod \(early warning\): .*m3 runs a different build of the same release/);
+    expect(result.warnings[0]).toContain('same revision on all members');
   });
 
   test('cause a warning for releases with the same API extension count', async () => {
@@ -68,7 +66,7 @@ describe('members on different revisions', () => {
     expect(result.incidents).toEqual([]);
     expect(result.warnings).toHaveLength(1);
     expect(result.warnings[0]).toContain(
-      'Members run different releases that all count 340 API extensions: m1 and m3 have 5.0.4 (340 API extensions), m2 has 5.0.5',
+      'same API extension count (340): m1 and m3 have 5.0.4 (340 API extensions), m2 has 5.0.5',
     );
   });
 
@@ -80,15 +78,13 @@ describe('members on different revisions', () => {
     expect(result.incidents).toEqual([]);
     expect(result.warnings).toHaveLength(1);
     expect(result.warnings[0]).toMatch(
-      /^prod, before it becomes trouble: Members run different LXDs: .* m3 has 5\.0\.1 \(313 API extensions\), still running 318\. /,
+      /^prod \(early warning\): Version skew: .* m3 has 5\.0\.1 \(313 API extensions\), still running a build with 318\. /,
     );
-    expect(result.warnings[0]).toContain(
-      'the next restart of m3 brings up the installed LXD, and then the numbers differ',
-    );
+    expect(result.warnings[0]).toContain('will differ once m3 restarts');
     // The warning suggests a manual refresh, because a recovery is refused while a daemon started before its binary was
     // installed.
     expect(result.warnings[0]).toMatch(
-      /on m3: sudo snap refresh lxd --no-wait --revision=502\. Then read it again: status prod$/,
+      /On m3: sudo snap refresh lxd --no-wait --revision=502\. Then run: status prod$/,
     );
   });
 });
@@ -102,18 +98,16 @@ test('the warning about automatic refreshes names the members, the risk and the 
   );
   expect(result.incidents).toEqual([]);
   expect(result.warnings).toHaveLength(1);
-  expect(result.warnings[0]).toContain('Refreshes of LXD are not held on m1 and m2: snapd may change it at any time');
-  expect(result.warnings[0]).toContain(
-    'Hold them on m1 and m2 (sudo snap refresh --hold lxd), and before the next refresh',
-  );
+  expect(result.warnings[0]).toContain('not held on m1 and m2: snapd may update LXD at any time');
+  expect(result.warnings[0]).toContain('on m1 and m2 (sudo snap refresh --hold lxd)');
   expect(result.warnings[0]).toMatch(/check prod --to 5\.0\.5$/);
 });
 
 test('latent version skew opens an incident while all members are online, and warns against restarts', async () => {
   const result = await watch({ members: threeMemberSpecs({}), rows: 313 }, 'latent-skew');
   expect(result.incidents).toHaveLength(1);
-  expect(result.incidents[0]).toMatch(/^All looks well, but the database does not record what m1, m2 and m3 run/);
+  expect(result.incidents[0]).toMatch(/^Latent version skew on m1, m2 and m3/);
   expect(result.warnings).toHaveLength(1);
-  expect(result.warnings[0]).toContain('Restart nothing before the rows and the binaries agree');
+  expect(result.warnings[0]).toContain('Do not restart anything');
   expect(result.warnings[0]).toMatch(/recover prod$/);
 });

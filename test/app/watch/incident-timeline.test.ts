@@ -155,7 +155,7 @@ test('every export matches the thread and marks the entries that led to the inci
     expect(READERS[format](file), format).toEqual(
       entries.map(({ sequence, happenedAt, text }) => ({ id: sequence, at: happenedAt.slice(0, 19), text })),
     );
-    if (format === 'md' || format === 'html') expect(file).toContain('led to it');
+    if (format === 'md' || format === 'html') expect(file).toContain('triggered by');
   }
 });
 

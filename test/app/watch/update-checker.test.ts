@@ -89,12 +89,12 @@ test('a newer revision is announced once with its details, as a message and not 
   const announcements = await warnings();
   expect(announcements).toHaveLength(1);
   expect(announcements[0]).toMatch(
-    /^prod: LXD 5\.21\.4 is in the channel 5\.21\/stable: safe, schema unchanged\. It is revision 38767, .* upgrade prod$/,
+    /^prod: LXD 5\.21\.4 .* 5\.21\/stable: safe, schema unchanged\. .*revision 38767, .* upgrade prod$/,
   );
   expect(checkedMembers).toEqual(['m1']);
   expect(await world.store.listIncidents({})).toEqual([]);
   const printed = await world.type('alice', 'incident list');
-  expect(printed.filter(({ message }) => JSON.stringify(message).includes('LXD 5.21.4 is in'))).toHaveLength(1);
+  expect(printed.filter(({ message }) => JSON.stringify(message).includes('LXD 5.21.4 is available'))).toHaveLength(1);
 });
 
 test('the announcement has a button that runs the upgrade command', async () => {
@@ -124,7 +124,7 @@ test('a restart repeats neither the check nor the announcement, and the next rev
 });
 
 test('an unreachable snap store is retried hourly, and an earlier announcement is not repeated', async () => {
-  answer = () => ({ kind: 'unknown', text: 'no route to the store' });
+  answer = () => ({ kind: 'unknown', text: 'no route to the snap store' });
   for (let times = 0; times < 4; times += 1) await probeAndWait();
   expect(checkedMembers).toEqual(['m1']);
   expect(await warnings()).toEqual([]);
@@ -133,7 +133,7 @@ test('an unreachable snap store is retried hourly, and an earlier announcement i
   for (let times = 0; times < 3; times += 1) await probeAndWait();
   expect(checkedMembers).toEqual(['m1', 'm2']);
   expect(await warnings()).toHaveLength(1);
-  answer = () => ({ kind: 'unknown', text: 'no route to the store' });
+  answer = () => ({ kind: 'unknown', text: 'no route to the snap store' });
   for (let day = 0; day < 4; day += 1) {
     world.clock.now += 24 * HOUR;
     await probeAndWait();

@@ -141,7 +141,9 @@ test('announces once that an incident got worse, and mentions the configured use
   for (let probeIndex = 0; probeIndex < 4; probeIndex += 1) await fixture.probe();
   expect(await store.findIncident(incident!.id)).toMatchObject({ state: 'open', severity: 'critical' });
   const worse = await store.listTimeline({ kind: 'incident-worsened' });
-  expect(worse.map(({ text }) => text)).toEqual([expect.stringMatching(/^i\w+ is critical now: Every member runs/)]);
+  expect(worse.map(({ text }) => text)).toEqual([
+    expect.stringMatching(/^Incident i\w+ was escalated to severity critical: Version skew after a downgrade/),
+  ]);
   const clusters = [{ ...CLUSTER, notify: ['slack:group:S1'] }];
   const presenter = createCardRenderer({ ...fixture.deps, clusters, tokenKey: 'key' });
   const rendered = await presenter.render({ kind: 'timeline-entry', sequence: worse[0]!.sequence });
@@ -202,7 +204,7 @@ test('adds a note to an incident opened by a user when the cluster is healthy ag
   expect(await fixture.store.findIncident(incident.id)).toMatchObject({ state: 'open' });
   const last = (await fixture.store.listTimeline({ incident: incident.id })).at(-1);
   expect(last).toMatchObject({ kind: 'watch-said' });
-  expect(last?.text).toContain('in step again');
+  expect(last?.text).toContain('healthy again');
 });
 
 test('records findings but opens no incident while muted', async () => {
@@ -332,7 +334,7 @@ test.each(['mitigate', 'resolve'])(
     await fixture.probe();
     const { id } = (await store.findOpenIncident(CLUSTER.name))!;
     const moment = { at: deps.clock.nowMs(), by: 'lockstep' };
-    await store.changeIncident({ incident: id, change: { kind, summary: null }, moment });
+    await store.changeIncident({ incident: id, change: { kind, summary: null }, attribution: moment });
     // A manual state change without a recovery does not reopen the incident, because the problem is already known.
     for (let probeIndex = 0; probeIndex < 3; probeIndex += 1) await fixture.probe();
     expect(await store.findIncident(id)).toMatchObject({ reopens: 0 });

@@ -14,10 +14,10 @@ export interface BenchCommand {
 /** Each of these commands is sent once in every channel. */
 export const COMMAND_MIX: readonly BenchCommand[] = [
   { line: 'status dark', command: 'status', options: { cluster: 'dark' }, answer: /dark: / },
-  { line: 'help', command: 'help', options: {}, answer: /What Lockstep can do/ },
+  { line: 'help', command: 'help', options: {}, answer: /Lockstep commands/ },
   helpFor('recover'),
   { line: 'runs', command: 'runs', options: {}, answer: /No runs yet/ },
-  { line: 'recover dark', command: 'recover', options: { cluster: 'dark' }, answer: /Not recovering dark/ },
+  { line: 'recover dark', command: 'recover', options: { cluster: 'dark' }, answer: /Cannot recover dark/ },
 ];
 
 export function helpFor(command: string): BenchCommand {

@@ -11,6 +11,9 @@ import {
 import type { Lab } from '../../lab/lab.ts';
 import { startSampler, type ClusterSamples } from './sampler.ts';
 
+/** Matches a step ID such as `3-back-up`. The JSON timeline has it only in the text of an entry. */
+const STEP_ID = /\b\d+-[a-z-]+/;
+
 interface StageTime {
   readonly title: string;
   readonly from: number;
@@ -67,7 +70,8 @@ function extractTimes(
   const stages = new Map<string, { from: number; to: number }>();
   for (const { kind, text, member, happenedAt } of entries) {
     if (member === null || (kind !== 'step-started' && kind !== 'step-done')) continue;
-    const id = text.split(' ')[0] ?? text;
+    const id = STEP_ID.exec(text)?.[0];
+    if (id === undefined) throw new Error(`the timeline entry names no step: ${text}`);
     const at = Date.parse(happenedAt);
     const previous = stages.get(id);
     stages.set(id, { from: Math.min(previous?.from ?? at, at), to: Math.max(previous?.to ?? at, at) });

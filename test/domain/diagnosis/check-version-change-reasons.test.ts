@@ -12,12 +12,15 @@ import { RELEASES } from '../../support/releases.ts';
 
 function check(spec: ObservationSpec, to: string) {
   const observation = buildObservation(spec);
-  const result = checkVersionChange(observation, diagnose(observation, RELEASES), RELEASES, to);
-  return { ...result, reasons: result.reasons.map(formatCheckReason) };
+  return checkVersionChange(observation, diagnose(observation, RELEASES), RELEASES, to);
 }
 
-function reasons(spec: ObservationSpec, to: string): string {
-  return check(spec, to).reasons.join('\n');
+function reasons(spec: ObservationSpec, to: string) {
+  return check(spec, to).reasons;
+}
+
+function reasonCodes(spec: ObservationSpec, to: string): readonly string[] {
+  return reasons(spec, to).map((reason) => reason.of);
 }
 
 /** Returns a member spec for LXD 5.0.2 that also retains revision 900 with the given binary facts. */
@@ -42,42 +45,38 @@ describe('first release with the upstream fix', () => {
 
 describe('recorded API extension count', () => {
   test('is the highest count in the nodes table, excluding pending members', () => {
-    expect(reasons({ members: threeMemberSpecs({}), rows: { m2: 336 } }, '5.0.4')).toContain(
-      'It has 340 API extensions, 336 are recorded: an upgrade. Move all members side by side: each that is done waits for the rest, and the cluster is back when the last one is done.',
-    );
+    const upgradeFrom = (recorded: number) => ({ of: 'upgrade', recorded, extensions: 340 });
+    expect(reasons({ members: threeMemberSpecs({}), rows: { m2: 336 } }, '5.0.4')).toContainEqual(upgradeFrom(336));
     const pending = { members: threeMemberSpecs({}), row: { m3: { state: 'pending', apiExtensions: 500 } } } as const;
-    expect(reasons(pending, '5.0.4')).toContain('318 are recorded: an upgrade');
+    expect(reasons(pending, '5.0.4')).toContainEqual(upgradeFrom(318));
     const evacuated = {
       members: threeMemberSpecs({}),
       row: { m3: { state: 'evacuated', apiExtensions: 336 } },
     } as const;
-    expect(reasons(evacuated, '5.0.4')).toContain('336 are recorded: an upgrade');
+    expect(reasons(evacuated, '5.0.4')).toContainEqual(upgradeFrom(336));
   });
 
   test('adds a note if the count comes from a database dump on disk', () => {
-    const note = 'The recorded numbers come from a copy on disk, since nobody could be asked.';
-    expect(reasons({ members: threeMemberSpecs({}), source: 'disk' }, '5.0.2')).toContain(note);
-    expect(reasons({ members: threeMemberSpecs({}) }, '5.0.2')).not.toContain(note);
+    expect(reasonCodes({ members: threeMemberSpecs({}), source: 'disk' }, '5.0.2')).toContain('old-copy');
+    expect(reasonCodes({ members: threeMemberSpecs({}) }, '5.0.2')).not.toContain('old-copy');
   });
 
   test('is reported as unknown if the nodes table could not be read', () => {
-    expect(reasons({ members: threeMemberSpecs({}), rows: null }, '5.0.2')).toContain(
-      "What the cluster has recorded could not be read, so the target can't be compared with it.",
-    );
+    expect(reasonCodes({ members: threeMemberSpecs({}), rows: null }, '5.0.2')).toContain('no-record');
   });
 
   test('allows any member order if the target has the same count', () => {
-    expect(check({ members: threeMemberSpecs({}) }, '5.0.2').reasons).toEqual([
-      'It has 318 API extensions, as recorded: members can be moved in any order, and none waits for another.',
-    ]);
+    expect(reasons({ members: threeMemberSpecs({}) }, '5.0.2')).toEqual([{ of: 'same-count', extensions: 318 }]);
   });
 });
 
 describe('global schema version', () => {
   test("uses the members' schema version if the nodes table could not be read", () => {
-    expect(reasons({ members: threeMemberSpecs({ build: '6.6' }), rows: null }, '6.5')).toContain(
-      'The database has schema 78 and that version knows 73 at most: LXD would refuse to start on every member. A schema never goes back, so there is no way to that version.',
-    );
+    expect(reasons({ members: threeMemberSpecs({ build: '6.6' }), rows: null }, '6.5')).toContainEqual({
+      of: 'schema-older',
+      present: 78,
+      known: 73,
+    });
   });
 
   test('accepts a target with the same schema version', () => {
@@ -87,22 +86,28 @@ describe('global schema version', () => {
   test("gives an unknown verdict if the target's schema version could not be read", () => {
     const result = check({ members: threeMemberSpecs(withRetainedRevision({ extensions: 340, schema: null })) }, '900');
     expect(result).toMatchObject({ verdict: 'unknown', schema: null });
-    expect(result.reasons[0]).toBe('The database schema of that binary could not be read.');
+    expect(result.reasons[0]).toEqual({ of: 'schema-unread' });
   });
 
   test('reports a newer schema as inconsistent only if the target has fewer extensions', () => {
-    expect(reasons({ members: threeMemberSpecs({}) }, '5.4')).toContain(
-      'That version has the newer schema (62) but fewer API extensions (317 instead of 318): LXD calls this inconsistent and no member would start.',
+    expect(reasons({ members: threeMemberSpecs({}) }, '5.4')).toContainEqual({
+      of: 'inconsistent',
+      schema: 62,
+      extensions: 317,
+      recorded: 318,
+    });
+    expect(reasonCodes({ members: threeMemberSpecs({ build: '5.0.1' }), rows: 317 }, '5.4')).not.toContain(
+      'inconsistent',
     );
-    expect(reasons({ members: threeMemberSpecs({ build: '5.0.1' }), rows: 317 }, '5.4')).not.toContain('inconsistent');
-    expect(reasons({ members: threeMemberSpecs({ build: '5.0.1' }), rows: null }, '5.4')).not.toContain('inconsistent');
-    expect(reasons({ members: threeMemberSpecs({}) }, '5.0.1')).not.toContain('inconsistent');
+    expect(reasonCodes({ members: threeMemberSpecs({ build: '5.0.1' }), rows: null }, '5.4')).not.toContain(
+      'inconsistent',
+    );
+    expect(reasonCodes({ members: threeMemberSpecs({}) }, '5.0.1')).not.toContain('inconsistent');
   });
 });
 
 describe('local schema version', () => {
-  const message = (from: number, to: number): string =>
-    `The members' local databases have schema ${from} and that version knows ${to} at most: each member would refuse to open its own.`;
+  const tooNew = (present: number, known: number) => ({ of: 'local-schema-older', present, known });
 
   test('gives an unsafe verdict if the local schema is newer than the target supports', () => {
     const result = check(
@@ -110,7 +115,7 @@ describe('local schema version', () => {
       '900',
     );
     expect(result.verdict).toBe('unsafe');
-    expect(result.reasons[0]).toBe(message(42, 41));
+    expect(result.reasons[0]).toEqual(tooNew(42, 41));
   });
 
   test('uses the highest version among the members', () => {
@@ -118,7 +123,7 @@ describe('local schema version', () => {
     const members = threeMemberSpecs(withRetainedRevision(retained), {
       m2: withRetainedRevision(retained, { localSchema: 43 }),
     });
-    expect(reasons({ members }, '900')).toContain(message(43, 42));
+    expect(reasons({ members }, '900')).toContainEqual(tooNew(43, 42));
   });
 
   test('compares only the installed binary, and only if both versions are known', () => {
@@ -128,48 +133,54 @@ describe('local schema version', () => {
       threeMemberSpecs(withRetainedRevision({ extensions: 318, localSchema: 41 }, { localSchema: null })),
       threeMemberSpecs({ kept: ['5.4'] }),
     ];
-    for (const members of unaffected.slice(0, 3)) expect(reasons({ members }, '900')).not.toContain('local databases');
-    expect(reasons({ members: unaffected[3]! }, '5.0.2')).not.toContain('local databases');
+    for (const members of unaffected.slice(0, 3)) {
+      expect(reasonCodes({ members }, '900')).not.toContain('local-schema-older');
+    }
+    expect(reasonCodes({ members: unaffected[3]! }, '5.0.2')).not.toContain('local-schema-older');
   });
 
   test('ignores a member that did not respond', () => {
     const members = threeMemberSpecs(withRetainedRevision({ extensions: 318, localSchema: 41 }), {
       m3: { reach: UNREACHABLE },
     });
-    expect(reasons({ members }, '900')).toContain(message(42, 41));
+    expect(reasons({ members }, '900')).toContainEqual(tooNew(42, 41));
   });
 });
 
 describe('change to a version with fewer API extensions', () => {
   test('is unsafe without the upstream fix, and suggests a planned downgrade', () => {
     expect(check({ members: threeMemberSpecs({}) }, '5.0.1').reasons).toEqual([
-      'It has 313 API extensions, 318 are recorded: every member would think it is outdated, exit, and be restarted for ever. None could correct the record for the others.',
-      'If it has to be: recover prod --strategy planned-downgrade --to 5.0.1 does it in one approved run, with the correction of the record.',
-      'Clients lose 5 API extensions: 5.0_314, 5.0_315, 5.0_316, 5.0_317 and 5.0_318. Changes that the newer LXD made to its data are not undone.',
+      { of: 'lower-fails', extensions: 313, recorded: 318 },
+      { of: 'planned-downgrade', cluster: 'prod', to: '5.0.1' },
+      { of: 'loss', count: 5, names: ['5.0_314', '5.0_315', '5.0_316', '5.0_317', '5.0_318'] },
     ]);
-    expect(reasons({ members: threeMemberSpecs({}) }, ' 5.0.1 ')).toContain('--to 5.0.1 does it');
+    expect(reasons({ members: threeMemberSpecs({}) }, ' 5.0.1 ')).toContainEqual({
+      of: 'planned-downgrade',
+      cluster: 'prod',
+      to: '5.0.1',
+    });
   });
 
   test('suggests a planned downgrade only within one LTS track', () => {
     const planned = 'planned-downgrade';
-    expect(reasons({ members: threeMemberSpecs({ build: '5.0.4' }) }, '5.0.2')).toContain(planned);
-    expect(reasons({ members: threeMemberSpecs({ build: '6.1' }), rows: 420 }, '6.1')).not.toContain(planned);
+    expect(reasonCodes({ members: threeMemberSpecs({ build: '5.0.4' }) }, '5.0.2')).toContain(planned);
+    expect(reasonCodes({ members: threeMemberSpecs({ build: '6.1' }), rows: 420 }, '6.1')).not.toContain(planned);
     expect(
-      reasons({ members: threeMemberSpecs({ build: '5.21.2' }, { m3: { build: '6.1' } }), rows: 402 }, '5.21.2'),
+      reasonCodes({ members: threeMemberSpecs({ build: '5.21.2' }, { m3: { build: '6.1' } }), rows: 402 }, '5.21.2'),
     ).not.toContain(planned);
-    expect(reasons({ members: threeMemberSpecs({ build: '6.1' }), rows: 402 }, '5.21.2')).not.toContain(planned);
-    expect(reasons({ members: threeMemberSpecs(withRetainedRevision({ schema: null })) }, '900')).not.toContain(
+    expect(reasonCodes({ members: threeMemberSpecs({ build: '6.1' }), rows: 402 }, '5.21.2')).not.toContain(planned);
+    expect(reasonCodes({ members: threeMemberSpecs(withRetainedRevision({ schema: null })) }, '900')).not.toContain(
       planned,
     );
-    expect(reasons({ members: threeMemberSpecs({}), databaseSchema: 61 }, '5.0.1')).not.toContain(planned);
+    expect(reasonCodes({ members: threeMemberSpecs({}), databaseSchema: 61 }, '5.0.1')).not.toContain(planned);
   });
 
   test('is safe with the upstream fix if all members change in parallel', () => {
     expect(check({ members: threeMemberSpecs({ build: '5.21.5' }) }, '5.21.4')).toMatchObject({
       verdict: 'safe',
       reasons: [
-        'It has 433 API extensions, 442 are recorded: a downgrade. That version waits and corrects its own row, so move all members side by side; the cluster is back within a minute after the last one.',
-        expect.stringMatching(/^Clients lose 9 API extensions: /),
+        { of: 'lower-waits', extensions: 433, recorded: 442 },
+        { of: 'loss', count: 9, names: expect.arrayContaining([expect.any(String)]) },
       ],
     });
   });
@@ -178,27 +189,29 @@ describe('change to a version with fewer API extensions', () => {
     const result = check({ members: threeMemberSpecs(withRetainedRevision({ extensions: 300, names: null })) }, '900');
     expect(result).toMatchObject({ verdict: 'unknown', count: 300, order: [] });
     expect(result.reasons).toEqual([
-      'It has 300 API extensions, 318 are recorded, and whether that build waits or fails in that case is not known.',
-      'Whether that stays in the track of the members could not be told.',
-      'Clients lose 18 API extensions. Changes that the newer LXD made to its data are not undone.',
+      { of: 'lower-unclear', extensions: 300, recorded: 318 },
+      { of: 'track-unknown' },
+      { of: 'loss', count: 18, names: [] },
     ]);
   });
 
   test('counts lost extensions from the newest member, and omits their names if unknown', () => {
     const members = threeMemberSpecs({}, { m1: { build: '5.0.1' } });
-    expect(reasons({ members }, '5.0.0')).toContain('Clients lose 12 API extensions: ');
+    expect(reasons({ members }, '5.0.0').map(formatCheckReason)).toContainEqual(
+      expect.stringContaining('12 API extensions: '),
+    );
     const nameless = withRetainedRevision({}, { extensions: 319, names: null });
-    expect(reasons({ members: threeMemberSpecs(nameless), rows: 319 }, '5.0.1')).toContain(
-      'Clients lose 6 API extensions. ',
+    expect(reasons({ members: threeMemberSpecs(nameless), rows: 319 }, '5.0.1').map(formatCheckReason)).toContainEqual(
+      expect.stringContaining('6 API extensions. '),
     );
   });
 });
 
 describe('snap track', () => {
-  test.each<readonly [string, ObservationSpec, string, string]>([
-    ['an upgrade within the track', { members: threeMemberSpecs({ build: '6.1' }) }, '6.3', ''],
-    ['the installed version as the target', { members: threeMemberSpecs({ build: '6.1' }) }, '6.1', ''],
-    ['a downgrade within an LTS track', { members: threeMemberSpecs({ build: '5.21.5' }) }, '5.21.4', ''],
+  test.each<readonly [string, ObservationSpec, string, readonly object[]]>([
+    ['an upgrade within the track', { members: threeMemberSpecs({ build: '6.1' }) }, '6.3', []],
+    ['the installed version as the target', { members: threeMemberSpecs({ build: '6.1' }) }, '6.1', []],
+    ['a downgrade within an LTS track', { members: threeMemberSpecs({ build: '5.21.5' }) }, '5.21.4', []],
     [
       'a downgrade within a non-LTS track',
       {
@@ -206,37 +219,35 @@ describe('snap track', () => {
         row: { m1: { schema: 73 }, m2: { schema: 73 }, m3: { schema: 73 } },
       },
       '6.5',
-      'LXD supports a downgrade within an LTS track only, and 6 is not one: the counts alone do not make it safe.',
+      [{ of: 'no-lts', series: '6' }],
     ],
     [
       'an upgrade to another track',
       { members: threeMemberSpecs({}) },
       '5.21.3',
-      'That leaves the track: from 5.0 to 5.21. There is no way back, and it is not judged here: read the release notes, and move a test cluster first.',
+      [{ of: 'leaves-track', from: '5.0', to: '5.21', isDown: false }],
     ],
     [
       'another track with the same extension count',
       { members: threeMemberSpecs({ build: '5.21.2' }) },
       '6.1',
-      'That leaves the track: from 5.21 to 6. There is no way back, and it is not judged here: read the release notes, and move a test cluster first.',
+      [{ of: 'leaves-track', from: '5.21', to: '6', isDown: false }],
     ],
     [
       'a downgrade to another track',
       { members: threeMemberSpecs({ build: '5.21.3' }) },
       '6.1',
-      'That leaves the track: from 5.21 to 6. LXD does not support a downgrade across tracks.',
+      [{ of: 'leaves-track', from: '5.21', to: '6', isDown: true }],
     ],
     [
       'members on different tracks',
       { members: threeMemberSpecs({ build: '5.21.2' }, { m3: { build: '6.1' } }) },
       '6.3',
-      'Whether that stays in the track of the members could not be told.',
+      [{ of: 'track-unknown' }],
     ],
   ])('handles %s', (_, spec, to, expected) => {
-    const matchedReasons = check(spec, to).reasons.filter(
-      (reason) => /track/.test(reason) && !reason.startsWith('To settle'),
-    );
-    expect(matchedReasons.join('\n')).toBe(expected);
+    const trackCodes = ['same-track', 'no-lts', 'leaves-track', 'track-unknown'];
+    expect(reasons(spec, to).filter((reason) => trackCodes.includes(reason.of))).toEqual(expected);
   });
 });
 
@@ -283,7 +294,7 @@ describe('existing findings', () => {
     expect(check({ members: threeMemberSpecs({}, { m2: { reach: UNREACHABLE } }) }, '5.0.4')).toMatchObject({
       verdict: 'unknown',
       order: [],
-      reasons: expect.arrayContaining(['m2 did not answer: the others would wait for a member that may not be moved.']),
+      reasons: expect.arrayContaining([{ of: 'no-answer', members: ['m2'] }]),
     });
   });
 });

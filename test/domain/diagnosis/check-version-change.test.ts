@@ -115,6 +115,6 @@ describe('version change check', () => {
     const modified = { ...observation, members };
     const result = checkVersionChange(modified, diagnose(modified, RELEASES), RELEASES, '5.0.2');
     expect(result.count).toBe(340);
-    expect(result.reasons.map(formatCheckReason).join(' ')).toContain('not the 318 of the release');
+    expect(result.reasons.map(formatCheckReason).join(' ')).toContain('the release has 318');
   });
 });

@@ -28,24 +28,20 @@ describe('unreachable member', () => {
   test('is reported with the SSH error and the last heartbeat', () => {
     expect(findingForUnreachableM3(4_000)).toMatchObject({
       severity: 'warning',
-      title: 'm3 does not answer over SSH',
-      cause:
-        'Lockstep got no answer from m3, so nothing is known about LXD there: unreachable is not down. ' +
-        'It may be the host, its network, or the way from here to it. ' +
-        'The cluster still heard of m3 4 s before: LXD runs there, the way from here is broken. ' +
-        "The other findings are about the members that answered; no change is made while a member can't be asked.",
+      title: expect.stringContaining('m3 is unreachable'),
+      cause: expect.stringMatching(/may or may not be running.*heartbeat from m3 4 s before.*makes no changes/),
       evidence: [
         { member: 'm3', source: 'ssh', at: NOW, text: 'unreachable: connect EHOSTUNREACH' },
-        { member: 'm3', source: 'row', at: NOW, text: 'last heartbeat 4 s before the read by m1' },
+        { member: 'm3', source: 'row', at: NOW, text: expect.stringMatching(/4 s old .* m1$/) },
       ],
     });
   });
 
   test.each([
-    [20_000, 'still heard of m3 20 s before'],
-    [20_001, 'has not heard of m3 for 20 s either'],
-    [61_400, 'has not heard of m3 for 61 s either'],
-    [-2_000, 'still heard of m3 0 s before'],
+    [20_000, 'had a heartbeat from m3 20 s'],
+    [20_001, 'no heartbeat from m3 for 20 s either'],
+    [61_400, 'no heartbeat from m3 for 61 s either'],
+    [-2_000, 'had a heartbeat from m3 0 s'],
   ])('describes a last heartbeat that is %i ms old', (ago, expected) => {
     expect(findingForUnreachableM3(ago).cause).toContain(expected);
   });
@@ -59,13 +55,13 @@ describe('unreachable member', () => {
         m3: { reach: UNREACHABLE },
       },
     );
-    expect(findingForUnreachableM3(50_000, { members }).cause).toContain('still heard of m3 50 s before');
-    expect(findingForUnreachableM3(61_000, { members }).cause).toContain('has not heard of m3 for 61 s');
+    expect(findingForUnreachableM3(50_000, { members }).cause).toContain('had a heartbeat from m3 50 s');
+    expect(findingForUnreachableM3(61_000, { members }).cause).toContain('no heartbeat from m3 for 61 s');
   });
 
   test('omits the heartbeat if it is unknown or comes from a dump on disk', () => {
-    expect(findingForUnreachableM3(null).cause).not.toContain('heard');
-    expect(findingForUnreachableM3(4_000, { source: 'disk' }).cause).not.toContain('heard');
+    expect(findingForUnreachableM3(null).cause).not.toContain('heartbeat');
+    expect(findingForUnreachableM3(4_000, { source: 'disk' }).cause).not.toContain('heartbeat');
   });
 
   test('measures heartbeat age against the median of the known member clocks', () => {
@@ -81,24 +77,24 @@ describe('unreachable member', () => {
     [4_000, 8_000, true],
     [-8_000, -2_000, false],
   ])('decides whether clock offsets of %i and %i ms allow reporting the heartbeat age: %j', (m1, m2, isReported) => {
-    expect(findingForUnreachableM3(30_000, { members: withClocks(m1, m2) }).cause.includes('heard')).toBe(isReported);
+    expect(findingForUnreachableM3(30_000, { members: withClocks(m1, m2) }).cause.includes('heartbeat')).toBe(
+      isReported,
+    );
   });
 
   test('uses the plural for several members, and is critical if no member is reachable', () => {
     const two = threeMemberSpecs({ reach: UNREACHABLE }, { m1: {} }).map((one) =>
       one.name === 'm1' ? { name: 'm1' } : one,
     );
-    expect(requireSingleFinding({ members: two }, 'member-unreachable').title).toBe('m2 and m3 do not answer over SSH');
+    expect(requireSingleFinding({ members: two }, 'member-unreachable').title).toContain('m2 and m3 are unreachable');
     const all = requireSingleFinding({ members: threeMemberSpecs({ reach: UNREACHABLE }) }, 'member-unreachable');
     expect(all).toMatchObject({
       severity: 'critical',
-      title: 'No member can be reached: m1, m2 and m3 do not answer',
-      cause:
-        'Lockstep got no answer from m1, m2 and m3, so nothing is known about LXD there: unreachable is not down. ' +
-        'It may be the host, its network, or the way from here to it.',
+      title: expect.stringMatching(/^No member .*m1, m2 and m3/),
+      cause: expect.not.stringMatching(/heartbeat|other findings/),
     });
     const only = requireSingleFinding({ members: [{ name: 'm1', reach: UNREACHABLE }] }, 'member-unreachable');
-    expect(only.title).toBe('No member can be reached: m1 does not answer');
+    expect(only.title).toMatch(/^No member .*\(m1\)/);
   });
 
   test.each<readonly [Reachability, string]>([

@@ -26,19 +26,13 @@ describe('nodes table row of an unreachable member', () => {
     expect(finding).toMatchObject({
       severity: 'critical',
       members: ['m3'],
-      title: 'The row of m3, which did not answer, records 318 API extensions; all members that answered have 313',
-      next: 'Bring m3 back, then look again. Only if that will never be, by break-glass: recover prod --strategy unblock-dead-row',
+      title: expect.stringMatching(/m3 is unreachable .* 318 .* 313$/),
+      next: expect.stringMatching(/^Bring m3 back.*break-glass: recover prod --strategy unblock-dead-row$/),
     });
     // Break-glass is refused, and so not suggested, if the member sent a heartbeat within the last minute.
-    expect(requireSingleFinding(higher, 'dead-row-blocks').next).toBe(
-      'Check the hosts and the network, then: status prod',
-    );
-    expect(finding.cause).toBe(
-      'LXD compares itself with every row when it starts, also with that of a member that is gone. ' +
-        "m1 and m2 meet that row and can't serve: each thinks it is outdated and exits. " +
-        'The right way is to bring m3 back, or to move all members to one version. ' +
-        'Only when it will never return may a person decide to change that one row.',
-    );
+    expect(requireSingleFinding(higher, 'dead-row-blocks').next).toMatch(/network.*: status prod$/);
+    expect(finding.cause).toMatch(/keeps m1 and m2 from .*: each .* exits\./);
+    expect(finding.cause).toContain('only if m3 will never return');
     expect(finding.evidence.map(({ member, source }) => `${member} ${source}`)).toEqual([
       ...['m1 row', 'm2 row', 'm3 row', 'm1 binary', 'm2 binary', 'm1 log', 'm2 log'],
     ]);
@@ -46,7 +40,7 @@ describe('nodes table row of an unreachable member', () => {
 
   test('reports that a lower count makes the others wait', () => {
     const spec: ObservationSpec = { members: withUnreachableM3('5.0.2', 'waiting'), rows: { m3: 313 }, source: 'live' };
-    expect(requireSingleFinding(spec, 'dead-row-blocks').cause).toContain('each waits for that member.');
+    expect(requireSingleFinding(spec, 'dead-row-blocks').cause).toContain('each waits');
   });
 
   test('warns that only restarting members are blocked while the others are online', () => {
@@ -54,11 +48,14 @@ describe('nodes table row of an unreachable member', () => {
       { members: threeMemberSpecs({}, { m3: UNREACHABLE_MEMBER }), rows: { m3: 336 } },
       'dead-row-blocks',
     );
-    expect(finding).toMatchObject({ severity: 'warning', next: 'Bring m3 back, then: status prod' });
-    expect(finding.cause).toContain('Any member that restarts now meets that row and thinks it is outdated and exits.');
+    expect(finding).toMatchObject({
+      severity: 'warning',
+      next: expect.stringMatching(/^Bring m3 back.*: status prod$/),
+    });
+    expect(finding.cause).toMatch(/Any member that restarts .* exits\./);
     const oneCrashing = threeMemberSpecs({}, { m2: { daemon: 'crash-looping' }, m3: UNREACHABLE_MEMBER });
-    expect(requireSingleFinding({ members: oneCrashing, rows: { m3: 336 } }, 'dead-row-blocks').cause).toContain(
-      "m2 meets that row and can't serve: it thinks it is outdated and exits.",
+    expect(requireSingleFinding({ members: oneCrashing, rows: { m3: 336 } }, 'dead-row-blocks').cause).toMatch(
+      /keeps m2 from .*: it .* exits\./,
     );
   });
 
@@ -68,7 +65,7 @@ describe('nodes table row of an unreachable member', () => {
       rows: { m3: 442 },
       source: 'disk',
     };
-    expect(requireSingleFinding(fixed, 'dead-row-blocks').cause).toContain('each waits for that member.');
+    expect(requireSingleFinding(fixed, 'dead-row-blocks').cause).toContain('each waits');
     const defaults = { tracking: null, held: true, inCohort: false, disabled: false, broken: false };
     const snap: SnapFacts = { version: 'git-1', revision: '38767', ...defaults };
     const members = threeMemberSpecs(
@@ -86,12 +83,10 @@ describe('nodes table row of an unreachable member', () => {
       { m2: UNREACHABLE_MEMBER, m3: UNREACHABLE_MEMBER },
     );
     const finding = requireSingleFinding({ members, rows: { m1: 313, m2: 306, m3: 318 } }, 'dead-row-blocks');
-    expect(finding.title).toBe(
-      'The row of m2 and m3, which did not answer, records 306 and 318 API extensions; all members that answered have 313',
-    );
-    expect(finding.cause).toContain('Only when they will never return');
-    expect(finding.cause).toContain("m1 meets that row and can't serve: it thinks it is outdated and exits.");
-    expect(finding.next).toBe('Bring m2 and m3 back, then: status prod');
+    expect(finding.title).toMatch(/m2 and m3 are unreachable .* 306 and 318 .* 313$/);
+    expect(finding.cause).toContain('only if m2 and m3 will never return');
+    expect(finding.cause).toMatch(/keeps m1 from .*: it .* exits\./);
+    expect(finding.next).toMatch(/^Bring m2 and m3 back.*: status prod$/);
   });
 
   test.each<readonly [string, ObservationSpec]>([

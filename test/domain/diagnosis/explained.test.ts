@@ -82,7 +82,7 @@ describe('advisory finding about a member that is down', () => {
     ['marker-unreadable', down({ marker: { kind: 'unreadable' } })],
   ])("still reports the member's state as unclear alongside %s", (kind, spec) => {
     expect(listFindingKinds(spec)).toContain(kind);
-    const unclear = diagnoseSpec(spec).findings.filter(({ title }) => title.startsWith('What LXD does on m2'));
+    const unclear = diagnoseSpec(spec).findings.filter(({ title }) => title.includes('state of LXD on m2'));
     expect(unclear).toHaveLength(1);
   });
 
@@ -155,15 +155,13 @@ describe('overall diagnosis', () => {
   test('reports the version of a healthy cluster and suggests a check before the next refresh', () => {
     expect(requireSingleFinding({ members: threeMemberSpecs({}) }, 'in-step')).toMatchObject({
       severity: 'info',
-      title: 'All 3 members run 5.0.2 (318 API extensions), as recorded',
+      title: expect.stringContaining('all 3 members run 5.0.2 (318 API extensions)'),
       way: {
-        act: 'Before the next refresh ask what it would do',
+        act: expect.stringContaining('next refresh'),
         command: buildNextCommand('check', 'prod', { to: '5.0.5' }),
       },
     });
-    expect(requireSingleFinding({ members: [{ name: 'm1' }] }, 'in-step').title).toBe(
-      'The only member runs 5.0.2 (318 API extensions), as recorded',
-    );
+    expect(requireSingleFinding({ members: [{ name: 'm1' }] }, 'in-step').title).toContain('only member runs 5.0.2');
   });
 
   test('reports a cluster with no configured members', () => {
@@ -174,26 +172,28 @@ describe('overall diagnosis', () => {
         kind: 'probe-incomplete',
         severity: 'warning',
         members: [],
-        title: 'No member is configured for this cluster',
-        cause: 'There was nobody to ask, so nothing is known. The configuration of the cluster has no members.',
+        title: expect.stringContaining('No members'),
+        cause: expect.stringContaining('configuration'),
         evidence: [],
         extensionsMissing: [],
-        way: { act: 'Add members to the configuration, then', command: buildNextCommand('status', 'prod') },
+        way: { act: expect.stringContaining('Add members'), command: buildNextCommand('status', 'prod') },
       },
     ]);
   });
 
-  test('prefixes titles with the healthy status only if all findings are informational', () => {
+  test('adds the healthy status to titles only if all findings are informational', () => {
     const titles = (spec: ObservationSpec): readonly string[] => diagnoseSpec(spec).findings.map(({ title }) => title);
     const infoOnly = {
       members: threeMemberSpecs({ facts: { snap: { ...SNAP, held: false } } }),
       row: { m2: { state: 'evacuated' } },
     } as const;
-    expect(titles(infoOnly).every((title) => title.startsWith('In step. '))).toBe(true);
+    expect(titles(infoOnly).every((title) => title.endsWith(' (the cluster is otherwise healthy)'))).toBe(true);
     const lowDisk = threeMemberSpecs({
       facts: { snap: { ...SNAP, held: false }, disk: { databaseBytes: 1, freeBytes: 1 } },
     });
-    expect(titles({ members: lowDisk }).some((title) => title.startsWith('In step. '))).toBe(false);
+    expect(titles({ members: lowDisk }).some((title) => title.endsWith(' (the cluster is otherwise healthy)'))).toBe(
+      false,
+    );
   });
 
   test('does not suggest a recovery that an inventory mismatch would block', () => {

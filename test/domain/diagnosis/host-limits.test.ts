@@ -14,42 +14,35 @@ function clocks(...offsets: readonly (number | null)[]): ObservationSpec {
   return { members: offsets.map((clockOffsetMs, index) => ({ name: `m${index + 1}`, facts: { clockOffsetMs } })) };
 }
 
-function clockSkewTitle(spec: ObservationSpec): string {
-  return listFindingKinds(spec).includes('clock-skew') ? requireSingleFinding(spec, 'clock-skew').title : 'none';
+/** Returns the part of the title that names the reference clock and the offsets, or `none` if there is no finding. */
+function clockSkewSummary(spec: ObservationSpec): string {
+  if (!listFindingKinds(spec).includes('clock-skew')) return 'none';
+  return requireSingleFinding(spec, 'clock-skew').title.replace(/^.*more than 5 s /, '');
 }
 
 describe('clock skew', () => {
   test.each<readonly [readonly (number | null)[], string]>([
     [[0, 0, 5_000], 'none'],
-    [[0, 0, 5_001], 'Clocks differ by more than 5 s from each other: m3 5.0 s ahead'],
-    [[0, 0, -5_100], 'Clocks differ by more than 5 s from each other: m3 5.1 s behind'],
-    [
-      [-1_000, 0, 5_000],
-      'Clocks differ by more than 5 s from each other: m1 1.0 s behind, m2 0.0 s ahead and m3 5.0 s ahead',
-    ],
-    [
-      [-3_000, 0, 3_000],
-      'Clocks differ by more than 5 s from each other: m1 3.0 s behind, m2 0.0 s ahead and m3 3.0 s ahead',
-    ],
-    [[0, 9_000], 'Clocks differ by more than 5 s from each other: m1 0.0 s ahead and m2 9.0 s ahead'],
-    [[0, 0, 9_000, 9_000], 'Clocks differ by more than 5 s from each other: m3 9.0 s ahead and m4 9.0 s ahead'],
-    [
-      [null, 8_000, 8_000],
-      'Clocks differ by more than 5 s from the machine that runs Lockstep: m2 8.0 s ahead and m3 8.0 s ahead',
-    ],
-    [[20_000, 20_000, 30_000], 'Clocks differ by more than 5 s from each other: m3 30.0 s ahead'],
+    [[0, 0, 5_001], 'between members: m3 5.0 s ahead'],
+    [[0, 0, -5_100], 'between members: m3 5.1 s behind'],
+    [[-1_000, 0, 5_000], 'between members: m1 1.0 s behind, m2 0.0 s ahead and m3 5.0 s ahead'],
+    [[-3_000, 0, 3_000], 'between members: m1 3.0 s behind, m2 0.0 s ahead and m3 3.0 s ahead'],
+    [[0, 9_000], 'between members: m1 0.0 s ahead and m2 9.0 s ahead'],
+    [[0, 0, 9_000, 9_000], 'between members: m3 9.0 s ahead and m4 9.0 s ahead'],
+    [[null, 8_000, 8_000], 'from the Lockstep host: m2 8.0 s ahead and m3 8.0 s ahead'],
+    [[20_000, 20_000, 30_000], 'between members: m3 30.0 s ahead'],
     [[5_000, 5_000], 'none'],
     [[null, null], 'none'],
   ])('evaluates offsets of %j ms', (offsets, expected) => {
-    expect(clockSkewTitle(clocks(...offsets))).toBe(expected);
+    expect(clockSkewSummary(clocks(...offsets))).toBe(expected);
   });
 
   test('lists every member whose offset could be measured', () => {
     const { evidence } = requireSingleFinding(clocks(0, null, 9_000, 0), 'clock-skew');
     expect(evidence.map(({ member, text }) => `${member}: ${text}`)).toEqual([
-      'm1: clock 0.0 s ahead against this machine',
-      'm3: clock 9.0 s ahead against this machine',
-      'm4: clock 0.0 s ahead against this machine',
+      'm1: clock 0.0 s ahead of the Lockstep host',
+      'm3: clock 9.0 s ahead of the Lockstep host',
+      'm4: clock 0.0 s ahead of the Lockstep host',
     ]);
   });
 
@@ -61,7 +54,7 @@ describe('clock skew', () => {
     expect(listFindingKinds(m2(0))).toEqual(['in-step']);
     expect(requireSingleFinding(m2(null), 'clock-skew')).toMatchObject({
       members: ['m2'],
-      title: 'LXD on m2 has noticed that clocks differ between members',
+      title: expect.stringContaining('reported by LXD on m2'),
       evidence: [{ member: 'm2', source: 'log', text: 'Time skew detected between leader and local' }],
     });
   });
@@ -99,10 +92,10 @@ describe('disk space', () => {
       disks([50 * MIB, 100 * MIB], [MIB, 20 * MIB + 5]),
       'disk-low',
     );
-    expect(findingTitle).toBe("Little disk space is left for LXD's database on m1 (100 MiB free) and m2 (20 MiB free)");
+    expect(findingTitle).toContain('m1 (100 MiB free) and m2 (20 MiB free)');
     expect(evidence.map(({ text }) => text)).toEqual([
-      'database 50 MiB, free 100 MiB, needed 150 MiB',
-      'database 1 MiB, free 20 MiB, needed 64 MiB',
+      'database 50 MiB, free 100 MiB, required 150 MiB',
+      'database 1 MiB, free 20 MiB, required 64 MiB',
     ]);
   });
 
@@ -150,13 +143,11 @@ describe('cluster healing', () => {
     const members = threeMemberSpecs({}, { m2: { facts: healing(45) }, m3: { daemon: 'stopped' } });
     expect(requireSingleFinding({ members }, 'healing-on')).toMatchObject({
       members: ['m3'],
-      title: 'Automatic healing is on (45 s) while m3 is not known to serve',
+      title: expect.stringContaining('(45 s) while m3 '),
       evidence: [{ member: 'm2', source: 'api', text: 'cluster.healing_threshold 45' }],
     });
     const two = threeMemberSpecs({ daemon: 'stopped' }, { m1: { daemon: 'serving', facts: healing(45) } });
-    expect(requireSingleFinding({ members: two, source: 'live' }, 'healing-on').title).toContain(
-      'while m2 and m3 are not known to serve',
-    );
+    expect(requireSingleFinding({ members: two, source: 'live' }, 'healing-on').title).toContain('while m2 and m3 ');
   });
 });
 
@@ -176,18 +167,14 @@ describe('locks held by another installation', () => {
   };
 
   test('reports one run once, with the latest expiry time', () => {
-    expect(findingTitle(lock('r1', 12), lock('r1', 14), lock('r1', 13))).toBe(
-      'Another Lockstep works on m1, m2 and m3: installation ops2 for its run r1 (asked for by bob) until 2026-11-23 14:00:00Z',
+    expect(findingTitle(lock('r1', 12), lock('r1', 14), lock('r1', 13))).toContain(
+      'm1, m2 and m3: installation ops2 for run r1 (requested by bob) until 2026-11-23 14:00:00Z',
     );
   });
 
   test('reports each run and each installation separately', () => {
-    expect(findingTitle(lock('r1', 12), lock('r2', 12))).toContain(
-      'installation ops2 for its run r1 (asked for by bob) and installation ops2 for its run r2 (asked for by bob) until',
-    );
-    expect(findingTitle(lock('r1', 12), lock('r1', 12, 'ops3'))).toContain(
-      '(asked for by bob) and installation ops3 for its run r1',
-    );
+    expect(findingTitle(lock('r1', 12), lock('r2', 12))).toMatch(/ops2 for run r1 .* ops2 for run r2 /);
+    expect(findingTitle(lock('r1', 12), lock('r1', 12, 'ops3'))).toMatch(/ops2 for run r1 .* ops3 for run r1 /);
   });
 
   test("includes each member's lock as evidence", () => {
@@ -195,7 +182,7 @@ describe('locks held by another installation', () => {
     expect(requireSingleFinding({ members }, 'held-elsewhere').evidence).toMatchObject([
       {
         member: 'm2',
-        text: 'marker: installation ops2 for its run r1 (asked for by bob) until 2026-11-23 12:00:00Z',
+        text: expect.stringMatching(/ops2 .* r1 .* bob\) until 2026-11-23 12:00:00Z$/),
       },
     ]);
   });

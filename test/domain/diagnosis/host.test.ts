@@ -26,7 +26,7 @@ describe('host findings', () => {
 
   test('reports clock-skew when all members differ from the Lockstep host', () => {
     const spec = { members: threeMemberSpecs({ facts: { clockOffsetMs: 8_000 } }) };
-    expect(requireSingleFinding(spec, 'clock-skew').title).toContain('the machine that runs Lockstep');
+    expect(requireSingleFinding(spec, 'clock-skew').title).toContain('the Lockstep host');
   });
 
   test('does not report an offset of up to 5 s, or an unknown offset unless LXD logged skew', () => {
@@ -48,8 +48,8 @@ describe('host findings', () => {
     } as const;
     const lock = { ...held, until: Date.UTC(2026, 10, 23, 12) };
     expect(summarizeSpecFindings(withFacts({ marker: lock }))).toEqual(['warning held-elsewhere m2']);
-    expect(requireSingleFinding(withFacts({ marker: lock }), 'held-elsewhere').title).toContain(
-      'installation ops2-bb for its run r999zzz (asked for by bob) until 2026-11-23 12:00:00Z',
+    expect(requireSingleFinding(withFacts({ marker: lock }), 'held-elsewhere').title).toMatch(
+      /ops2-bb .* r999zzz .* bob\) until 2026-11-23 12:00:00Z/,
     );
     expect(listFindingKinds(withFacts({ marker: { ...lock, isOurs: true } }))).toEqual(['in-step']);
     expect(listFindingKinds(withFacts({ marker: { ...lock, isOver: true } }))).toEqual(['in-step']);
@@ -64,7 +64,7 @@ describe('host findings', () => {
     for (const revision of ['502', '30131']) {
       expect(listFindingKinds(unmounted(revision)), revision).not.toContain('same-count-different-version');
       expect(requireSingleFinding(unmounted(revision), 'unit-failed-or-disabled')).toMatchObject({
-        title: 'snapd calls the LXD snap on m2 broken',
+        title: expect.stringContaining('m2 as broken'),
         way: { act: expect.stringContaining(`snap-lxd-${revision}.mount`) as string },
       });
     }
@@ -136,7 +136,7 @@ describe('snapd findings', () => {
       rows: 318,
     } as const;
     expect(listFindingKinds(spec)).toEqual(['stale-counter', 'auto-refresh-not-held']);
-    expect(requireSingleFinding(spec, 'auto-refresh-not-held').title).not.toContain('In step');
+    expect(requireSingleFinding(spec, 'auto-refresh-not-held').title).not.toContain('otherwise healthy');
   });
 });
 

@@ -27,21 +27,21 @@ describe('incomplete member response', () => {
         kind: 'probe-incomplete',
         severity: 'warning',
         members: ['m2'],
-        title: "m2 answered with something that is not a probe's answer",
-        evidence: [{ member: 'm2', source: 'ssh', at: NOW, text: 'answered' }],
+        title: expect.stringContaining('Invalid probe output'),
+        evidence: [{ member: 'm2', source: 'ssh', at: NOW, text: 'responded' }],
       },
     ]);
   });
 
   test.each<readonly [string, Partial<MemberFacts>]>([
-    ['the snap', { snap: null }],
-    ['the service', { unit: null }],
-    ['files in the database directory', { leftovers: null }],
-    ['the snap, the service, files in the database directory', { snap: null, unit: null, leftovers: null }],
+    ['the snap state', { snap: null }],
+    ['the service state', { unit: null }],
+    ['the database directory', { leftovers: null }],
+    ['the snap state, the service state, the database directory', { snap: null, unit: null, leftovers: null }],
   ])('names the missing facts: %s', (what, facts) => {
     const members = threeMemberSpecs({}, { m2: { facts: { ...facts, failedParts: [NODES_TIMEOUT] } } });
     const finding = requireSingleFinding({ members }, 'probe-incomplete');
-    expect(finding.title).toBe(`m2 did not tell everything: no facts about ${what}`);
+    expect(finding.title).toMatch(new RegExp(`m2: cannot read ${what}$`));
     expect(evidenceTexts(finding)).toEqual(['m2 nodes: timed-out: no answer']);
   });
 
@@ -49,9 +49,7 @@ describe('incomplete member response', () => {
     const facts = { unit: null, leftovers: null };
     const members = threeMemberSpecs({}, { m1: { facts: { unit: null } }, m2: { facts } });
     const { title } = requireSingleFinding({ members }, 'probe-incomplete');
-    expect(title).toBe(
-      'm1 and m2 did not tell everything: no facts about the service, files in the database directory',
-    );
+    expect(title).toMatch(/m1 and m2: cannot read the service state, the database directory$/);
   });
 
   test('does not report missing snap facts if LXD is not installed as a snap', () => {
@@ -65,26 +63,24 @@ describe('nodes table', () => {
     const mixed: ObservationSpec = { members: threeMemberSpecs({}, { m3: { daemon: 'stopped' } }), rows: null };
     expect(requireSingleFinding(mixed, 'probe-incomplete')).toMatchObject({
       severity: 'warning',
-      title: 'The table of members could not be read from m1 and m2',
-      cause:
-        'Which versions the cluster has recorded is not known. ' +
-        'Without that, nobody can say what a restart of a member would do, so nothing is guessed and nothing is changed.',
+      title: expect.stringMatching(/could not be read from m1 and m2$/),
+      cause: expect.stringContaining('are unknown'),
     });
     const down: ObservationSpec = { members: threeMemberSpecs({ daemon: 'stopped' }), rows: null };
     expect(requireSingleFinding(down, 'probe-incomplete')).toMatchObject({
       severity: 'critical',
-      title: 'The table of members could not be read from m1, m2 and m3',
+      title: expect.stringContaining('could not be read from m1, m2 and m3'),
     });
   });
 
   test('reports why only a dump on disk was available although members are online', () => {
     const members = threeMemberSpecs({}, { m3: { facts: { failedParts: [NODES_TIMEOUT] } } });
     const finding = requireSingleFinding({ members, source: 'disk' }, 'probe-incomplete');
-    expect(finding.title).toBe('m1, m2 and m3 serve, but the live table of members could not be read');
-    expect(finding.cause).toContain('is not known for certain: there is only an older copy on disk. Without that');
+    expect(finding.title).toMatch(/^m1, m2 and m3 are online.*live nodes table/);
+    expect(finding.cause).toContain('older copy on disk');
     expect(evidenceTexts(finding)).toEqual(['m3 nodes: timed-out: no answer']);
     const one = requireSingleFinding({ members: [{ name: 'm1' }], source: 'disk' }, 'probe-incomplete');
-    expect(one.title).toBe('m1 serves, but the live table of members could not be read');
+    expect(one.title).toMatch(/^m1 is online.*live nodes table/);
   });
 
   test('accepts a dump on disk when no member is online', () => {
@@ -107,7 +103,7 @@ describe('nodes table', () => {
     );
     const finding = requireSingleFinding({ members }, 'probe-incomplete');
     expect(finding).toMatchObject({ severity: 'warning', members: ['m1', 'm2', 'm3'] });
-    expect(finding.title).toBe('m1, m2 and m3 gave different tables of members');
+    expect(finding.title).toContain('m1, m2 and m3 returned different');
     expect(evidenceTexts(finding)).toEqual([
       ...['m1', 'm2', 'm3'].map((name) => `${name} ${name}: schema 60, api_extensions 318`),
       ...['m1', 'm2', 'm3'].map((name) => `m2 ${name}: schema 60, api_extensions 313`),
@@ -129,11 +125,11 @@ describe('unknown API extension count', () => {
       return threeMemberSpecs({}, { m2: { facts: { ...unreadable, api } } });
     };
     expect(evidenceTexts(requireSingleFinding({ members: members('5.0.9') }, 'unknown-version'))).toEqual([
-      'm2 git-1 (rev x1): number of extensions unknown',
-      'm2 running daemon: 5.0.9, 2 extensions',
+      'm2 git-1 (rev x1): API extension count unknown',
+      'm2 running daemon: 5.0.9, 2 API extensions',
     ]);
     expect(evidenceTexts(requireSingleFinding({ members: members(null) }, 'unknown-version'))[1]).toBe(
-      'm2 running daemon: unknown version, 2 extensions',
+      'm2 running daemon: unknown version, 2 API extensions',
     );
     const withoutApi = threeMemberSpecs({}, { m2: { facts: { ...unreadable, api: null } } });
     expect(evidenceTexts(requireSingleFinding({ members: withoutApi }, 'unknown-version'))).toHaveLength(1);

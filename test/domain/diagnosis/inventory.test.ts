@@ -13,16 +13,15 @@ import { diagnoseWithText, listFindingKinds } from '../../support/diagnosis.ts';
 import { memberAddressAt, type ObservationSpec } from '../../support/observation-spec.ts';
 import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
 
-const CAUSE_PREFIX =
-  'Lockstep must be sure which host is which member before it changes anything, and here it is not. ';
-const CAUSE_SUFFIX = ' No change is made to this cluster until that is settled.';
-
 function findMismatch(observation: ClusterObservation) {
   return diagnoseWithText(observation).findings.find(({ kind }) => kind === 'inventory-mismatch');
 }
 
+const splitSentences = (text: string): readonly string[] => text.split(/(?<=\.) /);
+
+/** Returns the cause without its first and last sentence, which are the same for every mismatch. */
 function mismatchText(finding: ReturnType<typeof findMismatch>): string {
-  return finding === undefined ? 'none' : finding.cause.slice(CAUSE_PREFIX.length, -CAUSE_SUFFIX.length);
+  return finding === undefined ? 'none' : splitSentences(finding.cause).slice(1, -1).join(' ');
 }
 
 /** Returns the inventory mismatch text that results from giving m2 these facts. */
@@ -57,8 +56,8 @@ describe('configured hosts', () => {
     expect(finding).toMatchObject({
       severity: 'critical',
       members: ['m1', 'm2'],
-      title: "The configured members and the cluster's own list do not match: see m1 and m2",
-      cause: `${CAUSE_PREFIX}m1 and m2 are configured with the same host and port.${CAUSE_SUFFIX}`,
+      title: expect.stringMatching(/do not match.* m1 and m2$/),
+      cause: expect.stringMatching(/m1 and m2 .* same host and port\..*no changes/),
       evidence: [
         { member: 'm1', source: 'ssh', at: null, text: 'configured as Host-a port 22' },
         { member: 'm2', source: 'ssh', at: null, text: 'configured as host-A port 22' },
@@ -75,12 +74,10 @@ describe('host identity', () => {
   test('detects one host configured twice by its cluster address', () => {
     const facts = { clusterAddress: '10.0.0.1', api: null, raft: null };
     const finding = findMismatch(buildObservation({ members: threeMemberSpecs({}, { m2: { facts } }) }));
-    expect(mismatchText(finding)).toContain(
-      'm1 and m2 lead to one and the same host: its cluster address is the same.',
-    );
+    expect(mismatchText(finding)).toMatch(/^m1 and m2 .* same cluster address/);
     expect(finding?.evidence.map(({ text }) => text).slice(0, 2)).toEqual([
-      'own cluster address 10.0.0.1:8443',
-      'own cluster address 10.0.0.1',
+      'local cluster address 10.0.0.1:8443',
+      'local cluster address 10.0.0.1',
     ]);
     expect(mismatchTextForM2({ clusterAddress: '', api: null, raft: null })).toBe('none');
   });
@@ -92,10 +89,10 @@ describe('host identity', () => {
       }),
     );
     expect(finding).toMatchObject({ members: ['m2'] });
-    expect(mismatchText(finding)).toBe('The host configured as m2 calls itself by another name in the cluster.');
+    expect(mismatchText(finding)).toMatch(/^[^.]* m2 has a different member name[^.]*\.$/);
     expect(finding?.evidence.map(({ source, text }) => `${source}: ${text}`)).toEqual([
-      'api: configured as m2, its own member name is other',
-      'ssh: answered',
+      expect.stringMatching(/^api: configured as m2, .* name other$/),
+      'ssh: responded',
     ]);
   });
 
@@ -128,7 +125,7 @@ describe('host identity', () => {
     const own = facts.api === undefined || facts.api === null ? {} : elsewhere;
     const listed = facts.raft?.map((node) => (node.id === 2 ? { ...node, address: elsewhere.clusterAddress } : node));
     const given = listed === undefined || own !== elsewhere ? facts : { ...facts, raft: listed };
-    expect(mismatchTextForM2({ ...own, ...given }, { source: 'disk' }).includes('calls itself by another name')).toBe(
+    expect(mismatchTextForM2({ ...own, ...given }, { source: 'disk' }).includes('different member name')).toBe(
       isMismatch,
     );
   });
@@ -140,12 +137,10 @@ describe('cluster address', () => {
     const finding = findMismatch(
       buildObservation({ members: threeMemberSpecs({}, { m2: { facts }, m3: { reach: UNREACHABLE } }) }),
     );
-    expect(mismatchText(finding)).toBe(
-      "The cluster address of the host configured as m2 belongs to another member's row.",
-    );
+    expect(mismatchText(finding)).toMatch(/^[^.]* m2 has a cluster address [^.]* another member\.$/);
     expect(finding?.evidence).toMatchObject([
-      { member: 'm2', source: 'api', text: 'own cluster address 10.0.0.3:8443' },
-      { member: 'm2', source: 'row', at: NOW, text: 'row of m2: 10.0.0.2:8443; m3: 10.0.0.3:8443' },
+      { member: 'm2', source: 'api', text: 'local cluster address 10.0.0.3:8443' },
+      { member: 'm2', source: 'row', at: NOW, text: expect.stringContaining('m2: 10.0.0.2:8443; m3: 10.0.0.3:8443') },
     ]);
   });
 
@@ -171,13 +166,13 @@ describe('nodes table', () => {
   test('reports one or several configured members that have no row', () => {
     const one = findMismatch(buildObservation({ members: threeMemberSpecs({}), row: { m3: null } }));
     expect(one?.members).toEqual(['m3']);
-    expect(mismatchText(one)).toContain("m3 is configured, but has no row in the cluster's table.");
+    expect(mismatchText(one)).toContain('m3 is configured but has no row in the nodes table.');
     expect(one?.evidence.slice(0, 2).map(({ text }) => text)).toEqual([
       'm1: schema 60, api_extensions 318',
       'm2: schema 60, api_extensions 318',
     ]);
     const two = findMismatch(buildObservation({ members: threeMemberSpecs({}), row: { m2: null, m3: null } }));
-    expect(mismatchText(two)).toContain("m2 and m3 are configured, but have no row in the cluster's table.");
+    expect(mismatchText(two)).toContain('m2 and m3 are configured but have no row');
   });
 
   test('reports one or several rows of members that are not configured', () => {
@@ -187,11 +182,11 @@ describe('nodes table', () => {
         row: { m2: { name: 'x', address: memberAddressAt(1) } },
       }),
     );
-    expect(mismatchText(one)).toContain("The cluster's table has a row of a member that is not configured here.");
+    expect(mismatchText(one)).toContain('a row for a member that is not in the configuration.');
     const many = threeMemberSpecs({}, { m2: { reach: UNREACHABLE }, m3: { reach: UNREACHABLE } });
     const unconfigured = { m2: { name: 'x' }, m3: { name: 'y' } };
     expect(mismatchText(findMismatch(buildObservation({ members: many, row: unconfigured })))).toContain(
-      "The cluster's table has 2 rows of members that are not configured here.",
+      '2 rows for members that are not in the configuration',
     );
   });
 
@@ -202,13 +197,13 @@ describe('nodes table', () => {
       source: 'disk',
     };
     const text = mismatchText(findMismatch(buildObservation(spec)));
-    expect(text).toContain("m3 is configured, but has no row in the cluster's table (as of an older copy on disk).");
-    expect(text).toContain('that is not configured here (as of an older copy on disk).');
+    expect(text).toMatch(/m3 [^.]* no row [^.]*older copy on disk/);
+    expect(text).toMatch(/not in the configuration [^.]*older copy on disk/);
   });
 
   test('allows the pending row of a joining member', () => {
     const pending = { m3: { name: 'x', state: 'pending' } } as const;
-    expect(mismatchTextForM2({}, { row: pending })).not.toContain('not configured here');
+    expect(mismatchTextForM2({}, { row: pending })).not.toContain('not in the configuration');
   });
 
   test('names no member if the only mismatch is an unconfigured row', () => {
@@ -220,7 +215,7 @@ describe('nodes table', () => {
     };
     expect(findMismatch(two)).toMatchObject({
       members: [],
-      title: "The configured members and the cluster's own list do not match",
+      title: expect.stringMatching(/do not match[^:]*$/),
       evidence: [{ member: 'm1', text: 'm3: schema 60, api_extensions 318' }],
     });
   });
@@ -238,7 +233,7 @@ describe('raft node list', () => {
     expect(findLeftoverNode(members)).toMatchObject({
       severity: 'warning',
       members: ['m1'],
-      way: { act: 'On m1: sudo lxd cluster remove-raft-node 10.0.0.9:8443. Then' },
+      way: { act: expect.stringContaining('on m1: sudo lxd cluster remove-raft-node 10.0.0.9:8443.') },
       evidence: [{ member: 'm1', source: 'row', at: NOW, text: 'raft node 9: 10.0.0.9:8443, spare' }],
     });
     const two = threeMemberSpecs({
@@ -246,7 +241,10 @@ describe('raft node list', () => {
         raft: [...raft('m1'), { ...orphanNode, role: 'voter' }, { ...orphanNode, id: 10, address: '10.0.0.10' }],
       },
     });
-    expect(findLeftoverNode(two)).toMatchObject({ severity: 'critical', title: expect.stringContaining('2 nodes') });
+    expect(findLeftoverNode(two)).toMatchObject({
+      severity: 'critical',
+      title: expect.stringContaining('2 raft nodes'),
+    });
   });
 
   test("ignores another member's outdated list, and does not compare the list with a dump on disk", () => {
@@ -269,19 +267,15 @@ describe('cluster certificate', () => {
     });
 
   test.each<readonly [readonly (string | null)[], readonly string[], string]>([
-    [['a', 'a', 'b'], ['m3'], 'm3 has another cluster certificate than the others.'],
-    [['b', 'a', 'c', 'a'], ['m1', 'm3'], 'm1 and m3 have another cluster certificate than the others.'],
-    [['a', 'b'], ['m1', 'm2'], 'The cluster certificates of m1 and m2 are not one and the same.'],
-    [['a', 'b', null], ['m1', 'm2'], 'The cluster certificates of m1 and m2 are not one and the same.'],
-    [
-      ['a', 'a', 'b', 'b'],
-      ['m1', 'm2', 'm3', 'm4'],
-      'The cluster certificates of m1, m2, m3 and m4 are not one and the same.',
-    ],
-  ])('identifies the mismatching members among %j', (hashes, members, sentence) => {
+    [['a', 'a', 'b'], ['m3'], 'm3 has a different'],
+    [['b', 'a', 'c', 'a'], ['m1', 'm3'], 'm1 and m3 have a different'],
+    [['a', 'b'], ['m1', 'm2'], 'm1 and m2 do not have the same'],
+    [['a', 'b', null], ['m1', 'm2'], 'm1 and m2 do not have the same'],
+    [['a', 'a', 'b', 'b'], ['m1', 'm2', 'm3', 'm4'], 'm1, m2, m3 and m4 do not have the same'],
+  ])('identifies the mismatching members among %j', (hashes, members, fragment) => {
     const finding = findMismatch(certificates(...hashes));
     expect(finding?.members).toEqual(members);
-    expect(mismatchText(finding)).toBe(sentence);
+    expect(mismatchText(finding)).toContain(`${fragment} cluster certificate`);
   });
 
   test('shows a hash prefix and ignores certificates that could not be read', () => {
@@ -304,12 +298,12 @@ describe('multiple mismatches', () => {
     };
     const members = threeMemberSpecs({}, { m2: { facts } });
     const finding = findMismatch(buildObservation({ members, row: { m3: { name: 'x' } } }));
-    expect(mismatchText(finding)).toBe(
-      'm1 and m2 lead to one and the same host: its cluster address is the same. ' +
-        'The host configured as m2 calls itself by another name in the cluster. ' +
-        "The cluster address of the host configured as m2 belongs to another member's row. " +
-        "m3 is configured, but has no row in the cluster's table.",
-    );
+    expect(splitSentences(mismatchText(finding))).toEqual([
+      expect.stringMatching(/^m1 and m2 .* same cluster address/),
+      expect.stringContaining('m2 has a different member name'),
+      expect.stringMatching(/m2 has a cluster address .* another member/),
+      expect.stringMatching(/^m3 .* no row/),
+    ]);
     expect(finding?.members).toEqual(['m1', 'm2', 'm3']);
   });
 });

@@ -16,25 +16,17 @@ describe('latent-skew', () => {
     expect(finding).toMatchObject({
       severity: 'critical',
       members: ['m1', 'm2', 'm3'],
-      title:
-        'All looks well, but the database does not record what m1, m2 and m3 run: 318 API extensions, recorded 313',
+      title: expect.stringMatching(/^Latent .* m1, m2 and m3: 318 API extensions running, 313 recorded$/),
     });
-    expect(finding.cause).toBe(
-      'The numbers of API extensions in the database were changed by hand or by a repair of one member: m1 runs 318, its row says 313; m2 runs 318, its row says 313; m3 runs 318, its row says 313. ' +
-        'On its next restart such a member writes its true number back, finds the others lower and waits; its API then hangs while the cluster still shows it as online. ' +
-        'LXD then also refreshes the lower members by itself, which undoes a downgrade. ' +
-        'Restart nothing before the rows and the binaries agree.',
-    );
+    for (const member of ['m1', 'm2', 'm3'])
+      expect(finding.cause).toContain(`${member} has 318 but its row records 313`);
+    expect(finding.cause).toMatch(/next restart.* wait\..*undoes a downgrade.*Do not restart/);
   });
 
   test('explains that restarted members will exit if a recorded count is too high', () => {
     const finding = requireSingleFinding({ members: threeMemberSpecs({}), rows: { m2: 336 } }, 'latent-skew');
-    expect(finding.title).toBe(
-      'All looks well, but the database does not record what m2 runs: 318 API extensions, recorded 336',
-    );
-    expect(finding.cause).toContain(
-      "any other member that restarts thinks it is outdated and exits. The member's own restart would correct its row.",
-    );
+    expect(finding.title).toMatch(/^Latent .* on m2: 318 API extensions running, 336 recorded$/);
+    expect(finding.cause).toMatch(/any other member that restarts .* exits\..*correct its own row/);
     expect(finding.evidence.map(({ member, source }) => `${member} ${source}`)).toEqual([
       'm2 api',
       'm2 row',
@@ -43,17 +35,17 @@ describe('latent-skew', () => {
     expect(finding.extensionsMissing).toEqual([]);
   });
 
-  test('does not say that the cluster looks healthy if a member already fails to start', () => {
+  test('does not call the skew latent if a member already fails to start', () => {
     const members = threeMemberSpecs({}, { m3: { daemon: 'crash-looping' } });
     const finding = requireSingleFinding({ members, rows: { m2: 336 } }, 'latent-skew');
-    expect(finding.title).toMatch(/^The database does not record what m2 runs/);
-    expect(finding.cause).toContain('m3 compares itself with these rows and does not come up.');
+    expect(finding.title).toMatch(/^Version skew on m2:/);
+    expect(finding.cause).toContain('keep m3 from coming online');
   });
 
   test('omits the count if the rows differ, and explains the too-low case first', () => {
     const finding = requireSingleFinding({ members: threeMemberSpecs({}), rows: { m1: 313, m2: 336 } }, 'latent-skew');
-    expect(finding.title).toContain('what m1 and m2 run: the numbers of API extensions differ');
-    expect(finding.cause).toContain('writes its true number back');
+    expect(finding.title).toMatch(/m1 and m2: \D* counts differ$/);
+    expect(finding.cause).toContain('record its real count');
   });
 
   test('lists the extensions missing from an older member', () => {
@@ -84,7 +76,7 @@ describe('latent-skew', () => {
     expect(
       requireSingleFinding({ members: threeMemberSpecs({}, { m2: { facts: { extensionBump: 7 } } }) }, 'latent-skew')
         .cause,
-    ).toContain('m2 runs 325, its row says 318');
+    ).toContain('m2 has 325 but its row records 318');
   });
 });
 
@@ -100,23 +92,17 @@ describe('daemon that differs from the installed binary', () => {
       { members: threeMemberSpecs({}, { m2: { runs: '5.0.1' } }), rows: { m2: 313 } },
       'running-differs-from-installed',
     );
-    expect(one).toMatchObject({ severity: 'warning', title: 'm2 still runs another LXD than the installed one' });
-    expect(one.cause).toBe(
-      "The snap was replaced, but the running daemon was not restarted, or it is not the snap's own. " +
-        'The next restart of m2 brings up the installed LXD, which counts another number of API extensions. ' +
-        'What is in step now may not be in step after that restart.',
-    );
+    expect(one).toMatchObject({ severity: 'warning', title: expect.stringContaining('on m2 differs') });
+    expect(one.cause).toMatch(/next restart of m2 .*different API extension count.*version skew/);
     expect(one.evidence.map(({ source }) => source)).toEqual(['api', 'binary']);
     const partly = threeMemberSpecs({ build: '5.0.5' }, { m2: { runs: '5.0.4' }, m3: { runs: '5.0.2' } });
     expect(
       requireSingleFinding({ members: partly, rows: { m3: 318 } }, 'running-differs-from-installed').cause,
-    ).toContain('which counts another number of API extensions.');
+    ).toContain('different API extension count');
     const two = threeMemberSpecs({ build: '5.0.5' }, { m2: { runs: '5.0.4' }, m3: { runs: '5.0.4' } });
     const same = requireSingleFinding({ members: two }, 'running-differs-from-installed');
-    expect(same.title).toBe('m2 and m3 still run another LXD than the installed one');
-    expect(same.cause).toContain(
-      'The next restart of m2 and m3 brings up the installed LXD. Nothing is wrong at this moment.',
-    );
+    expect(same.title).toContain('on m2 and m3 differs');
+    expect(same.cause).toMatch(/next restart of m2 and m3 .*installed version\..*no impact/);
   });
 
   test.each<readonly [string, Partial<MemberFacts>, boolean]>([
@@ -135,7 +121,7 @@ describe('daemon that differs from the installed binary', () => {
     const members = threeMemberSpecs({}, { m2: { daemon: 'stopped', facts } });
     expect(requireSingleFinding({ members }, 'running-differs-from-installed')).toMatchObject({
       severity: 'critical',
-      title: 'm2 has an LXD process although the service is not active',
+      title: expect.stringContaining('Orphaned LXD process on m2:'),
       evidence: [{ member: 'm2', text: 'unit inactive, process 1 /snap/lxd/501/bin/lxd' }],
     });
   });
@@ -150,8 +136,8 @@ describe('LXD process outside the systemd unit', () => {
       { m1: { daemon: 'serving', facts: {} } },
     );
     expect(requireSingleFinding({ members, source: 'live' }, 'running-differs-from-installed')).toMatchObject({
-      title: 'm2 and m3 have an LXD process although the service is not active',
-      next: 'Look at the process on m2 and m3, then: status prod',
+      title: expect.stringContaining('Orphaned LXD process on m2 and m3:'),
+      next: expect.stringMatching(/process on m2 and m3.*: status prod$/),
     });
     const failed = threeMemberSpecs({}, { m2: { daemon: 'failed', facts: { process, log: [] } } });
     expect(requireSingleFinding({ members: failed }, 'running-differs-from-installed').evidence[0]?.text).toBe(

@@ -62,7 +62,7 @@ describe('connectivity', () => {
 
   test('reports that LXD is running on an unreachable member that still sends heartbeats', () => {
     const spec = { members: threeMemberSpecs({}, { m3: { reach: UNREACHABLE } }) };
-    expect(requireSingleFinding(spec, 'member-unreachable').cause).toContain('LXD runs there');
+    expect(requireSingleFinding(spec, 'member-unreachable').cause).toContain('LXD is running there');
   });
 
   test('keeps the nodes table row of an unreachable member', () => {
@@ -134,13 +134,13 @@ describe('daemons', () => {
 
   test('reports a crash loop without a log line as unexplained', () => {
     const members = threeMemberSpecs({}, { m2: { daemon: 'crash-looping', facts: { log: [] } } });
-    expect(requireSingleFinding({ members }, 'crash-loop-other-cause').title).toContain('the log does not say why');
+    expect(requireSingleFinding({ members }, 'crash-loop-other-cause').title).toContain('cause unknown');
   });
 
   test('does not treat a generic start failure line as a cause', () => {
     const log = [logLine('snap_failed', 'fatal', '=> LXD failed to start')];
     const members = threeMemberSpecs({}, { m2: { daemon: 'crash-looping', facts: { log } } });
-    expect(requireSingleFinding({ members }, 'crash-loop-other-cause').title).toContain('the log does not say why');
+    expect(requireSingleFinding({ members }, 'crash-loop-other-cause').title).toContain('cause unknown');
   });
 
   test('does not report crash-loop-other-cause for version skew', () => {

@@ -44,11 +44,11 @@ describe('standalone server', () => {
       row: { m2: absent.m2 },
     }).findings.filter(({ kind }) => kind === 'not-clustered');
     expect(one).toMatchObject({
-      title: 'LXD on m2 is not part of a cluster',
-      cause: expect.stringMatching(/^m2 runs LXD on its own\. /),
+      title: expect.stringContaining('m2 is not part of a cluster'),
+      cause: expect.stringMatching(/^m2 runs LXD in standalone/),
     });
     expect(requireSingleFinding({ members: threeMemberSpecs({ facts }), row: absent }, 'not-clustered').cause).toMatch(
-      /^m1, m2 and m3 run LXD on their own\. /,
+      /^m1, m2 and m3 run LXD in standalone/,
     );
   });
 });
@@ -56,10 +56,10 @@ describe('standalone server', () => {
 test('reports missing LXD for one or several members', () => {
   const absent = { facts: { ...NO_LXD, install: 'absent' } } as const;
   expect(requireSingleFinding({ members: threeMemberSpecs({}, { m2: absent }) }, 'lxd-missing').cause).toMatch(
-    /^m2 answers, but there is no LXD snap/,
+    /^m2 is reachable, but no LXD/,
   );
   expect(requireSingleFinding({ members: threeMemberSpecs(absent) }, 'lxd-missing').cause).toMatch(
-    /^m1, m2 and m3 answer, but/,
+    /^m1, m2 and m3 are reachable/,
   );
 });
 
@@ -68,16 +68,15 @@ describe('evacuated member', () => {
 
   test('is reported for one or several members', () => {
     const one = requireSingleFinding({ members: threeMemberSpecs({}), row: { m2: evacuated } }, 'member-evacuated');
-    expect(one.title).toBe('In step. m2 is evacuated');
-    expect(one.cause).toContain('It still compares with all others at its own start.');
+    expect(one.title).toBe('m2 is evacuated (the cluster is otherwise healthy)');
+    expect(one.cause).toMatch(/^m2 was evacuated.*it is restored.*still compares its version/);
     expect(one.evidence.map(({ text }) => text)).toEqual(['m2: schema 60, api_extensions 318, evacuated']);
     const two = requireSingleFinding(
       { members: threeMemberSpecs({}), row: { m2: evacuated, m3: evacuated } },
       'member-evacuated',
     );
-    expect(two.title).toBe('In step. m2 and m3 are evacuated');
-    expect(two.cause).toContain('off m2 and m3 for maintenance.');
-    expect(two.cause).toContain('They still compare with all others at their own start.');
+    expect(two.title).toBe('m2 and m3 are evacuated (the cluster is otherwise healthy)');
+    expect(two.cause).toMatch(/^m2 and m3 were evacuated.*they are restored/);
   });
 
   test('is reported as not online, for one or several members', () => {
@@ -89,11 +88,11 @@ describe('evacuated member', () => {
     expect(one).toMatchObject({
       severity: 'warning',
       members: ['m2', 'm3'],
-      title: 'm3 is evacuated, and does not serve',
+      title: 'm3 is evacuated and not online',
     });
     const two = threeMemberSpecs({ daemon: 'stopped' }, { m1: { daemon: 'serving' } });
     expect(requireSingleFinding({ members: two, row, source: 'live' }, 'member-evacuated').title).toBe(
-      'm2 and m3 are evacuated, and do not serve',
+      'm2 and m3 are evacuated and not online',
     );
   });
 });
@@ -106,6 +105,6 @@ describe('pending member', () => {
     expect(title({ m2: pending })).toBe('m2 is still joining the cluster');
     expect(title({ m2: pending, m3: pending })).toBe('m2 and m3 are still joining the cluster');
     const unconfigured = { ...pending, name: 'new' };
-    expect(title({ m3: unconfigured })).toBe('A member that is not configured here is still joining the cluster');
+    expect(title({ m3: unconfigured })).toContain('not in the configuration is still joining');
   });
 });

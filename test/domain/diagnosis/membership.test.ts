@@ -11,7 +11,7 @@ describe('inventory', () => {
     );
     const spec = { members: threeMemberSpecs({}), row: { m3: { name: 'other' } } };
     const finding = requireSingleFinding(spec, 'inventory-mismatch');
-    expect(finding.cause).toContain('is not configured here');
+    expect(finding.cause).toContain('is not in the configuration');
     expect(finding.title + finding.cause).not.toContain('other ');
     expect(finding.evidence.some((one) => one.text.startsWith('other: '))).toBe(true);
   });
@@ -35,8 +35,8 @@ describe('inventory', () => {
       clusterAddress: '10.0.0.1:8443',
     };
     const spec = { members: threeMemberSpecs({}, { m2: { facts: { clusterAddress: '10.0.0.1:8443', api } } }) };
-    expect(requireSingleFinding(spec, 'inventory-mismatch').cause).toContain('one and the same host');
-    expect(requireSingleFinding(spec, 'inventory-mismatch').cause).toContain('calls itself by another name');
+    expect(requireSingleFinding(spec, 'inventory-mismatch').cause).toContain('same cluster address');
+    expect(requireSingleFinding(spec, 'inventory-mismatch').cause).toContain('different member name');
   });
 
   test('reports a raft node without a row', () => {
@@ -108,6 +108,6 @@ describe('membership', () => {
       'warning member-pending m3',
     ]);
     const spec = { members: threeMemberSpecs({}), row: { m3: { state: 'pending', name: 'new' } } } as const;
-    expect(requireSingleFinding(spec, 'member-pending').title).toContain('A member that is not configured here');
+    expect(requireSingleFinding(spec, 'member-pending').title).toContain('A member that is not in the configuration');
   });
 });

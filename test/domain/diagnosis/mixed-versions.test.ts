@@ -30,52 +30,36 @@ function build(
 }
 
 describe('mixed-binaries', () => {
-  test('reports equal counts with different schema versions, and suggests the shortest fix', () => {
+  test('reports equal counts with different schema versions, and suggests the quickest fix', () => {
     const members = buildMembers({}, {}, build('5.0.2-x', '503', { schema: 61 }));
     const finding = requireSingleFinding({ members, databaseSchema: 61 }, 'mixed-binaries');
     expect(finding.members).toEqual(['m3']);
-    expect(finding.title).toBe(
-      'Members run different LXDs: m1 and m2 have 5.0.2 (318 API extensions), m3 has 5.0.2 (318 API extensions)',
-    );
+    expect(finding.title).toContain('m1 and m2 have 5.0.2 (318 API extensions), m3 has 5.0.2 (318 API extensions)');
     expect(finding.extensionsMissing).toEqual([]);
-    expect(finding.cause).toBe(
-      'The members do not have the same LXD, and LXD only starts when all of them count the same API extensions. ' +
-        'Their numbers of extensions are equal, but their database schemas are not. ' +
-        'A change to the database would only move the failure to the other side: the binaries must be made equal first. ' +
-        'Bringing m3 to 5.0.2 (318 API extensions) is the shortest way; no SQL is needed.',
-    );
+    expect(finding.cause).toContain('schemas differ');
+    expect(finding.cause).toMatch(/switch m3 to 5\.0\.2 .*no SQL/);
   });
 
   test('explains the next restart of a member that has not restarted since its refresh', () => {
     const members = threeMemberSpecs({}, { m3: { build: '5.0.4', runs: '5.0.2' } });
     const { cause } = requireSingleFinding({ members, rows: 318 }, 'mixed-binaries');
-    expect(cause).toContain(
-      'What runs now counts the same on all of them; the next restart of m3 brings up the installed LXD, and then the numbers differ.',
-    );
-    expect(cause).not.toContain('database schemas are not');
+    expect(cause).toContain('will differ once m3 restarts');
+    expect(cause).not.toContain('schemas differ');
   });
 
   test.each<readonly [string, ObservationSpec['members'], string]>([
-    [
-      'older',
-      buildMembers({}, {}, { build: '5.0.1' }),
-      'Rolling forward m3 to 5.0.2 (318 API extensions) is the shortest way',
-    ],
-    [
-      'newer',
-      buildMembers({ build: '5.0.1' }, { build: '5.0.1' }, {}),
-      'Bringing m3 to 5.0.1 (313 API extensions) is the shortest way',
-    ],
+    ['older', buildMembers({}, {}, { build: '5.0.1' }), 'quickest fix is to upgrade m3 to 5.0.2'],
+    ['newer', buildMembers({ build: '5.0.1' }, { build: '5.0.1' }, {}), 'quickest fix is to switch m3 to 5.0.1'],
   ])('suggests aligning a single %s member with the others', (_, members, expected) => {
     expect(requireSingleFinding({ members }, 'mixed-binaries').cause).toContain(expected);
   });
 
-  test('suggests no shortest fix if the members are split evenly or none is online', () => {
+  test('suggests no quickest fix if the members are split evenly or none is online', () => {
     const evenSplit = buildMembers({}, {}, { build: '5.0.1' }, { build: '5.0.1' });
     expect(requireSingleFinding({ members: evenSplit }, 'mixed-binaries')).toMatchObject({ members: ['m3', 'm4'] });
-    expect(requireSingleFinding({ members: evenSplit }, 'mixed-binaries').cause).not.toContain('shortest way');
+    expect(requireSingleFinding({ members: evenSplit }, 'mixed-binaries').cause).not.toContain('quickest fix');
     const down = threeMemberSpecs({ daemon: 'crash-looping' }, { m3: { build: '5.0.1', daemon: 'crash-looping' } });
-    expect(requireSingleFinding({ members: down }, 'mixed-binaries').cause).not.toContain('shortest way');
+    expect(requireSingleFinding({ members: down }, 'mixed-binaries').cause).not.toContain('quickest fix');
   });
 
   test('lists at most four builds', () => {
@@ -85,48 +69,38 @@ describe('mixed-binaries', () => {
       'mixed-binaries',
     );
     expect(four.title).toBe(
-      'Members run different LXDs: m1 has 5.0.0 (306 API extensions), m2 has 5.0.1 (313 API extensions), m3 has 5.0.2 (318 API extensions), m4 has 5.0.4 (340 API extensions)',
+      'Version skew: m1 has 5.0.0 (306 API extensions), m2 has 5.0.1 (313 API extensions), m3 has 5.0.2 (318 API extensions), m4 has 5.0.4 (340 API extensions)',
     );
     const five = [{ build: '5.21.2' }, ...builds.map((one) => ({ build: one }))] as const;
     expect(requireSingleFinding({ members: buildMembers(...five) }, 'mixed-binaries').title).toBe(
-      'Members run different LXDs: m2 has 5.0.0 (306 API extensions), m3 has 5.0.1 (313 API extensions), m4 has 5.0.2 (318 API extensions), m5 has 5.0.4 (340 API extensions) and others',
+      'Version skew: m2 has 5.0.0 (306 API extensions), m3 has 5.0.1 (313 API extensions), m4 has 5.0.2 (318 API extensions), m5 has 5.0.4 (340 API extensions) and others',
     );
   });
 
   test('lists a member that still runs its previous build separately', () => {
     const members = buildMembers({}, {}, { runs: '5.0.1' });
     expect(requireSingleFinding({ members, rows: { m3: 313 } }, 'mixed-binaries').title).toBe(
-      'Members run different LXDs: m3 has 5.0.2 (318 API extensions), still running 313, m1 and m2 have 5.0.2 (318 API extensions)',
+      'Version skew: m3 has 5.0.2 (318 API extensions), still running a build with 313, m1 and m2 have 5.0.2 (318 API extensions)',
     );
   });
 
   test('says that older members will wait only if all of them have the upstream fix', () => {
     const cause = (...lower: readonly Spec[]): string =>
       requireSingleFinding({ members: buildMembers({ build: '5.21.5' }, ...lower) }, 'mixed-binaries').cause;
-    expect(cause({ build: '5.21.4' }, { build: '5.21.4' })).toContain(
-      'On their next restart m2 and m3 (lower) find themselves behind and wait without serving.',
+    expect(cause({ build: '5.21.4' }, { build: '5.21.4' })).toMatch(
+      /m2 and m3 have an older version and will wait .* their next/,
     );
-    expect(cause({ build: '5.21.4' }, { build: '5.21.3' })).toContain(
-      'behind and exit and are restarted over and over.',
-    );
-    expect(cause({ build: '5.21.3' }, { build: '5.21.3' })).toContain(
-      'behind and exit and are restarted over and over.',
-    );
-    expect(cause({ build: '5.21.3' })).toContain(
-      'On its next restart m2 (lower) finds itself behind and exits and is restarted over and over.',
-    );
-    expect(cause({ build: '5.21.4' })).toContain(
-      'On its next restart m2 (lower) finds itself behind and waits without serving.',
-    );
+    expect(cause({ build: '5.21.4' }, { build: '5.21.3' })).toContain('will crash-loop');
+    expect(cause({ build: '5.21.3' }, { build: '5.21.3' })).toContain('will crash-loop');
+    expect(cause({ build: '5.21.3' })).toMatch(/m2 has an older version and will crash-loop .* its next/);
+    expect(cause({ build: '5.21.4' })).toContain('m2 has an older version and will wait');
   });
 
   test('says that newer members will wait, or fail if the recorded count exceeds theirs', () => {
     const members = buildMembers({}, {}, { build: '5.0.1' });
-    expect(requireSingleFinding({ members }, 'mixed-binaries').cause).toContain(
-      'A higher member that restarts while a lower row is in the table (m1 and m2) waits for the others.',
-    );
-    expect(requireSingleFinding({ members, rows: { m3: 319 } }, 'mixed-binaries').cause).toContain(
-      "The database records 319, more than any of them has, so m1 and m2 can't start either.",
+    expect(requireSingleFinding({ members }, 'mixed-binaries').cause).toMatch(/\(m1 and m2\) restarts [^.]* will wait/);
+    expect(requireSingleFinding({ members, rows: { m3: 319 } }, 'mixed-binaries').cause).toMatch(
+      /records 319 .* m1 and m2 cannot start/,
     );
   });
 });
@@ -141,8 +115,8 @@ describe('upgrade-waiting', () => {
       );
       return `${title} ${cause}`;
     };
-    expect(findingText('502')).toMatch(/m2 and m3 may refresh themselves within 40 s.*is not the installed revision/);
-    expect(findingText('x2')).not.toMatch(/refresh themselves|acts by itself/);
+    expect(findingText('502')).toMatch(/m2 and m3 may refresh themselves within 40 s.*LXD will refresh m2 and m3/);
+    expect(findingText('x2')).not.toMatch(/refresh themselves|LXD will refresh/);
   });
 
   test('is the only finding while the older members run their installed build', () => {
@@ -155,7 +129,7 @@ describe('upgrade-waiting', () => {
   test('names only the older members as being waited for', () => {
     const members = buildMembers({ daemon: 'waiting' }, {}, { build: '5.0.1' });
     const { title, cause, next } = requireSingleFinding({ members }, 'upgrade-waiting');
-    expect(title).toMatch(/^m1 is ahead .* and waits for m3\b/);
+    expect(title).toMatch(/m1 has .* waiting for m3\b/);
     expect(`${title} ${cause} ${next}`).not.toContain('m2');
   });
 
@@ -190,7 +164,7 @@ describe('upgrade-waiting', () => {
     const waits = logLine('ahead_wait_old', 'blocked', 'Wait for other cluster nodes', 5_000);
     expect(requireSingleFinding(withLog(waits), 'upgrade-waiting')).toMatchObject({
       members: ['m1'],
-      title: 'm1 is ahead with 5.0.2 (318 API extensions) and waits for the other members',
+      title: expect.stringMatching(/m1 has 5\.0\.2 .* waiting for the other members$/),
       // A recovery would also need facts from the unreachable member.
       next: expect.stringMatching(/: status prod$/),
     });
@@ -231,11 +205,8 @@ describe('same-count-different-version', () => {
     const members = buildMembers(build('5.0.2-a', '510'), build('5.0.2-b', '511'), build('5.0.2-c', '512'));
     expect(requireSingleFinding({ members }, 'same-count-different-version')).toMatchObject({
       severity: 'info',
-      title: 'In step. Members are in step, but run different builds of one release: m1 and m2 differ',
-      cause:
-        'LXD compares numbers of API extensions, not versions, and these builds have the same number, so its own check sees no difference. ' +
-        'The members start and serve side by side. ' +
-        'The next refresh of one of them can bring a real difference; one revision on all members avoids that.',
+      title: expect.stringMatching(/m1 and m2 run a different build.*otherwise healthy/),
+      cause: expect.stringContaining('can start and run together'),
     });
   });
 

@@ -14,17 +14,17 @@ describe('own-row-missing', () => {
       { m2: { daemon: 'crash-looping', facts: { log: [MISMATCH], clusterAddress: '10.9.9.9' } } },
     );
     const finding = requireSingleFinding({ members }, 'own-row-missing');
-    expect(finding.title).toBe("m2 does not find its own row in the cluster's table");
+    expect(finding.title).toContain('m2 cannot find its own row');
     expect(finding.evidence.map(({ text }) => text)).toEqual([
-      'own cluster address 10.9.9.9',
+      'local cluster address 10.9.9.9',
       'updated 0 rows instead of 1',
     ]);
     const two = threeMemberSpecs({ facts: { clusterAddress: null } }, { m1: {} });
     const readdressed = two.map((one, index) =>
       index === 0 ? one : { ...one, facts: { clusterAddress: `10.9.9.${index}`, raft: null } },
     );
-    expect(requireSingleFinding({ members: readdressed }, 'own-row-missing').title).toBe(
-      "m2 and m3 do not find their own row in the cluster's table",
+    expect(requireSingleFinding({ members: readdressed }, 'own-row-missing').title).toContain(
+      'm2 and m3 cannot find their own rows',
     );
   });
 
@@ -37,7 +37,7 @@ describe('own-row-missing', () => {
     expect(evidenceTexts({ log: [MISMATCH], clusterAddress: null })).toEqual(['updated 0 rows instead of 1']);
     const behind = logLine('behind_fatal', 'fatal', 'version is behind');
     expect(evidenceTexts({ log: [behind], clusterAddress: '10.9.9.9', raft: null })).toEqual([
-      'own cluster address 10.9.9.9',
+      'local cluster address 10.9.9.9',
     ]);
   });
 

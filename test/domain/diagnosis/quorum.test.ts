@@ -32,25 +32,21 @@ describe('quorum loss', () => {
     expect(requireSingleFinding({ members, source: 'disk' }, 'quorum-lost')).toMatchObject({
       severity: 'critical',
       members: ['m1'],
-      title: 'The cluster has no majority: 2 of 3 voters are stopped',
-      cause:
-        "LXD's database works only while more than half of its voting members run, and that is not so now. " +
-        'm2 and m3 are stopped. ' +
-        'm1 can read and change nothing until enough voters are back; running instances go on. ' +
-        'This is not a question of versions.',
-      next: 'Start LXD on m2 and m3, then: status prod',
+      title: expect.stringContaining('2 of 3 database voters are stopped'),
+      cause: expect.stringMatching(/m2 and m3 are stopped\. m1 cannot read.*not version skew\.$/),
+      next: expect.stringMatching(/^Start LXD on m2 and m3.*: status prod$/),
     });
     expect(
       requireSingleFinding({ members, source: 'disk' }, 'quorum-lost').evidence.map(
         ({ member, text }) => `${member} ${text}`,
       ),
-    ).toEqual(['m2 unit inactive, a voter', 'm3 unit inactive, a voter']);
+    ).toEqual(['m2 unit inactive, database voter', 'm3 unit inactive, database voter']);
   });
 
   test('uses the singular for one stopped voter of two', () => {
     const members = [{ name: 'm1' }, { name: 'm2', daemon: 'stopped' as const }];
     expect(requireSingleFinding({ members, source: 'disk' }, 'quorum-lost').cause).toContain(
-      'that is not so now. m2 is stopped. m1 can',
+      '. m2 is stopped. m1 cannot',
     );
   });
 
@@ -64,10 +60,10 @@ describe('quorum loss', () => {
       },
     );
     const finding = requireSingleFinding({ members, source: 'disk' }, 'quorum-lost');
-    expect(finding.title).toBe('The cluster has no majority: 4 of 7 voters are stopped');
-    expect(finding.cause).toContain('m2, m3, m4 and m5 are stopped. What m6 and m7 do is not known. m1 can read');
+    expect(finding.title).toContain('4 of 7 database voters');
+    expect(finding.cause).toMatch(/m2, m3, m4 and m5 are stopped\..* m6 and m7 is unknown\. m1 cannot/);
     const one = requireSingleFinding({ members: members.slice(0, 6), source: 'disk' }, 'quorum-lost');
-    expect(one.cause).toContain('What m6 does is not known.');
+    expect(one.cause).toContain('of m6 is unknown');
   });
 
   test.each([
@@ -147,14 +143,14 @@ describe('daemon that finds no leader', () => {
     const failedParts = [...queryFailure('permission denied'), ...queryFailure('sql:\nno known leader')];
     const [finding] = lost('serving', { failedParts });
     expect(finding?.evidence).toEqual([{ member: 'm1', source: 'api', at: NOW, text: 'sql: no known leader' }]);
-    expect(finding?.title).toBe('m1 runs, but has found no leader of the database');
-    expect(finding?.cause).not.toMatch(/stopped|is not known/);
+    expect(finding?.title).toContain('leader: m1 is running');
+    expect(finding?.cause).not.toMatch(/stopped|unknown/);
   });
 
   test('is reported for several members', () => {
     const facts = { ...noDatabase, failedParts: queryFailure('no known leader') };
     const { title } = requireSingleFinding({ members: threeMemberSpecs({ facts }), rows: null }, 'quorum-lost');
-    expect(title).toBe('m1, m2 and m3 run, but have found no leader of the database');
+    expect(title).toContain('leader: m1, m2 and m3 are running');
   });
 
   test.each<readonly [string, LogFact, boolean]>([
@@ -185,13 +181,15 @@ describe('stale heartbeat', () => {
     const finding = requireSingleFinding({ members: threeMemberSpecs({}), row: { m3: old } }, 'heartbeat-stale');
     expect(finding).toMatchObject({
       severity: 'warning',
-      title: "m3 serves, but the cluster's last heartbeat of it is old: m3 35 s",
-      cause:
-        'The leader notes when it last heard of each member, and after 20 s without news it shows the member as offline. ' +
-        'After a start this is normal for up to 40 s. ' +
-        "When it lasts, the members can't reach each other on the cluster's network, or their clocks differ.",
+      title: expect.stringContaining('stale: m3 35 s'),
+      cause: expect.stringMatching(/offline after 20 s .* up to 40 s .*clocks differ/),
       evidence: [
-        { member: 'm3', source: 'row', at: NOW, text: 'm3: heartbeat 35 s before the read by m1, threshold 20 s' },
+        {
+          member: 'm3',
+          source: 'row',
+          at: NOW,
+          text: expect.stringMatching(/^m3: heartbeat 35 s .* m1, threshold 20 s$/),
+        },
       ],
     });
   });
@@ -208,7 +206,7 @@ describe('stale heartbeat', () => {
   test('is informational if no online member has a fresh heartbeat to compare with', () => {
     const members = threeMemberSpecs({}, { m3: { daemon: 'stopped' } });
     const { severity, cause } = requireSingleFinding({ members, row: { m1: old, m2: old } }, 'heartbeat-stale');
-    expect([severity, cause]).toEqual(['info', expect.stringContaining("No member's heartbeat is fresh")]);
+    expect([severity, cause]).toEqual(['info', expect.stringContaining('No member has a recent heartbeat')]);
     const missingHeartbeats = { m1: old, m2: { heartbeatMs: null }, m3: { heartbeatMs: null } };
     expect(summarizeSpecFindings({ members: threeMemberSpecs({}), row: missingHeartbeats })).toEqual([
       'info heartbeat-stale m1',

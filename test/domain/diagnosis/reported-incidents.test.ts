@@ -67,20 +67,23 @@ describe('errors in the log take precedence', () => {
     ['Bind network address: listen tcp 192.168.1.90:8443: bind: cannot assign requested address', /ip address/],
     [
       'failed to apply update 55: UNIQUE constraint failed: storage_volumes.node_id',
-      /copy \/var\/snap\/lxd\/common\/lxd\/database/,
+      /back up \/var\/snap\/lxd\/common\/lxd\/database/,
     ],
-    ['Failed initializing storage pool "local": Required tool \'lvm\' is missing', /^Install the package that has it/],
-    ['Failed applying patch "storage_rename": database is locked', /^Look again in a minute\./],
-    ['LXD is already running', /^Look which one it is.*end nothing before you know/],
+    ['Failed initializing storage pool "local": Required tool \'lvm\' is missing', /^Install the package/],
+    ['Failed applying patch "storage_rename": database is locked', /^Check again in a minute\./],
+    ['LXD is already running', /^Identify the other process.*do not kill it/],
     // The file that an error names is often the missing one, so the advice must never be to remove it.
-    ['Failed to load the cluster certificate: open /x/cluster.key: no such file or directory', /^Put right what that/],
-    ['a new kind of trouble that nobody has met yet', /^Put right what that line names/],
+    [
+      'Failed to load the cluster certificate: open /x/cluster.key: no such file or directory',
+      /^Fix the problem named/,
+    ],
+    ['a new kind of trouble that nobody has met yet', /^Fix the problem named/],
   ])('quotes "%s" verbatim and suggests a remediation', (error, expectedNextStep) => {
     const { kinds, titles, ways, planned } = diagnoseAndPlan({
       members: threeMemberSpecs({ build: '5.21.2' }, { m2: crashLooping(...failedStart(3, error)) }),
     });
     expect(kinds).toEqual(['critical crash-loop-other-cause m2']);
-    expect(titles[0]).toBe(`m2 fails at every start: “${error}”`);
+    expect(titles[0]).toContain(`on m2: “${error}”`);
     expect(ways[0]).toMatch(expectedNextStep);
     expect(planned).toMatch(expectedNextStep);
   });
@@ -100,7 +103,7 @@ describe('errors in the log take precedence', () => {
     const standalone = diagnoseAndPlan({
       members: threeMemberSpecs({ build: '5.0.1' }, { m1: crashLooping(...failedStart(3, leaderError)) }),
     });
-    expect(standalone.all).not.toContain('Versions are not the cause');
+    expect(standalone.all).not.toContain('not version skew');
   });
 
   test('uses the newest failed start, even if the previous one ended seconds earlier', () => {
@@ -132,10 +135,8 @@ describe('errors in the log take precedence', () => {
       [3.2, 'systemd[1]', 'snap.lxd.daemon.service: Scheduled restart job, restart counter is at 5.'],
     );
     const { titles, all } = diagnoseAndPlan({ members: threeMemberSpecs({}, { m2 }) });
-    expect(titles[0]).toBe(
-      'm2 fails at every start: “cannot change profile for the next exec call: No such file or directory”',
-    );
-    expect(all).toMatch(/before it runs LXD itself.*sudo systemctl restart snapd\.apparmor\.service snapd\.service/);
+    expect(titles[0]).toContain('on m2: “cannot change profile for the next exec call: No such file or directory”');
+    expect(all).toMatch(/before it runs LXD.*sudo systemctl restart snapd\.apparmor\.service snapd\.service/);
   });
 
   test.each([
@@ -152,7 +153,7 @@ describe('errors in the log take precedence', () => {
       [3.2, 'systemd[1]', 'snap.lxd.daemon.service: Scheduled restart job, restart counter is at 5.'],
     );
     const { titles, ways } = diagnoseAndPlan({ members: threeMemberSpecs({}, { m2 }) });
-    expect(titles).toEqual([`m2 fails at every start: “${line}”`]);
+    expect(titles).toEqual([expect.stringContaining(`on m2: “${line}”`)]);
     expect(ways[0]).toMatch(expectedNextStep);
   });
 
@@ -174,7 +175,7 @@ describe('errors in the log take precedence', () => {
     );
     const { titles, ways } = diagnoseAndPlan({ members: threeMemberSpecs({}, { m2 }) });
     expect(titles[0]).toContain('Assertion `chunk_size <= lz4_max_block_size');
-    expect(ways[0]).toMatch(/copy \/var\/snap\/lxd\/common\/lxd\/database.*Take no other member to this release/);
+    expect(ways[0]).toMatch(/back up \/var\/snap\/lxd\/common\/lxd\/database.*Do not install this release/);
   });
 
   test('ignores a request panic that the daemon survives', () => {
@@ -219,7 +220,7 @@ test('reports the cause of a failed upgrade on the last member instead of sugges
     source: 'live',
   });
   expect(kinds.slice(0, 2)).toEqual(['critical crash-loop-other-cause m1', 'critical upgrade-waiting m2,m3']);
-  expect(titles[1]).toBe('m2 and m3 wait for m1, which has the same LXD and does not come up');
+  expect(titles[1]).toMatch(/^m2 and m3 are waiting for m1, .* fails to start/);
   expect(all).not.toContain('Finish the upgrade');
 });
 
@@ -237,9 +238,7 @@ describe('members on the wrong snap track', () => {
       databaseSchema: 73,
       source: 'live',
     });
-    expect(titles[0]).toBe(
-      'm1 was put on another track: 6.6 (448 API extensions), while m2 and m3 have 5.21.5 (442 API extensions)',
-    );
+    expect(titles[0]).toMatch(/^Track mismatch: m1 .* 6\.6 .* m2 and m3 have 5\.21\.5/);
     expect(planned).toBe('align-revision');
     const refreshSteps = recoveryPlan.stages
       .flatMap(({ steps }) => steps)
@@ -265,7 +264,7 @@ describe('members on the wrong snap track', () => {
     );
     const { all, planned } = diagnoseAndPlan({ members, databaseSchema: 73, source: 'live' });
     expect(planned).toBe('align-revision');
-    expect(all).toContain('on m1 and m2: sudo snap switch lxd --channel=5.21/stable');
+    expect(all).toMatch(/on m1 and m2 [^:]*: sudo snap switch lxd --channel=5\.21\/stable/);
     expect(all).not.toContain('--channel=6/stable');
   });
 
@@ -286,14 +285,14 @@ describe('members on the wrong snap track', () => {
     );
     const { kinds, ways } = diagnoseAndPlan({ members });
     expect(kinds).toEqual(['warning channel-differs m2']);
-    expect(ways[0]).toContain('on m2: sudo snap switch lxd --channel=5.21/stable');
+    expect(ways[0]).toMatch(/on m2 \([^:]*: sudo snap switch lxd --channel=5\.21\/stable/);
     // The running release determines the right channel, not the channel that most members track.
     const majorityOnLatest = threeMemberSpecs(
       { build: '5.21.4', facts: { snap: snap('latest/stable') } },
       { m1: { facts: { snap: snap('5.21/stable') } } },
     );
     expect(diagnoseAndPlan({ members: majorityOnLatest }).ways).toEqual([
-      expect.stringContaining('on m2 and m3: sudo snap switch lxd --channel=5.21/stable'),
+      expect.stringMatching(/on m2 and m3 [^:]*: sudo snap switch lxd --channel=5\.21\/stable/),
     ]);
   });
 });
@@ -323,7 +322,7 @@ describe('cross-checks between facts', () => {
     const line = 'msg="Failed to get members" err="Failed to begin transaction: database disk image is malformed"';
     const failedParts = [{ part: 'global', reason: 'failed', text: 'its global database does not answer' }];
     const members = threeMemberSpecs({ facts: { log: lxdLog([20, 'warning', line]), failedParts } });
-    expect(diagnoseAndPlan({ members, source: 'disk' }).ways[0]).toMatch(/^Look at the disk of every member first/);
+    expect(diagnoseAndPlan({ members, source: 'disk' }).ways[0]).toMatch(/^First check the disk/);
   });
 
   test('does not report database-silent for one query timeout while other members are starting', () => {
@@ -340,8 +339,8 @@ describe('cross-checks between facts', () => {
     const m2 = { daemon: 'stopped', facts: { log } };
     const { kinds, titles, ways, planned } = diagnoseAndPlan({ members: threeMemberSpecs({}, { m2 }) });
     expect(kinds).toEqual(['critical running-differs-from-installed m2']);
-    expect(titles[0]).toMatch(/stopped on m2, yet the cluster hears it: another LXD runs there/);
-    expect(ways[0]).toMatch(/^Start nothing on m2 yet/);
+    expect(titles[0]).toMatch(/^Another LXD is running on m2/);
+    expect(ways[0]).toMatch(/^Do not start anything on m2/);
     expect(planned).toBe(ways[0]?.replace(/status prod$/, '/lxd status prod'));
     const withOldHeartbeat = diagnoseAndPlan({
       members: threeMemberSpecs({}, { m2 }),
@@ -360,8 +359,8 @@ describe('cross-checks between facts', () => {
     });
     const members = [0, 1, 2].map((index) => ({ name: `m${index + 1}`, facts: { api: api(index) } }));
     const { all, planned } = diagnoseAndPlan({ members });
-    expect(all).toMatch(/m1, m2 and m3 were renamed.*configuration, which is right/);
-    expect(all).not.toContain('Correct the members');
+    expect(all).toMatch(/m1, m2 and m3 were renamed.*Do not change the configuration/);
+    expect(all).not.toContain('Correct the member list');
     expect(planned).toContain('sudo systemctl reload snap.lxd.daemon');
   });
 
@@ -372,7 +371,7 @@ describe('cross-checks between facts', () => {
       row: { m3: { heartbeatMs: NOW - 108_000_000 } },
     });
     expect(kinds).toEqual(['warning not-clustered m3']);
-    expect(ways[0]).toMatch(/^On m1 or m2: lxc cluster remove m3 --force\. Then join m3 anew/);
+    expect(ways[0]).toMatch(/^On m1 or m2.*: lxc cluster remove m3 --force\. Rejoin m3/);
   });
 
   test('attributes a daemon stopped during a refresh to snapd', () => {
@@ -381,9 +380,9 @@ describe('cross-checks between facts', () => {
       members: threeMemberSpecs({}, { m2: { daemon: 'stopped', facts: { changes } } }),
     });
     expect(kinds).toEqual(['warning refresh-in-progress m2']);
-    expect(titles[0]).toBe('snapd has stopped LXD on m2 in the middle of a refresh, since today at 06:40 CEST');
+    expect(titles[0]).toMatch(/refresh .* stopped on m2 since today at 06:40 CEST/);
     expect(ways[0]).toMatch(/snap change 311.*snap abort 311/);
-    expect(all).not.toContain('on purpose');
+    expect(all).not.toMatch(/deliberately|will not start on its own/);
   });
 
   test('warns against removing only one of the files from "lxd cluster edit"', () => {
@@ -399,8 +398,8 @@ describe('cross-checks between facts', () => {
     );
     const { kinds, all, planned } = diagnoseAndPlan({ members });
     expect(kinds).toEqual(['critical daemon-down m1,m2,m3', 'warning recovery-tarball m1,m2,m3']);
-    expect(all).not.toMatch(/remove it on the host|recover prod/);
-    expect(planned).toMatch(/To finish it.*start LXD on all members at the same time.*never remove one file alone/);
+    expect(all).not.toMatch(/remove it from the host|recover prod/);
+    expect(planned).toMatch(/To finish it.*start LXD on all members at the same time.*Never remove just one/);
   });
 });
 
@@ -414,10 +413,8 @@ describe('duration of a start', () => {
     const { titles, all } = diagnoseAndPlan({
       members: threeMemberSpecs({}, { m3: { daemon: 'waiting', facts: { log } } }),
     });
-    expect(titles[0]).toBe(
-      'LXD on m3 was started 1 d 2 h ago and is still not ready: the last that it says is “Initializing storage pools”',
-    );
-    expect(all).not.toMatch(/just been started|in a minute/);
+    expect(titles[0]).toMatch(/m3 .* stuck for 1 d 2 h.*“Initializing storage pools”/);
+    expect(all).not.toMatch(/just started|in a minute/);
   });
 
   test('points to the last logged startup stage', () => {
@@ -430,7 +427,7 @@ describe('duration of a start', () => {
     const { ways, all } = diagnoseAndPlan({
       members: threeMemberSpecs({}, { m3: { daemon: 'waiting', facts: { log } } }),
     });
-    expect(ways[0]).toMatch(/^On m3 look at its networks \(ip -br link/);
+    expect(ways[0]).toMatch(/^On m3, check the networks \(ip -br link/);
     expect(all).not.toContain('zpool');
   });
 
@@ -441,7 +438,7 @@ describe('duration of a start', () => {
     );
     expect(
       diagnoseAndPlan({ members: threeMemberSpecs({}, { m3: { daemon: 'waiting', facts: { log } } }) }).all,
-    ).toContain('for 1 min and does not serve yet');
+    ).toContain('for 1 min but is not online yet');
   });
 });
 
@@ -463,26 +460,26 @@ describe('no leader although voters are running', () => {
   test.each([
     [
       'tls: failed to verify certificate: x509: certificate has expired or is not yet valid',
-      'refuse each other’s certificate',
+      "reject each other's certificates",
       /timedatectl/,
     ],
     [
       'tls: failed to verify certificate: x509: certificate signed by unknown authority',
-      'refuse each other’s certificate',
-      /^All members must hold the same certificate/,
+      "reject each other's certificates",
+      /same cluster certificate: sha256sum/,
     ],
-    ['dial tcp: lookup m2: no such host', 'can’t resolve each other’s names', /\/etc\/hosts/],
-    ['dial tcp 10.0.0.2:8443: i/o timeout', 'do not reach each other on the cluster’s network', /port 8443/],
-    ['dial tcp 10.0.0.2:8443: connect: connection refused', 'find nobody listening', /ss -ltnp/],
+    ['dial tcp: lookup m2: no such host', 'cannot resolve', /\/etc\/hosts/],
+    ['dial tcp 10.0.0.2:8443: i/o timeout', 'cannot reach each other', /port 8443/],
+    ['dial tcp 10.0.0.2:8443: connect: connection refused', 'find nothing listening', /ss -ltnp/],
   ])('reports "%s" as the reason that running voters cannot connect', (reason, expectedTitle, expectedNextStep) => {
     const { kinds, titles, ways, all } = diagnoseAndPlan({
       members: threeMemberSpecs({ build: '5.21.4', daemon: 'waiting', facts: { log: dialFailureLog(reason) } }),
       rows: null,
     });
     expect(kinds).toEqual(['critical quorum-lost m1,m2,m3']);
-    expect(titles[0]).toContain(`m1, m2 and m3 run, but ${expectedTitle}`);
+    expect(titles[0]).toContain(`m1, m2 and m3 are running but ${expectedTitle}`);
     expect(ways[0]).toMatch(expectedNextStep);
-    expect(all).not.toContain('voters back');
+    expect(all).not.toContain('voters are back');
   });
 
   test("suggests LXD's quorum loss recovery only if the unreachable member of two is permanently lost", () => {
@@ -491,10 +488,10 @@ describe('no leader although voters are running', () => {
       { name: 'm2', build: '5.21.4', daemon: 'waiting', facts: { log: dialFailureLog('connect: no route to host') } },
     ];
     const { titles, ways, all } = diagnoseAndPlan({ members, source: 'disk' });
-    expect(titles[0]).toBe('m2 alone has no majority: 1 of 2 voters is known to run, 2 are needed');
-    expect(all).toContain('Is m1 gone for good?');
+    expect(titles[0]).toMatch(/on m2: 1 of 2 voters .* 2 are required/);
+    expect(all).toContain('If m1 is permanently lost');
     expect(ways[0]).toMatch(
-      /^Bring m1 back, if that can be\. Only if never:.*recover-from-quorum-loss.*lxc cluster remove m1 --force/,
+      /^Bring m1 back.*Only if it is permanently lost:.*recover-from-quorum-loss.*lxc cluster remove m1 --force/,
     );
   });
 

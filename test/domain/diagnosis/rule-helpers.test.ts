@@ -36,7 +36,7 @@ const UNREADABLE: Partial<MemberFacts> = { binaries: [], process: null, api: nul
 
 describe('name list', () => {
   test.each([
-    [[], 'nobody'],
+    [[], 'none'],
     [['a'], 'a'],
     [['a', 'b'], 'a and b'],
     [['a', 'b', 'c'], 'a, b and c'],
@@ -86,7 +86,7 @@ describe('evidence', () => {
   });
 
   test.each<readonly [Reachability, string]>([
-    [{ kind: 'answered' }, 'answered'],
+    [{ kind: 'answered' }, 'responded'],
     [{ kind: 'timed-out', text: 'after 10 s' }, 'timed-out: after 10 s'],
   ])('shows the SSH result %o', (reach, text) => {
     const [memberContext] = buildContext({ members: [{ name: 'm1', reach }] }).members;
@@ -94,31 +94,31 @@ describe('evidence', () => {
   });
 
   test.each<readonly [string, Omit<MemberSpec, 'name'>, string]>([
-    ['as read from the binary', {}, '5.0.2-838e1b2 (rev 502): 318 extensions, schema 60'],
+    ['as read from the binary', {}, '5.0.2-838e1b2 (rev 502): 318 API extensions, schema 60'],
     [
       'without a schema',
       { daemon: 'stopped', facts: { snap: snap('git-1'), binaries: [{ ...buildBinaryFacts('5.0.2'), schema: null }] } },
-      'git-1 (rev 502): 318 extensions, schema unknown',
+      'git-1 (rev 502): 318 API extensions, schema unknown',
     ],
     [
       'as reported by the daemon',
       { facts: { binaries: [], process: { pid: 1, exe: '/snap/lxd/502/bin/lxd', extensions: null } } },
-      '5.0.2-838e1b2 (rev 502): 318 extensions, schema 60 (as its daemon says)',
+      '5.0.2-838e1b2 (rev 502): 318 API extensions, schema 60 (reported by the daemon)',
     ],
     [
       'as assumed from the release table',
       { daemon: 'stopped', facts: { binaries: [] } },
-      '5.0.2-838e1b2 (rev 502): 318 extensions, schema 60 (assumed from the release table)',
+      '5.0.2-838e1b2 (rev 502): 318 API extensions, schema 60 (assumed from the release table)',
     ],
     [
       'with the sources that disagree',
       { daemon: 'stopped', facts: { binaries: [{ ...buildBinaryFacts('5.0.2'), extensions: 320 }] } },
-      '5.0.2-838e1b2 (rev 502): 320 extensions, schema 60 (read from the binary; but 318 assumed from the release table)',
+      '5.0.2-838e1b2 (rev 502): 320 API extensions, schema 60 (read from the binary; but 318 assumed from the release table)',
     ],
     [
       'as unknown',
       { daemon: 'stopped', facts: { ...UNREADABLE, snap: null } },
-      'unknown version (rev unknown): number of extensions unknown',
+      'unknown version (rev unknown): API extension count unknown',
     ],
   ])("shows a binary's extension count %s", (_, spec, text) => {
     const evidence = withEvidenceText(binaryEvidence(buildMember(spec)));
@@ -128,7 +128,7 @@ describe('evidence', () => {
   test('names a peer with the same revision as the source of a count', () => {
     const members = threeMemberSpecs({}, { m1: { daemon: 'stopped', facts: { binaries: [] } } });
     expect(withEvidenceText(binaryEvidence(buildContext({ members }).members[0]!)).text).toContain(
-      '(as on a member with the same revision)',
+      'a member with the same revision',
     );
   });
 
@@ -137,10 +137,10 @@ describe('evidence', () => {
       runningEvidence(buildMember({ daemon, facts }))
         .map(withEvidenceText)
         .map(({ source, text }) => `${source}: ${text}`);
-    expect(formatRunning({})).toEqual(['api: running daemon: 318 extensions (/snap/lxd/502/bin/lxd)']);
-    expect(formatRunning({ process: null })).toEqual(['api: running daemon: 318 extensions']);
+    expect(formatRunning({})).toEqual(['api: running daemon: 318 API extensions (/snap/lxd/502/bin/lxd)']);
+    expect(formatRunning({ process: null })).toEqual(['api: running daemon: 318 API extensions']);
     expect(formatRunning({ process: { pid: 1, exe: null, extensions: 313 } }, 'waiting')).toEqual([
-      'binary: running daemon: 313 extensions',
+      'binary: running daemon: 313 API extensions',
     ]);
     expect(formatRunning({ process: null, api: null })).toEqual([]);
   });
@@ -159,7 +159,7 @@ describe('evidence', () => {
         member: 'm3',
         source: 'row',
         at: NOW - 3_600_000,
-        text: 'm3: schema 60, api_extensions 318 (dump on disk of m1)',
+        text: 'm3: schema 60, api_extensions 318 (from the on-disk dump on m1)',
       },
     ]);
     expect(rowEvidence(buildContext({ members: threeMemberSpecs({}), rows: null }), live.rows!.rows)).toEqual([]);

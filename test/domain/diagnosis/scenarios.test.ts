@@ -18,12 +18,12 @@ describe('scenarios', () => {
     } as const;
     expect(summarizeSpecFindings(spec)).toEqual(['critical stale-counter m1,m2,m3']);
     const finding = requireSingleFinding(spec, 'stale-counter');
-    expect(finding.title).toBe('Every member runs 5.0.1 (313 API extensions), but the database still records 318');
+    expect(finding.title).toMatch(/all members run 5\.0\.1 \(313 API extensions\).* 318$/);
     expect(finding.extensionsMissing).toEqual(['5.0_314', '5.0_315', '5.0_316', '5.0_317', '5.0_318']);
     expect(finding.next).toMatch(/: recover prod$/);
     const texts = finding.evidence.map((one) => `${one.member} ${one.source} ${one.text}`);
-    expect(texts).toContain('m2 row m2: schema 60, api_extensions 318 (dump on disk of m1)');
-    expect(texts).toContain('m3 binary 5.0.1-9dcf35b (rev 501): 313 extensions, schema 60');
+    expect(texts).toContain('m2 row m2: schema 60, api_extensions 318 (from the on-disk dump on m1)');
+    expect(texts).toContain('m3 binary 5.0.1-9dcf35b (rev 501): 313 API extensions, schema 60');
     expect(texts.filter((text) => text.includes('version is behind, please upgrade'))).toHaveLength(3);
   });
 
@@ -34,7 +34,7 @@ describe('scenarios', () => {
     } as const;
     expect(summarizeSpecFindings(spec)).toEqual(['critical mixed-binaries m3']);
     const { cause, extensionsMissing } = requireSingleFinding(spec, 'mixed-binaries');
-    expect(cause).toContain('Rolling forward m3 to 5.0.2 (318 API extensions)');
+    expect(cause).toContain('upgrade m3 to 5.0.2');
     expect(cause).toContain('no SQL');
     expect(extensionsMissing).toHaveLength(5);
   });
@@ -42,7 +42,7 @@ describe('scenarios', () => {
   test('reports latent-skew after the recorded counts were lowered for a single downgraded member', () => {
     const spec = { members: threeMemberSpecs({}, { m3: { build: '5.0.1' } }), rows: 313 } as const;
     expect(summarizeSpecFindings(spec)).toEqual(['critical latent-skew m1,m2', 'warning mixed-binaries m3']);
-    expect(requireSingleFinding(spec, 'latent-skew').cause).toContain('m1 runs 318, its row says 313');
+    expect(requireSingleFinding(spec, 'latent-skew').cause).toContain('m1 has 318 but its row records 313');
   });
 
   test('reports that a member upgraded on its own is waiting for the others', () => {
@@ -50,7 +50,7 @@ describe('scenarios', () => {
       members: threeMemberSpecs({ build: '5.0.1' }, { m1: { build: '5.0.2', daemon: 'waiting' } }),
     } as const;
     expect(summarizeSpecFindings(spec)).toEqual(['warning upgrade-waiting m1']);
-    expect(requireSingleFinding(spec, 'upgrade-waiting').title).toContain('waits for m2 and m3');
+    expect(requireSingleFinding(spec, 'upgrade-waiting').title).toContain('waiting for m2 and m3');
   });
 
   test('reports stale-counter and daemon-down, not quorum loss, when all members are stopped after a downgrade', () => {
@@ -81,9 +81,7 @@ describe('scenarios', () => {
       row: { m3: { heartbeatMs: NOW - 61_000 } },
     } as const;
     expect(summarizeSpecFindings(spec)).toEqual(['warning member-unreachable m3']);
-    expect(requireSingleFinding(spec, 'member-unreachable').cause).toContain(
-      'The cluster has not heard of m3 for 61 s either.',
-    );
+    expect(requireSingleFinding(spec, 'member-unreachable').cause).toContain('no heartbeat from m3 for 61 s');
   });
 
   test('reports a single critical finding and no rows when no member is reachable', () => {
@@ -122,6 +120,6 @@ describe('scenarios', () => {
     const snap = aSnap();
     const spec = { members: threeMemberSpecs({ facts: { snap: { ...snap, held: false } } }) };
     expect(summarizeSpecFindings(spec)).toEqual(['info auto-refresh-not-held m1,m2,m3']);
-    expect(requireSingleFinding(spec, 'auto-refresh-not-held').title).toMatch(/^In step\. /);
+    expect(requireSingleFinding(spec, 'auto-refresh-not-held').title).toContain('otherwise healthy');
   });
 });

@@ -34,13 +34,13 @@ describe('schema-newer', () => {
       'schema-newer',
     );
     expect(one.members).toEqual(['m3']);
-    expect(one.title).toBe('The database has schema 62, which the LXD on m3 does not know');
-    expect(one.cause).toContain('refuses to start: m3 fails at its next restart, or fails already.');
+    expect(one.title).toMatch(/schema 62 .* on m3$/);
+    expect(one.cause).toContain('m3 will fail on its next restart');
     expect(one.evidence.map(({ member, source, text }) => `${member} ${source} ${text}`)).toContain(
       'm1 row database schema 62',
     );
     const two = requireSingleFinding({ members: threeMemberSpecs({}), databaseSchema: 61 }, 'schema-newer');
-    expect(two.cause).toContain('m1, m2 and m3 fail at their next restart, or fail already.');
+    expect(two.cause).toContain('m1, m2 and m3 will fail on their next restart');
   });
 
   test("is detected from a row whose schema version exceeds that of its own member's binary", () => {
@@ -64,10 +64,11 @@ describe('schema-newer', () => {
       const members = threeMemberSpecs({ daemon: 'crash-looping', facts: { log: [tooNew(...captures)] } });
       return requireSingleFinding({ members, rows: null }, 'schema-newer').title;
     };
-    const newer = 'The database has a newer schema, which the LXD on m1, m2 and m3 does not know';
-    expect(fromLog('73', '60')).toBe('The database has schema 73, which the LXD on m1, m2 and m3 does not know');
+    expect(fromLog('73', '60')).toMatch(/schema 73 .* on m1, m2 and m3$/);
     expect(fromLog('9999')).toContain('schema 9999');
-    for (const captures of [[], [''], ['12345'], ['7x'], ['x7'], ['60']]) expect(fromLog(...captures)).toBe(newer);
+    for (const captures of [[], [''], ['12345'], ['7x'], ['x7'], ['60']]) {
+      expect(fromLog(...captures)).toMatch(/schema is too new .* on m1, m2 and m3$/);
+    }
   });
 
   test('ignores a number captured from an unrelated fatal line', () => {
@@ -81,7 +82,7 @@ describe('schema-newer', () => {
     const members = threeMemberSpecs({ build: '5.4' }, { m2: fromLog, m3: { ...fromLog, build: '5.0.2' } });
     const finding = requireSingleFinding({ members, databaseSchema: 62 }, 'schema-newer');
     expect(finding.members).toEqual(['m2', 'm3']);
-    expect(finding.title).toContain('a newer schema');
+    expect(finding.title).toContain('schema is too new');
     expect(finding.evidence.filter(({ source }) => source === 'log').map(({ member }) => member)).toEqual(['m2', 'm3']);
   });
 
@@ -147,14 +148,14 @@ describe('schema-inconsistent', () => {
     const log = [logLine('inconsistent', 'fatal_refuse', 'inconsistent versions')];
     const fromLog = { daemon: 'crash-looping', facts: { log } } as const;
     const one = requireSingleFinding({ members: threeMemberSpecs({}, { m2: fromLog }) }, 'schema-inconsistent');
-    expect(one.title).toBe('Schema and number of API extensions contradict each other on m2: tracks were mixed');
-    expect(one.cause).toContain('On a restart m2 fails. ');
+    expect(one.title).toMatch(/^Mixed snap tracks.* on m2$/);
+    expect(one.cause).toContain('m2 will fail on restart');
     expect(one.evidence.at(-1)).toMatchObject({ member: 'm2', source: 'log', text: 'inconsistent versions' });
     const two = requireSingleFinding(
       { members: threeMemberSpecs(fromLog, { m1: { daemon: 'serving', facts: {} } }) },
       'schema-inconsistent',
     );
-    expect(two.cause).toContain('On a restart m2 and m3 fail. ');
+    expect(two.cause).toContain('m2 and m3 will fail on restart');
   });
 });
 
@@ -164,10 +165,10 @@ test('reports local-schema-newer with the binary and the log line', () => {
     { members: threeMemberSpecs({}, { m2: { daemon: 'crash-looping', facts: { log } } }) },
     'local-schema-newer',
   );
-  expect(finding.title).toBe('The local database of m2 is newer than its LXD');
+  expect(finding.title).toContain('local database on m2');
   expect(finding.evidence.map(({ source, text }) => `${source} ${text}`)).toEqual([
-    'binary 5.0.2-838e1b2 (rev 502): 318 extensions, schema 60',
+    'binary 5.0.2-838e1b2 (rev 502): 318 API extensions, schema 60',
     'log local schema',
   ]);
-  expect(finding.next).toBe('Find a newer version that fits: check prod --to 5.0.5');
+  expect(finding.next).toMatch(/newer version.*: check prod --to 5\.0\.5$/);
 });

@@ -12,7 +12,7 @@ describe('schema findings', () => {
     const log = [logLine('schema_too_new', 'fatal_refuse', "schema version '73' is more recent than expected '60'")];
     const members = threeMemberSpecs({ daemon: 'crash-looping', facts: { log } });
     expect(listFindingKinds({ members, rows: null })).toEqual(['schema-newer', 'probe-incomplete']);
-    expect(requireSingleFinding({ members, rows: null }, 'schema-newer').title).toContain('a newer schema');
+    expect(requireSingleFinding({ members, rows: null }, 'schema-newer').title).toContain('schema is too new');
     const captured = threeMemberSpecs({
       daemon: 'crash-looping',
       facts: { log: log.map((line) => ({ ...line, captures: ['73', '60'] })) },

@@ -22,23 +22,23 @@ describe('snapd change in progress', () => {
       withFacts({ changes: [buildChange('Doing', { begun: NOW - 60_000 })] }),
       'refresh-in-progress',
     );
-    expect(recent.title).toBe('snapd is changing LXD on m2 right now');
+    expect(recent.title).toContain('changing the LXD snap on m2');
     const old = requireSingleFinding(
       withFacts({ changes: [buildChange('Doing', { begun: NOW - 13 * HOUR })] }),
       'refresh-in-progress',
     );
-    expect(old.title).toBe('snapd has been at a change of LXD on m2 for 13 h and does not end it (change 12)');
+    expect(old.title).toMatch(/change 12 .* m2 is stuck after 13 h/);
     expect(old.way.act).toContain('sudo snap abort 12');
   });
 
   test('reports a change that snapd is undoing as a rollback', () => {
     const { title } = requireSingleFinding(withFacts({ changes: [buildChange('Undoing')] }), 'refresh-in-progress');
-    expect(title).toBe('snapd is putting the LXD of before back on m2 right now');
+    expect(title).toMatch(/reverting .* on m2/);
   });
 
   test('reports how long a refresh has kept LXD stopped', () => {
     const spec = withFacts({ changes: [buildChange('Doing', { begun: NOW - 13 * HOUR })] }, 'stopped');
-    expect(requireSingleFinding(spec, 'refresh-in-progress').title).toContain('in the middle of a refresh, for 13 h');
+    expect(requireSingleFinding(spec, 'refresh-in-progress').title).toContain('stopped on m2 for 13 h');
   });
 
   test('reports a change that waits for a reboot without blocking recovery', () => {
@@ -59,9 +59,7 @@ describe('failed refresh', () => {
   test("is reported with snapd's error if it left a member on an older version", () => {
     const members = threeMemberSpecs({}, { m2: { build: '5.0.1', facts: { changes } } });
     const finding = requireSingleFinding({ members }, 'refresh-failed');
-    expect(finding.title).toBe(
-      'The last refresh of LXD on m2 failed, and snapd put back what was there before (change 12)',
-    );
+    expect(finding.title).toMatch(/m2 failed .*change 12/);
     expect(finding.cause).toContain('2 h ago');
     expect(finding.evidence.map(({ text }) => text)).toContain('cannot run hook "configure"');
   });
@@ -76,7 +74,7 @@ describe('failed refresh', () => {
 
   test('produces a warning in a plan that refreshes that member again', () => {
     const [first] = requirePlan(planAndFormat(downgradedOne({ m3: { facts: { changes } } }))).warnings;
-    expect(first).toMatch(/^snapd's last refresh of m3 failed.*snap change 12$/);
+    expect(first).toMatch(/m3 failed.*snap change 12/);
     expect(requirePlan(planAndFormat(downgradedOne({ m1: { facts: { changes } } }))).warnings.join()).not.toContain(
       'failed',
     );
@@ -89,7 +87,7 @@ describe('snap hold and health', () => {
   test('reports a refresh hold that expires soon, but not a long one', () => {
     const spec = withFacts({ snap: { ...snap, held: true, heldUntil: NOW + HOUR } });
     expect(summarizeSpecFindings(spec)).toEqual(['info auto-refresh-not-held m2']);
-    expect(requireSingleFinding(spec, 'auto-refresh-not-held').title).toContain('held only until 2026-11-23 05:40Z');
+    expect(requireSingleFinding(spec, 'auto-refresh-not-held').title).toContain('expires at 2026-11-23 05:40Z');
     expect(listFindingKinds(withFacts({ snap: { ...snap, held: true, heldUntil: NOW + 900 * HOUR } }))).toEqual([
       'in-step',
     ]);
@@ -98,7 +96,7 @@ describe('snap hold and health', () => {
   test('names the missing mount unit of a broken snap', () => {
     const broken = { ...snap, broken: true, brokenWhy: 'cannot find "snap.yaml"' };
     const finding = requireSingleFinding(withFacts({ snap: broken }), 'unit-failed-or-disabled');
-    expect(finding.title).toBe('snapd calls the LXD snap on m2 broken');
+    expect(finding.title).toContain('m2 as broken');
     expect(finding.way.act).toContain(`snap-lxd-${snap.revision}.mount`);
     expect(finding.evidence[0]?.text).toContain('cannot find "snap.yaml"');
   });

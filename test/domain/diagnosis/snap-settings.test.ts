@@ -16,8 +16,8 @@ function tracking(build, channel) {
 
 test.each([
   [NOW + 600_000, 'info', 'until 04:50 UTC'],
-  [NOW - 600_000, 'warning', 'should have reopened at 04:30 UTC'],
-  [null, 'info', 'closed on m2'],
+  [NOW - 600_000, 'warning', 'should have been unblocked at 04:30 UTC'],
+  [null, 'info', 'blocked on m2'],
 ])('reports blocked snap store access with the unblock time %s', (opensAt, severity, expected) => {
   const [finding, ...others] = diagnoseMembers({}, { m2: storeBlocked(opensAt) });
   expect([finding, others]).toMatchObject([{ kind: 'store-closed', members: ['m2'], severity }, []]);

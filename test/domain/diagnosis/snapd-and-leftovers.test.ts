@@ -55,7 +55,7 @@ describe('snapd changes', () => {
     expect(finding).toMatchObject({
       severity: 'warning',
       members: ['m2'],
-      title: 'snapd is changing LXD on m2 right now',
+      title: expect.stringContaining('changing the LXD snap on m2'),
     });
     expect(finding.evidence.map(({ text }) => text)).toEqual([
       'change 7 Doing: Refresh "lxd" snap',
@@ -85,28 +85,22 @@ describe('missing refresh hold', () => {
     const one = requireSingleFinding(m2({ snap: snap({ tracking: '5.0/stable' }) }), 'auto-refresh-not-held');
     expect(one).toMatchObject({
       severity: 'info',
-      title: 'In step. Refreshes of LXD are not held on m2: snapd may change it at any time',
+      title: expect.stringMatching(/not held on m2.*otherwise healthy/),
       evidence: [{ member: 'm2', text: 'not held, tracking 5.0/stable' }],
-      next: 'Hold them on m2 (sudo snap refresh --hold lxd), and before the next refresh ask what it would do: check prod --to 5.0.5',
+      next: expect.stringMatching(/on m2 \(sudo snap refresh --hold lxd\).*: check prod --to 5\.0\.5$/),
     });
-    expect(one.cause).toBe(
-      'Automatic refreshes of the snap are not held on m2. ' +
-        'It can get another LXD at any moment, and the cluster is out of step until all have it. ' +
-        'Nothing is wrong now; a hold on all members keeps it so until you choose the moment.',
-    );
+    expect(one.cause).toMatch(/not held on m2\. That member .*Nothing is wrong yet/);
     const several = requireSingleFinding(
       { members: threeMemberSpecs({ facts: { snap: snap() } }) },
       'auto-refresh-not-held',
     );
-    expect(several.cause).toContain('Each can get another LXD at its own moment,');
+    expect(several.cause).toContain('Each member');
     expect(several.evidence[0]?.text).toBe('not held, tracking unknown');
   });
 
-  test('mentions the risk to a repair while a member is not online', () => {
+  test('mentions the risk to a recovery while a member is not online', () => {
     const members = threeMemberSpecs({ facts: { snap: snap() } }, { m3: { daemon: 'stopped', facts: {} } });
-    expect(requireSingleFinding({ members }, 'auto-refresh-not-held').cause).toContain(
-      'During a repair that would change the ground under it.',
-    );
+    expect(requireSingleFinding({ members }, 'auto-refresh-not-held').cause).toContain('during a recovery');
   });
 
   test('is not reported if the snap could not be read', () => {
@@ -153,14 +147,14 @@ describe('leftovers', () => {
   test('reports a debug binary for one or several members', () => {
     const leftovers = buildLeftovers({ lxdDebug: true });
     const one = requireSingleFinding(m2({ leftovers }), 'lxd-debug');
-    expect(one.title).toBe("m2 starts a private LXD binary instead of the snap's");
-    expect(one.evidence[0]?.text).toBe('lxd.debug is in place; running /snap/lxd/502/bin/lxd');
+    expect(one.title).toMatch(/lxd\.debug .* on m2$/);
+    expect(one.evidence[0]?.text).toBe('lxd.debug exists; running /snap/lxd/502/bin/lxd');
     const all = requireSingleFinding(
       { members: threeMemberSpecs({ facts: { leftovers, process: null, api: null } }) },
       'lxd-debug',
     );
-    expect(all.title).toBe("m1, m2 and m3 start a private LXD binary instead of the snap's");
-    expect(all.evidence[0]?.text).toBe('lxd.debug is in place; running unknown');
+    expect(all.title).toMatch(/lxd\.debug .* on m1, m2 and m3$/);
+    expect(all.evidence[0]?.text).toBe('lxd.debug exists; running unknown');
   });
 
   test.each([

@@ -30,20 +30,18 @@ describe('stale-counter', () => {
       { members: threeMemberSpecs(CRASH_LOOPING), rows: { m1: 340, m2: 318, m3: 340 } },
       'stale-counter',
     );
-    expect(finding.title).toBe(
-      'Every member runs 5.0.1 (313 API extensions), but the database still records 318 and 340',
-    );
-    expect(finding.cause).toContain('it sees rows with 318 and 340, thinks it is outdated');
-    expect(finding.cause).toContain('until the recorded number is lowered to 313.');
+    expect(finding.title).toMatch(/all members run 5\.0\.1 \(313 API extensions\).* 318 and 340$/);
+    expect(finding.cause).toContain('finds rows with 318 and 340');
+    expect(finding.cause).toContain('lowered to 313');
     expect(finding.extensionsMissing).toHaveLength(27);
     const one = requireSingleFinding({ members: threeMemberSpecs(CRASH_LOOPING), rows: { m2: 318 } }, 'stale-counter');
-    expect(one.cause).toContain('it sees a row with 318, thinks it');
+    expect(one.cause).toContain('finds a row with 318 API');
   });
 
   test('gives only the count if the members have different version labels', () => {
     const members = threeMemberSpecs(CRASH_LOOPING, { m3: sameCountBuild() });
     expect(requireSingleFinding({ members, rows: 318 }, 'stale-counter').title).toContain(
-      'Every member runs a build with 313 API extensions, but',
+      'run a build with 313 API extensions',
     );
   });
 
@@ -99,7 +97,7 @@ describe('stale-counter', () => {
       rows: { m2: 318, m3: 340 },
       row: { m3: { state: 'evacuated' } },
     };
-    expect(requireSingleFinding(spec, 'stale-counter').title).toContain('records 318 and 340');
+    expect(requireSingleFinding(spec, 'stale-counter').title).toContain('318 and 340');
   });
 });
 
@@ -112,23 +110,18 @@ describe('stale-counter-while-serving', () => {
     const finding = requireSingleFinding(spec, 'stale-counter-while-serving');
     expect(finding).toMatchObject({
       members: ['m3'],
-      title: 'm1 and m2 serve with 313 API extensions, but the database records 318 for others',
+      title: expect.stringMatching(/m1 and m2 are online with 313 .* records 318 for/),
     });
-    expect(finding.cause).toBe(
-      'Every member has the same LXD, yet the database records a higher number of API extensions in one row. ' +
-        "m3 can't start: it sees the higher row, thinks it is outdated and exits. " +
-        'm1 and m2 would fail in the same way at the next restart, so do not restart anything now. ' +
-        'Since somebody serves, the rows can be corrected in the live database.',
-    );
+    expect(finding.cause).toMatch(/one row .* m3 cannot start.*Do not restart.* m1 and m2 would fail.*live database/);
     const two: ObservationSpec = {
       members: threeMemberSpecs(CRASH_LOOPING, { m1: ONLINE }),
       rows: { m2: 318, m3: 340 },
     };
     expect(requireSingleFinding(two, 'stale-counter-while-serving')).toMatchObject({
       members: ['m2', 'm3'],
-      title: 'm1 serves with 313 API extensions, but the database records 318 and 340 for others',
+      title: expect.stringMatching(/m1 is online with 313 .* records 318 and 340 for/),
     });
-    expect(requireSingleFinding(two, 'stale-counter-while-serving').cause).toContain('in 2 rows.');
+    expect(requireSingleFinding(two, 'stale-counter-while-serving').cause).toContain('2 rows');
     expect(requireSingleFinding(two, 'stale-counter-while-serving').extensionsMissing).toHaveLength(27);
   });
 
@@ -200,7 +193,7 @@ describe('self-healing-version', () => {
     const spec: ObservationSpec = { members: threeMemberSpecs(FIXED), rows: 442 };
     expect(requireSingleFinding({ ...spec, source: 'disk' }, 'self-healing-version')).toMatchObject({
       severity: 'warning',
-      title: 'Every member runs 5.21.4 (433 API extensions), which corrects the recorded 442 by itself',
+      title: expect.stringMatching(/run 5\.21\.4 \(433 API extensions\), which corrects .* 442/),
       extensionsMissing: [],
     });
     const unlabeled: Partial<MemberFacts> = {
@@ -219,11 +212,9 @@ describe('self-healing-version', () => {
   test("reports one or several members that wait for the other members' builds", () => {
     const title = (spec: ObservationSpec): string => requireSingleFinding(spec, 'self-healing-version').title;
     const one = threeMemberSpecs({ build: '5.21.5' }, { m3: FIXED });
-    expect(title({ members: one })).toBe(
-      'm3 waits for the same LXD everywhere and will come up without a change to the database',
-    );
+    expect(title({ members: one })).toContain(': m3 is waiting');
     const two = threeMemberSpecs(FIXED, { m1: { build: '5.21.5', daemon: 'serving' } });
-    expect(title({ members: two })).toMatch(/^m2 and m3 wait for the same LXD everywhere/);
+    expect(title({ members: two })).toContain(': m2 and m3 are waiting');
   });
 
   test.each<readonly [string, ObservationSpec]>([

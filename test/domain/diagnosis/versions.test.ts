@@ -46,7 +46,7 @@ describe('stale-counter-while-serving', () => {
   test('is reported when one member is online and stale rows block the others', () => {
     const spec = { members, rows: { m2: 318, m3: 318 } };
     expect(summarizeSpecFindings(spec)).toEqual(['critical stale-counter-while-serving m2,m3']);
-    expect(requireSingleFinding(spec, 'stale-counter-while-serving').cause).toContain('m1 would fail in the same way');
+    expect(requireSingleFinding(spec, 'stale-counter-while-serving').cause).toContain('m1 would fail the same way');
   });
 
   test('is not reported if the online member still runs the newer binary', () => {
@@ -76,7 +76,7 @@ describe('mixed-binaries', () => {
     );
     expect(summarizeSpecFindings({ members, rows: 318 })).toEqual(['critical mixed-binaries m3']);
     expect(requireSingleFinding({ members, rows: 318 }, 'mixed-binaries').cause).toContain(
-      "m1 and m2 can't start either",
+      'm1 and m2 cannot start either',
     );
   });
 
@@ -139,7 +139,7 @@ describe('upgrade-waiting', () => {
   test('is not reported for a member that has just started', () => {
     const members = threeMemberSpecs({}, { m1: { daemon: 'waiting', facts: { log: [] } } });
     expect(summarizeSpecFindings({ members })).toEqual(['warning daemon-down m1']);
-    expect(requireSingleFinding({ members }, 'daemon-down').title).toBe('LXD on m1 is alive, but not ready yet');
+    expect(requireSingleFinding({ members }, 'daemon-down').title).toContain('still starting on m1');
   });
 });
 
@@ -147,7 +147,7 @@ describe('latent-skew', () => {
   test('warns that a recorded count above what its member runs will block the others', () => {
     const spec = { members: threeMemberSpecs({}), rows: { m1: 336 } } as const;
     expect(requireSingleFinding(spec, 'latent-skew').members).toEqual(['m1']);
-    expect(requireSingleFinding(spec, 'latent-skew').cause).toContain('thinks it is outdated');
+    expect(requireSingleFinding(spec, 'latent-skew').cause).toContain('considers itself outdated');
   });
 
   test('requires a live read of the nodes table', () => {
@@ -170,9 +170,7 @@ describe('running-differs-from-installed', () => {
   test('reports a different revision with the same count as harmless', () => {
     const members = threeMemberSpecs({ build: '5.0.5' }, { m1: { runs: '5.0.4' } });
     expect(summarizeSpecFindings({ members })).toEqual(['warning running-differs-from-installed m1']);
-    expect(requireSingleFinding({ members }, 'running-differs-from-installed').cause).toContain(
-      'Nothing is wrong at this moment',
-    );
+    expect(requireSingleFinding({ members }, 'running-differs-from-installed').cause).toContain('no impact');
   });
 
   test('reports a process with an inactive unit as critical', () => {
@@ -194,7 +192,7 @@ describe('same-count-different-version', () => {
       'warning same-count-different-version m3',
       'warning channel-differs m3',
     ]);
-    expect(requireSingleFinding(spec, 'same-count-different-version').cause).toContain('are not the same');
+    expect(requireSingleFinding(spec, 'same-count-different-version').cause).toContain('extensions themselves differ');
   });
 
   test('is informational for another build of the same release', () => {

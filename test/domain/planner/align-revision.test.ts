@@ -64,7 +64,7 @@ describe('align-revision', () => {
       ['m1 refresh'],
       ['m1 await-ready', 'm2 await-ready', 'm3 await-ready'],
     ]);
-    expect(recoveryPlan.warnings[0]).toContain('A change of the snap hangs on m1');
+    expect(recoveryPlan.warnings[0]).toContain('snap change is stuck on m1');
     // When the other members are upgraded instead, the change finishes by itself.
     expect(listStageKinds(stuck)).not.toContain('end-change');
   });
@@ -110,9 +110,9 @@ describe('align-revision', () => {
 
   test('warns that LXD may refresh members itself, and states that instances are not affected', () => {
     const recoveryPlan = requirePlan(planAndFormat(downgradedOne()));
-    expect(recoveryPlan.instances).toContain('No instance is touched');
-    expect(recoveryPlan.outage).toContain('m1 and m2 serve on');
-    expect(recoveryPlan.warnings.join(' ')).toContain('head of 5.21/stable');
+    expect(recoveryPlan.instances).toContain('No instances are affected');
+    expect(recoveryPlan.outage).toContain('m1 and m2 stay online');
+    expect(recoveryPlan.warnings.join(' ')).toContain('latest revision in 5.21/stable');
   });
 
   test('neither sets nor releases a refresh hold', () => {
@@ -166,7 +166,7 @@ test.each<[RefusalCode, string, ClusterObservation, Partial<PlanInput>]>([
 test('refuses patch-in-place for mixed binaries and suggests align-revision', () => {
   const planned = planAndFormat(downgradedOne(), { strategy: 'patch-in-place' });
   expect(getPlannedRefusalCodes(planned)).toEqual(expect.arrayContaining(['mixed-binaries', 'roll-forward']));
-  expect(planned.kind === 'refusal' && planned.refusal.next).toContain(
-    '--strategy align-revision. By hand: Roll m3 forward',
+  expect(planned.kind === 'refusal' && planned.refusal.next).toMatch(
+    /--strategy align-revision\. .*manually\. Upgrade m3 /,
   );
 });

@@ -34,7 +34,7 @@ describe('instances that LXD will autostart', () => {
     const unreadable = { facts: { autostart: null } };
     const observation = downgradedAll({ m1: unreadable, m2: unreadable, m3: unreadable });
     expect(listAutostarts(observation)).toBeNull();
-    expect(requirePlan(planAndFormat(observation)).warnings.join(' ')).toContain('could not be read');
+    expect(requirePlan(planAndFormat(observation)).warnings.join(' ')).toContain('could not read which instances');
   });
 
   test.each(['instances', 'changes'])('prevent a plan if the %s of a member could not be read', (fact) => {
@@ -82,16 +82,15 @@ describe('instances that LXD will autostart', () => {
       const { warnings } = requirePlan(
         planAndFormat(stoppedAll({ m1: withAutostart, m2: withAutostart, m3: withAutostart })),
       );
-      return warnings.find((text) => text.startsWith('When LXD becomes ready'));
+      return warnings.find((text) => text.includes('auto-start'));
     };
     const names = many(20).map(({ name }) => name);
-    const prefix = 'When LXD becomes ready it starts';
-    expect(findWarning({ rows: [], more: false })).toBe(`${prefix} no instance that does not run now.`);
-    const lists = (text: string) => `${prefix} instances by itself that don't run now. ${text}.`;
-    expect(findWarning({ rows: many(20), more: false })).toBe(lists(`m1: ${names.join(', ')}`));
-    expect(findWarning({ rows: many(21), more: false })).toBe(lists(`m1: ${names.join(', ')}, 1 more`));
-    expect(findWarning({ rows: many(1), more: true })).toBe(
-      lists('m1: c0, perhaps others; m2: perhaps others; m3: perhaps others'),
+    expect(findWarning({ rows: [], more: false })).toContain('will not auto-start any');
+    const lists = (text: string) => `stopped instances: ${text}.`;
+    expect(findWarning({ rows: many(20), more: false })).toContain(lists(`m1: ${names.join(', ')}`));
+    expect(findWarning({ rows: many(21), more: false })).toContain(lists(`m1: ${names.join(', ')}, 1 more`));
+    expect(findWarning({ rows: many(1), more: true })).toContain(
+      lists('m1: c0, possibly others; m2: possibly others; m3: possibly others'),
     );
   });
 

@@ -18,7 +18,7 @@ describe('a different cluster certificate', () => {
       ({ kind }) => kind === 'inventory-mismatch',
     );
     expect(finding?.members).toEqual(['m2']);
-    expect(finding?.cause).toContain('m2 has another cluster certificate than the others.');
+    expect(finding?.cause).toContain('m2 has a different cluster certificate');
     const unread = { facts: { clusterCertificate: null } };
     expect(getPlannedRefusalCodes(planAndFormat(downgradedAll({ m2: unread })))).toEqual([]);
   });

@@ -92,9 +92,9 @@ describe('planned-downgrade', () => {
 
   test('warns that data changes are not undone, and explains how to upgrade again', () => {
     const recoveryPlan = requirePlan(planDowngrade(upgraded()));
-    expect(recoveryPlan.irreversible.join(' ')).toContain('does not undo them');
-    expect(recoveryPlan.rollback).toContain('m1 32455');
-    expect(recoveryPlan.instances).toContain('No instance is touched');
+    expect(recoveryPlan.irreversible.join(' ')).toContain('does not undo the data changes');
+    expect(recoveryPlan.rollback).toContain('m1: 32455');
+    expect(recoveryPlan.instances).toContain('No instances are affected');
   });
 
   test('is never selected automatically', () => {

@@ -72,7 +72,7 @@ describe('patch-in-place', () => {
 
   test('describes the downtime, the effect on instances and the rollback', () => {
     const recoveryPlan = requirePlan(planAndFormat(downgradedAll({ m1: { facts: { instances: running(3) } } })));
-    expect(recoveryPlan.outage).toContain('Nothing is stopped');
+    expect(recoveryPlan.outage).toContain('No service is stopped');
     expect(recoveryPlan.instances).toContain('3 running instances on m1 (3), m2 (0), m3 (0)');
     expect(recoveryPlan.rollback).toContain('--revision=32455');
     expect(recoveryPlan.irreversible.join(' ')).toContain('from 402 to 387');
@@ -146,7 +146,7 @@ describe('stop-patch-start', () => {
     );
     expect(recoveryPlan.stages[0]!.steps[0]!.call.kind).toBe('stop-plain');
     expect(recoveryPlan.instancesStopped).toBe(2);
-    expect(recoveryPlan.instances).toContain('2 instances on m1 are shut down');
+    expect(recoveryPlan.instances).toContain('2 instances on m1 will be shut down');
   });
 
   test('gives each step a timeout that is longer than its wait time', () => {

@@ -15,7 +15,7 @@ describe('a cluster with consistent versions', () => {
     const full = { facts: { disk: { databaseBytes: 20_000_000, freeBytes: 1_000_000 } } };
     const planned = planAndFormat(buildObservation({ members: threeMemberSpecs({ build: '5.21.2' }, { m2: full }) }));
     expect(getPlannedRefusalCodes(planned)).toEqual(['disk-low', 'in-step']);
-    expect(getNextStep(planned)).toContain('Free space');
+    expect(getNextStep(planned)).toContain('Free up disk space');
     expect(getNextStep(planned)).not.toContain('Nothing to do');
   });
 
@@ -63,11 +63,8 @@ test('does not suggest a recovery that would be refused because a member is miss
 });
 
 test.each([
-  [{ m1: { build: '5.21.3', daemon: 'waiting' } }, 'm1 waits for the others'],
-  [
-    { m1: { build: '5.21.3', daemon: 'waiting' }, m2: { build: '5.21.3', daemon: 'waiting' } },
-    'm1 and m2 wait for the',
-  ],
+  [{ m1: { build: '5.21.3', daemon: 'waiting' } }, 'm1 is waiting'],
+  [{ m1: { build: '5.21.3', daemon: 'waiting' }, m2: { build: '5.21.3', daemon: 'waiting' } }, 'm1 and m2 are waiting'],
 ] as const)('uses singular or plural to match the number of waiting members', (overrides, expected) => {
   const observation = buildObservation({
     members: threeMemberSpecs({ build: '5.21.2', daemon: 'crash-looping' }, overrides),

@@ -44,7 +44,7 @@ describe('the next step of a refusal, for any observation and strategy', { tags:
         const named =
           STRATEGIES.find((one) => next.includes(`recover ${observation.cluster} --strategy ${one}`)) ?? null;
         if (/recover \S+$/.test(next)) expect(planAndFormat(observation).kind).toBe('plan');
-        if (next.startsWith('What is safe now') && named !== null) {
+        if (next.startsWith('Use the safe alternative') && named !== null) {
           expect(planAndFormat(observation, { strategy: named }).kind).toBe('plan');
         }
       }),
@@ -63,17 +63,17 @@ test.each<[string, ClusterObservation, string]>([
   [
     'another installation holds the lock',
     revertedWhileOnline({ m2: { facts: { marker: FOREIGN_LOCK } } }),
-    'On ops2-bb: /lxd wait r999zzz',
+    'On ops2-bb, run /lxd wait r999zzz',
   ],
   [
     'a member has not finished joining',
     buildObservation({ members: threeMemberSpecs({ build: '5.21.3' }), ...LATENT, row: { m3: { state: 'pending' } } }),
-    'Finish or remove the join.',
+    'Finish the join',
   ],
   [
     'a running daemon is older than the installed binary',
     buildObservation({ members: threeMemberSpecs({ build: '5.21.3' }, { m2: { runs: '5.21.2' } }), ...LATENT }),
-    'Decide which of the two versions is meant',
+    'Decide which of the two versions',
   ],
   [
     'the API extension count is artificially bumped',
@@ -90,14 +90,12 @@ test('reports what blocks the applicable strategy when the requested one does no
   const healthy = buildObservation({ members: threeMemberSpecs({ build: '5.21.2' }) });
   const full = { facts: { disk: { databaseBytes: 20_000_000, freeBytes: 1_000_000 } } };
   const lowDisk = downgradedAll({ m2: full });
-  expect(getRefusal(planAndFormat(healthy, { strategy: 'align-revision' })).next).toBe(
-    'Nothing to do. /lxd status prod',
+  expect(getRefusal(planAndFormat(healthy, { strategy: 'align-revision' })).next).toMatch(
+    /^Nothing to do\..* \/lxd status prod$/,
   );
-  expect(getRefusal(planAndFormat(lowDisk, { strategy: 'align-revision' })).next).toContain(
-    'Free space on that member.',
-  );
+  expect(getRefusal(planAndFormat(lowDisk, { strategy: 'align-revision' })).next).toContain('Free up disk space');
   expect(getRefusal(planAndFormat(downgradedAll(), { strategy: 'align-revision' })).next).toBe(
-    'What is safe now: /lxd recover prod --strategy patch-in-place',
+    'Use the safe alternative: /lxd recover prod --strategy patch-in-place',
   );
 });
 
@@ -106,6 +104,6 @@ test('gives an upgrade of a cluster that is down the same next step as a recover
   expect(planAndFormat(failed).kind).toBe('refusal');
   expect(getRefusal(planAndFormat(failed, { strategy: 'upgrade' })).next).toBe(getRefusal(planAndFormat(failed)).next);
   expect(getRefusal(planAndFormat(downgradedAll(), { strategy: 'upgrade' })).next).toBe(
-    'What is safe now: /lxd recover prod --strategy patch-in-place',
+    'Use the safe alternative: /lxd recover prod --strategy patch-in-place',
   );
 });

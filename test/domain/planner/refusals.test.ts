@@ -224,7 +224,7 @@ describe('the next step of a refusal', () => {
 
   test('is the command that rolls a downgraded member forward', () => {
     const next = getNextStep(downgradedOne(), { strategy: 'patch-in-place' });
-    expect(next).toContain('Roll m3 forward to 5.21.3-75def3c');
+    expect(next).toContain('Upgrade m3 to 5.21.3-75def3c');
     expect(next).toContain('snap refresh lxd --no-wait --revision=32455');
   });
 
@@ -246,9 +246,11 @@ describe('the next step of a refusal', () => {
 
   test('is an SQL statement on an online member if recorded counts are wrong and nothing else blocks it', () => {
     const full = { disk: { databaseBytes: 10, freeBytes: 30 } };
-    expect(getNextStep(revertedWhileOnline({ m1: { facts: full } }), { strategy: 'sql-live' })).toContain('Free space');
+    expect(getNextStep(revertedWhileOnline({ m1: { facts: full } }), { strategy: 'sql-live' })).toContain(
+      'Free up disk space',
+    );
     const next = getNextStep(revertedWhileOnline(), { strategy: 'patch-in-place' });
-    expect(next).toContain('--strategy sql-live. By hand: On m1: sudo lxd sql global');
+    expect(next).toMatch(/--strategy sql-live\. .*manually.* on m1: sudo lxd sql global/);
     expect(next).toContain('api_extensions=387 WHERE schema=73 AND id IN (2,3) AND api_extensions IN (402)');
   });
 

@@ -69,13 +69,13 @@ describe('an approved plan becomes invalid, with a reason,', () => {
     [
       'a member is online',
       revalidateAt(downgradedAll(), revertedWhileOnline()),
-      /^The row of m1 in the database was 402 API extensions/,
+      /^The row for m1 .* was 402 API extensions/,
       false,
     ],
     [
       'a precondition could not be checked',
       revalidateAt(downgradedAll(), downgradedAll({ m1: { facts: { leftovers: null } } })),
-      /^Whether a patch file lies on m1 could not be read\.$/,
+      /could not check .* patch file on m1\.$/,
       true,
     ],
   ])('when %s', (_name, result, reason, mayBeTransient) => {

@@ -81,7 +81,7 @@ describe('sql-live', () => {
   test('stops no instance', () => {
     const recoveryPlan = requirePlan(planAndFormat(revertedWhileOnline()));
     expect(recoveryPlan.instancesStopped).toBe(0);
-    expect(recoveryPlan.instances).toContain('No instance is touched');
+    expect(recoveryPlan.instances).toContain('No instances are affected');
   });
 });
 

@@ -89,9 +89,9 @@ describe('unblock-dead-row', () => {
   test('names the excluded member, the required follow-up and the break-glass warning', () => {
     const recoveryPlan = requirePlan(planAndFormat(deadMemberAhead(), REQUEST));
     expect(recoveryPlan.givenUp).toMatchObject({ member: 'm3', rowId: 3, extensions: 387 });
-    expect(recoveryPlan.irreversible.join(' ')).toContain('m3 is given up');
+    expect(recoveryPlan.irreversible.join(' ')).toContain('m3 is excluded');
     expect(recoveryPlan.irreversible.join(' ')).toContain('lxc cluster remove --force m3');
-    expect(recoveryPlan.irreversible.join(' ')).toContain('before it starts beside the others');
+    expect(recoveryPlan.irreversible.join(' ')).toContain('before it rejoins');
     expect(recoveryPlan.warnings[0]).toContain('BREAK-GLASS');
     expect(recoveryPlan.rollback).not.toContain('UPDATE');
   });
@@ -101,7 +101,7 @@ describe('unblock-dead-row', () => {
     expect(getPlannedRefusalCodes(unnamed)).toContain('member-unreachable');
     expect(unnamed.alternatives.find(({ strategy }) => strategy === 'unblock-dead-row')).toMatchObject({
       possible: true,
-      why: expect.stringContaining('Break-glass') as string,
+      why: expect.stringContaining('break-glass approver') as string,
     });
     const named = planAndFormat(deadMemberAhead(), REQUEST);
     expect(named.kind === 'plan' && named.recommended).toBe(false);

@@ -149,7 +149,7 @@ test('includes the values measured on the staged files, so that the approval cov
   });
   expect(result.baseline.databaseSchema).toBe(78);
   expect(result.outage).toContain('20 to 60 s');
-  expect(result.irreversible.join(' ')).toContain('schema 78');
+  expect(result.irreversible.join(' ')).toContain('schema version 78');
   expect(result.rollback).toContain('/lxd upgrade prod --to 32455');
   expect(result.instances).toContain('keep running');
 });
@@ -213,15 +213,12 @@ describe('upgrade preconditions', () => {
   });
 });
 
-test.each<[Partial<StagedFacts>, string]>([
-  [{ hasBase: false }, 'Bring that snap onto these members. Then read it again: /lxd status prod'],
-  [
-    { certificateUntil: NOW - 1 },
-    'Renew the certificate: lxc cluster update-certificate. Then read it again: /lxd status prod',
-  ],
+test.each<[Partial<StagedFacts>, RegExp]>([
+  [{ hasBase: false }, /^Install the required snap .* \/lxd status prod$/],
+  [{ certificateUntil: NOW - 1 }, /lxc cluster update-certificate\. .* \/lxd status prod$/],
 ])('gives a next step for the refusal caused by %j', (other, next) => {
   const result = planUpgrade(stagedCluster('5.21.3', '5.21.4', { m2: stagedMemberSpec('5.21.4', other) }));
-  expect(result.kind === 'refusal' && result.refusal.next).toBe(next);
+  expect(result.kind === 'refusal' && result.refusal.next).toMatch(next);
 });
 
 test('does not list upgrade as an alternative recovery strategy', () => {

@@ -13,6 +13,7 @@ import {
 } from '../../support/verification.ts';
 import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
 import { deadMemberAhead, downgradedAll, planAndFormat, requirePlan } from '../../support/planning.ts';
+import { permanent, temporary } from './matchers.ts';
 
 const ALL = ['m1', 'm2', 'm3'];
 
@@ -24,28 +25,22 @@ describe('cluster verification', () => {
   test('does not pass with only a dump or without a nodes table', () => {
     const dump = buildFinalObservation({}, { source: 'disk' });
     expect(listUnmetConditions({ end: dump })).toEqual([
-      ...ALL.map((name) => `no-live-read ${name}: The database could not be read through ${name}.`),
-      'no-live-rows all: No member reads the live database.',
+      ...ALL.map((name) => temporary(`no-live-read ${name}`)),
+      temporary('no-live-rows all', 'any member'),
     ]);
-    expect(listUnmetConditions({ diagnosed: { rows: null } })).toEqual([
-      'no-live-rows all: No member reads the live database.',
-    ]);
+    expect(listUnmetConditions({ diagnosed: { rows: null } })).toEqual([temporary('no-live-rows all', 'any member')]);
   });
 
   test('treats a changed schema as a permanent failure and an unknown schema as a temporary one', () => {
     const changed = buildFinalObservation({}, { databaseSchema: 74 });
-    expect(listUnmetConditions({ end: changed })).toEqual([
-      "schema-changed all for good: The database's schema is 74, not 73.",
-    ]);
+    expect(listUnmetConditions({ end: changed })).toEqual([permanent('schema-changed all', '74', '73')]);
     const nodes = { source: 'live' as const, at: NOW, rows: observedRows(), databaseSchema: null };
     const unknown = buildFinalObservation({
       m1: { facts: { nodes } },
       m2: { facts: { nodes } },
       m3: { facts: { nodes } },
     });
-    expect(listUnmetConditions({ end: unknown })).toEqual([
-      "schema-changed all: The database's schema is not known, not 73.",
-    ]);
+    expect(listUnmetConditions({ end: unknown })).toEqual([temporary('schema-changed all', 'unknown', '73')]);
   });
 });
 
@@ -66,27 +61,27 @@ describe('the member status check', () => {
     [
       'fails if no member returns the cluster list',
       [],
-      ALL.map((one) => `status ${one}: No member lists the status of ${one}.`),
+      ALL.map((name) => temporary(`status ${name}`, 'No member reports')),
     ],
     [
       'fails if the cluster lists disagree',
       [buildClusterList(), buildClusterList({ m2: 'Offline' })],
-      ['status m2: LXD lists m2 as offline.'],
+      [temporary('status m2', 'offline')],
     ],
     [
       'fails for a member that is missing from the list',
       [buildClusterList().slice(1)],
-      ['status m1: LXD lists m1 as missing.'],
+      [temporary('status m1', 'missing')],
     ],
     [
       'reports the wrong status regardless of which list contains it',
       [buildClusterList({ m3: 'Evacuated' }), buildClusterList()],
-      ['status m3: LXD lists m3 as evacuated.'],
+      [temporary('status m3', 'evacuated')],
     ],
     [
       'rejects Blocked if the recorded counts are equal',
       [buildClusterList({ m1: 'Blocked' })],
-      ['status m1: LXD lists m1 as blocked.'],
+      [temporary('status m1', 'blocked')],
     ],
   ])('%s', (_, lists, expected) => {
     expect(listUnmetConditions({ end: withClusterLists(...lists) })).toEqual(expected);
@@ -99,7 +94,7 @@ describe('the member status check', () => {
       return listUnmetConditions({ end: buildFinalObservation({ m1: facts, m2: facts, m3: facts }, row) });
     };
     expect(observed('EVACUATED')).toEqual([]);
-    expect(observed('Online')).toEqual(['status m2: LXD lists m2 as online.']);
+    expect(observed('Online')).toEqual([temporary('status m2', 'online')]);
   });
 
   test('accepts Blocked only after sql-live while the recorded counts still differ', () => {
@@ -111,8 +106,8 @@ describe('the member status check', () => {
     const differing = buildFinalObservation(others, { rows: { m1: 387, m2: 387, m3: 402 } });
     expect(listUnmetConditions({ plan: twoTargetPlan, end: differing })).toEqual([]);
     expect(listUnmetConditions({ plan: twoTargetPlan, end: buildFinalObservation(others) })).toEqual([
-      'status m1: LXD lists m1 as blocked.',
-      'status m2: LXD lists m2 as blocked.',
+      temporary('status m1', 'blocked'),
+      temporary('status m2', 'blocked'),
     ]);
     const offline = { facts: { clusterList: buildClusterList({ m1: 'Blocked', m2: 'Offline' }) } };
     expect(
@@ -120,10 +115,10 @@ describe('the member status check', () => {
         plan: twoTargetPlan,
         end: buildFinalObservation({ m1: offline }, { rows: { m1: 387, m2: 387, m3: 402 } }),
       }),
-    ).toEqual(['status m2: LXD lists m2 as offline.']);
+    ).toEqual([temporary('status m2', 'offline')]);
     expect(listUnmetConditions({ plan: { ...twoTargetPlan, strategy: 'patch-in-place' }, end: differing })).toEqual([
-      'status m1: LXD lists m1 as blocked.',
-      'status m2: LXD lists m2 as blocked.',
+      temporary('status m1', 'blocked'),
+      temporary('status m2', 'blocked'),
     ]);
   });
 });
@@ -137,32 +132,32 @@ describe('the heartbeat check', () => {
       history: { ...good, heartbeats, heartbeatsAtReady: { ...good.heartbeatsAtReady, m2: atReady } },
     });
   };
-  const none = ', none of them since all are ready';
+  const none = ', and none since all members became ready';
 
   test.each([
     ['passes with two heartbeats after the initial one', [NOW - 24_000, NOW - 14_000, NOW - 4_000], null],
     ['passes with more than two new heartbeats', [NOW - 34_000, NOW - 24_000, NOW - 14_000, NOW - 4_000], null],
-    ['fails with one new heartbeat', [NOW - 24_000, NOW - 14_000], '1 of 2 new heartbeats'],
-    ['fails with only the initial heartbeat', [NOW - 24_000], `0 of 2 new heartbeats${none}`],
-    ['fails without any heartbeat', [], `0 of 2 new heartbeats${none}`],
-    ['fails for a member that was never observed', undefined, `0 of 2 new heartbeats${none}`],
+    ['fails with one new heartbeat', [NOW - 24_000, NOW - 14_000], '1 of the 2 required new heartbeats'],
+    ['fails with only the initial heartbeat', [NOW - 24_000], `0 of the 2 required new heartbeats${none}`],
+    ['fails without any heartbeat', [], `0 of the 2 required new heartbeats${none}`],
+    ['fails for a member that was never observed', undefined, `0 of the 2 required new heartbeats${none}`],
     [
       'fails if no heartbeat is newer than the one seen when all members were ready',
       [NOW - 44_000, NOW - 34_000, NOW - 24_000],
-      `2 of 2 new heartbeats${none}`,
+      `2 of the 2 required new heartbeats${none}`,
     ],
   ] as const)('%s', (_, observed, expectedText) => {
     expect(unmetForHeartbeats(observed)).toEqual(
-      expectedText === null ? [] : [`heartbeat m2: m2 has shown ${expectedText}.`],
+      expectedText === null ? [] : [temporary('heartbeat m2', `${expectedText}.`)],
     );
   });
 
   test('counts no heartbeat as new if the time at which all members were ready is unknown', () => {
     const observed = [NOW - 24_000, NOW - 14_000, NOW - 4_000];
-    const expectedText = `heartbeat m2: m2 has shown 2 of 2 new heartbeats${none}.`;
-    expect(unmetForHeartbeats(observed, null)).toEqual([expectedText]);
-    expect(listUnmetConditions({ history: buildHealthyHistory({ allReadyAt: null }) })).toContain(expectedText);
-    expect(listUnmetConditions({ history: buildHealthyHistory({ heartbeatsAtReady: {} }) })).toContain(expectedText);
+    const expected = temporary('heartbeat m2', '2 of the 2', none);
+    expect(unmetForHeartbeats(observed, null)).toEqual([expected]);
+    expect(listUnmetConditions({ history: buildHealthyHistory({ allReadyAt: null }) })).toContainEqual(expected);
+    expect(listUnmetConditions({ history: buildHealthyHistory({ heartbeatsAtReady: {} }) })).toContainEqual(expected);
   });
 });
 
@@ -178,7 +173,7 @@ describe('the healing threshold check', () => {
     });
   const buildPlan = (): Plan => requirePlan(planAndFormat(downgradedAll({ m1: { facts: withHealing(300) } })));
   const unmetAfterRestore = (end: ClusterObservation) =>
-    listUnmetConditions({ plan: buildPlan(), end, settingsAreBack: true });
+    listUnmetConditions({ plan: buildPlan(), end, areSettingsRestored: true });
 
   test('passes if every member reports the original value', () => {
     expect(unmetAfterRestore(withThresholds(300, 300, 300))).toEqual([]);
@@ -218,11 +213,11 @@ describe('the healing threshold check', () => {
   });
 
   test('runs only if the run changed the value and has restored it', () => {
-    expect(listUnmetConditions({ plan: buildPlan(), end: withThresholds(0, 0, 0), settingsAreBack: false })).toEqual(
-      [],
-    );
+    expect(
+      listUnmetConditions({ plan: buildPlan(), end: withThresholds(0, 0, 0), areSettingsRestored: false }),
+    ).toEqual([]);
     expect(listUnmetConditions({ plan: buildPlan(), end: withThresholds(0, 0, 0) })).toEqual([]);
-    expect(listUnmetConditions({ end: withThresholds(60, 60, 60), settingsAreBack: true })).toEqual([]);
+    expect(listUnmetConditions({ end: withThresholds(60, 60, 60), areSettingsRestored: true })).toEqual([]);
   });
 });
 
@@ -240,17 +235,17 @@ describe("the check of an excluded member's row", () => {
 
   test.each([
     [402, '402'],
-    [null, 'nothing'],
+    [null, 'missing'],
   ])('fails if the recorded count is %s', (count, expectedText) => {
     expect(listUnmetConditions({ plan: buildPlan(), end: end(count) })).toEqual([
-      `dead-row m3: The row of m3, which was given up, holds ${expectedText} and not 387.`,
+      temporary('dead-row m3', expectedText, '387'),
     ]);
   });
 
   test('fails if the nodes table could not be read', () => {
     expect(listUnmetConditions({ plan: buildPlan(), end: end(387), diagnosed: { rows: null } })).toEqual([
-      'no-live-rows all: No member reads the live database.',
-      'dead-row m3: The row of m3, which was given up, holds nothing and not 387.',
+      temporary('no-live-rows all', 'any member'),
+      temporary('dead-row m3', 'missing', '387'),
     ]);
   });
 });

@@ -6,6 +6,7 @@ import { buildFinalObservation, listUnmetConditions } from '../../support/verifi
 import { buildObservation, threeMemberSpecs } from '../../support/observation.ts';
 import { downgradedAll, downgradedOne, planAndFormat, requirePlan } from '../../support/planning.ts';
 import { stagedMemberSpec } from '../../support/staged.ts';
+import { permanent, temporary } from './matchers.ts';
 
 function change(id: string, summary: string): SnapChange {
   return { id, status: 'Done', summary, spawn: null };
@@ -19,7 +20,7 @@ const pids = (...running: readonly number[]) => ({ running: running.map((pid) =>
 describe('the snapd change check', () => {
   const unmetAfter = (summary: string, recoveryPlan = patchPlan()) =>
     listUnmetConditions({ plan: recoveryPlan, end: onM2({ changes: [change('7', summary)] }) });
-  const foreign = ['snap-change m2 for good: snapd changed LXD on m2 during the run (change 7).'];
+  const foreign = [permanent('snap-change m2', '(change 7)')];
 
   test.each([
     'Hold general refreshes for "lxd"',
@@ -51,7 +52,7 @@ describe('the snapd change check', () => {
     expect(listUnmetConditions({ plan: recoveryPlan, end: onM2({ changes: earlier }) })).toEqual([]);
     expect(
       listUnmetConditions({ plan: recoveryPlan, end: buildFinalObservation({ m1: { facts: { changes: earlier } } }) }),
-    ).toEqual(['snap-change m1 for good: snapd changed LXD on m1 during the run (change 7).']);
+    ).toEqual([permanent('snap-change m1', '(change 7)')]);
   });
 
   test('checks all changes on a member that has no baseline', () => {
@@ -64,7 +65,7 @@ describe('the snapd change check', () => {
   test('reports several changes in one message', () => {
     const changes = [change('7', 'Refresh "lxd" snap'), change('9', 'Revert "lxd" snap')];
     expect(listUnmetConditions({ plan: patchPlan(), end: onM2({ changes }) })).toEqual([
-      'snap-change m2 for good: snapd changed LXD on m2 during the run (change 7, 9).',
+      permanent('snap-change m2', '(change 7, 9)'),
     ]);
   });
 
@@ -98,7 +99,7 @@ describe('the snapd change check', () => {
     const stagedCluster = buildObservation({
       members: threeMemberSpecs({ build: '5.21.3', ...stagedMemberSpec('5.21.4') }),
     });
-    const first = ['snap-change m3 for good: snapd changed LXD on m3 during the run (change 41).'];
+    const first = [permanent('snap-change m3', '(change 41)')];
     expect(listReported(requirePlan(planAndFormat(stagedCluster, { strategy: 'upgrade' })), refresh, install)).toEqual(
       first,
     );
@@ -136,21 +137,13 @@ describe('the instance and LXCFS check', () => {
   });
 
   test('reports how many instances stopped', () => {
-    expect(unmetOnM2({ ...before, instances: pids(8) })).toEqual([
-      'instances-ended m2 for good: 1 of 2 instances on m2 ended during the run.',
-    ]);
-    expect(unmetOnM2({ ...before, instances: pids() })).toEqual([
-      'instances-ended m2 for good: 2 of 2 instances on m2 ended during the run.',
-    ]);
+    expect(unmetOnM2({ ...before, instances: pids(8) })).toEqual([permanent('instances-ended m2', '1 of 2')]);
+    expect(unmetOnM2({ ...before, instances: pids() })).toEqual([permanent('instances-ended m2', '2 of 2')]);
   });
 
   test('treats unreadable facts as a temporary failure', () => {
-    expect(unmetOnM2({ ...before, instances: null })).toEqual([
-      'instances-unknown m2: The instances on m2 could not be read.',
-    ]);
-    expect(unmetOnM2({ ...before, lxcfsPid: null })).toEqual([
-      'lxcfs-ended m2: No LXCFS runs on m2; before the run one did.',
-    ]);
+    expect(unmetOnM2({ ...before, instances: null })).toEqual([temporary('instances-unknown m2')]);
+    expect(unmetOnM2({ ...before, lxcfsPid: null })).toEqual([temporary('lxcfs-ended m2', 'not running')]);
   });
 
   test('passes if nothing ran before or the baseline is unknown', () => {
@@ -203,19 +196,16 @@ describe('the per-container LXCFS check', () => {
   });
 
   test('fails if LXCFS exited and its container still runs', () => {
-    const messages = 'memory and load can’t be read there until a restart.';
     expect(unmetAfter(withContainers({ 7: null, 8: 902 }))).toEqual([
-      `lxcfs-ended m2 for good: LXCFS has ended on m2 under a container that still runs: ${messages}`,
+      permanent('lxcfs-ended m2', '1 running container:', 'restarted'),
     ]);
     expect(unmetAfter(withContainers({ 7: null, 8: 901 }))).toEqual([
-      `lxcfs-ended m2 for good: LXCFS has ended on m2 under 2 containers that still run: ${messages}`,
+      permanent('lxcfs-ended m2', '2 running containers:', 'restarted'),
     ]);
   });
 
   test('does not report an LXCFS that exited with its container', () => {
-    expect(unmetAfter(withContainers({ 8: 902 }))).toEqual([
-      'instances-ended m2 for good: 1 of 2 instances on m2 ended during the run.',
-    ]);
+    expect(unmetAfter(withContainers({ 8: 902 }))).toEqual([permanent('instances-ended m2', '1 of 2')]);
   });
 
   test('passes if LXCFS had exited before the run or its state is unknown', () => {
@@ -241,8 +231,8 @@ describe('a plan that changes only files', () => {
       m3: { facts: { leftovers: null } },
     });
     expect(listUnmetConditions({ plan: files, end })).toEqual([
-      'left-over m1: A patch file is left on m1.',
-      'left-over m3: Whether a patch file is left on m3 could not be read.',
+      temporary('left-over m1', 'remains'),
+      temporary('left-over m3', 'could not be checked'),
     ]);
   });
 });

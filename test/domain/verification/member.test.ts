@@ -8,6 +8,7 @@ import { NOW, UNREACHABLE } from '../../support/observation.ts';
 import { planAndFormat, requirePlan, stoppedAll } from '../../support/planning.ts';
 import { RELEASES } from '../../support/releases.ts';
 import { buildFinalObservation, buildHealthyHistory, listUnmetConditions } from '../../support/verification.ts';
+import { permanent, temporary } from './matchers.ts';
 
 const onM2 = (facts: Partial<MemberFacts>) => buildFinalObservation({ m2: { facts } });
 const UNIT: UnitFacts = {
@@ -22,14 +23,14 @@ const UNIT: UnitFacts = {
 
 describe('member verification', () => {
   test('fails for a member that is unreachable or no longer configured', () => {
-    const expectedText = ['unreachable m2: m2 could not be read.'];
-    expect(listUnmetConditions({ end: buildFinalObservation({ m2: { reach: UNREACHABLE } }) })).toEqual(expectedText);
+    const expected = [temporary('unreachable m2')];
+    expect(listUnmetConditions({ end: buildFinalObservation({ m2: { reach: UNREACHABLE } }) })).toEqual(expected);
     const end = buildFinalObservation();
     expect(
       listUnmetConditions({ end: { ...end, members: end.members.filter(({ member }) => member !== 'm2') } }),
-    ).toEqual(expectedText);
+    ).toEqual(expected);
     expect(listUnmetConditions({ end, diagnosed: { members: [] } })).toEqual(
-      ['m1', 'm2', 'm3'].map((name) => `unreachable ${name}: ${name} could not be read.`),
+      ['m1', 'm2', 'm3'].map((name) => temporary(`unreachable ${name}`)),
     );
   });
 
@@ -44,47 +45,49 @@ describe('member verification', () => {
   });
 
   test('requires the member to read its own row from the live database', () => {
-    const expectedText = ['no-live-read m2: The database could not be read through m2.'];
+    const expected = [temporary('no-live-read m2')];
     const nodes = buildFinalObservation().members[1]?.facts?.nodes;
     if (!nodes) throw new Error('fixture error: an online member has no nodes table');
-    expect(listUnmetConditions({ end: onM2({ nodes: null }) })).toEqual(expectedText);
+    expect(listUnmetConditions({ end: onM2({ nodes: null }) })).toEqual(expected);
     expect(listUnmetConditions({ end: onM2({ nodes: { ...nodes, source: 'disk', at: NOW - 60_000 } }) })).toEqual(
-      expectedText,
+      expected,
     );
     const rows = nodes.rows.filter(({ id }) => id !== 2);
-    expect(listUnmetConditions({ end: onM2({ nodes: { ...nodes, rows } }) })).toEqual(expectedText);
+    expect(listUnmetConditions({ end: onM2({ nodes: { ...nodes, rows } }) })).toEqual(expected);
   });
 
   test.each([
-    [{ apiExtensions: 402 }, '402 (schema 73)'],
-    [{ apiExtensions: 386 }, '386 (schema 73)'],
+    [{ apiExtensions: 402 }, '402'],
+    [{ apiExtensions: 386 }, '386'],
   ])("requires the planned API extension count in the member's row", (row, expectedText) => {
     expect(listUnmetConditions({ end: buildFinalObservation({}, { row: { m2: row } }) })).toEqual([
-      `row-differs m2: The row of m2 holds ${expectedText}, not 387 (schema 73).`,
+      temporary('row-differs m2', expectedText, 'schema 73', 'expected 387', 'schema 73'),
     ]);
   });
 
   test("requires the planned schema in the member's row", () => {
     expect(
       listUnmetConditions({ end: buildFinalObservation({}, { row: { m2: { schema: 72 } }, databaseSchema: 73 }) }),
-    ).toEqual(['row-differs m2: The row of m2 holds 387 (schema 72), not 387 (schema 73).']);
+    ).toEqual([temporary('row-differs m2', '387', 'schema 72', 'expected 387', 'schema 73')]);
   });
 });
 
 describe('the API extension count check', () => {
-  const expectedText = (text: string) => [`count-differs m2: m2 ${text} API extensions installed; planned were 387.`];
+  const countError = (running: string, installed: string) => [
+    temporary('count-differs m2', `${running} for the running`, `${installed} for the installed`, 'expected 387'),
+  ];
   const listCountErrors = (spec: Parameters<typeof listUnmetConditions>[0]) =>
     listUnmetConditions(spec).filter((line) => line.startsWith('count-differs'));
 
   test('requires the planned count for both the running and the installed binary', () => {
     expect(listCountErrors({ end: buildFinalObservation({ m2: { build: '5.21.3' } }) })).toEqual(
-      expectedText('runs 402 and has 402'),
+      countError('402', '402'),
     );
     expect(listCountErrors({ end: buildFinalObservation({ m2: { build: '5.21.2', runs: '5.21.3' } }) })).toEqual(
-      expectedText('runs 402 and has 387'),
+      countError('402', '387'),
     );
     expect(listCountErrors({ end: buildFinalObservation({ m2: { build: '5.21.3', runs: '5.21.2' } }) })).toEqual(
-      expectedText('runs 387 and has 402'),
+      countError('387', '402'),
     );
   });
 
@@ -92,12 +95,8 @@ describe('the API extension count check', () => {
     const { members } = diagnose(buildFinalObservation(), RELEASES);
     const without = (key: 'installed' | 'running') =>
       members.map((one) => (one.member === 'm2' ? { ...one, [key]: null } : one));
-    expect(listCountErrors({ diagnosed: { members: without('running') } })).toEqual(
-      expectedText('runs an unknown number of and has 387'),
-    );
-    expect(listCountErrors({ diagnosed: { members: without('installed') } })).toEqual(
-      expectedText('runs 387 and has an unknown number of'),
-    );
+    expect(listCountErrors({ diagnosed: { members: without('running') } })).toEqual(countError('unknown', '387'));
+    expect(listCountErrors({ diagnosed: { members: without('installed') } })).toEqual(countError('387', 'unknown'));
   });
 });
 
@@ -107,7 +106,7 @@ describe('the process check', () => {
     const good = buildHealthyHistory();
     return { ...good, start: { ...good.start, pids: { m1: null, m2: pid, m3: null } } };
   };
-  const oldProcess = ['old-process m2 for good: m2 still runs the process from before.'];
+  const oldProcess = [permanent('old-process m2')];
 
   test('requires a new PID if the plan starts the daemon', () => {
     expect(listUnmetConditions({ plan: startingPlan(), history: historyWithPid(1001) })).toEqual(oldProcess);
@@ -143,8 +142,8 @@ describe('the restart check', () => {
     const restarts = atReady === undefined ? others : { ...others, m2: atReady };
     return listUnmetConditions({ end: onM2({ unit }), history: buildHealthyHistory({ restarts }) });
   };
-  const restarted = ['restarted m2 for good: LXD on m2 restarted after it had become ready.'];
-  const unknown = ['restarts-unknown m2: The restarts of m2 could not be read.'];
+  const restarted = [permanent('restarted m2', 'm2 restarted')];
+  const unknown = [temporary('restarts-unknown m2')];
 
   test.each([
     ['passes if the restart count is unchanged', { restarts: 4, restartsLater: 4 }, 4, []],

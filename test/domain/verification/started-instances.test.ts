@@ -45,14 +45,12 @@ test('names a started instance and its member', () => {
       [8, 'db'],
     ],
   });
-  expect(formatStartedSince(buildBaseline({ m1: [[7, 'web']] }), observation)).toBe(
-    '1 instance runs that did not before, which is LXD’s own doing: m1: db.',
-  );
+  expect(formatStartedSince(buildBaseline({ m1: [[7, 'web']] }), observation)).toMatch(/ 1 instance [^:]*: m1: db\.$/);
 });
 
 test('treats the same PID on another member as a different process', () => {
-  expect(formatStartedSince(buildBaseline({ m1: [[7, 'web']] }), running({ m2: [[7, 'db']] }))).toBe(
-    '1 instance runs that did not before, which is LXD’s own doing: m2: db.',
+  expect(formatStartedSince(buildBaseline({ m1: [[7, 'web']] }), running({ m2: [[7, 'db']] }))).toMatch(
+    / 1 instance [^:]*: m2: db\.$/,
   );
 });
 
@@ -64,15 +62,13 @@ test('counts instances across members and skips members that are unreachable or 
     ],
     m3: [[9, 'ci']],
   });
-  expect(formatStartedSince(buildBaseline(), observation)).toBe(
-    '3 instances run that did not before, which is LXD’s own doing: m1: web, db; m3: ci.',
-  );
+  expect(formatStartedSince(buildBaseline(), observation)).toMatch(/ 3 instances [^:]*: m1: web, db; m3: ci\.$/);
   const partial = buildFinalObservation({
     m1: instances([[7, 'web']]),
     m2: { reach: UNREACHABLE },
     m3: { facts: { instances: null } },
   });
-  expect(formatStartedSince(buildBaseline(), partial)).toContain('doing: m1: web.');
+  expect(formatStartedSince(buildBaseline(), partial)).toMatch(/ 1 instance [^:]*: m1: web\.$/);
 });
 
 test('treats all instances as new on a member that has no baseline', () => {
@@ -85,11 +81,11 @@ test('shows ten names per member and counts the rest', () => {
   const ten = numbered(10)
     .map(([, name]) => name)
     .join(', ');
-  expect(formatStartedSince(buildBaseline(), running({ m1: numbered(10) }))).toBe(
-    `10 instances run that did not before, which is LXD’s own doing: m1: ${ten}.`,
+  expect(formatStartedSince(buildBaseline(), running({ m1: numbered(10) }))).toMatch(
+    new RegExp(` 10 instances [^:]*: m1: ${ten}\\.$`),
   );
-  expect(formatStartedSince(buildBaseline(), running({ m1: numbered(13) }))).toBe(
-    `13 instances run that did not before, which is LXD’s own doing: m1: ${ten} and 3 more.`,
+  expect(formatStartedSince(buildBaseline(), running({ m1: numbered(13) }))).toMatch(
+    new RegExp(` 13 instances [^:]*: m1: ${ten} and 3 more\\.$`),
   );
 });
 

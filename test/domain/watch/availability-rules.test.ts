@@ -14,7 +14,7 @@ import {
 import { anEntry } from '../../support/timeline-entry.ts';
 
 /** Timestamps in this file are hours of one day, which keeps the sums readable. */
-const DAY: HistoryOptions = { from: 0, to: 24, seenUntil: 24, members: ['m1', 'm2'] };
+const DAY: HistoryOptions = { from: 0, to: 24, lastProbeAt: 24, members: ['m1', 'm2'] };
 
 function entry(happenedAt: number, parts: Partial<TimelineEntry>): TimelineEntry {
   return anEntry({ happenedAt, ...parts });
@@ -38,7 +38,7 @@ function buildHistory(entries: readonly TimelineEntry[], options: Partial<Histor
 
 describe('downtime', () => {
   test('is counted while one of these findings is active, even if all members are online', () => {
-    expect(FINDING_KINDS.filter((kind) => buildHistory([appeared(1, kind, 'm1')]).outMs > 0).toSorted()).toEqual([
+    expect(FINDING_KINDS.filter((kind) => buildHistory([appeared(1, kind, 'm1')]).unhealthyMs > 0).toSorted()).toEqual([
       'dead-row-blocks',
       'latent-skew',
       'local-schema-newer',
@@ -55,26 +55,28 @@ describe('downtime', () => {
 
   test('is distinguished from healthy and unknown time by the state of a single member', () => {
     const summaries = MEMBER_STATES.map((now) => {
-      const { inStepMs, outMs, unknownMs } = buildHistory([state(12, 'm2', now)]);
-      return `${now}: ${inStepMs - 12} in step, ${outMs} out, ${unknownMs} unknown`;
+      const { healthyMs, unhealthyMs, unknownMs } = buildHistory([state(12, 'm2', now)]);
+      return `${now}: ${healthyMs - 12} healthy, ${unhealthyMs} unhealthy, ${unknownMs} unknown`;
     });
     expect(summaries).toEqual([
-      'serving: 12 in step, 0 out, 0 unknown',
-      'waiting: 0 in step, 12 out, 0 unknown',
-      'crash-looping: 0 in step, 12 out, 0 unknown',
-      'stopped: 0 in step, 12 out, 0 unknown',
-      'patched: 0 in step, 12 out, 0 unknown',
-      'unreachable: 0 in step, 0 out, 12 unknown',
-      'unknown: 0 in step, 0 out, 12 unknown',
+      'serving: 12 healthy, 0 unhealthy, 0 unknown',
+      'waiting: 0 healthy, 12 unhealthy, 0 unknown',
+      'crash-looping: 0 healthy, 12 unhealthy, 0 unknown',
+      'stopped: 0 healthy, 12 unhealthy, 0 unknown',
+      'patched: 0 healthy, 12 unhealthy, 0 unknown',
+      'unreachable: 0 healthy, 0 unhealthy, 12 unknown',
+      'unknown: 0 healthy, 0 unhealthy, 12 unknown',
     ]);
   });
 
   test('ends only when the same finding is cleared for the same members', () => {
     const both = [appeared(2, 'mixed-binaries', 'm1', 'm23'), appeared(2, 'mixed-binaries', 'm12', 'm3')];
-    expect(buildHistory([...both, cleared(5, 'mixed-binaries', 'm1', 'm23')]).outMs).toBe(22);
-    expect(buildHistory([appeared(2, 'mixed-binaries', 'm1'), cleared(5, 'latent-skew', 'm1')]).outMs).toBe(22);
-    expect(buildHistory([appeared(2, 'mixed-binaries', 'm1'), cleared(5, 'mixed-binaries', 'm2')]).outMs).toBe(22);
-    expect(buildHistory([appeared(2, 'mixed-binaries', 'm1'), cleared(5, 'mixed-binaries', 'm1')]).outMs).toBe(3);
+    expect(buildHistory([...both, cleared(5, 'mixed-binaries', 'm1', 'm23')]).unhealthyMs).toBe(22);
+    expect(buildHistory([appeared(2, 'mixed-binaries', 'm1'), cleared(5, 'latent-skew', 'm1')]).unhealthyMs).toBe(22);
+    expect(buildHistory([appeared(2, 'mixed-binaries', 'm1'), cleared(5, 'mixed-binaries', 'm2')]).unhealthyMs).toBe(
+      22,
+    );
+    expect(buildHistory([appeared(2, 'mixed-binaries', 'm1'), cleared(5, 'mixed-binaries', 'm1')]).unhealthyMs).toBe(3);
   });
 
   test('ends even if the entry that started it has no members', () => {
@@ -84,43 +86,46 @@ describe('downtime', () => {
 
   test('is not affected by a note that mentions a finding or a member', () => {
     const skew = appeared(2, 'latent-skew', 'm1');
-    expect(buildHistory([skew, { ...skew, happenedAt: 4, kind: 'note' }, cleared(6, 'latent-skew', 'm1')]).outMs).toBe(
-      4,
-    );
-    expect(buildHistory([{ ...state(3, 'm1', 'stopped'), kind: 'note' }]).outMs).toBe(0);
+    expect(
+      buildHistory([skew, { ...skew, happenedAt: 4, kind: 'note' }, cleared(6, 'latent-skew', 'm1')]).unhealthyMs,
+    ).toBe(4);
+    expect(buildHistory([{ ...state(3, 'm1', 'stopped'), kind: 'note' }]).unhealthyMs).toBe(0);
   });
 
   test('is not started by an entry that lacks a member or a state', () => {
     const { state: _, ...stateless } = state(3, 'm1', 'stopped');
-    expect(buildHistory([stateless]).inStepMs).toBe(24);
-    expect(buildHistory([state(3, 'm1', 'stopped', { member: null })]).inStepMs).toBe(24);
+    expect(buildHistory([stateless]).healthyMs).toBe(24);
+    expect(buildHistory([state(3, 'm1', 'stopped', { member: null })]).healthyMs).toBe(24);
   });
 });
 
 describe('unknown time', () => {
   test('includes the gap before an observed state change, but not the gap before a note', () => {
     expect(buildHistory([state(6, 'm1', 'stopped', { since: 4 })])).toMatchObject({
-      inStepMs: 4,
+      healthyMs: 4,
       unknownMs: 2,
-      outMs: 18,
+      unhealthyMs: 18,
     });
-    expect(buildHistory([entry(6, { since: 4 })])).toMatchObject({ inStepMs: 24, unknownMs: 0 });
+    expect(buildHistory([entry(6, { since: 4 })])).toMatchObject({ healthyMs: 24, unknownMs: 0 });
   });
 
   test('is not reduced by an entry whose timestamps are reversed', () => {
     const gap = entry(10, { kind: 'not-seen', since: 4 });
-    expect(buildHistory([gap, state(5, 'm1', 'serving', { since: 8 })])).toMatchObject({ inStepMs: 18, unknownMs: 6 });
+    expect(buildHistory([gap, state(5, 'm1', 'serving', { since: 8 })])).toMatchObject({ healthyMs: 18, unknownMs: 6 });
   });
 });
 
 describe('the requested time range', () => {
   test('clips downtime that starts before it or ends after it', () => {
     const entries = [state(-5, 'm1', 'stopped'), state(-5, 'm2', 'serving'), state(30, 'm1', 'serving')];
-    expect(computeHistory(entries, { ...DAY, seenUntil: 40 }).outages).toEqual([{ from: 0, to: 24 }]);
+    expect(computeHistory(entries, { ...DAY, lastProbeAt: 40 }).outages).toEqual([{ from: 0, to: 24 }]);
   });
 
   test('has no zero-length downtime at its end', () => {
-    expect(buildHistory([state(24, 'm1', 'stopped')], { seenUntil: 40 })).toMatchObject({ outages: [], inStepMs: 24 });
+    expect(buildHistory([state(24, 'm1', 'stopped')], { lastProbeAt: 40 })).toMatchObject({
+      outages: [],
+      healthyMs: 24,
+    });
   });
 
   test('has one period of downtime, not two, when the cause changes', () => {

@@ -7,7 +7,7 @@ import { anEntry } from '../../support/timeline-entry.ts';
 
 const HOUR = 3_600_000;
 const MEMBERS = ['m1', 'm2'];
-const DAY = { from: 0, to: 24 * HOUR, seenUntil: 24 * HOUR, members: MEMBERS };
+const DAY = { from: 0, to: 24 * HOUR, lastProbeAt: 24 * HOUR, members: MEMBERS };
 
 function entry(happenedAt: number, parts: Partial<TimelineEntry>): TimelineEntry {
   return anEntry({ happenedAt, ...parts });
@@ -25,7 +25,7 @@ test('counts an offline member as downtime, and the gaps between the surrounding
     [...UP, state(2 * HOUR, 'm1', 'crash-looping', HOUR), state(5 * HOUR, 'm1', 'serving', 4 * HOUR)],
     DAY,
   );
-  expect(history).toMatchObject({ outMs: 2 * HOUR, unknownMs: 2 * HOUR, inStepMs: 20 * HOUR });
+  expect(history).toMatchObject({ unhealthyMs: 2 * HOUR, unknownMs: 2 * HOUR, healthyMs: 20 * HOUR });
   expect(history.outages).toEqual([{ from: 2 * HOUR, to: 4 * HOUR }]);
   expect(computeAvailability(history)).toBeCloseTo(20 / 22);
 });
@@ -49,15 +49,15 @@ test('counts version skew as downtime even if all members are online', () => {
 test('counts the time before the first probe, after the last probe and in monitoring gaps as unknown', () => {
   const up = [state(2 * HOUR, 'm1', 'serving'), state(2 * HOUR, 'm2', 'serving')];
   const gap = entry(10 * HOUR, { kind: 'not-seen', since: 4 * HOUR });
-  const history = computeHistory([...up, gap], { ...DAY, seenUntil: 20 * HOUR });
-  expect(history).toMatchObject({ inStepMs: 12 * HOUR, outMs: 0, unknownMs: 12 * HOUR });
+  const history = computeHistory([...up, gap], { ...DAY, lastProbeAt: 20 * HOUR });
+  expect(history).toMatchObject({ healthyMs: 12 * HOUR, unhealthyMs: 0, unknownMs: 12 * HOUR });
   expect(computeAvailability(history)).toBe(1);
-  expect(computeAvailability(computeHistory([], { ...DAY, seenUntil: null }))).toBeNull();
+  expect(computeAvailability(computeHistory([], { ...DAY, lastProbeAt: null }))).toBeNull();
 });
 
 test('counts the time in which a member is unreachable as unknown', () => {
   const history = computeHistory([...UP, state(12 * HOUR, 'm2', 'unreachable')], DAY);
-  expect(history).toMatchObject({ inStepMs: 12 * HOUR, outMs: 0, unknownMs: 12 * HOUR });
+  expect(history).toMatchObject({ healthyMs: 12 * HOUR, unhealthyMs: 0, unknownMs: 12 * HOUR });
 });
 
 test('counts every millisecond exactly once for any entries', () => {
@@ -67,8 +67,8 @@ test('counts every millisecond exactly once for any entries', () => {
   const anyEnd = fc.option(fc.integer({ min: -2, max: 26 }));
   fc.assert(
     fc.property(fc.array(anyEntry, { maxLength: 30 }), anyEnd, (entries, end) => {
-      const history = computeHistory(entries, { ...DAY, seenUntil: end === null ? null : end * HOUR });
-      expect(history.inStepMs + history.outMs + history.unknownMs).toBe(24 * HOUR);
+      const history = computeHistory(entries, { ...DAY, lastProbeAt: end === null ? null : end * HOUR });
+      expect(history.healthyMs + history.unhealthyMs + history.unknownMs).toBe(24 * HOUR);
       for (const { from, to } of history.outages) expect(to).toBeGreaterThan(from);
     }),
   );

@@ -41,7 +41,7 @@ type ProbeInput = readonly [Assessment, WatchConditions?];
 
 /** Runs the probes in order and returns the last decision. */
 function lastDecision(...probes: readonly ProbeInput[]): WatchDecision {
-  let last: WatchDecision = { state: INITIAL_WATCH_STATE, words: [], again: false };
+  let last: WatchDecision = { state: INITIAL_WATCH_STATE, notifications: [], again: false };
   for (const [assessed, context = UNMUTED] of probes) last = decideNotifications(last.state, assessed, context);
   return last;
 }
@@ -51,7 +51,7 @@ function listNotifications(...probes: readonly ProbeInput[]): readonly (readonly
   return probes.map(([assessed, context = UNMUTED]) => {
     const decision = decideNotifications(state, assessed, context);
     state = decision.state;
-    return decision.words.map(({ kind }) => kind);
+    return decision.notifications.map(({ kind }) => kind);
   });
 }
 
@@ -153,10 +153,10 @@ describe('the monitoring state', () => {
 describe('an alert', () => {
   test('includes all new problems once any of them is confirmed', () => {
     const two = { out: [buildAlert('mixed-binaries', 'm1'), buildAlert('disk-low', 'm2')] };
-    const { words, state } = lastDecision([assessment(0, down())], [assessment(1, two)]);
+    const { notifications, state } = lastDecision([assessment(0, down())], [assessment(1, two)]);
     expect(
-      words.flatMap((notification) =>
-        notification.kind === 'trouble' ? notification.troubles.map(({ key }) => key) : [],
+      notifications.flatMap((notification) =>
+        notification.kind === 'trouble' ? notification.alerts.map(({ key }) => key) : [],
       ),
     ).toEqual(['mixed-binaries@m1', 'disk-low@m2']);
     expect(state.told).toEqual(['mixed-binaries@m1', 'disk-low@m2']);
@@ -169,17 +169,19 @@ describe('an alert', () => {
 
   test('states whether any member is online', () => {
     const none = { ...down(), anyServes: false };
-    expect(lastDecision([assessment(0, none)], [assessment(1, none)]).words).toMatchObject([{ anyServes: false }]);
+    expect(lastDecision([assessment(0, none)], [assessment(1, none)]).notifications).toMatchObject([
+      { anyServes: false },
+    ]);
   });
 
   test('from an incomplete probe after a refresh has no grace period and does not report a stuck refresh', () => {
     const incompleteDown = { ...down(), complete: false };
-    const { words } = lastDecision(
+    const { notifications } = lastDecision(
       [assessment(0, refresh('m2'))],
       [assessment(1, incompleteDown)],
       [assessment(2, incompleteDown)],
     );
-    expect(words).toMatchObject([{ kind: 'trouble', badSince: T0 + 1, stuck: null }]);
+    expect(notifications).toMatchObject([{ kind: 'trouble', badSince: T0 + 1, stuck: null }]);
   });
 
   test('for a refresh with no waiting member is sent on the second probe after the grace period', () => {
@@ -194,7 +196,7 @@ describe('an alert', () => {
       ),
     ).toEqual([[], [], [], ['trouble']]);
     expect(
-      lastDecision([assessment(0, busy)], [assessment(late, busy)], [assessment(late + 1, busy)]).words,
+      lastDecision([assessment(0, busy)], [assessment(late, busy)], [assessment(late + 1, busy)]).notifications,
     ).toMatchObject([{ stuck: null, badSince: T0 + late }]);
   });
 });
@@ -207,20 +209,22 @@ describe('the recovery notification', () => {
       listNotifications(...notified(), [assessment(2)], [assessment(3), DURING_RUN], [assessment(4)], [assessment(5)]),
     ).toEqual([[], ['trouble'], [], [], [], ['over']]);
     expect(
-      lastDecision(...notified(), [assessment(2)], [assessment(3), DURING_RUN], [assessment(4)], [assessment(5)]).words,
+      lastDecision(...notified(), [assessment(2)], [assessment(3), DURING_RUN], [assessment(4)], [assessment(5)])
+        .notifications,
     ).toMatchObject([{ goodSince: T0 + 4 }]);
   });
 
   test('is deferred while muted and keeps the time at which the recovery was seen', () => {
     const probes: readonly ProbeInput[] = [...notified(), [assessment(2)], [assessment(3), MUTED], [assessment(4)]];
     expect(listNotifications(...probes)).toEqual([[], ['trouble'], [], [], ['over']]);
-    expect(lastDecision(...probes).words).toEqual([{ kind: 'over', badSince: T0, goodSince: T0 + 2 }]);
+    expect(lastDecision(...probes).notifications).toEqual([{ kind: 'over', badSince: T0, goodSince: T0 + 2 }]);
   });
 
   test('has no start time if no alert was sent, even if one probe saw a problem', () => {
     const mitigated: WatchConditions = { quiet: null, isMitigated: true };
     expect(
-      lastDecision([assessment(0, down()), mitigated], [assessment(1), mitigated], [assessment(2), mitigated]).words,
+      lastDecision([assessment(0, down()), mitigated], [assessment(1), mitigated], [assessment(2), mitigated])
+        .notifications,
     ).toEqual([{ kind: 'over', badSince: null, goodSince: T0 + 1 }]);
   });
 });
@@ -244,7 +248,7 @@ describe('a warning', () => {
     const both = { warnings: [...(notHeld().warnings ?? []), buildAlert('disk-low', 'm2')] };
     expect(lastDecision([assessment(0, notHeld())], [assessment(1, both)])).toMatchObject({
       again: true,
-      words: [{ kind: 'warning', warnings: [{ key: 'auto-refresh-not-held@m1' }] }],
+      notifications: [{ kind: 'warning', warnings: [{ key: 'auto-refresh-not-held@m1' }] }],
       state: { hinted: ['disk-low@m2'] },
     });
   });

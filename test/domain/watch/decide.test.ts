@@ -53,7 +53,7 @@ function runProbes(
   for (const item of assessments) {
     const decision = decideNotifications(state, item, context);
     state = parseWatchState(JSON.stringify(decision.state));
-    notifications.push(...decision.words);
+    notifications.push(...decision.notifications);
   }
   return { state, words: notifications };
 }
@@ -64,10 +64,10 @@ describe('a problem', () => {
   test('triggers an early second probe, and is then reported with the time range in which it began', () => {
     const good = decideNotifications(INITIAL_WATCH_STATE, assessment(0), UNMUTED);
     const first = decideNotifications(good.state, assessment(MINUTE, DOWN), UNMUTED);
-    expect(first.words).toEqual([]);
+    expect(first.notifications).toEqual([]);
     expect(first.again).toBe(true);
     const second = decideNotifications(first.state, assessment(MINUTE + 15_000, DOWN), UNMUTED);
-    expect(second.words).toMatchObject([{ kind: 'trouble', lastGood: 0, badSince: MINUTE, stuck: null }]);
+    expect(second.notifications).toMatchObject([{ kind: 'trouble', lastGood: 0, badSince: MINUTE, stuck: null }]);
     expect(second.again).toBe(false);
   });
 
@@ -104,7 +104,7 @@ describe('a problem', () => {
     ]);
     expect(
       words.map((notification) =>
-        notification.kind === 'trouble' ? notification.troubles.map(({ kind }) => kind) : notification.kind,
+        notification.kind === 'trouble' ? notification.alerts.map(({ kind }) => kind) : notification.kind,
       ),
     ).toEqual([['mixed-binaries'], ['quorum-lost']]);
   });
@@ -125,7 +125,7 @@ describe('a problem', () => {
   test('is neither reported nor recorded during a run', () => {
     const { state } = runProbes([assessment(1, DOWN), assessment(2, DOWN)], { ...UNMUTED, quiet: 'run' });
     expect(state.suspicion).toBeNull();
-    expect(decideNotifications(state, assessment(3, DOWN), UNMUTED).words).toEqual([]);
+    expect(decideNotifications(state, assessment(3, DOWN), UNMUTED).notifications).toEqual([]);
   });
 
   test('is not reported while muted, and is reported after unmuting if it persists', () => {
@@ -134,7 +134,7 @@ describe('a problem', () => {
       quiet: 'muted',
     });
     expect(words).toEqual([]);
-    expect(decideNotifications(state, assessment(4, DOWN), UNMUTED).words).toMatchObject([
+    expect(decideNotifications(state, assessment(4, DOWN), UNMUTED).notifications).toMatchObject([
       { kind: 'trouble', badSince: 1 },
     ]);
   });
@@ -263,7 +263,7 @@ function replay(sequence: ProbeSequence): readonly ReplayStep[] {
     const context = { quiet, isMitigated };
     const decision = decideNotifications(state, assessed, context);
     state = parseWatchState(JSON.stringify(decision.state));
-    return { seen: assessed, around: context, words: decision.words };
+    return { seen: assessed, around: context, words: decision.notifications };
   });
 }
 
@@ -279,7 +279,7 @@ describe('for any sequence of probes, monitoring', () => {
       for (const { seen, words } of replay(sequence)) {
         for (const notification of words) {
           if (notification.kind === 'trouble')
-            for (const item of notification.troubles) expect(seen.out).toContainEqual(item);
+            for (const item of notification.alerts) expect(seen.out).toContainEqual(item);
           if (notification.kind === 'warning')
             for (const item of notification.warnings) expect(seen.warnings).toContainEqual(item);
           if (notification.kind === 'over') expect(seen).toMatchObject({ complete: true, out: [], rolling: null });
@@ -294,8 +294,8 @@ describe('for any sequence of probes, monitoring', () => {
       for (const notification of replay(sequence).flatMap(({ words }) => words)) {
         if (notification.kind === 'over') reported.clear();
         if (notification.kind !== 'trouble') continue;
-        for (const { key } of notification.troubles) expect(reported).not.toContain(key);
-        for (const { key } of notification.troubles) reported.add(key);
+        for (const { key } of notification.alerts) expect(reported).not.toContain(key);
+        for (const { key } of notification.alerts) reported.add(key);
       }
     });
   });

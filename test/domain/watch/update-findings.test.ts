@@ -24,7 +24,12 @@ function listUpdates({ members, results }: UpdateScenario): readonly UpdateFindi
     if (follower === undefined) throw new Error(`${name} follows no channel`);
     return withUpdateCheck(cache, follower, { kind: 'offered', version, revision }, NOW - 60_000 + at);
   }, {});
-  return listUpdateFindings({ observation, diagnosis: diagnose(observation, RELEASES), memory, releases: RELEASES });
+  return listUpdateFindings({
+    observation,
+    diagnosis: diagnose(observation, RELEASES),
+    updateChecks: memory,
+    releases: RELEASES,
+  });
 }
 
 function requireOnlyFinding(scenario: UpdateScenario) {
@@ -49,17 +54,19 @@ describe('a newer release in the channel', () => {
       kind: 'newer-in-channel',
       severity: 'warning',
       members: ['m1', 'm2', 'm3'],
-      title:
-        'The channel 5.21/stable offers LXD 5.21.4 (revision 38767, 433 API extensions); m1, m2 and m3 have 5.21.3 (402 API extensions)',
-      cause:
-        'It has more: a member that gets it waits, and its API hangs, until every other member has it too; running instances go on. ' +
-        'Refreshes of LXD are not held on m1, m2 and m3: snapd brings it there by itself, on each at another moment, and from the first one on the cluster is out of step. ' +
-        '(433 is the number of release 5.21.4: no member has this build to read it from.)',
-      next: 'Hold it before it comes, on m1, m2 and m3: sudo snap refresh --hold lxd. Then all members get it in one approved step: upgrade prod',
     });
+    expect(finding.title).toMatch(
+      /5\.21\/stable offers LXD 5\.21\.4 \(revision 38767, 433 .*m1, m2 and m3 have 5\.21\.3 \(402 /,
+    );
+    expect(finding.cause).toMatch(/more API extensions.* will wait.* Instances keep running/);
+    expect(finding.cause).toMatch(/not held on m1, m2 and m3.* different time on each member.* version skew/);
+    expect(finding.cause).toContain('433 is assumed from release 5.21.4');
+    expect(finding.next).toMatch(/on m1, m2 and m3 .*: sudo snap refresh --hold lxd\. .*: upgrade prod$/);
     expect(finding.evidence.map(({ member, text }) => `${member}: ${text}`)).toEqual([
       'm1: snap refresh --list: lxd 5.21.4-aee7e08 (rev 38767), tracking 5.21/stable',
-      ...['m1', 'm2', 'm3'].map((name) => `${name}: 5.21.3-75def3c (rev 32455): 402 extensions, refreshes not held`),
+      ...['m1', 'm2', 'm3'].map(
+        (name) => `${name}: 5.21.3-75def3c (rev 32455): 402 API extensions, refreshes not held`,
+      ),
     ]);
   });
 
@@ -68,14 +75,11 @@ describe('a newer release in the channel', () => {
       members: threeMemberSpecs({ build: '5.21.3' }),
       results: available('5.21.4'),
     });
-    expect(finding).toMatchObject({
-      severity: 'info',
-      title: 'LXD 5.21.4 is in the channel 5.21/stable: safe, schema unchanged',
-      cause:
-        'It is revision 38767, 433 API extensions; m1, m2 and m3 have 5.21.3 (402 API extensions). ' +
-        'Refreshes of LXD are held on m1, m2 and m3, so it does not come by itself; but once one member is moved, LXD has the others follow, hold or not.',
-      next: 'All members get it in one approved step: upgrade prod',
-    });
+    expect(finding.severity).toBe('info');
+    expect(finding.title).toMatch(/^LXD 5\.21\.4 .* 5\.21\/stable: safe, schema unchanged$/);
+    expect(finding.cause).toMatch(/revision 38767, 433 .*m1, m2 and m3 have 5\.21\.3 \(402 /);
+    expect(finding.cause).toMatch(/are held on m1, m2 and m3.* will not install.* despite the hold/);
+    expect(finding.next).toMatch(/^Upgrade all members .*: upgrade prod$/);
   });
 
   test('names the member without a refresh hold separately from the others', () => {
@@ -83,9 +87,9 @@ describe('a newer release in the channel', () => {
       members: threeMemberSpecs({ build: '5.21.3' }, { m2: unheld('5.21.3') }),
       results: available('5.21.4'),
     });
-    expect(finding.cause).toContain('not held on m2: snapd brings it there by itself, at a moment of its own choice');
-    expect(finding.cause).toContain('held on m1 and m3: there LXD itself fetches it once another member is ahead');
-    expect(finding.next).toContain('on m2: sudo snap refresh --hold lxd.');
+    expect(finding.cause).toMatch(/not held on m2, .* unpredictable time/);
+    expect(finding.cause).toContain('held on m1 and m3: LXD will still refresh');
+    expect(finding.next).toMatch(/on m2 before .*: sudo snap refresh --hold lxd\./);
   });
 
   test('is reported under the same key for the remaining members once one member has it', () => {
@@ -106,8 +110,8 @@ describe('a newer release in the channel', () => {
     expect(
       requireOnlyFinding({ members: threeMemberSpecs({ build: '5.0.4' }), results: available('5.0.5') }),
     ).toMatchObject({
-      title: 'LXD 5.0.5 is in the channel 5.0/stable: safe, schema unchanged',
-      next: 'All members get it in one approved step: upgrade prod',
+      title: expect.stringMatching(/^LXD 5\.0\.5 .* 5\.0\/stable: safe, schema unchanged$/) as string,
+      next: expect.stringMatching(/^Upgrade all members .*: upgrade prod$/) as string,
     });
     expect(listUpdates({ members: threeMemberSpecs(unheld('5.0.4')), results: available('5.0.5') })).toEqual([]);
   });
@@ -117,11 +121,9 @@ describe('a newer release in the channel', () => {
       members: threeMemberSpecs(unheld('5.21.3')),
       results: [['m1', '5.21.9-0000000', '41000']],
     });
-    expect(finding.title).toContain('LXD 5.21.9 (revision 41000, number of API extensions not known)');
-    expect(finding.cause).toMatch(
-      /^How many API extensions it has is not known here, so take it that the number differs/,
-    );
-    expect(finding.next).toMatch(/An upgrade reads it before anybody approves: upgrade prod$/);
+    expect(finding.title).toContain('LXD 5.21.9 (revision 41000, API extension count unknown)');
+    expect(finding.cause).toMatch(/count is unknown, so assume that it differs/);
+    expect(finding.next).toMatch(/inspects the build before .*approval: upgrade prod$/);
   });
 
   test('with an invalid version string is named by revision, with the count from a retained binary', () => {
@@ -139,9 +141,9 @@ describe('a newer release in the channel', () => {
       results: [['m1', 'git-reboot', '32455']],
     };
     const finding = requireOnlyFinding(invalidVersion);
-    expect(finding.title).toBe('Revision 32455 is in the channel 5.21/stable: safe, schema unchanged');
-    expect(finding.cause).toMatch(/^It is revision 32455, 402 API extensions; /);
-    expect(finding.cause).not.toContain('is the number of release');
+    expect(finding.title).toMatch(/^Revision 32455 .* 5\.21\/stable: safe, schema unchanged$/);
+    expect(finding.cause).toMatch(/revision 32455, 402 API extensions; /);
+    expect(finding.cause).not.toContain('assumed from release');
   });
 
   test('with fewer API extensions is not recommended, and its described effect depends on whether it self-corrects', () => {
@@ -149,14 +151,15 @@ describe('a newer release in the channel', () => {
       members: threeMemberSpecs(unheld('5.21.3'), { m3: { facts: { snap: buildSnapFacts('5.21.3') } } }),
       results: available('5.21.2'),
     });
-    expect(below.cause).toContain('It has fewer: a member that gets it exits and is restarted over and over');
-    expect(below.cause).toContain('They are held on m3: there it does not come by itself.');
+    expect(below.cause).toMatch(/fewer API extensions.* will crash-loop/);
+    expect(below.cause).toContain('are held on m3: the update will not be installed');
     expect(below.next).toMatch(
-      /^Hold it before it comes, on m1 and m2: sudo snap refresh --hold lxd\. Let no member have it before .* --to 5\.21\.2$/,
+      /^Hold refreshes on m1 and m2 .*: sudo snap refresh --hold lxd\. Check .* installs it.* --to 5\.21\.2$/,
     );
     const fixed = requireOnlyFinding({ members: threeMemberSpecs({ build: '5.21.5' }), results: available('5.21.4') });
-    expect(fixed.cause).toContain('It has fewer: a member that gets it waits, and its API hangs');
-    expect(fixed.cause).toContain('held on m1, m2 and m3, so it does not come by itself. ');
+    expect(fixed.cause).toMatch(/fewer API extensions.* will wait/);
+    expect(fixed.cause).toContain('held on m1, m2 and m3, so snapd will not install');
+    expect(fixed.cause).not.toContain('despite the hold');
   });
 
   test('is reported with the name of a member whose own count could not be read', () => {
@@ -166,8 +169,8 @@ describe('a newer release in the channel', () => {
       members: threeMemberSpecs({ build: '5.21.3' }, { m2: unread }),
       results: available('5.21.4'),
     });
-    expect(finding.cause).toMatch(/^The number of API extensions on m2 could not be read, so take it that it differs/);
-    expect(finding.next).toMatch(/^Let no member have it before/);
+    expect(finding.cause).toMatch(/on m2 could not be read, so assume that it differs/);
+    expect(finding.next).toMatch(/^Check .* before any member installs it/);
   });
 
   test('is reported if only its schema is newer, and is described as unable to start if its schema is older', () => {
@@ -175,14 +178,14 @@ describe('a newer release in the channel', () => {
     const binary = { revision: same.revision, path: '/x', extensions: 402, schema: 72, localSchema: 43, names: null };
     const members = threeMemberSpecs({ build: '5.21.3', facts: { binaries: [binary] } });
     const raised = requireOnlyFinding({ members, results: [['m1', '5.21.3-c5ae129', '33110']] });
-    expect(raised.title).toMatch(/: it raises the database schema, for good$/);
+    expect(raised.title).toMatch(/upgrades the database schema irreversibly$/);
     expect(raised.next).toMatch(/upgrade prod$/);
     expect(
       requireOnlyFinding({ members: threeMemberSpecs({ build: '6.6' }), results: available('5.21.4') }).cause,
-    ).toContain('does not start with it at all');
+    ).toContain('would not start at all');
     expect(
       requireOnlyFinding({ members: threeMemberSpecs({ build: '6.6' }), results: available('5.21.4') }).next,
-    ).toMatch(/^Let no member have it/);
+    ).toMatch(/^Check .* before any member installs it/);
   });
 });
 
@@ -211,6 +214,6 @@ describe('the source of an update finding', () => {
     });
     const { title, cause, next } = requireOnlyFinding({ members, results: available('5.21.4') });
     expect(`${title} ${cause} ${next}`).not.toContain('everyone');
-    expect(title).toMatch(/^LXD 5\.21\.4 is in the channel of the snap: /);
+    expect(title).toMatch(/^LXD 5\.21\.4 .* the tracked channel: /);
   });
 });

@@ -18,6 +18,9 @@ export const DISCORD = {
   channel: '860000000000000001',
 } as const;
 
+/** Matches the headline of the run card or of the incident card after a successful recovery. */
+export const RECOVERY_HEADLINE = /: (?:recovered|incident mitigated after)/;
+
 export type Person = 'ada' | 'ben';
 export type Cleanup = (() => Promise<unknown>)[];
 

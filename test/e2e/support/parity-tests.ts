@@ -59,7 +59,7 @@ async function playAll(story: ParityStory, cleanup: Cleanup): Promise<readonly P
  * such message.
  */
 function isChatOnly({ summary }: NormalizedMessage): boolean {
-  return /^Tried to \w+ \S+ and was refused/.test(summary);
+  return /^Request to \w+ run \S+ was refused/.test(summary);
 }
 
 export function testParity(name: string, story: ParityStory): void {

@@ -25,8 +25,8 @@ const DIFFERENCES: readonly Difference[] = [
     what: 'how many lines of a collapsed block are shown',
     why: 'phone screens are small: Slack shows three lines or a count of the blocks, Discord their names, and the console one line',
     adds: {
-      slack: /^(Not|shown|here:|more|lines,?|of|All|it:|and|folded|texts\.|\d+)$/,
-      discord: /^(Not|shown|here:|more|lines?,?|of|All|it:|folded\.?|texts?\.?|and|\d+)$/,
+      slack: /^(Not|shown|here:|more|lines,?|of|Full|output:|and|too|long|to|show|scripts\.|\d+)$/,
+      discord: /^(Not|shown|here:|more|lines?,?|of|Full|output:|too|long|to|show|scripts?\.?|and|\d+)$/,
       console: /^(┊|…|more|lines|\d+)$/,
     },
   },
@@ -121,7 +121,7 @@ export function normalizeMessages({ messages }: PlatformDriver): readonly Normal
 function isProbeProgress(recorded: RecordedMessage): boolean {
   return (
     listRecordedData(recorded).length === 0 &&
-    /: asking \d+ members|: the members were asked/.test(getLatestRevision(recorded).message.summary)
+    /: probing \d+ members|: probe finished/.test(getLatestRevision(recorded).message.summary)
   );
 }
 
@@ -135,9 +135,9 @@ function maskVariableText(text: string): string {
     .replace(/console:(ada|ben) \(OS user \w+\)/g, '$1')
     .replace(/(console|slack|discord):(ADA|BEN|ada|ben)/g, (_, __, name: string) => name.toUpperCase())
     .replace(/lxd\.daemon\[\d+\]/g, 'lxd.daemon[PID]')
-    .replace(/on (the )?disk of m\d/g, 'on disk of MEMBER')
-    .replace(/live through m\d/g, 'live through MEMBER')
-    .replace(/from m\d’s disk/g, 'from the disk of MEMBER')
+    .replace(/on-disk dump on m\d/g, 'on-disk dump on MEMBER')
+    .replace(/read via m\d/g, 'read via MEMBER')
+    .replace(/from disk on m\d/g, 'from disk on MEMBER')
     .replace(/: done [a-z]+=.*$/, ': done')
     .replace(/\b[0-9a-f]{12,64}\b/g, 'HASH')
     .replace(/\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?( ?UTC|Z)?/g, 'TIME')

@@ -9,7 +9,7 @@ import { createMemoryLog } from '../../support/ssh/system.ts';
 import { loadChatClusters } from './chat-world.ts';
 
 const [configPath = '', dataDir = '', apiUrl = '', botToken = '', appToken = ''] = process.argv.slice(2);
-const say = (line: string): void => void process.stdout.write(`${line}\n`);
+const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
 const stop = createShutdownSignal({ interrupts: true });
 const started = await startService({
@@ -25,8 +25,8 @@ const started = await startService({
   log: createMemoryLog(),
   helpNotes: [],
   localChecks: () => Promise.resolve([]),
-  print: say,
+  print,
   endpoints: { slackApiUrl: apiUrl },
 });
 if (!started.ok) throw new Error(started.error.text);
-stop.addEventListener('abort', () => void started.value.stop().then(() => say('Ended.')));
+stop.addEventListener('abort', () => void started.value.stop().then(() => print('Stopped.')));

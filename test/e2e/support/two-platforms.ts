@@ -70,7 +70,7 @@ export async function recoverAcross(
   await both.on[approvedOn].click('ben', 'Approve');
   for (const card of cards) {
     expect(listRecordedData(card).at(-1)).toMatchObject({ kind: 'run', state: 'succeeded' });
-    expect(both.on[card.address.platform === 'slack' ? 'slack' : 'discord'].visible(card)).toContain('in step again');
+    expect(both.on[card.address.platform === 'slack' ? 'slack' : 'discord'].visible(card)).toContain('recovered');
   }
   const run = await both.service.lockstep.store.listRuns({ limit: 1 });
   expect(run[0]?.approvals.map(({ by }) => by.split(':')[0])).toEqual([approvedOn]);

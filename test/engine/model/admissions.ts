@@ -1,7 +1,7 @@
 /**
  * Invariant: a mutating step is sent only if the admission check has passed since the lease was last acquired. The
  * check is restated here from the events alone. It requires a probe and valid approvals, and for a new lease also an
- * open change window and a new approval.
+ * open maintenance window and a new approval.
  */
 import type { Run } from '../../../src/domain/run/run.ts';
 import { STEP_TYPES } from '../../../src/lxd/steps/index.ts';

@@ -135,7 +135,7 @@ export function resume(person: string, decision: string): Command {
 }
 
 /** Labels of the read-only buttons. */
-const READ_ONLY_BUTTONS: ReadonlySet<string> = new Set(['Details', 'Look again', 'Timeline']);
+const READ_ONLY_BUTTONS: ReadonlySet<string> = new Set(['Details', 'Check status', 'Timeline']);
 
 /** Clicks one of the buttons on the card of the newest run. */
 export function clickButton(person: string, nth: number): Command {
@@ -151,7 +151,7 @@ export function clickButton(person: string, nth: number): Command {
     if (button.label === 'Reject') return clickAsCommand(reject(person), model, system, person, button.token);
     await system.press(person, button.token);
     if (READ_ONLY_BUTTONS.has(button.label)) return;
-    if (button.label === 'Draft the new plan') return syncModel(model, system);
+    if (button.label === 'Plan again') return syncModel(model, system);
     if (run.state === 'paused' || run.state === 'approved' || run.state === 'running') return;
     throw new Error(`${run.state} run has the unexpected button ${button.label}`);
   });
@@ -196,7 +196,7 @@ export async function syncModel(model: Model, system: System): Promise<void> {
 
 /** Requests a rollback of the most recent run, whose ID is known only when the command executes. */
 export function draftRollback(person: string): Command {
-  return command(`${person} drafts a rollback`, async (model, system) => {
+  return command(`${person} plans a rollback`, async (model, system) => {
     const run = await system.newest();
     if (run === null) return;
     model.args = `--strategy rollback --of ${run.plan.undoes?.run ?? run.id}`;

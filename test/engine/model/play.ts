@@ -30,7 +30,7 @@ export interface ModelSetup {
   readonly lateness: number;
 }
 
-// oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the keys of a record of our own
+// oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the record has exactly these keys
 const NAMES = Object.keys(SCENARIOS) as ScenarioName[];
 
 export const MODEL_SETUP: fc.Arbitrary<ModelSetup> = fc.record({
@@ -122,7 +122,7 @@ async function assertFinalState(system: System): Promise<void> {
   const entries = await system.store().listTimeline({});
   if (verifyChain(entries).kind !== 'intact') throw new Error('the hash chain of the timeline is broken');
   const membersWithPatch = system.members.cluster.members.filter(({ patch }) => patch).map(({ name }) => name);
-  const isReported = entries.some(({ text }) => text.includes('is not known'));
+  const isReported = entries.some(({ text }) => /patch file of run \S+ may remain on/.test(text));
   // A restored store cannot know about a patch file that was written after the backup.
   if (membersWithPatch.length > 0 && !isReported && system.undone.length === 0)
     throw new Error(`a patch file is left on ${membersWithPatch.join(', ')}, and the timeline does not report it`);

@@ -33,7 +33,7 @@ import { stopRestoredRuns } from '../../../src/app/run/stop-restored-runs.ts';
 import type { LeaseClient } from '../../../src/engine/lease/client.ts';
 import type { Disk } from './disks.ts';
 
-const KEY = 'a key of the test';
+const KEY = 'test key';
 
 export interface System {
   readonly events: Event[];
@@ -87,7 +87,7 @@ export interface SystemOptions {
   readonly prepare: (cluster: FakeCluster) => void;
 }
 
-/** A change window of one minute per week, which sequences do not hit in practice. */
+/** A maintenance window of one minute per week, which sequences do not hit in practice. */
 const CLOSED_WINDOW = { days: ['sun'], from: '13:37', to: '13:38', timezone: 'UTC' } as const;
 const MAX_OPENED_GATES = 2_000;
 const MAX_DELIVERY_ROUNDS = 50;

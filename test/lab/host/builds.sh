@@ -1,20 +1,20 @@
-# Real builds of LXD for a lab: those of LOCKSTEP_LAB_BUILDS, else Debian 13's package beside the machine's own. Both of Debian's call
-# themselves 5.0.2, and one counts 318 API extensions, the other 334.
+# Real LXD builds for a lab: those in LOCKSTEP_LAB_BUILDS, or else Debian 13's package in addition to the host's. Both Debian builds
+# report version 5.0.2, but one has 318 API extensions and the other 334.
 # shellcheck shell=bash
 PAIR=$CACHE/debian-13
 PAIR_REVISION=503
-# What the package needs newer than Debian 12 has it. The rest of its libraries is the machine's.
+# The package and the libraries that are too old in Debian 12. All other libraries come from the host.
 PAIR_PACKAGES='lxd libc6 libdqlite0 libsqlite3-0 liblxc1t64'
 
-# DIR/REVISION/{lxd,version}, with its libraries beside them or in lib/.
+# Adds each DIR/REVISION/{lxd,version} to the lab's snap store. Libraries are next to these files or in lib/.
 add_builds() {
   local build revision store file
   for build in "$1"/*/; do
     revision=$(basename "$build")
     [ -f "$build/lxd" ] && [ -f "$build/version" ] || continue
-    [[ $revision =~ ^[1-9][0-9]{0,8}$ ]] || fail "$build: a revision is a number"
+    [[ $revision =~ ^[1-9][0-9]{0,8}$ ]] || fail "$build: the directory name must be a revision number"
     store=$LAB/store/$revision
-    [ ! -e "$store" ] || fail "revision $revision of $1 is one that the lab makes itself: give it another number"
+    [ ! -e "$store" ] || fail "revision $revision in $1 is reserved for a built-in lab revision: use another number"
     mkdir "$store"
     install -m 755 "$build/lxd" "$store/lxd"
     cp "$build/version" "$store/version"
@@ -26,7 +26,7 @@ add_builds() {
   done
 }
 
-# Debian 13's package, once.
+# Downloads Debian 13's package unless it is already cached.
 fetch_pair() {
   local work
   [ ! -d "$PAIR" ] || return 0
@@ -41,5 +41,5 @@ fetch_pair() {
   cp -a "$work"/root/usr/lib/*-linux-gnu "$work/build/lib"
   mkdir "$work/pair"
   mv "$work/build" "$work/pair/$PAIR_REVISION"
-  keep "$work/pair" "$PAIR"
+  copy_atomically "$work/pair" "$PAIR"
 }

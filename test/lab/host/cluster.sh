@@ -1,4 +1,4 @@
-# Make one LXD cluster out of booted members, and keep a copy of it to come back to.
+# Joins the booted members into one LXD cluster.
 # shellcheck shell=bash
 
 form_cluster() {

@@ -1,4 +1,4 @@
-# Take a lab away: end what it started, by pid, and remove its links and its directory. Safe to repeat.
+# Tears down a lab: kills its processes by PID and removes its network links and directory. Idempotent.
 # shellcheck shell=bash
 
 down() {
@@ -9,8 +9,8 @@ down() {
       kill -STOP "$pid" # so that it does not boot the member again
       end_member "$pid"
     done
-    for pid in $(live_pid "$LAB/$member/init.pid"); do kill -KILL "$pid"; done # only left if the hardware was killed by hand
-    # at once and by name: the kernel frees the links of a dead namespace up to a minute late
+    for pid in $(live_pid "$LAB/$member/init.pid"); do kill -KILL "$pid"; done # only still running if hardware.sh was killed manually
+    # Delete the link explicitly: the kernel can take up to a minute to free the links of a dead namespace.
     ! owns_bridge || ip link del "$(port_of "$member")" 2> /dev/null || true
   done
   ! owns_bridge || ip link del "$BRIDGE" 2> /dev/null || true
@@ -19,7 +19,7 @@ down() {
 
 end_member() {
   local hardware=$1 unshare init='' pid
-  unshare=$(child_of "$hardware") # none on a member that is switched off
+  unshare=$(child_of "$hardware") # empty if the member is powered off
   [ -z "$unshare" ] || init=$(child_of "$unshare")
   for pid in $init $unshare $hardware; do kill -KILL "$pid" 2> /dev/null || true; done
   for pid in $init $unshare $hardware; do wait_for 60 "process $pid to end" gone "$pid"; done

@@ -1,7 +1,7 @@
 #!/bin/bash
-# One member's hardware: holds its mount, network and UTS namespaces, boots it, and boots it again after a power cut.
-# Started by up.sh inside these namespaces, outside the member's PID namespace: when the member's init is killed, this stays,
-# and with it the disk (a bind-mounted directory), /var/snap (a tmpfs, so that it can be filled) and the network card.
+# Simulates one member's hardware: holds its mount, network and UTS namespaces, boots it, and reboots it after a power cut.
+# up.sh starts it inside these namespaces but outside the member's PID namespace, so it survives when the member's init is killed.
+# That preserves the disk (a bind-mounted directory), /var/snap (a tmpfs, so that tests can fill it) and the network interface.
 # usage: hardware.sh MEMBER-DIRECTORY CODE-DIRECTORY SIZE-OF-VAR-SNAP
 set -eu
 dir=$1 code=$2 size=$3 root=$1/root
@@ -36,7 +36,7 @@ export PATH=/opt/host/usr/sbin:/opt/host/usr/bin
 cd /
 umount -l /.old
 ip link set lo up
-# up.sh plugs the card in meanwhile, and an sshd that does not find its address ends for good.
+# Wait for up.sh to configure eth0: sshd exits permanently if it cannot bind its address.
 until [ -n "$(ip -o -4 addr show dev eth0 2> /dev/null)" ]; do sleep 0.05; done
 while :; do
   ip link set eth0 up 2> /dev/null || true

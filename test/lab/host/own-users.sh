@@ -1,6 +1,6 @@
 #!/bin/sh
-# own-users.sh DIR COMMAND...: runs it where DIR/passwd, DIR/shadow and DIR/sudoers are the system's, DIR/home is /home, and what is sent to syslog is in
-# DIR/syslog. In a mount namespace of its own: nothing of it reaches this machine, and it is gone with the command.
+# own-users.sh DIR COMMAND...: runs COMMAND with DIR/passwd, DIR/shadow and DIR/sudoers mounted over the system files, DIR/home as /home,
+# and syslog captured in DIR/syslog. Run it in a private mount namespace, so that the mounts do not affect the host and end with the command.
 set -eu
 dir=$1
 shift

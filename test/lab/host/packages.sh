@@ -1,12 +1,12 @@
-# Packages of other Debian releases, unpacked into a folder, by package lists of its own: those of this machine stay as they are.
+# Downloads and unpacks packages from other Debian releases. Uses separate apt lists, so the host's lists are not changed.
 # shellcheck shell=bash
 CACHE=${XDG_CACHE_HOME:-$HOME/.cache}/lockstep-lab
 
-unpack() { # WORK SUITE PACKAGE...: the packages in WORK/packages, what is in them in WORK/root
+unpack() { # WORK SUITE PACKAGE...: downloads to WORK/packages and extracts to WORK/root
   local work=$1 suite=$2 archive apt
   shift 2
   archive=$(apt-get indextargets --format '$(REPO_URI) $(CODENAME)' 'Component: main' 'Created-By: Packages' | sed -n 's/ bookworm$//p' | head -1)
-  [ -n "$archive" ] || fail "apt knows no archive of Debian 12: run apt-get update"
+  [ -n "$archive" ] || fail "apt has no package list for Debian 12: run apt-get update"
   chmod 755 "$work"
   mkdir -p "$work"/{lists/partial,cache/archives/partial,packages,root}
   : > "$work/status"
@@ -19,8 +19,8 @@ unpack() { # WORK SUITE PACKAGE...: the packages in WORK/packages, what is in th
   for archive in "$work"/packages/*.deb; do dpkg-deb -x "$archive" "$work/root"; done
 }
 
-keep() { # FOLDER PLACE: whole or not at all
+copy_atomically() { # SOURCE_DIR TARGET_DIR
   mkdir -p "$(dirname "$2")"
   cp -a "$1" "$2.$$"
-  mv -T "$2.$$" "$2" 2> /dev/null || rm -rf "$2.$$" # another one was faster
+  mv -T "$2.$$" "$2" 2> /dev/null || rm -rf "$2.$$" # a concurrent process created it first
 }

@@ -1,7 +1,7 @@
-# Come back to the healthy cluster: a copy of every member's data, taken at one moment, and the way back to it.
+# Saves a consistent snapshot of every member's data, and restores the healthy cluster from it.
 #
-# The copy is made while all daemons are frozen, and it is put back while all members are switched off: for LXD's database
-# that is a power cut of the whole cluster, from which it recovers by itself. So a reset undoes whatever a test did.
+# The snapshot is taken while all daemons are frozen and restored while all members are powered off. To LXD's database this looks like
+# a cluster-wide power cut, from which it recovers automatically. A reset therefore undoes anything a test did.
 # shellcheck shell=bash
 
 save() {
@@ -40,24 +40,24 @@ restore_member() {
   find "$dir/root/snap/lxd" -mindepth 1 -maxdepth 1 ! -name 502 -exec rm -rf {} +
   cp -a "$dir/saved/state" "$dir/state"
   cp -a "$dir/saved/sudoers.d" "$dir/root/etc/sudoers.d"
-  make_first_revision "$dir/root/snap/lxd" # snapd may have dropped it
+  make_first_revision "$dir/root/snap/lxd" # snapd may have removed it
   ln -sf /opt/host/usr/bin/date "$dir/root/usr/bin/date"
 }
 
 in_hardware() {
   local pid
-  pid=$(live_pid "$LAB/$1/hardware.pid") || fail "$1 has no hardware"
+  pid=$(live_pid "$LAB/$1/hardware.pid") || fail "hardware.sh is not running for $1"
   shift
   nsenter -t "$pid" -m -u -- /usr/bin/env -i PATH=/opt/host/usr/sbin:/opt/host/usr/bin "$@"
 }
 
 all_online() {
-  local serving
-  serving=$(on m1 timeout 5 lxc cluster list -f csv 2> /dev/null | grep -c ',ONLINE,')
-  [ "$serving" = "$(members | wc -l)" ]
+  local online
+  online=$(on m1 timeout 5 lxc cluster list -f csv 2> /dev/null | grep -c ',ONLINE,')
+  [ "$online" = "$(members | wc -l)" ]
 }
 
-# Background jobs of this shell also hold the members' hardware: wait only for what was started last.
+# Waits for this shell's background jobs, except the long-running hardware.sh processes.
 wait_jobs() {
   local pid failed=0
   for pid in $(jobs -p); do

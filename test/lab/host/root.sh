@@ -1,7 +1,7 @@
-# The root directory of a member: a small /etc of its own, closed /usr/bin and /usr/sbin, and the machine's libraries.
+# Builds a member's root directory: a minimal /etc, a restricted /usr/bin and /usr/sbin, and the host's libraries.
 # shellcheck shell=bash
 
-# What a member has in its PATH, next to coreutils: what Lockstep may use there, and nothing else.
+# The tools on a member's PATH in addition to coreutils. These are the only ones Lockstep may use.
 TOOLS='sh bash grep tar gzip curl sqlite3 pgrep ps sudo env flock'
 
 make_root() {
@@ -41,12 +41,12 @@ make_etc() {
     printf 'auth sufficient pam_permit.so\naccount sufficient pam_permit.so\nsession sufficient pam_permit.so\n' > "$etc/pam.d/$file"
   done
   printf 'Defaults !syslog, logfile=/lab/state/sudo.log\nDefaults secure_path="/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"\nroot ALL=(ALL) ALL\n@includedir /etc/sudoers.d\n' > "$etc/sudoers"
-  # sudo-rs reads this one first, and complains of what it does not know, such as a log file.
+  # sudo-rs prefers this file, and complains about settings it does not support, such as logfile.
   grep -v '^Defaults !syslog' "$etc/sudoers" > "$etc/sudoers-rs"
   echo 'ops ALL=(ALL) NOPASSWD: ALL' > "$etc/sudoers.d/ops"
   chmod 440 "$etc/sudoers" "$etc/sudoers-rs" "$etc/sudoers.d/ops"
   cp /etc/ld.so.cache "$etc/" 2>/dev/null || true
-  # Group lookups and name resolution of LXD must not wait for a server that no member can reach
+  # LXD's group and host name lookups must not wait for a server that members cannot reach.
   : > "$etc/resolv.conf"
 }
 

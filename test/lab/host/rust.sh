@@ -1,10 +1,10 @@
-# The tools of Ubuntu 26.04: uutils in the place of GNU's coreutils, of which it keeps cp, mv and rm, and sudo-rs in that of sudo. Debian
-# has both beside its own. Laid over this machine's /usr they are what every text finds in its PATH.
+# Reproduces the tools of Ubuntu 26.04: uutils instead of GNU coreutils (except cp, mv and rm), and sudo-rs instead of sudo. Debian
+# packages both as alternatives. Overlaying them on the host's /usr puts them on the PATH of every script.
 # shellcheck shell=bash
 RUST_SUITE=${LOCKSTEP_LAB_RUST:-trixie}
 RUST=$CACHE/rust-$RUST_SUITE
 
-rust() { # CMD...: with them; without one it says where they lie
+rust() { # CMD...: runs CMD with these tools; without CMD, prints their directory
   fetch_rust
   [ $# -gt 0 ] || { echo "$RUST"; return; }
   unshare --mount --propagation private sh -c 'mount -t overlay -o "ro,lowerdir=$0:/usr" tools /usr && exec "$@"' "$RUST" "$@"
@@ -25,5 +25,5 @@ fetch_rust() {
   done
   install -m 4755 "$work/root/usr/lib/cargo/bin/sudo" "$work/usr/bin/sudo"
   chmod 755 "$work/usr"
-  keep "$work/usr" "$RUST"
+  copy_atomically "$work/usr" "$RUST"
 }

@@ -1,14 +1,14 @@
-# Bring a lab up: binaries, bridge, members side by side, then the cluster; and the switch of a single member.
+# Starts a lab: binaries, bridge, members in parallel, then the cluster. Also powers individual members off and on.
 # shellcheck shell=bash
 
 up() {
   local count=${1:-3} member
-  [[ $count =~ ^[1-7]$ ]] || fail "the number of members is 1 to 7, not $count"
+  [[ $count =~ ^[1-7]$ ]] || fail "the number of members must be 1 to 7, not $count"
   require_host
   refuse_leftovers
   mkdir -p "$LAB/store"
   chmod 755 "$LAB"
-  : > "$LAB/members" # from here on `down` knows that this is a lab
+  : > "$LAB/members" # marks the directory as a lab for `down`
   trap 'code=$?; explain_failure; down; exit $code' EXIT
   post_guard
   claim_network
@@ -27,7 +27,7 @@ up() {
 explain_failure() {
   local member
   [ -s "$LAB/members" ] || return 0
-  echo "lab: up failed; this is what the members said, and now it is taken down again" >&2
+  echo "lab: startup failed, tearing down. Last log lines of each member:" >&2
   for member in $(members); do
     tail -n 3 "$LAB/$member/hardware.log" "$LAB/$member/journal" >&2 2> /dev/null || true
   done
@@ -39,25 +39,25 @@ refuse_leftovers() {
     live_pid "$LAB/$member/hardware.pid" > /dev/null && fail "a lab is already up in $LAB (take it down first, or choose another LOCKSTEP_LAB_DIR, _NET and _TAG)"
   done
   if [ -e "$LAB/members" ]; then
-    echo "lab: clearing what an earlier run left in $LAB" >&2
+    echo "lab: cleaning up after an earlier run in $LAB" >&2
     down
   fi
   [ ! -e "$LAB" ] || [ -z "$(ls -A "$LAB")" ] || fail "$LAB is not empty and not a lab: remove it, or choose another LOCKSTEP_LAB_DIR"
 }
 
-# Made without a look before: two labs that begin together would both find the name free.
+# Create the bridge without checking first: two labs that start concurrently would both find the name free.
 claim_network() {
-  local said
-  said=$(LC_ALL=C ip link add "$BRIDGE" address "$BRIDGE_ADDRESS" type bridge 2>&1) || case $said in
+  local output
+  output=$(LC_ALL=C ip link add "$BRIDGE" address "$BRIDGE_ADDRESS" type bridge 2>&1) || case $output in
     *'File exists'*) place_taken "the bridge $BRIDGE exists and belongs to another lab: choose another LOCKSTEP_LAB_TAG, or: ip link del $BRIDGE" ;;
-    *) fail "cannot make the bridge $BRIDGE: $said" ;;
+    *) fail "cannot create the bridge $BRIDGE: $output" ;;
   esac
   ip -o -4 addr show | grep -q " $NET\.[0-9]*/" && place_taken "$NET.0/24 is in use on this machine: choose another LOCKSTEP_LAB_NET"
   ip addr add "$NET.254/24" dev "$BRIDGE"
   ip link set "$BRIDGE" up
 }
 
-# Revisions that a member can install: the installed LXD 5.0.2, and older point releases made from it.
+# Revisions that a member can install: the installed LXD 5.0.2, and older point releases derived from it.
 make_store() {
   mkdir -p "$LAB"/store/{500,501,502}
   echo 5.0.0-b0287c1 > "$LAB/store/500/version"
@@ -117,7 +117,7 @@ plug_in() {
 
 own_network() { [ "$(readlink "/proc/$1/ns/net")" != "$(readlink /proc/self/ns/net)" ]; }
 
-# The member's init, as this machine numbers it: hardware.sh → unshare → init.
+# Succeeds once the member has booted, and records the host PID of its init (hardware.sh → unshare → init).
 boot_seen() {
   local hardware unshare init
   hardware=$(live_pid "$LAB/$1/hardware.pid") && unshare=$(child_of "$hardware") && [ -n "$unshare" ] && init=$(child_of "$unshare") &&
@@ -133,6 +133,6 @@ power_off() {
 
 power_on() {
   [ -z "$(live_pid "$LAB/$1/init.pid")" ] || return 0
-  timeout 5 sh -c 'echo on > "$1"' sh "$LAB/$1/power" || fail "$1 does not take power"
+  timeout 5 sh -c 'echo on > "$1"' sh "$LAB/$1/power" || fail "cannot power on $1"
   wait_for 60 "$1 to boot" boot_seen "$1"
 }

@@ -1,4 +1,4 @@
-"""What a stand-in answers to a command line: exit code, standard output, standard error; and the small helpers they share."""
+"""The result of a fake command (exit code, stdout, stderr), and helpers shared by the fakes."""
 import asyncio
 from collections import namedtuple
 
@@ -9,7 +9,7 @@ _tasks = set()
 
 
 def background(coroutine):
-    """Start it as a task and hold on to it until it is done: the event loop alone would let it be collected half-way."""
+    """Start a task and keep a reference until it finishes. The event loop alone would let it be garbage collected."""
     task = asyncio.ensure_future(coroutine)
     _tasks.add(task)
     task.add_done_callback(_tasks.discard)
@@ -21,7 +21,7 @@ def fail(text, code=1):
 
 
 def snap_fail(text):
-    """An error as snap prints it: broken at 80 columns, and what follows stands under the first word."""
+    """Format an error as snap does: wrapped at 80 columns, with continuation lines aligned after "error:"."""
     lines, line = [], "error:"
     for word in text.split(" "):
         if len(line) + 1 + len(word) > 80:
@@ -33,7 +33,7 @@ def snap_fail(text):
 
 
 def read(path, default=""):
-    """The stripped text of a small file, or the default when it is not there."""
+    """The stripped text of a small file, or the default if it does not exist."""
     try:
         with open(path, encoding="utf-8", errors="replace") as file:
             return file.read().strip()

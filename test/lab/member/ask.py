@@ -1,8 +1,8 @@
 #!/opt/host/usr/bin/python3 -SE
-"""snap, systemctl, journalctl and labctl on a lab member: pass the command line on to the member's init and print its answer.
+"""snap, systemctl, journalctl and labctl on a lab member: forward the command line to the member's init and print the result.
 
-The name it is called by says which tool is meant. A caller that goes away (timeout, a lost connection) does not stop what it
-asked for: as with the real ones, the work is done elsewhere.
+argv[0] selects the tool. As with the real tools, another process does the work, so the operation continues if the caller
+exits (timeout, lost connection).
 """
 import json
 import os

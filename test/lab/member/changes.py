@@ -21,7 +21,7 @@ class Changes:
         os.replace(f"{PATH}.new", PATH)
 
     def add(self, kind, summary, tasks):
-        """Enter a change in progress; its tasks are summaries, all still to do."""
+        """Record a change in progress. `tasks` is a list of summaries, which all start as pending."""
         change = {"id": str(len(self.all) + 1), "kind": kind, "summary": summary, "status": "Doing", "spawn": time.time(), "ready": None,
                   "tasks": [{"summary": task, "status": "Do", "spawn": time.time(), "ready": None} for task in tasks]}
         self.all.append(change)
@@ -29,7 +29,7 @@ class Changes:
         return change
 
     def begin(self, change, number):
-        """All tasks before this one are done; this one is under way."""
+        """Mark this task as in progress and all earlier tasks as done."""
         for i, task in enumerate(change["tasks"]):
             if i < number and task["status"] != "Done":
                 task["status"], task["ready"] = "Done", time.time()
@@ -50,19 +50,19 @@ class Changes:
         if not self.all:
             return Answer(err="no changes found\n")
         rows = [("ID", "Status", "Spawn", "Ready", "Summary")]
-        rows += [(c["id"], c["status"], when(c["spawn"], absolute), when(c["ready"], absolute), c["summary"]) for c in self.all]
+        rows += [(c["id"], c["status"], format_time(c["spawn"], absolute), format_time(c["ready"], absolute), c["summary"]) for c in self.all]
         return Answer(out=table(rows) + "\n")
 
-    def one(self, number, absolute):
+    def show(self, number, absolute):
         change = next((change for change in self.all if change["id"] == number), None)
         if change is None:
             return fail(f'error: cannot find change with id "{number}"')
         rows = [("Status", "Spawn", "Ready", "Summary")]
-        rows += [(t["status"], when(t["spawn"], absolute), when(t["ready"], absolute), t["summary"]) for t in change["tasks"]]
+        rows += [(t["status"], format_time(t["spawn"], absolute), format_time(t["ready"], absolute), t["summary"]) for t in change["tasks"]]
         return Answer(out=table(rows) + "\n")
 
 
-def when(at, absolute):
+def format_time(at, absolute):
     if at is None:
         return "-"
     if absolute:

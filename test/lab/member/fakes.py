@@ -1,9 +1,9 @@
-"""Processes that stand for what LXD keeps running beside its daemon: LXCFS and one monitor per container.
+"""Fakes for the processes that LXD runs alongside its daemon: LXCFS and one monitor per container.
 
-From LXD 5.21 on each start of LXD brings a new LXCFS; an old one goes on for as long as a container has it, and ends with the last.
+Since LXD 5.21, each start of LXD launches a new LXCFS. An old one keeps running until the last container that uses it stops.
 
-They do nothing but exist, under the names the real ones have: `lxcfs`, and `[lxc monitor] PATH NAME` whose command name is
-`lxd`, because the monitor is a child of that binary. Deaths are written to /lab/state/impact: a test reads there what a repair cost.
+The fakes are idle processes with the real names: `lxcfs`, and `[lxc monitor] PATH NAME` with the command name `lxd`, because
+the monitor is a child of that binary. Exits are logged to /lab/state/impact, where tests check the impact of a recovery.
 """
 import os
 from datetime import datetime, timezone
@@ -24,11 +24,11 @@ class Fakes:
         self.processes = processes
         self.monitors = {}
         self.sessions = []
-        self.served_by = {}  # monitor's name: pid of its LXCFS
-        self.lxcfs = None  # the newest, which the pid file names
+        self.served_by = {}  # instance name -> PID of its LXCFS
+        self.lxcfs = None  # PID of the newest LXCFS, as in the PID file
 
     def _start(self, path, title):
-        """`cat` on a pipe nobody writes to: it needs no argument, so that its whole command line can be the title."""
+        """Run `cat` on an idle pipe. It needs no arguments, so its whole command line can be the process title."""
         ours, theirs = os.pipe()
         pid = self.processes.start(path, [title], {0: ours})
         os.close(ours)
@@ -40,13 +40,13 @@ class Fakes:
         return pid
 
     def end_sessions(self):
-        """`cat` ends when nobody can write to it any more."""
+        """Close the write end of each pipe, which makes `cat` exit."""
         for _, pipe in self.sessions:
             os.close(pipe)
         self.sessions.clear()
 
-    def start_lxcfs(self, anew=False):
-        if self.lxcfs is not None and not anew:
+    def start_lxcfs(self, force_new=False):
+        if self.lxcfs is not None and not force_new:
             return
         before = self.lxcfs
         self.lxcfs, pipe = self._start("/opt/lab/fake/lxcfs", f"lxcfs {COMMON}/var/lib/lxcfs -p {LXCFS_PID}")
@@ -63,13 +63,13 @@ class Fakes:
         os.close(pipe)
         if pid == self.lxcfs:
             self.lxcfs = None
-        elif code == -15:  # nobody had it any more
+        elif code == -15:  # stopped because no instance was using it
             return
-        cut = [name for name, own in self.served_by.items() if own == pid]
-        record(f"lxcfs-died {len(cut)} instances running")
+        affected = [name for name, own in self.served_by.items() if own == pid]
+        record(f"lxcfs-died {len(affected)} instances running")
 
     def start_instances(self):
-        """Start the instances that ran last, as LXD does once it serves; those that run already are left alone."""
+        """Start the previously running instances, as LXD does once it is online. Skip those that are already running."""
         for name in read("/lab/state/instances").split():
             if name not in self.monitors:
                 title = f"[lxc monitor] {COMMON}/lxd/containers {name}"

@@ -1,7 +1,7 @@
-"""PID 1 of a lab member: reaps, boots, and answers snap, systemctl, journalctl and labctl.
+"""PID 1 of a lab member: reaps children, boots the member, and handles snap, systemctl, journalctl and labctl.
 
-It stands in for systemd (units.py) and snapd (snapd.py). Killing it ends every process of the member: a power cut.
-What must survive that lies under /lab (the member's disk) or /var/snap; /run is new with every boot.
+It simulates systemd (units.py) and snapd (snapd.py). Killing it kills every process of the member, which simulates a power cut.
+Persistent state is under /lab (the member's disk) or /var/snap. /run is recreated on every boot.
 """
 import asyncio
 import json
@@ -32,7 +32,7 @@ class Processes:
         self.waiting = {}
 
     def start(self, path, argv, fds=None, env=None):
-        """Start a child in a session of its own; fds maps the child's descriptors to ours."""
+        """Start a child in a new session; fds maps the child's descriptors to ours."""
         actions = [(os.POSIX_SPAWN_OPEN, 0, "/dev/null", os.O_RDONLY, 0)] if 0 not in (fds or {}) else []
         actions += [(os.POSIX_SPAWN_DUP2, ours, theirs) for theirs, ours in (fds or {}).items()]
         base = {"PATH": FULL_PATH, "HOME": "/root", "LANG": "C.UTF-8"}
@@ -42,7 +42,7 @@ class Processes:
         return pid
 
     async def ended(self, pid):
-        """The exit code of a child; minus the signal's number when a signal ended it. Asked once per child."""
+        """Wait for a child and return its exit code, or the negated signal number if it was killed. Call once per child."""
         code = await asyncio.shield(self.waiting[pid])
         self.waiting.pop(pid, None)
         return code
@@ -84,13 +84,13 @@ class Init:
         try:
             request = json.loads(await reader.readline())
             answer = await self.tools[request["tool"]](request["argv"], uid == 0)
-        except Exception as error:  # a broken stand-in must say so, not hang its caller
+        except Exception as error:  # report a bug in a fake instead of leaving the caller hanging
             answer = Answer(70, err=f"lab: {type(error).__name__}: {error}\n")
         writer.write(json.dumps(answer._asdict()).encode())
         try:
             await writer.drain()
         except ConnectionError:
-            pass  # the caller went away; what it asked for was done all the same
+            pass  # the caller disconnected, but the command has still run
         writer.close()
 
     async def run(self):

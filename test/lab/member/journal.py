@@ -1,4 +1,4 @@
-"""The member's journal: collects what units print, and answers `journalctl` and `snap logs`.
+"""The member's journal: collects what units print, and implements `journalctl` and `snap logs`.
 
 One line of /lab/state/journal is one entry: time (seconds since the epoch), unit, identifier, pid, message, separated by tabs.
 """
@@ -27,7 +27,7 @@ class Journal:
         append(self.path, f"{time.time():.6f}\t{unit}\t{identifier}\t{pid}\t{message}")
 
     def follow(self, pipe, unit, identifier, pid):
-        """Enter every line that comes through the pipe, until nobody holds its other end."""
+        """Log every line from the pipe until all writers have closed it."""
         background(self._follow(pipe, unit, identifier, pid))
 
     async def _follow(self, pipe, unit, identifier, pid):
@@ -55,7 +55,7 @@ class Journal:
             return Answer(1, out="-- No entries --\n", err="Hint: You are currently not seeing messages from other users and the system.\n")
         units = [name if "." in name.rsplit("/", 1)[-1] and name.endswith((".service", ".socket")) else f"{name}.service" for name in options["unit"]]
         found = list(self.entries(units))
-        since, until = moment(options.get("since")), moment(options.get("until"))
+        since, until = parse_time(options.get("since")), parse_time(options.get("until"))
         found = [entry for entry in found if (since is None or entry.at >= since) and (until is None or entry.at <= until)]
         if options.get("grep"):
             pattern = options["grep"]
@@ -69,7 +69,7 @@ class Journal:
         return Answer(out="".join(f"{line(entry, options.get('output', 'short'))}\n" for entry in found))
 
     def snap_logs(self, count):
-        """`snap logs lxd`: only what the services themselves said."""
+        """`snap logs lxd`: only the services' own output."""
         found = [entry for entry in self.entries() if entry.identifier.startswith("lxd.")]
         found = found if count is None else found[-count:]
         return "".join(f"{utc(entry.at)} {entry.identifier}[{entry.pid}]: {entry.message}\n" for entry in found)
@@ -96,8 +96,8 @@ def parse(argv):
     return options, None
 
 
-def moment(text):
-    """A --since or --until of journalctl as seconds since the epoch: @epoch, a UTC date, -15min, "5 min ago", now."""
+def parse_time(text):
+    """Parse a --since or --until value into seconds since the epoch: @epoch, a UTC date, -15min, "5 min ago", now."""
     if not text:
         return None
     if text == "now":
@@ -116,16 +116,16 @@ def utc(at):
 
 
 def line(entry, output):
-    host, said = os.uname().nodename, f"{entry.identifier}[{entry.pid}]: {entry.message}"
+    host, text = os.uname().nodename, f"{entry.identifier}[{entry.pid}]: {entry.message}"
     if output == "cat":
         return entry.message
     if output == "json":
         return json.dumps({"__REALTIME_TIMESTAMP": str(int(entry.at * 1e6)), "_HOSTNAME": host, "_SYSTEMD_UNIT": entry.unit,
                            "SYSLOG_IDENTIFIER": entry.identifier, "_PID": str(entry.pid), "MESSAGE": entry.message})
     if output == "short-unix":
-        return f"{entry.at:.6f} {host} {said}"
+        return f"{entry.at:.6f} {host} {text}"
     if output in ("short-iso", "short-iso-precise"):
         at = time.strftime("%Y-%m-%dT%H:%M:%S", time.gmtime(entry.at))
         fraction = f".{int(entry.at % 1 * 1e6):06d}" if output.endswith("precise") else ""
-        return f"{at}{fraction}+0000 {host} {said}"
-    return f"{time.strftime('%b %d %H:%M:%S', time.gmtime(entry.at))} {host} {said}"
+        return f"{at}{fraction}+0000 {host} {text}"
+    return f"{time.strftime('%b %d %H:%M:%S', time.gmtime(entry.at))} {host} {text}"

@@ -1,4 +1,4 @@
-"""`labctl`: what the lab itself, and the snap's scripts, ask the member's init for. No part of a real member."""
+"""`labctl`: commands that the lab and the snap's scripts send to the member's init. Real members have no such tool."""
 import os
 import re
 
@@ -12,17 +12,17 @@ class Labctl:
         self.init = init
 
     async def command(self, argv, root):
-        verbs = {"lxcfs": self.lxcfs, "impact": self.impact, "instances-stop": self.instances_stop, "install": self.install,
+        commands = {"lxcfs": self.lxcfs, "impact": self.impact, "instances-stop": self.instances_stop, "install": self.install,
                  "pending": self.pending, "pending-end": self.pending_end, "sshd-restart": self.sshd_restart, "status": self.status,
                  "session": self.session, "session-end": self.session_end}
-        if not root or not argv or argv[0] not in verbs:
-            return fail(f"usage: labctl {'|'.join(verbs)} ... (as root)", 64)
-        return await verbs[argv[0]](*argv[1:])
+        if not root or not argv or argv[0] not in commands:
+            return fail(f"usage: labctl {'|'.join(commands)} ... (as root)", 64)
+        return await commands[argv[0]](*argv[1:])
 
     async def lxcfs(self):
-        """What the snap's start script does about LXCFS: from LXD 5.21 on a new one each time; here also where a test wants that."""
+        """Start LXCFS as the snap's start script does: a new process each time since LXD 5.21, or if a test requests it."""
         version = [int(part) for part in re.findall(r"\d+", self.init.snapd.version(self.init.snapd.revision))[:2]]
-        self.init.fakes.start_lxcfs(anew=version >= [5, 21] or os.path.exists("/lab/state/new-lxcfs"))
+        self.init.fakes.start_lxcfs(force_new=version >= [5, 21] or os.path.exists("/lab/state/new-lxcfs"))
         return Answer()
 
     async def impact(self, *words):
@@ -34,12 +34,12 @@ class Labctl:
         return Answer()
 
     async def install(self, revision):
-        """Swap the installed revision without touching services: what a refresh leaves behind on a stopped snap."""
+        """Swap the installed revision without touching services: the result of refreshing a stopped snap."""
         install(revision)
         return Answer()
 
     async def pending(self, kind="auto-refresh", summary='Auto-refresh snap "lxd"', task='Download snap "lxd"'):
-        """Enter a change that stays in progress until `labctl pending-end`."""
+        """Record a change that stays in progress until `labctl pending-end`."""
         change = self.init.snapd.changes.add(kind, summary, [task])
         self.init.snapd.changes.begin(change, 0)
         write("/lab/state/pending", change["id"])
@@ -53,18 +53,18 @@ class Labctl:
         return Answer()
 
     async def session(self):
-        """Somebody has `lxc monitor` open: a process with the scope that snapd gives it."""
+        """Simulate an open `lxc monitor` session: a process in the cgroup scope that snapd would assign."""
         write("/lab/state/scope", "0::/user.slice/user-1000.slice/user@1000.service/app.slice/snap.lxd.lxc-lab.scope")
         pid = self.init.fakes.start_session("lxc monitor")
         mount = self.init.processes.start("/opt/host/usr/bin/mount", ["mount", "--bind", "/lab/state/scope", f"/proc/{pid}/cgroup"])
-        return Answer(out=f"{pid}\n") if await self.init.processes.ended(mount) == 0 else fail("the scope of a session can't be shown here")
+        return Answer(out=f"{pid}\n") if await self.init.processes.ended(mount) == 0 else fail("cannot bind-mount the fake cgroup scope of the session")
 
     async def session_end(self):
         self.init.fakes.end_sessions()
         return Answer()
 
     async def sshd_restart(self):
-        """Only the listener: sessions that are open go on, as with a restart of the real service."""
+        """Restart only the listener. Open sessions continue, as with the real service."""
         os.kill(self.init.sshd, 15)
         await self.init.processes.ended(self.init.sshd)
         self.init.start_sshd()

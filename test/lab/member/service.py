@@ -17,9 +17,9 @@ RESTART_DELAY = 0.1
 def descendants(pid):
     """A process and everything it started that is still attached to it, parents first."""
     found = [pid]
-    for one in found:
+    for parent in found:
         try:
-            with open(f"/proc/{one}/task/{one}/children", encoding="ascii") as file:
+            with open(f"/proc/{parent}/task/{parent}/children", encoding="ascii") as file:
                 found += [int(child) for child in file.read().split()]
         except (FileNotFoundError, ProcessLookupError):
             continue
@@ -32,7 +32,7 @@ class Daemon(Unit):
     def __init__(self, init, name):
         super().__init__(init, name)
         self.restarts, self.main, self.status, self.started = 0, 0, 0, None
-        self.starts, self.stopping, self.over = [], None, None
+        self.starts, self.stopping, self.exited = [], None, None
         self.socket = None
 
     def show(self):
@@ -52,7 +52,7 @@ class Daemon(Unit):
         self.starts = [at for at in self.starts if limit and now - at < float(limit[1])] + [now]
         if limit and len(self.starts) > int(limit[0]):
             self.set("failed", "failed", "start-limit-hit")
-            self.say(f"{self.name}: Start request repeated too quickly.")
+            self.log(f"{self.name}: Start request repeated too quickly.")
             self.socket.stop()
             self.socket.set("failed", "failed", "service-start-limit-hit")
             return
@@ -67,8 +67,8 @@ class Daemon(Unit):
         self.init.journal.follow(pipe, self.name, "lxd.daemon", self.main)
         self.started = time.time()
         self.set("active", "running", "success")
-        self.say("Started Service for snap application lxd.daemon.")
-        self.over = background(self.watch(self.main))
+        self.log("Started Service for snap application lxd.daemon.")
+        self.exited = background(self.watch(self.main))
         background(self.start_instances_when_ready(self.main))
 
     async def watch(self, pid):
@@ -77,10 +77,10 @@ class Daemon(Unit):
         result = "success" if code == 0 else "signal" if code < 0 else "exit-code"
         if code != 0:
             how = f"exited, status={code}/FAILURE" if code > 0 else f"killed, status={-code}"
-            self.say(f"{self.name}: Main process exited, code={how}")
-            self.say(f"{self.name}: Failed with result '{result}'.")
+            self.log(f"{self.name}: Main process exited, code={how}")
+            self.log(f"{self.name}: Failed with result '{result}'.")
         else:
-            self.say(f"{self.name}: Deactivated successfully.")
+            self.log(f"{self.name}: Deactivated successfully.")
         if self.stopping is not None:
             self.result = result
             return
@@ -92,11 +92,11 @@ class Daemon(Unit):
         await asyncio.sleep(RESTART_DELAY)
         if self.sub == "auto-restart":
             self.restarts += 1
-            self.say(f"{self.name}: Scheduled restart job, restart counter is at {self.restarts}.")
+            self.log(f"{self.name}: Scheduled restart job, restart counter is at {self.restarts}.")
             self.launch()
 
     async def start_instances_when_ready(self, pid):
-        """LXD starts the instances that ran last once it serves; our fake ones have nobody else to do it."""
+        """LXD starts the previously running instances once it is online. It does not know the fake instances, so start them here."""
         while self.main == pid and self.stopping is None:
             if await ready(self.socket.path):
                 self.init.fakes.start_instances()
@@ -113,18 +113,18 @@ class Daemon(Unit):
             self.set("failed" if self.active == "failed" else "inactive", "failed" if self.active == "failed" else "dead")
         else:
             self.set("deactivating", "stop")
-            self.say("Stopping Service for snap application lxd.daemon...")
+            self.log("Stopping Service for snap application lxd.daemon...")
             await self.run_script("daemon.stop")
             self.set("deactivating", "stop-sigterm")
             self.kill(15, main_only=False)
-            done, _ = await asyncio.wait([self.over], timeout=float(read("/lab/state/stop-seconds", "15")))
+            done, _ = await asyncio.wait([self.exited], timeout=float(read("/lab/state/stop-seconds", "15")))
             if not done:
                 self.set("deactivating", "stop-sigkill")
                 self.kill(9, main_only=False)
-                await self.over
+                await self.exited
             failed = self.result != "success"
             self.set("failed" if failed else "inactive", "failed" if failed else "dead")
-            self.say("Stopped Service for snap application lxd.daemon.")
+            self.log("Stopped Service for snap application lxd.daemon.")
         self.stopping = None
         self.socket.arm()
         return True

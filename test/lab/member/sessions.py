@@ -1,4 +1,4 @@
-"""Running apps of the snap: what a person has open keeps snapd from replacing it, by the name of its scope in /proc/PID/cgroup."""
+"""Detects running apps of the snap by their scope in /proc/PID/cgroup. snapd refuses to replace a snap while an app is running."""
 import glob
 import re
 
@@ -6,7 +6,7 @@ SCOPE = re.compile(r"/snap\.lxd\.([a-z-]+)-[^/]*\.scope$", re.MULTILINE)
 
 
 def running_apps():
-    """snapd's sentence about them; None where nothing is open."""
+    """Return snapd's error message about running apps, or None if there are none."""
     found = {}
     for path in glob.glob("/proc/[0-9]*/cgroup"):
         try:

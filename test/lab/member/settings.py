@@ -1,4 +1,4 @@
-"""`snap get`, `set` and `unset` of the host's own settings, of which the lab needs the closed store."""
+"""`snap get`, `set` and `unset` for system settings. The lab uses them to block snap store access."""
 import json
 import os
 
@@ -14,7 +14,7 @@ class Settings:
         with open(PATH, encoding="utf-8") as file:
             return json.load(file)
 
-    def store_is_closed(self):
+    def store_is_blocked(self):
         return self.all().get("store.access") == "offline"
 
     def get(self, names):

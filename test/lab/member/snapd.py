@@ -1,7 +1,7 @@
-"""The member's snapd: the verbs of `snap` that concern lxd, with snapd's words, changes and blocking.
+"""Fake snapd: the `snap` subcommands that apply to lxd, with snapd's messages, changes and blocking behavior.
 
-A start or a refresh ends in the snap's own activation, `lxd activateifneeded`, which asks the daemon for /1.0: it hangs for as
-long as the daemon waits for other members or has no leader, and so does the change. --no-wait returns at once.
+A start or refresh ends with the snap's activation, `lxd activateifneeded`, which requests /1.0 from the daemon. That request, and
+therefore the change, blocks while the daemon waits for other members or has no leader. --no-wait returns immediately.
 A revision is a directory of /lab/store with a file `version`; installing one links it below /snap/lxd.
 """
 import asyncio
@@ -22,7 +22,7 @@ REFRESH = ['Ensure prerequisites for "lxd" are available', 'Download snap "lxd" 
 STOP, LINK, START = 4, 6, 8
 
 
-RERUN = 'Prepare snap "/var/lib/snapd/snaps/lxd_{rev}.snap" ({rev})'  # instead of the download, where the revision is kept
+RERUN = 'Prepare snap "/var/lib/snapd/snaps/lxd_{rev}.snap" ({rev})'  # replaces the download task if the revision is still on disk
 
 
 class Snapd:
@@ -62,12 +62,12 @@ class Snapd:
             return self.list_refresh(names)
         if verb in reading:
             return reading[verb](names, flags)
-        of_files = {"download": snapfiles.download, "ack": snapfiles.ack, "known": snapfiles.known, "install": snapfiles.install}
-        of_host = {"get": self.settings.get, "set": self.settings.set, "unset": self.settings.unset, "abort": self.abort}
-        if verb in of_files or verb in of_host:
+        file_commands = {"download": snapfiles.download, "ack": snapfiles.ack, "known": snapfiles.known, "install": snapfiles.install}
+        system_commands = {"get": self.settings.get, "set": self.settings.set, "unset": self.settings.unset, "abort": self.abort}
+        if verb in file_commands or verb in system_commands:
             if not root and verb not in ("download", "known"):
                 return fail("error: access denied (try with sudo)")
-            return of_host[verb](names) if verb in of_host else await of_files[verb](self, names, options_of(flags))
+            return system_commands[verb](names) if verb in system_commands else await file_commands[verb](self, names, parse_options(flags))
         changing = {"start": self.start, "stop": self.stop, "restart": self.restart, "refresh": self.refresh, "revert": self.revert,
                     "logs": self.logs, "switch": self.switch}
         if verb not in changing:
@@ -78,7 +78,7 @@ class Snapd:
             return fail(f'error: snap "{" ".join(names)}" not found')
         return await changing[verb](names, flags)
 
-    # what only reads
+    # Read-only commands
 
     def show_version(self, _names, _flags):
         return Answer(out=table([("snap", "2.63"), ("snapd", "2.63"), ("series", "16"), ("debian", "12"), ("kernel", os.uname().release)]))
@@ -108,7 +108,7 @@ class Snapd:
         return self.changes.list("--abs-time" in flags)
 
     def show_change(self, names, flags):
-        return self.changes.one(names[0] if names else "", "--abs-time" in flags)
+        return self.changes.show(names[0] if names else "", "--abs-time" in flags)
 
     def info(self, _names, _flags):
         head = self.head()
@@ -116,15 +116,15 @@ class Snapd:
                  f"tracking:  {read('/lab/state/tracking')}", "channels:", f"  5.0/stable: {self.version(head)} 2026-11-20 ({head}) 116MB -",
                  f"installed:   {self.version(self.revision)}            ({self.revision}) 116MB {self.notes(self.revision)}"]
         cohort = [f"cohort:    {read('/lab/state/cohort')}"] if read("/lab/state/cohort") else []
-        if self.settings.store_is_closed():
+        if self.settings.store_is_blocked():
             lines = [line for line in lines if not line.startswith(("channels:", "  "))]
         return Answer(out="\n".join(lines + cohort) + "\n")
 
     def list_refresh(self, names):
-        """What the store has for the member; a hold keeps nothing out of it."""
+        """List the updates available in the snap store. A refresh hold does not hide them."""
         if names:
             return fail("error: --list does not accept additional arguments")
-        if self.settings.store_is_closed():
+        if self.settings.store_is_blocked():
             return snap_fail(f"cannot list updates: {snapfiles.OFFLINE}")
         head = self.head()
         if head == self.revision:
@@ -133,29 +133,29 @@ class Snapd:
         return Answer(out=table(rows))
 
     def head(self):
-        """What the tracked channel offers now: what is installed, unless the lab says otherwise."""
+        """The latest revision in the tracked channel. Defaults to the installed revision unless a test overrides it."""
         return read("/lab/state/channel-head") or self.revision
 
     async def logs(self, _names, flags):
         wanted = next((flag.split("=", 1)[1] for flag in flags if flag.startswith("-n=")), "10")
         return Answer(out=self.init.journal.snap_logs(None if wanted == "all" else int(wanted)))
 
-    # what changes something
+    # Commands that change state
 
-    async def changing(self, kind, summary, tasks, flags, work, said):
-        """Run work(change) as a change of snapd: refused while another one is in progress, waited for unless --no-wait."""
+    async def changing(self, kind, summary, tasks, flags, work, message):
+        """Run work(change) as a snapd change. Fails if another change is in progress. Waits for the result unless --no-wait is given."""
         other = self.changes.in_progress()
         if other is not None:
             return fail(f'error: snap "lxd" has "{other["kind"]}" change in progress', 10)
         change = self.changes.add(kind, summary, tasks)
         write("/lab/state/change-kind", kind)
-        task = background(self.carry_out(change, work))
+        task = background(self.run_change(change, work))
         if "--no-wait" in flags:
             return Answer(out=f"{change['id']}\n")
         problem = await task
-        return Answer(out=f"{said}\n") if problem is None else fail(f"error: {problem}")
+        return Answer(out=f"{message}\n") if problem is None else fail(f"error: {problem}")
 
-    async def carry_out(self, change, work):
+    async def run_change(self, change, work):
         try:
             problem = await work(change)
         except Exception as error:
@@ -164,12 +164,12 @@ class Snapd:
         self.changes.end(change, "Done" if problem is None else "Error")
         return problem
 
-    def control(self, word, flags, work, said):
+    def control(self, word, flags, work, message):
         task = f'Run service command "{word}" for services ["activate" "daemon" "user-daemon"] of snap "lxd"'
-        return self.changing("service-control", "Running service command", [task], flags, work, said)
+        return self.changing("service-control", "Running service command", [task], flags, work, message)
 
     async def start(self, names, flags):
-        """A service that is switched off starts, too, and stays switched off. One that has sockets gets no more than these."""
+        """A disabled service also starts, and stays disabled. For a socket-activated service, only the sockets are started."""
         for unit in self.init.units.all.values() if "--enable" in flags else ():
             unit.enable(True)
         work = self.open_sockets if names == ["lxd.daemon"] else self.start_services
@@ -205,7 +205,7 @@ class Snapd:
             unit.start()
 
     async def start_services(self, change):
-        """The activation's own failure is no failure of the change; that somebody stops it is."""
+        """The change fails if the activation is stopped, but not if the activation itself fails."""
         await self.open_sockets(change)
         return None if await self.init.units.activation.run() else "cannot perform the following tasks:\n- start snap services (canceled)"
 
@@ -213,7 +213,7 @@ class Snapd:
         await self.init.units.daemon.reload()
 
     async def refresh(self, _names, flags):
-        options = options_of(flags)
+        options = parse_options(flags)
         if "hold" in options or "--hold" in flags:
             write("/lab/state/held", "yes")
             self.changes.end(self.changes.add("hold-snap", 'Hold general refreshes for "lxd"', ['Hold general refreshes for "lxd"']))
@@ -223,7 +223,7 @@ class Snapd:
                 os.remove("/lab/state/held")
             self.changes.end(self.changes.add("unhold-snap", 'Remove refresh hold on "lxd"', ['Remove refresh hold on "lxd"']))
             return Answer(out='Removed general refresh hold of "lxd"\n')
-        if self.settings.store_is_closed():
+        if self.settings.store_is_blocked():
             return snap_fail(f'cannot refresh "lxd": {snapfiles.OFFLINE}')
         if options.get("channel"):
             write("/lab/state/tracking", options["channel"])
@@ -236,7 +236,7 @@ class Snapd:
         return await self.replace("refresh-snap", summary, revision, options, "refreshed", cohort=options.get("cohort"))
 
     async def revert(self, _names, flags):
-        options = options_of(flags)
+        options = parse_options(flags)
         others = self.installed()[:-1]
         revision = options.get("revision") or (others[-1] if others else None)
         if revision is None:
@@ -244,7 +244,7 @@ class Snapd:
         return await self.replace("revert-snap", 'Revert "lxd" snap', revision, options, "reverted", cohort="")
 
     async def switch(self, _names, flags):
-        options = options_of(flags)
+        options = parse_options(flags)
         parts = [f'the "{options[key]}" {key}' for key in ("channel", "cohort") if options.get(key)]
         if not parts:
             return snap_fail("nothing to switch; specify --channel (and/or one of --cohort/--leave-cohort)")
@@ -260,7 +260,7 @@ class Snapd:
         return Answer(out=f'"lxd" switched to {" and ".join(parts)}\n\n')
 
     def abort(self, names):
-        """Takes effect when the task under way ends."""
+        """The abort takes effect when the current task ends."""
         change = next((one for one in self.changes.all if [one["id"]] == names), None)
         if change is None:
             return fail(f'error: cannot find change with id "{" ".join(names)}"')
@@ -271,7 +271,7 @@ class Snapd:
         return Answer()
 
     async def replace(self, kind, summary, revision, options, verb, cohort=None):
-        """Another revision, or the same once more. `cohort`: the one that the snap is in afterwards; None leaves it as it is."""
+        """Install another revision or reinstall the current one. `cohort` is the snap's new cohort; None leaves it unchanged."""
         kept = os.path.isdir(f"{SNAPS}/{revision}")
         tasks = [(RERUN if kept and task.startswith("Download") else task).format(rev=revision, channel=read("/lab/state/tracking")) for task in REFRESH]
         ignores = "ignore-running" in options
@@ -280,7 +280,7 @@ class Snapd:
             return snap_fail(f"{'cannot install snap file: ' if kind == 'install-snap' else ''}{busy}")
 
         async def work(change):
-            before, cohort_before = self.revision, read("/lab/state/cohort")
+            previous, previous_cohort = self.revision, read("/lab/state/cohort")
             self.changes.begin(change, STOP)
             await self.stop_services(change)
             busy = None if ignores else running_apps()
@@ -298,19 +298,19 @@ class Snapd:
                 problem = "cannot perform the following tasks:\n- start snap services (aborted)"
             if problem is not None:
                 await self.stop_services(change)
-                install(before)
-                set_cohort(cohort_before)
+                install(previous)
+                set_cohort(previous_cohort)
                 await self.start_services(change)
             else:
-                self.drop_old(before)
+                self.drop_old(previous)
             return problem
         flags = [f"--{name}" for name in options]
         return await self.changing(kind, summary, tasks, flags, work, f"lxd ({read('/lab/state/tracking')}) {self.version(revision)} from Canonical✓ {verb}")
 
-    def drop_old(self, before):
+    def drop_old(self, previous):
         """snapd keeps two revisions on Ubuntu."""
-        others = [one for one in self.installed()[:-1] if one != before]
-        for revision in others if before != self.revision else others[:-1]:
+        others = [one for one in self.installed()[:-1] if one != previous]
+        for revision in others if previous != self.revision else others[:-1]:
             snapfiles.forget(revision)
 
 
@@ -320,7 +320,7 @@ def shortened(channel):
     return channel if len(parts) < 3 else f"{parts[0]}/{parts[1]}/…"
 
 
-def options_of(flags):
+def parse_options(flags):
     return dict((flag[2:].split("=", 1) + [""])[:2] for flag in flags if flag.startswith("--"))
 
 
@@ -336,14 +336,14 @@ def now():
 
 
 def install(revision):
-    """Make a revision of the store the current one; the one before stays installed, disabled."""
+    """Make a revision from the snap store current. The previous revision stays installed but disabled."""
     target = f"{SNAPS}/{revision}"
     if not os.path.isdir(target):
         os.makedirs(f"{target}/bin")
         os.link(f"{STORE}/{revision}/lxd", f"{target}/bin/lxd")
         os.symlink("/lab/commands", f"{target}/commands")
         os.makedirs(f"{target}/meta")
-        write(f"{target}/meta/snap.yaml", snapfiles.meta_of(revision))
+        write(f"{target}/meta/snap.yaml", snapfiles.build_snap_yaml(revision))
         if os.path.isdir(f"{STORE}/{revision}/lib"):
             os.symlink(f"{STORE}/{revision}/lib", f"{target}/lib")
     snapfiles.keep(revision)

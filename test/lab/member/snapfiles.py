@@ -1,7 +1,7 @@
-"""Snap files of a lab member: `snap download`, `ack`, `known` and `install FILE`, and `unsquashfs` on what they bring.
+"""Snap files of a lab member: `snap download`, `ack`, `known` and `install FILE`, and `unsquashfs` for the downloaded files.
 
-A file says in its first line which revision of /lab/store it is and takes as much room as it says it has. It is downloaded slowly enough
-to be cut off. Words are those of snapd 2.68 and squashfs-tools 4.6.
+A fake snap file names its /lab/store revision in its first line and occupies its full size on disk. Downloads are slow enough
+to be interrupted. Messages match snapd 2.68 and squashfs-tools 4.6.
 """
 import asyncio
 import errno
@@ -23,7 +23,7 @@ def in_store(revision):
 
 
 def revision_in(path):
-    """The revision whose whole file that is; None for a part of one and for anything else."""
+    """Return the revision of a complete snap file, or None for a partial or unrelated file."""
     try:
         with open(path, "rb") as file:
             words = file.read(64).split()
@@ -34,26 +34,26 @@ def revision_in(path):
     return words[3].decode()
 
 
-def head_of(revision):
+def build_header(revision):
     return f"hsqs lab lxd {revision}\n".encode()
 
 
 def write_part(path, revision, size):
-    """The first bytes of a revision's file, with room taken for all of them."""
+    """Write the header of a revision's file and allocate `size` bytes on disk."""
     with open(path, "ab") as file:
         if file.tell() == 0:
-            file.write(head_of(revision))
+            file.write(build_header(revision))
             file.flush()
         os.posix_fallocate(file.fileno(), 0, size)
 
 
 def keep(revision):
-    """The file that snapd has of an installed revision."""
+    """Create snapd's copy of the snap file for an installed revision."""
     os.makedirs(KEPT, exist_ok=True)
     path = f"{KEPT}/lxd_{revision}.snap"
     if not os.path.exists(path):
         with open(path, "wb") as file:
-            file.write(head_of(revision))
+            file.write(build_header(revision))
             file.truncate(SIZE)
 
 
@@ -72,11 +72,11 @@ def is_known(revision):
 
 
 async def download(snapd, names, options):
-    """Goes past snapd and its closed store."""
-    said = 'Fetching snap "lxd"\n'
+    """`snap download` bypasses snapd, so it works even when snap store access is blocked."""
+    output = 'Fetching snap "lxd"\n'
     revision = options.get("revision") or snapd.head()
     if names != ["lxd"] or not in_store(revision):
-        return snap_fail(f'cannot download snap "{" ".join(names)}": no snap revision available as specified')._replace(out=said)
+        return snap_fail(f'cannot download snap "{" ".join(names)}": no snap revision available as specified')._replace(out=output)
     base = f"{options.get('target-directory', '/root')}/lxd_{revision}"
     path, part = f"{base}.snap", f"{base}.snap.partial"
     try:
@@ -88,8 +88,8 @@ async def download(snapd, names, options):
         write(f"{base}.assert", assertion(revision).rstrip("\n"))
     except OSError as error:
         problem = "no space left on device" if error.errno == errno.ENOSPC else "no such file or directory"
-        return snap_fail(f"write {part}: {problem}")._replace(out=said)
-    return Answer(out=f'{said}Fetching assertions for "lxd"\nInstall the snap with:\n   snap ack {base}.assert\n   snap install {path}\n')
+        return snap_fail(f"write {part}: {problem}")._replace(out=output)
+    return Answer(out=f'{output}Fetching assertions for "lxd"\nInstall the snap with:\n   snap ack {base}.assert\n   snap install {path}\n')
 
 
 async def ack(_snapd, names, _options):
@@ -113,7 +113,7 @@ async def known(_snapd, names, _options):
 
 
 async def install(snapd, names, options):
-    """Over the installed snap: a refresh in all but its kind, and the snap leaves its cohort."""
+    """Install a file over the installed snap. Behaves like a refresh, except for the change kind, and the snap leaves its cohort."""
     path = names[0] if len(names) == 1 else ""
     if path == "lxd":
         return Answer(err="snap \"lxd\" is already installed, see 'snap help refresh'\n")
@@ -121,8 +121,8 @@ async def install(snapd, names, options):
         return fail(f'error: snap "{" ".join(names)}" not found')
     if not os.path.exists(path):
         return snap_fail(f'cannot open "{path}": open {path}: no such file or directory')
-    place = os.statvfs(KEPT)
-    if place.f_bavail * place.f_frsize < os.path.getsize(path):
+    disk = os.statvfs(KEPT)
+    if disk.f_bavail * disk.f_frsize < os.path.getsize(path):
         return snap_fail(f"cannot read POST form: write {KEPT}/.local-install-1: no space left on device")
     revision = revision_in(path)
     if revision is None or not in_store(revision) or not is_known(revision):
@@ -130,12 +130,12 @@ async def install(snapd, names, options):
     return await snapd.replace("install-snap", f'Install "lxd" snap from file "{path}"', revision, options, "installed", cohort="")
 
 
-def meta_of(revision):
+def build_snap_yaml(revision):
     return f"name: lxd\nversion: {read(f'{STORE}/{revision}/version')}\nbase: core22\nassumes:\n- snapd2.39\nconfinement: strict"
 
 
 class Unsquashfs:
-    """What is named is unpacked; what is not in the file is passed over without a word."""
+    """Extracts the requested paths and silently skips those that are not in the file."""
 
     async def command(self, argv, _root):
         words, target, flags, rest = [], "squashfs-root", set(), iter(argv)
@@ -156,12 +156,12 @@ class Unsquashfs:
         contents = {"bin/lxd": f"{STORE}/{revision}/lxd", "meta/snap.yaml": None}
         names = [name for name in contents if not wanted or name in wanted]
         for name in names:
-            place = f"{target}/{name}"
-            if os.path.exists(os.path.dirname(place)) and not flags & {"-f", "-force"}:
-                return fail(f"\nFATAL ERROR: dir_scan: failed to make directory {os.path.dirname(place)}, because File exists")
-            os.makedirs(os.path.dirname(place), exist_ok=True)
+            destination = f"{target}/{name}"
+            if os.path.exists(os.path.dirname(destination)) and not flags & {"-f", "-force"}:
+                return fail(f"\nFATAL ERROR: dir_scan: failed to make directory {os.path.dirname(destination)}, because File exists")
+            os.makedirs(os.path.dirname(destination), exist_ok=True)
             if contents[name] is not None:
-                shutil.copyfile(contents[name], place)
+                shutil.copyfile(contents[name], destination)
             else:
-                write(place, meta_of(revision))
+                write(destination, build_snap_yaml(revision))
         return Answer(out="" if flags & {"-q", "-quiet"} else f"\ncreated {len(names)} files\n")

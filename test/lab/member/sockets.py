@@ -1,4 +1,4 @@
-"""The sockets of a lab member's units, and the service behind the second of them."""
+"""The socket units of a lab member, and the user-daemon and activate services."""
 import asyncio
 import os
 import socket
@@ -10,7 +10,7 @@ LXD_GROUP = 101
 
 
 class UserDaemon(Unit):
-    """snap.lxd.user-daemon.service: what it serves is not modelled, but using it wakes the daemon up, as the real one does."""
+    """snap.lxd.user-daemon.service: its API is not modeled, but a connection activates the main daemon, as on a real host."""
 
     def __init__(self, init, name, daemon_socket):
         super().__init__(init, name)
@@ -23,7 +23,7 @@ class UserDaemon(Unit):
             self.socket.listener.accept()[0].close()
             background(ready(self.daemon_socket))
         except (AttributeError, BlockingIOError):
-            pass  # started by hand: no client waits
+            pass  # started manually, so no client is waiting
         return background(settled(True))
 
     def stop(self):
@@ -37,7 +37,7 @@ class UserDaemon(Unit):
 
 
 class Activation(Unit):
-    """snap.lxd.activate.service: a client that runs once and waits for the daemon. Whoever started it hears whether it was stopped."""
+    """snap.lxd.activate.service: a one-shot client that waits for the daemon. run() returns False if it was stopped."""
 
     def __init__(self, init, name):
         super().__init__(init, name)
@@ -107,7 +107,7 @@ class Socket(Unit):
         return self.start()
 
     def arm(self):
-        """A service that failed is started by the next connection too, except when it had failed too often (socket_trigger_notify)."""
+        """A connection also starts a failed service, unless it has hit the start limit (systemd's socket_trigger_notify)."""
         if self.listener is not None and self.service.active in ("inactive", "failed") and self.service.result != "start-limit-hit":
             self.sub = "listening"
             asyncio.get_running_loop().add_reader(self.listener.fileno(), self.activate)

@@ -1,4 +1,4 @@
-"""Timer units in /etc/systemd/system on a lab member. One that is enabled starts at boot, and runs at once if its time has passed."""
+"""Timer units in /etc/systemd/system on a lab member. An enabled timer starts at boot and fires immediately if it is overdue."""
 import asyncio
 import calendar
 import os

@@ -1,4 +1,4 @@
-"""What services and sockets of a lab member have in common: systemd's states, and what `systemctl show` says of them."""
+"""Base class for a lab member's services and sockets: systemd's states and the properties for `systemctl show`."""
 import asyncio
 import os
 import time
@@ -6,8 +6,8 @@ import time
 from answer import write
 
 
-def stamp(moment):
-    return "" if moment is None else time.strftime("%a %Y-%m-%d %H:%M:%S UTC", time.gmtime(moment))
+def stamp(timestamp):
+    return "" if timestamp is None else time.strftime("%a %Y-%m-%d %H:%M:%S UTC", time.gmtime(timestamp))
 
 
 class Unit:
@@ -36,7 +36,7 @@ class Unit:
         self.active, self.sub, self.result = active, sub, result or self.result
         self.changed = time.time()
 
-    def say(self, text):
+    def log(self, text):
         self.init.journal.append(self.name, "systemd", 1, text)
 
     def reset_failed(self):
@@ -59,7 +59,7 @@ async def settled(value):
 
 
 async def ready(path):
-    """Whether the daemon behind this socket says that it is ready."""
+    """Whether the daemon behind this socket reports that it is ready."""
     try:
         reader, writer = await asyncio.wait_for(asyncio.open_unix_connection(path), 1)
         writer.write(b"GET /internal/ready HTTP/1.0\r\n\r\n")

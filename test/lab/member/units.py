@@ -1,8 +1,8 @@
-"""The member's systemd: the units of the LXD snap, and `systemctl` on them.
+"""Fake systemd: the units of the LXD snap, and `systemctl` for them.
 
-Formats and exit codes follow systemd 252. What a service or a socket does is in service.py and sockets.py.
+Formats and exit codes follow systemd 252. Services and sockets are implemented in service.py and sockets.py.
 
-Every changing call is entered in /lab/state/calls: time, verb, unit, separated by tabs.
+Every call that changes state is logged to /lab/state/calls: time, verb and unit, separated by tabs.
 """
 import signal
 import time
@@ -85,8 +85,8 @@ class Units:
             unit = self.find(name)
             facts = {"Id": name, "LoadState": "not-found", "ActiveState": "inactive", "SubState": "dead"} if unit is None else unit.show()
             order = [key for key in (wanted or facts) if key in facts]
-            bare = "--value" in options
-            blocks.append("".join(f"{facts[key]}\n" if bare else f"{key}={facts[key]}\n" for key in order))
+            values_only = "--value" in options
+            blocks.append("".join(f"{facts[key]}\n" if values_only else f"{key}={facts[key]}\n" for key in order))
         return Answer(out="\n".join(blocks))
 
     async def change(self, verb, names, options):
@@ -105,7 +105,7 @@ class Units:
             if verb == "stop" and unit is self.daemon and self.socket.active == "active" and self.socket not in [u for _, u in units]:
                 notes += f"Warning: Stopping {unit.name}, but it can still be activated by:\n  {self.socket.name}\n"
             append("/lab/state/calls", f"{time.time():.6f}\t{verb}\t{unit.name}")
-            job = self.act(verb, unit, options)
+            job = self.apply(verb, unit, options)
             if job is not None:
                 jobs.append((unit, job))
         if not NO_WAIT & set(options):
@@ -121,8 +121,8 @@ class Units:
             return f"Failed to reload {unit.name}: Job type reload is not applicable for unit {unit.name}."
         return None
 
-    def act(self, verb, unit, options):
-        """Do it, or start doing it: what comes back, if anything, is waited for unless --no-block was given."""
+    def apply(self, verb, unit, options):
+        """Apply the verb to the unit. May return a job, which the caller awaits unless --no-block was given."""
         if verb == "start":
             return unit.start()
         if verb == "stop":
@@ -143,7 +143,7 @@ class Units:
 
 
 def unknown(verb, name):
-    """What would be started is looked for on the disk; what is ended has to be loaded."""
+    """The error for an unknown unit: "not found" for verbs that load it from disk, "not loaded" for verbs that require it in memory."""
     if verb == "stop":
         return fail(f"Failed to stop {name}: Unit {name} not loaded.", 5)
     if verb in ("reset-failed", "kill"):

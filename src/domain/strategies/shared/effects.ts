@@ -51,7 +51,7 @@ export function buildPatchEffects(context: PlannerContext): Pick<PlanEffects, 'i
 }
 
 function listIrreversiblePatchChanges({ binary, stale }: PlannerContext): readonly IrreversibleParams[] {
-  if (binary === null) throw new Error('a patch was planned without a common binary');
+  if (binary === null) throw new Error('patch was planned without a common binary');
   const { version, extensions } = binary;
   return [
     {
@@ -69,8 +69,8 @@ function buildPatchRollback(context: PlannerContext): RollbackParams {
 }
 
 /**
- * Returns a newer revision (one with more API extensions) that every member still retains, or null if there is no
- * common one.
+ * Returns a snap revision with more API extensions than the installed binary that every member still retains, or null
+ * if there is no common one.
  */
 function findRetainedRevision(context: PlannerContext): string | null {
   const target = context.binary?.extensions ?? 0;

@@ -11,8 +11,8 @@ import { refuseMembersIf, refuseIf, type Reason } from './reasons.ts';
 import { inPhase, type PlannerContext } from './planner-context.ts';
 
 /**
- * Maximum clock difference between members, in ms. The SQL statement's expiry and LXD's heartbeats depend on the
- * clocks.
+ * Maximum clock difference between members, in ms. The expiry of Lockstep's SQL statements and LXD's heartbeats depend
+ * on the clocks.
  */
 const MAX_CLOCK_SPREAD_MS = 5_000;
 /** Required free disk space, as a multiple of the size of the database directory. */
@@ -85,8 +85,8 @@ export function guardLeftovers(context: PlannerContext): readonly Reason[] {
 }
 
 /**
- * Refuses if a crash loop is not caused by LXD's version check. Any other cause would persist after the patch, and the
- * subsequent restart would do harm.
+ * Refuses if a crash loop is not caused by LXD's version check. Any other cause would persist after the nodes table is
+ * patched, and the subsequent restart would do harm.
  */
 function guardCrashCause(context: PlannerContext): readonly Reason[] {
   return refuseMembersIf(
@@ -139,7 +139,7 @@ function guardQuorum(context: PlannerContext): readonly Reason[] {
 
 function guardClocks(context: PlannerContext): readonly Reason[] {
   const offsets = context.reached.map(({ facts }) => facts.clockOffsetMs).filter((offset) => offset !== null);
-  // With no offsets the spread is -Infinity, which passes the check.
+  // With no clock offsets the spread is -Infinity, which passes the check.
   const spread = Math.max(...offsets) - Math.min(...offsets);
   return refuseIf(spread > MAX_CLOCK_SPREAD_MS, 'clock-skew', {
     of: 'clocks',

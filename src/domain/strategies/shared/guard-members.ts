@@ -70,8 +70,8 @@ function guardRows(context: PlannerContext): readonly Reason[] {
   }
   const unconfiguredRows = rows.filter(({ name }) => !context.members.some(({ member }) => member === name));
   const missing = context.members.filter(({ member }) => !rows.some(({ name }) => name === member));
-  // An online member has the live table, so a row that is missing from an older copy proves nothing until the live
-  // table has been read.
+  // An online member has the live nodes table, so a row that is missing from an older copy proves nothing until the
+  // live table has been read.
   const outdated = context.rows?.source !== 'live' && context.reached.some(({ phase }) => phase === 'serving');
   return [
     ...refuseMembersIf(

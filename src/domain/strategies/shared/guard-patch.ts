@@ -1,6 +1,6 @@
 /**
- * Guards for the strategies that use a patch file. All members must have the same binary, and at least one row must
- * record more API extensions than that binary has.
+ * Guards for the strategies that use a patch file. All members must have the same binary, and at least one row of the
+ * nodes table must record more API extensions than that binary has.
  */
 import { memberNames } from '../../diagnosis/rule-helpers.ts';
 import { guardFindings, guardHealth, guardLeftovers } from './guard-health.ts';
@@ -10,8 +10,8 @@ import { refuseIf, dedupeReasons, type Reason } from './reasons.ts';
 import { inPhase, type PlannerContext } from './planner-context.ts';
 
 /**
- * Returns the blockers for any patch, followed by the strategy's own. `strategyGuard` is called only if there is
- * something to patch.
+ * Returns the blockers that apply to every strategy with a patch file, followed by the strategy's own. `strategyGuard`
+ * is called only if there is something to patch.
  */
 export function findPatchBlockers(
   context: PlannerContext,
@@ -40,7 +40,10 @@ function findCommonBlockers(context: PlannerContext): readonly Reason[] {
   return found.length > 0 ? [...found, ...need.filter(({ code }) => code !== 'in-step')] : need;
 }
 
-/** Refuses if no row records more API extensions than the binaries have, because the patch would change nothing. */
+/**
+ * Refuses if no row of the nodes table records more API extensions than the binaries have, because the patch would
+ * change nothing.
+ */
 function guardPatchNeeded(context: PlannerContext): readonly Reason[] {
   if (context.binary === null || context.rows === null || context.stale.length > 0) return [];
   const waiting = memberNames(inPhase(context, 'waiting'));
@@ -49,8 +52,8 @@ function guardPatchNeeded(context: PlannerContext): readonly Reason[] {
 }
 
 /**
- * Refuses if every member has LXD 5.21.4, 6.4 or later. Those daemons write their own row and wait, so the rows
- * converge within a minute once all members are started.
+ * Refuses if every member has LXD 5.21.4, 6.4 or later. Those daemons write their own row in the nodes table and wait,
+ * so the rows converge within a minute once all members are started.
  */
 export function guardSelfHealing(context: PlannerContext): readonly Reason[] {
   return refuseIf(

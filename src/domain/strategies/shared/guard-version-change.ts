@@ -37,8 +37,8 @@ export function guardTargetSchema(
   { target, changing, rowsAhead }: VersionChange,
 ): readonly Reason[] {
   const database = context.rows?.databaseSchema ?? null;
-  // Ignore the rows of members whose version changes. They describe the current build and are rewritten at the member's
-  // next start.
+  // Ignore the nodes table rows of members whose version changes. They describe the current build and are rewritten at
+  // the member's next start.
   const staying = (context.rows?.rows ?? []).filter(({ id }) => !changing.some(({ member }) => member.row?.id === id));
   const highest = Math.max(database ?? 0, ...staying.map(({ schema }) => schema));
   const local = Math.max(

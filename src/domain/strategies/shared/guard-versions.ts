@@ -1,7 +1,7 @@
 /**
- * Guards on LXD versions: all members have the same binary, its API extension count was measured, the binary, rows and
- * database agree on the schema, and no track boundary is crossed. With mixed binaries no recorded count is correct,
- * because each member rewrites its own row on restart.
+ * Guards on LXD versions: all members have the same binary, its API extension count was measured, the binary, the nodes
+ * table and the database agree on the schema, and no track boundary is crossed. With mixed binaries no recorded count
+ * is correct, because each member rewrites its own row on restart.
  */
 import type { NodeRow } from '../../observation/observation.ts';
 import { type Release, type Track, findTrack } from '../../observation/release.ts';
@@ -22,14 +22,17 @@ export function guardVersions(context: PlannerContext): readonly Reason[] {
   ];
 }
 
-/** Checks the versions of the surviving members only. `unblock-dead-row` checks schemas and tracks itself. */
+/**
+ * Checks the versions of the reachable members only, ignoring the dead one. `unblock-dead-row` checks schemas and
+ * tracks itself.
+ */
 export function guardSurvivorVersions(context: PlannerContext): readonly Reason[] {
   return [...guardCounts(context), ...guardEquality(context), ...guardRunning(context)];
 }
 
 /**
- * The API extension count to write must be measured from the binary. The release table describes version labels, which
- * may not match the actual build.
+ * The API extension count to write to the nodes table must be measured from the binary. Lockstep's table of LXD
+ * releases describes version labels, which may not match the actual build.
  */
 export function guardCounts(context: PlannerContext): readonly Reason[] {
   return [
@@ -71,8 +74,8 @@ function guardEquality(context: PlannerContext): readonly Reason[] {
 }
 
 /**
- * Refuses if an online member's row differs from the version that it runs. Those rows must be corrected first: a patch
- * file would not fix them, and a roll-forward would strand the member that restarts.
+ * Refuses if an online member's row in the nodes table differs from the version that it runs. Those rows must be
+ * corrected first: a patch file would not fix them, and a roll-forward would strand the member that restarts.
  */
 export function guardLatentSkew(context: PlannerContext): readonly Reason[] {
   return refuseMembersIf(
@@ -83,7 +86,10 @@ export function guardLatentSkew(context: PlannerContext): readonly Reason[] {
   );
 }
 
-/** If the binaries differ, refuses in favor of a roll-forward, which is always allowed and needs no SQL. */
+/**
+ * If the binaries differ, refuses in favor of a roll-forward (upgrading the older members to the newest build), which
+ * is always allowed and needs no SQL.
+ */
 export function guardRollForward(context: PlannerContext): readonly Reason[] {
   const forward = context.binary === null ? buildManualRollForward(context) : null;
   if (forward === null) return [];
@@ -122,7 +128,7 @@ interface SchemaVersions {
   readonly schema: number;
   /** The database's schema version, or null if it could not be read. */
   readonly database: number | null;
-  /** The highest schema version across the database and all rows. */
+  /** The highest schema version across the database and all rows of the nodes table. */
   readonly highest: number;
 }
 
@@ -148,8 +154,8 @@ function guardSchema(context: PlannerContext): readonly Reason[] {
 }
 
 /**
- * LXD supports downgrades only within one LTS track. The previous track is inferred from the API extension counts in
- * the rows.
+ * LXD supports downgrades only within one LTS track. The track from before the downgrade is inferred from the API
+ * extension counts in the nodes table.
  */
 export function guardTrack(context: PlannerContext): readonly Reason[] {
   const { releases } = context.input.releases;
@@ -166,9 +172,9 @@ export function guardTrack(context: PlannerContext): readonly Reason[] {
 }
 
 /**
- * Whether the row was written by a release from another track. Both the API extension count and the schema must match
- * that release, because distributions also build LXD between releases. If releases on several tracks match, the tracks
- * that the snaps follow decide.
+ * Whether the nodes table row was written by a release from another track. Both the API extension count and the schema
+ * must match that release, because distributions also build LXD between releases. If releases on several tracks match,
+ * the tracks that the snaps follow decide.
  */
 function isFromOtherTrack(
   { apiExtensions, schema }: Pick<NodeRow, 'apiExtensions' | 'schema'>,

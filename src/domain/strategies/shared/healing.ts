@@ -10,7 +10,8 @@ import type { StageDraft } from './stage-drafts.ts';
 import { inPhase, type PlannerContext, type ReachedMember } from './planner-context.ts';
 
 /**
- * Returns the healing threshold in seconds, or null if healing is off. The live database takes precedence over dumps.
+ * Returns `cluster.healing_threshold` in seconds, or null if healing is off. The live database takes precedence over
+ * dumps.
  */
 export function findHealingThreshold(context: PlannerContext): number | null {
   const live = context.reached.filter(({ facts }) => facts.nodes?.source === 'live' && facts.settings !== null);
@@ -19,7 +20,7 @@ export function findHealingThreshold(context: PlannerContext): number | null {
   return values.find((value) => value > 0) ?? null;
 }
 
-/** Whether no member could report the setting. */
+/** Whether no member could report `cluster.healing_threshold`. */
 function isHealingUnknown(context: PlannerContext): boolean {
   return context.reached.every(({ facts }) => facts.settings === null);
 }
@@ -31,8 +32,8 @@ export function getHealingPatchParams(context: PlannerContext): { readonly heali
 }
 
 /**
- * Refuses if healing cannot be disabled through the API. LXD notifies every member that it considers alive, and a
- * waiting member never responds, so the change would hang and be reverted.
+ * Refuses if cluster healing cannot be disabled through the API. LXD notifies every member that it considers alive, and
+ * a waiting member never responds, so the change would hang and be reverted.
  */
 export function guardHealing(context: PlannerContext): readonly Reason[] {
   const threshold = findHealingThreshold(context);
@@ -53,8 +54,8 @@ export function withHealingDisabled(context: PlannerContext, drafts: readonly St
   const thresholdS = findHealingThreshold(context);
   if (thresholdS === null) return drafts;
   const writer = inPhase(context, 'serving').find(isLive);
-  // Restore through a member that will be online at the end: one that is online now, or else one that the plan
-  // recovers.
+  // Restore `cluster.healing_threshold` through a member that will be online at the end: one that is online now, or
+  // else one that the plan recovers.
   const last = writer ?? context.reached.find(({ phase }) => phase !== 'stopped') ?? context.reached[0];
   return [
     {

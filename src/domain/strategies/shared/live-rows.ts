@@ -24,21 +24,21 @@ export function findLiveWriter(context: PlannerContext): ReachedMember | null {
 
 export function requireLiveWriter(context: PlannerContext): ReachedMember {
   const writer = findLiveWriter(context);
-  if (writer === null) throw new Error('sql-live was planned without a serving member');
+  if (writer === null) throw new Error('sql-live was planned without an online member');
   return writer;
 }
 
 /**
- * Lists the rows of online members that differ from the running daemon. The cluster looks healthy but will get stuck at
- * the next restart.
+ * Lists the nodes table rows of online members whose API extension count differs from that of the running daemon. The
+ * cluster looks healthy but will get stuck at the next restart.
  */
 export function listLatentSkewRows(context: PlannerContext): readonly IncorrectRow[] {
   return listIncorrectRows(context).filter(({ member }) => member.phase === 'serving');
 }
 
 /**
- * Lists the rows to correct. With mixed binaries, only the rows of online members are included: no value would bring
- * the other members up, and the binaries must be aligned next.
+ * Lists the rows of the nodes table to correct. With mixed binaries, only the rows of online members are included: no
+ * value would bring the other members up, and the binaries must be aligned next.
  */
 export function listIncorrectRows(context: PlannerContext): readonly IncorrectRow[] {
   const affected =
@@ -68,8 +68,8 @@ function buildStatements(rows: readonly IncorrectRow[], lifetimeS: number): read
 }
 
 /**
- * Lists the members that must be online after the rows are corrected: all that are not stopped if the binaries match,
- * and otherwise only those whose rows change.
+ * Lists the members that must be online after the nodes table is corrected: all that are not stopped if the binaries
+ * match, and otherwise only those whose rows change.
  */
 export function listOnlineAfterSql(context: PlannerContext): readonly ReachedMember[] {
   if (context.binary !== null) return context.reached.filter(({ phase }) => phase !== 'stopped');

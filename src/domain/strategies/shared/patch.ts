@@ -1,7 +1,7 @@
 /**
- * Builds the parameters of the guarded SQL statement. It updates, by ID, every row that records more API extensions
- * than the target, but only if the row still has the schema and one of the counts that the probe read. A row that has
- * changed since is left alone. The step that writes the statement adds its expiry time.
+ * Builds the parameters of the SQL statement that corrects the nodes table. It updates, by ID, every row that records
+ * more API extensions than the members' binary has, but only if the row still has the schema and one of the counts that
+ * the probe read. A row that has changed since is left alone. The step that writes the statement adds its expiry time.
  */
 import type { PatchParams } from '../../codes/step-kinds.ts';
 import { getHealingPatchParams } from './healing.ts';
@@ -12,7 +12,7 @@ const MAX_PATCH_TTL_S = 900;
 
 export function requirePatchParams(context: PlannerContext, lifetimeS: number): PatchParams {
   const { binary, stale } = context;
-  if (binary === null || stale.length === 0) throw new Error('a patch was planned without rows to change');
+  if (binary === null || stale.length === 0) throw new Error('patch was planned without rows to change');
   return {
     target: binary.extensions,
     schema: binary.schema,

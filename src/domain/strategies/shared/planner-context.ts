@@ -1,7 +1,7 @@
 /**
- * The planner's context: the facts and assessment of each configured member, plus values derived from all members (the
- * common binary, the rows that are ahead of it, and each member's phase). This module only joins data and makes no
- * decisions.
+ * The planner's context: the facts and assessment of each configured member, plus values derived from all members
+ * (their common LXD binary, the rows of the nodes table that are ahead of it, and each member's phase). This module
+ * only joins data and makes no decisions.
  */
 import type { StepKind } from '../../codes/step-kinds.ts';
 import type { RunId } from '../../common/ids.ts';
@@ -38,8 +38,8 @@ export interface StrategyInput {
   /** Null for a dry run. */
   readonly run: RunId | null;
   /**
-   * The approved plan, when replanning at the start of a run. Where any of several members would work, the approved one
-   * is kept.
+   * The approved plan, when replanning at the start of a run. Where any of several members would work, the member that
+   * the approved plan uses is kept.
    */
   readonly approved?: { readonly stages: readonly PlanStage[] };
 }
@@ -67,7 +67,10 @@ export interface PlannerContext {
   readonly reached: readonly ReachedMember[];
   readonly rows: ChosenNodesTable | null;
   readonly binary: CommonBinary | null;
-  /** Rows that record more API extensions than the common binary has, in states that LXD's version check considers. */
+  /**
+   * Rows of the nodes table that record more API extensions than the members' common binary has, in states that LXD's
+   * version check considers.
+   */
   readonly stale: readonly NodeRow[];
 }
 
@@ -130,8 +133,8 @@ export function findCommonBinary(members: readonly PlannedMember[]): CommonBinar
 }
 
 /**
- * Pending rows are never updated and cause their own refusal. Evacuated rows are included, because LXD's out-of-date
- * check reads them.
+ * Pending rows of the nodes table are never updated and cause their own refusal. Evacuated rows are included, because
+ * LXD's out-of-date check reads them.
  */
 function listStaleRows(rows: ChosenNodesTable | null, binary: CommonBinary | null): readonly NodeRow[] {
   if (rows === null || binary === null) return [];

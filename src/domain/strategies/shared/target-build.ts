@@ -15,7 +15,10 @@ export interface TargetBuild {
   readonly extensions: number;
   readonly schema: number;
   readonly localSchema: number | null;
-  /** Whether this LXD has the upstream fix, with which it waits for the other members and corrects its own row. */
+  /**
+   * Whether this LXD has the downgrade fix (canonical/lxd#15314), with which it waits for the other members and
+   * corrects its own row in the nodes table.
+   */
   readonly hasFix: boolean | null;
   /** The release track, or null if the revision matches no release on the members' current tracks. */
   readonly series: string | null;

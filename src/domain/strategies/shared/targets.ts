@@ -6,12 +6,12 @@ import type { PlannerContext } from './planner-context.ts';
 
 export type PlannedTargets = Pick<Baseline, 'targets' | 'databaseSchema'>;
 
-/** Builds targets for a plan that leaves the database schema unchanged. */
+/** Builds verification targets for a plan that leaves the database schema unchanged. */
 export function withCurrentSchema(context: PlannerContext, targets: readonly MemberTarget[]): PlannedTargets {
   return { targets, databaseSchema: context.rows?.databaseSchema ?? 0 };
 }
 
-/** Builds targets in which every member matches the common binary. */
+/** Builds verification targets in which every member matches the LXD binary that all members have installed. */
 export function buildCommonBinaryTargets(context: PlannerContext): PlannedTargets {
   return withCurrentSchema(context, listMemberTargets(context));
 }

@@ -87,8 +87,8 @@ function warnStuckChanges({ changing }: VersionChange): readonly PlanWarningPara
 }
 
 /**
- * Warns about refreshes outside the plan. LXD refreshes a member whose row is behind to the channel's latest revision,
- * even if refreshes are held.
+ * Warns about refreshes outside the plan. LXD refreshes a member whose row in the nodes table is behind the others to
+ * the channel's latest revision, even if refreshes are held.
  */
 function warnUnplannedRefreshes(context: PlannerContext, { target }: VersionChange): readonly PlanWarningParams[] {
   const clusterTrack = findClusterTrack(context);

@@ -69,7 +69,7 @@ export function buildVersionChangeStages(
 
 /**
  * Builds the stages that correct the nodes table once all members have the target build, and then wait until every
- * member is ready. A timed wait starts immediately after the patch is written.
+ * member is ready. If `wait` measures downtime (`timed`), it starts immediately after the patch file is written.
  */
 export function buildRowFixStages(
   context: PlannerContext,
@@ -86,7 +86,7 @@ export function buildRowFixStages(
     return [buildLiveSqlStage(writer, run, [buildRowFixParams(change, SQL_TTL_S)]), ready];
   }
   if (change.rowFix !== 'patch') return [ready];
-  // Every member is crash-looping at this point, so all of them get the patch.
+  // Every member is crash-looping at this point, so all of them get the patch file.
   return [
     {
       members: context.reached,

@@ -1,7 +1,7 @@
 /**
  * Plans a version change: which members are refreshed to which revision, and how the nodes table must be corrected
- * afterward. A refreshed daemon writes its own row at startup. Without the upstream fix (LXD 5.21.4 and 6.4), it can do
- * so only if no other row records a newer version.
+ * afterward. A refreshed daemon writes its own row at startup. Without the downgrade fix (canonical/lxd#15314, in LXD
+ * 5.21.4 and 6.4), it can do so only if no other row records a newer version.
  */
 import type { PatchParams } from '../../codes/step-kinds.ts';
 import type { TargetRefusalParams } from '../../message-params/refusal-params.ts';
@@ -31,7 +31,7 @@ export interface VersionChange {
   /** Members for whose architecture no target revision is known. */
   readonly withoutRevision: readonly ReachedMember[];
   readonly rowFix: RowFix;
-  /** Rows that record more API extensions than the target build has. */
+  /** Rows of the nodes table that record more API extensions than the target build has. */
   readonly rowsAhead: readonly NodeRow[];
 }
 
@@ -48,7 +48,7 @@ export function resolveVersionChange(context: PlannerContext): VersionChangeResu
 
 export function requireVersionChange(context: PlannerContext): VersionChange {
   const result = resolveVersionChange(context);
-  if (result.kind === 'unknown') throw new Error(`a move was planned without a target: ${result.reason.of}`);
+  if (result.kind === 'unknown') throw new Error(`version change was planned without a target: ${result.reason.of}`);
   return result.change;
 }
 
@@ -75,8 +75,8 @@ function hasTargetBuild({ revision, architecture, installed }: ReachedMember, ta
 }
 
 /**
- * A single row that is ahead needs no fix if its own member is refreshed, because a daemon writes its row before it
- * compares versions.
+ * A single row of the nodes table that is ahead of the target build needs no fix if its own member is refreshed,
+ * because a daemon writes its row before it compares versions.
  */
 function selectRowFix(
   context: PlannerContext,

@@ -13,7 +13,8 @@ export type UpgradeBatch = readonly ReachedMember[];
 /**
  * Splits the members into batches: one canary that shows that the new LXD starts, then all other non-voters, then the
  * voters in groups that the quorum can spare, then the leader, and finally the last voter. If the new LXD will
- * crash-loop until the rows are patched, all members form one batch, because an upgraded member cannot vote anyway.
+ * crash-loop until the nodes table is patched, all members form one batch, because an upgraded member cannot vote
+ * anyway.
  *
  * The leader is not last, because LXD can panic on a waiting member that became leader seconds before the upgrade
  * completes, which costs an election. The leader hands over to the first voter in Raft order, so the voters are

@@ -132,8 +132,8 @@ function guardBuckets({ reached }: PlannerContext, { target }: VersionChange): r
 }
 
 /**
- * An upgrade cannot skip an LTS track, and a downgrade must stay within one LTS track. Tracks that are missing from the
- * release table are not checked.
+ * An upgrade cannot skip an LTS track, and a downgrade must stay within one LTS track. Tracks that are missing from
+ * Lockstep's table of LXD releases are not checked.
  */
 function guardTracks(context: PlannerContext, { target, changing }: VersionChange): readonly Reason[] {
   const { releases } = context.input;

@@ -10,8 +10,8 @@ import { requireStaged } from './target.ts';
 
 /**
  * Refuses if the staged snap has no ZFS tools for a member's loaded kernel module. ZFS pools would be unavailable, and
- * a data patch that loads such a pool would fail every LXD start after the schema has already been upgraded. The canary
- * member cannot reveal this, because it only waits for the others.
+ * a data patch that loads such a pool would fail every LXD start after the schema has already been upgraded. The first
+ * member to be upgraded cannot reveal this, because it only waits for the others.
  */
 export function guardZfs({ reached }: PlannerContext): readonly Reason[] {
   const counts = reached.flatMap((member) => requireStaged(member).zfs.pools ?? []);

@@ -18,9 +18,9 @@ const END_CHANGE_TIMEOUT_S = 420;
  * Allows a busy host to stop LXD (up to 320 s for an old daemon), copy the snap's data and write its security profiles.
  */
 const INSTALL_TIMEOUT_S = 900;
-/** How long an upgraded member has to start responding consistently, in seconds. */
+/** Timeout for LXD on an upgraded member to respond consistently, in seconds. */
 const CHECK_TIMEOUT_S = 60;
-/** The last member upgrades the schema and applies data patches before it comes online. */
+/** The last member to be upgraded migrates the schema and applies data patches before it comes online. */
 const UPGRADE_READY_TIMEOUT_S = 600;
 /** LXD retries an unavailable pool or network once a minute. */
 const RESOURCES_TIMEOUT_S = 75;

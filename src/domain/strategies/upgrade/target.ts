@@ -33,7 +33,7 @@ export function resolveStagedChange(context: PlannerContext): StagedChangeResult
 
 export function requireStagedChange(context: PlannerContext): VersionChange {
   const result = resolveStagedChange(context);
-  if (result.kind !== 'move') throw new Error(`an upgrade was planned with what is ${result.kind}`);
+  if (result.kind !== 'move') throw new Error(`upgrade was planned without a usable staged snap: ${result.kind}`);
   return result.change;
 }
 

@@ -1,0 +1,48 @@
+/**
+ * Every key of the `meta` table, which holds state that has no table of its own. The keys are part of the database
+ * format: never change one. The module that writes a value also parses it.
+ *
+ * Archiving a run deletes every key that has the run's ID as a colon-separated segment.
+ */
+import type { ClusterName, RunId } from '../domain/common/ids.ts';
+
+export const META_KEYS = {
+  /** The ID of this installation, written into lock files. */
+  installation: 'installation',
+  /** The secret from which button tokens are derived. */
+  tokenKey: 'token-key',
+  /** The version of Lockstep that last opened the database. */
+  codeVersion: 'lockstep-version',
+  /** The last archived timeline entry. A trigger in the migrations reads this key too. */
+  lastArchivedEntry: 'archived',
+  /** Counts of archived runs by strategy and state, so that metrics do not decrease. */
+  archivedRunCounts: 'archived-runs',
+
+  /** The findings of the last probe, to detect changes. */
+  findings: (cluster: ClusterName) => `findings:${cluster}`,
+  /** The member states of the last probe. */
+  memberStates: (cluster: ClusterName) => `members:${cluster}`,
+  /** What monitoring has observed and reported. */
+  watchState: (cluster: ClusterName) => `watch:${cluster}`,
+  /** Monitoring settings made with the `watch` command. */
+  watchSetting: (cluster: ClusterName) => `watch-setting:${cluster}`,
+  /** The last answers of the snap store about available updates. */
+  updateChecks: (cluster: ClusterName) => `offers:${cluster}`,
+  /** When the snap files staged on the members are due for cleanup (ms). */
+  stagedUntil: (cluster: ClusterName) => `staged:${cluster}`,
+  /** The chat location of the card that shows the progress of staging a snap. */
+  stagingCard: (cluster: ClusterName) => `staging-card:${cluster}`,
+
+  /** Whether the run's strategy was the recommended one, and the alternatives. */
+  recommendation: (run: RunId) => `offer:${run}`,
+  /** An approver's account and groups at the time of the approval. */
+  approver: (run: RunId, by: string) => `giver:${run}:${by}`,
+  /** An approver's account and groups at the time of a renewed approval. */
+  renewalApprover: (run: RunId, by: string, at: number) => `renewal-giver:${run}:${by}:${at}`,
+  /** When the run's lease expires (ms), or 0 if it was revoked. */
+  leaseExpiry: (run: RunId) => `run-held-until:${run}`,
+  /** The state of the members when the run started, for the final verification. */
+  runStart: (run: RunId) => `run-start:${run}`,
+  /** When the run's backups were pruned (ms). */
+  backupsPruned: (run: RunId) => `backups-pruned:${run}`,
+} as const;
