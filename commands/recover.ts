@@ -4,7 +4,7 @@ import { defineCommand, option, requiredArgument } from '../src/app/parser/comma
 import { recover as draftRecovery } from '../src/app/run/recover.ts';
 import { WINDOW_KEYWORD } from '../src/app/run/start-time.ts';
 import { upgrade } from '../src/app/upgrade/upgrade-command.ts';
-import { STRATEGIES } from '../src/domain/codes/strategy-names.ts';
+import { STRATEGIES } from '../src/domain/enums/strategy-names.ts';
 
 export const recover = defineCommand({
   name: 'recover',

@@ -82,7 +82,7 @@ const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
 
 /** The submodules of `app` in dependency order. Each may import only itself and those listed before it. */
 const APP_MODULES = [
-  'tokens',
+  'button-tokens',
   'context',
   'routing',
   'parser',
@@ -100,7 +100,7 @@ const APP_MODULES = [
 const DOMAIN_LAYERS = [
   'common',
   'time',
-  'codes',
+  'enums',
   'observation',
   'message-params',
   'finding',

@@ -3,8 +3,8 @@
  * Unknown values are null, never omitted. Integers are counts. `at` and `expiresAt` are ISO 8601 UTC timestamps with
  * milliseconds.
  */
-import type { RefusalCode } from './codes/refusal-codes.ts';
-import type { Strategy } from './codes/strategy-names.ts';
+import type { RefusalCode } from './enums/refusal-codes.ts';
+import type { Strategy } from './enums/strategy-names.ts';
 import type { ProblemCode } from './common/problem.ts';
 import type { FindingKind } from './finding/finding-kinds.ts';
 import type { Severity } from './finding/finding.ts';

@@ -22,7 +22,10 @@ import { computeStageLeaseMs, extendLease, hasLease, renewLease, VERIFY_LEASE_MS
 import { buildLeaseFailureOutcome, buildStepFailureOutcome, type RunOutcome } from './outcome.ts';
 import type { RunContext } from './run-context.ts';
 
-/** Admits an approved run and executes it. A run that is denied, or that another caller started, is returned as it is. */
+/**
+ * Runs the automatic pre-start checks (admission) on an approved run, and then executes it. A run that fails the checks,
+ * or that another caller started, is returned without being executed.
+ */
 export async function admitAndExecuteRun(context: RunContext, approved: Run): Promise<Run> {
   const { isOwner, run } = await startApprovedRun(context, approved);
   // A `running` run that this caller did not start has lost its worker to a database failure. If an operator requested

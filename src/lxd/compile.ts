@@ -2,7 +2,7 @@
  * Compiles a plan step into two shell scripts: the script that performs the step on a member, and the read-only
  * postcondition check that tells afterwards whether the step took effect.
  */
-import type { StepParams } from '../domain/codes/step-kinds.ts';
+import type { StepParams } from '../domain/enums/step-kinds.ts';
 import type { PlanStep } from '../domain/plan/step.ts';
 import { buildMemberScript } from './shell/build.ts';
 import { STEP_TYPES } from './steps/index.ts';

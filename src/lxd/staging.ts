@@ -143,8 +143,8 @@ failed reason=folder
 }
 
 /**
- * Builds a read-only script that reports staging progress: `at` is `nothing`, `download`, `read` or `staged`, `bytes`
- * is the size so far, and `of` is the estimated total.
+ * Builds a read-only script that reports staging progress. `at` is the phase: `nothing`, `download`, `read` (the
+ * downloaded snap is being inspected) or `staged`. `bytes` is the size so far, and `of` is the estimated total.
  */
 export function buildStagingProgressScript(): string {
   return buildScript(STAGING_PROGRESS_KIND, SHORT_TIMEOUT_S, {

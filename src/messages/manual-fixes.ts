@@ -12,7 +12,7 @@ export function formatManualFix(fix: ManualCommandParams): RichText {
     case 'roll-forward':
       return `Upgrade ${listAll(fix.members)} to ${fix.version}${formatAllAtOnce(fix.members)}. ${formatRefreshCommands(fix)}`;
     case 'roll-back':
-      return `Roll ${listAll(fix.members)} back to ${fix.version}, on the same track as the other members. ${formatRefreshCommands(fix)}`;
+      return `Return ${listAll(fix.members)} to ${fix.version}, on the same track as the other members. ${formatRefreshCommands(fix)}`;
     case 'sql': {
       const commands = fix.statements.map((statement) => `sudo lxd sql global "${buildUpdateStatement(statement)}"`);
       return `${fix.isFirst ? 'Before anything else, run' : 'Run'} this on ${fix.member}: ${commands.join(' && ')}`;

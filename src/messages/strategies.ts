@@ -1,5 +1,5 @@
 /** Plain-language descriptions of the strategies, for readers who do not know them by name. */
-import { type Strategy, isStrategy } from '../domain/codes/strategy-names.ts';
+import { type Strategy, isStrategy } from '../domain/enums/strategy-names.ts';
 
 interface StrategyText {
   /** What the strategy does. Shown after its name on plan and run cards. */

@@ -3,7 +3,7 @@
  * reply and the effect on the run.
  */
 import { COMMANDS } from '../../commands/index.ts';
-import { deriveActionToken } from '../../src/app/tokens/action-token.ts';
+import { deriveActionToken } from '../../src/app/button-tokens/action-token.ts';
 import type { AppDeps } from '../../src/app/context/deps.ts';
 import { createInbound, type HandleInbound, type Inbound } from '../../src/app/inbound/inbound.ts';
 import { deriveIncidentToken, type IncidentButton } from '../../src/app/incident/incident-actions.ts';

@@ -4,8 +4,8 @@
  * validate the JSON output that they capture against these schemas.
  */
 import { z } from 'zod';
-import { REFUSAL_CODES } from '../../src/domain/codes/refusal-codes.ts';
-import { STRATEGIES } from '../../src/domain/codes/strategy-names.ts';
+import { REFUSAL_CODES } from '../../src/domain/enums/refusal-codes.ts';
+import { STRATEGIES } from '../../src/domain/enums/strategy-names.ts';
 import { PROBLEM_CODES } from '../../src/domain/common/problem.ts';
 import { FINDING_KINDS } from '../../src/domain/finding/finding-kinds.ts';
 import { INCIDENT_ORIGINS, INCIDENT_SEVERITIES, INCIDENT_STATES } from '../../src/domain/incident/incident.ts';

@@ -3,8 +3,8 @@
  * renaming one would make stored rows unreadable.
  */
 import { expect, test } from 'vitest';
-import { REFUSAL_CODES } from '../../src/domain/codes/refusal-codes.ts';
-import { STRATEGIES } from '../../src/domain/codes/strategy-names.ts';
+import { REFUSAL_CODES } from '../../src/domain/enums/refusal-codes.ts';
+import { STRATEGIES } from '../../src/domain/enums/strategy-names.ts';
 import { PROBLEM_CODES } from '../../src/domain/common/problem.ts';
 import { FINDING_KINDS } from '../../src/domain/finding/finding-kinds.ts';
 import { INCIDENT_ORIGINS, INCIDENT_SEVERITIES, INCIDENT_STATES } from '../../src/domain/incident/incident.ts';

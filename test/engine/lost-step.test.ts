@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { StepKind } from '../../src/domain/codes/step-kinds.ts';
+import type { StepKind } from '../../src/domain/enums/step-kinds.ts';
 import { createEngineFixture, type EngineFixture } from '../support/engine-fixture.ts';
 import { formatExplanation } from '../support/explanation.ts';
 import type { DaemonState } from '../support/observation-spec.ts';

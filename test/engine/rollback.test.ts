@@ -45,7 +45,7 @@ describe('a rollback', () => {
     const undone = await fixture.run();
     expect([undone.state, formatExplanation(undone)]).toEqual([
       'rolled-back',
-      `Run ${ROLLBACK_RUN} undid the changes of this run.`,
+      `The changes were undone by rollback run ${ROLLBACK_RUN}.`,
     ]);
   });
 

@@ -57,6 +57,13 @@ describe('the gallery', () => {
     expect(counted.filter(({ lines, most }) => lines > most)).toEqual([]);
   });
 
+  test('asks for a further approval only from approvers who have not approved yet', () => {
+    const listMentions = (id: string) =>
+      new Set(JSON.stringify(slack.find((sample) => sample.id === id)?.rendered.message.blocks).match(/slack:U\w+/g));
+    expect(listMentions('plan')).toEqual(new Set(['slack:U02BEN4M8', 'slack:U02CLEO3P']));
+    expect(listMentions('plan-two')).toEqual(new Set(['slack:U02CLEO3P']));
+  });
+
   test('gives every sample a unique ID', () => {
     for (const samples of [slack, discord]) {
       expect(new Set(samples.map(({ id }) => id)).size).toBe(samples.length);

@@ -2,7 +2,7 @@
  * Transport wrappers that let the fake cluster run the app's real compiled scripts, with realistic durations and
  * output.
  */
-import type { StepParams } from '../../src/domain/codes/step-kinds.ts';
+import type { StepParams } from '../../src/domain/enums/step-kinds.ts';
 import type { Store } from '../../src/ports/store.ts';
 import type { Transport } from '../../src/ports/transport.ts';
 import type { FakeTime } from '../support/fake-clock.ts';

@@ -4,7 +4,7 @@
  * result, and starts from the state that the previous test left.
  */
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import type { Strategy } from '../../src/domain/codes/strategy-names.ts';
+import type { Strategy } from '../../src/domain/enums/strategy-names.ts';
 import { fetchPair, type Lab, startLab } from './lab.ts';
 import { REVISIONS, type Revision } from './machines.ts';
 import {

@@ -3,7 +3,7 @@
  * occur. Reported results are verified by reading database rows, processes and files on the members.
  */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import type { Strategy } from '../../src/domain/codes/strategy-names.ts';
+import type { Strategy } from '../../src/domain/enums/strategy-names.ts';
 import { REPAIRS } from '../contract/cluster-expected.ts';
 import { type Lab, startLab } from './lab.ts';
 import { isScenarioName } from './scenarios.ts';

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
-import type { StepParams } from '../../src/domain/codes/step-kinds.ts';
+import type { StepParams } from '../../src/domain/enums/step-kinds.ts';
 import type { RunId } from '../../src/domain/common/ids.ts';
 import { compileStepCheck, compileStep } from '../../src/lxd/compile.ts';
 import { compileProbe } from '../../src/lxd/probe/probe-script.ts';

@@ -1,6 +1,6 @@
 import { afterAll, afterEach, describe, expect, test } from 'vitest';
 import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
-import type { StepParams } from '../../src/domain/codes/step-kinds.ts';
+import type { StepParams } from '../../src/domain/enums/step-kinds.ts';
 import { startApiThread } from '../support/api-thread.ts';
 import { LXD_DATABASE_DIR, type FakeMemberRoot } from '../support/member-root.ts';
 import { BACKUP_STEP, createStepMembers, runPostconditionCheck, PATCH, RUN, runStep } from '../support/step-members.ts';

@@ -1,6 +1,6 @@
 import { afterAll, afterEach, describe, expect, test } from 'vitest';
 import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
-import type { StepParams } from '../../src/domain/codes/step-kinds.ts';
+import type { StepParams } from '../../src/domain/enums/step-kinds.ts';
 import { compileStep } from '../../src/lxd/compile.ts';
 import { startApiThread } from '../support/api-thread.ts';
 import { type FakeMemberRoot, SNAP_COMMON_DIR } from '../support/member-root.ts';

@@ -2,7 +2,7 @@
  * Extracts the external commands from all member scripts and verifies that they match the list that `doctor` checks.
  */
 import { expect, test } from 'vitest';
-import type { StepParams } from '../../src/domain/codes/step-kinds.ts';
+import type { StepParams } from '../../src/domain/enums/step-kinds.ts';
 import { compileStepCheck, compileStep } from '../../src/lxd/compile.ts';
 import { MEMBER_COMMANDS } from '../../src/lxd/member-commands.ts';
 import { compileProbe } from '../../src/lxd/probe/probe-script.ts';

@@ -1,6 +1,6 @@
 import { userInfo } from 'node:os';
 import { afterEach, describe, expect, test } from 'vitest';
-import type { StepParams } from '../../src/domain/codes/step-kinds.ts';
+import type { StepParams } from '../../src/domain/enums/step-kinds.ts';
 import type { FakeMemberRoot } from '../support/member-root.ts';
 import { createStepMembers, runPostconditionCheck, runStep } from '../support/step-members.ts';
 

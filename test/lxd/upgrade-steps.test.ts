@@ -1,7 +1,7 @@
 /** Tests the upgrade steps on one member, against a fake snapd that keeps its state in files. */
 import { createHash } from 'node:crypto';
 import { afterEach, describe, expect, test } from 'vitest';
-import type { StepParams } from '../../src/domain/codes/step-kinds.ts';
+import type { StepParams } from '../../src/domain/enums/step-kinds.ts';
 import { compileStep } from '../../src/lxd/compile.ts';
 import { KEEP_STORE_BLOCKED } from '../../src/lxd/shell/store-access.ts';
 import { buildUnstageScript } from '../../src/lxd/staging.ts';

@@ -3,7 +3,7 @@
  * drafted and approved the way the app does it.
  */
 import { checkApprovals } from '../../src/app/run/approvers.ts';
-import type { Strategy } from '../../src/domain/codes/strategy-names.ts';
+import type { Strategy } from '../../src/domain/enums/strategy-names.ts';
 import type { RunId } from '../../src/domain/common/ids.ts';
 import type { BackupPolicy } from '../../src/domain/observation/cluster-config.ts';
 import type { RollbackTarget } from '../../src/domain/plan/effects.ts';

@@ -2,7 +2,7 @@
  * The scripts that the fake cluster executes. Each is `do` (run) or `look` (postcondition check), followed by the step
  * params as JSON, so the fake member does exactly what the step specifies.
  */
-import type { StepParams } from '../../src/domain/codes/step-kinds.ts';
+import type { StepParams } from '../../src/domain/enums/step-kinds.ts';
 
 /** Builds the fake equivalent of a step's compiled script. */
 export function buildFakeStepScript(call: StepParams): string {

@@ -2,7 +2,7 @@
  * Helpers that diagnose an observation and plan its recovery in one call, and the cluster scenarios that several suites
  * share.
  */
-import type { RefusalCode } from '../../src/domain/codes/refusal-codes.ts';
+import type { RefusalCode } from '../../src/domain/enums/refusal-codes.ts';
 import { requireRunId } from '../../src/domain/common/ids.ts';
 import { richTextToString } from '../../src/domain/common/rich-text.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';

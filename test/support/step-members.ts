@@ -1,5 +1,5 @@
 /** Runs a step's script or postcondition check against a `FakeMemberRoot` directory and parses the result. */
-import type { PatchParams, StepParams } from '../../src/domain/codes/step-kinds.ts';
+import type { PatchParams, StepParams } from '../../src/domain/enums/step-kinds.ts';
 import { requireRunId } from '../../src/domain/common/ids.ts';
 import { compileStepCheck, compileStep } from '../../src/lxd/compile.ts';
 import { parseStepCheck, parseStepResult, type StepResult, type StepCheckStatus } from '../../src/lxd/step-result.ts';

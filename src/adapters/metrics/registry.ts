@@ -3,7 +3,7 @@
  * are collected on each scrape. Clusters and members that are no longer configured are not reported.
  */
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
-import { STRATEGIES, type Strategy } from '../../domain/codes/strategy-names.ts';
+import { STRATEGIES, type Strategy } from '../../domain/enums/strategy-names.ts';
 import type { Platform } from '../../domain/common/person.ts';
 import { isRunInProgress, isEnded, RUN_STATES, type RunState } from '../../domain/run/run.ts';
 import { MEMBER_STATES } from '../../domain/timeline/timeline.ts';

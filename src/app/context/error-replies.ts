@@ -1,6 +1,6 @@
 /** Renders and sends the two error replies that all command handlers share: refusals and problems. */
 import { problemData, problemMessage, refusalData, refusalMessage } from '../../chat/views/answers.ts';
-import type { RefusalCode } from '../../domain/codes/refusal-codes.ts';
+import type { RefusalCode } from '../../domain/enums/refusal-codes.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import type { Refusal } from '../../domain/plan/refusal.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';

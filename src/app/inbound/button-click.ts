@@ -8,7 +8,7 @@ import { requiresBreakGlass } from '../../domain/plan/plan.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { NO_ACTION_TITLE, formatInvalidButton, formatButtonAlreadyUsed } from '../../messages/answers/inbound.ts';
-import { hashToken, type ButtonAction } from '../tokens/action-token.ts';
+import { hashToken, type ButtonAction } from '../button-tokens/action-token.ts';
 import { replyWithProblem, refuse } from '../context/error-replies.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { abort, resume } from '../run/control.ts';

@@ -9,7 +9,7 @@ import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { Person } from '../../domain/common/person.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { formatClusterStatusLabel, formatPendingPlanLabel } from '../../messages/answers/inbound.ts';
-import { buildCommandActions, type CommandButton } from '../tokens/command-button.ts';
+import { buildCommandActions, type CommandButton } from '../button-tokens/command-button.ts';
 import { visibleClusters } from '../context/role-checks.ts';
 import type { AppDeps } from '../context/deps.ts';
 import { findLastTitles } from '../status/record-probe.ts';

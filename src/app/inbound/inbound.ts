@@ -14,7 +14,7 @@ import { buildClusterRefusal, findRoleRefusal, visibleClusters } from '../contex
 import { createCommandContext, type CommandContext } from '../context/command-context.ts';
 import { requireCluster } from '../context/cluster-lookup.ts';
 import type { AppDeps } from '../context/deps.ts';
-import { parseCommandToken } from '../tokens/command-button.ts';
+import { parseCommandToken } from '../button-tokens/command-button.ts';
 import { createRateLimiter, rateLimitProblem, type RateLimiter } from './rate-limit.ts';
 import { addChatNote, type ChatNote } from '../incident/chat-note.ts';
 import { parseFields, type Fields } from '../parser/parse-fields.ts';

@@ -4,7 +4,7 @@ import { assertNever } from '../../domain/common/assert-never.ts';
 import { INCIDENT_TRANSITIONS } from '../../domain/incident/incident-machine.ts';
 import { isIncidentResolved, type Incident } from '../../domain/incident/incident.ts';
 import { buildResolveDialog } from '../../messages/answers/incidents.ts';
-import { deriveToken } from '../tokens/action-token.ts';
+import { deriveToken } from '../button-tokens/action-token.ts';
 
 export const INCIDENT_BUTTONS = ['acknowledge', 'mitigate', 'resolve', 'recover'] as const;
 export type IncidentButton = (typeof INCIDENT_BUTTONS)[number];

@@ -4,7 +4,7 @@
  */
 import { message, nextCommand, text } from '../../chat/build.ts';
 import { runData, runLineMessage } from '../../chat/views/run.ts';
-import type { RefusalCode } from '../../domain/codes/refusal-codes.ts';
+import type { RefusalCode } from '../../domain/enums/refusal-codes.ts';
 import { formatPerson } from '../../domain/common/person.ts';
 import { type RichText, lxdCommand } from '../../domain/common/rich-text.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';

@@ -25,7 +25,7 @@ import { buildUserEntry } from '../context/user-entry.ts';
 import { buildOpenIncidentRequest, type IncidentDetails } from '../incident/incidents.ts';
 import { listCardAddresses } from '../routing/card-addresses.ts';
 import { replyWithCardLink } from '../routing/card-link.ts';
-import { buildActionRecord } from '../tokens/action-token.ts';
+import { buildActionRecord } from '../button-tokens/action-token.ts';
 import { saveRecommendation } from './recommendation.ts';
 
 export type AcceptedPlan = Extract<PlanResult, { kind: 'plan' }>;

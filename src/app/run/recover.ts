@@ -3,7 +3,7 @@
  * or only shown with `--dry-run`. Nothing is executed until it is approved.
  */
 import { planData, planDetailMessage, planMessage } from '../../chat/views/plan.ts';
-import type { Strategy } from '../../domain/codes/strategy-names.ts';
+import type { Strategy } from '../../domain/enums/strategy-names.ts';
 import { requireRunId } from '../../domain/common/ids.ts';
 import { formatPerson } from '../../domain/common/person.ts';
 import { ok } from '../../domain/common/result.ts';

@@ -19,7 +19,7 @@ import type { RenderedMessage } from '../../ports/chat.ts';
 import type { CardPresenter } from '../../ports/card-presenter.ts';
 import { findCluster } from '../context/cluster-lookup.ts';
 import type { AppDeps } from '../context/deps.ts';
-import { buildCommandActions } from '../tokens/command-button.ts';
+import { buildCommandActions } from '../button-tokens/command-button.ts';
 import { buildIncidentActions } from '../incident/incident-actions.ts';
 import { loadMemberStates } from '../status/member-states.ts';
 import { getApprovalTerms, loadApprovalValidity } from './approvers.ts';

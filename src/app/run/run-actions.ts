@@ -27,8 +27,8 @@ import {
   abortConfirm,
   abortLabel,
 } from '../../messages/answers/buttons.ts';
-import { buildCommandActions, type CommandButton } from '../tokens/command-button.ts';
-import { deriveActionToken, type ButtonAction } from '../tokens/action-token.ts';
+import { buildCommandActions, type CommandButton } from '../button-tokens/command-button.ts';
+import { deriveActionToken, type ButtonAction } from '../button-tokens/action-token.ts';
 
 interface RunButton extends Omit<Action, 'token'> {
   readonly meaning: ButtonAction;

@@ -1,5 +1,5 @@
 /** Probes and diagnoses a cluster for a command, and retries while the result is inconclusive. Probes are read-only. */
-import type { RefusalCode } from '../../domain/codes/refusal-codes.ts';
+import type { RefusalCode } from '../../domain/enums/refusal-codes.ts';
 import type { Diagnosis } from '../../domain/diagnosis/types.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { ClusterObservation, MemberObservation } from '../../domain/observation/observation.ts';

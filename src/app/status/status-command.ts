@@ -13,7 +13,7 @@ import type { StartedRun } from '../../domain/message-params/actions.ts';
 import { computeHistory } from '../../domain/watch/availability.ts';
 import { selectClusters } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
-import { buildCommandActions, type CommandButton } from '../tokens/command-button.ts';
+import { buildCommandActions, type CommandButton } from '../button-tokens/command-button.ts';
 import { inspectCluster, type ClusterInspection } from './inspect-cluster.ts';
 
 /** Probes the clusters concurrently and posts their cards in configuration order. */

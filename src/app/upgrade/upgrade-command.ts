@@ -3,7 +3,7 @@
  * snap, and submits a plan for approval. None of these steps changes the running LXD.
  */
 import { abortedMessage, previewMessage, stagedMessage, stagingMessage } from '../../chat/views/staging.ts';
-import type { RefusalCode } from '../../domain/codes/refusal-codes.ts';
+import type { RefusalCode } from '../../domain/enums/refusal-codes.ts';
 import { type MemberName, requireRunId, type RunId } from '../../domain/common/ids.ts';
 import { lxdCommand } from '../../domain/common/rich-text.ts';
 import type { UpgradePreviewData } from '../../domain/json-output.ts';
@@ -41,7 +41,7 @@ import { expireOverdueRuns } from '../run/visible-runs.ts';
 import { saveStagingCard, retainStagedFiles, cleanUpStagedFiles, whileStaging } from '../staging/cleanup.ts';
 import { inspectCluster, type ClusterInspection } from '../status/inspect-cluster.ts';
 import { planningPolicy, probeCluster } from '../status/probe-cluster.ts';
-import { buildCommandActions } from '../tokens/command-button.ts';
+import { buildCommandActions } from '../button-tokens/command-button.ts';
 import { chooseTracking, type Tracking } from './choose-channel.ts';
 import { chooseTarget, type UpgradeCandidates, type UpgradeTarget } from './choose-revision.ts';
 import { fetchUpgradeCandidates } from './fetch-candidates.ts';

@@ -2,7 +2,7 @@
  * The approval card, its Details view and its JSON data. The card shows the action, downtime, effect on instances,
  * rollback, approvers and expiry time.
  */
-import { isBreakGlass } from '../../domain/codes/strategy-names.ts';
+import { isBreakGlass } from '../../domain/enums/strategy-names.ts';
 import type { PlanData } from '../../domain/json-output.ts';
 import { requiresBreakGlass, type Alternative, type Plan } from '../../domain/plan/plan.ts';
 import type { CompiledStep } from '../../domain/plan/step.ts';
@@ -257,11 +257,16 @@ function formatMinutesLeft(ms: number): string {
 /** Maximum number of approvers named on the card. The rest are shown as a count. */
 const MAX_APPROVERS = 3;
 
-function approverParts({ approvers, plan, allowRequester, requestedBy }: PlanView): readonly Part[] {
+/** Names who can still approve. An approver who has already approved cannot count twice, and is left out. */
+function approverParts({ approvers, approvals, plan, allowRequester, requestedBy }: PlanView): readonly Part[] {
   if (approvers.length === 0) {
     return [formatNoApprovers(plan)];
   }
-  return [...people(approvers, MAX_APPROVERS, 'or'), ...(allowRequester ? [] : [PLAN_CARD.notRequester(requestedBy)])];
+  const remaining = approvers.filter((approver) => !approvals.some(({ by }) => by === approver));
+  return [
+    ...people(remaining.length === 0 ? approvers : remaining, MAX_APPROVERS, 'or'),
+    ...(allowRequester ? [] : [PLAN_CARD.notRequester(requestedBy)]),
+  ];
 }
 
 /**

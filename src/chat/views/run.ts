@@ -151,7 +151,9 @@ function outcomeBlocks(run: Run, now: number): readonly Block[] {
     formatMeasuredDowntime(run),
     run.state === 'succeeded' && run.plan.instancesStopped === 0 ? RUN_CARD.untouched() : null,
   ].filter((part) => part !== null);
-  return parts.length === 0 ? [] : [text(parts.join(' '))];
+  // After a rollback the card names two runs, so it says which one the summary is about.
+  const label = run.state === 'rolled-back' ? RUN_CARD.originalRun() : '';
+  return parts.length === 0 ? [] : [text(`${label}${parts.join(' ')}`)];
 }
 
 function footerNote(run: Run): Block {

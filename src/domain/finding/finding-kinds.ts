@@ -2,7 +2,7 @@
  * All finding kinds, and the traits that determine how each is handled. Findings of equal severity are shown in the
  * order of `FINDING_TRAITS`.
  */
-import type { RefusalCode } from '../codes/refusal-codes.ts';
+import type { RefusalCode } from '../enums/refusal-codes.ts';
 
 interface FindingTraits {
   /**

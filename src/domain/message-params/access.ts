@@ -1,5 +1,5 @@
 /** Message params for denied actions and invalidated approvals. The messages are in `src/messages`. */
-import type { Strategy } from '../codes/strategy-names.ts';
+import type { Strategy } from '../enums/strategy-names.ts';
 import type { ClusterName } from '../common/ids.ts';
 import type { ChangeWindow } from '../observation/cluster-config.ts';
 

@@ -3,8 +3,8 @@
  * entries. A list of payloads is rendered in order by `src/messages`. Payloads are stored with runs and hashed with
  * timeline entries, so a code must keep its meaning and fields may only be added.
  */
-import type { RefusalCode } from '../codes/refusal-codes.ts';
-import type { Strategy } from '../codes/strategy-names.ts';
+import type { RefusalCode } from '../enums/refusal-codes.ts';
+import type { Strategy } from '../enums/strategy-names.ts';
 import type { ClusterName, MemberName, RunId, IncidentId } from '../common/ids.ts';
 import type { ChangeWindow } from '../observation/cluster-config.ts';
 import type { ApprovalCountParams } from './access.ts';

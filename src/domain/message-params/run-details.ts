@@ -2,8 +2,8 @@
  * Message params that are embedded in run events: unmet checks of the final verification, step results, and the reasons
  * why a plan no longer matches the cluster.
  */
-import type { StepParams } from '../codes/step-kinds.ts';
-import type { Strategy } from '../codes/strategy-names.ts';
+import type { StepParams } from '../enums/step-kinds.ts';
+import type { Strategy } from '../enums/strategy-names.ts';
 import type { MemberName } from '../common/ids.ts';
 import type { DaemonPhase, Reachability } from '../observation/observation.ts';
 import type { ChangedFact } from './plan.ts';

@@ -3,7 +3,7 @@
  * and the steps within a stage run in parallel. `lxd/compile` turns each step into a shell script, which the plan's
  * digest also covers.
  */
-import { type Strategy, isBreakGlass } from '../codes/strategy-names.ts';
+import { type Strategy, isBreakGlass } from '../enums/strategy-names.ts';
 import type { ClusterName, RunId } from '../common/ids.ts';
 import type { Baseline } from './baseline.ts';
 import type { PlanEffects, ExcludedMember, MemberAutostart, UpgradeFacts, RollbackTarget } from './effects.ts';

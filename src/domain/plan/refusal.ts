@@ -1,5 +1,5 @@
 /** Reasons for refusing a request. The codes are part of the public JSON output. */
-import type { RefusalCode } from '../codes/refusal-codes.ts';
+import type { RefusalCode } from '../enums/refusal-codes.ts';
 import type { ClusterName } from '../common/ids.ts';
 import type { RichText } from '../common/rich-text.ts';
 

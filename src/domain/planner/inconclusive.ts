@@ -3,7 +3,7 @@
  * timeouts, and crash-looping members are often caught between two states. The result only triggers another probe: an
  * inconclusive probe never permits a change.
  */
-import type { RefusalCode } from '../codes/refusal-codes.ts';
+import type { RefusalCode } from '../enums/refusal-codes.ts';
 import { isWrapperError, findNewestFatal, WAITING_FOR_LEADER } from '../diagnosis/log-analysis.ts';
 import type { Diagnosis } from '../diagnosis/types.ts';
 import type { Finding } from '../finding/finding.ts';

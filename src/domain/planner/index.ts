@@ -3,8 +3,8 @@
  * The rules are defined by each strategy. An explicitly requested strategy is either planned or refused, never replaced
  * by another.
  */
-import type { StepParams } from '../codes/step-kinds.ts';
-import type { Strategy } from '../codes/strategy-names.ts';
+import type { StepParams } from '../enums/step-kinds.ts';
+import type { Strategy } from '../enums/strategy-names.ts';
 import type { Baseline } from '../plan/baseline.ts';
 import { collectPlanFacts } from '../plan/plan-facts.ts';
 import type { Plan } from '../plan/plan.ts';

@@ -1,6 +1,6 @@
 /** The planner's result as structured values. `src/messages/planner-result.ts` formats it for users. */
-import type { RefusalCode } from '../codes/refusal-codes.ts';
-import type { Strategy } from '../codes/strategy-names.ts';
+import type { RefusalCode } from '../enums/refusal-codes.ts';
+import type { Strategy } from '../enums/strategy-names.ts';
 import type { ClusterName } from '../common/ids.ts';
 import type { FindingRemediation } from '../finding/finding.ts';
 import type { RefusalParams } from '../message-params/refusal-params.ts';

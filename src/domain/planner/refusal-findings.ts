@@ -2,7 +2,7 @@
  * Maps refusal codes to the findings that explain them. A guard knows only a code, whereas the diagnosis has read the
  * logs and compared the members. Reusing the finding keeps a refusal consistent with the findings shown next to it.
  */
-import type { RefusalCode } from '../codes/refusal-codes.ts';
+import type { RefusalCode } from '../enums/refusal-codes.ts';
 import type { FindingKind } from '../finding/finding-kinds.ts';
 import type { Finding, FindingRemediation } from '../finding/finding.ts';
 import type { PlannerContext } from '../strategies/shared/planner-context.ts';

@@ -3,8 +3,8 @@
  * guards are ordered the way an operator has to resolve them. A finding whose suggested command would hit the refusal
  * gets the same remediation.
  */
-import type { RefusalCode } from '../codes/refusal-codes.ts';
-import type { Strategy } from '../codes/strategy-names.ts';
+import type { RefusalCode } from '../enums/refusal-codes.ts';
+import type { Strategy } from '../enums/strategy-names.ts';
 import { memberNames } from '../diagnosis/rule-helpers.ts';
 import type { FindingKind } from '../finding/finding-kinds.ts';
 import type { FindingRemediation } from '../finding/finding.ts';

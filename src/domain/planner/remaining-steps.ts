@@ -3,7 +3,7 @@
  * answer this, because the run has already changed the cluster. Instead, the plan's facts are compared with a fresh
  * probe, ignoring differences that the run's own steps explain.
  */
-import type { PatchParams, StepKind } from '../codes/step-kinds.ts';
+import type { PatchParams, StepKind } from '../enums/step-kinds.ts';
 import type { MemberAssessment } from '../diagnosis/types.ts';
 import type { PlanFact } from '../message-params/plan.ts';
 import type { StepMismatchParams } from '../message-params/run-details.ts';

@@ -2,7 +2,7 @@
  * Checks each recovery that a finding suggests against the planner, so that no finding suggests a command that is
  * already known to be refused.
  */
-import { type Strategy, STRATEGIES } from '../codes/strategy-names.ts';
+import { type Strategy, STRATEGIES } from '../enums/strategy-names.ts';
 import type { Finding, FindingRemediation } from '../finding/finding.ts';
 import { STRATEGY_RULES } from '../strategies/index.ts';
 import { buildPlannerContext, type PlannerContext, type StrategyInput } from '../strategies/shared/planner-context.ts';

@@ -1,5 +1,5 @@
 /** Selects the recommended strategy and explains why each alternative is not possible. */
-import { STRATEGIES, type Strategy } from '../codes/strategy-names.ts';
+import { STRATEGIES, type Strategy } from '../enums/strategy-names.ts';
 import { STRATEGY_RULES } from '../strategies/index.ts';
 import type { PlannerContext } from '../strategies/shared/planner-context.ts';
 import type { StrategyOption } from './planner-result.ts';

@@ -6,7 +6,7 @@
  * Operators and approvers can also view. If roles are omitted, the configuration makes everyone a viewer and grants
  * nothing else, so the cluster is read-only.
  */
-import type { RefusalCode } from '../codes/refusal-codes.ts';
+import type { RefusalCode } from '../enums/refusal-codes.ts';
 import { assertNever } from '../common/assert-never.ts';
 import { toPrincipal, type Person } from '../common/person.ts';
 import type { AccessDenialParams } from '../message-params/access.ts';

@@ -2,7 +2,7 @@
  * A run is the execution of a plan. This module defines its states and stored records. `run-machine.ts` defines the
  * transitions.
  */
-import type { Strategy } from '../codes/strategy-names.ts';
+import type { Strategy } from '../enums/strategy-names.ts';
 import type { ClusterName, IncidentId, MemberName, RunId } from '../common/ids.ts';
 import type { RunEvent } from '../message-params/event-payloads.ts';
 import type { StepNote } from '../message-params/run-details.ts';

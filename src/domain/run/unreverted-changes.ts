@@ -1,5 +1,5 @@
 /** Lists the changes that a run made on its members and has not reverted, according to its step records. */
-import type { StepKind } from '../codes/step-kinds.ts';
+import type { StepKind } from '../enums/step-kinds.ts';
 import type { MemberName } from '../common/ids.ts';
 import type { RunEvent } from '../message-params/event-payloads.ts';
 import type { Plan } from '../plan/plan.ts';

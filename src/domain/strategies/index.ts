@@ -1,5 +1,5 @@
 /** Registry of the rules of every strategy. */
-import type { Strategy } from '../codes/strategy-names.ts';
+import type { Strategy } from '../enums/strategy-names.ts';
 import { alignRevision } from './align-revision.ts';
 import { patchInPlace } from './patch-in-place.ts';
 import { plannedDowngrade } from './planned-downgrade.ts';

@@ -3,7 +3,7 @@
  * and start them together. Every daemon must be safe to stop. Online members lose their API temporarily. With
  * `--instances stop`, their instances are shut down too and must be counted first.
  */
-import type { StepParams } from '../codes/step-kinds.ts';
+import type { StepParams } from '../enums/step-kinds.ts';
 import { memberNames } from '../diagnosis/rule-helpers.ts';
 import type { InstanceImpactParams } from '../message-params/plan.ts';
 import type { PlanEffects } from '../plan/effects.ts';

@@ -7,7 +7,7 @@
  * and a member without its own file could exit during another member's transaction. The members may apply the file at
  * different times, and the SQL statement's `WHERE` condition makes all but the first a no-op.
  */
-import type { PatchParams } from '../codes/step-kinds.ts';
+import type { PatchParams } from '../enums/step-kinds.ts';
 import { isSkewFailure, findNewestFatal, getWaitReason } from '../diagnosis/log-analysis.ts';
 import { memberNames } from '../diagnosis/rule-helpers.ts';
 import type { NodeRow } from '../observation/observation.ts';

@@ -8,7 +8,7 @@
  * A second file records the run's plan, for anyone who must take over from a lost installation. Every script that
  * changes a member checks the lock file first, so a run that has lost its lease without noticing changes nothing.
  */
-import { STRATEGIES, type Strategy } from '../../domain/codes/strategy-names.ts';
+import { STRATEGIES, type Strategy } from '../../domain/enums/strategy-names.ts';
 import { buildPatchHeader, requireRunId, RUN_ID_PATTERN, type RunId } from '../../domain/common/ids.ts';
 import { buildMemberScript, EXIT_CODES, formatBoundedInt } from './build.ts';
 

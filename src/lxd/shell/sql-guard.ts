@@ -2,7 +2,7 @@
  * Shared by the steps that patch LXD's database. Every SQL statement is guarded by the row IDs and API extension counts
  * that were observed during planning, and by a deadline, so that a forgotten statement has no effect.
  */
-import type { PatchParams } from '../../domain/codes/step-kinds.ts';
+import type { PatchParams } from '../../domain/enums/step-kinds.ts';
 import { formatBoundedInt } from './build.ts';
 
 export const MAX_PATCH_TTL_S = 900;

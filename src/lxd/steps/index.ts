@@ -3,7 +3,7 @@
  * traits, its script and its postcondition check. The script builder and the shared fragments are in `../shell/`, and
  * the read-only probe is in `../probe/`.
  */
-import type { StepKind } from '../../domain/codes/step-kinds.ts';
+import type { StepKind } from '../../domain/enums/step-kinds.ts';
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
 import { askSnapd } from './ask-snapd.ts';
 import { awaitPatchConsumed } from './await-patch-consumed.ts';

@@ -5,7 +5,7 @@
  * postcondition check decides the outcome. Each statement has a deadline in its WHERE clause, which has passed by then,
  * so it can no longer take effect.
  */
-import type { PatchParams } from '../../domain/codes/step-kinds.ts';
+import type { PatchParams } from '../../domain/enums/step-kinds.ts';
 import { RUN_ID_PATTERN } from '../../domain/common/ids.ts';
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
 import { formatBoundedInt, type ScriptBody, type LibraryPart } from '../shell/build.ts';

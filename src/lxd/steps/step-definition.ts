@@ -1,5 +1,5 @@
 /** The complete definition of a step type. Each step type has its own file in this folder. */
-import type { StepParams } from '../../domain/codes/step-kinds.ts';
+import type { StepParams } from '../../domain/enums/step-kinds.ts';
 import type { StepTraits } from '../../domain/plan/step-type.ts';
 import type { ScriptBody } from '../shell/build.ts';
 

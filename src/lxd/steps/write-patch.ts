@@ -4,7 +4,7 @@
  * has no effect. The file is created with `ln`, which never overwrites, and a patch file from any other source is never
  * touched.
  */
-import type { PatchParams } from '../../domain/codes/step-kinds.ts';
+import type { PatchParams } from '../../domain/enums/step-kinds.ts';
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
 import { buildBackupCheck } from '../shell/backup-folder.ts';
 import { formatBoundedInt, type ScriptBody } from '../shell/build.ts';

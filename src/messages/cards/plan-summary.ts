@@ -1,5 +1,5 @@
 /** Summarizes a plan as the labeled lines of its approval card: action, downtime, instances and rollback. */
-import type { PatchParams, StepParams, StepKind } from '../../domain/codes/step-kinds.ts';
+import type { PatchParams, StepParams, StepKind } from '../../domain/enums/step-kinds.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
 import type { IrreversibleParams, PlanWarningParams } from '../../domain/message-params/plan.ts';
 import type { ClientSession } from '../../domain/observation/snap-updates.ts';

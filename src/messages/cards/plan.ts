@@ -1,5 +1,5 @@
 /** Text of the approval card and its Details view. */
-import type { PatchParams } from '../../domain/codes/step-kinds.ts';
+import type { PatchParams } from '../../domain/enums/step-kinds.ts';
 import { requiresBreakGlass, type Plan } from '../../domain/plan/plan.ts';
 import { shortVersion } from './values.ts';
 

@@ -173,6 +173,7 @@ export const RUN_CARD = {
   scheduled: (decision: string) =>
     `${decision}. Nothing runs until the scheduled time. Lockstep checks the members again before it starts.`,
   untouched: () => 'No instance was restarted.',
+  originalRun: () => 'Original run: ',
   took: (duration: string) => `Took ${duration}.`,
   footnote: (run: string, strategy: string, requester: string) =>
     `Run ${run} · strategy ${strategy} · requested by ${requester}`,

@@ -16,14 +16,14 @@ export const TIMELINE_CARD = {
   columns: () => ['#', 'time', 'since previous', 'actor', 'event'],
   omitted: (entries: number) => `${entries} earlier ${entries === 1 ? 'entry' : 'entries'} not shown.`,
   endsAt: (sequence: number, hash: string) =>
-    `Entries are hash-chained to detect tampering. This list ends at entry ${sequence}, hash ${hash}.`,
+    `Entries are numbered and hash-chained across all clusters to detect tampering. This list ends at entry ${sequence}, hash ${hash}.`,
   chart: (subject: string | null) => `Chart of the member states${subject === null ? '' : ` of ${subject}`} over time`,
   exported: (subject: string | null, format: string, entries: string) =>
     `${formatTimelineName(subject)} as ${format}: ${entries}`,
   from: () => 'From ',
   to: () => ' to ',
   head: (sequence: number, hash: string) =>
-    `The hash chain ends at entry ${sequence}. Save this hash elsewhere to verify the timeline later: ${hash}`,
+    `Lockstep's audit log, which covers all clusters, ends at entry ${sequence}. Save that entry's hash elsewhere to detect tampering later: ${hash}`,
   newest: (entries: number, all: number) =>
     `The file has the newest ${entries} of ${all} entries. To export all of them, use the console on the Lockstep host.`,
   happenedWithin: (duration: string) => `happened up to ${duration} earlier`,

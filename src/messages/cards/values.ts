@@ -1,5 +1,5 @@
 /** Formats the values that all cards share: times, durations, daemon phases, and run and step states. */
-import type { Strategy } from '../../domain/codes/strategy-names.ts';
+import type { Strategy } from '../../domain/enums/strategy-names.ts';
 import type { Severity } from '../../domain/finding/finding.ts';
 import type { DaemonStateData } from '../../domain/json-output.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';

@@ -27,6 +27,7 @@ export function formatPlanInstances(instances: InstanceImpactParams): string {
 function formatRunningInstances(running: Extract<InstanceImpactParams, { readonly code: 'kept' }>['running']): string {
   const total = running.reduce((sum, { count }) => sum + (count ?? 0), 0);
   const uncounted = running.filter(({ count }) => count === null).map(({ member }) => member);
+  if (total === 0 && uncounted.length === 0) return 'none are running.';
   const perMember = running.map(({ member, count }) => `${member} (${count ?? '?'})`).join(', ');
   const uncountedNote = uncounted.length === 0 ? '' : ` The instances on ${listAll(uncounted)} could not be counted.`;
   return `${total}${uncounted.length === 0 ? '' : ' known'} running ${inflect(total, 'instance', 'instances')} on ${perMember}.${uncountedNote}`;

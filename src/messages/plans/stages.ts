@@ -1,6 +1,6 @@
 /** Titles of the stages of a plan. Cards present each stage as a numbered step. */
-import type { StepParams } from '../../domain/codes/step-kinds.ts';
-import type { Strategy } from '../../domain/codes/strategy-names.ts';
+import type { StepParams } from '../../domain/enums/step-kinds.ts';
+import type { Strategy } from '../../domain/enums/strategy-names.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
 import { formatUnknownCode } from '../unknown-code.ts';

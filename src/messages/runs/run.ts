@@ -283,7 +283,7 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
   more: ({ count }) => `${plural(count, 'more problem')} not shown.`,
   aborted: ({ by, when }) => `${by ?? 'An unknown user'} ${ABORTED[when]}`,
   'end-accepted': ({ by }) => `${by} marked the run as complete. The timeline lists the failed verification checks.`,
-  undone: ({ by }) => `Run ${by} undid the changes of this run.`,
+  undone: ({ by }) => `The changes were undone by rollback run ${by}.`,
   'nothing-changed': () => 'Nothing was changed.',
 
   'held-by': ({ member, installation, run, by, until }) =>

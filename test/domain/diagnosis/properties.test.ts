@@ -5,7 +5,7 @@
  */
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { STRATEGIES } from '../../../src/domain/codes/strategy-names.ts';
+import { STRATEGIES } from '../../../src/domain/enums/strategy-names.ts';
 import { checkVersionChange } from '../../../src/domain/diagnosis/check-version-change.ts';
 import type { FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
 import { sortFindings } from '../../../src/domain/finding/finding.ts';

@@ -3,7 +3,7 @@
  * can be made.
  */
 import { describe, expect, test } from 'vitest';
-import type { Strategy } from '../../../src/domain/codes/strategy-names.ts';
+import type { Strategy } from '../../../src/domain/enums/strategy-names.ts';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
 import { captureBaseline } from '../../../src/domain/planner/index.ts';
 import { diagnose } from '../../../src/domain/planner/triage.ts';

@@ -4,7 +4,7 @@
  */
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { STRATEGIES } from '../../../src/domain/codes/strategy-names.ts';
+import { STRATEGIES } from '../../../src/domain/enums/strategy-names.ts';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
 import type { RefusalReason } from '../../../src/domain/plan/refusal.ts';
 import { arbitraryObservationSpec } from '../../support/arbitrary-observation.ts';

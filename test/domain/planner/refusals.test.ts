@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { RefusalCode } from '../../../src/domain/codes/refusal-codes.ts';
-import type { Strategy } from '../../../src/domain/codes/strategy-names.ts';
+import type { RefusalCode } from '../../../src/domain/enums/refusal-codes.ts';
+import type { Strategy } from '../../../src/domain/enums/strategy-names.ts';
 import type { ClusterObservation, MemberFacts } from '../../../src/domain/observation/observation.ts';
 import type { PlanInput } from '../../../src/domain/planner/index.ts';
 import { diagnose } from '../../../src/domain/planner/triage.ts';

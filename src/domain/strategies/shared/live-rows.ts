@@ -3,7 +3,7 @@
  * member's row gets the API extension count of its running daemon. The row of a crash-looping or stopped member gets
  * the count of its installed binary. A waiting member is skipped, because it rewrites its own row within a minute.
  */
-import type { PatchParams } from '../../codes/step-kinds.ts';
+import type { PatchParams } from '../../enums/step-kinds.ts';
 import type { NodeRow } from '../../observation/observation.ts';
 import { groupBy } from './builds.ts';
 import { uniqueAscending } from './patch.ts';

@@ -3,7 +3,7 @@
  * (their common LXD binary, the rows of the nodes table that are ahead of it, and each member's phase). This module
  * only joins data and makes no decisions.
  */
-import type { StepKind } from '../../codes/step-kinds.ts';
+import type { StepKind } from '../../enums/step-kinds.ts';
 import type { RunId } from '../../common/ids.ts';
 import { relabelLostLeaderErrors } from '../../diagnosis/lost-leader.ts';
 import type { ChosenNodesTable, Diagnosis, InstalledCount, MemberAssessment } from '../../diagnosis/types.ts';

@@ -1,5 +1,5 @@
 /** Helpers that build refusal reasons, so that a guard needs only one expression per condition. */
-import type { RefusalCode } from '../../codes/refusal-codes.ts';
+import type { RefusalCode } from '../../enums/refusal-codes.ts';
 import type { MemberName } from '../../common/ids.ts';
 import type { RefusalParams } from '../../message-params/refusal-params.ts';
 

@@ -3,7 +3,7 @@
  * afterward. A refreshed daemon writes its own row at startup. Without the downgrade fix (canonical/lxd#15314, in LXD
  * 5.21.4 and 6.4), it can do so only if no other row records a newer version.
  */
-import type { PatchParams } from '../../codes/step-kinds.ts';
+import type { PatchParams } from '../../enums/step-kinds.ts';
 import type { TargetRefusalParams } from '../../message-params/refusal-params.ts';
 import type { NodeRow } from '../../observation/observation.ts';
 import { uniqueAscending } from './patch.ts';

@@ -3,7 +3,7 @@
  * changes. Checks that need the staged snap come last, so that users do not wait for a download when the upgrade is
  * already known to be blocked.
  */
-import type { RefusalCode } from '../../codes/refusal-codes.ts';
+import type { RefusalCode } from '../../enums/refusal-codes.ts';
 import { compareVersions, listLtsSeriesBetween, findTrack } from '../../observation/release.ts';
 import { guardFindings, guardHealth } from '../shared/guard-health.ts';
 import { guardMembers } from '../shared/guard-members.ts';
