@@ -153,7 +153,7 @@ function runClient(client: Client, { token, log, stopping, onReady }: RunClientO
     stopping.addEventListener('abort', () => resolve(null), { once: true });
     client.once(Events.ClientReady, ({ user }) => onReady(user.tag));
     client.on(Events.Error, (error) => log.error('Discord client error', {}, error));
-    client.on(Events.Warn, (text) => log.warn('Discord client warning', { text: truncate(toVisibleLine(text), 500) }));
+    client.on(Events.Warn, (text) => log.warn('Discord client warning', { text: toVisibleLine(text) }));
     client.on(Events.ShardError, (error) => log.warn('Discord connection error', { error: formatError(error) }));
     client.on(Events.ShardReconnecting, () => log.info('reconnecting to Discord'));
     client.on(Events.ShardResume, () => log.info('reconnected to Discord'));

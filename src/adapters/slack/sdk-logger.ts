@@ -5,14 +5,9 @@
 import { LogLevel, type Logger } from '@slack/bolt';
 import type { Log } from '../../ports/system.ts';
 
-const MAX_TEXT_LENGTH = 500;
-
 export function createSdkLogger(log: Log): Logger {
   const toFields = (args: readonly unknown[]): { readonly words: string } => ({
-    words: args
-      .map((arg) => (arg instanceof Error ? arg.message : String(arg)))
-      .join(' ')
-      .slice(0, MAX_TEXT_LENGTH),
+    words: args.map((arg) => (arg instanceof Error ? arg.message : String(arg))).join(' '),
   });
   return {
     debug: () => undefined,

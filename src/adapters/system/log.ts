@@ -30,7 +30,7 @@ export function createLog(options: LogOptions): RedactingLog {
     { level: options.level, base: null, timestamp: pino.stdTimeFunctions.isoTime, formatters: { level: formatLevel } },
     { write: (line: string) => write(redactor.redact(line)) },
   );
-  return { ...wrapLogger(logger), registerSecret: (value) => redactor.register(value) };
+  return { ...wrapLogger(logger, redactor), registerSecret: (value) => redactor.register(value) };
 }
 
 function createStderrWriter(): (line: string) => void {
@@ -48,19 +48,24 @@ function formatLevel(label: string): { readonly level: string } {
   return { level: label };
 }
 
-function wrapLogger(logger: pino.Logger): Log {
+function wrapLogger(logger: pino.Logger, redactor: SecretRedactor): Log {
+  const limit = (fields?: LogFields): LogFields => truncateFields(redactor, fields);
   return {
-    debug: (message, fields) => logger.debug(truncateFields(fields), message),
-    info: (message, fields) => logger.info(truncateFields(fields), message),
-    warn: (message, fields) => logger.warn(truncateFields(fields), message),
-    error: (message, fields, cause) => logger.error({ ...truncateFields(fields), ...toErrorFields(cause) }, message),
-    child: (fields) => wrapLogger(logger.child(truncateFields(fields))),
+    debug: (message, fields) => logger.debug(limit(fields), message),
+    info: (message, fields) => logger.info(limit(fields), message),
+    warn: (message, fields) => logger.warn(limit(fields), message),
+    error: (message, fields, cause) => logger.error(limit({ ...fields, ...toErrorFields(cause) }), message),
+    child: (fields) => wrapLogger(logger.child(limit(fields)), redactor),
   };
 }
 
-function truncateFields(fields: LogFields = {}): LogFields {
+/** Redacts before it truncates: the remainder of a secret that was cut in two would no longer be recognized. */
+function truncateFields(redactor: SecretRedactor, fields: LogFields = {}): LogFields {
   return Object.fromEntries(
-    Object.entries(fields).map(([key, value]) => [key, typeof value === 'string' ? truncateValue(value) : value]),
+    Object.entries(fields).map(([key, value]) => [
+      key,
+      typeof value === 'string' ? truncateValue(redactor.redact(value)) : value,
+    ]),
   );
 }
 
@@ -70,12 +75,12 @@ function truncateFields(fields: LogFields = {}): LogFields {
  */
 function toErrorFields(cause: unknown): LogFields {
   if (cause === undefined) return {};
-  if (!(cause instanceof Error)) return { error: truncateValue(typeof cause === 'string' ? cause : inspect(cause)) };
+  if (!(cause instanceof Error)) return { error: typeof cause === 'string' ? cause : inspect(cause) };
   const messages: string[] = [];
   for (let current: unknown = cause; current instanceof Error && messages.length < 5; current = current.cause) {
     messages.push(`${current.name}: ${current.message}`);
   }
-  return { error: truncateValue(messages.join(' <- ')), stack: truncateValue(cause.stack ?? '') };
+  return { error: messages.join(' <- '), stack: cause.stack ?? '' };
 }
 
 function truncateValue(text: string): string {

@@ -86,6 +86,15 @@ describe('the log', () => {
     expect(JSON.stringify(parse(lines[0]))).not.toContain('quoted');
   });
 
+  test('redacts a secret that straddles the length limit of a value', () => {
+    const { log, lines } = createCapturingLog();
+    log.registerSecret('xoxb-0123456789');
+    const text = `${'x'.repeat(2040)}xoxb-0123456789`;
+    log.child({ text }).error('failed', { output: text }, text);
+    expect(lines).toHaveLength(1);
+    expect(lines[0]).not.toContain('xoxb');
+  });
+
   test('fully redacts a secret that contains a shorter secret', () => {
     const { log, lines } = createCapturingLog();
     log.registerSecret('abcd');
