@@ -11,7 +11,10 @@ export const recover = defineCommand({
   summary: 'Create a recovery plan and request approval. Nothing changes until it is approved.',
   params: {
     cluster: requiredArgument({ kind: 'cluster' }, 'The cluster to recover.'),
-    strategy: option({ kind: 'enum', values: STRATEGIES }, 'Override the recommended strategy.'),
+    strategy: option(
+      { kind: 'enum', values: STRATEGIES },
+      'Override the recommended strategy. Add --dry-run to see what a strategy would do.',
+    ),
     to: option(
       { kind: 'text', placeholder: '<version|revision>' },
       'Target version or revision, for --strategy planned-downgrade or align-revision.',

@@ -29,8 +29,8 @@ interface Assignment {
 }
 
 /**
- * Parses the text of a `.env` file. `invalidUtf8` lists the positions of invalid UTF-8 bytes, which are errors except on
- * comment lines.
+ * Parses the text of a `.env` file. `invalidUtf8` lists the positions of invalid UTF-8 bytes, which are errors except
+ * on comment lines.
  */
 export function parseEnvFile(file: string, text: string, invalidUtf8: readonly TextPosition[] = []): EnvFile {
   const problems: ConfigProblem[] = [];

@@ -23,8 +23,8 @@ import { buildLeaseFailureOutcome, buildStepFailureOutcome, type RunOutcome } fr
 import type { RunContext } from './run-context.ts';
 
 /**
- * Runs the automatic pre-start checks (admission) on an approved run, and then executes it. A run that fails the checks,
- * or that another caller started, is returned without being executed.
+ * Runs the automatic pre-start checks (admission) on an approved run, and then executes it. A run that fails the
+ * checks, or that another caller started, is returned without being executed.
  */
 export async function admitAndExecuteRun(context: RunContext, approved: Run): Promise<Run> {
   const { isOwner, run } = await startApprovedRun(context, approved);

@@ -96,7 +96,10 @@ const EVIDENCE_MESSAGES: { readonly [K in keyof EvidenceParamsByKind]: (params: 
   },
 };
 
-/** Names the source of an API extension count. Empty if the count was read from the binary and no other source disagrees. */
+/**
+ * Names the source of an API extension count. Empty if the count was read from the binary and no other source
+ * disagrees.
+ */
 function formatSourceNote({ source, others }: NonNullable<EvidenceParamsByKind['build']['installed']>): string {
   const conflicts = others.map((other) => `${other.extensions} ${SOURCES[other.source]}`);
   if (conflicts.length > 0) return ` (${SOURCES[source]}; but ${conflicts.join(', ')})`;

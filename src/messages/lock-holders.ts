@@ -5,7 +5,10 @@ import { shortTime } from './cards/values.ts';
 
 type HeldLock = Extract<LockFacts, { readonly kind: 'held' }>;
 
-/** Names each lock holder (installation, run and requester) and the latest expiry. All fields were validated when the lock file was parsed. */
+/**
+ * Names each lock holder (installation, run and requester) and the latest expiry. All fields were validated when the
+ * lock file was parsed.
+ */
 export function formatLockHolders(locks: readonly HeldLock[]): string {
   const holders = new Map(locks.map((lock) => [`${lock.installation} ${lock.run}`, lock]));
   const labels = [...holders.values()].map(

@@ -32,7 +32,10 @@ function formatAllAtOnce(members: readonly string[]): string {
   return members.length > 1 ? ', all at the same time' : '';
 }
 
-/** Lists the refresh commands. Revisions differ per architecture, so an unknown revision is shown as N with the version to look up. */
+/**
+ * Lists the refresh commands. Revisions differ per architecture, so an unknown revision is shown as N with the version
+ * to look up.
+ */
 function formatRefreshCommands({
   version,
   refreshes,
@@ -57,7 +60,9 @@ export function buildHealingCommand(thresholdS: number): string {
   return `lxc config set cluster.healing_threshold ${thresholdS}`;
 }
 
-/** Builds the UPDATE statement. Unlike a patch file it has no deadline guard, because the operator runs it immediately. */
+/**
+ * Builds the UPDATE statement. Unlike a patch file it has no deadline guard, because the operator runs it immediately.
+ */
 function buildUpdateStatement({ target, schema, rowIds, oldCounts }: CountUpdateParams): string {
   return (
     `UPDATE nodes SET api_extensions=${target} WHERE schema=${schema} ` +

@@ -1,4 +1,6 @@
-/** Reasons why probe output, or a part of it, could not be read. Used when the member gave no error message of its own. */
+/**
+ * Reasons why probe output, or a part of it, could not be read. Used when the member gave no error message of its own.
+ */
 
 export const PROBE_READ_ERRORS = {
   daemonTimeout: () => 'the daemon accepted the request but timed out',

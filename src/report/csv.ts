@@ -1,6 +1,7 @@
 /**
  * Renders a timeline as CSV (RFC 4180), one row per entry. To prevent formula injection, a cell that a spreadsheet
- * would evaluate is prefixed with an apostrophe, as is a cell that already starts with one. `unescapeCell` reverses this.
+ * would evaluate is prefixed with an apostrophe, as is a cell that already starts with one. `unescapeCell` reverses
+ * this.
  */
 import type { OrderedEntry } from '../domain/timeline/timeline-order.ts';
 import { toVisibleLine, toVisibleLines } from '../domain/common/escape-text.ts';

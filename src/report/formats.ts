@@ -41,8 +41,8 @@ export function renderReport(subject: ReportSubject, format: TextFormat): string
 }
 
 /**
- * Builds a file name such as `timeline-i4k2x9a-20261123-044000.md`. It uses only portable characters and includes the
- * time, so that successive exports get different names.
+ * Builds a file name such as `timeline-INCIDENT_ID-20261123-044000.md`. It uses only portable characters and includes
+ * the time, so that successive exports get different names.
  */
 export function buildReportFileName(
   { name, madeAt }: Pick<ReportSubject, 'name' | 'madeAt'>,

@@ -1,6 +1,7 @@
 /**
- * Golden files for diagnosis and planning. Decisions and wording are kept apart: a decision golden contains codes, members and
- * values but no sentence, so rewording a message never changes one. A wording snapshot lists each distinct message once.
+ * Golden files for diagnosis and planning. Decisions and wording are kept apart: a decision golden contains codes,
+ * members and values but no sentence, so rewording a message never changes one. A wording snapshot lists each distinct
+ * message once.
  */
 import { richTextToString } from '../../src/domain/common/rich-text.ts';
 import { checkVersionChange, type VersionCheckResult } from '../../src/domain/diagnosis/check-version-change.ts';

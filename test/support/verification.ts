@@ -73,7 +73,8 @@ function findUnmetConditions({
 }
 
 /**
- * Returns one line per unmet condition: its code, the member, `permanent` if waiting cannot resolve it, and the message.
+ * Returns one line per unmet condition: its code, the member, `permanent` if waiting cannot resolve it, and the
+ * message.
  */
 export function listUnmetConditions(spec: VerificationSpec): readonly string[] {
   return findUnmetConditions(spec).map(

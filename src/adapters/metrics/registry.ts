@@ -173,7 +173,9 @@ function getDurationSeconds({ startedAt, endedAt }: Pick<ProbeMetrics, 'startedA
   return Math.max(0, endedAt - startedAt) / 1000;
 }
 
-/** Version 0.1 published the probe metrics with `look` in their names. Existing dashboards and alerts still use those. */
+/**
+ * Version 0.1 published the probe metrics with `look` in their names. Existing dashboards and alerts still use those.
+ */
 function withDeprecatedAlias(name: string, help: string): readonly { readonly name: string; readonly help: string }[] {
   return [
     { name, help },

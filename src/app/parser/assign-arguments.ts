@@ -133,7 +133,7 @@ function shouldSkipArgument(
 }
 
 /**
- * Returns the tokens after the matched name, including the remainder of a token such as `r4k2x9a:wrong`. A lone dash
+ * Returns the tokens after the matched name, including the remainder of a token such as `RUN_ID:wrong`. A lone dash
  * after the name is dropped, like a colon.
  */
 function getTokensAfterName(

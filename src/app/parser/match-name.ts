@@ -1,6 +1,6 @@
 /**
  * Recognizes IDs and names in typed or pasted text. Case and surrounding punctuation, markup or invisible characters
- * are ignored (`#r4k2x9a:`, `(prod)`, `Prod.`).
+ * are ignored (`#RUN_ID:`, `(prod)`, `Prod.`).
  *
  * An ID or ID prefix is unambiguous only if it contains a digit. Without one it may be an ordinary word (`is fixed`,
  * `rack`), and must be compared with the existing IDs.
@@ -14,7 +14,7 @@ export type IdKind = 'run' | 'incident';
 export interface NameMatch {
   readonly name: string;
   /**
-   * Number of characters of the word that the match consumes: usually all, fewer for `r4k2x9a:wrong`, and none for
+   * Number of characters of the word that the match consumes: usually all, fewer for `RUN_ID:wrong`, and none for
    * `prod's`, which stays part of the sentence.
    */
   readonly consumed: number;
@@ -134,7 +134,7 @@ function isWordWithNumber(word: string): boolean {
 }
 
 /**
- * Finds complete IDs anywhere in the text, so that `the one is r4k2x9a` is never applied to another run. `ids` are the
+ * Finds complete IDs anywhere in the text, so that `the one is RUN_ID` is never applied to another run. `ids` are the
  * existing IDs.
  */
 export function findIdsInText(kind: IdKind, text: string, ids: readonly string[]): readonly string[] {

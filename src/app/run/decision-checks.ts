@@ -1,6 +1,6 @@
 /**
- * Checks whether a user may approve or reject a run, based on the run's state, the access policy, the maintenance window and
- * the number of instances that the run stops.
+ * Checks whether a user may approve or reject a run, based on the run's state, the access policy, the maintenance
+ * window and the number of instances that the run stops.
  */
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { requiresBreakGlass } from '../../domain/plan/plan.ts';

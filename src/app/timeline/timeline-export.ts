@@ -20,7 +20,7 @@ import type { AppDeps } from '../context/deps.ts';
 
 export interface ExportScope {
   readonly kind: ReportSubjectKind;
-  /** The export's subject, such as `i4k2x9a`, `r4k2x9a`, `prod` or `everything`. */
+  /** The export's subject: an incident ID, a run ID, a cluster name or `everything`. */
   readonly name: string;
   /** Null if the export covers several clusters. */
   readonly cluster: ClusterName | null;

@@ -111,7 +111,9 @@ export function progressBlocks(run: Run, now: number, lines: number = MAX_EXPLAN
 
 /** Maximum lines of a run's explanation on its card. */
 const MAX_EXPLANATION_LINES = 6;
-/** After an aborted upgrade the card has no button for the next step, so it must not cut the commands or their deadline. */
+/**
+ * After an aborted upgrade the card has no button for the next step, so it must not cut the commands or their deadline.
+ */
 const PARTIAL_UPGRADE_EXPLANATION_LINES = 10;
 
 function isPartialUpgrade({ explanation }: Run): boolean {

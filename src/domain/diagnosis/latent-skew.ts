@@ -16,8 +16,8 @@ export function latentSkewRules(context: DiagnosisContext): readonly Finding[] {
 }
 
 /**
- * Compares online daemons with their rows. This requires a live read of the nodes table, because a dump may predate a
- * daemon's last start.
+ * Compares online daemons with their rows. This requires a live read of the nodes table, because an on-disk database
+ * dump may predate a daemon's last start.
  */
 function checkLatentSkew(context: DiagnosisContext): readonly Finding[] {
   if (context.rows?.source !== 'live') return [];

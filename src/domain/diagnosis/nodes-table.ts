@@ -1,7 +1,7 @@
 /**
- * Chooses which copy of the `nodes` table to trust. A live read goes through the leader and proves quorum. A dump on
- * disk dates from the last shutdown of the voter that holds it, so it is used only if no live read succeeded, and it
- * carries its timestamp.
+ * Chooses which copy of the `nodes` table to trust. A live read goes through the leader and proves quorum. A on-disk
+ * database dump on disk dates from the last shutdown of the voter that holds it, so it is used only if no live read
+ * succeeded, and it carries its timestamp.
  */
 import type { MemberName } from '../common/ids.ts';
 import type { ClusterObservation, NodeRow, NodesTable } from '../observation/observation.ts';
@@ -49,17 +49,17 @@ function listCandidates(observation: ClusterObservation): readonly Candidate[] {
 }
 
 /**
- * Converts a database dump's timestamp from the member's clock to Lockstep's clock, so that dumps from different
- * members can be compared.
+ * Converts an on-disk database dump's timestamp from the member's clock to Lockstep's clock, so that dumps from
+ * different members can be compared.
  */
 function toLocalClock(table: NodesTable, offsetMs: number): NodesTable {
   return table.source === 'live' ? table : { ...table, at: table.at - offsetMs };
 }
 
 /**
- * Returns the database dumps with the newest heartbeat. A voter that exits before replaying its log dumps the state of
- * its last raft snapshot, which can be hours older than the file. The heartbeats in a dump show how current it really
- * is.
+ * Returns the on-disk database dumps with the newest heartbeat. A voter that exits before replaying its log dumps the
+ * state of its last raft snapshot, which can be hours older than the file. The heartbeats in a dump show how current it
+ * really is.
  */
 function filterMostCurrent(dumps: readonly Candidate[]): readonly Candidate[] {
   const latest = Math.max(...dumps.map(getLastHeartbeat));

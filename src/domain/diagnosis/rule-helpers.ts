@@ -80,8 +80,8 @@ export function runningEvidence(node: ReachableMember): readonly Evidence[] {
 }
 
 /**
- * Builds evidence for the given rows of the nodes table, or for all rows by default. Rows from a dump name the member
- * that holds the dump. Empty if there is no nodes table.
+ * Builds evidence for the given rows of the nodes table, or for all rows by default. Rows from an on-disk database dump
+ * name the member that holds the dump. Empty if there is no nodes table.
  */
 export function rowEvidence(context: DiagnosisContext, selected?: readonly NodeRow[]): readonly Evidence[] {
   const rows = context.rows;

@@ -52,7 +52,10 @@ export interface MemberAssessment {
   readonly instances: number | null;
 }
 
-/** The chosen `nodes` table and the member that supplied it. `at` is on Lockstep's clock, even for a dump. */
+/**
+ * The chosen `nodes` table and the member that supplied it. `at` is when the table was queried or, for the database
+ * copy on a member's disk, when that copy was written. Both are on Lockstep's clock.
+ */
 export type ChosenNodesTable = NodesTable & { readonly member: MemberName };
 
 export interface Diagnosis {

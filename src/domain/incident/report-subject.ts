@@ -18,7 +18,7 @@ interface ChainHead {
 
 export interface ReportSubjectInput {
   readonly kind: ReportSubjectKind;
-  /** For example `i4k2x9a`, `r4k2x9a`, `prod` or `everything`. */
+  /** An incident ID, a run ID, a cluster name or `everything`. */
   readonly name: string;
   /** Null if the export covers several clusters. */
   readonly cluster: string | null;

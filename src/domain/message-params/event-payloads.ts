@@ -259,8 +259,8 @@ interface RemediationEvents {
    */
   decide: { readonly run: RunId; readonly canBeDone: boolean | null };
   /**
-   * The paused run is waiting for approval. If `isLeaseLost` is set, only new approvals count and the maintenance window
-   * applies.
+   * The paused run is waiting for approval. If `isLeaseLost` is set, only new approvals count and the maintenance
+   * window applies.
    */
   'approve-again': {
     readonly run: RunId;

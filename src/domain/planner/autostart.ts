@@ -44,8 +44,8 @@ function listMembersBecomingReady(
 }
 
 /**
- * Selects the source of the list of autostart instances. The live database is preferred, then the database dump from
- * the member whose nodes table the diagnosis uses.
+ * Selects the source of the list of autostart instances. The live database is preferred, then the on-disk database dump
+ * from the member whose nodes table the diagnosis uses.
  */
 function findAutostartTable(context: PlannerContext): AutostartFacts | null {
   const candidates = context.reached.filter(({ facts }) => facts.autostart !== null);

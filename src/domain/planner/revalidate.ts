@@ -27,8 +27,8 @@ export type RevalidationResult =
 const FROM_DATABASE: ReadonlySet<string> = new Set(['row', 'rows', 'database-schema', 'healing']);
 
 /**
- * Whether the rows read from the nodes table may be stale. Database dumps from crash-looping members alternate between
- * the current state and their last Raft snapshot.
+ * Whether the rows read from the nodes table may be stale. On-disk database dumps from crash-looping members alternate
+ * between the current state and their last Raft snapshot.
  */
 export function mayRowsBeStale(diagnosis: Diagnosis): boolean {
   return diagnosis.rows?.source === 'disk' && hasUnstableMember(diagnosis);

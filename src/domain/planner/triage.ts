@@ -1,4 +1,6 @@
-/** Combines diagnosis and planning: produces the findings that users see, each with a next step that would be accepted. */
+/**
+ * Combines diagnosis and planning: produces the findings that users see, each with a next step that would be accepted.
+ */
 import { type Diagnosis, runDiagnosisRules } from '../diagnosis/index.ts';
 import type { Finding } from '../finding/finding.ts';
 import type { ClusterObservation } from '../observation/observation.ts';

@@ -1,6 +1,6 @@
 /**
- * Evaluates maintenance windows (`days`, `from`, `to` and the time zone) for a timestamp that the caller provides. `days`
- * are the days on which the window opens, so `fri 22:00–02:00` is still open on Saturday at 01:00.
+ * Evaluates maintenance windows (`days`, `from`, `to` and the time zone) for a timestamp that the caller provides.
+ * `days` are the days on which the window opens, so `fri 22:00–02:00` is still open on Saturday at 01:00.
  */
 import type { ChangeWindow, Weekday } from '../observation/cluster-config.ts';
 import { MINUTE_MS } from '../time/units.ts';

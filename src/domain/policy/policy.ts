@@ -1,7 +1,7 @@
 /**
  * Authorization for cluster actions: pure checks of a user's current identity and groups against the cluster's
- * configuration. Covers roles, the four-eyes rule, console approvals and break-glass. The maintenance window and expiry have
- * separate checks.
+ * configuration. Covers roles, the four-eyes rule, console approvals and break-glass. The maintenance window and expiry
+ * have separate checks.
  *
  * Operators and approvers can also view. If roles are omitted, the configuration makes everyone a viewer and grants
  * nothing else, so the cluster is read-only.

@@ -3,8 +3,8 @@
  * recovery after a crash, restore or takeover. A run is admitted if its approvals are valid, it holds the lease, and
  * its remaining steps are still valid according to a fresh probe.
  *
- * Acquiring a lease also requires an open maintenance window. A run that lost its lease needs a new approval too. A run with
- * an intact lease may finish outside the window, so that a change is not left half done.
+ * Acquiring a lease also requires an open maintenance window. A run that lost its lease needs a new approval too. A run
+ * with an intact lease may finish outside the window, so that a change is not left half done.
  *
  * No step is sent without a granted lease, and only this module grants a new one (enforced by
  * `test/architecture.test.ts`).

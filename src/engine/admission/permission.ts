@@ -1,6 +1,6 @@
 /**
- * The part of the admission check that contacts no member: approvals, the maintenance window, and the plan's integrity and
- * age.
+ * The part of the admission check that contacts no member: approvals, the maintenance window, and the plan's integrity
+ * and age.
  */
 import { computePlanDigest } from '../../domain/plan/digest.ts';
 import { checkChangeWindow } from '../../domain/policy/policy.ts';
@@ -15,8 +15,8 @@ import type { RunContext } from '../run-context.ts';
 const MAX_START_DELAY_MS = 5 * 60_000;
 
 /**
- * Returns null if the approvals are valid and the maintenance window is open at `at`. A break-glass approval bypasses the
- * window.
+ * Returns null if the approvals are valid and the maintenance window is open at `at`. A break-glass approval bypasses
+ * the window.
  */
 export async function checkPermission(
   context: RunContext,

@@ -1,7 +1,7 @@
 /**
  * Recovers runs that a previous process left unfinished. A run continues automatically only if it passes admission, the
- * maintenance window is open, the Lockstep version is the same, and it has been resumed fewer than three times. Otherwise it
- * pauses for an operator and reports which stages are done.
+ * maintenance window is open, the Lockstep version is the same, and it has been resumed fewer than three times.
+ * Otherwise it pauses for an operator and reports which stages are done.
  */
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { hasSentChange } from '../../domain/run/admission.ts';

@@ -129,7 +129,10 @@ export function formatBackupVerificationFailed(file: string): Hint {
   };
 }
 
-/** `previousDataPath` is the path that the previous data was moved to. `stopped` lists the runs that were open in the backup. */
+/**
+ * `previousDataPath` is the path that the previous data was moved to. `stopped` lists the runs that were open in the
+ * backup.
+ */
 export function formatRestoreResult(
   { file, dataDir }: { readonly file: string; readonly dataDir: string },
   previousDataPath: string | null,

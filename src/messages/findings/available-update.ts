@@ -1,4 +1,7 @@
-/** Messages for an available update: its effect on a member, whether snapd will install it automatically, and what to do first. */
+/**
+ * Messages for an available update: its effect on a member, whether snapd will install it automatically, and what to do
+ * first.
+ */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { memberNames } from '../../domain/diagnosis/rule-helpers.ts';
 import type { FindingData } from '../../domain/message-params/finding-params.ts';
@@ -11,7 +14,9 @@ export const UPDATE_FINDING_MESSAGES: FindingMessages<'newer-in-channel'> = {
   'newer-in-channel': ({ says }) => (isHeldUpgrade(says) ? formatUpdateNotice(says) : formatUpdateWarning(says)),
 };
 
-/** True if the update is known not to be a downgrade and refreshes are held on every member that does not have it yet. */
+/**
+ * True if the update is known not to be a downgrade and refreshes are held on every member that does not have it yet.
+ */
 function isHeldUpgrade({ direction, behind }: UpdateParams): boolean {
   const isForward = direction === 'same' || direction === 'more' || direction === 'newer-schema';
   return isForward && behind.every(({ isHeld }) => isHeld);
@@ -95,7 +100,10 @@ function formatUpdateEffect({ direction, behind, counted }: UpdateParams): strin
   }
 }
 
-/** Explains the effect of snap holds. An online member refreshes itself when another member records a newer version, even with a hold. */
+/**
+ * Explains the effect of snap holds. An online member refreshes itself when another member records a newer version,
+ * even with a hold.
+ */
 function formatHolds({ direction, behind }: UpdateParams): readonly string[] {
   const held = behind.filter(({ isHeld }) => isHeld);
   const unheld = behind.filter(({ isHeld }) => !isHeld);

@@ -141,7 +141,10 @@ export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
   }),
 };
 
-/** The likely cause of a hung startup and what to check, by the subsystem that LXD's log says it was about to initialize. */
+/**
+ * The likely cause of a hung startup and what to check, by the subsystem that LXD's log says it was about to
+ * initialize.
+ */
 const HANG_HINTS = {
   storage: {
     likelyCause: `The usual cause is unresponsive storage: a pool, a network mount or an unkillable process.`,

@@ -1,4 +1,7 @@
-/** Formats the title, cause and next step of a finding. Findings carry only data, and are turned into text when they are displayed. */
+/**
+ * Formats the title, cause and next step of a finding. Findings carry only data, and are turned into text when they are
+ * displayed.
+ */
 import type { Finding } from '../../domain/finding/finding.ts';
 import type { FindingData, FindingTitleData } from '../../domain/message-params/finding-params.ts';
 import { formatAction } from '../actions.ts';
@@ -53,7 +56,10 @@ export function formatFindingCause(finding: Finding): string {
   return formatFindingText(finding).cause;
 }
 
-/** The action that the operator should take next, without the Lockstep command that follows it and without a final period. */
+/**
+ * The action that the operator should take next, without the Lockstep command that follows it and without a final
+ * period.
+ */
 export function formatFindingAction({ way }: Pick<Finding, 'way'>): RichText {
   return 'kind' in way.act ? formatFindingText(way.act).act : formatAction(way.act);
 }

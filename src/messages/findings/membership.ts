@@ -1,4 +1,7 @@
-/** Messages for findings about cluster membership, including mismatches between the configuration, the nodes table and the hosts. */
+/**
+ * Messages for findings about cluster membership, including mismatches between the configuration, the nodes table and
+ * the hosts.
+ */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { InventoryMismatch } from '../../domain/message-params/finding-params.ts';
 import { formatCounts, listTruncated, joinSentences, inflect } from '../grammar.ts';

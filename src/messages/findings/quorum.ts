@@ -1,4 +1,6 @@
-/** Messages for findings about the cluster database: lost quorum, no leader, stale heartbeats and unanswered queries. */
+/**
+ * Messages for findings about the cluster database: lost quorum, no leader, stale heartbeats and unanswered queries.
+ */
 import type { DialErrorKind } from '../../domain/message-params/finding-params.ts';
 import { listTruncated, quoteOutput, joinSentences, inflect } from '../grammar.ts';
 import { formatDuration } from '../time.ts';
@@ -133,7 +135,10 @@ function formatDisconnectedVoters(
   };
 }
 
-/** LXD's documented procedure for recovering from quorum loss. The survivor is not online, so stopping its daemon adds no downtime. */
+/**
+ * LXD's documented procedure for recovering from quorum loss. The survivor is not online, so stopping its daemon adds
+ * no downtime.
+ */
 function formatQuorumLossRecovery(survivor: string, lost: readonly string[]): string {
   const remove = lost.map((member) => `lxc cluster remove ${member} --force`).join(' && ');
   return (

@@ -1,4 +1,7 @@
-/** Messages for findings about a database schema that a member's LXD does not support. Changing recorded counts cannot fix these. */
+/**
+ * Messages for findings about a database schema that a member's LXD does not support. Changing recorded counts cannot
+ * fix these.
+ */
 import { listTruncated, inflect } from '../grammar.ts';
 import type { FindingMessages } from './types.ts';
 

@@ -4,7 +4,10 @@ import type { FindingData } from '../../domain/message-params/finding-params.ts'
 export interface FindingText {
   /** One short line, used as a card's first line and as the notification text. */
   readonly title: string;
-  /** What happened and what each member will do on its next restart, in a few sentences. Cards show the first sentence on its own. */
+  /**
+   * What happened and what each member will do on its next restart, in a few sentences. Cards show the first sentence
+   * on its own.
+   */
   readonly cause: string;
   /** What the operator should do next. It has no final period, because ": COMMAND" is appended to it. */
   readonly act: string;

@@ -1,6 +1,6 @@
 /**
- * Messages for SSH connection failures. `label` identifies the host, as in `m1 (10.0.0.1:22)`. The remaining text parameter is the
- * underlying error from the operating system or the host.
+ * Messages for SSH connection failures. `label` identifies the host, as in `m1 (10.0.0.1:22)`. The remaining text
+ * parameter is the underlying error from the operating system or the host.
  */
 
 /** OpenSSH 9.8 and later temporarily block a source address after failed logins (PerSourcePenalties). */
@@ -23,7 +23,10 @@ export const SSH_CONNECT_ERRORS = {
   noHandshake: (label: string) => `no response to the SSH handshake from ${label}`,
   closedBefore: (label: string) => `${label} closed the connection before the handshake; ${PENALTY_HINT}`,
   closedEarly: (label: string) => `${label} closed the connection before the login was complete`,
-  /** `isEarly` is true if the connection failed before the host sent anything. `label` is null if the caller already names the host. */
+  /**
+   * `isEarly` is true if the connection failed before the host sent anything. `label` is null if the caller already
+   * names the host.
+   */
   handshake: (label: string | null, detail: string, isEarly: boolean) =>
     `the SSH handshake${label === null ? '' : ` with ${label}`} failed (${detail})${isEarly ? `; ${PENALTY_HINT}` : ''}`,
   closedDuring: () => `the connection was closed during the SSH handshake; ${PENALTY_HINT}`,
@@ -69,7 +72,10 @@ export function formatCommandNotStarted(detail: string): string {
   return `the server did not start the command (${detail})`;
 }
 
-/** For a command that exits without output: either the user has no login shell, or a login file consumed part of the script from stdin. */
+/**
+ * For a command that exits without output: either the user has no login shell, or a login file consumed part of the
+ * script from stdin.
+ */
 export function formatNothingRan(): string {
   return 'the command did not run: the SSH user has no login shell, or one of its shell startup files reads standard input';
 }

@@ -1,4 +1,7 @@
-/** Messages for SSH authentication and host key errors, with the next step. `label` identifies the host, as in `m1 (10.0.0.1:22)`. */
+/**
+ * Messages for SSH authentication and host key errors, with the next step. `label` identifies the host, as in `m1
+ * (10.0.0.1:22)`.
+ */
 
 /** The credentials that were offered: the path of a key file, or null for ssh-agent. */
 type OfferedCredentials = { readonly keyPath: string | null };
@@ -29,7 +32,10 @@ export const SSH_LOGIN_ERRORS = {
   unreadableKey: (path: string, detail: string) => `Cannot read the key ${path} (${detail}).`,
 } as const;
 
-/** Host key errors. Each message takes the path of known_hosts, and most take the fingerprint that the host presented (`key`). */
+/**
+ * Host key errors. Each message takes the path of known_hosts, and most take the fingerprint that the host presented
+ * (`key`).
+ */
 export const HOST_KEY_ERRORS = {
   noSharedType: (label: string, knownHostsPath: string, types: readonly string[], removeCommand: string) =>
     `${label} offers none of the host key types that ${knownHostsPath} has for it (${types.join(', ')}). ` +

@@ -11,7 +11,7 @@ import { inPhase, type PlannerContext, type ReachedMember } from './planner-cont
 
 /**
  * Returns `cluster.healing_threshold` in seconds, or null if healing is off. The live database takes precedence over
- * dumps.
+ * on-disk database dumps.
  */
 export function findHealingThreshold(context: PlannerContext): number | null {
   const live = context.reached.filter(({ facts }) => facts.nodes?.source === 'live' && facts.settings !== null);

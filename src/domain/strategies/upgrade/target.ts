@@ -47,8 +47,8 @@ export function needsHold(context: PlannerContext): boolean {
 }
 
 /**
- * Lists the members that need a hold on the LXD snap itself. A hold on all snaps does not count, because it belongs to
- * the host, and a new host has one for only two hours.
+ * Lists the members that need a refresh hold on the LXD snap itself. A system-wide hold on all snaps does not count: it
+ * can be lifted for reasons unrelated to LXD, and the one that snapd sets on a new host expires after two hours.
  */
 export function listMembersToHold(context: PlannerContext): readonly ReachedMember[] {
   const lacking = context.reached.filter(({ facts: { snap } }) => snap?.held === false || snap?.isHeldWithAll === true);
