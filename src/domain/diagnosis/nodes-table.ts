@@ -1,6 +1,5 @@
 /**
- * Chooses which copy of the `nodes` table to trust. A live read goes through the leader and proves quorum. A on-disk
- * database dump on disk dates from the last shutdown of the voter that holds it, so it is used only if no live read
+ * Chooses which copy of the `nodes` table to trust. A live read goes through the leader and proves quorum. A database dump on disk dates from the last shutdown of the voter that holds it, so it is used only if no live read
  * succeeded, and it carries its timestamp.
  */
 import type { MemberName } from '../common/ids.ts';
