@@ -36,7 +36,7 @@ export function formatCheckReason(reason: VersionCheckReason): string {
     case 'no-record':
       return 'The versions recorded in the cluster database could not be read, so the target cannot be compared with them.';
     case 'upgrade':
-      return `This is an upgrade from ${reason.recorded} to ${reason.extensions} API extensions. Refresh all members in parallel: each upgraded member waits for the rest, and the cluster is back online when the last one finishes.`;
+      return `This is an upgrade from ${reason.recorded} to ${reason.extensions} API extensions. Start the refresh on every member without waiting for it to finish: each upgraded member waits for the rest, and the cluster is back online when the last one finishes.`;
     case 'others-follow':
       return `Within ${SELF_REFRESH_S} s after the first member is upgraded, the others refresh themselves to the latest revision in ${formatChannels(reason.channels)}, even if snap refreshes are held. If that is a different release, the cluster ends up with version skew.`;
     case 'same-count':

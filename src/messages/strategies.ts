@@ -44,3 +44,18 @@ export const STRATEGY_MESSAGES: Readonly<Record<Strategy, StrategyText>> = {
 export function formatStrategySummary(strategy: Strategy): string {
   return isStrategy(strategy) ? STRATEGY_MESSAGES[strategy].summary : 'a strategy from a newer Lockstep version';
 }
+
+/** Short descriptions for the strategies whose names do not explain themselves. */
+const STRATEGY_LABELS: Readonly<Partial<Record<string, string>>> = {
+  'sql-live': 'live database update',
+  'patch-in-place': 'database patch',
+  'stop-patch-start': 'database patch with LXD restart',
+  'align-revision': 'refresh to one version',
+  'unblock-dead-row': 'database patch for a dead member',
+};
+
+/** Names a strategy where there is no room for its summary, as in `database patch (patch-in-place)`. */
+export function formatStrategyName(strategy: string): string {
+  const label = isStrategy(strategy) ? STRATEGY_LABELS[strategy] : undefined;
+  return label === undefined ? strategy : `${label} (${strategy})`;
+}

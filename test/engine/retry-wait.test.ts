@@ -29,7 +29,7 @@ test('waits six times for a member that keeps reporting an outdated version, the
   fixture.world.injectFault('await-ready', 'm2', ...Array(9).fill(BEHIND));
   const run = await fixture.runner.start(RUN);
   expect(run.state).toBe('paused');
-  expect(formatExplanation(run)).toContain('still expects a newer version (reason=still-behind)');
+  expect(formatExplanation(run)).toContain('still expects a newer version (script output: reason=still-behind)');
   expect(timesSent(fixture, 'await-ready@m2')).toBe(6);
 });
 

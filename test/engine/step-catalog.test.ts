@@ -96,7 +96,7 @@ describe('the failure reason of a step', () => {
       note: { code: 'answer', status: 'failed', values: { reason: 'notes' } },
     });
     expect(formatStepNote(note)).toBe(
-      "the records of this run could not be written; the member's disk may be full or read-only (reason=notes)",
+      "the records of this run could not be written; the member's disk may be full or read-only (script output: reason=notes)",
     );
   });
 });

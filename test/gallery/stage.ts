@@ -74,6 +74,21 @@ export interface Stage {
   newestRun(): Promise<Run>;
 }
 
+/** Replaces the made-up API extension names of the 5.21 test builds with the real ones, which users would see. */
+function withRealExtensionNames<T>(value: T): T {
+  const names = releaseTable.extensionNames('5.21.5') ?? [];
+  const real = (key: string, item: unknown) =>
+    key === 'names' && Array.isArray(item) && String(item.at(-1)).startsWith('5.21_')
+      ? names.slice(0, item.length)
+      : item;
+  return JSON.parse(JSON.stringify(value, real));
+}
+
+const GALLERY_RELEASES = {
+  ...RELEASES,
+  extensionNames: (version: string) => (version.startsWith('5.21.') ? releaseTable : RELEASES).extensionNames(version),
+};
+
 export function createStage(options: StageOptions): Stage {
   const time = createFakeTime();
   const fake = createFakeCluster(time.clock, 'crash-looping');
@@ -81,10 +96,10 @@ export function createStage(options: StageOptions): Stage {
   const chat = createRecordingChat(options.platform);
   const cluster = buildCluster(options);
   const state: { observation: ClusterObservation | null } = { observation: options.observation ?? null };
-  const releases = options.realReleases === true ? releaseTable : RELEASES;
+  const releases = options.realReleases === true ? releaseTable : GALLERY_RELEASES;
   const prober: AppDeps['prober'] = {
     async probe({ name }, { onMember } = {}) {
-      const snapshot = { ...(state.observation ?? fake.observe()), cluster: name };
+      const snapshot = withRealExtensionNames({ ...(state.observation ?? fake.observe()), cluster: name });
       time.advance(640);
       for (const member of snapshot.members) onMember?.(member);
       return snapshot;

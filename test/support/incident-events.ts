@@ -37,7 +37,11 @@ export function buildIncidentEvents(): readonly SampleEvent[] {
       members: MEMBERS.slice(1, 2),
       text: 'm2 was downgraded to 387 API extensions, but the cluster database still records 402.',
     },
-    { min: 5, kind: 'incident-opened', text: `Opened ${INCIDENT} (major): Version skew on prod after a downgrade` },
+    {
+      min: 5,
+      kind: 'incident-opened',
+      text: `Opened incident ${INCIDENT} (severity major): Version skew on prod after a downgrade`,
+    },
     ...stateEvents(11, 1, [null, null, 'crash-looping', 'waiting', null]),
     ...downgradeEvents(11, [2, 3]),
     {

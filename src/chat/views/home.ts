@@ -5,6 +5,7 @@
 import type { Incident } from '../../domain/incident/incident.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { MemberState } from '../../domain/timeline/timeline.ts';
+import { formatStrategyName } from '../../messages/strategies.ts';
 import { divider, heading, message, mono, note, strong, text, time } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { formatDuration } from '../../messages/time.ts';
@@ -69,8 +70,8 @@ function runBlocks(run: Run, now: number): readonly Block[] {
     text(
       HOME_PAGE.runLabel(),
       mono(run.id),
-      HOME_PAGE.runStrategy(run.cluster),
-      strong(run.strategy),
+      HOME_PAGE.runCluster(run.cluster),
+      strong(formatStrategyName(run.strategy)),
       `, ${formatRunState(run)}${left}`,
     ),
   ];

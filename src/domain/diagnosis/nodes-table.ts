@@ -1,6 +1,7 @@
 /**
- * Chooses which copy of the `nodes` table to trust. A live read goes through the leader and proves quorum. A database dump on disk dates from the last shutdown of the voter that holds it, so it is used only if no live read
- * succeeded, and it carries its timestamp.
+ * Chooses which copy of the `nodes` table to trust. A live read goes through the leader and proves quorum. A database
+ * dump on disk dates from the last shutdown of the voter that holds it, so it is used only if no live read succeeded,
+ * and it carries its timestamp.
  */
 import type { MemberName } from '../common/ids.ts';
 import type { ClusterObservation, NodeRow, NodesTable } from '../observation/observation.ts';

@@ -2,6 +2,7 @@
 import type { RunId } from '../../domain/common/ids.ts';
 import type { Run, RunState } from '../../domain/run/run.ts';
 import { formatStageTitle } from '../plans/stages.ts';
+import { formatStrategyName } from '../strategies.ts';
 import { didYouMean } from './parse-errors.ts';
 
 type RunRef = Pick<Run, 'id' | 'cluster' | 'state'>;
@@ -54,7 +55,7 @@ export function formatNoMatchingRun(matching: readonly RunState[], newest: RunRe
 export function formatPlanIdentification(run: Run): readonly string[] {
   const { id, state, strategy, cluster, requesterDescribedAs, plan } = run;
   return [
-    `Run ${id} (${formatState(state)}): strategy ${strategy} on ${cluster}, requested by ${requesterDescribedAs}.`,
+    `Run ${id} (${formatState(state)}): ${formatStrategyName(strategy)} on ${cluster}, requested by ${requesterDescribedAs}.`,
     `Steps of run ${id}: ${plan.stages.map((stage) => formatStageTitle(plan, stage)).join('; ')}.`,
   ];
 }

@@ -1,6 +1,7 @@
 /** Text of the approval card and its Details view. */
 import type { PatchParams } from '../../domain/enums/step-kinds.ts';
 import { requiresBreakGlass, type Plan } from '../../domain/plan/plan.ts';
+import { formatStrategyName } from '../strategies.ts';
 import { shortVersion } from './values.ts';
 
 /**
@@ -47,7 +48,7 @@ export const PLAN_CARD = {
   detailsTitle: (run: string) => `Run ${run}: plan details`,
   strategy: (description: string, isRecommended: boolean) => `: ${description}.${isRecommended ? ' Recommended.' : ''}`,
   strategyLabel: () => 'Strategy ',
-  footnote: (run: string, strategy: string) => `Run ${run} · strategy ${strategy}`,
+  footnote: (run: string, strategy: string) => `Run ${run} · ${formatStrategyName(strategy)}`,
   fullScripts: () => 'Long scripts are not shown in full here. To read them, run ',
   starts: () => 'Starts',
   downtime: () => 'Downtime',

@@ -8,6 +8,7 @@ import { isEnded, type Run, type StepRecord, type StepState } from '../../domain
 import { getCurrentStageIndex, STEP_STATES_WORST_FIRST, getWorstStepState } from '../../domain/run/steps.ts';
 import { lowercaseFirst, listAll } from '../grammar.ts';
 import { formatStageTitle } from '../plans/stages.ts';
+import { formatStrategyName } from '../strategies.ts';
 import { formatScheduledTime, formatDuration } from '../time.ts';
 import { formatApprovalHeadline } from './plan.ts';
 import { runNoun, formatDowntime, shortVersion } from './values.ts';
@@ -176,7 +177,7 @@ export const RUN_CARD = {
   originalRun: () => 'Original run: ',
   took: (duration: string) => `Took ${duration}.`,
   footnote: (run: string, strategy: string, requester: string) =>
-    `Run ${run} · strategy ${strategy} · requested by ${requester}`,
+    `Run ${run} · ${formatStrategyName(strategy)} · requested by ${requester}`,
   title: (run: string, cluster: string, state: string, took: string | null = null) =>
     `Run ${run} on ${cluster}: ${state}${took === null ? '' : ` after ${took}`}`,
   output: (step: string, member: string) => `Last output lines of step ${step} on ${member}`,

@@ -23,6 +23,7 @@ import { buildHealingCommand } from '../manual-fixes.ts';
 import { clockTime, shortTime } from '../cards/values.ts';
 import { formatPlanChange, formatPlanMismatch } from '../plan-changes.ts';
 import { listTruncated, plural } from '../grammar.ts';
+import { formatStrategyName } from '../strategies.ts';
 import { formatUnknownCode } from '../unknown-code.ts';
 import { formatDuration, formatScheduledTime } from '../time.ts';
 import { formatAutoStarted, formatVerificationFailure } from './verification.ts';
@@ -215,14 +216,14 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
   expired: ({ run }) => `Run ${run} expired without approval. Nothing was changed.`,
   'plan-refused': ({ reasons, strategy }) =>
     `${strategy === 'upgrade' ? 'An upgrade' : 'A recovery'} request was refused: ${reasons.join(', ')}.`,
-  drafted: ({ run, strategy, digest }) => `Planned run ${run} with strategy ${strategy}, plan digest ${digest}.`,
+  drafted: ({ run, strategy, digest }) => `Planned run ${run}: ${formatStrategyName(strategy)}, plan digest ${digest}.`,
   'approval-asked': ({ run, needs, why }) =>
     `Requested ${formatRequiredApprovals(needs)} for run ${run}${formatReasonSuffix(why)}.`,
   'still-waits': ({ run, leftMs }) => `Run ${run} still needs approval and expires in ${formatDuration(leftMs)}.`,
   'lockstep-started': ({ version, run }) =>
     `Lockstep ${version} started${run === null ? '' : `; run ${run.id} is ${run.state}`}.`,
   starts: ({ run, strategy, stages }) =>
-    `Run ${run} started: strategy ${strategy}, ${plural(stages, 'step')}. The cluster still matches the approved plan.`,
+    `Run ${run} started: ${formatStrategyName(strategy)}, ${plural(stages, 'step')}. The cluster still matches the approved plan.`,
   'taken-up': ({ run, open }) =>
     `Run ${run} was in progress when Lockstep stopped. Checking ${plural(open, 'step')} with an unknown result first.`,
   resumed: ({ run, by, verdict, steps }) => {

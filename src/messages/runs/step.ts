@@ -76,12 +76,12 @@ function formatResult(note: StepNote, formatAnswer: (answer: ScriptAnswer) => st
   }
 }
 
-/** Explains a script's result and appends its raw values for debugging, as in `LXD is not ready (reason=not-ready)`. */
+/** Explains a script's result and appends its raw values for debugging. */
 function formatAnswerInFull({ status, values }: ScriptAnswer): string {
   const details = Object.entries(values).map(([name, value]) => `${name}=${value}`);
   const explanation = explainStepReason(values['reason'] ?? '') ?? STATUS_MESSAGES.get(status);
   if (explanation === undefined || explanation === status) return [status, ...details].join(' ');
-  return details.length === 0 ? explanation : `${explanation} (${details.join(' ')})`;
+  return details.length === 0 ? explanation : `${explanation} (script output: ${details.join(' ')})`;
 }
 
 function summarizeAnswer({ status, values }: ScriptAnswer): string {

@@ -87,8 +87,8 @@ export interface NormalizedMessage {
 export function normalizeMessages({ messages }: PlatformDriver): readonly NormalizedMessage[] {
   const ids = new Set(
     messages.flatMap((each) => [
-      // The incident card ends with the incident ID.
-      ...(/"text":"[^"]* · (i[0-9a-z]{6})"/.exec(JSON.stringify(getLatestRevision(each).message.blocks))?.slice(1) ??
+      // The footer of the incident card starts with the incident ID.
+      ...(/"text":"Incident (i[0-9a-z]{6}) · /.exec(JSON.stringify(getLatestRevision(each).message.blocks))?.slice(1) ??
         []),
       ...listRecordedData(each).flatMap((data) => (data.kind === 'plan' && data.run !== null ? [data.run] : [])),
     ]),
