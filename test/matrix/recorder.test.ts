@@ -34,3 +34,15 @@ test("does not accept a check on another member, and does not count another memb
   const lines = recorded([FIRST!.member, STEP], [SECOND!.member, CHECK], [SECOND!.member, STEP], [FIRST!.member, STEP]);
   expect(findBlindRepeats(RUN, lines)).toHaveLength(1);
 });
+
+test('allows a script as often as the plan contains it, and no more', () => {
+  const again = { ...FIRST!, id: '9-again' };
+  const run = {
+    ...RUN,
+    plan: { ...RUN.plan, stages: [...RUN.plan.stages, { steps: [again] }] },
+    compiled: [...RUN.compiled, { ...RUN.compiled[0]!, id: again.id }],
+  };
+  const sent = [FIRST!.member, STEP] as const;
+  expect(findBlindRepeats(run, recorded(sent, sent))).toEqual([]);
+  expect(findBlindRepeats(run, recorded(sent, sent, sent))).toHaveLength(1);
+});

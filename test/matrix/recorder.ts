@@ -13,7 +13,12 @@ const PROBE = 'lockstep-probe 1';
 
 /** Describes each repeated step that had no check, probe or operator decision before it. */
 export function findBlindRepeats(run: Run, recorded: readonly RecordedScript[]): readonly string[] {
-  return listPlannedSteps(run).flatMap((step) => findStepRepeats(step, recorded));
+  const steps = listPlannedSteps(run);
+  return steps.flatMap((step) => {
+    // A plan can send the same script to a member in several stages, and the recording cannot tell those steps apart.
+    const same = steps.filter(({ member, text }) => member === step.member && text === step.text);
+    return same[0] === step ? findStepRepeats(step, same.length, recorded) : [];
+  });
 }
 
 /** Lists every executed step as `step@member`, in order. */
@@ -54,16 +59,19 @@ export function toStdinText(text: string): string {
 
 function findStepRepeats(
   { name, member, text, look }: PlannedStep,
+  plannedCount: number,
   recorded: readonly RecordedScript[],
 ): readonly string[] {
   const repeats: string[] = [];
   let executedAt: number | null = null;
+  let count = 0;
   for (const entry of recorded) {
     if (entry.text === OPERATOR_DECISION) executedAt = null;
     if (entry.member !== member) continue;
     if (entry.text === look || entry.text.includes(PROBE)) executedAt = null;
     if (!isStep(entry.text, text)) continue;
-    if (executedAt !== null)
+    count += 1;
+    if (executedAt !== null && count > plannedCount)
       repeats.push(`${name} ran again ${String(entry.at - executedAt)} ms later, without a check in between`);
     executedAt = entry.at;
   }
