@@ -17,7 +17,7 @@ import { checkApprovals } from './app/run/approvers.ts';
 import { createCardRenderer } from './app/run/render-card.ts';
 import { recordRestart } from './app/run/record-restart.ts';
 import { createRunNotifier } from './app/run/run-notifier.ts';
-import { cleanUpStagedFiles } from './app/staging/cleanup.ts';
+import { cleanUpStagedFiles } from './app/staged-snaps/cleanup.ts';
 import { toStepSample } from './app/status/metric-samples.ts';
 import type { ClusterName, RunId } from './domain/common/ids.ts';
 import type { Problem } from './domain/common/problem.ts';

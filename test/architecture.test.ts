@@ -88,7 +88,7 @@ const APP_MODULES = [
   'parser',
   'status',
   'incident',
-  'staging',
+  'staged-snaps',
   'run',
   'upgrade',
   'timeline',

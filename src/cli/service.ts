@@ -13,7 +13,7 @@ import { createTimers } from '../adapters/system/timers.ts';
 import { createChatApi } from '../app/inbound/create-chat-api.ts';
 import type { DoctorCheck } from '../app/context/deps.ts';
 import type { ChatAdapter, ChatStartResult, ChatApi } from '../app/inbound/chat-api.ts';
-import { cleanUpStagedFiles } from '../app/staging/cleanup.ts';
+import { cleanUpStagedFiles } from '../app/staged-snaps/cleanup.ts';
 import { processPendingApprovals } from '../app/run/pending-approvals.ts';
 import { startWatch } from '../app/watch/start-watch.ts';
 import { disconnectedMessage } from '../chat/views/disconnected.ts';

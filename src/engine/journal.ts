@@ -61,8 +61,8 @@ export interface Journal {
   read(): Promise<Run>;
   transition(change: RunTransition): Promise<TransitionResult>;
   /**
-   * Moves the run to `running`. Only the admission check may call this. A transition from `running` counts as a resume
-   * after a crash.
+   * Moves the run to `running`. Only the pre-start admission check may call this. A transition from `running` counts as
+   * a resume after a crash.
    */
   enterRunning(change: {
     readonly from: RunState;

@@ -17,7 +17,10 @@ export interface RunContext {
 }
 
 interface Lease {
-  /** Expiry time of the granted lease, in ms. It is 0 before admission and after the lease is released or lost. */
+  /**
+   * Expiry time of the granted lease, in ms. It is 0 before the pre-start admission check and after the lease is
+   * released or lost.
+   */
   until: number;
   /**
    * The lease's expiry time like `until`, but kept after release, because the run's final database commit is retried

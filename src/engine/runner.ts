@@ -204,7 +204,7 @@ export function createRunner(deps: RunnerDeps): Runner {
       return reviewed.filter(({ state }) => state === 'stale');
     },
     release(id) {
-      // Wait for any worker of this run first: a resume may still be in its admission check.
+      // Wait for any worker of this run first: a resume may still be in its pre-start admission check.
       const busy = active.get(id);
       const release = (): Promise<Run> => ensureWorker(id, () => releaseOne(id));
       return busy === undefined ? release() : busy.then(release, release);

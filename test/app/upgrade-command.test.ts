@@ -3,7 +3,7 @@
  * removing the staged files.
  */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { retainStagedFiles, cleanUpStagedFiles, whileStaging } from '../../src/app/staging/cleanup.ts';
+import { retainStagedFiles, cleanUpStagedFiles, whileStaging } from '../../src/app/staged-snaps/cleanup.ts';
 import type { RunId } from '../../src/domain/common/ids.ts';
 import type { UpdateCheckResult, ChannelHead, StagingStatus } from '../../src/domain/observation/snap-updates.ts';
 import { BUILDS } from '../support/builds.ts';

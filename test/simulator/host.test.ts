@@ -223,7 +223,7 @@ describe('lifecycle', () => {
   });
 
   test('refuses to start a second simulator in the same directory', async () => {
-    await expect(runSimulator({ scenario: 'healthy', dir })).rejects.toThrow('one runs in');
+    await expect(runSimulator({ scenario: 'healthy', dir })).rejects.toThrow('already running in');
   });
 
   test('exits when idle', async () => {

@@ -114,8 +114,9 @@ function matchByType({ kind }: ParamType, token: string, clusters: readonly stri
 }
 
 /**
- * Whether to skip an optional argument. It never takes a token that a later required argument needs (`resume retry`).
- * Before free text it takes only an unambiguous name or ID. Elsewhere it also takes an ID prefix without a digit.
+ * Whether to skip an optional argument. The argument never consumes a token that a later required argument needs
+ * (`resume retry`). If free text follows, it consumes only an unambiguous name or ID. Otherwise it also accepts an
+ * abbreviated ID that consists only of letters, and so could be an ordinary word.
  */
 function shouldSkipArgument(
   param: Param,

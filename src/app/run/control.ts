@@ -31,7 +31,7 @@ import { buildClusterRefusal, findRoleRefusal } from '../context/role-checks.ts'
 import { buildUserEntry } from '../context/user-entry.ts';
 import { announceLatestEntry } from '../routing/announce.ts';
 import { ensureConsoleCard } from '../routing/card-link.ts';
-import { cleanUpStagedFiles } from '../staging/cleanup.ts';
+import { cleanUpStagedFiles } from '../staged-snaps/cleanup.ts';
 import { recordRefusal } from './refuse-decision.ts';
 import { resumeRun } from './resume.ts';
 

@@ -18,7 +18,7 @@ import { findCluster } from '../context/cluster-lookup.ts';
 import { type CommandContext, waitForRun } from '../context/command-context.ts';
 import { buildUserEntry } from '../context/user-entry.ts';
 import { announceLatestEntry } from '../routing/announce.ts';
-import { cleanUpStagedFiles } from '../staging/cleanup.ts';
+import { cleanUpStagedFiles } from '../staged-snaps/cleanup.ts';
 import { loadApprovalValidity, buildApproverMeta, getApproverIdentity } from './approvers.ts';
 import { type ApprovalOptions, findApprovalBlockers, findRejectionBlocker } from './decision-checks.ts';
 import { reapprove } from './reapprove.ts';

@@ -38,7 +38,7 @@ import { buildUserEntry } from '../context/user-entry.ts';
 import { compilePlan, submitForApproval, activeRunRefusal } from '../run/draft.ts';
 import { resolveStartTime } from '../run/start-time.ts';
 import { expireOverdueRuns } from '../run/visible-runs.ts';
-import { saveStagingCard, retainStagedFiles, cleanUpStagedFiles, whileStaging } from '../staging/cleanup.ts';
+import { saveStagingCard, retainStagedFiles, cleanUpStagedFiles, whileStaging } from '../staged-snaps/cleanup.ts';
 import { inspectCluster, type ClusterInspection } from '../status/inspect-cluster.ts';
 import { planningPolicy, probeCluster } from '../status/probe-cluster.ts';
 import { buildCommandActions } from '../button-tokens/command-button.ts';

@@ -92,7 +92,7 @@ function evidenceBlocks(cluster: string, evidence: readonly Evidence[], limit: n
 }
 
 function evidenceLine(evidence: Evidence): string {
-  const at = evidence.at === null ? '' : ` ${shortTime(evidence.at)}`;
+  const at = evidence.at === null ? '' : `${evidence.source === 'log' ? '' : ' as of'} ${shortTime(evidence.at)}`;
   return `${evidence.member} [${evidence.source}${at}] ${formatEvidence(evidence)}`;
 }
 

@@ -138,7 +138,7 @@ export interface UpdateFindingParams {
     readonly counted: {
       readonly extensions: number;
       readonly hasFix: boolean | null;
-      /** The release from which `extensions` and `hasFix` were taken, if no member has the binary to measure. */
+      /** The release from which `extensions` and `hasFix` were taken, if no member has the binary to read them from. */
       readonly assumedOf: string | null;
     } | null;
     readonly direction: UpdateDirection;

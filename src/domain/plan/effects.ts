@@ -47,7 +47,7 @@ export interface MemberAutostart {
   readonly cut: boolean;
 }
 
-/** The target of an upgrade, as measured from the staged snap files. */
+/** The target of an upgrade, as read from the staged snap files. */
 export interface UpgradeFacts {
   /** The distinct LXD versions that the members have before the upgrade. */
   readonly from: readonly string[];

@@ -6,7 +6,7 @@
  * - A run that is recovered after a crash goes from `running` to `running`.
  * - `accepted` is the final state of a run with a manual override. Only results that Lockstep observed count as
  * success, so `paused` never leads directly to `succeeded`.
- * - A run that has changed nothing and is denied admission ends as `stale`.
+ * - A run that has changed nothing and fails the pre-start admission check ends as `stale`.
  * - A refused resume goes from `paused` to `paused` and records the reason.
  * - `rolled-back` is set when another run finishes undoing this one.
  */

@@ -38,13 +38,13 @@ import { saveRunStart } from './start-record.ts';
 export type Admission =
   | { readonly kind: 'admitted'; readonly run: Run }
   | AdmissionDenial
-  /** The process is shutting down, or the run's state changed during the admission check. */
+  /** The process is shutting down, or the run's state changed during the pre-start admission check. */
   | { readonly kind: 'interrupted'; readonly run: Run };
 
 export interface AdmissionRequest {
   /** Builds the timeline entry for the commit that moves the run to `running`. */
   readonly entry: () => NewTimelineEntry;
-  /** Called after the admission check has passed and before the run moves to `running`. */
+  /** Called after the pre-start admission check has passed and before the run moves to `running`. */
   readonly onPassed?: () => Promise<void>;
 }
 

@@ -1,4 +1,7 @@
-/** Starts an approved run for the first time. If admission is denied, the run ends as `stale` with the reason. */
+/**
+ * Starts an approved run for the first time. If the pre-start admission check fails, the run ends as `stale` with the
+ * reason.
+ */
 import type { Run } from '../../domain/run/run.ts';
 import { admit } from './admit.ts';
 import type { RunContext } from '../run-context.ts';

@@ -1,6 +1,6 @@
 /**
- * The part of the admission check that contacts no member: approvals, the maintenance window, and the plan's integrity
- * and age.
+ * The part of the pre-start admission check that contacts no member: approvals, the maintenance window, and the plan's
+ * integrity and age.
  */
 import { computePlanDigest } from '../../domain/plan/digest.ts';
 import { checkChangeWindow } from '../../domain/policy/policy.ts';

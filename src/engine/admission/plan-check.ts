@@ -1,6 +1,6 @@
 /**
- * The part of the admission check that probes the cluster to confirm that the plan, or its remaining steps, are still
- * valid.
+ * The part of the pre-start admission check that probes the cluster to confirm that the plan, or its remaining steps,
+ * are still valid.
  */
 import { canonicalJson } from '../../domain/common/canonical-json.ts';
 import type { MemberName } from '../../domain/common/ids.ts';

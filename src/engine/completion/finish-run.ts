@@ -83,8 +83,8 @@ export function explainDenial({ remedy, why }: AdmissionDenial): readonly RunEve
 }
 
 /**
- * Returns what the operator should do after admission was denied. `retry` is the resume request to execute once the run
- * is approved.
+ * Returns what the operator should do after the pre-start admission check failed. `retry` is the resume request to
+ * execute once the run is approved.
  */
 export function getNextStepAfterDenial(
   run: Run,
@@ -96,7 +96,7 @@ export function getNextStepAfterDenial(
   return { code: 'approve-again', run: run.id, isLeaseLost: remedy === 'new-approval', retry };
 }
 
-/** Ends a run that has changed nothing and was denied admission. */
+/** Ends a run that has changed nothing and failed the pre-start admission check. */
 export async function endAsStale(context: RunContext, run: Run, why: readonly RunEvent[]): Promise<Run> {
   const { journal } = context;
   const hasStarted = run.startedAt !== null;

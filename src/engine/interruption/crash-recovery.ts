@@ -1,7 +1,7 @@
 /**
- * Recovers runs that a previous process left unfinished. A run continues automatically only if it passes admission, the
- * maintenance window is open, the Lockstep version is the same, and it has been resumed fewer than three times.
- * Otherwise it pauses for an operator and reports which stages are done.
+ * Recovers runs that a previous process left unfinished. A run continues automatically only if it passes the pre-start
+ * admission check, the maintenance window is open, the Lockstep version is the same, and it has been resumed fewer than
+ * three times. Otherwise it pauses for an operator and reports which stages are done.
  */
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { hasSentChange } from '../../domain/run/admission.ts';
@@ -39,7 +39,7 @@ export async function recoverRunningRun(
   }
   const blocker = await findAutoResumeBlocker(context, run);
   if (blocker !== null) return pauseRun(context, [blocker, summarizeProgress(run)]);
-  // Aborting sends none of the remaining steps, so it needs no admission.
+  // Aborting sends none of the remaining steps, so it needs no pre-start admission check.
   if (run.abortRequestedBy !== null) return executeRun(context);
   const open = run.steps.filter(({ state }) => state === 'started' || state === 'unknown').length;
   const admission = await admit(context, run, {

@@ -1,7 +1,7 @@
 /**
  * A run's lease consists of a lock file on every member, which keeps other Lockstep installations out. Only the
- * admission check acquires and grants a lease. A run in progress can extend its lease but never reacquire it, so after
- * a loss no step is sent without another admission.
+ * pre-start admission check acquires and grants a lease. A run in progress can extend its lease but never reacquire it,
+ * so after a loss no step is sent without another admission.
  *
  * The lease is released before the run's outcome is recorded, so a crash in between only repeats the completion. A
  * paused run keeps its lease until it expires.
@@ -21,7 +21,7 @@ const ATTEMPTS = 3;
 const MARGIN_MS = 60_000;
 /** Lease duration needed for the verification and the steps that follow it. */
 export const VERIFY_LEASE_MS = 600_000;
-/** Lease duration needed for the admission check. */
+/** Lease duration needed for the pre-start admission check. */
 const ADMISSION_LEASE_MS = 300_000;
 
 /** Returns the lease duration that the stage needs, in ms. */
@@ -30,8 +30,8 @@ export function computeStageLeaseMs(context: RunContext, { steps }: PlanStage): 
 }
 
 /**
- * Whether the run holds its lease. False before admission, after release, and after expiry, which can happen while the
- * process is suspended.
+ * Whether the run holds its lease. False before the pre-start admission check, after release, and after expiry, which
+ * can happen while the process is suspended.
  */
 export function hasLease({ lease, deps }: RunContext): boolean {
   return lease.until > deps.clock.nowMs();
@@ -71,8 +71,8 @@ export async function revokeLease(store: Store, run: RunId): Promise<void> {
 }
 
 /**
- * Checks with the members that the lease from the last admission is intact, and renews the locks if so. Never creates a
- * lock.
+ * Checks with the members that the lease from the last pre-start admission check is intact, and renews the locks if so.
+ * Never creates a lock.
  */
 export async function confirmLease(
   context: RunContext,

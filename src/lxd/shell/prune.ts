@@ -8,7 +8,7 @@ import { EXTERNAL_BACKUP_DIR } from './backup-folder.ts';
 import { buildMemberScript } from './build.ts';
 
 export const PRUNE_BACKUPS_KIND = 'prune-backups';
-/** The maximum number of runs for one script, which keeps the script short. */
+/** The maximum number of old runs whose backups one script deletes. The limit keeps the script short. */
 export const MAX_PRUNED_RUNS = 50;
 const TIMEOUT_S = 60;
 

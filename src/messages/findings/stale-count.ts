@@ -24,7 +24,7 @@ export const STALE_COUNT_FINDING_MESSAGES: FindingMessages<
         `At startup, each member finds ${inflect(rows, 'a row', 'rows')} with ${recordedCounts} API extensions in the nodes table, considers itself outdated, rolls back the update of its own row and exits. ` +
         `Every restart therefore fails the same way, and no member can correct the table for the others. ` +
         `No data is lost and running instances are not affected, but the LXD API is down until the recorded count is lowered to ${extensions}.`,
-      act: 'Lower the recorded API extension count with a guarded SQL update (requires approval)',
+      act: 'Lower the recorded API extension count with an SQL update (requires approval)',
     };
   },
 

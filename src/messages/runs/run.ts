@@ -218,7 +218,7 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
     `${strategy === 'upgrade' ? 'An upgrade' : 'A recovery'} request was refused: ${reasons.join(', ')}.`,
   drafted: ({ run, strategy, digest }) => `Planned run ${run}: ${formatStrategyName(strategy)}, plan digest ${digest}.`,
   'approval-asked': ({ run, needs, why }) =>
-    `Requested ${formatRequiredApprovals(needs)} for run ${run}${formatReasonSuffix(why)}.`,
+    `Requested ${formatRequiredApprovals(needs)} for run ${run}${why === null ? '' : `. Reason${formatReasonSuffix(why)}`}.`,
   'still-waits': ({ run, leftMs }) => `Run ${run} still needs approval and expires in ${formatDuration(leftMs)}.`,
   'lockstep-started': ({ version, run }) =>
     `Lockstep ${version} started${run === null ? '' : `; run ${run.id} is ${run.state}`}.`,

@@ -136,12 +136,12 @@ function maskVariableText(text: string): string {
     .replace(/(console|slack|discord):(ADA|BEN|ada|ben)/g, (_, __, name: string) => name.toUpperCase())
     .replace(/lxd\.daemon\[\d+\]/g, 'lxd.daemon[PID]')
     .replace(/on-disk dump on m\d/g, 'on-disk dump on MEMBER')
-    .replace(/read via m\d/g, 'read via MEMBER')
-    .replace(/from disk on m\d/g, 'from disk on MEMBER')
+    .replace(/queried through m\d/g, 'queried through MEMBER')
+    .replace(/the copy on m\d/g, 'the copy on MEMBER')
     .replace(/: done [a-z]+=.*$/, ': done')
     .replace(/\b[0-9a-f]{12,64}\b/g, 'HASH')
     .replace(/\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?( ?UTC|Z)?/g, 'TIME')
-    .replace(/\b\d\d:\d\d(:\d\d\b|Z)/g, 'TIME')
+    .replace(/\b\d\d:\d\d(:\d\d\b|Z| UTC)/g, 'TIME')
     .replace(/\b\d+(\.\d+)? ?(ms|s|min|h)\b( \d+ ?(s|min)\b)?/g, 'SPAN');
 }
 

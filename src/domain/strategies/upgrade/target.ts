@@ -1,6 +1,6 @@
 /**
  * Resolves the upgrade target from the snap files that are staged on the members. There is one file per architecture,
- * measured on the member.
+ * read on the member.
  */
 import type { MemberName } from '../../common/ids.ts';
 import { buildVersionChange, type VersionChange } from '../shared/version-change.ts';
@@ -61,8 +61,8 @@ export function requireStaged({ member, facts }: ReachedMember): StagedSnapFacts
 }
 
 /**
- * Returns the staged build if it matches `to`. Its binary must have been measured, because the planner does not use
- * unknown values.
+ * Returns the staged build if it matches `to`. Its API extension count and schema version must have been read from its
+ * binary, because the planner does not use unknown values.
  */
 function findStagedBuild({ architecture, facts }: ReachedMember, to: string | null): readonly AvailableBuild[] {
   const staged = facts.staged ?? null;
