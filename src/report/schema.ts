@@ -136,7 +136,10 @@ const INCIDENT = strictObject({
   mitigated: nullable(MILESTONE),
   resolved: nullable(MILESTONE),
   reopens: withDescription(COUNT, 'Number of times the incident was reopened.'),
-  summary: withDescription(nullable(TEXT), 'Summary entered by the user who resolved the incident.'),
+  summary: withDescription(
+    nullable(TEXT),
+    'Resolution summary, from the user who resolved the incident or from monitoring.',
+  ),
   runs: list(RUN_ID),
 });
 

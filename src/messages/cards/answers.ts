@@ -27,7 +27,7 @@ export const ANSWER_CARD = {
     `${cluster}: the version change to ${to} ${VERDICT_MESSAGES[verdict]}`,
   targetExtensions: () => 'Target API extensions',
   targetSchema: () => 'Target database schema',
-  fixedIn: () => 'A downgrade crash-loops if its target is older than',
+  fixedIn: () => 'A downgrade to fewer API extensions crash-loops if its target is older than',
   order: () => 'Refresh order',
   disconnected: (platform: string) => `${platform} is disconnected, so it receives no cards or replies.`,
   reason: () => 'Reason: ',

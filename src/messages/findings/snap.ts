@@ -40,7 +40,7 @@ export const SNAP_FINDING_MESSAGES: FindingMessages<SnapFindingKind> = {
           cause:
             `A refresh normally takes minutes, so this one is hung. Possible causes are a stalled download, an unresponsive snap store or an unkillable process. ` +
             `Until it ends, snapd accepts no other change to LXD on ${names} and Lockstep makes no changes.`,
-          act: `On ${names}, find the stuck task: snap change ${says.change}. Abort it with sudo snap abort ${says.change}, or with sudo systemctl restart snapd if that does not work. Then run`,
+          act: `On ${names}, find the stuck task: snap change ${says.change}. Abort it with sudo snap abort ${says.change}. If it is still stuck, restart snapd with sudo systemctl restart snapd. Then run`,
         };
       case 'moving':
         return {

@@ -41,7 +41,8 @@ const STARTUP_ERRORS: Readonly<Record<string, StartupErrorText>> = {
     reason:
       'a required storage tool is missing or incompatible with the running kernel. ' +
       'The ZFS tools must match the version of the ZFS kernel module',
-    action: 'Compare `zfs version` with `uname -r`, and update or reboot the host so that the tools match the kernel',
+    action:
+      'Check `zfs version` and `uname -r`, and update or reboot the host so that the ZFS tools match the kernel module',
   },
   bind_failed: {
     reason:

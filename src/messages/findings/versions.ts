@@ -210,7 +210,7 @@ function formatVersionGroups(groups: readonly BuildGroup[]): string {
   const isLarge = groups.flatMap(({ members }) => members).length > MAX_NAMED_MEMBERS;
   const labels = groups.slice(0, MAX_GROUPS_SHOWN).map(({ members, build, running }) => {
     const names = isLarge && members.length > 2 ? `${members.length} members` : listTruncated(members);
-    const runningNote = running === null ? '' : `, still running a build with ${running}`;
+    const runningNote = running === null ? '' : `, still running a build with ${running} API extensions`;
     return `${names} ${inflect(members.length, 'has', 'have')} ${formatBuild(build)}${runningNote}`;
   });
   return groups.length > MAX_GROUPS_SHOWN ? `${labels.join(', ')} and others` : labels.join(', ');

@@ -103,10 +103,10 @@ export function formatReportRange({ entries, range }: ReportSubject): string {
   return `${count} from ${shortTime(range.from)} to ${shortTime(range.to)} (${formatDuration(range.to - range.from)}).`;
 }
 
-/** Returns the annotations of an entry, such as `began after 01:15:30Z` or `recorded 5 min later`. */
+/** Returns the annotations of an entry, such as `happened after 01:15:30Z` or `recorded 5 min later`. */
 export function listEntryAnnotations({ entry, lateMs, correctedBy }: OrderedEntry): readonly string[] {
   return [
-    ...(entry.since === undefined ? [] : [`began after ${formatEarlierTime(entry.since, entry.happenedAt)}`]),
+    ...(entry.since === undefined ? [] : [`happened after ${formatEarlierTime(entry.since, entry.happenedAt)}`]),
     ...(entry.includes === undefined ? [] : [`triggered by ${formatEntryNumbers(entry.includes)}`]),
     ...(lateMs === null ? [] : [`recorded ${formatDuration(lateMs)} later`]),
     ...(entry.corrects === undefined ? [] : [`corrects entry ${entry.corrects}`]),

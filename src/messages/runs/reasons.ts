@@ -11,7 +11,7 @@ const REASON_MESSAGES: Readonly<Record<string, string>> = {
   'became-ready': 'LXD became ready while it was being stopped, so it was left running',
   'change-failed':
     'the snap change failed and snapd restored the previous revision; run "snap tasks" with the change ID to see why',
-  'change-in-progress': 'another snap change of LXD is still in progress',
+  'change-in-progress': 'a snap change of LXD is still in progress',
   'channel-not-restored': 'a snap change of LXD is in progress, so the previous channel could not be restored',
   changed: 'the setting does not have the value that the plan expected',
   changing: 'the database files kept changing during the backup',
@@ -80,7 +80,7 @@ const REASON_MESSAGES: Readonly<Record<string, string>> = {
   'still-active': 'the LXD service is still active',
   'still-behind': 'LXD keeps restarting because the cluster database still expects a newer version',
   'still-ending': 'LXD has not exited yet',
-  'still-there': 'LXD did not apply the patch file in time',
+  'still-there': 'the patch file was still there, and LXD had not applied it',
   'stop-script': 'this LXD version cannot be stopped during a crash loop without harming instances',
   store: 'the snap store is not responding, and snapd needs it for every revision change',
   systemctl: 'systemd did not respond',

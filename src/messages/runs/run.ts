@@ -260,7 +260,7 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
     `${wasRunning ? 'The run was interrupted. ' : ''}${problem ?? 'Lockstep had an internal error; see its log for details.'}`,
   'approval-expired': () => 'The approval expired while Lockstep was not running.',
   'start-missed': ({ at }) =>
-    `Lockstep was not running at the scheduled start time, ${formatScheduledTime(at)}. Scheduled runs never start late.`,
+    `Lockstep was not running at the scheduled start time, ${formatScheduledTime(at)}. The run will not start late.`,
   'approvals-lapsed': formatValidApprovalCount,
   'outside-window': ({ cluster, window }) => formatAccessDenied({ of: 'window', cluster, window }),
   'often-stopped': ({ times }) =>

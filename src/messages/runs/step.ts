@@ -56,7 +56,7 @@ function formatResult(note: StepNote, formatAnswer: (answer: ScriptAnswer) => st
     case 'not-sent':
       return `${formatResult(note.why, formatAnswer)}; the step was not sent`;
     case 'look':
-      return note.found === 'done' ? 'the step took effect' : 'the step did not take effect';
+      return note.found === 'done' ? 'the step took effect' : 'the step did not complete';
     case 'look-exit':
       return `the check exited with code ${note.exit}`;
     case 'unseen':

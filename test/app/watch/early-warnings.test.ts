@@ -78,7 +78,7 @@ describe('members on different revisions', () => {
     expect(result.incidents).toEqual([]);
     expect(result.warnings).toHaveLength(1);
     expect(result.warnings[0]).toMatch(
-      /^prod \(early warning\): Version skew: .* m3 has 5\.0\.1 \(313 API extensions\), still running a build with 318\. /,
+      /^prod \(early warning\): Version skew: .* m3 has 5\.0\.1 \(313 API extensions\), still running a build with 318 API extensions\. /,
     );
     expect(result.warnings[0]).toContain('will differ once m3 restarts');
     // The warning suggests a manual refresh, because a recovery is refused while a daemon started before its binary was

@@ -80,7 +80,7 @@ describe('mixed-binaries', () => {
   test('lists a member that still runs its previous build separately', () => {
     const members = buildMembers({}, {}, { runs: '5.0.1' });
     expect(requireSingleFinding({ members, rows: { m3: 313 } }, 'mixed-binaries').title).toBe(
-      'Version skew: m3 has 5.0.2 (318 API extensions), still running a build with 313, m1 and m2 have 5.0.2 (318 API extensions)',
+      'Version skew: m3 has 5.0.2 (318 API extensions), still running a build with 313 API extensions, m1 and m2 have 5.0.2 (318 API extensions)',
     );
   });
 
