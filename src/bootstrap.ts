@@ -149,7 +149,7 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
     chats,
     tokenKey,
     codeVersion,
-    picture: createImageRenderer(),
+    imageRenderer: createImageRenderer(),
     localChecks: () => options.localChecks(store),
     docs: buildCommandDocs(COMMANDS),
     helpNotes: options.helpNotes,

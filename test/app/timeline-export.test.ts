@@ -13,7 +13,7 @@ let world: World;
 afterEach(() => world.close());
 
 async function setUp(renderer: ImageRenderer = createImageRenderer()): Promise<void> {
-  world = createWorld({ observation: downgradedAll(), clusters: [aCluster()], picture: renderer });
+  world = createWorld({ observation: downgradedAll(), clusters: [aCluster()], imageRenderer: renderer });
   await world.type('alice', 'status prod', 'incident open prod "no member answers"', 'incident note prod "=1+1 | <b>"');
 }
 

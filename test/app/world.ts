@@ -68,7 +68,7 @@ export interface WorldOptions {
   readonly store?: (store: SqliteStore) => Store;
   /** If set, the console prints text to this function instead of JSON lines. */
   readonly text?: (printed: string) => void;
-  readonly picture?: ImageRenderer;
+  readonly imageRenderer?: ImageRenderer;
   /** Fakes for querying the snap store and for staging snaps. Both are absent by default. */
   readonly staging?: Pick<AppDeps, 'offers' | 'stager'>;
 }
@@ -125,7 +125,7 @@ export function createWorld(options: WorldOptions): World {
     tokenKey: 'test key',
     codeVersion: '0.0.0',
     ...options.staging,
-    ...(options.picture === undefined ? {} : { picture: options.picture }),
+    ...(options.imageRenderer === undefined ? {} : { imageRenderer: options.imageRenderer }),
     localChecks: () => Promise.resolve(options.checks ?? []),
     docs: buildCommandDocs(COMMANDS),
     helpNotes: [],

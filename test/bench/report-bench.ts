@@ -21,8 +21,8 @@ export async function benchReport(): Promise<boolean> {
   const sample = sampleSubject(Math.ceil(ENTRIES / 20));
   const entries = sample.entries.map(({ entry }) => entry);
   const input = { ...sample, entries, states: [] };
-  const picture = createImageRenderer();
-  await picture.png(renderSvgReport(sampleSubject(), 'light'));
+  const imageRenderer = createImageRenderer();
+  await imageRenderer.png(renderSvgReport(sampleSubject(), 'light'));
   print(`${entries.length} entries, ${ROUNDS} rounds after one warm-up round; at most ${LIMIT_MS} ms each`);
   let met = true;
   for (const format of REPORT_FORMATS) {
@@ -30,7 +30,7 @@ export async function benchReport(): Promise<boolean> {
     let size = 0;
     for (let round = 0; round <= ROUNDS; round += 1) {
       const began = performance.now();
-      size = await render(createReportSubject(input), format, picture);
+      size = await render(createReportSubject(input), format, imageRenderer);
       if (round > 0) ms.push(performance.now() - began);
     }
     const fits = median(ms) <= LIMIT_MS;
@@ -46,7 +46,7 @@ const STALL_LIMIT_MS = 200;
 
 /** Measures the longest event loop stall during a timeline request. */
 async function benchStalls(): Promise<boolean> {
-  const world = createWorld({ observation: downgradedAll(), picture: createImageRenderer() });
+  const world = createWorld({ observation: downgradedAll(), imageRenderer: createImageRenderer() });
   try {
     for (let done = 0; done < LARGE_ENTRY_COUNT; done += BATCH) {
       const entries = Array.from({ length: BATCH }, (_, at) =>
@@ -93,10 +93,10 @@ async function measureLongestStall(work: () => Promise<unknown>): Promise<number
 async function render(
   subject: ReportSubject,
   format: ReportFormat,
-  picture: ReturnType<typeof createImageRenderer>,
+  imageRenderer: ReturnType<typeof createImageRenderer>,
 ): Promise<number> {
   if (format !== 'png') return Buffer.byteLength(renderReport(subject, format));
-  const drawn = await picture.png(renderSvgReport(subject, 'light', 'bare'));
+  const drawn = await imageRenderer.png(renderSvgReport(subject, 'light', 'bare'));
   if (!drawn.ok) throw new Error(drawn.error);
   return drawn.value.byteLength;
 }

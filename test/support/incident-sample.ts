@@ -57,9 +57,9 @@ interface SampleFiles {
 
 /** Renders the charts and the HTML page of the sample incident, as `timeline --format` would. */
 export async function renderSample(subject: ReportSubject = sampleSubject()): Promise<SampleFiles> {
-  const picture = createImageRenderer();
+  const imageRenderer = createImageRenderer();
   const png = async (theme: 'light' | 'dark'): Promise<Uint8Array> => {
-    const result = await picture.png(renderSvgReport(subject, theme, 'bare'));
+    const result = await imageRenderer.png(renderSvgReport(subject, theme, 'bare'));
     if (!result.ok) throw new Error(result.error);
     return result.value;
   };

@@ -115,7 +115,7 @@ export interface AppDeps {
   /** Absent if metrics are disabled. */
   readonly metrics?: Metrics;
   /** Absent if no image renderer is available. */
-  readonly picture?: ImageRenderer;
+  readonly imageRenderer?: ImageRenderer;
   /** Runs the `doctor` checks that need no cluster member: configuration, data directory, disk space and database. */
   localChecks(): Promise<readonly DoctorCheck[]>;
   readonly docs: readonly CommandDoc[];

@@ -149,7 +149,7 @@ async function postCard(ctx: CommandContext, target: TimelineTarget): Promise<vo
     entries: shown.entries,
     omitted: shown.all - shown.entries.length,
     next: target.next,
-    picture: chart?.name ?? null,
+    chartFile: chart?.name ?? null,
   });
   const data = timelineData(shown.entries);
   await ctx.post(chart === null ? { message, data } : { message, data, files: [chart] });
@@ -159,7 +159,7 @@ async function postCard(ctx: CommandContext, target: TimelineTarget): Promise<vo
  * Renders the timeline chart. A timeline of all clusters (`everything`) gets none, because the clusters are unrelated.
  */
 async function renderChart({ deps }: CommandContext, target: ExportScope): Promise<FileAttachment | null> {
-  if (target.kind === 'everything' || target.entries.length === 0 || deps.picture === undefined) return null;
+  if (target.kind === 'everything' || target.entries.length === 0 || deps.imageRenderer === undefined) return null;
   const file = await renderExportFile(deps, await loadReportSubject(deps, target), 'png');
   if (file.ok) return file.value;
   deps.log.warn('failed to render timeline chart', { reason: file.error });

@@ -78,7 +78,7 @@ async function loadStateEntries(
 
 /** Renders the export. The error is the reason why rendering failed, or null if no image renderer is available. */
 export async function renderExportFile(
-  { picture }: Pick<AppDeps, 'picture'>,
+  { imageRenderer }: Pick<AppDeps, 'imageRenderer'>,
   subject: ReportSubject,
   format: ReportFormat,
 ): Promise<Result<FileAttachment, string | null>> {
@@ -87,7 +87,7 @@ export async function renderExportFile(
   if (format !== 'png') {
     return ok({ name, mime, bytes: new TextEncoder().encode(renderReport(subject, format)) });
   }
-  if (picture === undefined) return err(null);
-  const image = await picture.png(renderSvgReport(subject, 'light', 'bare'));
+  if (imageRenderer === undefined) return err(null);
+  const image = await imageRenderer.png(renderSvgReport(subject, 'light', 'bare'));
   return image.ok ? ok({ name, mime, bytes: image.value }) : image;
 }

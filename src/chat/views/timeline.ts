@@ -64,7 +64,7 @@ export interface TimelineView {
   readonly omitted: number;
   readonly next: string;
   /** File name of the timeline chart, or null if there is no chart. */
-  readonly picture?: string | null;
+  readonly chartFile?: string | null;
 }
 
 export function timelineMessage(view: TimelineView): Message {
@@ -87,8 +87,8 @@ export function timelineMessage(view: TimelineView): Message {
   ]);
 }
 
-function chartBlocks({ about, picture = null }: TimelineView): readonly Block[] {
-  return picture === null ? [] : [{ kind: 'image', alt: TIMELINE_CARD.chart(about), file: picture }];
+function chartBlocks({ about, chartFile = null }: TimelineView): readonly Block[] {
+  return chartFile === null ? [] : [{ kind: 'image', alt: TIMELINE_CARD.chart(about), file: chartFile }];
 }
 
 export interface FileView {

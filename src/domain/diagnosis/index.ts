@@ -84,7 +84,7 @@ function getExplainedMembers(context: DiagnosisContext, ruleFindings: readonly F
   );
   return new Set(
     ruleFindings.flatMap(({ kind, members, covers = [] }) =>
-      getFindingTraits(kind).role !== 'story'
+      getFindingTraits(kind).role !== 'root-cause'
         ? covers
         : [...members, ...covers.filter((one) => blockedBySkew.includes(one))],
     ),

@@ -6,11 +6,11 @@ import type { RefusalCode } from '../enums/refusal-codes.ts';
 
 interface FindingTraits {
   /**
-   * - `story`: a possible root cause of a member being offline.
+   * - `root-cause`: a possible root cause of a member being offline.
    * - `trouble`: never the root cause, but warrants an incident while its member is down.
-   * - `remark`: an advisory about a host or about work in progress, which alone warrants no incident.
+   * - `advisory`: a note about a host or about work in progress, which alone warrants no incident.
    */
-  readonly role: 'story' | 'trouble' | 'remark';
+  readonly role: 'root-cause' | 'trouble' | 'advisory';
   /** If set, database changes are refused with this code while the finding is present. */
   readonly refusal?: RefusalCode;
   /**
@@ -32,67 +32,72 @@ interface FindingTraits {
 }
 
 const FINDING_TRAITS = {
-  'in-step': { role: 'story' },
-  'database-silent': { role: 'story', refusal: 'probe-incomplete', blocksVersionChange: true },
-  'crash-loop-other-cause': { role: 'story', refusal: 'crash-loop-other-cause', blocksVersionChange: true },
-  'stale-counter': { role: 'story', unhealthy: true },
-  'stale-counter-while-serving': { role: 'story', unhealthy: true },
-  'mixed-binaries': { role: 'story', refusal: 'mixed-binaries', rolling: true, unhealthy: true },
-  'latent-skew': { role: 'story', unhealthy: true },
-  'upgrade-waiting': { role: 'story', rolling: true, unhealthy: true },
-  'schema-newer': { role: 'story', refusal: 'schema-newer', unhealthy: true },
-  'same-count-different-version': { role: 'remark', refusal: 'mixed-binaries', watch: 'always', rolling: true },
-  'self-healing-version': { role: 'story', rolling: true, unhealthy: true },
-  'inventory-mismatch': { role: 'story', refusal: 'inventory-mismatch', blocksVersionChange: true },
-  'quorum-lost': { role: 'story', blocksVersionChange: true, rolling: true, unhealthy: true },
-  'heartbeat-stale': { role: 'remark', rolling: true },
-  'daemon-down': { role: 'story', rolling: true },
-  'socket-missing': { role: 'story', rolling: true },
-  'member-unreachable': { role: 'story', refusal: 'member-unreachable', recoverable: false },
-  'auth-failed': { role: 'story', refusal: 'auth-failed', recoverable: false },
-  'host-key-changed': { role: 'story', refusal: 'host-key-changed', recoverable: false },
-  'sudo-refused': { role: 'story', refusal: 'sudo-refused', recoverable: false },
-  'lxd-missing': { role: 'story', refusal: 'lxd-missing', blocksVersionChange: true, recoverable: false },
-  'not-clustered': { role: 'story', refusal: 'not-clustered', blocksVersionChange: true, recoverable: false },
-  'member-evacuated': { role: 'remark' },
-  'member-pending': { role: 'story', refusal: 'member-pending', blocksVersionChange: true },
-  'clock-skew': { role: 'remark', refusal: 'clock-skew' },
-  'patch-left-over': { role: 'remark', refusal: 'patch-left-over', blocksVersionChange: true },
+  'in-step': { role: 'root-cause' },
+  'database-silent': { role: 'root-cause', refusal: 'probe-incomplete', blocksVersionChange: true },
+  'crash-loop-other-cause': { role: 'root-cause', refusal: 'crash-loop-other-cause', blocksVersionChange: true },
+  'stale-counter': { role: 'root-cause', unhealthy: true },
+  'stale-counter-while-serving': { role: 'root-cause', unhealthy: true },
+  'mixed-binaries': { role: 'root-cause', refusal: 'mixed-binaries', rolling: true, unhealthy: true },
+  'latent-skew': { role: 'root-cause', unhealthy: true },
+  'upgrade-waiting': { role: 'root-cause', rolling: true, unhealthy: true },
+  'schema-newer': { role: 'root-cause', refusal: 'schema-newer', unhealthy: true },
+  'same-count-different-version': { role: 'advisory', refusal: 'mixed-binaries', watch: 'always', rolling: true },
+  'self-healing-version': { role: 'root-cause', rolling: true, unhealthy: true },
+  'inventory-mismatch': { role: 'root-cause', refusal: 'inventory-mismatch', blocksVersionChange: true },
+  'quorum-lost': { role: 'root-cause', blocksVersionChange: true, rolling: true, unhealthy: true },
+  'heartbeat-stale': { role: 'advisory', rolling: true },
+  'daemon-down': { role: 'root-cause', rolling: true },
+  'socket-missing': { role: 'root-cause', rolling: true },
+  'member-unreachable': { role: 'root-cause', refusal: 'member-unreachable', recoverable: false },
+  'auth-failed': { role: 'root-cause', refusal: 'auth-failed', recoverable: false },
+  'host-key-changed': { role: 'root-cause', refusal: 'host-key-changed', recoverable: false },
+  'sudo-refused': { role: 'root-cause', refusal: 'sudo-refused', recoverable: false },
+  'lxd-missing': { role: 'root-cause', refusal: 'lxd-missing', blocksVersionChange: true, recoverable: false },
+  'not-clustered': { role: 'root-cause', refusal: 'not-clustered', blocksVersionChange: true, recoverable: false },
+  'member-evacuated': { role: 'advisory' },
+  'member-pending': { role: 'root-cause', refusal: 'member-pending', blocksVersionChange: true },
+  'clock-skew': { role: 'advisory', refusal: 'clock-skew' },
+  'patch-left-over': { role: 'advisory', refusal: 'patch-left-over', blocksVersionChange: true },
   'refresh-in-progress': {
-    role: 'remark',
+    role: 'advisory',
     refusal: 'refresh-in-progress',
     blocksVersionChange: true,
     watch: 'never',
     rolling: true,
   },
-  'auto-refresh-not-held': { role: 'remark', watch: 'always' },
-  'disk-low': { role: 'remark', refusal: 'disk-low' },
-  'probe-incomplete': { role: 'story', blocksVersionChange: true, rolling: true, recoverable: false },
+  'auto-refresh-not-held': { role: 'advisory', watch: 'always' },
+  'disk-low': { role: 'advisory', refusal: 'disk-low' },
+  'probe-incomplete': { role: 'root-cause', blocksVersionChange: true, rolling: true, recoverable: false },
   'unknown-version': { role: 'trouble', refusal: 'unknown-version', blocksVersionChange: true },
-  'running-differs-from-installed': { role: 'story', refusal: 'running-differs-from-installed', rolling: true },
-  'dead-row-blocks': { role: 'story', unhealthy: true },
-  'refresh-blocked-by-lxd': { role: 'remark', rolling: true },
-  'schema-inconsistent': { role: 'story', refusal: 'schema-inconsistent', blocksVersionChange: true, unhealthy: true },
-  'local-schema-newer': { role: 'story', refusal: 'local-schema-newer', unhealthy: true },
-  'own-row-missing': { role: 'story', refusal: 'own-row-missing', blocksVersionChange: true },
-  'raft-damaged': { role: 'story', refusal: 'raft-damaged', blocksVersionChange: true },
-  'healing-on': { role: 'remark' },
+  'running-differs-from-installed': { role: 'root-cause', refusal: 'running-differs-from-installed', rolling: true },
+  'dead-row-blocks': { role: 'root-cause', unhealthy: true },
+  'refresh-blocked-by-lxd': { role: 'advisory', rolling: true },
+  'schema-inconsistent': {
+    role: 'root-cause',
+    refusal: 'schema-inconsistent',
+    blocksVersionChange: true,
+    unhealthy: true,
+  },
+  'local-schema-newer': { role: 'root-cause', refusal: 'local-schema-newer', unhealthy: true },
+  'own-row-missing': { role: 'root-cause', refusal: 'own-row-missing', blocksVersionChange: true },
+  'raft-damaged': { role: 'root-cause', refusal: 'raft-damaged', blocksVersionChange: true },
+  'healing-on': { role: 'advisory' },
   'lxcfs-dead': { role: 'trouble' },
-  'unit-failed-or-disabled': { role: 'story' },
+  'unit-failed-or-disabled': { role: 'root-cause' },
   'lxd-debug': { role: 'trouble', refusal: 'lxd-debug', blocksVersionChange: true },
-  'recovery-tarball': { role: 'remark', refusal: 'recovery-tarball', blocksVersionChange: true },
+  'recovery-tarball': { role: 'advisory', refusal: 'recovery-tarball', blocksVersionChange: true },
   'extension-bump-env': { role: 'trouble', refusal: 'extension-bump-env', blocksVersionChange: true },
   'not-a-snap': { role: 'trouble', refusal: 'not-a-snap', blocksVersionChange: true, recoverable: false },
-  'held-elsewhere': { role: 'remark', watch: 'never' },
-  'marker-unreadable': { role: 'remark' },
-  'newer-in-channel': { role: 'story' },
-  'name-outdated': { role: 'story', refusal: 'inventory-mismatch', blocksVersionChange: true },
-  'channel-differs': { role: 'story' },
-  'raft-node-left-over': { role: 'story', refusal: 'inventory-mismatch', blocksVersionChange: true },
-  'refresh-failed': { role: 'remark' },
-  'reboot-due': { role: 'remark' },
-  'channel-mismatch': { role: 'remark' },
-  'store-closed': { role: 'remark' },
+  'held-elsewhere': { role: 'advisory', watch: 'never' },
+  'marker-unreadable': { role: 'advisory' },
+  'newer-in-channel': { role: 'root-cause' },
+  'name-outdated': { role: 'root-cause', refusal: 'inventory-mismatch', blocksVersionChange: true },
+  'channel-differs': { role: 'root-cause' },
+  'raft-node-left-over': { role: 'root-cause', refusal: 'inventory-mismatch', blocksVersionChange: true },
+  'refresh-failed': { role: 'advisory' },
+  'reboot-due': { role: 'advisory' },
+  'channel-mismatch': { role: 'advisory' },
+  'store-closed': { role: 'advisory' },
 } as const satisfies Record<string, FindingTraits>;
 
 export type FindingKind = keyof typeof FINDING_TRAITS;
@@ -108,5 +113,5 @@ function isFindingKind(kind: string): kind is FindingKind {
  * contain.
  */
 export function getFindingTraits(kind: FindingKind): FindingTraits {
-  return isFindingKind(kind) ? FINDING_TRAITS[kind] : { role: 'story' };
+  return isFindingKind(kind) ? FINDING_TRAITS[kind] : { role: 'root-cause' };
 }

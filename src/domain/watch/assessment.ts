@@ -43,7 +43,7 @@ export interface Assessment {
 
 /** Returns whether the finding kind is only an advisory, which by itself keeps no member offline. */
 export function isAdvisory(kind: FindingKind): boolean {
-  return getFindingTraits(kind).role === 'remark';
+  return getFindingTraits(kind).role === 'advisory';
 }
 
 export function assessDiagnosis({ findings, members }: Diagnosis, at: number): Assessment {
