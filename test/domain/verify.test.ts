@@ -205,9 +205,9 @@ test('the start record contains the heartbeats and PIDs from before the run', ()
 });
 
 test("the verification timeout follows the cluster's offline threshold", () => {
-  expect(computeVerifyTimeoutMs(look())).toBe(40_000);
+  expect(computeVerifyTimeoutMs(look())).toBe(105_000);
   const settings = { offlineThresholdS: 60, healingThresholdS: null, shutdownTimeoutMin: null };
-  expect(computeVerifyTimeoutMs(look({ onM2: { settings } }))).toBe(100_000);
+  expect(computeVerifyTimeoutMs(look({ onM2: { settings } }))).toBe(165_000);
 });
 
 describe('verification of sql-live on a cluster with mixed versions', () => {

@@ -214,7 +214,7 @@ describe('verification', () => {
     expect(formatExplanation(run)).not.toContain('heartbeat');
   });
 
-  test('waits at most three heartbeats plus a margin', async () => {
+  test('waits at most three heartbeats, a self-refresh pause and a margin', async () => {
     const fixture = await createEngineFixture();
     fixture.world.onExec = (sent) => {
       if (sent === 'remove-patch@m3') fixture.world.member('m3').facts = { clusterList: [] };
@@ -223,7 +223,7 @@ describe('verification', () => {
     fixture.failpoints.arm('before-verify', () => void (ready = fixture.time.clock.nowMs()));
     const run = await fixture.runner.start(RUN);
     expect(run.state).toBe('paused');
-    expect(fixture.time.clock.nowMs() - ready).toBeLessThanOrEqual(44_000);
+    expect(fixture.time.clock.nowMs() - ready).toBeLessThanOrEqual(109_000);
   });
 });
 

@@ -19,6 +19,11 @@ export type { VerificationInput, StartRecord, UnmetCondition, VerifyHistory } fr
 
 const DEFAULT_OFFLINE_THRESHOLD_S = 20;
 const TIMEOUT_MARGIN_MS = 10_000;
+/**
+ * A leader that has seen a newer member sends no heartbeats while it tries to refresh itself. It first sleeps for up to
+ * 30 s, and snapd then takes about as long to give up on an unreachable snap store.
+ */
+const SELF_REFRESH_PAUSE_MS = 65_000;
 
 export function buildStartRecord(observation: ClusterObservation, diagnosis: Diagnosis): StartRecord {
   return {
@@ -61,10 +66,13 @@ export function updateVerifyHistory(
   };
 }
 
-/** Returns the verification timeout once all members are ready, in ms: three heartbeat intervals plus a margin. */
+/**
+ * Returns the verification timeout once all members are ready, in ms: three heartbeat intervals, the longest pause in
+ * the leader's heartbeats, and a margin.
+ */
 export function computeVerifyTimeoutMs(observation: ClusterObservation): number {
   const configured = observation.members.map(({ facts }) => facts?.settings?.offlineThresholdS ?? null).find(isNumber);
-  return ((configured ?? DEFAULT_OFFLINE_THRESHOLD_S) * 1000 * 3) / 2 + TIMEOUT_MARGIN_MS;
+  return ((configured ?? DEFAULT_OFFLINE_THRESHOLD_S) * 1000 * 3) / 2 + SELF_REFRESH_PAUSE_MS + TIMEOUT_MARGIN_MS;
 }
 
 export function verifyFinalState(input: VerificationInput): {

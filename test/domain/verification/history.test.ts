@@ -148,15 +148,24 @@ describe('the verification timeout', () => {
     facts: { settings: { offlineThresholdS, healingThresholdS: null, shutdownTimeoutMin: null } },
   });
 
-  test('is 1.5 times the offline threshold plus 10 s, using the first member that reports a threshold', () => {
-    expect(computeVerifyTimeoutMs(buildFinalObservation())).toBe(40_000);
+  test('is 1.5 times the offline threshold plus 75 s, using the first member that reports a threshold', () => {
+    expect(computeVerifyTimeoutMs(buildFinalObservation())).toBe(105_000);
     expect(
       computeVerifyTimeoutMs(
         buildFinalObservation({ m1: { reach: UNREACHABLE }, m2: { facts: { settings: null } }, m3: threshold(60) }),
       ),
-    ).toBe(100_000);
+    ).toBe(165_000);
     expect(
       computeVerifyTimeoutMs(buildFinalObservation({ m1: threshold(null), m2: threshold(11), m3: threshold(60) })),
-    ).toBe(26_500);
+    ).toBe(91_500);
+  });
+
+  test('outlasts a leader that pauses its heartbeats to refresh itself', () => {
+    const sleepMs = 30_000;
+    const unreachableStoreMs = 32_000;
+    const threeHeartbeatsMs = 30_000;
+    expect(computeVerifyTimeoutMs(buildFinalObservation())).toBeGreaterThan(
+      sleepMs + unreachableStoreMs + threeHeartbeatsMs,
+    );
   });
 });
