@@ -111,6 +111,7 @@ function sshSchema(dirs: BaseDirs): z.ZodType<SshSettings> {
     timeout: durationSchema('1s', '5m').default(10_000),
   }).transform(({ knownHosts, key, timeout, ...rest }) => ({
     ...rest,
+    access: 'shell',
     knownHostsPath: knownHosts,
     keyPath: key,
     timeoutMs: timeout,

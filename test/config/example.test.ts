@@ -21,6 +21,7 @@ test('the example clusters.yaml is valid and uses every section', () => {
       ssh: {
         user: 'ubuntu',
         keyPath: '/home/op/.ssh/lockstep',
+        access: 'shell',
         agent: false,
         knownHostsPath: '/home/op/.ssh/known_hosts',
         sudo: true,

@@ -21,6 +21,7 @@ export function aCluster(options: ClusterOptions = {}): ClusterConfig {
     description: null,
     members: (options.members ?? ['m1', 'm2', 'm3']).map((name, index) => aMember(name, index + 1)),
     ssh: {
+      access: 'shell',
       user: 'ubuntu',
       keyPath: '/keys/lockstep',
       agent: false,

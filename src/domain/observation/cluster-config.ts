@@ -11,7 +11,15 @@ export interface Member {
   readonly port: number;
 }
 
+/**
+ * What Lockstep's key may do on a member. With `shell`, Lockstep sends its scripts to a root shell. In the other modes,
+ * the key can only call `lockstep-member`, which is installed on the member.
+ */
+export const ACCESS_MODES = ['read-only', 'restricted', 'shell'] as const;
+export type AccessMode = (typeof ACCESS_MODES)[number];
+
 export interface SshSettings {
+  readonly access: AccessMode;
   readonly user: string;
   /** Absolute path of a private key, or null if the SSH agent is used. */
   readonly keyPath: string | null;

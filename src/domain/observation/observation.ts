@@ -323,7 +323,23 @@ export interface AutostartFacts {
   readonly more: boolean;
 }
 
+/** What the member program reports about itself. */
+export interface ProgramFacts {
+  /** The user ID under which the probe ran. Anything but 0 leaves most facts unreadable. */
+  readonly uid: number;
+  /** The SHA-256 (hex) of the program's code. */
+  readonly code: string;
+  /** Whether `code` is the code of this Lockstep. Always true in `shell` access mode, where Lockstep sends the code. */
+  readonly isCurrent: boolean;
+  /** The step groups that the member allows. Null in `shell` access mode. Empty if the member is read-only. */
+  readonly groups: readonly string[] | null;
+  /** Whether sshd started the program as a forced command, so that the key cannot run anything else. */
+  readonly isForced: boolean;
+}
+
 export interface MemberFacts {
+  /** Absent if it could not be read, and in observations from older Lockstep versions. */
+  readonly program?: ProgramFacts;
   readonly hostname: string | null;
   readonly architecture: string | null;
   /** The member's clock minus Lockstep's clock, corrected by half the round-trip time. */

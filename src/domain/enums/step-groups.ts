@@ -1,0 +1,36 @@
+/**
+ * Step groups are the unit in which a member grants permissions in `restricted` access mode. The member enforces them.
+ * Lockstep uses this table only to refuse a plan before it is approved, and a test compares it with `lockstep-member`.
+ */
+import type { StepKind } from './step-kinds.ts';
+
+export const STEP_GROUPS = ['service', 'instances', 'database', 'snap'] as const;
+export type StepGroup = (typeof STEP_GROUPS)[number];
+
+/** `any` marks what every run needs, such as locks and backups. It is allowed as soon as one group is. */
+export const GROUP_BY_STEP: Readonly<Record<StepKind, StepGroup | 'any'>> = {
+  'back-up': 'any',
+  'await-ready': 'any',
+  'stop-serving': 'service',
+  'stop-not-ready': 'service',
+  start: 'service',
+  'stop-plain': 'instances',
+  'write-patch': 'database',
+  'await-patch-consumed': 'database',
+  'remove-patch': 'database',
+  'run-sql': 'database',
+  'healing-off': 'database',
+  'healing-back': 'database',
+  'hold-refreshes': 'snap',
+  'release-hold': 'snap',
+  'end-change': 'snap',
+  'ask-snapd': 'snap',
+  refresh: 'snap',
+  'check-refreshed': 'snap',
+  'check-staged': 'snap',
+  'prepare-upgrade': 'snap',
+  'install-staged': 'snap',
+  'check-upgraded': 'snap',
+  'check-resources': 'snap',
+  'tidy-upgrade': 'snap',
+};
