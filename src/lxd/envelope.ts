@@ -21,7 +21,7 @@ export const BEGIN_LINE = 'lockstep-begin\n';
  * recognized. Trailing newlines are not sent, because `$(…)` would strip them. The script runs with empty standard
  * input. Throws if the script contains NUL, which a shell variable cannot hold.
  */
-export function buildEnvelope(text: string, { sudo }: { readonly sudo: boolean }): Envelope {
+export function buildEnvelope({ text }: { readonly text: string }, { sudo }: { readonly sudo: boolean }): Envelope {
   if (text.includes('\0')) throw new Error('a shell script cannot contain a NUL byte');
   const input = new TextEncoder().encode(text.replace(/\n+$/, ''));
   const length = String(input.length);

@@ -80,7 +80,7 @@ export function createHostQueue(dependencies: HostQueueDeps): HostQueue {
     signal: AbortSignal,
   ): Promise<CommandResult | ConnectFailure | 'late'> {
     const { target, request } = exec;
-    const envelope = buildEnvelope(request.text, target.ssh);
+    const envelope = buildEnvelope(request, target.ssh);
     if (isLate(exec)) return 'late';
     const reused = reuseConnection(target);
     if (reused !== null) {
