@@ -12,15 +12,19 @@ people:                                 # optional
 clusters:
   prod:
     description: Rack A                 # optional
-    members:                            # name: as shown by `lxc cluster list`; port: defaults to 22
-      - {name: m1, host: 10.0.0.1, port: 22}
-      - {name: m2, host: 10.0.0.2}
+    members:                            # name: as shown by `lxc cluster list`; if the names resolve: [m1, m2, m3]
+      - {name: m1, host: 10.0.0.1}
+      - {name: m2, host: 10.0.0.2}      # a member can have its own port: and user:
       - {name: m3, host: "fd00::3"}     # quote IPv6 addresses
     ssh:
+      client: node-ssh                  # default; openssh reads ~/.ssh/config and supports certificates and jump chains
+      # config: ssh_config              # with openssh: read this file instead of ~/.ssh/config
+      access: shell                     # read-only, restricted or shell; default: shell
       user: ubuntu
+      port: 22                          # default: 22
       key: ~/.ssh/lockstep              # mode 0600, no passphrase; or agent: true
       knownHosts: ~/.ssh/known_hosts    # required; `lockstep trust prod` adds keys after confirmation. Unknown or changed keys are rejected
-      sudo: true                        # run commands with `sudo -n`; default: false
+      sudo: true                        # run commands with `sudo -n`, with access: shell; default: false
       jump: bastion.example.net         # optional: [user@]host[:port]
       timeout: 10s                      # connection timeout; default: 10s
     channels:                           # optional: IDs of the channels where incidents and plans are posted

@@ -1,36 +1,29 @@
 /**
- * Validates what the `clusters.yaml` schema cannot express: constraints between values, the referenced files, and
+ * Validates what the `clusters.yaml` schema cannot express: constraints between values, and
  * warnings. Each rule checks whichever values are valid, regardless of other errors, so that all problems are reported
  * at once.
  */
+import { isIP } from 'node:net';
 import { CLUSTER_NAME_PATTERN } from '../domain/common/ids.ts';
 import { CHATS, limitMentions, MAX_MENTIONS } from '../domain/common/person.ts';
 import { CLUSTER_CONFIG_ERRORS, type DuplicateMemberField } from '../messages/configuration/clusters.ts';
-import { CONFIG_FILE_ERRORS } from '../messages/configuration/files.ts';
 import { formatEmptyKey } from '../messages/configuration/yaml.ts';
 import {
-  type BaseDirs,
+  DEFAULT_PORT,
   HOST,
   IDENTITY,
   MEMBER_NAME,
-  pathSchema,
+  MEMBER_SHORTHAND,
   PORT,
   PRINCIPAL,
   REQUIRED_APPROVALS,
   WEEKDAY,
 } from './clusters-schema.ts';
-import type { ConfigFiles } from './files.ts';
-import { findKeyProblem } from './key-file.ts';
+import { checkSsh, type HostContext } from './ssh-rules.ts';
 import { isIndividual } from './values.ts';
-import { reportError, reportMissing, reportWarning, type ParseContext } from './yaml-document.ts';
+import { reportError, reportWarning, type ParseContext } from './yaml-document.ts';
 import { type Field, findField } from './yaml-fields.ts';
-import { FLAG, tryParseField, parseValidItems } from './yaml-schema.ts';
-
-export interface HostContext extends BaseDirs {
-  readonly files: ConfigFiles;
-  /** Path of the SSH agent's socket (SSH_AUTH_SOCK), or null. */
-  readonly agentSocket: string | null;
-}
+import { tryParseField, parseValidItems } from './yaml-schema.ts';
 
 /**
  * Cluster keys, and their nested keys, that restrict access or name recipients. An empty value is an error, because
@@ -57,9 +50,9 @@ export function checkRules(context: ParseContext, root: Field, hostContext: Host
     rejectEmptyKeys(context, cluster, Object.keys(NEVER_EMPTY));
     for (const [key, nestedKeys] of Object.entries(NEVER_EMPTY))
       rejectEmptyKeys(context, findField(cluster, key), nestedKeys);
-    checkMembers(context, findField(cluster, 'members'));
-    checkLogin(context, findField(cluster, 'ssh'), hostContext);
-    checkKnownHosts(context, findField(cluster, 'ssh', 'knownHosts'), hostContext);
+    rejectEmptyKeys(context, findField(cluster, 'ssh'), ['access']);
+    checkMembers(context, cluster);
+    checkSsh(context, cluster, hostContext);
     warnAboutWildcardRoles(context, cluster);
     warnAboutExcessMentions(context, findField(cluster, 'notify'));
     checkApprovers(context, cluster);
@@ -92,13 +85,14 @@ function checkPeople(context: ParseContext, people: Field | undefined): void {
   }
 }
 
-function checkMembers(context: ParseContext, members: Field | undefined): void {
+function checkMembers(context: ParseContext, cluster: Field): void {
+  const members = findField(cluster, 'members');
   if (!Array.isArray(members?.value)) return;
   if (members.items.length === 0) reportError(context, members.line, members.where, CLUSTER_CONFIG_ERRORS.noMember());
   const firstLines = new Map<string, number>();
   for (const member of members.items) {
     warnAboutLikelyTypos(context, member);
-    for (const uniqueValue of listUniqueValues(member)) {
+    for (const uniqueValue of listUniqueValues(member, cluster)) {
       const firstLine = firstLines.get(JSON.stringify(uniqueValue));
       if (firstLine === undefined) firstLines.set(JSON.stringify(uniqueValue), member.line);
       else
@@ -108,10 +102,14 @@ function checkMembers(context: ParseContext, members: Field | undefined): void {
 }
 
 /** Returns the values that must be unique among a cluster's members: the name, and the host with its port. */
-function listUniqueValues(member: Field): readonly DuplicateMemberField[] {
-  const name = tryParseField(findField(member, 'name'), MEMBER_NAME);
-  const host = tryParseField(findField(member, 'host'), HOST);
-  const port = tryParseField(findField(member, 'port'), PORT);
+function listUniqueValues(member: Field, cluster: Field): readonly DuplicateMemberField[] {
+  const shorthand = tryParseField(member, MEMBER_SHORTHAND);
+  const name = shorthand?.name ?? tryParseField(findField(member, 'name'), MEMBER_NAME);
+  const host = shorthand?.host ?? tryParseField(findField(member, 'host'), HOST);
+  const port = tryParseField(
+    findField(member, 'port') ?? findField(cluster, 'ssh', 'port'),
+    PORT.default(DEFAULT_PORT),
+  );
   if (name === undefined || host === undefined || port === undefined) return [];
   return [
     { of: 'name', name },
@@ -120,43 +118,15 @@ function listUniqueValues(member: Field): readonly DuplicateMemberField[] {
 }
 
 function warnAboutLikelyTypos(context: ParseContext, member: Field): void {
+  const shorthand = tryParseField(member, MEMBER_SHORTHAND)?.host ?? '';
+  if (isIP(shorthand) !== 0)
+    reportWarning(context, member.line, member.where, CLUSTER_CONFIG_ERRORS.addressAsName(shorthand));
   for (const [key, field] of member.keys) {
     const name = key === 'name' ? (tryParseField(field, MEMBER_NAME) ?? '') : '';
     if (/\s/.test(name)) reportWarning(context, field.line, field.where, CLUSTER_CONFIG_ERRORS.whitespaceInName(name));
     const host = key === 'host' ? (tryParseField(field, HOST) ?? '') : '';
     if (/^\d+(?:\.\d+){0,2}$/.test(host))
       reportWarning(context, field.line, field.where, CLUSTER_CONFIG_ERRORS.shortAddress(host));
-  }
-}
-
-function checkLogin(context: ParseContext, ssh: Field | undefined, hostContext: HostContext): void {
-  if (!(ssh?.value instanceof Map)) return;
-  const key = findField(ssh, 'key');
-  const agent = findField(ssh, 'agent');
-  const usesAgent = agent !== undefined && tryParseField(agent, FLAG) === true;
-  if (usesAgent && hostContext.agentSocket === null)
-    reportError(context, agent.line, agent.where, CONFIG_FILE_ERRORS.noAgent());
-  if (key === undefined) {
-    if (!usesAgent) reportMissing(context, ssh.line, ssh.where, CONFIG_FILE_ERRORS.noLogin());
-    return;
-  }
-  const path = tryParseField(key, pathSchema(hostContext));
-  const problem = path === undefined ? undefined : findKeyProblem(hostContext.files, path);
-  if (problem !== undefined) reportError(context, key.line, key.where, problem);
-}
-
-/**
- * Checks that the known_hosts file is readable. A missing file is only a warning, because `lockstep trust` creates it.
- */
-function checkKnownHosts(context: ParseContext, field: Field | undefined, hostContext: HostContext): void {
-  const path = tryParseField(field, pathSchema(hostContext));
-  if (field === undefined || path === undefined) return;
-  const info = hostContext.files.inspect(path);
-  if (info.kind === 'missing') {
-    reportWarning(context, field.line, field.where, CONFIG_FILE_ERRORS.noKnownHosts(path));
-  } else if (info.kind === 'other' || !info.readable) {
-    const reason = info.kind === 'other' ? info.reason : 'not-ours';
-    reportError(context, field.line, field.where, CONFIG_FILE_ERRORS.knownHosts(path, reason));
   }
 }
 

@@ -2,22 +2,27 @@
  * Schema of `clusters.yaml`: every key with its type and default. Constraints that span several values are in
  * `clusters-rules.ts`.
  */
+import { join } from 'node:path';
 import { z } from 'zod';
 import { err } from '../domain/common/result.ts';
-import type {
-  ApprovalPolicy,
-  BackupPolicy,
-  ChangeWindow,
-  ClusterConfig,
-  Member,
-  Roles,
-  SshSettings,
+import {
+  ACCESS_MODES,
+  type ApprovalPolicy,
+  type BackupPolicy,
+  type ChangeWindow,
+  type ClusterConfig,
+  type Member,
+  type Roles,
+  SSH_CLIENTS,
+  type SshSettings,
 } from '../domain/observation/cluster-config.ts';
 import { DAY_MS } from '../domain/time/units.ts';
 import { CONFIG_VALUE_ERRORS } from '../messages/configuration/values.ts';
 import { expandPath } from './paths.ts';
 import {
-  validateJump,
+  parseChoice,
+  parseJumpHosts,
+  parseMemberShorthand,
   parseBoundedDuration,
   parseMentionTarget,
   parseDiscordChannel,
@@ -32,7 +37,7 @@ import {
   parseWeekday,
   WEEKDAYS,
 } from './values.ts';
-import { FLAG, integer, orDefaults, section, TEXT, textAs } from './yaml-schema.ts';
+import { FLAG, integer, orDefaults, scalarOr, section, TEXT, textAs } from './yaml-schema.ts';
 
 /** The directories against which paths in `clusters.yaml` are resolved. */
 export interface BaseDirs {
@@ -51,7 +56,10 @@ export const RETAIN_ALL: RetentionPolicy = { runsMs: null, exportsMs: null };
 
 export const MEMBER_NAME = textAs(parseMemberName);
 export const HOST = textAs(parseHost);
-export const PORT = integer(1, 65_535).default(22);
+export const PORT = integer(1, 65_535);
+export const DEFAULT_PORT = 22;
+export const SSH_CLIENT = textAs((text) => parseChoice(text, SSH_CLIENTS)).default('node-ssh');
+export const MEMBER_SHORTHAND = textAs(parseMemberShorthand);
 export const PRINCIPAL = textAs(parsePrincipal);
 export const IDENTITY = textAs(parseIdentity);
 export const WEEKDAY = textAs(parseWeekday);
@@ -60,7 +68,19 @@ export const DISCORD_CHANNEL = textAs(parseDiscordChannel);
 export const CONSOLE_APPROVALS = FLAG.default(true);
 export const REQUIRED_APPROVALS = integer(1, 10).default(1);
 
-const MEMBER: z.ZodType<Member> = section({ name: MEMBER_NAME, host: HOST, port: PORT });
+/** One jump host, or a chain as a list or separated by commas. */
+export const JUMP: z.ZodType<string> = scalarOr(
+  textAs(parseJumpHosts),
+  z.array(textAs(parseJumpHosts)).transform((hops) => hops.join(',')),
+);
+
+/** A member as written. Without a port, it takes the cluster's. */
+type MemberEntry = Omit<Member, 'port'> & { readonly port?: number };
+
+const MEMBER: z.ZodType<MemberEntry> = scalarOr<MemberEntry>(
+  MEMBER_SHORTHAND,
+  section({ name: MEMBER_NAME, host: HOST, port: PORT.exactOptional(), user: textAs(parseUser).exactOptional() }),
+);
 
 /** By default, everyone has read access and no one can make changes. */
 const ROLES: z.ZodType<Roles> = section({
@@ -100,22 +120,44 @@ const RETENTION: z.ZodType<RetentionPolicy> = section({
   exports: orNull(durationSchema('1d', '3650d')),
 }).transform(({ runs, exports }) => ({ runsMs: runs, exportsMs: exports }));
 
-function sshSchema(dirs: BaseDirs): z.ZodType<SshSettings> {
+interface SshEntry {
+  readonly settings: SshSettings;
+  /** The port of the members that have none of their own. */
+  readonly port: number | null;
+}
+
+/** Which keys are required depends on the client, and is checked in `ssh-rules.ts`. */
+function sshSchema(dirs: BaseDirs): z.ZodType<SshEntry> {
   return section({
-    user: textAs(parseUser),
-    knownHosts: pathSchema(dirs),
+    client: SSH_CLIENT,
+    access: textAs((text) => parseChoice(text, ACCESS_MODES)).default('shell'),
+    user: orNull(textAs(parseUser)),
+    port: orNull(PORT),
+    knownHosts: orNull(pathSchema(dirs)),
     key: orNull(pathSchema(dirs)),
     agent: FLAG.default(false),
     sudo: FLAG.default(false),
-    jump: orNull(textAs(validateJump)),
+    jump: orNull(JUMP),
+    config: orNull(pathSchema(dirs)),
     timeout: durationSchema('1s', '5m').default(10_000),
-  }).transform(({ knownHosts, key, timeout, ...rest }) => ({
-    ...rest,
-    access: 'shell',
-    knownHostsPath: knownHosts,
-    keyPath: key,
-    timeoutMs: timeout,
+  }).transform(({ port, knownHosts, key, jump, config, timeout, ...rest }) => ({
+    port,
+    settings: {
+      ...rest,
+      knownHostsPath: knownHosts ?? join(dirs.home, '.ssh', 'known_hosts'),
+      ...(knownHosts === null ? { inheritsKnownHosts: true } : {}),
+      ...(config === null ? {} : { configPath: config }),
+      keyPath: key,
+      jump: jump === '' ? null : jump,
+      timeoutMs: timeout,
+    },
   }));
+}
+
+function toMember(entry: MemberEntry, ssh: SshEntry): Member {
+  const port = entry.port ?? ssh.port;
+  if (port !== null) return { ...entry, port };
+  return { ...entry, port: DEFAULT_PORT, ...(ssh.settings.client === 'openssh' ? { inheritsPort: true } : {}) };
 }
 
 type ClusterEntry = Omit<ClusterConfig, 'name' | 'people'>;
@@ -133,7 +175,12 @@ function clusterSchema(dirs: BaseDirs): z.ZodType<ClusterEntry> {
     changeWindow: orNull(CHANGE_WINDOW),
     backups: orDefaults(BACKUPS),
     watch: orNull(section({ every: durationSchema('10s', '1d') })),
-  }).transform(({ watch, ...rest }) => ({ ...rest, watchEveryMs: watch?.every ?? null }));
+  }).transform(({ members, ssh, watch, ...rest }) => ({
+    ...rest,
+    members: members.map((member) => toMember(member, ssh)),
+    ssh: ssh.settings,
+    watchEveryMs: watch?.every ?? null,
+  }));
 }
 
 interface ClustersFileSections {

@@ -6,7 +6,12 @@ import type { Hint } from '../messages/hint.ts';
 import { CONFIG_FILE_ERRORS } from '../messages/configuration/files.ts';
 import type { ConfigFiles } from './files.ts';
 
-export function findKeyProblem(files: ConfigFiles, path: string): Hint | undefined {
+/** If the key `isInAgent`, the file only selects it among the agent's keys, so it may have a passphrase. */
+export function findKeyProblem(
+  files: ConfigFiles,
+  path: string,
+  { isInAgent = false }: { readonly isInAgent?: boolean } = {},
+): Hint | undefined {
   const info = files.inspect(path);
   if (info.kind === 'missing') return CONFIG_FILE_ERRORS.noKey(path);
   if (info.kind === 'other') return CONFIG_FILE_ERRORS.keyUnreadable(path, info.reason);
@@ -15,7 +20,7 @@ export function findKeyProblem(files: ConfigFiles, path: string): Hint | undefin
   // read.
   if ((info.mode & (info.own ? 0o077 : 0o007)) !== 0) return CONFIG_FILE_ERRORS.keyExposed(path, info.mode);
   const content = files.read(path);
-  return content.kind === 'text' ? findContentProblem(path, content.text) : undefined;
+  return content.kind === 'text' && !isInAgent ? findContentProblem(path, content.text) : undefined;
 }
 
 function findContentProblem(path: string, text: string): Hint | undefined {

@@ -8,7 +8,8 @@ import { CLUSTER_NAME_PATTERN, requireClusterName } from '../domain/common/ids.t
 import type { TextFile } from '../domain/common/text-file.ts';
 import type { ConfigProblem } from './problem.ts';
 import { type RetentionPolicy, clustersFileSchema, RETAIN_ALL } from './clusters-schema.ts';
-import { type HostContext, checkRules } from './clusters-rules.ts';
+import { checkRules } from './clusters-rules.ts';
+import type { HostContext } from './ssh-rules.ts';
 import { readYaml, type ParseContext } from './yaml-document.ts';
 import { type Field, buildField } from './yaml-fields.ts';
 import { validateField } from './yaml-schema.ts';

@@ -8,7 +8,8 @@ import { err, ok, type Result } from '../domain/common/result.ts';
 import type { Hint } from '../messages/hint.ts';
 import { CONFIG_VALUE_ERRORS } from '../messages/configuration/values.ts';
 import { isChatPrincipal } from '../domain/common/person.ts';
-import type { Weekday } from '../domain/observation/cluster-config.ts';
+import type { Member, Weekday } from '../domain/observation/cluster-config.ts';
+import { parseHop } from '../domain/observation/ssh-route.ts';
 import { MEMBER_NAME_PATTERN, requireMemberName, type MemberName } from '../domain/common/ids.ts';
 import { CLUSTER_CONFIG_ERRORS } from '../messages/configuration/clusters.ts';
 
@@ -42,9 +43,21 @@ export function parseHost(text: string): Result<string, Hint> {
   const unbracketed = /^\[(.*)\]$/.exec(text)?.[1] ?? text;
   if (NUMERIC_ADDRESS.test(text) && !/^(?:0|[1-9]\d*)$/.test(text)) return parseIpv4(text.replace(/\.$/, ''));
   if (isIPv6(unbracketed) || (unbracketed === text && HOST_NAME.test(text))) return ok(unbracketed);
+  const apiHost = findLxdApiHost(text);
+  if (apiHost !== null) return err(CONFIG_VALUE_ERRORS.lxdAddress(text, apiHost));
+  if (text.includes('://')) return err(CONFIG_VALUE_ERRORS.host(text, 'scheme'));
   if (text.includes('@')) return err(CONFIG_VALUE_ERRORS.host(text, 'user'));
-  if (/:\d+$/.test(text)) return err(CONFIG_VALUE_ERRORS.host(text, 'port'));
-  return err(CONFIG_VALUE_ERRORS.host(text, text.includes('://') ? 'scheme' : 'other'));
+  return err(CONFIG_VALUE_ERRORS.host(text, /:\d+$/.test(text) ? 'port' : 'other'));
+}
+
+export const LXD_API_PORT = 8443;
+
+/** Returns the host of an address of LXD's API, such as `https://10.0.0.1:8443`, or null for any other text. */
+function findLxdApiHost(text: string): string | null {
+  const [, scheme, address = ''] = /^(https?:\/\/)?([^/]*)\/?$/i.exec(text) ?? [];
+  const hop = parseHop(address);
+  if (hop === null || !(isIPv6(hop.host) || HOST_NAME.test(hop.host))) return null;
+  return scheme !== undefined || hop.port === LXD_API_PORT ? hop.host : null;
 }
 
 /**
@@ -59,14 +72,16 @@ function parseIpv4(text: string): Result<string, Hint> {
   return err(CONFIG_VALUE_ERRORS.ipv4(text));
 }
 
-const JUMP_PATTERN = /^(?:([^@\s-][^@\s]*)@)?(\[[^\]]+\]|[^:@\s[\]]+)(?::(\d{1,5}))?$/;
+/** Parses a comma-separated chain of `[user@]host[:port]`, with IPv6 addresses in brackets, and removes the spaces. */
+export function parseJumpHosts(text: string): Result<string, Hint> {
+  const hops = text.split(',').map((hop) => hop.trim());
+  const invalid = hops.find((hop) => !parseHost(parseHop(hop)?.host ?? '').ok);
+  return invalid === undefined ? ok(hops.join(',')) : err(CONFIG_VALUE_ERRORS.jump(invalid === '' ? text : invalid));
+}
 
-/** Validates `[user@]host[:port]`, with IPv6 addresses in brackets, and returns the text unchanged. */
-export function validateJump(text: string): Result<string, Hint> {
-  const match = JUMP_PATTERN.exec(text);
-  const port = Number(match?.[3] ?? 22);
-  if (match !== null && parseHost(match[2] ?? '').ok && port >= 1 && port <= 65_535) return ok(text);
-  return err(CONFIG_VALUE_ERRORS.jump(text));
+export function parseChoice<Choice extends string>(text: string, choices: readonly Choice[]): Result<Choice, Hint> {
+  const choice = choices.find((each) => each === text);
+  return choice === undefined ? err(CONFIG_VALUE_ERRORS.choice(text, choices)) : ok(choice);
 }
 
 const PRINCIPAL_PATTERNS: readonly RegExp[] = [
@@ -145,4 +160,12 @@ export function isIndividual(principal: string): boolean {
 
 export function parseMemberName(text: string): Result<MemberName, Hint> {
   return MEMBER_NAME_PATTERN.test(text) ? ok(requireMemberName(text)) : err(CLUSTER_CONFIG_ERRORS.memberName(text));
+}
+
+/** Parses a member that is written as one word, which is both its name and its host. */
+export function parseMemberShorthand(text: string): Result<Pick<Member, 'name' | 'host'>, Hint> {
+  const host = parseHost(text);
+  if (!host.ok) return err(CLUSTER_CONFIG_ERRORS.memberShorthand(host.error));
+  const name = parseMemberName(text);
+  return name.ok ? ok({ name: name.value, host: host.value }) : name;
 }

@@ -56,6 +56,16 @@ export function orDefaults<Value>(schema: z.ZodType<Value>): z.ZodType<Value> {
   return schema.prefault(new Map());
 }
 
+/** Schema for a value that has a short form as a scalar, and a long form as a map or a list. */
+export function scalarOr<Value>(scalar: z.ZodType<Value>, collection: z.ZodType<Value>): z.ZodType<Value> {
+  return z.unknown().transform((input, context) => {
+    const result = (isScalar(input) ? scalar : collection).safeParse(input);
+    if (result.success) return result.data;
+    for (const issue of result.error.issues) context.addIssue({ ...issue });
+    return z.NEVER;
+  });
+}
+
 function withParser<From, Value>(from: z.ZodType<From>, parse: (value: From) => Result<Value, Hint>): z.ZodType<Value> {
   return from.transform((input, context) => {
     const result = parse(input);

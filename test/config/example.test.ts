@@ -19,6 +19,7 @@ test('the example clusters.yaml is valid and uses every section', () => {
         { name: 'm3', host: 'fd00::3', port: 22 },
       ],
       ssh: {
+        client: 'node-ssh',
         user: 'ubuntu',
         keyPath: '/home/op/.ssh/lockstep',
         access: 'shell',

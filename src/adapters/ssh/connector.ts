@@ -4,14 +4,15 @@
  * hosts are cached here.
  */
 import type { Duplex } from 'node:stream';
-import type { SshSettings } from '../../domain/observation/cluster-config.ts';
+import { findLoginUser, type SshSettings } from '../../domain/observation/cluster-config.ts';
 import { type Result, err } from '../../domain/common/result.ts';
 import type { Timers } from '../../ports/system.ts';
 import type { SshTarget } from '../../ports/transport.ts';
 import { SSH_CONNECT_ERRORS, JUMP_HOST_ERRORS } from '../../messages/ssh/connect.ts';
+import { SSH_LOGIN_ERRORS } from '../../messages/ssh/login.ts';
 import { raceWithAbort } from '../../ports/abortable.ts';
 import { getStopReason, withTimeout } from './timeout.ts';
-import { type ConnectFailure, unreachable } from './connect-failure.ts';
+import { type ConnectFailure, authFailed, unreachable } from './connect-failure.ts';
 import { type SshConnection, type LoginSettings, logIn } from './connection.ts';
 import { type HandshakeLimiter, createHandshakeLimiter } from './handshake-limiter.ts';
 import { createJumpPool } from './jump.ts';
@@ -79,9 +80,13 @@ export function createConnector(options: ConnectorOptions): Connector {
 
   return {
     openStream,
-    connect: async ({ member, ssh }, signal) => {
-      const { host, port } = member;
-      const endpoint = { host, port, label: `${member.name} (${host}:${port})`, username: ssh.user };
+    connect: async (target, signal) => {
+      const { name, host, port } = target.member;
+      const username = findLoginUser(target);
+      if (username === null) return err(authFailed(SSH_LOGIN_ERRORS.noUser()));
+      // A jump host without a user takes the cluster's, or else the member's.
+      const ssh = { ...target.ssh, user: target.ssh.user ?? username };
+      const endpoint = { host, port, label: `${name} (${host}:${port})`, username };
       return await connectEndpoint(endpoint, ssh, (timeoutSignal) => openStream(endpoint, ssh, timeoutSignal), signal);
     },
     close: () => jumpPool.close(),

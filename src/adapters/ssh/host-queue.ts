@@ -155,7 +155,7 @@ function exitedWithCode1(result: CommandResult | ConnectFailure): boolean {
 
 function getConnectionKey({ member, ssh }: SshTarget): string {
   const { user, keyPath, agent, knownHostsPath, jump } = ssh;
-  return JSON.stringify([member.host, member.port, user, keyPath, agent, knownHostsPath, jump]);
+  return JSON.stringify([member.host, member.port, member.user, user, keyPath, agent, knownHostsPath, jump]);
 }
 
 function toExecOutcome(

@@ -77,7 +77,7 @@ export function createJumpPool(connect: ConnectJump): JumpPool {
 
   return {
     open: async (ssh, to, signal) => {
-      const jump = parseJump(ssh.jump ?? '', ssh.user);
+      const jump = parseJump(ssh.jump ?? '', ssh.user ?? '');
       if (!jump.ok) return err(unreachable(jump.error));
       const connected = await raceWithAbort(getSharedConnection(jump.value, ssh), signal);
       if (connected === undefined)

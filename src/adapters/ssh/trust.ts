@@ -44,7 +44,7 @@ const EMPTY_SUMMARY: TrustSummary = { added: 0, alreadyKnown: 0, problems: 0, de
 
 export async function trustCluster(options: TrustOptions): Promise<TrustSummary> {
   const { cluster, print } = options;
-  const { ssh } = cluster;
+  const ssh = { ...cluster.ssh, user: cluster.ssh.user ?? cluster.members[0]?.user ?? null };
   const members = cluster.members.map(({ name, host, port }): ScanTarget => ({ label: name, host, port, ssh }));
   if (ssh.jump === null) return await trustHosts(members, options);
   const jump = toJumpTarget(ssh);
@@ -67,7 +67,7 @@ export async function trustCluster(options: TrustOptions): Promise<TrustSummary>
 }
 
 function toJumpTarget(ssh: SshSettings): ScanTarget | string {
-  const jump = parseJump(ssh.jump ?? '', ssh.user);
+  const jump = parseJump(ssh.jump ?? '', ssh.user ?? '');
   if (!jump.ok) return jump.error;
   return { label: 'jump host', host: jump.value.host, port: jump.value.port, ssh: { ...ssh, jump: null } };
 }

@@ -9,6 +9,10 @@ export interface Member {
   readonly name: MemberName;
   readonly host: string;
   readonly port: number;
+  /** Set if the port is left to the OpenSSH configuration. `port` is then only OpenSSH's default. */
+  readonly inheritsPort?: true;
+  /** The login name on this member, if it differs from the cluster's. Read it with `findLoginUser`. */
+  readonly user?: string;
 }
 
 /**
@@ -18,20 +22,41 @@ export interface Member {
 export const ACCESS_MODES = ['read-only', 'restricted', 'shell'] as const;
 export type AccessMode = (typeof ACCESS_MODES)[number];
 
+/** `node-ssh` is built in. `openssh` runs the system's `ssh` program, which reads the OpenSSH configuration. */
+export const SSH_CLIENTS = ['node-ssh', 'openssh'] as const;
+export type SshClient = (typeof SSH_CLIENTS)[number];
+
 export interface SshSettings {
+  readonly client: SshClient;
   readonly access: AccessMode;
-  readonly user: string;
-  /** Absolute path of a private key, or null if the SSH agent is used. */
+  /** The cluster's login name. Null if every member has its own, or if it is left to the OpenSSH configuration. */
+  readonly user: string | null;
+  /** Absolute path of a private key, or null if the SSH agent or the OpenSSH configuration provides the key. */
   readonly keyPath: string | null;
   readonly agent: boolean;
   /** Absolute path of the known_hosts file. Unknown or changed host keys are rejected. */
   readonly knownHostsPath: string;
-  /** Whether to run scripts through `sudo -n`. */
+  /** Set if the file is left to the OpenSSH configuration. `knownHostsPath` is then only OpenSSH's default. */
+  readonly inheritsKnownHosts?: true;
+  /** Absolute path of the OpenSSH configuration, if it replaces the user's and the system's. */
+  readonly configPath?: string;
+  /** Whether to run scripts through `sudo -n`. Applies only to `shell` access. */
   readonly sudo: boolean;
-  /** `[user@]host[:port]` of a jump host, or null. Its host key is checked against `knownHostsPath` too. */
+  /**
+   * `[user@]host[:port]` of a jump host, or null. With `openssh`, it may be a comma-separated chain. The host keys are
+   * checked against `knownHostsPath` too.
+   */
   readonly jump: string | null;
   /** Connection timeout. */
   readonly timeoutMs: number;
+}
+
+/** Returns the login name on a member, or null if it is left to the OpenSSH configuration. */
+export function findLoginUser(target: {
+  readonly member: Pick<Member, 'user'>;
+  readonly ssh: Pick<SshSettings, 'user'>;
+}): string | null {
+  return target.member.user ?? target.ssh.user;
 }
 
 export interface Roles {

@@ -7,6 +7,8 @@ export type DuplicateMemberField =
   | { readonly of: 'name'; readonly name: string }
   | { readonly of: 'host'; readonly host: string; readonly port: number };
 
+const OPENSSH_FEATURES = { chain: 'a chain of jump hosts', config: 'OpenSSH configuration files' } as const;
+
 export const CLUSTER_CONFIG_ERRORS = {
   none: (): Hint => ({ text: 'No clusters are defined.', next: 'Add a cluster. See deploy/clusters.example.yaml.' }),
   name: (name: string): Hint => ({
@@ -28,6 +30,26 @@ export const CLUSTER_CONFIG_ERRORS = {
   memberName: (name: string): Hint => ({
     text: `${quoteForError(name)} is not a valid member name.`,
     next: 'Use the name shown by "lxc cluster list".',
+  }),
+  memberShorthand: ({ text, next }: Hint): Hint => ({
+    text,
+    next: `Write this member as {name: NAME, host: HOST}. ${next}`,
+  }),
+  addressAsName: (address: string): Hint => ({
+    text: `The address ${address} is also used as the member's name.`,
+    next: `Write {name: NAME, host: "${address}"}, with the name shown by "lxc cluster list".`,
+  }),
+  lxdPort: (port: number): Hint => ({
+    text: `${port} is the default port of LXD's API, but Lockstep connects with SSH.`,
+    next: 'Use the port on which sshd listens, or remove the key to use port 22.',
+  }),
+  requiresOpenSsh: (feature: keyof typeof OPENSSH_FEATURES): Hint => ({
+    text: `The built-in SSH client does not support ${OPENSSH_FEATURES[feature]}.`,
+    next: 'Set ssh.client: openssh.',
+  }),
+  jumpUser: (user: string): Hint => ({
+    text: `The user name ${quoteForError(user)} cannot be passed to OpenSSH as part of a jump host.`,
+    next: 'Use only letters, digits, dots, hyphens and underscores, or set ProxyJump and User in the OpenSSH configuration.',
   }),
   duplicateMember: (duplicate: DuplicateMemberField, line: number): Hint => ({
     text: `The ${duplicate.of === 'name' ? `name ${duplicate.name}` : `host ${duplicate.host} with port ${duplicate.port}`} is already used on line ${line}.`,

@@ -63,6 +63,10 @@ export const CONFIG_FILE_ERRORS = {
     text: `Cannot read ${path} (${formatReadError(reason)}).`,
     next: 'Specify a file in known_hosts format that this user can read.',
   }),
+  sshConfig: (path: string, reason: string | null): Hint => ({
+    text: reason === null ? `${path} does not exist.` : `Cannot read ${path} (${formatReadError(reason)}).`,
+    next: 'Specify a file in ssh_config format that this user can read, or remove the key to use ~/.ssh/config.',
+  }),
   noLogin: (): Hint => ({
     text: 'No SSH key or agent is configured.',
     next: 'Set key: to the path of a private key, or set agent: true.',

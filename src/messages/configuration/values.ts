@@ -21,7 +21,7 @@ const PATH_ERRORS: Readonly<Record<PathError, string>> = {
 };
 
 const HOST_HINTS = {
-  user: 'Specify only the host here, and set the user in ssh.user.',
+  user: 'Specify only the host here, and set ssh.user, or user: next to host:.',
   port: 'Specify only the host here, and set port: next to host:.',
   scheme: 'Specify only the host, without a URL scheme.',
   other: 'Use a hostname, an IPv4 address or an IPv6 address.',
@@ -38,6 +38,14 @@ export const CONFIG_VALUE_ERRORS = {
   host: (text: string, has: keyof typeof HOST_HINTS): Hint => ({
     text: `${quoteForError(text)} is not a valid host.`,
     next: HOST_HINTS[has],
+  }),
+  lxdAddress: (text: string, host: string): Hint => ({
+    text: `${quoteForError(text)} is the address of LXD's API, but Lockstep connects with SSH.`,
+    next: `Use host: ${host.includes(':') ? `"${host}"` : host}, without the API port. Set port: only if sshd does not listen on port 22.`,
+  }),
+  choice: (text: string, choices: readonly string[]): Hint => ({
+    text: `${quoteForError(text)} is not a valid value.`,
+    next: `Use one of: ${choices.join(', ')}.`,
   }),
   octal: (text: string, decimal: string): Hint => ({
     text: `${quoteForError(text)} has leading zeros.`,

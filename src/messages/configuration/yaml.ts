@@ -23,6 +23,13 @@ function formatFoundValue(found: FoundYamlValue): string {
   }
 }
 
+/** Hints for ssh_config keywords that are written into `clusters.yaml`, by their lowercase name. */
+const OPENSSH_KEY_HINTS: ReadonlyMap<string, string> = new Map([
+  ['proxycommand', 'Put ProxyCommand in ~/.ssh/config, and set ssh.client: openssh.'],
+  ['certificatefile', 'Put CertificateFile in ~/.ssh/config, and set ssh.client: openssh.'],
+  ['proxyjump', 'Use ssh.jump, or put ProxyJump in ~/.ssh/config and set ssh.client: openssh.'],
+]);
+
 export const YAML_ERRORS = {
   unreadable: (): Hint => ({
     text: 'The file is not valid YAML.',
@@ -73,7 +80,9 @@ export const YAML_ERRORS = {
   }),
   unknownKey: (key: string, validKeys: readonly string[], nearest: string | undefined): Hint => ({
     text: `Unknown key ${quoteForError(key)}.`,
-    next: nearest === undefined ? `Valid keys: ${validKeys.join(', ')}.` : `Did you mean ${nearest}?`,
+    next:
+      OPENSSH_KEY_HINTS.get(key.toLowerCase().replaceAll(/[-_]/g, '')) ??
+      (nearest === undefined ? `Valid keys: ${validKeys.join(', ')}.` : `Did you mean ${nearest}?`),
   }),
   invalidKey: (): Hint => ({ text: 'A key must be a plain string.', next: 'Use the form key: value.' }),
   duplicate: (line: number): Hint => ({
@@ -114,6 +123,7 @@ export const YAML_ERRORS = {
 
 /** Hints for access and notification keys that were left empty. Each also states the effect of removing the key. */
 const EMPTY_KEY_HINTS: Readonly<Record<string, string>> = {
+  access: 'Use read-only, restricted or shell, or remove the key to use shell.',
   channels: 'Add the channel IDs, or remove the key to disable automatic posts.',
   notify: 'List the users to mention when an incident opens, or remove the key to mention no one.',
   roles: 'Assign the roles, or remove the key to give everyone read access and no one write access.',

@@ -8,6 +8,7 @@ type OfferedCredentials = { readonly keyPath: string | null };
 
 export const SSH_LOGIN_ERRORS = {
   none: () => 'No SSH key or agent is configured. Set ssh.key or ssh.agent: true.',
+  noUser: () => 'No SSH user is configured. Set ssh.user.',
   noAgent: () => 'ssh.agent is true, but SSH_AUTH_SOCK is not set. Start ssh-agent, or set ssh.key.',
   agent: (label: string, detail: string) =>
     `Cannot use ssh-agent for ${label} (${detail}). Check that the agent is running and has the key (ssh-add -l).`,

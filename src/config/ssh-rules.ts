@@ -1,0 +1,105 @@
+/** Validates a cluster's SSH settings: the keys that its client requires or cannot use, and the referenced files. */
+import type { SshClient } from '../domain/observation/cluster-config.ts';
+import { parseHop, SAFE_JUMP_USER } from '../domain/observation/ssh-route.ts';
+import { CLUSTER_CONFIG_ERRORS } from '../messages/configuration/clusters.ts';
+import { CONFIG_FILE_ERRORS } from '../messages/configuration/files.ts';
+import { YAML_ERRORS } from '../messages/configuration/yaml.ts';
+import { type BaseDirs, JUMP, pathSchema, PORT, SSH_CLIENT } from './clusters-schema.ts';
+import type { ConfigFiles } from './files.ts';
+import { findKeyProblem } from './key-file.ts';
+import { LXD_API_PORT } from './values.ts';
+import { type ParseContext, reportError, reportMissing, reportWarning } from './yaml-document.ts';
+import { type Field, findField } from './yaml-fields.ts';
+import { FLAG, TEXT, tryParseField } from './yaml-schema.ts';
+
+export interface HostContext extends BaseDirs {
+  readonly files: ConfigFiles;
+  /** Path of the SSH agent's socket (SSH_AUTH_SOCK), or null. */
+  readonly agentSocket: string | null;
+}
+
+export function checkSsh(context: ParseContext, cluster: Field, hostContext: HostContext): void {
+  const ssh = findField(cluster, 'ssh');
+  if (!(ssh?.value instanceof Map)) return;
+  const members = findField(cluster, 'members')?.items ?? [];
+  // Undefined if the value is invalid. The rules that depend on the client are then skipped.
+  const client = tryParseField(findField(ssh, 'client'), SSH_CLIENT);
+  if (client === 'node-ssh') checkBuiltInClient(context, ssh, members);
+  if (client === 'openssh') checkOpenSshClient(context, ssh, hostContext);
+  checkLogin(context, ssh, client, hostContext);
+  checkKnownHosts(context, findField(ssh, 'knownHosts'), hostContext);
+  for (const port of [ssh, ...members].map((owner) => findField(owner, 'port'))) {
+    if (port !== undefined && tryParseField(port, PORT) === LXD_API_PORT)
+      reportWarning(context, port.line, port.where, CLUSTER_CONFIG_ERRORS.lxdPort(LXD_API_PORT));
+  }
+}
+
+function checkBuiltInClient(context: ParseContext, ssh: Field, members: readonly Field[]): void {
+  const config = findField(ssh, 'config');
+  const jump = findField(ssh, 'jump');
+  if (jump !== undefined && tryParseField(jump, JUMP)?.includes(',') === true)
+    reportError(context, jump.line, jump.where, CLUSTER_CONFIG_ERRORS.requiresOpenSsh('chain'));
+  if (config !== undefined) {
+    // The keys below would be optional with the intended client, so their absence is not reported.
+    reportError(context, config.line, config.where, CLUSTER_CONFIG_ERRORS.requiresOpenSsh('config'));
+    return;
+  }
+  const hasMemberUsers = members.length > 0 && members.every(({ keys }) => keys.has('user'));
+  for (const key of hasMemberUsers ? ['knownHosts'] : ['user', 'knownHosts']) {
+    if (!ssh.keys.has(key)) reportMissing(context, ssh.line, ssh.where, YAML_ERRORS.missingKey(key));
+  }
+  if (!ssh.keys.has('key') && tryParseField(findField(ssh, 'agent'), FLAG) !== true)
+    reportMissing(context, ssh.line, ssh.where, CONFIG_FILE_ERRORS.noLogin());
+}
+
+function checkOpenSshClient(context: ParseContext, ssh: Field, hostContext: HostContext): void {
+  checkJumpUsers(context, ssh);
+  const config = findField(ssh, 'config');
+  const path = tryParseField(config, pathSchema(hostContext));
+  if (config === undefined || path === undefined) return;
+  const info = hostContext.files.inspect(path);
+  if (info.kind === 'file' && info.readable) return;
+  const reason = info.kind === 'other' ? info.reason : 'not-ours';
+  reportError(
+    context,
+    config.line,
+    config.where,
+    CONFIG_FILE_ERRORS.sshConfig(path, info.kind === 'missing' ? null : reason),
+  );
+}
+
+function checkJumpUsers(context: ParseContext, ssh: Field): void {
+  const jump = findField(ssh, 'jump');
+  if (jump === undefined) return;
+  const clusterUser = tryParseField(findField(ssh, 'user'), TEXT);
+  const users = (tryParseField(jump, JUMP)?.split(',') ?? []).map((hop) => parseHop(hop)?.user ?? clusterUser);
+  const unsafe = users.find((user) => user !== undefined && !SAFE_JUMP_USER.test(user));
+  if (unsafe !== undefined) reportError(context, jump.line, jump.where, CLUSTER_CONFIG_ERRORS.jumpUser(unsafe));
+}
+
+function checkLogin(context: ParseContext, ssh: Field, client: SshClient | undefined, hostContext: HostContext): void {
+  const key = findField(ssh, 'key');
+  const agent = findField(ssh, 'agent');
+  const usesAgent = agent !== undefined && tryParseField(agent, FLAG) === true;
+  if (usesAgent && hostContext.agentSocket === null)
+    reportError(context, agent.line, agent.where, CONFIG_FILE_ERRORS.noAgent());
+  const path = tryParseField(key, pathSchema(hostContext));
+  if (key === undefined || path === undefined) return;
+  const problem = findKeyProblem(hostContext.files, path, { isInAgent: usesAgent && client === 'openssh' });
+  if (problem !== undefined) reportError(context, key.line, key.where, problem);
+}
+
+/**
+ * Checks that the known_hosts file is readable. A missing file is only a warning, because `lockstep trust` creates it.
+ */
+function checkKnownHosts(context: ParseContext, field: Field | undefined, hostContext: HostContext): void {
+  const path = tryParseField(field, pathSchema(hostContext));
+  if (field === undefined || path === undefined) return;
+  const info = hostContext.files.inspect(path);
+  if (info.kind === 'missing') {
+    reportWarning(context, field.line, field.where, CONFIG_FILE_ERRORS.noKnownHosts(path));
+  } else if (info.kind === 'other' || !info.readable) {
+    const reason = info.kind === 'other' ? info.reason : 'not-ours';
+    reportError(context, field.line, field.where, CONFIG_FILE_ERRORS.knownHosts(path, reason));
+  }
+}
