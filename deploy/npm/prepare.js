@@ -30,7 +30,10 @@ function findCompiler() {
 
 function compile(compiler) {
   rmSync(join(ROOT, 'dist'), { recursive: true, force: true });
-  const argv = [compiler, '-p', 'tsconfig.build.json'];
+  return runNode([compiler, '-p', 'tsconfig.build.json']) || runNode(['deploy/npm/assemble.js']);
+}
+
+function runNode(argv) {
   return spawnSync(process.execPath, argv, { cwd: ROOT, stdio: 'inherit' }).status ?? 1;
 }
 

@@ -7,6 +7,10 @@
  * Every login shell, including csh and fish, must parse the command the same way. It is therefore one line, and its
  * single-quoted part contains neither `!` nor a backslash.
  */
+import type { SshSettings } from '../domain/observation/cluster-config.ts';
+import type { ExecPayload } from '../domain/plan/member-call.ts';
+import { formatCall } from './call.ts';
+import { buildCallScript } from './program.ts';
 
 export interface Envelope {
   readonly command: string;
@@ -16,12 +20,21 @@ export interface Envelope {
 /** Printed on standard output just before the script's own output. */
 export const BEGIN_LINE = 'lockstep-begin\n';
 
+type EnvelopeSettings = Pick<SshSettings, 'sudo' | 'access'>;
+
+/** Builds the SSH command and its standard input. A member with the installed program receives only the call. */
+export function buildEnvelope(payload: ExecPayload, { sudo, access }: EnvelopeSettings): Envelope {
+  if ('text' in payload) return wrapScript(payload.text, { sudo });
+  if (access === 'shell') return wrapScript(buildCallScript(payload.call), { sudo });
+  return { command: formatCall(payload.call), input: new Uint8Array() };
+}
+
 /**
  * Wraps a script for transport. The command uses the C locale, so that lengths are in bytes and sudo's errors can be
  * recognized. Trailing newlines are not sent, because `$(…)` would strip them. The script runs with empty standard
  * input. Throws if the script contains NUL, which a shell variable cannot hold.
  */
-export function buildEnvelope({ text }: { readonly text: string }, { sudo }: { readonly sudo: boolean }): Envelope {
+function wrapScript(text: string, { sudo }: { readonly sudo: boolean }): Envelope {
   if (text.includes('\0')) throw new Error('a shell script cannot contain a NUL byte');
   const input = new TextEncoder().encode(text.replace(/\n+$/, ''));
   const length = String(input.length);

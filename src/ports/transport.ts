@@ -2,14 +2,12 @@
  * Port for running a script on a member and reporting the outcome accurately. Implemented in `src/adapters/ssh`. Every
  * failure that involves a member is returned as a value, so callers need no try/catch.
  */
+import type { ExecPayload } from '../domain/plan/member-call.ts';
 import type { Member, SshSettings } from '../domain/observation/cluster-config.ts';
 
-export interface ExecRequest {
-  /**
-   * A predefined POSIX `sh` script. It runs only if it was received completely, through `sudo -n` if the cluster is
-   * configured for it, and with empty standard input.
-   */
-  readonly text: string;
+export type ExecRequest = ExecPayload & ExecLimits;
+
+export interface ExecLimits {
   /** The timeout for the whole exec, including queueing and connecting. When it expires, the outcome is `timed-out`. */
   readonly timeoutMs: number;
   /**

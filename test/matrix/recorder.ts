@@ -54,7 +54,7 @@ function listPlannedSteps(run: Run): readonly PlannedStep[] {
 
 /** Returns a script as it arrives on a member's standard input. */
 export function toStdinText(text: string): string {
-  return new TextDecoder().decode(buildEnvelope({ text }, { sudo: true }).input);
+  return new TextDecoder().decode(buildEnvelope({ text }, { sudo: true, access: 'shell' }).input);
 }
 
 function findStepRepeats(

@@ -16,8 +16,10 @@ const SOURCES = ['src', 'commands', 'package.json', 'tsconfig.json', 'tsconfig.b
 export function ensureBuilt(): void {
   if (existsSync(CLI) && getNewestMtime(SOURCES.map((source) => join(ROOT, source))) <= statSync(CLI).mtimeMs) return;
   const tsc = ['node_modules/typescript/bin/tsc', '-p', 'tsconfig.build.json', '--noCheck'];
-  const { status, stdout, stderr } = spawnSync(process.execPath, tsc, { cwd: ROOT, encoding: 'utf8' });
-  if (status !== 0) throw new Error(`the build failed:\n${stdout}${stderr}`);
+  for (const argv of [tsc, ['deploy/npm/assemble.js']]) {
+    const { status, stdout, stderr } = spawnSync(process.execPath, argv, { cwd: ROOT, encoding: 'utf8' });
+    if (status !== 0) throw new Error(`the build failed:\n${stdout}${stderr}`);
+  }
 }
 
 export function setup(): void {

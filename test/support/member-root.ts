@@ -17,6 +17,8 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import type { MemberCall } from '../../src/domain/plan/member-call.ts';
+import { buildCallScript } from '../../src/lxd/program.ts';
 
 export interface ShellRunResult {
   readonly code: number | null;
@@ -75,6 +77,11 @@ done
 finish_one
 `;
 
+const FAKE_LOGGER = `#!/bin/sh
+for message in "$@"; do :; done
+printf '%s\\n' "$message" >>"$LOCKSTEP_ROOT/journal"
+`;
+
 export class FakeMemberRoot {
   readonly path = mkdtempSync(join(tmpdir(), 'lockstep-member-'));
 
@@ -84,6 +91,7 @@ export class FakeMemberRoot {
   constructor() {
     for (const name of ['snap', 'systemctl', 'lxd', 'lxc', 'journalctl', 'kill']) this.standIn(name, FAKE_COMMAND);
     this.standIn('curl', FAKE_CURL);
+    this.standIn('logger', FAKE_LOGGER);
   }
 
   at(name: string): string {
@@ -159,6 +167,16 @@ export class FakeMemberRoot {
     });
     const ms = Number(process.hrtime.bigint() - started) / 1e6;
     return { code: result.status, stdout: result.stdout, stderr: result.stderr.toString('utf8'), ms };
+  }
+
+  /** Runs a call of the member program as in `shell` access mode. */
+  call(call: MemberCall, shell = 'sh'): ShellRunResult {
+    return this.run(buildCallScript(call), shell);
+  }
+
+  /** Returns the lines that were written to the journal. */
+  journal(): readonly string[] {
+    return this.has('journal') ? this.read('journal').trim().split('\n') : [];
   }
 
   dispose(): void {

@@ -164,22 +164,7 @@ export function buildMemberScript({ kind, seconds, uses, body }: ScriptSpec): st
   ].join('');
 }
 
-/**
- * Formats an integer for use in a script. Throws unless it is a safe integer within the bounds, since anything else is
- * a bug in the caller.
- */
-export function formatBoundedInt(value: number, min: number, max: number): string {
-  if (!Number.isSafeInteger(value) || value < min || value > max)
-    throw new Error(`expected an integer from ${String(min)} to ${String(max)}`);
-  return String(value);
-}
-
-const MAX_WAIT_S = 7200;
-
-/** Validates and formats the number of seconds that a script waits. */
-export function formatWaitSeconds(seconds: number): string {
-  return formatBoundedInt(seconds, 1, MAX_WAIT_S);
-}
+export { formatBoundedInt, formatWaitSeconds } from '../call.ts';
 
 /** Encodes a member name as a URL parameter value that contains no shell metacharacters. */
 export function encodeTarget(name: string): string {

@@ -12,6 +12,7 @@ export const awaitPatchConsumed: StepType<AwaitPatchConsumedParams> = {
   effect: 'read',
   timeoutMs: waitTimeoutMs,
   isReverified: true,
+  buildArguments: ({ waitS }) => ({ wait: formatWaitSeconds(waitS) }),
   buildScript,
   buildCheck,
 };

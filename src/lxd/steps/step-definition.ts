@@ -1,9 +1,15 @@
 /** The complete definition of a step type. Each step type has its own file in this folder. */
 import type { StepParams } from '../../domain/enums/step-kinds.ts';
 import type { StepTraits } from '../../domain/plan/step-type.ts';
+import type { CallArguments } from '../call.ts';
 import type { ScriptBody } from '../shell/build.ts';
 
 export interface StepType<Params extends StepParams = StepParams> extends StepTraits<Params> {
+  /**
+   * Builds the arguments for the step's file in `../member/steps`. The same params must always give the same arguments,
+   * because the approval is bound to them. Throws on params that no planner should produce.
+   */
+  buildArguments?(params: Params): CallArguments;
   /**
    * Builds the script that the member runs. The same params must always give the same script, because the approval is
    * bound to its digest. Throws on params that no planner should produce.

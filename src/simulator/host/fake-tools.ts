@@ -103,6 +103,12 @@ if [ "\${off:-0}" = 0 ]; then exec @date "$@"; fi
 exec @date -d "$off seconds" "$@"
 `;
 
+/** Keeps journal lines in the member's directory, away from the host's journal. */
+const LOGGER = `#!/bin/sh
+for message in "$@"; do :; done
+printf '%s\\n' "$message" >>"$LOCKSTEP_ROOT.io/syslog"
+`;
+
 const LOCAL_TOOLS: Readonly<Record<string, string>> = {
   sudo: SUDO,
   uname: UNAME,
@@ -111,6 +117,7 @@ const LOCAL_TOOLS: Readonly<Record<string, string>> = {
   stat: STAT,
   df: DF,
   date: DATE,
+  logger: LOGGER,
 };
 
 export function writeFakeTools(layout: SimulatorLayout): void {

@@ -73,7 +73,7 @@ const LOGIN_SHELLS = ['sh', 'bash', 'dash', 'zsh', 'fish', 'tcsh', 'csh'].filter
 
 describe.each(LOGIN_SHELLS)('the login shell %s', (shell) => {
   const text = `printf '%s' '${EVERY_CHARACTER.replaceAll("'", '')}'\nwc -c\nexit 5\n\n`;
-  const { command, input } = buildEnvelope({ text }, { sudo: false });
+  const { command, input } = buildEnvelope({ text }, { sudo: false, access: 'shell' });
   const run = (bytes: Uint8Array) => spawnSync(`/bin/${shell}`, ['-c', command], { input: bytes, encoding: 'utf8' });
 
   test('runs a complete script with an empty standard input', () => {

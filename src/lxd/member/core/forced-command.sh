@@ -1,0 +1,35 @@
+# The unprivileged entry point of the installed program. sshd starts it as `lockstep-member --ssh`, whatever the client
+# asked for, and passes the client's command line in SSH_ORIGINAL_COMMAND. That line is split at spaces and never
+# executed. Only the same program is started as root, so sudo's log shows the whole request.
+
+usage_error() {
+  printf 'lockstep-member: %s\n' "$1" >&2
+  exit 64
+}
+
+ENTRY=direct
+case ${1:-} in
+  --ssh)
+    request=${SSH_ORIGINAL_COMMAND:-}
+    case $request in
+      'lockstep-member '[a-z]*) ;;
+      *) usage_error 'this key can only run lockstep-member commands' ;;
+    esac
+    case $request in *[!A-Za-z0-9@._:+,/=%' '-]*) usage_error 'the request contains a forbidden character' ;; esac
+    # shellcheck disable=SC2086 # The request is split on purpose, and it contains no wildcards.
+    set -- --forced ${request#lockstep-member }
+    ;;
+  --version)
+    printf '%s %s\n' "$VERSION" "$CODE_HASH"
+    exit 0
+    ;;
+  '' | -h | --help)
+    printf 'usage: lockstep-member COMMAND [key=value...]\n\ncommands: %s\n\nsteps: %s\n' "$OTHER_COMMANDS" "$STEPS"
+    exit 0
+    ;;
+esac
+[ "$(id -u)" = 0 ] || exec sudo -n -- "$PROGRAM" "$@"
+if [ "$1" = --forced ]; then
+  ENTRY=--forced
+  shift
+fi

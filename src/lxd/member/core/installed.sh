@@ -1,0 +1,58 @@
+# The privileged entry point of the installed program, for the access modes `read-only` and `restricted`. It enforces
+# the member's policy, which has one line `allow GROUP` per step group. Without such a line, the member is read-only.
+. core/request.sh
+
+POLICY_FILE="$ROOT/etc/lockstep/member.conf"
+
+# Tests that only root, the owner of /, can change the policy file or replace it.
+is_policy_protected() {
+  [ -f "$POLICY_FILE" ] && [ ! -L "$POLICY_FILE" ] || return 1
+  # shellcheck disable=SC2046 # stat prints an owner and a mode per path.
+  set -- $(stat -L -c '%u %A' "$ROOT/" "${POLICY_FILE%/*}" "$POLICY_FILE")
+  [ $# = 6 ] && [ "$3" = "$1" ] && [ "$5" = "$1" ] || return 1
+  for permissions in "$4" "$6"; do
+    case $permissions in ?????w* | ????????w*) return 1 ;; esac
+  done
+}
+
+# Sets $ALLOWED to the allowed groups, each followed by a comma. A file that others can change allows nothing.
+load_policy() {
+  ALLOWED=
+  is_policy_protected || return 0
+  while read -r directive group_name comment || [ -n "$directive" ]; do
+    # A file that was saved on Windows has a carriage return at the end of each line.
+    group_name=${group_name%[[:cntrl:]]}
+    [ "$directive" = allow ] || continue
+    case $comment in '' | [[:cntrl:]] | '#'*) ;; *) continue ;; esac
+    case $group_name in service | instances | database | snap) ALLOWED="$ALLOWED$group_name," ;; esac
+  done <"$POLICY_FILE"
+}
+
+require_group() {
+  case $GROUP in
+    none) return 0 ;;
+    any) [ -z "$ALLOWED" ] || return 0 ;;
+    *) case ",$ALLOWED" in *",$GROUP,"*) return 0 ;; esac ;;
+  esac
+  timeout -k 1 2 logger -t lockstep-member -p auth.warning -- "denied: $COMMAND $ARGUMENTS" 2>/dev/null
+  [ "$GROUP" != any ] || reject "this member is read-only: $POLICY_FILE allows no step group" reason=not-allowed
+  reject "$COMMAND needs the line \"allow $GROUP\" in $POLICY_FILE" reason=not-allowed "group=$GROUP"
+}
+
+# Prints the lines that describe the member's policy, for the probe.
+print_policy() {
+  printf 'groups %s\n' "${ALLOWED%,}"
+  [ "$ENTRY" = direct ] || echo 'forced yes'
+}
+
+main() {
+  # This line separates the program's output from anything that the login shell printed.
+  [ -n "${LOCKSTEP_TIMED:-}" ] || echo lockstep-begin
+  parse_request "$@"
+  load_policy
+  require_group
+  if [ -n "$TIME_LIMIT" ] && [ -z "${LOCKSTEP_TIMED:-}" ]; then
+    LOCKSTEP_TIMED=yes exec timeout -k 5 "$TIME_LIMIT" "$PROGRAM" "$@"
+  fi
+  serve_request
+}

@@ -1,0 +1,34 @@
+# A command ends with one result line, `lockstep-result COMMAND status=STATUS [key=value...]`, and the matching exit
+# code. Lockstep treats the outcome as unknown if the two disagree or the line is missing.
+
+# finish EXIT_CODE STATUS [key=value...]
+finish() {
+  exit_code=$1 result_status=$2
+  shift 2
+  printf 'lockstep-result %s status=%s%s\n' "$COMMAND" "$result_status" "${*:+ $*}"
+  exit "$exit_code"
+}
+
+finish_done() { finish 0 'done' "$@"; }
+# The target state already held, and nothing was changed.
+already() { finish 3 already "$@"; }
+# A precondition failed, and nothing was changed.
+refused() { finish 4 refused "$@"; }
+failed() { finish 5 failed "$@"; }
+# A file, such as a patch file, does not belong to this run.
+foreign() { finish 6 foreign "$@"; }
+# The awaited condition was not met in time.
+waiting() { finish 7 waiting "$@"; }
+# A change was sent, but its effect could not be confirmed.
+outcome_unknown() { finish 1 unknown "$@"; }
+
+# Besides finish_done, a postcondition check ends with one of these.
+not_done() { finish 0 not-done "$@"; }
+cannot_tell() { finish 0 unknown "$@"; }
+
+# reject MESSAGE [key=value...]: refuses the request itself, before the command has started.
+reject() {
+  printf 'lockstep-member: %s\n' "$1" >&2
+  shift
+  refused "$@"
+}

@@ -1,0 +1,50 @@
+# The state of the LXD daemon: its systemd unit, its process and its readiness.
+. lib/processes.sh
+
+# Sets $state to the ActiveState of LXD's service. Fails if systemd does not answer.
+read_unit_state() {
+  properties=$(timeout -k 1 5 systemctl show "$SERVICE_UNIT" --property=ActiveState) || return 1
+  state=
+  while IFS='=' read -r key value; do [ "$key" = ActiveState ] && state=$value; done <<END
+$properties
+END
+  [ -n "$state" ]
+}
+
+# Sets $pid from LXD's PID file. Fails unless that process is a running LXD.
+read_daemon_pid() {
+  pid=$(first_line "$COMMON_DIR/lxd.pid")
+  case $pid in '' | *[!0-9]*) pid=; return 1 ;; esac
+  [ -e "$PROC/$pid" ] && is_lxd_binary "$PROC/$pid/exe"
+}
+
+# Prints the PID of LXCFS, or `none`.
+print_lxcfs_pid() {
+  pid=$(first_line "$COMMON_DIR/lxcfs.pid")
+  case $pid in '' | *[!0-9]*) echo none; return 0 ;; esac
+  if [ -e "$PROC/$pid" ]; then echo "$pid"; else echo none; fi
+}
+
+# Returns 0 if LXD is ready, 1 if it is known not to be, and 2 if unknown. A timeout counts as unknown, because an
+# online but overloaded LXD also times out. Connecting to the socket starts a stopped LXD, so check the unit first.
+query_readiness() {
+  if command -v curl >/dev/null; then
+    answer=$(timeout -k 1 3 curl -q -s -o /dev/null -m 2 -w '%{http_code}' --unix-socket "$LXD_SOCKET" \
+      http://lxd/internal/ready)
+    case $?:$answer in 0:200) return 0 ;; 0:503 | 7:* | 52:* | 55:* | 56:*) return 1 ;; esac
+  else
+    timeout -k 1 5 lxd waitready --timeout 1 >/dev/null 2>&1
+    case $? in 0) return 0 ;; 1) return 1 ;; esac
+  fi
+  return 2
+}
+
+is_ready() { read_unit_state && [ "$state" = active ] && query_readiness; }
+
+# This is not the negation of is_ready: both fail if the state is unknown.
+is_not_ready() {
+  read_unit_state || return 1
+  [ "$state" = active ] || return 0
+  query_readiness
+  [ $? = 1 ]
+}
