@@ -1,4 +1,4 @@
-/** Tests how the lease client interprets the members' responses to the lock scripts, individually and combined. */
+/** Tests how the lease client interprets the members' responses to the lock commands, individually and combined. */
 import { expect, test } from 'vitest';
 import { requireRunId } from '../../src/domain/common/ids.ts';
 import { formatRunEvents } from '../../src/messages/runs/run.ts';
@@ -18,13 +18,13 @@ function scriptResult(line: string, code: number): ExecOutcome {
   return { ...OUTPUT, kind: 'exited', code, stdout: new TextEncoder().encode(`lockstep-result ${line}\n`) };
 }
 
-const acquired = scriptResult('take-marker status=done how=placed now=1000 until=2800', 0);
+const acquired = scriptResult('acquire-lock status=done how=placed now=1000 until=2800', 0);
 const foreignLock = scriptResult(
-  'take-marker status=foreign reason=held installation=aaaa0000aaaa0000 run=r999999 by=zoe now=1000 until=2000',
+  'acquire-lock status=foreign reason=held installation=aaaa0000aaaa0000 run=r999999 by=zoe now=1000 until=2000',
   6,
 );
 const ownLock = scriptResult(
-  'take-marker status=foreign reason=held installation=bbbb run=r000007 by=zoe now=1000 until=2000',
+  'acquire-lock status=foreign reason=held installation=bbbb run=r000007 by=zoe now=1000 until=2000',
   6,
 );
 
@@ -50,7 +50,7 @@ function createClientWithResponses(answers: Readonly<Record<string, readonly Exe
 const claim = { cluster, members, run, by: 'console:alice', needMs: 60_000, findEndedRun: async () => null };
 
 test('holds the lease when all members are locked, and lists the locks that it took over', async () => {
-  const sooner = scriptResult('take-marker status=done how=taken-over now=1000 until=1900', 0);
+  const sooner = scriptResult('acquire-lock status=done how=taken-over now=1000 until=1900', 0);
   const { markers } = createClientWithResponses({ m1: [acquired], m2: [sooner], m3: [acquired] });
   const answer = await markers.acquire(claim);
   expect(answer).toMatchObject({ kind: 'held', takenOver: ['m2'], silent: [] });
@@ -63,7 +63,7 @@ test('refuses and names the owner if one member is locked by another installatio
   expect(answer.kind === 'refused' && formatRunEvents(answer.reasons)).toContain(
     'aaaa0000aaaa0000 for its run r999999',
   );
-  // A lost response is retried, up to three attempts. That is safe because the script recognizes its own lock file.
+  // A lost response is retried, up to three attempts. That is safe because the command recognizes its own lock file.
   expect(asked.filter((name) => name === 'm3')).toHaveLength(3);
 });
 
@@ -87,7 +87,31 @@ test('replaces a lock of this installation only if its run is known to have ende
 });
 
 test('reports the members whose lock file could not be removed', async () => {
-  const removed = scriptResult('drop-marker status=done', 0);
+  const removed = scriptResult('release-lock status=done', 0);
   const { markers } = createClientWithResponses({ m1: [removed], m2: [LOST], m3: [removed] });
   expect(await markers.release(cluster, members, run)).toEqual(['m2']);
+});
+
+test('names the members that reject the lock request and the fix, and does not ask them again', async () => {
+  const readOnly = scriptResult('acquire-lock status=refused reason=not-allowed', 4);
+  const older = scriptResult('acquire-lock status=refused reason=unknown-command', 4);
+  const { markers, asked } = createClientWithResponses({ m1: [readOnly], m2: [older], m3: [readOnly] });
+  const answer = await markers.acquire(claim);
+  expect(answer).toEqual({
+    kind: 'refused',
+    reasons: [
+      { code: 'lock-rejected', members: ['m1', 'm3'], rejection: { reason: 'not-allowed', group: null } },
+      { code: 'lock-rejected', members: ['m2'], rejection: { reason: 'unknown-command', cluster: 'prod' } },
+    ],
+  });
+  expect(formatRunEvents(answer.reasons)).toMatch(
+    /"allow GROUP" to \/etc\/lockstep\/member\.conf.*"lockstep member-setup prod \| ssh ADMIN@HOST sudo sh"/,
+  );
+  expect(asked).toHaveLength(3);
+});
+
+test('does not treat a rejected renewal as a lost lock', async () => {
+  const readOnly = scriptResult('acquire-lock status=refused reason=not-allowed', 4);
+  const { markers } = createClientWithResponses({ m1: [acquired], m2: [readOnly], m3: [acquired] });
+  expect(await markers.renew(claim)).toMatchObject({ kind: 'refused', reasons: [{ code: 'lock-rejected' }] });
 });

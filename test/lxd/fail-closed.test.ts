@@ -5,7 +5,8 @@
 import { utimesSync } from 'node:fs';
 import { afterEach, expect, test } from 'vitest';
 import { parseStepResult } from '../../src/lxd/step-result.ts';
-import { buildLockGuardScript, ACQUIRE_LOCK_KIND, buildAcquireLockScript } from '../../src/lxd/shell/lease.ts';
+import { buildAcquireLockCall } from '../../src/lxd/lock.ts';
+import { buildLockGuardScript } from '../../src/lxd/shell/lease.ts';
 import {
   BACKUP_STEP,
   createStepMembers,
@@ -107,8 +108,8 @@ test('does not create or revive a lock on renewal, and allows only cleanup under
   const root = members.serving();
   const owner = { installation: 'ops', run: RUN };
   const acquire = (renewOnly) => {
-    const result = root.run(buildAcquireLockScript({ ...owner, by: 'ada', ttlS: 600, replaces: null, renewOnly }));
-    return parseStepResult(ACQUIRE_LOCK_KIND, result.stdout, result.code);
+    const result = root.call(buildAcquireLockCall({ ...owner, by: 'ada', ttlS: 600, replaces: null, renewOnly }));
+    return parseStepResult('acquire-lock', result.stdout, result.code);
   };
   const isPermitted = (isCleanup) => root.run(buildLockGuardScript(owner, { kind: 'start', isCleanup })).code === 0;
   const lockGone = { status: 'refused', values: { reason: 'marker-gone' } };

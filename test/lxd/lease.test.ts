@@ -1,18 +1,12 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { afterEach, describe, expect, test } from 'vitest';
 import { buildPatchHeader, requireRunId } from '../../src/domain/common/ids.ts';
-import {
-  RELEASE_LOCK_KIND,
-  buildReleaseLockScript,
-  buildLockGuardScript,
-  READ_LEFTOVERS_KIND,
-  buildReadLeftoversScript,
-  ACQUIRE_LOCK_KIND,
-  buildAcquireLockScript,
-  type LockClaim,
-} from '../../src/lxd/shell/lease.ts';
+import { buildLockGuardScript } from '../../src/lxd/shell/lease.ts';
+import { buildAcquireLockCall, buildReadLockCall, buildReleaseLockCall, type LockClaim } from '../../src/lxd/lock.ts';
+import { buildCallScript } from '../../src/lxd/program.ts';
 import { PRUNE_BACKUPS_KIND, buildPruneBackupsScript } from '../../src/lxd/shell/prune.ts';
 import { parseStepResult, type StepResult } from '../../src/lxd/step-result.ts';
+import { installProgram, runForced } from '../support/installed-program.ts';
 import { SNAP_COMMON_DIR, type FakeMemberRoot } from '../support/member-root.ts';
 import { createStepMembers } from '../support/step-members.ts';
 
@@ -32,13 +26,13 @@ afterEach(() => {
 });
 
 function acquire(root: FakeMemberRoot, claim: LockClaim): StepResult {
-  const output = root.run(buildAcquireLockScript(claim));
-  return parseStepResult(ACQUIRE_LOCK_KIND, output.stdout, output.code ?? -1);
+  const output = root.call(buildAcquireLockCall(claim));
+  return parseStepResult('acquire-lock', output.stdout, output.code ?? -1);
 }
 
 function release(root: FakeMemberRoot, { installation, run }: LockClaim): StepResult {
-  const output = root.run(buildReleaseLockScript({ installation, run }));
-  return parseStepResult(RELEASE_LOCK_KIND, output.stdout, output.code ?? -1);
+  const output = root.call(buildReleaseLockCall({ installation, run }));
+  return parseStepResult('release-lock', output.stdout, output.code ?? -1);
 }
 
 function expiredLock({ installation, run }: LockClaim): string {
@@ -51,12 +45,12 @@ async function acquireConcurrently(root: FakeMemberRoot, claims: readonly LockCl
     claims.map(
       (claim) =>
         new Promise<StepResult>((resolve) => {
-          const child = spawn('sh', ['-c', buildAcquireLockScript(claim)], {
+          const child = spawn('sh', ['-c', buildCallScript(buildAcquireLockCall(claim))], {
             env: { PATH: `${root.at('bin')}:/usr/bin:/bin`, LOCKSTEP_ROOT: root.path },
           });
           const chunks: Buffer[] = [];
           child.stdout.on('data', (chunk: Buffer) => chunks.push(chunk));
-          child.on('close', (code) => resolve(parseStepResult(ACQUIRE_LOCK_KIND, Buffer.concat(chunks), code ?? -1)));
+          child.on('close', (code) => resolve(parseStepResult('acquire-lock', Buffer.concat(chunks), code ?? -1)));
         }),
     ),
   );
@@ -174,7 +168,50 @@ describe('lock file on a member', () => {
     ['a TTL of several days', { ...OURS, ttlS: 1_000_000 }, 'from 60 to 21600'],
     ['a TTL of zero', { ...OURS, ttlS: 0 }, 'from 60 to 21600'],
   ])('rejects a claim with %s', (_, claim, error) => {
-    expect(() => buildAcquireLockScript(claim)).toThrow(error);
+    expect(() => buildAcquireLockCall(claim)).toThrow(error);
+  });
+});
+
+describe('lock commands of the installed program', () => {
+  const ACQUIRE = 'acquire-lock installation=ops run=r123abc by=ada ttl=600';
+
+  function callInstalled(root: FakeMemberRoot, request: string): string | undefined {
+    return runForced(root, `lockstep-member ${request}`).stdout.trimEnd().split('\n').at(-1);
+  }
+
+  test('need any one step group, except for reading the lock', () => {
+    const root = members.serving();
+    installProgram(root, null);
+    expect(callInstalled(root, ACQUIRE)).toMatch(/status=refused reason=not-allowed$/);
+    expect(callInstalled(root, 'release-lock installation=ops run=r123abc')).toMatch(/reason=not-allowed$/);
+    expect(callInstalled(root, 'read-lock')).toMatch(/status=already there=no$/);
+    expect(root.has(LOCK_FILE)).toBe(false);
+    installProgram(root, 'allow snap\n');
+    expect(callInstalled(root, ACQUIRE)).toMatch(/status=done how=placed /);
+  });
+
+  test.each([
+    ['acquire-lock installation=../x run=r123abc by=ada ttl=600', 'installation'],
+    ['acquire-lock installation=-ops run=r123abc by=ada ttl=600', 'installation'],
+    ['acquire-lock installation=ops run=../../x by=ada ttl=600', 'run'],
+    ['acquire-lock installation=ops run=r123abc by=%s ttl=600', 'by'],
+    ['acquire-lock installation=ops run=r123abc by=ada ttl=21601', 'ttl'],
+    ['acquire-lock installation=ops run=r123abc by=ada ttl=now=0', 'ttl'],
+    ['acquire-lock installation=ops run=r123abc by=ada', 'ttl'],
+    [`${ACQUIRE} renew=no`, 'renew'],
+    [`${ACQUIRE} replaces=none`, 'replaces'],
+    [`${ACQUIRE} preempts=ops2`, 'preempts'],
+    [`${ACQUIRE} preempts=ops2:r999zzz,`, 'preempts'],
+    [`${ACQUIRE} strategy=-n`, 'strategy'],
+    [`${ACQUIRE} strategy=upgrade healing=0`, 'healing'],
+    [`${ACQUIRE} healing=300`, 'healing'],
+    ['release-lock installation=ops run=x/../..', 'run'],
+    ['read-lock run=r123abc', 'run'],
+  ])('refuse %s', (request, key) => {
+    const root = members.serving();
+    installProgram(root, 'allow snap\n');
+    expect(callInstalled(root, request)).toMatch(new RegExp(`status=refused reason=bad-argument key=${key}$`));
+    expect(root.has(`${SNAP_COMMON_DIR}/lockstep`)).toBe(false);
   });
 });
 
@@ -187,8 +224,8 @@ describe('takeover from an installation that is gone', () => {
     );
 
   function readLeftovers(root: FakeMemberRoot): StepResult {
-    const output = root.run(buildReadLeftoversScript());
-    return parseStepResult(READ_LEFTOVERS_KIND, output.stdout, output.code ?? -1);
+    const output = root.call(buildReadLockCall());
+    return parseStepResult('read-lock', output.stdout, output.code ?? -1);
   }
 
   test("preempts the lock only if its run is named, and removes that run's unapplied patch file", () => {
@@ -242,6 +279,17 @@ describe('takeover from an installation that is gone', () => {
     expect(readLeftovers(root)).toMatchObject({ status: 'done', values });
     release(root, THEIRS);
     expect(root.has(`${SNAP_COMMON_DIR}/lockstep/planned`)).toBe(false);
+  });
+
+  test.each([
+    ['written 1\n', 'taken'],
+    ['written 1\nremoved\n', 'none'],
+  ])('reads the patch log %j as %s', (log, patch) => {
+    const root = members.serving();
+    acquire(root, THEIRS);
+    root.put(`${SNAP_COMMON_DIR}/lockstep/${THEIRS.run}/patch.log`, log);
+    root.put(`${SNAP_COMMON_DIR}/lockstep/hold`, '');
+    expect(readLeftovers(root)).toMatchObject({ values: { patch, hold: 'yes' } });
   });
 
   test('reads a lock file from an older Lockstep version that recorded no plan', () => {

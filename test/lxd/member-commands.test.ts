@@ -6,7 +6,6 @@ import type { StepParams } from '../../src/domain/enums/step-kinds.ts';
 import { compileStepCheck, compileStep } from '../../src/lxd/compile.ts';
 import { MEMBER_COMMANDS } from '../../src/lxd/member-commands.ts';
 import { compileProbe } from '../../src/lxd/probe/probe-script.ts';
-import { buildReleaseLockScript, buildAcquireLockScript } from '../../src/lxd/shell/lease.ts';
 import { buildPruneBackupsScript } from '../../src/lxd/shell/prune.ts';
 import { buildStageScript, buildStagingProgressScript, buildUnstageScript } from '../../src/lxd/staging.ts';
 import { BACKUP_STEP, PATCH, RUN } from '../support/step-members.ts';
@@ -37,12 +36,9 @@ const STEP_PARAMS: { readonly [K in StepParams['kind']]: Extract<StepParams, { k
   'healing-off': { kind: 'healing-off', thresholdS: 60 },
   'healing-back': { kind: 'healing-back', thresholdS: 60 },
 };
-const OWNER = { installation: 'ops', run: RUN };
 /** The scripts that Lockstep sends to members. */
 const SCRIPTS: readonly string[] = [
   compileProbe({ nonce: 'n'.repeat(16) }),
-  buildAcquireLockScript({ ...OWNER, by: 'ada', ttlS: 600, replaces: null }),
-  buildReleaseLockScript(OWNER),
   buildPruneBackupsScript([RUN]),
   buildStageScript({ revision: '33110' }),
   buildStagingProgressScript(),

@@ -11,6 +11,7 @@ import type { ApprovalCountParams } from './access.ts';
 import type { NextCommand } from './actions.ts';
 import type {
   PlanChangeParams,
+  Rejection,
   UnmetCheckParams,
   StartedInstances,
   StepMismatchParams,
@@ -192,6 +193,8 @@ interface LockEvents {
   'no-marker': { readonly member: MemberName };
   /** The member could not be locked. `why` is the reason that the lock script reported. */
   'not-marked': { readonly member: MemberName; readonly why: string };
+  /** These members refused the lock request itself, and left their lock files unchanged. */
+  'lock-rejected': { readonly members: readonly MemberName[]; readonly rejection: Rejection };
   silent: { readonly member: MemberName };
   'marker-gone': { readonly members: readonly MemberName[] };
   'marker-left': { readonly run: RunId; readonly members: readonly MemberName[] };

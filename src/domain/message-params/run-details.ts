@@ -4,7 +4,7 @@
  */
 import type { StepParams } from '../enums/step-kinds.ts';
 import type { Strategy } from '../enums/strategy-names.ts';
-import type { MemberName } from '../common/ids.ts';
+import type { ClusterName, MemberName } from '../common/ids.ts';
 import type { DaemonPhase, Reachability } from '../observation/observation.ts';
 import type { ChangedFact } from './plan.ts';
 import type { RefusalParams } from './refusal-params.ts';
@@ -85,6 +85,15 @@ export type StepMismatchParams =
   | { readonly of: 'extensions'; readonly member: MemberName; readonly expected: number; readonly found: number }
   | { readonly of: 'serving'; readonly member: MemberName }
   | { readonly of: 'rows-changed' | 'rows-unknown' };
+
+/** Why a member refused a request before running any of it. `group` and `key` are untrusted member output. */
+export type Rejection =
+  /** The member's policy lacks the step group. `group` is null if the policy allows no group at all. */
+  | { readonly reason: 'not-allowed'; readonly group: string | null }
+  | { readonly reason: 'bad-argument'; readonly key: string | null; readonly cluster: ClusterName }
+  | { readonly reason: 'outdated' | 'unknown-command' | 'program-missing'; readonly cluster: ClusterName }
+  /** Lockstep sent a script in `shell` access mode, but its key can only run `lockstep-member`. */
+  | { readonly reason: 'forced-command' };
 
 export type StepNote =
   /** The result line that the step's script printed last: a status, and values that are untrusted member output. */

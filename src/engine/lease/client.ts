@@ -6,26 +6,21 @@
  * An unreachable member is not a conflict by itself, because another installation would need every member too. A member
  * that reports another owner is a conflict.
  */
+import { canonicalJson } from '../../domain/common/canonical-json.ts';
 import type { ClusterConfig, Member } from '../../domain/observation/cluster-config.ts';
 import type { MemberName, RunId } from '../../domain/common/ids.ts';
+import type { ExecPayload } from '../../domain/plan/member-call.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
+import type { Rejection } from '../../domain/message-params/run-details.ts';
 import type { LockOwnerArtifacts, PreemptedRun, ArtifactCode } from '../../domain/plan/take-over.ts';
-import {
-  RELEASE_LOCK_KIND,
-  buildReleaseLockScript,
-  type GuardedStep,
-  buildLockGuardScript,
-  MAX_LOCK_TTL_S,
-  READ_LEFTOVERS_KIND,
-  buildReadLeftoversScript,
-  ACQUIRE_LOCK_KIND,
-  buildAcquireLockScript,
-} from '../../lxd/shell/lease.ts';
+import { buildAcquireLockCall, buildReadLockCall, buildReleaseLockCall, MAX_LOCK_TTL_S } from '../../lxd/lock.ts';
+import { type GuardedStep, buildLockGuardScript } from '../../lxd/shell/lease.ts';
 import { PRUNE_BACKUPS_KIND, buildPruneBackupsScript } from '../../lxd/shell/prune.ts';
 import { parseStepResult, type StepResult } from '../../lxd/step-result.ts';
 import type { Clock, Timers } from '../../ports/system.ts';
 import type { Transport } from '../../ports/transport.ts';
+import { findRejection } from '../rejection.ts';
 
 export interface LeaseRenewal {
   readonly cluster: ClusterConfig;
@@ -106,14 +101,17 @@ export interface LeaseClientDeps {
 }
 
 const MIN_TTL_S = 1_800;
-const SCRIPT_TIMEOUT_MS = 20_000;
+const CALL_TIMEOUT_MS = 20_000;
 const MAX_ATTEMPTS = 3;
 const RETRY_DELAY_MS = 1_000;
 
 type MemberLockResult =
   | { readonly kind: 'held'; readonly member: MemberName; readonly until: number; readonly how: string }
   | { readonly kind: 'other'; readonly member: MemberName; readonly reason: RunEvent; readonly ended: RunId | null }
+  | { readonly kind: 'rejected'; readonly member: MemberName; readonly rejection: Rejection }
   | { readonly kind: 'silent' | 'gone'; readonly member: MemberName };
+
+type MemberReply = StepResult | { readonly kind: 'rejected'; readonly rejection: Rejection };
 
 interface LockMode {
   readonly replaces: RunId | null;
@@ -123,20 +121,15 @@ interface LockMode {
 export function createLeaseClient(deps: LeaseClientDeps): LeaseClient {
   const { transport, clock, timers, installation } = deps;
 
-  /** Runs an idempotent script on a member, with retries. Returns null if there is no result. */
-  async function send(
-    cluster: ClusterConfig,
-    member: Member,
-    kind: string,
-    script: string,
-  ): Promise<StepResult | null> {
+  /** Sends an idempotent call to a member, with retries. Returns null if there is no result. */
+  async function send(cluster: ClusterConfig, member: Member, payload: ExecPayload): Promise<MemberReply | null> {
     const target = { cluster: cluster.name, member, ssh: cluster.ssh };
+    const command = 'call' in payload ? payload.call.command : PRUNE_BACKUPS_KIND;
     for (let tries = 1; ; tries += 1) {
-      const outcome = await transport.exec(target, {
-        text: script,
-        timeoutMs: SCRIPT_TIMEOUT_MS + cluster.ssh.timeoutMs,
-      });
-      const result = outcome.kind === 'exited' ? parseStepResult(kind, outcome.stdout, outcome.code) : null;
+      const outcome = await transport.exec(target, { ...payload, timeoutMs: CALL_TIMEOUT_MS + cluster.ssh.timeoutMs });
+      const rejection = findRejection(cluster, command, outcome);
+      if (rejection !== null) return { kind: 'rejected', rejection };
+      const result = outcome.kind === 'exited' ? parseStepResult(command, outcome.stdout, outcome.code) : null;
       if (result?.kind === 'said') return result;
       const isRetriable = outcome.kind === 'lost' || outcome.kind === 'exited' || outcome.kind === 'signalled';
       if (!isRetriable || tries >= MAX_ATTEMPTS) return result;
@@ -152,18 +145,10 @@ export function createLeaseClient(deps: LeaseClientDeps): LeaseClient {
     const ttlS = Math.min(MAX_LOCK_TTL_S, Math.max(MIN_TTL_S, Math.ceil((2 * claim.needMs) / 1000)));
     const { run, by, preempts = [], plan } = claim;
     const planned = plan === undefined ? {} : { planned: { strategy: plan.strategy, healingS: plan.healingS ?? null } };
-    const script = buildAcquireLockScript({
-      installation,
-      run,
-      by,
-      ttlS,
-      replaces,
-      renewOnly,
-      preempts,
-      ...planned,
-    });
-    const reply = await send(claim.cluster, member, ACQUIRE_LOCK_KIND, script);
+    const call = buildAcquireLockCall({ installation, run, by, ttlS, replaces, renewOnly, preempts, ...planned });
+    const reply = await send(claim.cluster, member, { call });
     const { name } = member;
+    if (reply?.kind === 'rejected') return { ...reply, member: name };
     if (reply?.kind !== 'said') return { kind: 'silent', member: name };
     const { values } = reply;
     const leftMs = (Number(values['until']) - Number(values['now'])) * 1000;
@@ -191,16 +176,15 @@ export function createLeaseClient(deps: LeaseClientDeps): LeaseClient {
     return lockMember(claim, member, { replaces: lockResult.ended, renewOnly: false });
   }
 
-  /** Runs the script on all given members and returns those on which success was not confirmed. */
+  /** Sends the call to all given members and returns those on which success was not confirmed. */
   async function sendToAll(
     cluster: ClusterConfig,
     members: readonly MemberName[],
-    kind: string,
-    script: string,
+    payload: ExecPayload,
   ): Promise<readonly MemberName[]> {
     const unconfirmed = await Promise.all(
       selectMembers(cluster, members).map(async (member) => {
-        const reply = await send(cluster, member, kind, script);
+        const reply = await send(cluster, member, payload);
         const isDone = reply?.kind === 'said' && (reply.status === 'done' || reply.status === 'already');
         return isDone ? [] : [member.name];
       }),
@@ -209,8 +193,7 @@ export function createLeaseClient(deps: LeaseClientDeps): LeaseClient {
   }
 
   return {
-    pruneBackups: (cluster, members, runs) =>
-      sendToAll(cluster, members, PRUNE_BACKUPS_KIND, buildPruneBackupsScript(runs)),
+    pruneBackups: (cluster, members, runs) => sendToAll(cluster, members, { text: buildPruneBackupsScript(runs) }),
     async acquire(claim) {
       const lockResults = await Promise.all(
         selectMembers(claim.cluster, claim.members).map((one) => lockOrReplace(claim, one)),
@@ -234,7 +217,7 @@ export function createLeaseClient(deps: LeaseClientDeps): LeaseClient {
     async readArtifacts(cluster) {
       const reports = await Promise.all(
         cluster.members.map(async (member) => {
-          const reply = await send(cluster, member, READ_LEFTOVERS_KIND, buildReadLeftoversScript());
+          const reply = await send(cluster, member, { call: buildReadLockCall() });
           return reply?.kind === 'said' && reply.status === 'done'
             ? [parseArtifacts(member.name, reply.values, clock.nowMs())]
             : [];
@@ -243,13 +226,14 @@ export function createLeaseClient(deps: LeaseClientDeps): LeaseClient {
       return reports.flat();
     },
     release: (cluster, members, run) =>
-      sendToAll(cluster, members, RELEASE_LOCK_KIND, buildReleaseLockScript({ installation, run })),
+      sendToAll(cluster, members, { call: buildReleaseLockCall({ installation, run }) }),
   };
 }
 
 function combineLockResults(lockResults: readonly MemberLockResult[]): LeaseHeld | LeaseRefused {
   const others = lockResults.filter((one) => one.kind === 'other');
-  if (others.length > 0) return { kind: 'refused', reasons: others.map(({ reason }) => reason) };
+  const reasons = [...others.map(({ reason }) => reason), ...groupRejections(lockResults)];
+  if (reasons.length > 0) return { kind: 'refused', reasons };
   const held = lockResults.filter((one) => one.kind === 'held');
   return {
     kind: 'held',
@@ -257,6 +241,16 @@ function combineLockResults(lockResults: readonly MemberLockResult[]): LeaseHeld
     takenOver: held.filter(({ how }) => how === 'taken-over' || how === 'outranked').map(({ member }) => member),
     silent: lockResults.filter(({ kind }) => kind !== 'held').map(({ member }) => member),
   };
+}
+
+/** Members that rejected the request for the same reason share one event. */
+function groupRejections(lockResults: readonly MemberLockResult[]): readonly RunEvent[] {
+  const groups = new Map<string, RunEvent<'lock-rejected'>>();
+  for (const { member, rejection } of lockResults.filter((one) => one.kind === 'rejected')) {
+    const key = canonicalJson(rejection);
+    groups.set(key, { code: 'lock-rejected', members: [...(groups.get(key)?.members ?? []), member], rejection });
+  }
+  return [...groups.values()];
 }
 
 function selectMembers({ members }: ClusterConfig, names: readonly MemberName[]): readonly Member[] {
@@ -283,7 +277,7 @@ function parseArtifacts(member: MemberName, values: Readonly<Record<string, stri
 }
 
 /**
- * Builds the event that names the owner of a member's lock. Each value is a single token that the lock script has
+ * Builds the event that names the owner of a member's lock. Each value is a single token that `acquire-lock` has
  * validated and `parseStepResult` has truncated.
  */
 function toLockOwnerEvent(member: MemberName, values: Readonly<Record<string, string>>, until: number): RunEvent {

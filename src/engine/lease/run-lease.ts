@@ -48,7 +48,9 @@ export async function acquireLease(context: RunContext, run: Run): Promise<Lease
   const claim = { ...buildRenewal(context, run, ADMISSION_LEASE_MS), preempts, plan: run.plan };
   const result = await deps.leaseClient.acquire({ ...claim, findEndedRun: (id) => findEndedRunId(context, id) });
   if (result.kind === 'refused') {
-    return { kind: 'refused', reasons: [...result.reasons, ...(await releaseLease(context, run))] };
+    // A member that rejected the request has no lock to release, and would reject that request too.
+    const except = result.reasons.flatMap((reason) => (reason.code === 'lock-rejected' ? reason.members : []));
+    return { kind: 'refused', reasons: [...result.reasons, ...(await releaseLease(context, run, except))] };
   }
   if (result.takenOver.length > 0) {
     const event: RunEvent = { code: 'taken-over', members: result.takenOver, wasApproved: preempts.length > 0 };
@@ -130,9 +132,14 @@ export async function renewLease(
 }
 
 /** Releases the locks and returns a warning for any that could not be removed. */
-export async function releaseLease(context: RunContext, run: Run): Promise<readonly RunEvent[]> {
+export async function releaseLease(
+  context: RunContext,
+  run: Run,
+  except: readonly MemberName[] = [],
+): Promise<readonly RunEvent[]> {
   context.lease.until = 0;
-  const members = await context.deps.leaseClient.release(context.cluster, listLockedMembers(context, run), run.id);
+  const locked = listLockedMembers(context, run).filter((name) => !except.includes(name));
+  const members = await context.deps.leaseClient.release(context.cluster, locked, run.id);
   return members.length === 0 ? [] : [{ code: 'marker-left', run: run.id, members }];
 }
 

@@ -27,7 +27,7 @@ import { formatStrategyName } from '../strategies.ts';
 import { formatUnknownCode } from '../unknown-code.ts';
 import { formatDuration, formatScheduledTime } from '../time.ts';
 import { formatAutoStarted, formatVerificationFailure } from './verification.ts';
-import { formatStepSummary, formatStepNote } from './step.ts';
+import { formatRejection, formatStepSummary, formatStepNote } from './step.ts';
 
 export function formatRunEvents(payload: readonly RunEvent[]): string {
   return payload
@@ -294,6 +294,8 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
   'no-marker': ({ member }) =>
     `${member} has an invalid lock file. Find out who created it, then remove it with "sudo rm ${LOCK_FILE_PATH}".`,
   'not-marked': ({ member, why }) => `The lock for this run could not be acquired on ${member} (${why}).`,
+  'lock-rejected': ({ members, rejection }) =>
+    `The lock for this run could not be acquired on ${listTruncated(members)}, because ${formatRejection(rejection)}.`,
   silent: ({ member }) => `${member} did not respond.`,
   'marker-gone': ({ members }) =>
     `The lock file of this run is missing on ${members.join(', ')}. Either the run was ended elsewhere or the file was removed.`,

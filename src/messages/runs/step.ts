@@ -1,5 +1,5 @@
 /** Formats the result of a step as one line. */
-import type { StepNote } from '../../domain/message-params/run-details.ts';
+import type { Rejection, StepNote } from '../../domain/message-params/run-details.ts';
 import { formatUnknownCode } from '../unknown-code.ts';
 import { explainStepReason } from './reasons.ts';
 
@@ -12,6 +12,38 @@ export function formatStepNote(note: StepNote): string {
 export function formatStepSummary(note: StepNote): string {
   return formatResult(note, summarizeAnswer);
 }
+
+/** Says why a member refused a request and how to fix that. The text follows the word "because". */
+export function formatRejection(rejection: Rejection): string {
+  switch (rejection.reason) {
+    case 'not-allowed':
+      return rejection.group === null
+        ? `the member is read-only. Add a line "allow GROUP" to ${POLICY_PATH} there for each step group that the plan needs`
+        : `the member does not allow the step group "${rejection.group}". Add the line "allow ${rejection.group}" to ${POLICY_PATH} there`;
+    case 'outdated':
+      return `lockstep-member is not the version that was approved. ${formatUpdateHint(rejection.cluster)}`;
+    case 'unknown-command':
+      return `lockstep-member does not know this command. ${formatUpdateHint(rejection.cluster)}`;
+    case 'bad-argument':
+      return `lockstep-member rejected ${rejection.key === null ? 'an argument' : `the argument "${rejection.key}"`}, probably because it is outdated. ${formatUpdateHint(rejection.cluster)}`;
+    case 'program-missing':
+      return `lockstep-member is not installed. Install it with "${formatSetupCommand(rejection.cluster)}"`;
+    case 'forced-command':
+      return `Lockstep's key can only run lockstep-member, but ssh.access is "shell". Set ssh.access to "restricted" in clusters.yaml and reload Lockstep`;
+    default:
+      return formatUnknownCode(rejection);
+  }
+}
+
+function formatUpdateHint(cluster: string): string {
+  return `Update it with "${formatSetupCommand(cluster)}"`;
+}
+
+function formatSetupCommand(cluster: string): string {
+  return `lockstep member-setup ${cluster} | ssh ADMIN@HOST sudo sh`;
+}
+
+const POLICY_PATH = '/etc/lockstep/member.conf';
 
 const HOST_KEY_MESSAGES: Readonly<Record<string, string>> = {
   changed: 'the host key has changed',
