@@ -1,7 +1,9 @@
 import { afterAll, afterEach, describe, expect, test } from 'vitest';
 import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
 import type { StepParams } from '../../src/domain/enums/step-kinds.ts';
-import { compileStep } from '../../src/lxd/compile.ts';
+import { buildStepCall } from '../../src/lxd/compile.ts';
+import { buildCallScript } from '../../src/lxd/program.ts';
+import { listStepSql } from '../../src/lxd/step-sql.ts';
 import { startApiThread } from '../support/api-thread.ts';
 import { type FakeMemberRoot, SNAP_COMMON_DIR } from '../support/member-root.ts';
 import { createStepMembers, runPostconditionCheck, RUN, runStep } from '../support/step-members.ts';
@@ -30,7 +32,7 @@ const api = startApiThread(({ root, argv, fs, database }) => {
 });
 afterAll(() => api.close());
 
-const RUN_SQL: StepParams = {
+const RUN_SQL: Extract<StepParams, { kind: 'run-sql' }> = {
   kind: 'run-sql',
   run: RUN,
   statements: [
@@ -87,6 +89,25 @@ describe('run-sql step', () => {
     expect(readUpdates(root).length).toBe(2);
   });
 
+  test('sends exactly the SQL that the approver sees, with the earliest deadline', () => {
+    const root = withRows([387, 387, 402]);
+    // SQLite compares the deadline with the real clock, so the member's clock is set to the year 2286.
+    root.standIn('date', '#!/bin/sh\necho 10000000000\n');
+    const statements = RUN_SQL.statements.map((statement, index) => ({ ...statement, lifetimeS: 40 - 10 * index }));
+    const step: StepParams = { ...RUN_SQL, statements };
+    expect(runStep(root, step)).toMatchObject({ status: 'done' });
+    expect(readUpdates(root)).toHaveLength(2);
+    expect(readUpdates(root)).toEqual(
+      listStepSql(step).map((statement) => statement.replace('[step start + 30 s]', '10000000030')),
+    );
+  });
+
+  test('counts a repeated row ID once', () => {
+    const statements = [{ target: 402, schema: 73, rowIds: [1, 11, 1], oldCounts: [387], lifetimeS: 30 }];
+    const root = withRows(Array.from({ length: 11 }, () => 387));
+    expect(runStep(root, { ...RUN_SQL, statements })).toMatchObject({ status: 'done', values: { rows: '2' } });
+  });
+
   test("refuses if a row's count differs from the observed one", () => {
     const root = withRows([387, 442, 402]);
     expect(runStep(root, RUN_SQL)).toMatchObject({ status: 'refused', values: { reason: 'rows-changed' } });
@@ -127,7 +148,7 @@ said=$(curl -d "{\\"database\\":\\"$2\\",\\"query\\":\\"$3\\"}")
 case $said in *'[['*) said=\${said#*[[}; printf '+---+\\n| COUNT(*) |\\n+---+\\n| %s |\\n+---+\\n' "\${said%%]*}" ;; *) echo 'Rows affected: 1' ;; esac
 `,
     );
-    const script = compileStep({ call: RUN_SQL, timeoutMs: 60_000 }).replaceAll(
+    const script = buildCallScript(buildStepCall({ call: RUN_SQL, timeoutMs: 60_000 })).replaceAll(
       'command -v curl',
       'command -v no-such-command',
     );

@@ -1,7 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { afterEach, describe, expect, test } from 'vitest';
 import { buildPatchHeader } from '../../src/domain/common/ids.ts';
-import { buildGuardedStatement } from '../../src/lxd/steps/write-patch.ts';
+import type { PatchParams } from '../../src/domain/enums/step-kinds.ts';
+import { listStepSql } from '../../src/lxd/step-sql.ts';
 import { SNAP_COMMON_DIR, LXD_DATABASE_DIR, type FakeMemberRoot } from '../support/member-root.ts';
 import {
   BACKUP_STEP,
@@ -27,17 +28,44 @@ function createBackedUpMember(): FakeMemberRoot {
   return root;
 }
 
+/** The statement for `PATCH`, without its deadline. */
+const PATCH_STATEMENT =
+  "UPDATE nodes SET api_extensions=387 WHERE schema=73 AND id IN (1,2,3) AND api_extensions IN (402,433) AND CAST(strftime('%s','now') AS INTEGER) <";
+
+/** Runs `write-patch` at Unix time 1000000 and returns the file. */
+function writePatchFile(patch: PatchParams): string {
+  const root = createBackedUpMember();
+  root.standIn('date', '#!/bin/sh\necho 1000000\n');
+  expect(runStep(root, { kind: 'write-patch', run: RUN, patch })).toMatchObject({ status: 'done' });
+  const file = root.read(`${LXD_DATABASE_DIR}/patch.global.sql`);
+  expect(root.read(`${SNAP_COMMON_DIR}/lockstep/${RUN}/patch.sql`)).toBe(file);
+  return file;
+}
+
 describe('guarded patch file', () => {
   test('restricts the UPDATE by schema version, row IDs, old counts and a deadline', () => {
-    expect(buildGuardedStatement(PATCH)).toBe(
-      "UPDATE nodes SET api_extensions=387 WHERE schema=73 AND id IN (1,2,3) AND api_extensions IN (402,433) AND CAST(strftime('%s','now') AS INTEGER) <",
-    );
+    expect(writePatchFile(PATCH)).toBe(`-- lockstep r123abc\n${PATCH_STATEMENT} 1000600;\n`);
+  });
+
+  test.each<[string, PatchParams]>([
+    ['one statement', PATCH],
+    ['a statement that disables healing', { ...PATCH, healingS: 300 }],
+    ['a raised count', { ...PATCH, target: 442, mayRaise: true }],
+    ['the most rows', { ...PATCH, rowIds: Array.from({ length: 1000 }, (_, index) => 999_999_999 - index) }],
+  ])('contains exactly the SQL that the approver sees: %s', (_, patch) => {
+    const shown = listStepSql({ kind: 'write-patch', run: RUN, patch });
+    const lines = shown.map((statement) => statement.replace('[step start + 600 s]', '1000600'));
+    expect(writePatchFile(patch)).toBe([buildPatchHeader(RUN), ...lines, ''].join('\n'));
+  });
+
+  test('is not shown for a step that only removes it', () => {
+    expect(listStepSql(REMOVE_PATCH_STEP)).toEqual([]);
   });
 
   test("raises a count only if the plan allows it, as for a dead member's row", () => {
     const up = { ...PATCH, target: 433, rowIds: [3], oldCounts: [402] };
-    expect(() => buildGuardedStatement(up)).toThrow('higher than one of the old counts');
-    expect(buildGuardedStatement({ ...up, mayRaise: true })).toContain(
+    expect(() => writePatchFile(up)).toThrow('higher than one of the old counts');
+    expect(writePatchFile({ ...up, mayRaise: true })).toContain(
       'SET api_extensions=433 WHERE schema=73 AND id IN (3) AND api_extensions IN (402)',
     );
   });
@@ -50,7 +78,7 @@ describe('guarded patch file', () => {
     expect(result).toMatchObject({ kind: 'said', status: 'done' });
     const [header, statement, end] = root.read(`${LXD_DATABASE_DIR}/patch.global.sql`).split('\n');
     expect(header).toBe(buildPatchHeader(RUN));
-    expect(statement?.startsWith(`${buildGuardedStatement(PATCH)} `)).toBe(true);
+    expect(statement?.startsWith(`${PATCH_STATEMENT} `)).toBe(true);
     const deadline = Number(/< (\d+);$/.exec(statement ?? '')?.[1]);
     expect(deadline).toBeGreaterThanOrEqual(before + 600);
     expect(deadline).toBeLessThanOrEqual(before + 660);
@@ -110,10 +138,7 @@ describe('guarded patch file', () => {
 
   test("is rewritten if this run's file has expired", () => {
     const root = createBackedUpMember();
-    root.put(
-      `${LXD_DATABASE_DIR}/patch.global.sql`,
-      `${buildPatchHeader(RUN)}\n${buildGuardedStatement(PATCH)} 1000;\n`,
-    );
+    root.put(`${LXD_DATABASE_DIR}/patch.global.sql`, `${buildPatchHeader(RUN)}\n${PATCH_STATEMENT} 1000;\n`);
     expect(runStep(root, WRITE_PATCH_STEP)).toMatchObject({ status: 'done' });
     expect(root.read(`${LXD_DATABASE_DIR}/patch.global.sql`)).not.toContain('< 1000;');
   });

@@ -2,7 +2,8 @@
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
 import { SERVICE_UNIT } from '../probe/prologue.ts';
 import { waitTimeoutMs } from '../timeouts.ts';
-import { formatWaitSeconds, type ScriptBody } from '../shell/build.ts';
+import { formatWaitSeconds } from '../call.ts';
+import type { ScriptBody } from '../shell/build.ts';
 import type { StepType } from './step-definition.ts';
 
 type AwaitReadyParams = StepParamsOf<'await-ready'>;
@@ -13,6 +14,7 @@ export const awaitReady: StepType<AwaitReadyParams> = {
   proves: 'serving',
   isReverified: true,
   earlyExitReason: 'still-behind',
+  buildArguments: ({ waitS, timed }) => ({ wait: formatWaitSeconds(waitS), timed: timed === true ? 'yes' : undefined }),
   buildScript,
   buildCheck,
 };

@@ -1,11 +1,6 @@
-/**
- * Step that archives the database directory into the run's backup directory. A backup is restorable only if file names,
- * sizes and times are the same before and after archiving. A backup of a running database is labeled as evidence only.
- * The commands have no individual timeouts: the whole script has one, and on a stopped member every extra process
- * prolongs the downtime.
- */
+/** Step that archives the database directory into the run's backup directory. */
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
-import type { RunId } from '../../domain/common/ids.ts';
+import { requireRunId, type RunId } from '../../domain/common/ids.ts';
 import { EXTERNAL_BACKUP_DIR, buildBackupCheck } from '../shell/backup-folder.ts';
 import { estimateDatabaseReadMs } from '../timeouts.ts';
 import type { ScriptBody } from '../shell/build.ts';
@@ -19,6 +14,7 @@ export const backUp: StepType<BackUpParams> = {
   timeoutMs: (_params, member) => Math.min(Math.round(MIN_TIMEOUT_MS + estimateDatabaseReadMs(member)), MAX_TIMEOUT_MS),
   trustsEarlyCheck: true,
   leavesRunArtifacts: true,
+  buildArguments: ({ run, consistent }) => ({ run: requireRunId(run), consistent: consistent ? 'yes' : undefined }),
   buildScript,
   buildCheck,
 };

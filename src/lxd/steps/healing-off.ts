@@ -3,6 +3,7 @@ import type { StepParamsOf } from '../../domain/plan/step-type.ts';
 import { buildHealingCheck, buildSetHealingScript, formatThreshold } from '../shell/healing.ts';
 import { settingTimeoutMs } from '../timeouts.ts';
 import type { ScriptBody } from '../shell/build.ts';
+import { formatHealingThreshold } from '../step-sql.ts';
 import type { StepType } from './step-definition.ts';
 
 type HealingOffParams = StepParamsOf<'healing-off'>;
@@ -11,6 +12,7 @@ export const healingOff: StepType<HealingOffParams> = {
   effect: 'idempotent',
   timeoutMs: settingTimeoutMs,
   trustsEarlyCheck: true,
+  buildArguments: ({ thresholdS }) => ({ threshold: formatHealingThreshold(thresholdS) }),
   buildScript,
   buildCheck,
 };

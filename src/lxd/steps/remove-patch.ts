@@ -1,4 +1,5 @@
 /** Step that removes the run's own patch file and verifies that no patch file remains. */
+import { requireRunId } from '../../domain/common/ids.ts';
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
 import { buildPatchVariables } from '../shell/patch-file.ts';
 import { shortTimeoutMs } from '../timeouts.ts';
@@ -16,6 +17,7 @@ export const removePatch: StepType<RemovePatchParams> = {
    * that installation works there.
    */
   bypassesLock: true,
+  buildArguments: ({ run }) => ({ run: requireRunId(run) }),
   buildScript,
   buildCheck,
 };

@@ -1,16 +1,12 @@
-/**
- * Step that updates the recorded API extension counts with SQL on the live database of an online member. It counts the
- * matching rows, sends the statements only if the rows are still as observed during planning, and counts again. It
- * sends no SQL to a member that is not online. If the script is interrupted between sending and counting, the
- * postcondition check decides the outcome. Each statement has a deadline in its WHERE clause, which has passed by then,
- * so it can no longer take effect.
- */
+/** Step that corrects the recorded API extension counts with SQL on the live database of an online member. */
 import type { PatchParams } from '../../domain/enums/step-kinds.ts';
-import { RUN_ID_PATTERN } from '../../domain/common/ids.ts';
+import { requireRunId, RUN_ID_PATTERN } from '../../domain/common/ids.ts';
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
 import { formatBoundedInt, type ScriptBody, type LibraryPart } from '../shell/build.ts';
 import { DEADLINE_CLAUSE, buildRowCondition, MAX_PATCH_TTL_S } from '../shell/sql-guard.ts';
 import { waitTimeoutMs } from '../timeouts.ts';
+import type { CallArguments } from '../call.ts';
+import { formatLifetime, requireLiveUpdates } from '../step-sql.ts';
 import type { StepType } from './step-definition.ts';
 
 type RunSqlParams = StepParamsOf<'run-sql'>;
@@ -19,9 +15,17 @@ export const runSql: StepType<RunSqlParams> = {
   effect: 'once',
   timeoutMs: ({ statements }) => waitTimeoutMs({ waitS: Math.max(...statements.map(({ lifetimeS }) => lifetimeS)) }),
   trustsEarlyCheck: true,
+  buildArguments,
   buildScript,
   buildCheck,
 };
+
+function buildArguments({ run, statements }: RunSqlParams): CallArguments {
+  const updates = requireLiveUpdates(statements).map(
+    ({ target, schema, rows, old }) => `${target}:${schema}:${rows}:${old}`,
+  );
+  return { run: requireRunId(run), updates: updates.join('/'), lifetime: formatLifetime(statements) };
+}
 
 const USES: readonly LibraryPart[] = ['state', 'ready', 'sql'];
 

@@ -12,6 +12,7 @@ export const start: StepType<StartParams> = {
   timeoutMs: shortTimeoutMs,
   startsDaemon: true,
   trustsEarlyCheck: true,
+  buildArguments: () => ({}),
   buildScript,
   buildCheck,
 };

@@ -1,9 +1,4 @@
-/**
- * Step that stops an LXD that is not ready, without stopping its instances. Such a daemon defers SIGTERM until the
- * cluster's versions are consistent and then shuts down, so the step uses SIGKILL. It first writes `crashed` to LXD's
- * state file and stops the unit. That state keeps the snap's stop script from killing LXCFS under running containers.
- * Socket activation is stopped before all of this, as in `stop-serving`.
- */
+/** Step that stops an LXD that is not ready with SIGKILL, without stopping its instances. */
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
 import { SERVICE_UNIT } from '../probe/prologue.ts';
 import { STOPPED_AND_DEACTIVATED_CHECK } from '../shell/stopped-check.ts';
@@ -17,6 +12,7 @@ export const stopNotReady: StepType<StopNotReadyParams> = {
   effect: 'idempotent',
   timeoutMs: (params, member) => (member.phase === 'stopped' ? shortTimeoutMs() : KILL_TIMEOUT_MS),
   proves: 'stopped',
+  buildArguments: () => ({}),
   buildScript,
   buildCheck,
 };

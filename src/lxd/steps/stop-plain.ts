@@ -2,7 +2,8 @@
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
 import { STOPPED_CHECK } from '../shell/stopped-check.ts';
 import { waitTimeoutMs } from '../timeouts.ts';
-import { formatWaitSeconds, type ScriptBody } from '../shell/build.ts';
+import { formatWaitSeconds } from '../call.ts';
+import type { ScriptBody } from '../shell/build.ts';
 import type { StepType } from './step-definition.ts';
 
 type StopPlainParams = StepParamsOf<'stop-plain'>;
@@ -11,6 +12,7 @@ export const stopPlain: StepType<StopPlainParams> = {
   effect: 'idempotent',
   timeoutMs: waitTimeoutMs,
   proves: 'stopped',
+  buildArguments: ({ waitS }) => ({ wait: formatWaitSeconds(waitS) }),
   buildScript,
   buildCheck,
 };

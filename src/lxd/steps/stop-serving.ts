@@ -1,13 +1,9 @@
-/**
- * Step that stops an online LXD with SIGTERM, without stopping its instances. Socket activation is stopped first, so
- * that neither a client nor the step's own requests can start LXD again. The step then verifies that an LXCFS is still
- * running, because the snap's stop script kills the newest one if it assumes a host shutdown. Any LXCFS will do, since
- * each start of LXD may launch a new one.
- */
+/** Step that stops an online LXD with SIGTERM, without stopping its instances. */
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
 import { STOPPED_AND_DEACTIVATED_CHECK } from '../shell/stopped-check.ts';
 import { waitTimeoutMs } from '../timeouts.ts';
-import { formatWaitSeconds, type ScriptBody } from '../shell/build.ts';
+import { formatWaitSeconds } from '../call.ts';
+import type { ScriptBody } from '../shell/build.ts';
 import type { StepType } from './step-definition.ts';
 
 type StopServingParams = StepParamsOf<'stop-serving'>;
@@ -16,6 +12,7 @@ export const stopServing: StepType<StopServingParams> = {
   effect: 'idempotent',
   timeoutMs: waitTimeoutMs,
   proves: 'stopped',
+  buildArguments: ({ waitS }) => ({ wait: formatWaitSeconds(waitS) }),
   buildScript,
   buildCheck,
 };

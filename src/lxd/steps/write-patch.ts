@@ -1,9 +1,5 @@
-/**
- * Step that writes `patch.global.sql`, which LXD runs on its next start. Its UPDATE statement corrects the recorded API
- * extension counts, but only in rows that are still as observed and only before a deadline, so that a forgotten file
- * has no effect. The file is created with `ln`, which never overwrites, and a patch file from any other source is never
- * touched.
- */
+/** Step that writes `patch.global.sql`, which LXD runs on its next start. */
+import { requireRunId } from '../../domain/common/ids.ts';
 import type { PatchParams } from '../../domain/enums/step-kinds.ts';
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
 import { buildBackupCheck } from '../shell/backup-folder.ts';
@@ -12,6 +8,8 @@ import { formatThreshold } from '../shell/healing.ts';
 import { buildPatchVariables } from '../shell/patch-file.ts';
 import { DEADLINE_CLAUSE, buildRowCondition, MAX_PATCH_TTL_S } from '../shell/sql-guard.ts';
 import { estimateDatabaseReadMs, shortTimeoutMs } from '../timeouts.ts';
+import type { CallArguments } from '../call.ts';
+import { formatHealingThreshold, formatLifetime, requirePatchUpdate } from '../step-sql.ts';
 import type { StepType } from './step-definition.ts';
 
 type WritePatchParams = StepParamsOf<'write-patch'>;
@@ -25,9 +23,20 @@ export const writePatch: StepType<WritePatchParams> = {
     Math.max(shortTimeoutMs(), Math.round(shortTimeoutMs() / 2 + estimateDatabaseReadMs(member))),
   trustsEarlyCheck: true,
   leavesRunArtifacts: true,
+  buildArguments,
   buildScript,
   buildCheck,
 };
+
+function buildArguments({ run, patch }: WritePatchParams): CallArguments {
+  return {
+    run: requireRunId(run),
+    ...requirePatchUpdate(patch),
+    'may-raise': patch.mayRaise === true ? 'yes' : undefined,
+    lifetime: formatLifetime([patch]),
+    healing: patch.healingS === undefined ? undefined : formatHealingThreshold(patch.healingS),
+  };
+}
 
 function buildScript({ run, patch }: WritePatchParams): ScriptBody {
   const ttl = formatBoundedInt(patch.lifetimeS, 1, MAX_PATCH_TTL_S);
@@ -74,7 +83,7 @@ finish_done deadline=$deadline
  * Builds the UPDATE statement for the nodes table. The script appends the Unix time after which it has no effect.
  * Throws on counts that would make its WHERE condition ineffective.
  */
-export function buildGuardedStatement(patch: PatchParams): string {
+function buildGuardedStatement(patch: PatchParams): string {
   if (patch.oldCounts.includes(patch.target))
     throw new Error('the target API extension count equals one of the old counts');
   if (patch.mayRaise !== true && patch.oldCounts.some((count) => count < patch.target)) {

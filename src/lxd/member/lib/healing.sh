@@ -1,0 +1,103 @@
+# Sets cluster.healing_threshold to 0 and back on an online cluster, through LXD's API. SQL alone would not work,
+# because each daemon uses an in-memory copy that only the API updates. LXD reverts the change if it cannot notify a
+# member, so the response is checked, and then both the database row and the local daemon's copy. A release without the
+# cluster_healing API extension has no in-memory copy, so only the row matters there.
+#
+# The functions change the setting from $threshold_from to $threshold_to, which must be validated numbers.
+. lib/daemon.sh
+. lib/sql.sh
+
+HEALING_KEY=cluster.healing_threshold
+
+is_healing_threshold() { is_integer 1 999999999; }
+
+# Sends the change up to twice, and ends with a result line. Any value other than the two given ones is left alone.
+change_healing_threshold() {
+  is_ready || refused reason=not-serving
+  for attempt in 1 2 3; do
+    read_healing_threshold || failed reason=read
+    if [ "$threshold_row" = to ] && [ "$threshold_copy" = to ]; then
+      if [ "$attempt" = 1 ]; then already; else finish_done; fi
+    fi
+    [ "$threshold_row" = other ] && refused reason=changed
+    [ "$attempt" = 3 ] && break
+    if [ "$supports_healing" = no ]; then
+      send_sql "INSERT OR REPLACE INTO config (key, value) VALUES ('$HEALING_KEY', '$threshold_to')" ||
+        outcome_unknown reason=no-answer
+      # LXD's response may not end with a newline, and the result must be on its own line.
+      echo
+    else
+      patch_healing_threshold || outcome_unknown reason=no-answer
+      case $patch_response in *'"status_code":200'*) ;; *) sleep 2 ;; esac
+    fi
+  done
+  failed reason=not-taken "row=$threshold_row" "copy=$threshold_copy"
+}
+
+# The postcondition check of change_healing_threshold.
+verify_healing_threshold() {
+  is_ready || cannot_tell reason=not-serving
+  read_healing_threshold || cannot_tell reason=read
+  [ "$threshold_row" = to ] && [ "$threshold_copy" = to ] && finish_done
+  [ "$threshold_row" = from ] && not_done "copy=$threshold_copy"
+  cannot_tell "row=$threshold_row" "copy=$threshold_copy"
+}
+
+# Sets $threshold_row (the database value) and $threshold_copy (the daemon's in-memory value) to `from`, `to` or
+# `other`, and $supports_healing to `yes` or `no`. A missing value counts as 0.
+read_healing_threshold() {
+  count_rows config "key='$HEALING_KEY' AND value='$threshold_from'" || return 1
+  rows_with_from=$row_count
+  count_rows config "key='$HEALING_KEY' AND value='$threshold_to'" || return 1
+  rows_with_to=$row_count
+  count_rows config "key='$HEALING_KEY'" || return 1
+  threshold_row=other
+  [ "$row_count" = 0 ] && threshold_row=$(classify_threshold 0)
+  [ "$rows_with_from" = 1 ] && threshold_row=from
+  [ "$rows_with_to" = 1 ] && threshold_row=to
+
+  server_config=$(print_server_config) || return 1
+  case $server_config in *'"config"'*) ;; *) return 1 ;; esac
+  cached_threshold=0
+  case $server_config in
+    *"\"$HEALING_KEY\""*)
+      # The value is the next JSON string after the key.
+      cached_threshold=${server_config#*"\"$HEALING_KEY\""}
+      cached_threshold=${cached_threshold#*\"}
+      cached_threshold=${cached_threshold%%\"*}
+      ;;
+  esac
+  threshold_copy=$(classify_threshold "$cached_threshold")
+  case $server_config in
+    *'"cluster_healing"'*) supports_healing=yes ;;
+    *) supports_healing=no threshold_copy=$threshold_row ;;
+  esac
+}
+
+# classify_threshold SECONDS: prints `from`, `to` or `other`.
+classify_threshold() {
+  case $1 in "$threshold_from") echo from ;; "$threshold_to") echo to ;; *) echo other ;; esac
+}
+
+# Prints the local daemon's configuration and API extensions as JSON.
+print_server_config() {
+  if command -v curl >/dev/null; then
+    timeout -k 1 8 curl -q -sS -m 7 --unix-socket "$LXD_SOCKET" http://lxd/1.0 </dev/null
+  else
+    timeout -k 1 8 lxc query local:/1.0 </dev/null
+  fi
+}
+
+# Sends the PATCH request, then prints LXD's response and stores it in $patch_response. Fails if there is no response.
+patch_healing_threshold() {
+  patch_body="{\"config\":{\"$HEALING_KEY\":\"$threshold_to\"}}"
+  if command -v curl >/dev/null; then
+    patch_response=$(timeout -k 1 18 curl -q -sS -m 17 --unix-socket "$LXD_SOCKET" -X PATCH -d "$patch_body" \
+      http://lxd/1.0 </dev/null)
+  else
+    patch_response=$(timeout -k 1 18 lxc query -X PATCH -d "$patch_body" local:/1.0 </dev/null 2>&1) &&
+      patch_response='"status_code":200'
+  fi
+  printf '%s\n' "$patch_response"
+  [ -n "$patch_response" ]
+}
