@@ -2,8 +2,9 @@
 import { createHash } from 'node:crypto';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { StepParams } from '../../src/domain/enums/step-kinds.ts';
-import { compileStep } from '../../src/lxd/compile.ts';
-import { KEEP_STORE_BLOCKED } from '../../src/lxd/shell/store-access.ts';
+import { extendCall } from '../../src/lxd/call.ts';
+import { buildStepCall } from '../../src/lxd/compile.ts';
+import { buildCallScript } from '../../src/lxd/program.ts';
 import { buildUnstageScript } from '../../src/lxd/staging.ts';
 import type { FakeMemberRoot } from '../support/member-root.ts';
 import { createStepMembers, runPostconditionCheck, runStep } from '../support/step-members.ts';
@@ -192,6 +193,20 @@ describe('install-staged step', () => {
     expect(callsContaining(root, 'snap install').length).toBe(3);
   });
 
+  test('with settles, waits for snapd to be idle instead of for LXD to respond', () => {
+    const root = createStagedMember();
+    runStep(root, PREPARE);
+    root.put('hangs', '');
+    runStep(root, INSTALL);
+    const settling = { ...INSTALL, settles: true, waitS: 1 };
+    expect(runStep(root, settling)).toMatchObject({ status: 'waiting', values: { reason: 'not-there' } });
+    expect(runPostconditionCheck(root, settling)).toBe('cannot-tell');
+    root.remove('hangs');
+    root.remove('proc/4242');
+    expect(runPostconditionCheck(root, settling)).toBe('done');
+    expect(runPostconditionCheck(root, INSTALL)).toBe('cannot-tell');
+  });
+
   test('refuses to install without preparation or without signatures', () => {
     const root = createStagedMember();
     expect(runStep(root, INSTALL)).toMatchObject({ status: 'refused', values: { reason: 'not-prepared' } });
@@ -232,7 +247,7 @@ describe('tidy-upgrade step', () => {
   test('runs only once when sent twice concurrently', () => {
     const root = createStagedMember();
     runStep(root, PREPARE);
-    root.put('tidy', compileStep({ call: { ...CLEAN_UP, waitS: 30 }, timeoutMs: 60_000 }));
+    root.put('tidy', buildCallScript(buildStepCall({ call: { ...CLEAN_UP, waitS: 30 }, timeoutMs: 60_000 })));
     const { stdout } = root.run('sh "$LOCKSTEP_ROOT/tidy" & sh "$LOCKSTEP_ROOT/tidy"; wait');
     expect(
       stdout
@@ -274,7 +289,8 @@ describe('tidy-upgrade step', () => {
   test('keeps snap store access blocked on request, even if the rows are equal', () => {
     const root = createStagedMember();
     runStep(root, PREPARE);
-    expect(root.run(KEEP_STORE_BLOCKED + compileStep({ call: CLEAN_UP, timeoutMs: 60_000 })).code).toBe(0);
+    const call = extendCall(buildStepCall({ call: CLEAN_UP, timeoutMs: 60_000 }), { 'keep-store-blocked': 'yes' });
+    expect(root.call(call).code).toBe(0);
     expect([root.read('store'), root.has('timer'), root.has(UPGRADE)]).toEqual(['offline\n', true, false]);
   });
 });
@@ -417,7 +433,9 @@ esac
   });
 
   test('URL-encodes the member name', () => {
-    const script = compileStep({ call: { ...RESOURCES, member: "a b'$(id)*" }, timeoutMs: 1000 });
-    expect(script).toContain('find_unavailable a%20b%27%24%28id%29%2a;');
+    const root = createStagedMember();
+    root.standIn('curl', API.replace('name=', 'echo "$url" >>urls\nname='));
+    expect(runStep(root, { ...RESOURCES, member: "a b'$(id)*ü" })).toMatchObject({ status: 'done' });
+    expect(root.read('urls')).toContain('http://lxd/1.0/networks/br1?target=a%20b%27%24%28id%29%2a%C3%BC\n');
   });
 });

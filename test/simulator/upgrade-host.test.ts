@@ -7,13 +7,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runSimulator, type Simulator } from '../../src/simulator/run.ts';
+import { buildCall } from '../../src/lxd/call.ts';
+import { buildCallScript } from '../../src/lxd/program.ts';
 import { buildStageScript, buildStagingProgressScript } from '../../src/lxd/staging.ts';
 import { createSshTransport } from '../../src/adapters/ssh/transport.ts';
 import { createClock } from '../../src/adapters/system/clock.ts';
 import { createTimers } from '../../src/adapters/system/timers.ts';
 import { requireCluster } from '../contract/cluster.ts';
 import { SILENT_LOG } from '../support/silent-log.ts';
-import { STORE_ACCESS } from '../../src/lxd/shell/store-access.ts';
 
 const OLD = '38767';
 const NEXT = '39480';
@@ -74,10 +75,14 @@ test('snap info also lists the latest revision of another track', async () => {
 });
 
 test('a systemd timer on the member unblocks snap store access without Lockstep', { tags: 'long' }, async () => {
-  const script = `R=$LOCKSTEP_ROOT old_store=ours
-${STORE_ACCESS.replace('+ 1800', '+ 2')}close_store; snap get system store.access
-while [ -e "$units/$timer" ]; do sleep 0.1; done; snap get system store.access; systemctl is-active lockstep-store.timer`;
-  expect(await run('m3', script)).toMatch(/^offline\n(?!offline)[^]*inactive\n/);
+  const prepare = buildCallScript(buildCall('prepare-upgrade', { revision: NEXT, member: 'm3', timeout: 60 }));
+  const script = `${DIR}
+${prepare.replace('+ STORE_BLOCK_TTL_S', '+ 2')}snap get system store.access
+while [ -e "$LOCKSTEP_ROOT/etc/systemd/system/lockstep-store.timer" ]; do sleep 0.1; done
+snap get system store.access; systemctl is-active lockstep-store.timer`;
+  expect(await run('m3', script)).toMatch(
+    /^lockstep-result .* status=done store=ours\noffline\n(?!offline)[^]*inactive\n/,
+  );
 });
 
 test('refuses a script with a Lockstep path that is not prefixed by LOCKSTEP_ROOT', async () => {

@@ -1,12 +1,10 @@
-/**
- * Step that checks whether snapd would accept a revision change. snapd refuses while an LXD client session is open,
- * while another change is in progress, and while the snap store is unreachable, even for a revision that is on disk.
- * The step retries for a while, so that a short-lived command does not fail it.
- */
+/** Step that checks whether snapd would accept a revision change. */
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
+import { formatWaitSeconds } from '../call.ts';
 import { FIND_SESSION, buildSnapState } from '../shell/snapd.ts';
 import { waitTimeoutMs } from '../timeouts.ts';
-import { formatWaitSeconds, type ScriptBody } from '../shell/build.ts';
+import type { ScriptBody } from '../shell/build.ts';
+import { requireRevision } from '../snap-arguments.ts';
 import type { StepType } from './step-definition.ts';
 
 type AskSnapdParams = StepParamsOf<'ask-snapd'>;
@@ -16,6 +14,7 @@ export const askSnapd: StepType<AskSnapdParams> = {
   timeoutMs: (params) => waitTimeoutMs(params) + STORE_TIMEOUT_MS,
   /** An operator can quickly clear the usual causes of failure, such as an open `lxc` session. */
   mayFailTransiently: true,
+  buildArguments: ({ revision, waitS }) => ({ revision: requireRevision(revision), wait: formatWaitSeconds(waitS) }),
   buildScript,
   buildCheck,
 };

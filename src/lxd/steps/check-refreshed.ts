@@ -1,10 +1,9 @@
-/**
- * Step that verifies that the target snap revision is installed, no snapd change is in progress, and LXD is not online.
- */
+/** Step that verifies that the target revision is installed, snapd is idle, and LXD is not online. */
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
 import { buildSnapState } from '../shell/snapd.ts';
 import { shortTimeoutMs } from '../timeouts.ts';
 import type { ScriptBody } from '../shell/build.ts';
+import { requireRevision } from '../snap-arguments.ts';
 import type { StepType } from './step-definition.ts';
 
 type CheckRefreshedParams = StepParamsOf<'check-refreshed'>;
@@ -17,11 +16,12 @@ export const checkRefreshed: StepType<CheckRefreshedParams> = {
    * exits on every start until they are corrected.
    */
   proves: 'crash-looping',
+  buildArguments: ({ revision }) => ({ revision: requireRevision(revision) }),
   buildScript,
   buildCheck,
 };
 
-/** How long to wait for a response, in seconds. A starting LXD accepts connections before it answers them. */
+/** How long the step's shell file waits for LXD to respond, in seconds. */
 const RESPONSE_TIMEOUT_S = 60;
 
 function buildScript({ revision }: CheckRefreshedParams): ScriptBody {

@@ -1,11 +1,10 @@
-/**
- * Step that verifies that storage pools and networks came up, because LXD reports ready even if they did not. Resources
- * that were already unavailable before the upgrade are ignored.
- */
+/** Step that verifies that storage pools and networks came up after an upgrade. */
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
-import { type ScriptBody, encodeTarget, formatWaitSeconds } from '../shell/build.ts';
+import { formatWaitSeconds } from '../call.ts';
+import { type ScriptBody, encodeTarget } from '../shell/build.ts';
 import { FIND_UNAVAILABLE, UPGRADE_SETUP } from '../shell/upgrade.ts';
 import { waitTimeoutMs } from '../timeouts.ts';
+import { encodeMemberName } from '../snap-arguments.ts';
 import type { StepType } from './step-definition.ts';
 
 type CheckResourcesParams = StepParamsOf<'check-resources'>;
@@ -13,6 +12,7 @@ type CheckResourcesParams = StepParamsOf<'check-resources'>;
 export const checkResources: StepType<CheckResourcesParams> = {
   effect: 'read',
   timeoutMs: (params) => waitTimeoutMs(params) + LAST_ROUND_MS,
+  buildArguments: ({ member, waitS }) => ({ member: encodeMemberName(member), wait: formatWaitSeconds(waitS) }),
   buildScript,
   buildCheck,
 };

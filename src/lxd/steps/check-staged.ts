@@ -1,12 +1,11 @@
-/**
- * Step that makes the final check before an upgrade: the staged file is the approved one, and snapd would accept it. It
- * runs on all members before any is changed, because a member that refused later would be left on the old version.
- */
+/** Step that checks that the staged file is the approved one, and that snapd would accept it. */
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
+import { formatWaitSeconds } from '../call.ts';
 import { FIND_SESSION, buildSnapState } from '../shell/snapd.ts';
 import { UPGRADE_SETUP } from '../shell/upgrade.ts';
 import { waitTimeoutMs } from '../timeouts.ts';
-import { formatWaitSeconds, type ScriptBody } from '../shell/build.ts';
+import type { ScriptBody } from '../shell/build.ts';
+import { requireRevision } from '../snap-arguments.ts';
 import type { StepType } from './step-definition.ts';
 
 type CheckStagedParams = StepParamsOf<'check-staged'>;
@@ -16,6 +15,10 @@ export const checkStaged: StepType<CheckStagedParams> = {
   timeoutMs: (params) => waitTimeoutMs(params) + HASH_TIMEOUT_MS,
   /** An operator can quickly clear the usual causes of failure, such as an open `lxc` session. */
   mayFailTransiently: true,
+  buildArguments: ({ revision, sha256, waitS }) => {
+    if (!SHA256.test(sha256)) throw new Error('invalid SHA-256 hash');
+    return { revision: requireRevision(revision), sha256, wait: formatWaitSeconds(waitS) };
+  },
   buildScript,
   buildCheck,
 };

@@ -1,12 +1,11 @@
-/**
- * Step that verifies that the new LXD stays up and the instances are still running. It runs before the next member
- * stops, while that member is still online, because quorum then depends on this member's vote.
- */
+/** Step that verifies that the new LXD stays up and the instances are still running. */
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
+import { formatWaitSeconds } from '../call.ts';
 import { buildSnapState } from '../shell/snapd.ts';
 import { CHECK_RESPONDING, COUNT_INSTANCES, UPGRADE_SETUP } from '../shell/upgrade.ts';
 import { waitTimeoutMs } from '../timeouts.ts';
-import { formatWaitSeconds, type ScriptBody } from '../shell/build.ts';
+import type { ScriptBody } from '../shell/build.ts';
+import { requireRevision } from '../snap-arguments.ts';
 import type { StepType } from './step-definition.ts';
 
 type CheckUpgradedParams = StepParamsOf<'check-upgraded'>;
@@ -14,6 +13,7 @@ type CheckUpgradedParams = StepParamsOf<'check-upgraded'>;
 export const checkUpgraded: StepType<CheckUpgradedParams> = {
   effect: 'read',
   timeoutMs: (params) => waitTimeoutMs(params) + SNAPD_TIMEOUT_MS,
+  buildArguments: ({ revision, waitS }) => ({ revision: requireRevision(revision), wait: formatWaitSeconds(waitS) }),
   buildScript,
   buildCheck,
 };

@@ -1,17 +1,10 @@
-/**
- * Step that ends a stuck snapd change. The change's last task starts the snap's activation service, which waits for
- * LXD, which in turn waits for the other members. `snap abort` alone has no effect, because snapd lets the task finish
- * first. Stopping the activation service fails the task, and snapd restores the previous revision. LXD treats that stop
- * as a refresh, so instances keep running.
- *
- * LXD up to 5.21.3 and 6.3 ignores SIGTERM while it waits for other members. The snap's stop script would kill it after
- * more than five minutes, and this step kills it after seconds. By then the stop script has classified the stop as a
- * refresh, so LXCFS keeps running.
- */
+/** Step that ends a snapd change that is stuck because LXD waits for other members. */
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
+import { formatWaitSeconds } from '../call.ts';
 import { buildSnapState } from '../shell/snapd.ts';
 import { waitTimeoutMs } from '../timeouts.ts';
-import { formatWaitSeconds, type ScriptBody } from '../shell/build.ts';
+import type { ScriptBody } from '../shell/build.ts';
+import { requireRevision } from '../snap-arguments.ts';
 import type { StepType } from './step-definition.ts';
 
 type EndChangeParams = StepParamsOf<'end-change'>;
@@ -19,6 +12,10 @@ type EndChangeParams = StepParamsOf<'end-change'>;
 export const endChange: StepType<EndChangeParams> = {
   effect: 'idempotent',
   timeoutMs: waitTimeoutMs,
+  buildArguments: ({ revision, waitS }) => {
+    requireRevision(revision);
+    return { wait: formatWaitSeconds(waitS) };
+  },
   buildScript,
   buildCheck,
 };

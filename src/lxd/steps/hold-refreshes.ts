@@ -11,6 +11,7 @@ export const holdRefreshes: StepType<HoldRefreshesParams> = {
   effect: 'idempotent',
   timeoutMs: shortTimeoutMs,
   trustsEarlyCheck: true,
+  buildArguments: () => ({}),
   buildScript,
   buildCheck,
 };

@@ -1,15 +1,12 @@
-/**
- * Step that installs the staged file over the installed snap. LXD treats this as a refresh, so instances keep running.
- * On a member that waits for the others, snapd's change cannot finish until they are upgraded, so success means that
- * the revision is installed and LXD responds. The revision is never requested if it is already installed, because snapd
- * would reinstall it and restart LXD again.
- */
+/** Step that installs the staged file over the installed snap while instances keep running. */
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
+import { formatWaitSeconds } from '../call.ts';
 import { FIND_SESSION, buildSnapState, buildSnapRequest, BLOCKED_RETRY_TIMEOUT_S } from '../shell/snapd.ts';
 import { STORE_ACCESS } from '../shell/store-access.ts';
 import { CHECK_RESPONDING, COUNT_INSTANCES, UPGRADE_SETUP } from '../shell/upgrade.ts';
 import { waitTimeoutMs } from '../timeouts.ts';
-import { formatWaitSeconds, type ScriptBody } from '../shell/build.ts';
+import type { ScriptBody } from '../shell/build.ts';
+import { requireRevision } from '../snap-arguments.ts';
 import type { StepType } from './step-definition.ts';
 import { SERVICE_UNIT } from '../probe/prologue.ts';
 
@@ -21,6 +18,11 @@ export const installStaged: StepType<InstallStagedParams> = {
   startsDaemon: true,
   /** snapd runs only one change at a time, so a second attempt waits for the change that the first one started. */
   joinsPreviousAttempt: true,
+  buildArguments: ({ revision, waitS, settles }) => ({
+    revision: requireRevision(revision),
+    wait: formatWaitSeconds(waitS),
+    settles: settles === true ? 'yes' : undefined,
+  }),
   buildScript,
   buildCheck,
 };

@@ -1,12 +1,10 @@
-/**
- * Step that prepares a member for an upgrade before any member changes version. It first saves the settings that must
- * be restored later. The saved values are kept if the step runs again, even after another run that did not clean up.
- */
+/** Step that saves a member's settings and prepares it for an upgrade, before any member changes version. */
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
 import { buildSnapState } from '../shell/snapd.ts';
 import { STORE_ACCESS } from '../shell/store-access.ts';
 import { FIND_UNAVAILABLE, READ_TRACKING, UPGRADE_SETUP } from '../shell/upgrade.ts';
 import { type ScriptBody, encodeTarget } from '../shell/build.ts';
+import { encodeMemberName, requireRevision } from '../snap-arguments.ts';
 import type { StepType } from './step-definition.ts';
 
 type PrepareUpgradeParams = StepParamsOf<'prepare-upgrade'>;
@@ -16,6 +14,11 @@ export const prepareUpgrade: StepType<PrepareUpgradeParams> = {
   /** Allows for several snapd requests on a busy host, and possibly for copying the current snap file (120 MB). */
   timeoutMs: () => 240_000,
   trustsEarlyCheck: true,
+  buildArguments: (params) => ({
+    revision: requireRevision(params.revision),
+    member: encodeMemberName(params.member),
+    channel: requireValidChannel(params) || undefined,
+  }),
   buildScript,
   buildCheck,
 };

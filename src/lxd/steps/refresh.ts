@@ -1,12 +1,10 @@
-/**
- * Step that refreshes the snap to another revision while instances keep running. `snap refresh` blocks for as long as
- * LXD waits for other members, so the step passes `--no-wait` and polls the change, on all members in parallel. It
- * never uses `snap revert`, which stops LXD as for a host shutdown. It neither sets nor releases refresh holds.
- */
+/** Step that refreshes the snap to another revision while instances keep running. */
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
+import { formatWaitSeconds } from '../call.ts';
 import { FIND_SESSION, buildSnapState, BLOCKED_RETRY_TIMEOUT_S, buildSnapRequest } from '../shell/snapd.ts';
 import { waitTimeoutMs } from '../timeouts.ts';
-import { formatWaitSeconds, type ScriptBody } from '../shell/build.ts';
+import type { ScriptBody } from '../shell/build.ts';
+import { requireRevision } from '../snap-arguments.ts';
 import type { StepType } from './step-definition.ts';
 
 type RefreshParams = StepParamsOf<'refresh'>;
@@ -17,6 +15,7 @@ export const refresh: StepType<RefreshParams> = {
   startsDaemon: true,
   /** snapd runs only one change at a time, so a second attempt waits for the change that the first one started. */
   joinsPreviousAttempt: true,
+  buildArguments: ({ revision, waitS }) => ({ revision: requireRevision(revision), wait: formatWaitSeconds(waitS) }),
   buildScript,
   buildCheck,
 };

@@ -11,6 +11,7 @@ export const releaseHold: StepType<ReleaseHoldParams> = {
   effect: 'idempotent',
   timeoutMs: shortTimeoutMs,
   trustsEarlyCheck: true,
+  buildArguments: () => ({}),
   buildScript,
   buildCheck,
 };

@@ -1,14 +1,12 @@
-/**
- * Step that restores the settings that an upgrade changed, whether the upgrade finished or not. The member's revision
- * decides what is restored: the new channel and hold are kept only if the new LXD is installed. Snap store access is
- * handled first, so that a later failure does not affect it.
- */
+/** Step that restores the settings that an upgrade changed, whether the upgrade finished or not. */
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
+import { formatWaitSeconds } from '../call.ts';
 import { buildSnapState } from '../shell/snapd.ts';
 import { STORE_ACCESS } from '../shell/store-access.ts';
 import { READ_TRACKING, RESTORE_SETTINGS, UPGRADE_SETUP } from '../shell/upgrade.ts';
 import { waitTimeoutMs } from '../timeouts.ts';
-import { formatWaitSeconds, type ScriptBody } from '../shell/build.ts';
+import type { ScriptBody } from '../shell/build.ts';
+import { requireRevision } from '../snap-arguments.ts';
 import type { StepType } from './step-definition.ts';
 
 type TidyUpgradeParams = StepParamsOf<'tidy-upgrade'>;
@@ -21,6 +19,7 @@ export const tidyUpgrade: StepType<TidyUpgradeParams> = {
    * one has nothing to do.
    */
   joinsPreviousAttempt: true,
+  buildArguments: ({ revision, waitS }) => ({ revision: requireRevision(revision), wait: formatWaitSeconds(waitS) }),
   buildScript,
   buildCheck,
 };

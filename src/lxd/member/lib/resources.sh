@@ -1,0 +1,38 @@
+# Finds the storage pools and networks that LXD could not bring up on this member.
+
+# Validates a URL-encoded member name: up to 255 characters of up to four bytes each.
+is_encoded_member_name() {
+  case $value in *[!A-Za-z0-9._%-]* | *% | *%? | *%[!0-9A-Fa-f]* | *%?[!0-9A-Fa-f]*) return 1 ;; esac
+  [ "${#value}" -le 3060 ]
+}
+
+# fetch_api_resource PATH: sets $answer to the response of the local LXD, and fails on an error. Connecting to the
+# socket starts a stopped LXD, so check the unit first.
+fetch_api_resource() {
+  if command -v curl >/dev/null; then
+    answer=$(timeout -k 1 12 curl -q -sS -f -m 10 --unix-socket "$LXD_SOCKET" "http://lxd$1" 2>&1)
+  else
+    answer=$(timeout -k 1 12 lxc query "local:$1" 2>&1)
+  fi
+}
+
+# find_unavailable_resources MEMBER: sets $unavailable to `,pool:NAME,network:NAME,`. Only a request with a target
+# returns the member's own status. A resource whose status cannot be read counts as unavailable, unless it was deleted.
+find_unavailable_resources() {
+  unavailable=,
+  for collection in storage-pools networks; do
+    fetch_api_resource "/1.0/$collection" || return 1
+    for resource_url in $(printf '%s' "$answer" | grep -oE "/1[.]0/$collection/[A-Za-z0-9%._:@+~-]+"); do
+      if fetch_api_resource "$resource_url?target=$1"; then
+        case $answer in *'"status":"Unavailable"'* | *'"status": "Unavailable"'*) ;; *) continue ;; esac
+      else
+        case $answer in *'error: 404'* | *' not found'*) continue ;; esac
+      fi
+      case $collection in networks) resource_type=network ;; *) resource_type=pool ;; esac
+      unavailable="$unavailable$resource_type:${resource_url##*/},"
+    done
+  done
+  # Networks of other projects are reported together, on releases whose readiness check covers them.
+  case $unavailable in *,network:*) return 0 ;; esac
+  fetch_api_resource '/internal/ready?network=true' || unavailable="${unavailable}network:other-projects,"
+}

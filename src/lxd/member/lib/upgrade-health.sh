@@ -1,0 +1,23 @@
+# Checks on a member whose LXD is being replaced: whether the daemon responds, and how many instances are running.
+. lib/daemon.sh
+
+# Tests that LXD is running and responds to the readiness request, so a daemon that waits for other members counts as
+# alive. Without curl, a running process is enough. Sets $pid, which keeps changing if the daemon is crash-looping.
+is_daemon_responding() {
+  read_unit_state && [ "$state" = active ] && read_daemon_pid || return 1
+  command -v curl >/dev/null || return 0
+  http_status=$(timeout -k 1 5 curl -q -s -o /dev/null -m 4 -w '%{http_code}' --unix-socket "$LXD_SOCKET" \
+    http://lxd/internal/ready)
+  case $http_status in 200 | 503) ;; *) return 1 ;; esac
+}
+
+# Sets $instance_count to the number of instances running on this host, excluding those of a nested LXD.
+count_running_instances() {
+  list_own_processes
+  instance_pattern='^\[lxc monitor\] |/common/lxd/(logs|run)/[^/]{1,200}/qemu\.pid$'
+  # shellcheck disable=SC2086 # The list is split on purpose.
+  found=$(cd "$PROC" || exit 3; grep -lsazE "$instance_pattern" $own_cmdlines)
+  [ $? -le 2 ] || failed reason=processes
+  instance_count=0
+  for _ in $found; do instance_count=$((instance_count + 1)); done
+}

@@ -1,0 +1,46 @@
+# Verifies that the new LXD stays up and the instances are still running. The step runs before the next member stops,
+# while that member is still online, because quorum then depends on this member's vote.
+. lib/snapd.sh
+. lib/saved-settings.sh
+. lib/upgrade-health.sh
+
+# How long the same LXD process must keep responding. A crash-looping daemon gets a new PID sooner than that.
+MIN_STABLE_S=6
+
+define_check_upgraded() {
+  describe snap read
+  required revision is_revision; target_revision=$value
+  required wait is_wait_seconds; wait_s=$value
+}
+
+await_stable_daemon() {
+  deadline=$(($(date +%s) + wait_s)) stable_pid='' stable_since=0
+  while :; do
+    now=$(date +%s)
+    if ! is_daemon_responding; then
+      stable_pid=
+    elif [ "$pid" != "$stable_pid" ]; then
+      stable_pid=$pid stable_since=$now
+    elif [ $((now - stable_since)) -ge "$MIN_STABLE_S" ]; then
+      return
+    fi
+    [ "$now" -lt "$deadline" ] || failed reason=not-steady "state=$state"
+    sleep 1
+  done
+}
+
+run_check_upgraded() {
+  await_stable_daemon
+  read_snap_state || failed reason=snapd
+  is_target_installed || failed reason=revision "revision=$installed_revision"
+  load_saved_settings || refused reason=not-prepared
+  count_running_instances
+  [ "$instance_count" -ge "${saved_instances:-0}" ] ||
+    failed reason=instances "before=$saved_instances" "now=$instance_count"
+  finish_done "revision=$installed_revision" "instances=$instance_count"
+}
+
+# The step changes nothing, so it is sent again if its result was lost.
+check_check_upgraded() {
+  not_done
+}
