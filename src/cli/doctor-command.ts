@@ -4,7 +4,7 @@ import { createOutput } from '../adapters/console/output.ts';
 import { CONSOLE_ADDRESS } from '../adapters/console/session.ts';
 import { createClock } from '../adapters/system/clock.ts';
 import { runDoctorChecks } from '../app/status/doctor-checks.ts';
-import { doctorDetailMessage } from '../chat/views/doctor.ts';
+import { doctorData, doctorDetailMessage, hasFailure } from '../chat/views/doctor.ts';
 import { reportUsageError } from './usage-error.ts';
 import { openLockstep } from './console-command.ts';
 import { expandBundledPaths } from './installation.ts';
@@ -26,13 +26,12 @@ export async function doctorCommand(args: readonly string[]): Promise<number> {
   if (!started.ok) return reportUsageError(started.error);
   try {
     const results = await runDoctorChecks(started.value.deps, opened.setup.config.clusters);
-    const checks = results.checks.map((check) => ({
+    const checks = results.map((check) => ({
       ...check,
       next: check.next === null ? null : expandBundledPaths(check.next),
     }));
-    const data = { ...results, checks };
-    await chat.post(CONSOLE_ADDRESS, { message: doctorDetailMessage(data), data }, 'doctor');
-    return data.checks.some((check) => check.state === 'fail') ? 1 : 0;
+    await chat.post(CONSOLE_ADDRESS, { message: doctorDetailMessage(checks), data: doctorData(checks) }, 'doctor');
+    return hasFailure(checks) ? 1 : 0;
   } finally {
     await started.value.stop();
   }

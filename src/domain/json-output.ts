@@ -173,7 +173,11 @@ export interface DoctorData {
     readonly id: string;
     readonly target: string;
     readonly state: 'ok' | 'warn' | 'fail';
+    /** What the check found, such as the SSH error or the access mode. */
+    readonly detail: string | null;
     readonly next: string | null;
+    /** The shell command that `next` ends with, if any. */
+    readonly command: string | null;
   }[];
 }
 

@@ -3,6 +3,7 @@ import { assertNever } from '../domain/common/assert-never.ts';
 import { LOCK_FILE_PATH } from '../domain/diagnosis/lock-files.ts';
 import type { ActionParams, ManualTask, StartedRun } from '../domain/message-params/actions.ts';
 import { formatManualFix } from './manual-fixes.ts';
+import { formatAccessFixes } from './member-access.ts';
 import { listAll } from './grammar.ts';
 import { type RichText, lxdCommand, richText } from '../domain/common/rich-text.ts';
 
@@ -33,6 +34,8 @@ export function formatAction(action: ActionParams): RichText {
       return richText`${formatManualFix(action.does)}. Then run`;
     case 'read-log':
       return `Find the cause in the log on ${listAll(action.members)}: sudo journalctl -u snap.lxd.daemon -n 50. Then run`;
+    case 'grant-access':
+      return `${formatAccessFixes(action.problems)} Then run`;
     case 'chore':
       return richText`${MANUAL_TASKS[action.chore]} Then run`;
     default:
@@ -100,6 +103,7 @@ export function formatRefusalNextStep(action: ActionParams, command: RichText): 
     case 'see-member':
     case 'decide-version':
     case 'read-log':
+    case 'grant-access':
     case 'chore':
       return richText`${formatAction(action)}: ${command}`;
     default:

@@ -25,6 +25,8 @@ const EVIDENCE_MESSAGES: { readonly [K in keyof EvidenceParamsByKind]: (params: 
   quote: ({ text }) => text,
   answered: () => 'responded',
   refused: ({ kind, text }) => `${kind}: ${text}`,
+  uid: ({ uid }) => `the probe ran as user ID ${uid}`,
+  program: ({ code }) => `lockstep-member has the code hash ${code.slice(0, 12)}`,
   part: ({ part, reason, text }) => `${part}: ${reason}: ${text}`,
 
   build: ({ version, revision, installed }) => {

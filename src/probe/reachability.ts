@@ -9,6 +9,13 @@ import { isSudoRefusal } from '../lxd/parse/sudo.ts';
 import type { ExecOutcome } from '../ports/transport.ts';
 import { PROBE_READ_ERRORS } from '../messages/probe-errors.ts';
 
+/** How dash, bash, sudo, sudo-rs and zsh report that `lockstep-member` does not exist. */
+const PROGRAM_NOT_FOUND =
+  /lockstep-member'?: (?:(?:command )?not found|no such file)|(?:not found|no such file or directory): \S*lockstep-member/i;
+/** `lockstep-member` rejects a request with this exit code, and with a line that starts with its name. */
+const PROGRAM_USAGE_EXIT = 64;
+const PROGRAM_ERROR = /^lockstep-member: /m;
+
 /** Returns why the exec failed, or null if the script completed and its output can be parsed. */
 export function classifyExecFailure(outcome: ExecOutcome): Reachability | null {
   switch (outcome.kind) {
@@ -33,6 +40,12 @@ export function classifyExecFailure(outcome: ExecOutcome): Reachability | null {
 
 function classifyExit(outcome: Extract<ExecOutcome, { kind: 'exited' }>): Reachability | null {
   const stderr = decodeText(outcome.stderr.subarray(0, 16_384));
+  const ranNothing = outcome.code !== 0 && outcome.stdout.length === 0;
+  // Checked first, because sudo reports a missing program in the same form as a refusal.
+  if (ranNothing && PROGRAM_NOT_FOUND.test(stderr)) return { kind: 'program-missing', text: clipText(stderr) };
+  if (outcome.code === PROGRAM_USAGE_EXIT && PROGRAM_ERROR.test(stderr)) {
+    return { kind: 'program-refused', text: clipText(stderr) };
+  }
   if (outcome.code !== 0 && (isSudoRefusal(stderr) || endsWithSudoError(outcome, stderr))) {
     return { kind: 'sudo-refused', text: clipText(stderr) };
   }

@@ -1,22 +1,43 @@
 /** The checks that `doctor` reports for a member: which ones passed, which one failed and how to fix it. */
 import { describe, expect, test } from 'vitest';
 import { runDoctorChecks } from '../../src/app/status/doctor-checks.ts';
-import type { Reachability } from '../../src/domain/observation/observation.ts';
+import { doctorData } from '../../src/chat/views/doctor.ts';
+import type { ClusterObservation, Reachability } from '../../src/domain/observation/observation.ts';
 import { aCluster } from '../support/cluster.ts';
+import { withProgram } from '../support/program.ts';
+import { RELEASES } from '../support/releases.ts';
 import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
+
+async function check(observation: ClusterObservation, cluster = aCluster()) {
+  const prober = { probe: () => Promise.resolve(observation) };
+  const deps = { localChecks: () => Promise.resolve([]), prober, releases: RELEASES };
+  return doctorData(await runDoctorChecks(deps, [cluster])).checks;
+}
+
+async function listProblems(observation: ClusterObservation, cluster = aCluster()) {
+  return (await check(observation, cluster)).filter(({ state }) => state !== 'ok');
+}
+
+function withM2(reach: Reachability): ClusterObservation {
+  return buildObservation({ members: threeMemberSpecs({}, { m2: { reach } }) });
+}
+
+const HEALTHY = buildObservation({ members: threeMemberSpecs({}) });
+const SETUP_ON_M2 = 'lockstep member-setup prod | ssh ADMIN@10.0.0.2 sudo sh';
 
 async function listM2Checks(reach: Reachability): Promise<readonly string[]> {
   const observation = buildObservation({ members: threeMemberSpecs({}, { m2: { reach } }) });
-  const prober = { probe: () => Promise.resolve(observation) };
-  const { checks } = await runDoctorChecks({ localChecks: () => Promise.resolve([]), prober }, [aCluster()]);
+  const checks = await check(observation);
   return checks.filter(({ target }) => target.endsWith('/m2')).map(({ id, state }) => `${id} ${state}`);
 }
 
 describe('a member that cannot be probed', () => {
   test.each([
     [{ kind: 'unreachable', text: '' }, ['reachable fail']],
-    [{ kind: 'host-key-refused', reason: 'unknown', text: '' }, ['reachable ok', 'host-key fail']],
-    [{ kind: 'auth-failed', text: '' }, ['reachable ok', 'host-key ok', 'login fail']],
+    [{ kind: 'host-key-refused', reason: 'unknown', text: '' }, ['host-key fail']],
+    [{ kind: 'auth-failed', text: '' }, ['login fail']],
+    [{ kind: 'program-missing', text: '' }, ['reachable ok', 'host-key ok', 'login ok', 'program fail']],
+    [{ kind: 'program-refused', text: '' }, ['reachable ok', 'host-key ok', 'login ok', 'access fail']],
     [{ kind: 'sudo-refused', text: '' }, ['reachable ok', 'host-key ok', 'login ok', 'sudo fail']],
     [{ kind: 'garbled', text: '' }, ['reachable ok', 'host-key ok', 'login ok', 'answer fail']],
     [{ kind: 'timed-out', text: '' }, ['reachable ok', 'host-key ok', 'login ok', 'answer fail']],
@@ -24,13 +45,115 @@ describe('a member that cannot be probed', () => {
   ] as const)('lists the checks up to the first failure for %o', async (reach, expected) => {
     expect(await listM2Checks(reach)).toEqual(expected);
   });
+
+  test.each([
+    ['auth-failed', 'the jump host bastion:22 rejected the key /keys/lockstep for user ubuntu.'],
+    ['auth-failed', 'm2 (10.0.0.2:2231) accepted the key but requires a second factor (password).'],
+    ['unreachable', 'the SSH handshake with m2 failed (no matching key exchange algorithm)'],
+  ] as const)('shows the error of %s and an ssh command with the same settings: %s', async (kind, text) => {
+    const base = aCluster();
+    const members = base.members.map((member) => ({ ...member, port: 2231 }));
+    const cluster = { ...base, members, ssh: { ...base.ssh, jump: 'bastion' } };
+    const [problem, ...others] = await listProblems(withM2({ kind, text }), cluster);
+    expect(others).toEqual([]);
+    expect(problem.detail).toBe(text);
+    expect(problem.command).toMatch(/^ssh .*-i \/keys\/lockstep .*ubuntu@bastion.* -p 2231 ubuntu@10\.0\.0\.2$/);
+    expect(problem.next).toBe(`To test the connection with the same settings, run: ${problem.command}`);
+  });
+
+  test.each(['program-missing', 'program-refused', 'sudo-refused'] as const)(
+    'suggests the member setup for %s in restricted mode',
+    async (kind) => {
+      const observation = withProgram(withM2({ kind, text: 'the error' }));
+      expect(await listProblems(observation, aCluster({ access: 'restricted' }))).toMatchObject([
+        { target: 'prod/m2', state: 'fail', detail: 'the error', command: SETUP_ON_M2 },
+      ]);
+    },
+  );
+
+  test('names the setting if the key is forced although the access mode is shell', async () => {
+    expect(await listProblems(withM2({ kind: 'program-refused', text: 'lockstep-member: no' }))).toMatchObject([
+      { id: 'access', state: 'fail', next: expect.stringContaining('Set ssh.access to read-only or restricted') },
+    ]);
+  });
+});
+
+describe('the root check', () => {
+  test.each([
+    ['shell', false, 'Set sudo: true'],
+    ['shell', true, 'sudoers rule'],
+    ['restricted', false, SETUP_ON_M2],
+  ] as const)('fails for another user in %s mode with sudo: %s', async (access, sudo, advice) => {
+    const base = aCluster({ access });
+    const cluster = { ...base, ssh: { ...base.ssh, sudo } };
+    expect(await listProblems(withProgram(HEALTHY, {}, { m2: { uid: 1000 } }), cluster)).toMatchObject([
+      { id: 'sudo', target: 'prod/m2', state: 'fail', next: expect.stringContaining(advice) },
+    ]);
+  });
+
+  test('does not pass if nothing shows that the probe ran as root', async () => {
+    const observation = buildObservation({ members: threeMemberSpecs({}, { m2: { facts: { leftovers: null } } }) });
+    expect(await listProblems(observation)).toMatchObject([{ id: 'sudo', target: 'prod/m2', state: 'warn' }]);
+  });
+});
+
+describe('the access checks', () => {
+  test.each([
+    ['shell', null, 'shell, allows any command as root'],
+    ['read-only', [], 'read-only'],
+    ['restricted', ['snap', 'service'], 'restricted, allows service and snap'],
+  ] as const)('pass and report the policy in %s mode', async (access, groups, detail) => {
+    const checks = await check(withProgram(HEALTHY, { groups, isForced: access !== 'shell' }), aCluster({ access }));
+    expect(checks.filter(({ state }) => state !== 'ok')).toEqual([]);
+    expect(checks.filter(({ id }) => id === 'access').map((one) => one.detail)).toEqual([detail, detail, detail]);
+  });
+
+  test.each([
+    ['an outdated program', 'restricted', { isCurrent: false }, 'program', 'warn', SETUP_ON_M2],
+    ['an outdated program', 'read-only', { isCurrent: false }, 'program', 'warn', SETUP_ON_M2],
+    ['an unreported program', 'restricted', null, 'program', 'fail', SETUP_ON_M2],
+    ['a key that is not forced', 'read-only', { isForced: false }, 'forced-command', 'fail', SETUP_ON_M2],
+    ['a key that is not forced', 'restricted', { isForced: false }, 'forced-command', 'fail', SETUP_ON_M2],
+    ['an allowed group', 'read-only', { groups: ['snap'] }, 'access', 'warn', 'Remove "allow snap"'],
+    ['no allowed group', 'restricted', { groups: [] }, 'access', 'warn', '/etc/lockstep/member.conf on m2'],
+  ] as const)('report %s in %s mode', async (_name, access, m2, id, state, advice) => {
+    const observation = withProgram(HEALTHY, access === 'read-only' ? { groups: [] } : {}, { m2 });
+    expect(await listProblems(observation, aCluster({ access }))).toMatchObject([
+      { id, target: 'prod/m2', state, next: expect.stringContaining(advice) },
+    ]);
+  });
+});
+
+describe('the member list check', () => {
+  test('fails with the lines to add if members are missing', async () => {
+    const observation = { ...HEALTHY, members: HEALTHY.members.slice(0, 1) };
+    const [problem] = await listProblems(observation, aCluster({ members: ['m1'] }));
+    expect(problem).toMatchObject({ id: 'members', target: 'prod', state: 'fail' });
+    expect(problem.next.split('\n').slice(1)).toEqual(['- {name: m2, host: 10.0.0.2}', '- {name: m3, host: 10.0.0.3}']);
+  });
+
+  test('fails with the right names, and nothing to add, if the names are wrong', async () => {
+    const members = HEALTHY.members.map((one) => ({ ...one, member: `x${one.member}` }));
+    const [problem] = await listProblems({ ...HEALTHY, members }, aCluster({ members: ['xm1', 'xm2', 'xm3'] }));
+    expect(problem).toMatchObject({ id: 'members', state: 'fail', detail: expect.stringContaining('xm3 is named m3') });
+    expect(problem.next).not.toContain('{name');
+  });
+
+  test('warns if the list cannot be read', async () => {
+    const observation = buildObservation({ members: threeMemberSpecs({}), rows: null });
+    expect(await listProblems(observation)).toMatchObject([{ id: 'members', state: 'warn' }]);
+  });
+
+  test('fails for a standalone server', async () => {
+    const observation = buildObservation({ members: threeMemberSpecs({}, { m2: { facts: { clustered: false } } }) });
+    expect(await listProblems(observation)).toMatchObject([{ id: 'members', state: 'fail' }]);
+  });
 });
 
 describe('the check for required commands on a member', () => {
   const commandChecks = async (facts: { readonly lacks: readonly string[] | null }) => {
     const observation = buildObservation({ members: threeMemberSpecs({}, { m2: { facts } }) });
-    const prober = { probe: () => Promise.resolve(observation) };
-    const { checks } = await runDoctorChecks({ localChecks: () => Promise.resolve([]), prober }, [aCluster()]);
+    const checks = await check(observation);
     return checks.filter(({ id, target }) => id === 'commands' && target.endsWith('/m2'));
   };
 
@@ -67,8 +190,7 @@ describe('the snap store check', () => {
     [{ opensAt: null }, 'sudo snap unset system store.access'],
   ])('warns only if snap store access is blocked: %o', async (storeClosed, next) => {
     const observation = buildObservation({ members: threeMemberSpecs({}, { m2: { facts: { storeClosed } } }) });
-    const prober = { probe: () => Promise.resolve(observation) };
-    const { checks } = await runDoctorChecks({ localChecks: () => Promise.resolve([]), prober }, [aCluster()]);
+    const checks = await check(observation);
     expect(checks.filter(({ id }) => id === 'store')).toMatchObject(
       next === null ? [] : [{ target: 'prod/m2', state: 'warn', next: expect.stringContaining(next) }],
     );

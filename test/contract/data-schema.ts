@@ -152,7 +152,16 @@ const runs = z.strictObject({
 const doctor = z.strictObject({
   kind: z.literal('doctor'),
   checks: z
-    .array(z.strictObject({ id: text, target: text, state: z.enum(['ok', 'warn', 'fail']), next: text.nullable() }))
+    .array(
+      z.strictObject({
+        id: text,
+        target: text,
+        state: z.enum(['ok', 'warn', 'fail']),
+        detail: text.nullable(),
+        next: text.nullable(),
+        command: text.nullable(),
+      }),
+    )
     .min(1),
 });
 

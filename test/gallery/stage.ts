@@ -11,7 +11,7 @@ import type { ChatNote } from '../../src/app/incident/chat-note.ts';
 import { buildCommandDocs } from '../../src/app/parser/help.ts';
 import { createCardRenderer } from '../../src/app/run/render-card.ts';
 import type { Message } from '../../src/chat/message.ts';
-import type { ApprovalPolicy, ClusterConfig } from '../../src/domain/observation/cluster-config.ts';
+import type { AccessMode, ApprovalPolicy, ClusterConfig } from '../../src/domain/observation/cluster-config.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import type { Person, Platform } from '../../src/domain/common/person.ts';
 import type { Run } from '../../src/domain/run/run.ts';
@@ -46,6 +46,7 @@ export interface StageOptions {
   /** The result of every probe. By default, the three-member fake cluster is probed. */
   readonly observation?: ClusterObservation;
   readonly members?: readonly string[];
+  readonly access?: AccessMode;
   readonly approvals?: Partial<ApprovalPolicy>;
   readonly checks?: readonly DoctorCheck[];
   readonly helpNotes?: readonly string[];
@@ -206,12 +207,13 @@ export function createStage(options: StageOptions): Stage {
   };
 }
 
-function buildCluster({ platform, members, approvals }: StageOptions): ClusterConfig {
+function buildCluster({ platform, members, access, approvals }: StageOptions): ClusterConfig {
   const { ada, ben, cleo } = getPeople(platform);
   const toPrincipal = (person: Person): string => `${platform}:${person.id}`;
   return {
     ...aCluster({
       ...(members === undefined ? {} : { members }),
+      ...(access === undefined ? {} : { access }),
       roles: {
         viewers: ['*'],
         operators: [toPrincipal(ada), toPrincipal(ben)],

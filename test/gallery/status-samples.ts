@@ -5,6 +5,7 @@ import type { ClusterObservation, LogFact } from '../../src/domain/observation/o
 import { logLine, NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../support/observation.ts';
 import type { MemberSpec } from '../support/observation-spec.ts';
 import { downgradedAll, downgradedOne } from '../support/planning.ts';
+import { withProgram } from '../support/program.ts';
 import { hasData, pickSample, toSample, type CardSample } from './card-sample.ts';
 import { createStage, type ChatPlatform, type StageOptions } from './stage.ts';
 
@@ -27,6 +28,7 @@ export async function buildStatusSamples(platform: ChatPlatform): Promise<readon
     await truncatedSample(platform),
     await checkSample(platform, 'check-safe', 'Check: safe', healthy(), 'check prod --to 5.21.3'),
     await checkSample(platform, 'check-unsafe', 'Check: unsafe', healthy(), 'check prod --to 5.21.1'),
+    ...(await accessSamples(platform)),
     ...(await doctor(platform, 'doctor', 'Doctor: failed checks')),
     ...(await doctor(platform, 'doctor-well', 'Doctor: all checks pass')),
     ...(await help(platform)),
@@ -70,6 +72,27 @@ async function status(
 ): Promise<CardSample> {
   const messages = await createStage({ platform, observation, ...more }).say('ada', 'status prod');
   return pickSample({ id, group: GROUP, title, views: ['statusMessage'] }, messages, hasData('status'));
+}
+
+async function accessSamples(platform: ChatPlatform): Promise<readonly CardSample[]> {
+  const all = healthy();
+  const missing = { kind: 'program-missing', text: 'lockstep-member: not found' } as const;
+  const noProgram = buildObservation({ members: threeMemberSpecs({ reach: missing }) });
+  const notRoot = withProgram(all, { uid: 1000, groups: null });
+  const oneMember = { ...all, members: all.members.slice(0, 1) };
+  const refused = async (id: string, title: string, access: 'read-only' | 'restricted'): Promise<CardSample> => {
+    const observation = withProgram(downgradedAll(), { groups: [] });
+    const messages = await createStage({ platform, observation, access }).say('ada', 'recover prod');
+    return pickSample({ id, group: GROUP, title, views: ['refusalMessage'] }, messages, hasData('refusal'));
+  };
+  return [
+    await status(platform, 'status-not-root', 'The probe is not root', notRoot),
+    await status(platform, 'status-no-program', 'lockstep-member is not installed', noProgram),
+    await status(platform, 'status-outdated', 'lockstep-member is outdated', withProgram(all, { isCurrent: false })),
+    await status(platform, 'status-unconfigured', 'Members are missing from the configuration', oneMember),
+    await refused('refusal-read-only', 'Recovery of a read-only cluster', 'read-only'),
+    await refused('refusal-group', 'A step group is not allowed', 'restricted'),
+  ];
 }
 
 async function skewSamples(platform: ChatPlatform): Promise<readonly CardSample[]> {

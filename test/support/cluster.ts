@@ -1,5 +1,11 @@
 /** Builders for cluster configurations and users, with defaults so that a test specifies only what matters to it. */
-import type { ApprovalPolicy, ClusterConfig, Member, Roles } from '../../src/domain/observation/cluster-config.ts';
+import type {
+  AccessMode,
+  ApprovalPolicy,
+  ClusterConfig,
+  Member,
+  Roles,
+} from '../../src/domain/observation/cluster-config.ts';
 import { requireClusterName, requireMemberName } from '../../src/domain/common/ids.ts';
 import type { Person } from '../../src/domain/common/person.ts';
 
@@ -9,6 +15,7 @@ function aMember(name: string, index = 1): Member {
 
 export interface ClusterOptions {
   readonly members?: readonly string[];
+  readonly access?: AccessMode;
   readonly roles?: Partial<Roles>;
   readonly approvals?: Partial<ApprovalPolicy>;
   readonly changeWindow?: ClusterConfig['changeWindow'];
@@ -21,7 +28,7 @@ export function aCluster(options: ClusterOptions = {}): ClusterConfig {
     description: null,
     members: (options.members ?? ['m1', 'm2', 'm3']).map((name, index) => aMember(name, index + 1)),
     ssh: {
-      access: 'shell',
+      access: options.access ?? 'shell',
       user: 'ubuntu',
       keyPath: '/keys/lockstep',
       agent: false,

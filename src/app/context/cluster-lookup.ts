@@ -1,6 +1,7 @@
 /** Looks up the clusters that a command refers to. */
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
+import { isReadOnly } from '../../domain/policy/member-access.ts';
 import { visibleClusters } from './role-checks.ts';
 import type { CommandContext } from './command-context.ts';
 import type { AppDeps } from './deps.ts';
@@ -17,6 +18,12 @@ export function requireCluster(deps: AppDeps, name: string): ClusterConfig {
 
 export function findCluster(deps: Pick<AppDeps, 'clusters'>, name: string | ClusterName): ClusterConfig | undefined {
   return deps.clusters.find((cluster) => cluster.name === name);
+}
+
+/** Whether the cluster is configured with an access mode that permits runs. */
+export function canChange(deps: Pick<AppDeps, 'clusters'>, name: string): boolean {
+  const cluster = findCluster(deps, name);
+  return cluster !== undefined && !isReadOnly(cluster);
 }
 
 /** Returns the named cluster or, if `name` is null, all clusters that the user may view. */

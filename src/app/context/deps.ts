@@ -2,9 +2,9 @@
  * Types of the dependencies that the composition root passes to the use cases. The interfaces to the engine and the
  * prober declare only what this layer needs.
  */
+import type { DoctorCheck } from '../../chat/views/doctor.ts';
 import type { CommandDoc } from '../../chat/views/help.ts';
 import type { MemberName, RunId } from '../../domain/common/ids.ts';
-import type { DoctorData } from '../../domain/json-output.ts';
 import type { ClusterConfig, Member } from '../../domain/observation/cluster-config.ts';
 import type { ClusterObservation, MemberObservation } from '../../domain/observation/observation.ts';
 import type { ReleaseTable } from '../../domain/observation/release.ts';
@@ -76,7 +76,7 @@ export interface RunControl {
   resume(request: ResumeRequest): Promise<Run>;
 }
 
-export type DoctorCheck = DoctorData['checks'][number];
+export type { DoctorCheck };
 
 /** Reads the files that another Lockstep installation has left on the members while it holds the cluster's lock. */
 interface LockHolderReader {

@@ -34,7 +34,7 @@ import { formatFindingTitle } from '../../messages/findings/index.ts';
 import { formatRecoveryIncidentTitle } from '../../messages/incidents/lifecycle.ts';
 import type { OpenIncidentRequest } from '../../ports/store.ts';
 import { announceEntry } from '../../ports/thread-replies.ts';
-import { requireCluster } from '../context/cluster-lookup.ts';
+import { canChange, requireCluster } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { replyWithProblem, refuse } from '../context/error-replies.ts';
 import { findRoleRefusal, visibleClusters } from '../context/role-checks.ts';
@@ -196,7 +196,8 @@ async function replyWithIncident(
   incident: Incident,
   location: readonly Part[] = [],
 ): Promise<void> {
-  await ctx.replyPrivately({ message: incidentAnswer(summary, incident, location), data: incidentData(incident) });
+  const message = incidentAnswer(summary, incident, { location, canRecover: canChange(ctx.deps, incident.cluster) });
+  await ctx.replyPrivately({ message, data: incidentData(incident) });
 }
 
 /** Derives the incident's title and severity from the most severe finding. */

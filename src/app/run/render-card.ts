@@ -17,7 +17,7 @@ import { isEnded, isPending, type Run } from '../../domain/run/run.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
 import type { CardPresenter } from '../../ports/card-presenter.ts';
-import { findCluster } from '../context/cluster-lookup.ts';
+import { canChange, findCluster } from '../context/cluster-lookup.ts';
 import type { AppDeps } from '../context/deps.ts';
 import { buildCommandActions } from '../button-tokens/command-button.ts';
 import { buildIncidentActions } from '../incident/incident-actions.ts';
@@ -55,9 +55,7 @@ export function createCardRenderer(deps: RenderDeps): CardPresenter {
           // A run's timeline entry is shown as a short milestone, because the run card has the details. Monitoring
           // findings and notes have no other card, so they are rendered in full.
           const message =
-            entry.run === null
-              ? entryMessage(entry, buildUpdateActions(deps.tokenKey, entry))
-              : milestoneMessage(entry);
+            entry.run === null ? entryMessage(entry, buildUpdateActions(deps, entry)) : milestoneMessage(entry);
           return { message, data: null, calls: mentioned, ...(hasCard ? INTERIM : {}) };
         }
         default:
@@ -67,10 +65,20 @@ export function createCardRenderer(deps: RenderDeps): CardPresenter {
   };
 }
 
-/** Adds a "Plan upgrade" button to an entry that announces an available update. */
-function buildUpdateActions(key: string, { cluster, says }: TimelineEntry): readonly Action[] {
-  if (cluster === null || says?.some(({ code }) => code === 'offer') !== true) return [];
-  return buildCommandActions(key, [{ label: 'Plan upgrade', line: `upgrade ${cluster}`, style: 'primary' }]);
+/** Adds a "Plan upgrade" button to an entry that announces an available update, unless the cluster is read-only. */
+function buildUpdateActions(deps: RenderDeps, { cluster, says }: TimelineEntry): readonly Action[] {
+  if (cluster === null || says?.some(({ code }) => code === 'offer') !== true || !canChange(deps, cluster)) return [];
+  return buildCommandActions(deps.tokenKey, [{ label: 'Plan upgrade', line: `upgrade ${cluster}`, style: 'primary' }]);
+}
+
+/** On a read-only cluster, "Explain" replaces "Plan recovery", which could only be refused. */
+function buildIncidentCardActions(deps: RenderDeps, incident: Incident): readonly Action[] {
+  const { cluster } = incident;
+  return buildIncidentActions(deps.tokenKey, incident).flatMap((action) =>
+    action.command === `recover ${cluster}` && !canChange(deps, cluster)
+      ? buildCommandActions(deps.tokenKey, [{ label: 'Explain', line: `explain ${cluster}`, style: 'primary' }])
+      : [action],
+  );
 }
 
 /**
@@ -124,7 +132,7 @@ async function loadIncidentView(deps: RenderDeps, incident: Incident): Promise<I
     run,
     plan: run !== null && isPending(run) ? await loadPlanView(deps, run) : null,
     now: deps.clock.nowMs(),
-    actions: run === null ? buildIncidentActions(deps.tokenKey, incident) : buildRunActions(deps.tokenKey, run),
+    actions: run === null ? buildIncidentCardActions(deps, incident) : buildRunActions(deps.tokenKey, run),
   };
 }
 

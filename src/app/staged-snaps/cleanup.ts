@@ -10,11 +10,12 @@ import type { Store } from '../../ports/store.ts';
 import type { AppDeps } from '../context/deps.ts';
 import { parseJson } from '../../domain/common/json.ts';
 import { STORED_PLATFORM } from '../context/stored-schemas.ts';
-import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import { acceptsGroup } from '../../domain/policy/member-access.ts';
+import type { ClusterConfig, Member } from '../../domain/observation/cluster-config.ts';
 
-type Deps = Pick<AppDeps, 'store' | 'clock' | 'clusters' | 'stager' | 'log' | 'chats'>;
+type Deps = Pick<AppDeps, 'store' | 'clock' | 'clusters' | 'stager' | 'prober' | 'log' | 'chats'>;
 
-/** Delay before staged files are cleaned up again on members that did not respond. */
+/** Delay before staged files are cleaned up again on members that did not respond or do not allow it. */
 const RETRY_DELAY_MS = 10 * 60_000;
 
 /**
@@ -109,13 +110,23 @@ async function cleanUpCluster(deps: Deps, cluster: ClusterConfig): Promise<void>
   if (stager === undefined || until === null || until === CLEARED || clock.nowMs() < Number(until)) return;
   if ((await store.findActiveRun(cluster.name))?.strategy === 'upgrade') return;
   await finalizeOrphanedCard(deps, cluster.name);
-  const remaining = await stager.unstage(cluster);
+  const members = await listPermittedMembers(deps, cluster);
+  const skipped = cluster.members.filter((member) => !members.includes(member)).map(({ name }) => name);
+  const remaining = [...skipped, ...(members.length === 0 ? [] : await stager.unstage({ ...cluster, members }))];
   if (remaining.length > 0)
     log.info('staged files remain on some members; will retry', { cluster: cluster.name, left: remaining.join(', ') });
   await store.setMeta(
     META_KEYS.stagedUntil(cluster.name),
     remaining.length === 0 ? CLEARED : String(clock.nowMs() + RETRY_DELAY_MS),
   );
+}
+
+/** Returns the members that would accept the removal of staged files. Their access may have changed since staging. */
+async function listPermittedMembers({ prober }: Deps, cluster: ClusterConfig): Promise<readonly Member[]> {
+  if (cluster.ssh.access === 'shell') return cluster.members;
+  if (cluster.ssh.access === 'read-only') return [];
+  const { members } = await prober.probe(cluster);
+  return cluster.members.filter(({ name }) => members.some((one) => one.member === name && acceptsGroup(one, 'snap')));
 }
 
 const CLEARED = '';

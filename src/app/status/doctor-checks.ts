@@ -1,10 +1,10 @@
 /** Implements `doctor`: checks each of Lockstep's prerequisites, and gives a next step for every failed check. */
 import { findForeignLock } from '../../domain/diagnosis/lock-files.ts';
-import { doctorDetailMessage, doctorMessage } from '../../chat/views/doctor.ts';
+import { type Diagnosis, runDiagnosisRules } from '../../domain/diagnosis/index.ts';
+import { doctorData, doctorDetailMessage, doctorMessage } from '../../chat/views/doctor.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import type { DoctorData } from '../../domain/json-output.ts';
 import { MEMBER_COMMANDS } from '../../lxd/member-commands.ts';
-import type { MemberObservation, Reachability } from '../../domain/observation/observation.ts';
+import type { MemberObservation } from '../../domain/observation/observation.ts';
 import {
   formatClockSkewHint,
   formatLockedHint,
@@ -12,85 +12,72 @@ import {
   formatInvalidLockFileHint,
   formatSnapMissingHint,
   formatSnapStoreBlockedHint,
-  formatConnectivityHint,
 } from '../../messages/answers/doctor.ts';
+import {
+  describeMemberMismatch,
+  describeStandaloneMembers,
+  describeUnreadMemberList,
+} from '../../messages/answers/doctor-access.ts';
 import { visibleClusters } from '../context/role-checks.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import type { AppDeps, DoctorCheck } from '../context/deps.ts';
+import { checkAccess } from './doctor-access.ts';
 
 /** `doctor` warns if a member's clock is off by this much, because log timestamps become hard to compare. */
 const CLOCK_WARN_MS = 5_000;
 const CLOCK_FAIL_MS = 60_000;
 
 export async function doctor(ctx: CommandContext): Promise<void> {
-  const data = await runDoctorChecks(ctx.deps, visibleClusters(ctx.person, ctx.deps.clusters));
-  const root = await ctx.post({ message: doctorMessage(data), data });
-  const problemCount = data.checks.filter(({ state }) => state !== 'ok').length;
-  if (problemCount > 0) await ctx.post({ message: doctorDetailMessage(data), data: null }, ctx.address.thread ?? root);
+  const checks = await runDoctorChecks(ctx.deps, visibleClusters(ctx.person, ctx.deps.clusters));
+  const root = await ctx.post({ message: doctorMessage(checks), data: doctorData(checks) });
+  const problemCount = checks.filter(({ state }) => state !== 'ok').length;
+  if (problemCount > 0)
+    await ctx.post({ message: doctorDetailMessage(checks), data: null }, ctx.address.thread ?? root);
 }
 
 export async function runDoctorChecks(
-  deps: Pick<AppDeps, 'localChecks' | 'prober'>,
+  deps: Pick<AppDeps, 'localChecks' | 'prober' | 'releases'>,
   clusters: readonly ClusterConfig[],
-): Promise<DoctorData> {
-  const [local, ...members] = await Promise.all([
+): Promise<readonly DoctorCheck[]> {
+  const checks = await Promise.all([
     deps.localChecks(),
     ...clusters.map(async (cluster) => {
       const observation = await deps.prober.probe(cluster);
-      return observation.members.flatMap((member) => checkMember(cluster, member));
+      return [
+        ...observation.members.flatMap((member) => checkMember(cluster, member)),
+        ...checkMemberList(cluster, runDiagnosisRules(observation, deps.releases)),
+      ];
     }),
   ]);
-  return { kind: 'doctor', checks: [...local, ...members.flat()] };
+  return checks.flat();
 }
 
-function checkMember(cluster: ClusterConfig, member: MemberObservation): readonly DoctorCheck[] {
-  const target = `${cluster.name}/${member.member}`;
-  const check = (id: string, next: string | null, state: 'ok' | 'warn' | 'fail'): DoctorCheck => ({
-    id,
-    target,
-    state,
-    next,
-  });
-  const failure = findConnectionFailure(cluster, member);
-  if (failure !== null) {
-    const passed = ['reachable', 'host-key', 'login', 'sudo'].slice(0, failure.passedChecks);
-    return [...passed.map((id) => check(id, null, 'ok')), check(failure.id, failure.next, 'fail')];
-  }
+function checkMember(cluster: ClusterConfig, observed: MemberObservation): readonly DoctorCheck[] {
+  const target = `${cluster.name}/${observed.member}`;
+  const member = cluster.members.find(({ name }) => name === observed.member);
+  if (member === undefined) throw new Error(`the probe reported ${target}, which is not configured`);
+  const access = checkAccess({ cluster, member }, observed).map((result) => ({ ...result, target }));
+  if (observed.reach.kind !== 'answered') return access;
   return [
-    ...['reachable', 'host-key', 'login', 'sudo'].map((id) => check(id, null, 'ok')),
-    lxdCheck(member, target),
-    ...commandsCheck(member, target),
-    clockCheck(member, target),
-    lockCheck(member, target),
-    ...snapStoreCheck(member, target),
+    ...access,
+    lxdCheck(observed, target),
+    ...commandsCheck(observed, target),
+    clockCheck(observed, target),
+    lockCheck(observed, target),
+    ...snapStoreCheck(observed, target),
   ];
 }
 
-interface ConnectionFailure {
-  readonly id: string;
-  /** How many of the four connection checks (reachable, host key, login, sudo) passed before the failure. */
-  readonly passedChecks: number;
-  readonly next: string;
-}
-
-const CONNECTION_FAILURES: Readonly<
-  Record<Exclude<Reachability['kind'], 'answered'>, Omit<ConnectionFailure, 'next'>>
-> = {
-  // These two failures occur after the probe script was sent, so the SSH login succeeded.
-  'timed-out': { id: 'answer', passedChecks: 3 },
-  lost: { id: 'answer', passedChecks: 3 },
-  unreachable: { id: 'reachable', passedChecks: 0 },
-  'host-key-refused': { id: 'host-key', passedChecks: 1 },
-  'auth-failed': { id: 'login', passedChecks: 2 },
-  'sudo-refused': { id: 'sudo', passedChecks: 3 },
-  busy: { id: 'answer', passedChecks: 0 },
-  garbled: { id: 'answer', passedChecks: 3 },
-};
-
-function findConnectionFailure(cluster: ClusterConfig, member: MemberObservation): ConnectionFailure | null {
-  const { reach } = member;
-  if (reach.kind === 'answered') return null;
-  return { ...CONNECTION_FAILURES[reach.kind], next: formatConnectivityHint(cluster, member, reach) };
+/** Compares the configured members with the cluster's own list. Skipped if no member responded. */
+function checkMemberList(cluster: ClusterConfig, { findings, rows, members }: Diagnosis): readonly DoctorCheck[] {
+  if (!members.some(({ reachable }) => reachable)) return [];
+  const check = { id: 'members', target: cluster.name };
+  const standalone = findings.flatMap((finding) => (finding.kind === 'not-clustered' ? finding.members : []));
+  if (standalone.length > 0) return [{ ...check, state: 'fail', ...describeStandaloneMembers(standalone) }];
+  const mismatch = findings.find((finding) => finding.kind === 'inventory-mismatch');
+  if (mismatch !== undefined) return [{ ...check, state: 'fail', ...describeMemberMismatch(mismatch) }];
+  if (rows === null) return [{ ...check, state: 'warn', ...describeUnreadMemberList() }];
+  return [{ ...check, state: 'ok', next: null }];
 }
 
 function lxdCheck(member: MemberObservation, target: string): DoctorCheck {

@@ -7,9 +7,12 @@ import { explanationData, explanationMessage, THREAD_DEPTH, FULL_DEPTH } from '.
 import { commandsAfterExplanation, commandsAfterStatus } from '../../chat/views/next-commands.ts';
 import { historyMessage } from '../../chat/views/status-history.ts';
 import { statusData, statusMessage } from '../../chat/views/status.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { Diagnosis } from '../../domain/diagnosis/types.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
 import type { StartedRun } from '../../domain/message-params/actions.ts';
+import { withReadOnlyAdvice } from '../../domain/planner/access.ts';
+import { isReadOnly } from '../../domain/policy/member-access.ts';
 import { computeHistory } from '../../domain/watch/availability.ts';
 import { selectClusters } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
@@ -27,7 +30,7 @@ async function postStatus(ctx: CommandContext, inspection: ClusterInspection, si
   const { cluster } = inspection;
   const { tokenKey } = ctx.deps;
   const run = await findStartedRun(ctx, inspection);
-  const diagnosis = withRun(inspection.diagnosis, run);
+  const diagnosis = withFeasibleAdvice(ctx, inspection, run);
   const root = await inspection.answer({
     message: statusMessage({
       cluster: cluster.name,
@@ -36,7 +39,7 @@ async function postStatus(ctx: CommandContext, inspection: ClusterInspection, si
       at: inspection.observation.endedAt,
       tookMs: inspection.tookMs,
       run,
-      actions: statusActions(tokenKey, cluster.name, diagnosis, run),
+      actions: statusActions(tokenKey, cluster, diagnosis, run),
     }),
     data: statusData(cluster.name, diagnosis),
   });
@@ -60,8 +63,8 @@ export async function explain(ctx: CommandContext, name: string | null): Promise
     const inspection = await pending;
     const { name: cluster } = inspection.cluster;
     const run = await findStartedRun(ctx, inspection);
-    const diagnosis = withRun(inspection.diagnosis, run);
-    const actions = explanationActions(ctx.deps.tokenKey, cluster, diagnosis, run);
+    const diagnosis = withFeasibleAdvice(ctx, inspection, run);
+    const actions = explanationActions(ctx.deps.tokenKey, inspection.cluster, diagnosis, run);
     await inspection.answer({
       message: explanationMessage(cluster, diagnosis, FULL_DEPTH, actions),
       data: explanationData(cluster, diagnosis),
@@ -75,14 +78,18 @@ async function findStartedRun({ deps }: CommandContext, { cluster }: ClusterInsp
   return { id: run.id, isUpgrade: run.strategy === 'upgrade', isPaused: run.state === 'paused' };
 }
 
-/** Points recovery suggestions to the active run, because a new recovery would be refused while that run exists. */
-function withRun(diagnosis: Diagnosis, run: StartedRun | null): Diagnosis {
-  if (run === null) return diagnosis;
+/** Adjusts the suggestions to recover, which would be refused while a run is active or the cluster is read-only. */
+function withFeasibleAdvice(
+  { deps }: CommandContext,
+  inspection: ClusterInspection,
+  run: StartedRun | null,
+): Diagnosis {
+  const { diagnosis } = inspection;
   const findings = diagnosis.findings.map(
     (finding): Finding =>
-      finding.way.command?.name === 'recover'
+      run !== null && finding.way.command?.name === 'recover'
         ? { ...finding, way: { act: { of: 'follow-run', run }, command: null } }
-        : finding,
+        : withReadOnlyAdvice(finding, { ...inspection, releases: deps.releases }),
   );
   return { ...diagnosis, findings };
 }
@@ -110,21 +117,21 @@ function hasNoFindings(diagnosis: Diagnosis): boolean {
 /** Returns the next-step buttons for a status card, with recovery first. */
 function statusActions(
   key: string,
-  cluster: string,
+  cluster: ClusterConfig,
   { findings }: Diagnosis,
   run: StartedRun | null = null,
 ): readonly Action[] {
-  return buildCommandActions(key, buildButtons(commandsAfterStatus(cluster, findings), run));
+  return buildCommandActions(key, buildButtons(cluster, commandsAfterStatus(cluster.name, findings), run));
 }
 
 /** Returns the next-step buttons for an explanation card, with recovery first. */
 function explanationActions(
   key: string,
-  cluster: string,
+  cluster: ClusterConfig,
   { findings }: Diagnosis,
   run: StartedRun | null = null,
 ): readonly Action[] {
-  return buildCommandActions(key, buildButtons(commandsAfterExplanation(cluster, findings), run));
+  return buildCommandActions(key, buildButtons(cluster, commandsAfterExplanation(cluster.name, findings), run));
 }
 
 const BUTTON_LABELS: Readonly<Record<string, string>> = {
@@ -136,9 +143,20 @@ const BUTTON_LABELS: Readonly<Record<string, string>> = {
   runs: 'Show run',
 };
 
-/** While a run is active on the cluster, a button for its details replaces the recovery button. */
-function buildButtons(lines: readonly string[], run: StartedRun | null): readonly CommandButton[] {
-  const commands = lines.map((line) => (run !== null && line.startsWith('recover ') ? `runs ${run.id}` : line));
+/**
+ * While a run is active on the cluster, a button for its details replaces the recovery button. A read-only cluster
+ * gets a refresh button instead, to check the result of a manual recovery.
+ */
+function buildButtons(
+  cluster: ClusterConfig,
+  lines: readonly string[],
+  run: StartedRun | null,
+): readonly CommandButton[] {
+  const commands = lines.map((line) => {
+    if (!line.startsWith('recover ')) return line;
+    if (run !== null) return `runs ${run.id}`;
+    return isReadOnly(cluster) ? `status ${cluster.name}` : line;
+  });
   const buttons = commands.map((line): CommandButton => {
     const [commandName = ''] = line.split(' ');
     return { label: BUTTON_LABELS[commandName] ?? line, line, style: commandName === 'recover' ? 'primary' : 'plain' };

@@ -4,6 +4,8 @@
  */
 import type { ClusterName } from '../../domain/common/ids.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import type { Finding } from '../../domain/finding/finding.ts';
+import { withReadOnlyAdvice } from '../../domain/planner/access.ts';
 import { diagnose } from '../../domain/planner/triage.ts';
 import { isRunInProgress } from '../../domain/run/run.ts';
 import { type Assessment, assessDiagnosis, type Alert } from '../../domain/watch/assessment.ts';
@@ -55,7 +57,12 @@ export async function watchOnce(
   const conditions = await loadWatchConditions(deps, cluster.name, setting, wasRunActive);
   const updateState = updateChecker === null ? {} : await updateChecker.loadState(cluster.name);
   const updates = listUpdateFindings({ observation, diagnosis, updateChecks: updateState, releases });
-  const assessment = withUpdateWarnings(assessDiagnosis(diagnosis, observation.endedAt), updates);
+  const advise = (finding: Finding): Finding =>
+    withReadOnlyAdvice(finding, { cluster, observation, diagnosis, releases });
+  const assessment = withUpdateWarnings(
+    assessDiagnosis({ ...diagnosis, findings: diagnosis.findings.map(advise) }, observation.endedAt),
+    updates.map((update) => ({ ...update, finding: advise(update.finding) })),
+  );
   const verifiedAt =
     assessment.out.length === 0 || conditions.quiet === 'run' ? null : await findVerifiedAt(store, cluster.name);
   const { state, notifications, again } = decideNotifications(

@@ -1,56 +1,137 @@
-/** The `doctor` card, which shows failed checks and their fixes, and the full check list for its thread. */
+/** The `doctor` card, which shows failed checks and their fixes, the full check list, and its JSON data. */
+import { groupBy } from '../../domain/diagnosis/rule-helpers.ts';
 import type { DoctorData } from '../../domain/json-output.ts';
-import { takeFitting, MAX_CARD_LINES } from '../budget.ts';
-import { heading, message, nextCommand, note, table, text } from '../build.ts';
-import type { Message, Tone } from '../message.ts';
+import { takeFitting, MAX_CARD_LINES, PHONE_WIDTH } from '../budget.ts';
+import { code, heading, message, nextCommand, note, table, text } from '../build.ts';
+import type { Block, Message, Tone } from '../message.ts';
 import { DOCTOR_CARD } from '../../messages/cards/answers.ts';
+import { truncateSentences } from '../../messages/grammar.ts';
+
+export interface DoctorCheck {
+  readonly id: string;
+  readonly target: string;
+  readonly state: 'ok' | 'warn' | 'fail';
+  /** What the check found, such as the SSH error. It may contain untrusted member output. */
+  readonly detail?: string;
+  /** What to do. If there is a `command` or `yaml`, this text introduces it. */
+  readonly next: string | null;
+  readonly command?: string;
+  /** Lines to paste into clusters.yaml. */
+  readonly yaml?: string;
+}
+
+type Checks = readonly DoctorCheck[];
 
 const CHECK_SYMBOLS = { ok: '✓', warn: '!', fail: '✗' } as const;
 
+/** Maximum length of one problem on the summary card, in characters: about six lines on a phone. */
+const MAX_SUMMARY_LENGTH = 6 * (PHONE_WIDTH - 4);
+
+export function doctorData(checks: Checks): DoctorData {
+  return {
+    kind: 'doctor',
+    checks: checks.map((check) => {
+      const { id, target, state, detail = null, command = null } = check;
+      return { id, target, state, detail, next: formatNextStep(check), command };
+    }),
+  };
+}
+
+function formatNextStep({ next, command, yaml }: DoctorCheck): string | null {
+  if (next === null) return null;
+  if (command !== undefined) return `${next} ${command}`;
+  return yaml === undefined ? next : `${next}\n${yaml}`;
+}
+
 /** Builds the summary card. It lists failures and warnings, and only counts the checks that passed. */
-export function doctorMessage({ checks }: DoctorData): Message {
-  const problems = checks.filter(({ state }) => state !== 'ok').toSorted((a, b) => getRank(a) - getRank(b));
+export function doctorMessage(checks: Checks): Message {
+  const problems = listProblems(checks);
   const title = formatTitle(checks);
-  const texts = problems.map(({ state, id, target, next }) =>
-    DOCTOR_CARD.check(CHECK_SYMBOLS[state], DOCTOR_CARD.name(id), target, next),
+  const texts = problems.map((check) =>
+    formatCheck(check, truncateSentences(check.detail ?? formatNextStep(check) ?? '', MAX_SUMMARY_LENGTH)),
   );
   const shown = takeFitting(texts, MAX_CARD_LINES.doctor - 3);
   const more = problems.length - shown.length;
   const passed = checks.length - problems.length;
-  return message(title, getTone(checks), [
-    heading(title),
-    ...shown.map((each) => text(each)),
-    ...(more === 0 ? [] : [text(DOCTOR_CARD.more(more))]),
-    ...(problems.length === 0 ? [] : [note(DOCTOR_CARD.passed(passed))]),
-  ]);
+  return message(
+    title,
+    getTone(checks),
+    [
+      heading(title),
+      ...shown.map((each) => text(each)),
+      ...(more === 0 ? [] : [text(DOCTOR_CARD.more(more))]),
+      problems.length === 0 ? accessNotes(checks) : [note(DOCTOR_CARD.passed(passed))],
+    ].flat(),
+  );
 }
 
-/** Builds the full list of checks, with each result and any suggested fix. */
-export function doctorDetailMessage({ checks }: DoctorData): Message {
+/** Maximum number of different access policies on the summary card. */
+const MAX_ACCESS_NOTES = 3;
+
+/** Says what the members allow. A card without problems has no thread in which to list that. */
+function accessNotes(checks: Checks): readonly Block[] {
+  const groups = groupBy(
+    checks.filter(({ id }) => id === 'access'),
+    ({ detail = '' }) => detail,
+  );
+  const notes = groups.map((group) =>
+    DOCTOR_CARD.access(
+      group.map(({ target }) => target),
+      group[0]?.detail ?? '',
+    ),
+  );
+  const more = notes.length - MAX_ACCESS_NOTES;
+  return [...notes.slice(0, MAX_ACCESS_NOTES), ...(more > 0 ? [DOCTOR_CARD.moreAccess(more)] : [])].map((each) =>
+    note(each),
+  );
+}
+
+/** Builds the full list of checks, with each result and any suggested fix. `next` replaces the last line. */
+export function doctorDetailMessage(
+  checks: Checks,
+  next: Block = nextCommand(hasFailure(checks) ? 'doctor' : 'status'),
+): Message {
   const title = formatTitle(checks);
   return message(title, getTone(checks), [
     heading(title),
     table(
       DOCTOR_CARD.columns(),
-      checks.map((check) => [CHECK_SYMBOLS[check.state], DOCTOR_CARD.name(check.id), check.target]),
+      checks.map(({ state, id, target, detail }) => [
+        CHECK_SYMBOLS[state],
+        DOCTOR_CARD.name(id),
+        state === 'ok' && detail !== undefined ? `${target}: ${detail}` : target,
+      ]),
     ),
-    ...checks.flatMap((check) =>
-      check.next === null
-        ? []
-        : [text(DOCTOR_CARD.check(CHECK_SYMBOLS[check.state], DOCTOR_CARD.name(check.id), check.target, check.next))],
-    ),
-    nextCommand(getTone(checks) === 'danger' ? 'doctor' : 'status'),
+    ...listProblems(checks).flatMap(problemBlocks),
+    next,
   ]);
 }
 
-type Checks = DoctorData['checks'];
+function problemBlocks(check: DoctorCheck): readonly Block[] {
+  const { detail, next } = check;
+  const snippet = check.command ?? check.yaml;
+  return [
+    text(formatCheck(check, detail ?? next)),
+    ...(detail === undefined || next === null ? [] : [text(next)]),
+    ...(snippet === undefined ? [] : [code(snippet)]),
+  ];
+}
 
-function getRank({ state }: Checks[number]): number {
-  return state === 'fail' ? 0 : 1;
+function formatCheck({ state, id, target }: DoctorCheck, description: string | null): string {
+  return DOCTOR_CARD.check(CHECK_SYMBOLS[state], DOCTOR_CARD.name(id), target, description);
+}
+
+/** Returns the failures, followed by the warnings. */
+function listProblems(checks: Checks): Checks {
+  return (['fail', 'warn'] as const).flatMap((wanted) => checks.filter(({ state }) => state === wanted));
+}
+
+export function hasFailure(checks: Checks): boolean {
+  return checks.some(({ state }) => state === 'fail');
 }
 
 function getTone(checks: Checks): Tone {
-  if (checks.some(({ state }) => state === 'fail')) return 'danger';
+  if (hasFailure(checks)) return 'danger';
   return checks.some(({ state }) => state === 'warn') ? 'warning' : 'good';
 }
 

@@ -11,6 +11,7 @@ import {
   formatRemediationText,
   formatFindingTitle,
 } from '../../messages/findings/index.ts';
+import { formatMissingMembersYaml } from '../../messages/findings/membership.ts';
 import { formatEvidence } from '../../messages/evidence.ts';
 import { splitSentences, listAll } from '../../messages/grammar.ts';
 import { code, divider, heading, message, note, strong, text, richTextParts } from '../build.ts';
@@ -71,10 +72,12 @@ export function explanationMessage(
 /** Builds the blocks for one finding. The title, cause and next step come first, followed by the details. */
 function findingBlocks(cluster: string, finding: Finding, depth: ExplanationDepth): readonly Block[] {
   const [why = '', ...more] = splitSentences(formatFindingCause(finding));
+  const yaml = formatMissingMembersYaml(finding);
   return [
     heading(`${SEVERITY_SYMBOLS[finding.severity]} ${formatFindingTitle(finding)}`),
     text(why),
     text(strong(EXPLANATION_CARD.whatToDo()), ...richTextParts(formatRemediation(finding))),
+    ...(yaml === null ? [] : [code(yaml, EXPLANATION_CARD.membersYaml())]),
     ...(more.length === 0 ? [] : [text(more.join(' '))]),
     ...(finding.members.length === 0 ? [] : [note(EXPLANATION_CARD.members(listAll(finding.members)))]),
     ...evidenceBlocks(cluster, finding.evidence, depth.evidence),

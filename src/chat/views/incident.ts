@@ -127,13 +127,25 @@ function footerBlocks({ incident, now }: IncidentView): readonly Block[] {
   ];
 }
 
-/**
- * Builds the reply to a user who changed an incident. If the incident card is in another channel, the last argument
- * points to it.
- */
-export function incidentAnswer(reply: string, incident: Incident, location: readonly Part[] = []): Message {
+interface IncidentAnswerOptions {
+  /** Points to the incident card if it is in another channel. */
+  readonly location: readonly Part[];
+  /** False for a read-only cluster. */
+  readonly canRecover: boolean;
+}
+
+/** Builds the reply to a user who changed an incident. */
+export function incidentAnswer(
+  reply: string,
+  incident: Incident,
+  { location, canRecover }: IncidentAnswerOptions,
+): Message {
   const where = location.length === 0 ? [] : [text(...location)];
-  return message(reply, getTone(incident), [text(reply), ...where, nextCommand(...commandsAfterIncident(incident))]);
+  return message(reply, getTone(incident), [
+    text(reply),
+    ...where,
+    nextCommand(...commandsAfterIncident(incident, canRecover ? 'recover' : 'explain')),
+  ]);
 }
 
 export function incidentsMessage(incidents: readonly Incident[], cluster: string | null): Message {
@@ -167,12 +179,12 @@ function getTone({ state, severity }: Incident): Tone {
   return severity === 'minor' ? 'warning' : 'danger';
 }
 
-function commandsAfterIncident({ state, id, cluster }: Incident): readonly string[] {
+function commandsAfterIncident({ state, id, cluster }: Incident, remedy: 'recover' | 'explain'): readonly string[] {
   switch (state) {
     case 'open':
-      return [`incident ack ${id}`, `recover ${cluster}`];
+      return [`incident ack ${id}`, `${remedy} ${cluster}`];
     case 'acknowledged':
-      return [`recover ${cluster}`, `timeline ${id}`];
+      return [`${remedy} ${cluster}`, `timeline ${id}`];
     case 'mitigated':
       return [`incident resolve ${id}`, `timeline ${id}`];
     case 'resolved':

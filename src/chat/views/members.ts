@@ -22,21 +22,24 @@ const STATE_ORDER: readonly (DaemonStateData | 'silent')[] = [
   'serving',
 ];
 
-export function memberRows(members: readonly MemberAssessment[]): readonly (readonly string[])[] {
+/** `notSetUp` lists the members that accepted the SSH login, even if they returned no facts. */
+export function memberRows(
+  members: readonly MemberAssessment[],
+  notSetUp: readonly string[] = [],
+): readonly (readonly string[])[] {
   const answered = members.filter(({ reachable }) => reachable);
   const releasesDiffer = new Set(answered.map(formatRelease)).size > 1;
   const groups = new Map<string, MemberAssessment[]>();
   for (const member of members) {
-    const key = [getState(member), formatExtensionCounts(member), releasesDiffer ? formatRelease(member) : ''].join(
-      '\n',
-    );
+    const state = formatState(member, notSetUp);
+    const key = [state, formatExtensionCounts(member), releasesDiffer ? formatRelease(member) : ''].join('\n');
     groups.set(key, [...(groups.get(key) ?? []), member]);
   }
   const rows = [...groups.values()].toSorted((a, b) => getRank(a[0]) - getRank(b[0]));
   const shown = rows.length > MAX_ROWS ? rows.slice(0, MAX_ROWS - 1) : rows;
   const rest = rows.slice(shown.length).flat();
   return [
-    ...shown.map((group) => buildRow(group, members, releasesDiffer)),
+    ...shown.map((group) => buildRow(group, members, { releasesDiffer, notSetUp })),
     ...(rest.length === 0 ? [] : [MEMBER_TABLE.others(rest.length)]),
   ];
 }
@@ -44,17 +47,22 @@ export function memberRows(members: readonly MemberAssessment[]): readonly (read
 function buildRow(
   group: readonly MemberAssessment[],
   all: readonly MemberAssessment[],
-  releasesDiffer: boolean,
+  { releasesDiffer, notSetUp }: { readonly releasesDiffer: boolean; readonly notSetUp: readonly string[] },
 ): readonly string[] {
   const [first] = group;
   if (first === undefined) return [];
-  if (!first.reachable) return [formatGroupNames(group, all), MEMBER_TABLE.noResponse()];
+  if (!first.reachable) return [formatGroupNames(group, all), formatState(first, notSetUp)];
   return [
     formatGroupNames(group, all),
-    DAEMON_LABELS[first.phase],
+    formatState(first, notSetUp),
     formatExtensionCounts(first),
     ...(releasesDiffer ? [formatRelease(first)] : []),
   ];
+}
+
+function formatState({ member, reachable, phase }: MemberAssessment, notSetUp: readonly string[]): string {
+  if (reachable) return DAEMON_LABELS[phase];
+  return notSetUp.includes(member) ? MEMBER_TABLE.notProbed() : MEMBER_TABLE.noResponse();
 }
 
 function getState({ reachable, phase }: MemberAssessment): DaemonStateData | 'silent' {

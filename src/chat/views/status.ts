@@ -4,6 +4,7 @@
  */
 import type { StatusData } from '../../domain/json-output.ts';
 import type { Diagnosis, MemberAssessment } from '../../domain/diagnosis/types.ts';
+import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
 import { formatPlainFindingTitle, formatFindingTitle } from '../../messages/findings/index.ts';
@@ -13,7 +14,7 @@ import { heading, message, note, richTextParts, table, text } from '../build.ts'
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { clockTime, isoTime } from '../../messages/cards/values.ts';
 import { formatDuration } from '../../messages/time.ts';
-import { formatOutageHeadline, listMemberStates } from '../../messages/cards/headline.ts';
+import { formatOutageHeadline, isOffline, listMemberStates } from '../../messages/cards/headline.ts';
 import { memberRows } from './members.ts';
 import { STATUS_CARD, formatProbeProgress, type ProbeAttempt } from '../../messages/cards/status.ts';
 import type { StartedRun } from '../../domain/message-params/actions.ts';
@@ -100,8 +101,25 @@ function findHeadlineFinding({ findings: [worst] }: Diagnosis): Finding | null {
   return countPhoneLines(formatPlainFindingTitle(worst)) <= MAX_HEADLINE_LINES ? worst : null;
 }
 
+/** Findings about members that respond, but on which Lockstep is not set up to read the state of LXD. */
+const SETUP_KINDS: ReadonlySet<FindingKind> = new Set(['not-root', 'program-missing', 'program-refused']);
+
+/**
+ * Returns the headline for members that are not known to be online. Returns null if there are none, or if the most
+ * severe finding is a setup problem that accounts for all of them, which then makes the better headline.
+ */
+function findOutageHeadline(diagnosis: Diagnosis): string | null {
+  const states = listMemberStates(diagnosis);
+  const worst = findHeadlineFinding(diagnosis);
+  const explained: readonly string[] = worst !== null && SETUP_KINDS.has(worst.kind) ? worst.members : [];
+  const isExplained = states.every(
+    (one) => one.state === 'serving' || (!isOffline(one) && explained.includes(one.member)),
+  );
+  return isExplained ? null : formatOutageHeadline(states);
+}
+
 function formatHeadline(diagnosis: Diagnosis): string {
-  const down = formatOutageHeadline(listMemberStates(diagnosis));
+  const down = findOutageHeadline(diagnosis);
   if (down !== null) return down;
   const finding = findHeadlineFinding(diagnosis);
   if (finding !== null) return formatPlainFindingTitle(finding);
@@ -141,7 +159,7 @@ interface FindingList {
 
 /** Selects the finding titles that fit on the card, most severe first, omitting what the headline already says. */
 function selectFindings(diagnosis: Diagnosis): FindingList {
-  const isDown = formatOutageHeadline(listMemberStates(diagnosis)) !== null;
+  const isDown = findOutageHeadline(diagnosis) !== null;
   const inHeadline = isDown ? null : findHeadlineFinding(diagnosis);
   const titles = diagnosis.findings
     .filter((finding) => finding !== inHeadline && !(isDown && finding.kind === 'member-unreachable'))
@@ -151,8 +169,9 @@ function selectFindings(diagnosis: Diagnosis): FindingList {
 }
 
 /** Builds the member table. It is omitted if all members are online and would share a single row. */
-function memberTableBlocks({ members }: Diagnosis): readonly Block[] {
-  const rows = memberRows(members);
+function memberTableBlocks({ members, findings }: Diagnosis): readonly Block[] {
+  const notSetUp = findings.flatMap((finding) => (SETUP_KINDS.has(finding.kind) ? finding.members : []));
+  const rows = memberRows(members, notSetUp);
   const isPlain = rows.length === 1 && members.every(({ reachable, phase }) => reachable && phase === 'serving');
   return isPlain ? [] : [table(rows[0]?.map(() => '') ?? [], rows)];
 }

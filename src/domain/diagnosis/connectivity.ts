@@ -26,6 +26,8 @@ export function connectivityRules(context: DiagnosisContext): readonly Finding[]
     ...checkAuthFailed(context),
     ...checkHostKeys(context),
     ...checkSudoRefused(context),
+    ...checkProgramMissing(context),
+    ...checkProgramRefused(context),
   ];
 }
 
@@ -122,6 +124,24 @@ function checkSudoRefused(context: DiagnosisContext): readonly Finding[] {
   return reportAccessDenied(
     affected,
     { kind: 'sudo-refused', members: memberNames(affected), says: {} },
+    getSeverity(context),
+  );
+}
+
+function checkProgramMissing(context: DiagnosisContext): readonly Finding[] {
+  const affected = filterByReachability(context, 'program-missing');
+  return reportAccessDenied(
+    affected,
+    { kind: 'program-missing', members: memberNames(affected), says: { cluster: context.cluster } },
+    getSeverity(context),
+  );
+}
+
+function checkProgramRefused(context: DiagnosisContext): readonly Finding[] {
+  const affected = filterByReachability(context, 'program-refused');
+  return reportAccessDenied(
+    affected,
+    { kind: 'program-refused', members: memberNames(affected), says: {} },
     getSeverity(context),
   );
 }

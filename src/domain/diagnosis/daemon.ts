@@ -5,6 +5,7 @@
  */
 import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
+import { isUnprivileged } from './member-program.ts';
 import type { LogFact } from '../observation/observation.ts';
 import { isStoppedByRefresh } from './snap-changes.ts';
 import { isWrapperError, pickNewestLine } from './log-analysis.ts';
@@ -226,7 +227,9 @@ function classifyUnitFailure(line: LogFact | null): 'line' | 'versions' | 'elsew
 function checkUnresponsiveSocket(context: DiagnosisContext): readonly Finding[] {
   const affected = context.reached.filter(({ facts, phase }) => {
     const steady = facts.unit?.activeState === 'active' && facts.unit.restarts === facts.unit.restartsLater;
-    return phase === 'unknown' && steady && facts.process !== null && facts.ready === 'no-answer';
+    // A user other than root may simply lack the permission to connect to the socket.
+    const isSilent = facts.ready === 'no-answer' && !isUnprivileged({ facts });
+    return phase === 'unknown' && steady && facts.process !== null && isSilent;
   });
   if (affected.length === 0) return [];
   return [

@@ -7,6 +7,7 @@ import { buildNextCommand } from '../finding/remediation.ts';
 import type { EssentialPart, FindingData } from '../message-params/finding-params.ts';
 import { isDatabaseUnresponsive } from './contradictions.ts';
 import { fatalEvidence } from './daemon.ts';
+import { isUnprivileged } from './member-program.ts';
 import { isStandalone } from './membership.ts';
 import { lacksQuorum } from './quorum.ts';
 import { listConflictingReads } from './nodes-table.ts';
@@ -46,9 +47,13 @@ const ESSENTIALS: readonly (readonly [EssentialPart, (node: ReachableMember) => 
   ['database', (node) => node.facts.leftovers !== null],
 ];
 
+/** Returns the members whose facts should be complete. Where the probe was not root, `not-root` explains the gaps. */
+function listFullyProbed(context: DiagnosisContext): readonly ReachableMember[] {
+  return context.reached.filter((node) => node.facts.install === 'snap' && !isUnprivileged(node));
+}
+
 function checkMissingParts(context: DiagnosisContext): readonly Finding[] {
-  const incompleteMembers = context.reached
-    .filter((node) => node.facts.install === 'snap')
+  const incompleteMembers = listFullyProbed(context)
     .map((node) => ({ ...node, lacks: ESSENTIALS.filter(([, has]) => !has(node)).map(([part]) => part) }))
     .filter((node) => node.lacks.length > 0);
   const parts = [...new Set(incompleteMembers.flatMap((node) => node.lacks))];
@@ -68,7 +73,7 @@ function failedPartEvidence(node: ReachableMember): readonly Evidence[] {
  * Reports that the nodes table could not be read at all, or only from a dump on disk even though a member is online.
  */
 function checkNodesTableRead(context: DiagnosisContext): readonly Finding[] {
-  const clustered = context.reached.filter((node) => node.facts.install === 'snap' && !isStandalone(node));
+  const clustered = listFullyProbed(context).filter((node) => !isStandalone(node));
   if (context.rows?.source === 'live') return [];
   const online = clustered.filter(isMemberOnline);
   if (lacksQuorum(context) || isDatabaseUnresponsive(context)) return [];
@@ -104,7 +109,7 @@ function checkConflictingReads(context: DiagnosisContext): readonly Finding[] {
 }
 
 function checkUnknownVersion(context: DiagnosisContext): readonly Finding[] {
-  const affected = context.reached.filter((node) => node.facts.install === 'snap' && node.installed === null);
+  const affected = listFullyProbed(context).filter((node) => node.installed === null);
   if (affected.length === 0) return [];
   return [
     createFinding(

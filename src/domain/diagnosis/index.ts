@@ -23,6 +23,7 @@ import { latentSkewRules } from './latent-skew.ts';
 import { leftoverRules } from './leftovers.ts';
 import { lockRules } from './lock-files.ts';
 import { isSkewFailure } from './log-analysis.ts';
+import { programRules } from './member-program.ts';
 import { membershipRules } from './membership.ts';
 import { mixedVersionRules } from './mixed-versions.ts';
 import { quorumRules } from './quorum.ts';
@@ -50,6 +51,7 @@ const RULES: readonly Rule[] = [
   inventoryRules,
   membershipRules,
   connectivityRules,
+  programRules,
   quorumRules,
   contradictionRules,
   daemonRules,

@@ -6,7 +6,7 @@
  */
 import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
-import type { InventoryMismatch } from '../message-params/finding-params.ts';
+import type { InventoryMismatch, UnconfiguredMember } from '../message-params/finding-params.ts';
 import type { NodeRow } from '../observation/observation.ts';
 import { usesOldName } from './contradictions.ts';
 import {
@@ -15,7 +15,7 @@ import {
   type ReachableMember,
   type DiagnosisContext,
 } from './diagnosis-context.ts';
-import { apiEvidence, logEvidence, memberNames, rowEvidence, sshEvidence } from './rule-helpers.ts';
+import { apiEvidence, logEvidence, memberNames, rowEvidence, sshEvidence, toSingleLine } from './rule-helpers.ts';
 
 export function inventoryRules(context: DiagnosisContext): readonly Finding[] {
   return [...checkInventory(context), ...checkOrphanedRaftNodes(context), ...checkOwnRow(context)];
@@ -93,7 +93,7 @@ function findNameMismatches(context: DiagnosisContext): readonly MismatchWithEvi
     if (reported === null || reported === memberContext.member || usesOldName(context, memberContext)) return [];
     return [
       {
-        mismatch: { of: 'other-name', members: [memberContext.member] },
+        mismatch: { of: 'other-name', members: [memberContext.member], name: toSingleLine(reported) },
         evidence: [
           apiEvidence(memberContext, { shows: 'other-name', configured: memberContext.member, name: reported }),
           sshEvidence(memberContext),
@@ -162,18 +162,33 @@ function findUnknownRows(context: DiagnosisContext): readonly MismatchWithEviden
   if (rows.length === 0) return [];
   return [
     {
-      mismatch: { of: 'unknown-rows', rows: rows.length },
+      mismatch: { of: 'unknown-rows', rows: rows.map((row) => toUnconfiguredMember(context, row)) },
       evidence: rowEvidence(context, rows),
     },
   ];
 }
 
+const DEFAULT_SSH_PORT = 22;
+
+function toUnconfiguredMember({ members }: DiagnosisContext, row: NodeRow): UnconfiguredMember {
+  const address = toSingleLine(row.address);
+  const [port = DEFAULT_SSH_PORT, ...otherPorts] = new Set(members.map(({ observation }) => observation.port));
+  return {
+    name: toSingleLine(row.name),
+    address,
+    host: /^\[(.+)\](?::\d+)?$/.exec(address)?.[1] ?? /^([^:]+):\d+$/.exec(address)?.[1] ?? address,
+    port: port === DEFAULT_SSH_PORT || otherPorts.length > 0 ? null : port,
+  };
+}
+
 /**
- * Returns the rows of the nodes table whose name is not in the configuration. Pending rows are ignored because those
- * members are still joining.
+ * Returns the rows of the nodes table whose member is not in the configuration. Pending rows are ignored because those
+ * members are still joining. A host that is configured under a wrong name is reported as `other-name` instead, because
+ * it must be renamed and not added again.
  */
 function listUnconfiguredRows(context: DiagnosisContext): readonly NodeRow[] {
-  const configured = new Set<string>(context.members.map((memberContext) => memberContext.member));
+  const identified = context.reached.filter((memberContext) => !usesOldName(context, memberContext));
+  const configured = new Set<string | null>([...memberNames(context.members), ...identified.map(getReportedName)]);
   return (context.rows?.rows ?? []).filter((row) => row.state !== 'pending' && !configured.has(row.name));
 }
 

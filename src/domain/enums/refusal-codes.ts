@@ -66,5 +66,11 @@ export const REFUSAL_CODES = [
   'certificate-expired',
   'recover-first',
   'zfs-unsupported',
+  'not-root',
+  'program-missing',
+  'program-refused',
+  'program-outdated',
+  'read-only',
+  'group-not-allowed',
 ] as const;
 export type RefusalCode = (typeof REFUSAL_CODES)[number];

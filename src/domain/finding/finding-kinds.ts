@@ -33,6 +33,7 @@ interface FindingTraits {
 
 const FINDING_TRAITS = {
   'in-step': { role: 'root-cause' },
+  'not-root': { role: 'root-cause', refusal: 'not-root', blocksVersionChange: true, recoverable: false },
   'database-silent': { role: 'root-cause', refusal: 'probe-incomplete', blocksVersionChange: true },
   'crash-loop-other-cause': { role: 'root-cause', refusal: 'crash-loop-other-cause', blocksVersionChange: true },
   'stale-counter': { role: 'root-cause', unhealthy: true },
@@ -52,6 +53,8 @@ const FINDING_TRAITS = {
   'auth-failed': { role: 'root-cause', refusal: 'auth-failed', recoverable: false },
   'host-key-changed': { role: 'root-cause', refusal: 'host-key-changed', recoverable: false },
   'sudo-refused': { role: 'root-cause', refusal: 'sudo-refused', recoverable: false },
+  'program-missing': { role: 'root-cause', refusal: 'program-missing', recoverable: false },
+  'program-refused': { role: 'root-cause', refusal: 'program-refused', recoverable: false },
   'lxd-missing': { role: 'root-cause', refusal: 'lxd-missing', blocksVersionChange: true, recoverable: false },
   'not-clustered': { role: 'root-cause', refusal: 'not-clustered', blocksVersionChange: true, recoverable: false },
   'member-evacuated': { role: 'advisory' },
@@ -98,6 +101,7 @@ const FINDING_TRAITS = {
   'reboot-due': { role: 'advisory' },
   'channel-mismatch': { role: 'advisory' },
   'store-closed': { role: 'advisory' },
+  'program-outdated': { role: 'advisory', watch: 'always' },
 } as const satisfies Record<string, FindingTraits>;
 
 export type FindingKind = keyof typeof FINDING_TRAITS;

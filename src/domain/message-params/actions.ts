@@ -3,6 +3,7 @@
  * manually on members. Also defines the Lockstep command that is suggested next.
  */
 import type { MemberName, RunId, ClusterName } from '../common/ids.ts';
+import type { AccessProblem } from './member-access.ts';
 
 /** A task that the user performs outside Lockstep before probing the cluster again. */
 export type ManualTask =
@@ -51,6 +52,7 @@ export type ActionParams =
   | { readonly of: 'see-why' | 'see-measurement' | 'see-member' | 'decide-version' }
   | { readonly of: 'by-hand'; readonly does: ManualCommandParams }
   | { readonly of: 'read-log'; readonly members: readonly MemberName[] }
+  | { readonly of: 'grant-access'; readonly problems: readonly AccessProblem[] }
   | { readonly of: 'chore'; readonly chore: ManualTask };
 
 /** An SQL update of the recorded API extension counts: the new count, the affected rows and their old counts. */

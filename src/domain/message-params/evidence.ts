@@ -84,6 +84,9 @@ interface HostEvidence {
   'no-lxcfs': { readonly instances: number };
   marker: { readonly marker: Extract<LockFacts, { readonly kind: 'held' }> };
   'no-marker': unknown;
+  uid: { readonly uid: number };
+  /** The hash of the code of the installed `lockstep-member`. */
+  program: { readonly code: string };
   'patch-file': { readonly text: string };
   file: { readonly name: string };
   'lxd-debug': { readonly exe: string | null };

@@ -12,6 +12,7 @@ type FindingParamsByKind = VersionFindingParams &
   DatabaseFindingParams &
   DaemonFindingParams &
   ConnectivityFindingParams &
+  ProgramFindingParams &
   MembershipFindingParams &
   LeftoverFindingParams &
   SnapFindingParams &
@@ -171,17 +172,23 @@ interface LeftoverFindingParams {
 /** A mismatch between the configuration, the nodes table and the hosts. */
 export type InventoryMismatch =
   | {
-      readonly of:
-        | 'same-host'
-        | 'same-address'
-        | 'other-name'
-        | 'other-address'
-        | 'no-row'
-        | 'certificates'
-        | 'other-certificate';
+      readonly of: 'same-host' | 'same-address' | 'other-address' | 'no-row' | 'certificates' | 'other-certificate';
       readonly members: readonly MemberName[];
     }
-  | { readonly of: 'unknown-rows'; readonly rows: number };
+  /** `name` is what the member calls itself. Untrusted member output. */
+  | { readonly of: 'other-name'; readonly members: readonly MemberName[]; readonly name: string }
+  | { readonly of: 'unknown-rows'; readonly rows: readonly UnconfiguredMember[] };
+
+/** A member that is in the nodes table but not in the configuration. The strings are untrusted member output. */
+export interface UnconfiguredMember {
+  readonly name: string;
+  /** The cluster address, with LXD's port. */
+  readonly address: string;
+  /** The likely SSH host: the cluster address without its port. */
+  readonly host: string;
+  /** The SSH port that all configured members share, or null if it is 22 or they differ. */
+  readonly port: number | null;
+}
 
 interface MembershipFindingParams {
   'lxd-missing': NoParams;
@@ -222,6 +229,14 @@ interface ConnectivityFindingParams {
   'auth-failed': NoParams;
   'sudo-refused': NoParams;
   'host-key-changed': { readonly reason: Extract<Reachability, { readonly kind: 'host-key-refused' }>['reason'] };
+}
+
+interface ProgramFindingParams {
+  /** `isInstalled`: the probe ran through an installed `lockstep-member`, to which `ssh.sudo` does not apply. */
+  'not-root': { readonly cluster: ClusterName; readonly isInstalled: boolean };
+  'program-missing': { readonly cluster: ClusterName };
+  'program-refused': NoParams;
+  'program-outdated': { readonly cluster: ClusterName };
 }
 
 interface SnapFindingParams {

@@ -3,6 +3,7 @@ import type { MemberName, ClusterName } from '../common/ids.ts';
 import type { FindingTitleData } from './finding-params.ts';
 import type { NodeRow, LockFacts } from '../observation/observation.ts';
 import type { ManualCommandParams } from './actions.ts';
+import type { AccessRefusals } from './member-access.ts';
 
 interface FindingRefusals {
   /**
@@ -14,6 +15,7 @@ interface FindingRefusals {
 
 type RefusalParamsByKind = FindingRefusals &
   MemberRefusals &
+  AccessRefusals &
   HealthRefusals &
   VersionRefusals &
   VersionChangeRefusals &
@@ -80,7 +82,16 @@ export interface MemberRefusals {
   'no-lxd': WithMembers;
   'not-the-snap': WithMembers;
   'no-cluster': WithMembers;
-  unread: WithMembers & { readonly why: 'host-key-changed' | 'auth-failed' | 'sudo-refused' | 'member-unreachable' };
+  unread: WithMembers & {
+    readonly why:
+      | 'host-key-changed'
+      | 'auth-failed'
+      | 'sudo-refused'
+      | 'program-missing'
+      | 'program-refused'
+      | 'member-unreachable';
+  };
+  'not-root': WithMembers;
   'no-table': WithoutMembers;
   /**
    * The database dump on disk has no rows in the nodes table for these members, and the live database could not be

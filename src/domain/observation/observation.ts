@@ -22,6 +22,10 @@ export type Reachability =
       readonly text: string;
     }
   | { readonly kind: 'sudo-refused'; readonly text: string }
+  /** The login succeeded, but `lockstep-member` is not installed. */
+  | { readonly kind: 'program-missing'; readonly text: string }
+  /** `lockstep-member` rejected the request, as it does with a script that was sent in `shell` access mode. */
+  | { readonly kind: 'program-refused'; readonly text: string }
   /** The member was not probed, because Lockstep's other commands occupied it until the timeout. */
   | { readonly kind: 'busy'; readonly text: string }
   | { readonly kind: 'garbled'; readonly text: string };

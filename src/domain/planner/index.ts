@@ -3,13 +3,18 @@
  * The rules are defined by each strategy. An explicitly requested strategy is either planned or refused, never replaced
  * by another.
  */
+import type { RefusalCode } from '../enums/refusal-codes.ts';
 import type { StepParams } from '../enums/step-kinds.ts';
 import type { Strategy } from '../enums/strategy-names.ts';
+import { buildNextCommand } from '../finding/remediation.ts';
+import type { NextCommand } from '../message-params/actions.ts';
+import type { AccessProblem } from '../message-params/member-access.ts';
 import type { Baseline } from '../plan/baseline.ts';
 import { collectPlanFacts } from '../plan/plan-facts.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { StepTraitsByKind, StepTraits } from '../plan/step-type.ts';
 import type { PlanStage, PlanStep } from '../plan/step.ts';
+import type { ClusterAccess } from '../policy/member-access.ts';
 import { STRATEGY_RULES } from '../strategies/index.ts';
 import {
   buildPlannerContext,
@@ -21,13 +26,15 @@ import { notApplicable, type Reason } from '../strategies/shared/reasons.ts';
 import type { StageDraft } from '../strategies/shared/stage-drafts.ts';
 import { buildCommonBinaryTargets } from '../strategies/shared/targets.ts';
 import { captureLxcfs } from '../verification/lxcfs.ts';
+import { findStrategyAccessProblems, toAccessReason } from './access.ts';
 import { predictAutostarts } from './autostart.ts';
-import type { PlannerResult } from './planner-result.ts';
+import type { PlannerResult, StrategyOption } from './planner-result.ts';
 import { withFindingMessages } from './refusal-findings.ts';
 import { selectRefusalRemediation } from './refusal-remediation.ts';
 import { listAlternatives, findRecommendedStrategy } from './select-strategy.ts';
 
 export interface PlanInput extends StrategyInput {
+  readonly cluster: StrategyInput['cluster'] & ClusterAccess;
   /** The strategy that the operator requested, or null to select the safest applicable one. */
   readonly strategy: Strategy | null;
 }
@@ -35,6 +42,22 @@ export interface PlanInput extends StrategyInput {
 export function planRecovery(input: PlanInput, stepTypes: StepTraitsByKind): PlannerResult {
   const context = buildPlannerContext(input);
   const recommended = findRecommendedStrategy(context);
+  const selected = input.strategy ?? recommended;
+  const decided = decide(context, input, recommended, stepTypes);
+  const alternatives = decided.alternatives.map((option) => withAccessBlocker(context, input, option));
+  const problems = findStrategyAccessProblems(context, input.cluster, selected);
+  return problems.length === 0
+    ? { ...decided, alternatives }
+    : refuseAccess(input, { ...decided, alternatives }, problems);
+}
+
+/** Plans or refuses the request based on the state of the cluster alone. */
+function decide(
+  context: PlannerContext,
+  input: PlanInput,
+  recommended: Strategy | null,
+  stepTypes: StepTraitsByKind,
+): PlannerResult {
   const selected = input.strategy ?? recommended;
   if (typeof input.to === 'string' && (input.strategy === null || !STRATEGY_RULES[input.strategy].acceptsTarget)) {
     return refuse(context, [notApplicable({ of: 'target-not-taken' })], recommended);
@@ -48,6 +71,45 @@ export function planRecovery(input: PlanInput, stepTypes: StepTraitsByKind): Pla
     recommended: selected === recommended,
     alternatives: listAlternatives(context, selected),
   };
+}
+
+function withAccessBlocker(context: PlannerContext, { cluster }: PlanInput, option: StrategyOption): StrategyOption {
+  if (option.blocker !== null) return option;
+  return { ...option, blocker: findStrategyAccessProblems(context, cluster, option.strategy)[0] ?? null };
+}
+
+/** Refusals that describe no problem with the cluster. */
+const HARMLESS_REFUSALS: ReadonlySet<RefusalCode> = new Set(['in-step', 'not-staged', 'strategy-not-available']);
+
+/**
+ * Puts the access problems before any other reasons. If the cluster's state blocks the request too, that remains the
+ * next step, so that no one grants access for a plan that would still be refused.
+ */
+function refuseAccess(input: PlanInput, decided: PlannerResult, problems: readonly AccessProblem[]): PlannerResult {
+  const cluster = input.cluster.name;
+  const reasons = problems.map(toAccessReason);
+  if (decided.kind === 'refusal' && decided.reasons.some(({ code }) => !HARMLESS_REFUSALS.has(code))) {
+    return { ...decided, reasons: [...reasons, ...decided.reasons] };
+  }
+  const way = { act: { of: 'grant-access', problems }, command: repeatRequest(input) } as const;
+  return {
+    kind: 'refusal',
+    cluster,
+    reasons: [...reasons, ...(decided.kind === 'refusal' ? decided.reasons : [])],
+    next: { way, isFromFinding: false },
+    alternatives: decided.alternatives,
+  };
+}
+
+function repeatRequest({ cluster, strategy, to, undo, instances }: PlanInput): NextCommand {
+  const target = typeof to === 'string' ? { to } : {};
+  if (strategy === 'upgrade') return buildNextCommand('upgrade', cluster.name, target);
+  return buildNextCommand('recover', cluster.name, {
+    ...(strategy === null ? {} : { strategy }),
+    ...target,
+    ...(undo === undefined || undo === null ? {} : { of: undo.run }),
+    ...(instances === 'stop' ? { instances } : {}),
+  });
 }
 
 /**

@@ -121,6 +121,8 @@ const UNREACHABLE_FINDINGS: readonly FindingKind[] = [
   'host-key-changed',
   'auth-failed',
   'sudo-refused',
+  'program-missing',
+  'program-refused',
   'member-unreachable',
 ];
 
@@ -139,6 +141,9 @@ const REMEDIATION_BUILDERS: Readonly<Partial<Record<RefusalCode, RemediationBuil
   'host-key-changed': (context) => findFindingRemediation(context, ['host-key-changed']),
   'auth-failed': (context) => findFindingRemediation(context, ['auth-failed']),
   'sudo-refused': (context) => findFindingRemediation(context, ['sudo-refused']),
+  'not-root': (context) => findFindingRemediation(context, ['not-root']),
+  'program-missing': (context) => findFindingRemediation(context, ['program-missing']),
+  'program-refused': (context) => findFindingRemediation(context, ['program-refused']),
   'member-unreachable': (context) =>
     findFindingRemediation(context, UNREACHABLE_FINDINGS) ?? suggestManualTask('reach-member')(context),
   'mixed-binaries': suggestAlignVersions,

@@ -69,12 +69,14 @@ export function assessDiagnosis({ findings, members }: Diagnosis, at: number): A
 }
 
 /**
- * The key of `auto-refresh-not-held` omits the members. It concerns the cluster's setup, so it is reported once and not
- * again for each additional member.
+ * The keys of these findings omit the members. They concern the cluster's setup, so they are reported once and not
+ * again whenever the list of affected members changes.
  */
+const CLUSTER_WIDE_KINDS: ReadonlySet<FindingKind> = new Set(['auto-refresh-not-held', 'program-outdated']);
+
 function toAlert(finding: Finding): Alert {
   const { kind, severity, members } = finding;
-  const key = kind === 'auto-refresh-not-held' ? kind : `${kind}@${members.join(',')}`;
+  const key = CLUSTER_WIDE_KINDS.has(kind) ? kind : `${kind}@${members.join(',')}`;
   return { key, kind, severity, members, finding };
 }
 

@@ -1,7 +1,7 @@
 /**
  * The admission check is the only way for a run to enter `running`. It covers a first or scheduled start, a resume, and
  * recovery after a crash, restore or takeover. A run is admitted if its approvals are valid, it holds the lease, and
- * its remaining steps are still valid according to a fresh probe.
+ * its remaining steps are allowed by the members and still valid according to a fresh probe.
  *
  * Acquiring a lease also requires an open maintenance window. A run that lost its lease needs a new approval too. A run
  * with an intact lease may finish outside the window, so that a change is not left half done.
@@ -24,6 +24,7 @@ import type { AdmissionDenial } from '../outcome.ts';
 import { acquireLease, confirmLease, grantLease, releaseUnlessRunning, revokeLease } from '../lease/run-lease.ts';
 import { reprobeCluster, buildPlanInput, type RunSnapshot } from '../reprobe.ts';
 import type { LeaseHeld } from '../lease/client.ts';
+import { checkMemberAccess } from './member-access.ts';
 import { checkDigest, checkPermission, checkStart } from './permission.ts';
 import {
   checkPlan,
@@ -57,9 +58,7 @@ type AdmissionCheck =
 export async function admit(context: RunContext, run: Run, { entry, onPassed }: AdmissionRequest): Promise<Admission> {
   const { deps, journal } = context;
   const isFirst = run.state === 'approved';
-  const check = isFirst
-    ? await checkNewLease(context, run, () => checkStart(context, run, 'start'))
-    : await checkContinuation(context, run);
+  const check = isFirst ? await checkFirstStart(context, run) : await checkContinuation(context, run);
   if (check.kind === 'denied') return check;
   if (check.kind === 'draining') return { kind: 'interrupted', run };
   if (isFirst) {
@@ -78,9 +77,17 @@ export async function admit(context: RunContext, run: Run, { entry, onPassed }: 
   return { kind: 'interrupted', run: transition.run };
 }
 
+async function checkFirstStart(context: RunContext, run: Run): Promise<AdmissionCheck> {
+  const forbidden = await checkMemberAccess(context, run);
+  if (forbidden !== null) return deny('retry', forbidden);
+  return checkNewLease(context, run, () => checkStart(context, run, 'start'));
+}
+
 async function checkContinuation(context: RunContext, run: Run): Promise<AdmissionCheck> {
   const damaged = checkDigest(context, run);
   if (damaged !== null) return deny('new-plan', damaged);
+  const forbidden = await checkMemberAccess(context, run);
+  if (forbidden !== null) return deny('retry', forbidden);
   const lease = await confirmLease(context, run);
   if (lease.kind === 'refused') return deny('retry', ...lease.reasons);
   if (lease.kind === 'held') return checkIntactLease(context, run, lease);

@@ -1,6 +1,6 @@
 /**
- * The part of the pre-start admission check that contacts no member: approvals, the maintenance window, and the plan's
- * integrity and age.
+ * The part of the pre-start admission check that contacts no member: approvals, the maintenance window, the access
+ * mode, and the plan's integrity and age.
  */
 import { computePlanDigest } from '../../domain/plan/digest.ts';
 import { checkChangeWindow } from '../../domain/policy/policy.ts';
@@ -8,6 +8,7 @@ import type { ApprovalScope } from '../../domain/run/admission.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import type { RunContext } from '../run-context.ts';
+import { checkAccessMode } from './member-access.ts';
 
 /**
  * Maximum delay past a run's scheduled start or approval expiry. After that, the operators may no longer be watching.
@@ -42,7 +43,11 @@ export async function checkStart(context: RunContext, run: Run, scope: 'start' |
   if (run.codeVersion !== codeVersion) {
     return { code: 'other-version', did: 'drafted', by: run.codeVersion, now: codeVersion };
   }
-  return checkDigest(context, run) ?? checkPermission(context, run, { scope, at: Math.max(now, startsAt ?? now) });
+  return (
+    checkDigest(context, run) ??
+    checkAccessMode(context, run) ??
+    checkPermission(context, run, { scope, at: Math.max(now, startsAt ?? now) })
+  );
 }
 
 /**

@@ -1,59 +1,6 @@
-/** Hints for the `doctor` checks of members and local storage that fail or warn. */
-import { assertNever } from '../../domain/common/assert-never.ts';
-import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import type { MemberObservation, Reachability } from '../../domain/observation/observation.ts';
+/** Hints for the `doctor` checks of a member's host and of local storage that fail or warn. */
 import { LOCK_FILE_PATH } from '../../domain/diagnosis/lock-files.ts';
 import { formatLockHolders } from '../lock-holders.ts';
-
-type MemberAddress = Pick<MemberObservation, 'member' | 'host' | 'port'>;
-type FailedReach = Exclude<Reachability, { readonly kind: 'answered' }>;
-
-export function formatConnectivityHint(
-  { name, ssh }: ClusterConfig,
-  member: MemberAddress,
-  reach: FailedReach,
-): string {
-  const login = `ssh ${ssh.user}@${member.host}`;
-  switch (reach.kind) {
-    case 'timed-out':
-    case 'lost':
-      return `Lockstep logged in to ${member.member} but did not get a complete response. Check for high load, a hung disk or a blocked command: ${login}`;
-    case 'unreachable':
-      return `Check that ${member.host}:${member.port} is reachable: ${login}`;
-    case 'host-key-refused':
-      return formatHostKeyHint(name, ssh.knownHostsPath, member, reach.reason);
-    case 'auth-failed':
-      return `Add Lockstep's public key to the authorized_keys file of user ${ssh.user} on ${member.member}.`;
-    case 'sudo-refused':
-      return `Allow ${ssh.user} to run sudo -n on ${member.member} (see deploy/sudoers), or set ssh.user to root and sudo to false.`;
-    case 'busy':
-      return `Lockstep is running a step on ${member.member}. Run doctor again when it has finished.`;
-    case 'garbled':
-      return `${member.member} returned unexpected output instead of the probe result. Check for a login banner or a forced SSH command.`;
-    default:
-      return assertNever(reach);
-  }
-}
-
-function formatHostKeyHint(
-  cluster: string,
-  knownHosts: string,
-  { member, host }: MemberAddress,
-  reason: Extract<Reachability, { readonly kind: 'host-key-refused' }>['reason'],
-): string {
-  switch (reason) {
-    case 'unknown':
-      return `Check the host key fingerprint on the console of ${member}, then run: lockstep trust ${cluster}`;
-    case 'changed':
-      return `The host key of ${host} has changed. Find out why first, and only then remove the old entry from ${knownHosts}.`;
-    case 'revoked':
-      return `The host key of ${host} is marked as revoked in ${knownHosts}. Do not connect to this host.`;
-    case 'known-hosts-unreadable':
-      return `Make ${knownHosts} readable, or create it with: lockstep trust ${cluster}`;
-    default:
-      return assertNever(reason);
-  }
-}
 
 export function formatSnapMissingHint(member: string, install: 'not-a-snap' | 'absent'): string {
   return install === 'not-a-snap'

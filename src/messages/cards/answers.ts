@@ -1,7 +1,7 @@
 /** Text of the short reply cards: help, refusals, version checks, doctor results and disconnected chat platforms. */
 import type { CheckData } from '../../domain/json-output.ts';
 import type { Platform } from '../../domain/common/person.ts';
-import { plural } from '../grammar.ts';
+import { listTruncated, plural } from '../grammar.ts';
 
 const VERDICT_MESSAGES: Readonly<Record<CheckData['verdict'], string>> = {
   safe: 'is safe',
@@ -59,5 +59,7 @@ export const DOCTOR_CARD = {
     `${sign} ${id} (${target})${next === null ? '' : `: ${next}`}`,
   more: (count: number) => `${count} more listed below.`,
   passed: (count: number) => `${plural(count, 'other check')} passed.`,
+  access: (members: readonly string[], access: string) => `Access to ${listTruncated(members)}: ${access}.`,
+  moreAccess: (count: number) => `lockstep doctor lists ${plural(count, 'more policy', 'more policies')}.`,
   columns: () => ['', 'check', 'target'],
 } as const;

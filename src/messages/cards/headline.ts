@@ -17,15 +17,22 @@ const MAX_NAMES = 3;
 
 /** Returns a headline such as `LXD is down on all 3 members`, or null if all members are online. */
 export function formatOutageHeadline(states: readonly MemberStateEntry[]): string | null {
-  const unresponsive = states.filter(({ state }) => state === 'unreachable' || state === 'unknown');
-  const offline = states.filter((one) => one.state !== 'serving' && !unresponsive.includes(one));
+  const unresponsive = states.filter(({ state }) => state === 'unreachable');
+  const unknown = states.filter(({ state }) => state === 'unknown');
+  const offline = states.filter(isOffline);
   const parts = [
     ...(offline.length === 0
       ? []
       : [`LXD is ${offline.every(isWaiting) ? 'not ready' : 'down'} on ${formatMembers(offline, states)}`]),
+    ...(unknown.length === 0 ? [] : [`the state of LXD is unknown on ${formatMembers(unknown, states)}`]),
     ...(unresponsive.length === 0 ? [] : [formatUnresponsive(unresponsive, states)]),
   ];
   return parts.length === 0 ? null : parts.join('; ');
+}
+
+/** Whether LXD on the member is known not to be online. */
+export function isOffline({ state }: MemberStateEntry): boolean {
+  return state !== 'serving' && state !== 'unreachable' && state !== 'unknown';
 }
 
 function isWaiting({ state }: MemberStateEntry): boolean {

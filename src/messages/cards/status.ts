@@ -39,6 +39,7 @@ export const STATUS_CARD = {
 
 export const MEMBER_TABLE = {
   noResponse: () => '? not responding',
+  notProbed: () => '? not probed',
   others: (count: number) => [plural(count, 'other member'), 'various states'],
   /** `recorded` is the count in the cluster database, or null if it is unknown or equals the installed count. */
   extensions: (installed: number | null, isAssumed: boolean, recorded: number | null) => {
@@ -76,6 +77,7 @@ export const EXPLANATION_CARD = {
   nothing: () => 'no findings to explain',
   whatToDo: () => 'What to do: ',
   members: (members: string) => `Applies to ${members}.`,
+  membersYaml: () => 'Add under members: in clusters.yaml, and change host if SSH uses another address',
   evidence: () => 'Evidence',
   missingExtensions: (count: number) => `API extensions missing from the older LXD (${count})`,
   more: (count: number, noun: 'line' | 'name', cluster: string) =>

@@ -5,10 +5,13 @@
 import type { Finding } from '../../domain/finding/finding.ts';
 import type { FindingData, FindingTitleData } from '../../domain/message-params/finding-params.ts';
 import { formatAction } from '../actions.ts';
+import { formatManualFix } from '../manual-fixes.ts';
+import { formatAccessFixes } from '../member-access.ts';
 import { DAEMON_FINDING_MESSAGES } from './daemon.ts';
 import { HOST_FINDING_MESSAGES } from './host.ts';
 import { INCOMPLETE_FINDING_MESSAGES } from './incomplete.ts';
 import { LEFTOVER_FINDING_MESSAGES } from './leftovers.ts';
+import { PROGRAM_FINDING_MESSAGES } from './member-program.ts';
 import { MEMBERSHIP_FINDING_MESSAGES } from './membership.ts';
 import { UPDATE_FINDING_MESSAGES } from './available-update.ts';
 import { QUORUM_FINDING_MESSAGES } from './quorum.ts';
@@ -28,6 +31,7 @@ const FINDING_MESSAGES: FindingMessages<FindingData['kind']> = {
   ...QUORUM_FINDING_MESSAGES,
   ...DAEMON_FINDING_MESSAGES,
   ...CONNECTIVITY_FINDING_MESSAGES,
+  ...PROGRAM_FINDING_MESSAGES,
   ...MEMBERSHIP_FINDING_MESSAGES,
   ...LEFTOVER_FINDING_MESSAGES,
   ...SNAP_FINDING_MESSAGES,
@@ -70,7 +74,11 @@ export function formatRemediation(
   renderCommand: (line: string) => RichText = unprefixedCommand,
 ): RichText {
   const action = formatFindingAction({ way });
-  return way.command === null ? action : richText`${action}: ${renderCommand(formatNextCommand(way.command))}`;
+  const step = way.command === null ? action : richText`${action}: ${renderCommand(formatNextCommand(way.command))}`;
+  if (way.readOnly === undefined) return step;
+  const { problem, byHand } = way.readOnly;
+  const manual = byHand === null ? '' : richText`. Or do it manually. ${formatManualFix(byHand)}`;
+  return richText`${problem.cluster} is read-only, so Lockstep cannot change it yet. ${formatAccessFixes([problem])} ${step}${manual}`;
 }
 
 export function formatRemediationText(finding: Pick<Finding, 'way'>): string {

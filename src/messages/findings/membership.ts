@@ -3,10 +3,10 @@
  * the hosts.
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import type { InventoryMismatch } from '../../domain/message-params/finding-params.ts';
-import { formatCounts, listTruncated, joinSentences, inflect } from '../grammar.ts';
+import type { FindingData, InventoryMismatch, UnconfiguredMember } from '../../domain/message-params/finding-params.ts';
+import { formatCounts, listTruncated, joinSentences, inflect, quoteOutput } from '../grammar.ts';
 import { RELOAD_LXD_COMMAND } from './shell-commands.ts';
-import type { FindingMessages } from './types.ts';
+import type { FindingMessages, FindingText } from './types.ts';
 
 type MembershipFindingKind =
   | 'lxd-missing'
@@ -89,15 +89,7 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
     act: 'Wait for the join to finish, or remove the pending member. Then run',
   }),
 
-  'inventory-mismatch': ({ members, says: { misfits, isOldCopy } }) => ({
-    title: `The configured members do not match the cluster's member list${members.length > 0 ? `: check ${listTruncated(members)}` : ''}`,
-    cause: joinSentences(
-      `Lockstep cannot tell for certain which host is which cluster member.`,
-      ...misfits.slice(0, MAX_MISMATCHES_SHOWN).map((mismatch) => formatMismatch(mismatch, isOldCopy)),
-      `Lockstep makes no changes to this cluster until the mismatch is resolved.`,
-    ),
-    act: 'Correct the member list in the configuration. Then run',
-  }),
+  'inventory-mismatch': formatInventoryMismatch,
 
   'own-row-missing': ({ members }) => ({
     title: `${listTruncated(members)} cannot find ${inflect(members.length, 'its own row', 'their own rows')} in the nodes table`,
@@ -153,11 +145,67 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
   },
 };
 
+function formatInventoryMismatch({ members, says }: FindingData<'inventory-mismatch'>): FindingText {
+  const unconfigured = listUnconfigured(says.misfits);
+  const noChanges = 'Lockstep makes no changes to this cluster until the mismatch is resolved.';
+  if (members.length === 0 && unconfigured.length > 0) {
+    const count = unconfigured.length;
+    return {
+      title: `${listTruncated(unconfigured.map(({ name }) => formatReported(name)))} ${inflect(count, 'is', 'are')} in the cluster but not in the configuration`,
+      cause: joinSentences(formatMismatches(says), noChanges),
+      act: `Add ${inflect(count, 'it', 'them')} to the cluster's members in clusters.yaml. Then run`,
+    };
+  }
+  return {
+    title: `The configured members do not match the cluster's member list${members.length > 0 ? `: check ${listTruncated(members)}` : ''}`,
+    cause: joinSentences(
+      `Lockstep cannot tell for certain which host is which cluster member.`,
+      formatMismatches(says),
+      noChanges,
+    ),
+    act: 'Correct the member list in the configuration. Then run',
+  };
+}
+
+/** Describes the differences between the configuration and the cluster, one sentence each. */
+export function formatMismatches({ misfits, isOldCopy }: FindingData<'inventory-mismatch'>['says']): string {
+  return joinSentences(
+    ...misfits.slice(0, MAX_MISMATCHES_SHOWN).map((mismatch) => formatMismatch(mismatch, isOldCopy)),
+  );
+}
+
+/** Quotes a name or an address from a member unless it is one plain word, so that it cannot pass for our own text. */
+function formatReported(text: string): string {
+  return /^[\w.:[\]-]{1,63}$/.test(text) ? text : quoteOutput(text);
+}
+
+function listUnconfigured(mismatches: readonly InventoryMismatch[]): readonly UnconfiguredMember[] {
+  return mismatches.flatMap((mismatch) => (mismatch.of === 'unknown-rows' ? mismatch.rows : []));
+}
+
+/** Returns the entries for clusters.yaml that would add the unconfigured members, or null if there are none. */
+export function formatMissingMembersYaml(finding: FindingData): string | null {
+  const unconfigured = finding.kind === 'inventory-mismatch' ? listUnconfigured(finding.says.misfits) : [];
+  const lines = unconfigured.map(
+    ({ name, host, port }) =>
+      `- {name: ${toYamlString(name)}, host: ${toYamlString(host)}${port === null ? '' : `, port: ${port}`}}`,
+  );
+  return lines.length === 0 ? null : lines.join('\n');
+}
+
+/** Quotes every value that YAML could read as something other than that string. */
+function toYamlString(value: string): string {
+  const isPlain = /^(?:[A-Za-z][\w.-]*|\d+(?:\.\d+){3})$/.test(value) && !/^(?:true|false|null)$/i.test(value);
+  return isPlain ? value : JSON.stringify(value);
+}
+
 function formatMismatch(mismatch: InventoryMismatch, isOldCopy: boolean): string {
   const sourceNote = isOldCopy ? ' (according to an older copy on disk)' : '';
   if (mismatch.of === 'unknown-rows') {
-    const { rows } = mismatch;
-    return `The nodes table has ${inflect(rows, 'a row for a member that is', `${rows} rows for members that are`)} not in the configuration${sourceNote}.`;
+    const listed = listTruncated(
+      mismatch.rows.map(({ name, address }) => `${formatReported(name)} (${formatReported(address)})`),
+    );
+    return `The cluster also has ${listed}, which the configuration does not list${sourceNote}.`;
   }
   const names = listTruncated(mismatch.members);
   const count = mismatch.members.length;
@@ -167,7 +215,7 @@ function formatMismatch(mismatch: InventoryMismatch, isOldCopy: boolean): string
     case 'same-address':
       return `${names} point to the same host: they report the same cluster address.`;
     case 'other-name':
-      return `The host configured as ${names} has a different member name in the cluster.`;
+      return `The host configured as ${names} is named ${formatReported(mismatch.name)} in the cluster.`;
     case 'other-address':
       return `The host configured as ${names} has a cluster address that the nodes table assigns to another member.`;
     case 'no-row':

@@ -2,6 +2,7 @@
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { RefusalParams } from '../../domain/message-params/refusal-params.ts';
 import { formatFindingTitle } from '../findings/index.ts';
+import { formatAccessProblem } from '../member-access.ts';
 import { HEALTH_REFUSALS } from './health.ts';
 import { MEMBER_REFUSALS } from './members.ts';
 import { VERSION_CHANGE_REFUSALS, UPGRADE_REFUSALS } from './version-changes.ts';
@@ -23,6 +24,11 @@ const REFUSAL_MESSAGES: RefusalMessages<RefusalParams['of']> = {
         return assertNever(as);
     }
   },
+  'read-only': formatAccessProblem,
+  'program-outdated': formatAccessProblem,
+  'program-unreported': formatAccessProblem,
+  'groups-missing': formatAccessProblem,
+  'no-group': formatAccessProblem,
   ...MEMBER_REFUSALS,
   ...HEALTH_REFUSALS,
   ...VERSION_REFUSALS,

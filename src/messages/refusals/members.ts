@@ -9,6 +9,8 @@ const PROBE_FAILURES = {
   'host-key-changed': (names: string) => `The SSH host key of ${names} is not trusted`,
   'auth-failed': (names: string) => `SSH authentication failed on ${names}`,
   'sudo-refused': (names: string) => `Passwordless sudo failed on ${names}`,
+  'program-missing': (names: string) => `lockstep-member is not installed on ${names}`,
+  'program-refused': (names: string) => `lockstep-member rejected the probe on ${names}`,
   'member-unreachable': (names: string) => `${names} could not be probed`,
 } as const;
 
@@ -19,6 +21,7 @@ export const MEMBER_REFUSALS: RefusalMessages<keyof MemberRefusals> = {
   'no-cluster': ({ members }) => `LXD on ${listAll(members)} is not part of a cluster.`,
   unread: ({ members, why }) =>
     `${PROBE_FAILURES[why](listAll(members))}. Lockstep must probe every member before it makes a change.`,
+  'not-root': ({ members }) => `The probe did not run as root on ${listAll(members)}, and every change needs root.`,
   'no-table': () =>
     'The nodes table could not be read from any member, so Lockstep does not know which rows to change.',
   'no-row-in-copy': ({ members }) =>

@@ -277,6 +277,7 @@ describe('existing findings', () => {
       'name-outdated',
       'not-a-snap',
       'not-clustered',
+      'not-root',
       'own-row-missing',
       'patch-left-over',
       'probe-incomplete',

@@ -89,7 +89,7 @@ describe('host identity', () => {
       }),
     );
     expect(finding).toMatchObject({ members: ['m2'] });
-    expect(mismatchText(finding)).toMatch(/^[^.]* m2 has a different member name[^.]*\.$/);
+    expect(mismatchText(finding)).toMatch(/^[^.]* m2 is named other [^.]*\.$/);
     expect(finding?.evidence.map(({ source, text }) => `${source}: ${text}`)).toEqual([
       expect.stringMatching(/^api: configured as m2, .* name other$/),
       'ssh: responded',
@@ -125,9 +125,7 @@ describe('host identity', () => {
     const own = facts.api === undefined || facts.api === null ? {} : elsewhere;
     const listed = facts.raft?.map((node) => (node.id === 2 ? { ...node, address: elsewhere.clusterAddress } : node));
     const given = listed === undefined || own !== elsewhere ? facts : { ...facts, raft: listed };
-    expect(mismatchTextForM2({ ...own, ...given }, { source: 'disk' }).includes('different member name')).toBe(
-      isMismatch,
-    );
+    expect(mismatchTextForM2({ ...own, ...given }, { source: 'disk' }).includes('m2 is named')).toBe(isMismatch);
   });
 });
 
@@ -182,11 +180,11 @@ describe('nodes table', () => {
         row: { m2: { name: 'x', address: memberAddressAt(1) } },
       }),
     );
-    expect(mismatchText(one)).toContain('a row for a member that is not in the configuration.');
+    expect(mismatchText(one)).toContain('also has x (10.0.0.2:8443), which');
     const many = threeMemberSpecs({}, { m2: { reach: UNREACHABLE }, m3: { reach: UNREACHABLE } });
     const unconfigured = { m2: { name: 'x' }, m3: { name: 'y' } };
     expect(mismatchText(findMismatch(buildObservation({ members: many, row: unconfigured })))).toContain(
-      '2 rows for members that are not in the configuration',
+      'also has x (10.0.0.2:8443) and y (10.0.0.3:8443), which',
     );
   });
 
@@ -198,12 +196,12 @@ describe('nodes table', () => {
     };
     const text = mismatchText(findMismatch(buildObservation(spec)));
     expect(text).toMatch(/m3 [^.]* no row [^.]*older copy on disk/);
-    expect(text).toMatch(/not in the configuration [^.]*older copy on disk/);
+    expect(text).toMatch(/does not list [^.]*older copy on disk/);
   });
 
   test('allows the pending row of a joining member', () => {
     const pending = { m3: { name: 'x', state: 'pending' } } as const;
-    expect(mismatchTextForM2({}, { row: pending })).not.toContain('not in the configuration');
+    expect(mismatchTextForM2({}, { row: pending })).not.toContain('does not list');
   });
 
   test('names no member if the only mismatch is an unconfigured row', () => {
@@ -215,7 +213,7 @@ describe('nodes table', () => {
     };
     expect(findMismatch(two)).toMatchObject({
       members: [],
-      title: expect.stringMatching(/do not match[^:]*$/),
+      title: 'm3 is in the cluster but not in the configuration',
       evidence: [{ member: 'm1', text: 'm3: schema 60, api_extensions 318' }],
     });
   });
@@ -300,7 +298,7 @@ describe('multiple mismatches', () => {
     const finding = findMismatch(buildObservation({ members, row: { m3: { name: 'x' } } }));
     expect(splitSentences(mismatchText(finding))).toEqual([
       expect.stringMatching(/^m1 and m2 .* same cluster address/),
-      expect.stringContaining('m2 has a different member name'),
+      expect.stringContaining('m2 is named m1'),
       expect.stringMatching(/m2 has a cluster address .* another member/),
       expect.stringMatching(/^m3 .* no row/),
     ]);

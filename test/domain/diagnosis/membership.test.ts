@@ -11,8 +11,7 @@ describe('inventory', () => {
     );
     const spec = { members: threeMemberSpecs({}), row: { m3: { name: 'other' } } };
     const finding = requireSingleFinding(spec, 'inventory-mismatch');
-    expect(finding.cause).toContain('is not in the configuration');
-    expect(finding.title + finding.cause).not.toContain('other ');
+    expect(finding.cause).toContain('other (10.0.0.3:8443)');
     expect(finding.evidence.some((one) => one.text.startsWith('other: '))).toBe(true);
   });
 
@@ -36,7 +35,7 @@ describe('inventory', () => {
     };
     const spec = { members: threeMemberSpecs({}, { m2: { facts: { clusterAddress: '10.0.0.1:8443', api } } }) };
     expect(requireSingleFinding(spec, 'inventory-mismatch').cause).toContain('same cluster address');
-    expect(requireSingleFinding(spec, 'inventory-mismatch').cause).toContain('different member name');
+    expect(requireSingleFinding(spec, 'inventory-mismatch').cause).toContain('m2 is named m1');
   });
 
   test('reports a raft node without a row', () => {

@@ -70,6 +70,7 @@ describe('an incident', () => {
       'marker-unreadable',
       'member-evacuated',
       'patch-left-over',
+      'program-outdated',
       'reboot-due',
       'recovery-tarball',
       'refresh-blocked-by-lxd',
@@ -101,7 +102,7 @@ describe('an incident', () => {
 describe('a monitoring warning', () => {
   test('is sent for an informational finding only if it predicts a problem', () => {
     const warned = filterKinds((kind) => assess([aFinding(kind, 'info', 'm1')], [member('m1')]).warnings.length > 0);
-    expect(warned).toEqual(['auto-refresh-not-held', 'same-count-different-version']);
+    expect(warned).toEqual(['auto-refresh-not-held', 'program-outdated', 'same-count-different-version']);
     expect(filterKinds((kind) => assess([aFinding(kind, 'info', 'm2')], STOPPED_ONE()).out.length > 0)).toEqual([]);
   });
 

@@ -4,6 +4,7 @@
  * cluster. Patching rows by ID on the wrong cluster is the worst mistake that Lockstep could make.
  */
 import { findForeignLock } from '../../diagnosis/lock-files.ts';
+import { isUnprivileged } from '../../diagnosis/member-program.ts';
 import type { ManualCommandParams } from '../../message-params/actions.ts';
 import type { NodeRow } from '../../observation/observation.ts';
 import { refuseMembersIf, refuseIf, type Reason } from './reasons.ts';
@@ -13,6 +14,7 @@ export function guardMembers(context: PlannerContext): readonly Reason[] {
   return [
     ...guardForeignLocks(context),
     ...guardReach(context),
+    ...refuseMembersIf(context.reached, isUnprivileged, 'not-root', (members) => ({ of: 'not-root', members })),
     ...refuseMembersIf(
       context.reached,
       ({ facts }) => facts.install === 'absent',
@@ -42,7 +44,13 @@ export function guardMembers(context: PlannerContext): readonly Reason[] {
  * Access failures that have their own refusal code. Any other member without a usable response is reported as
  * unreachable.
  */
-const ACCESS_FAILURES = ['host-key-changed', 'auth-failed', 'sudo-refused'] as const;
+const ACCESS_FAILURES = [
+  'host-key-changed',
+  'auth-failed',
+  'sudo-refused',
+  'program-missing',
+  'program-refused',
+] as const;
 type AccessFailure = (typeof ACCESS_FAILURES)[number] | 'member-unreachable';
 
 function guardReach(context: PlannerContext): readonly Reason[] {

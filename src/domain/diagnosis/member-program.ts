@@ -1,0 +1,59 @@
+/** Rules for what the probe reports about itself: the user it ran as, and the version of `lockstep-member`. */
+import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
+import { buildNextCommand } from '../finding/remediation.ts';
+import type { EvidenceParams } from '../message-params/evidence.ts';
+import type { MemberFacts, ProgramFacts } from '../observation/observation.ts';
+import type { DiagnosisContext, ReachableMember } from './diagnosis-context.ts';
+import { memberNames } from './rule-helpers.ts';
+import { isAnyMemberOnline } from './version-skew.ts';
+
+export function programRules(context: DiagnosisContext): readonly Finding[] {
+  return [...checkRoot(context), ...checkOutdated(context)];
+}
+
+/** Whether the probe is known to have run as a user other than root, who cannot read LXD's files and log. */
+export function isUnprivileged({ facts }: { readonly facts: MemberFacts }): boolean {
+  return facts.program !== undefined && facts.program.uid !== 0;
+}
+
+function checkRoot(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.filter(isUnprivileged);
+  if (affected.length === 0) return [];
+  const isInstalled = affected.every(({ facts }) => facts.program?.groups !== null);
+  return [
+    createFinding(
+      { kind: 'not-root', members: memberNames(affected), says: { cluster: context.cluster, isInstalled } },
+      {
+        // Without root, the nodes table may be unreadable although the cluster works.
+        severity: isAnyMemberOnline(context) ? 'warning' : 'critical',
+        evidence: programEvidence(affected, ({ uid }) => ({ shows: 'uid', uid })),
+        command: buildNextCommand('doctor'),
+      },
+    ),
+  ];
+}
+
+/** An outdated program still answers the probe and does not affect LXD, so the finding is only informational. */
+function checkOutdated(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.filter(({ facts }) => facts.program?.isCurrent === false);
+  if (affected.length === 0) return [];
+  return [
+    createFinding(
+      { kind: 'program-outdated', members: memberNames(affected), says: { cluster: context.cluster } },
+      {
+        severity: 'info',
+        evidence: programEvidence(affected, ({ code }) => ({ shows: 'program', code })),
+        command: buildNextCommand('doctor'),
+      },
+    ),
+  ];
+}
+
+function programEvidence(
+  members: readonly ReachableMember[],
+  toParams: (program: ProgramFacts) => EvidenceParams,
+): readonly Evidence[] {
+  return members.flatMap(({ member, observation, facts: { program } }): readonly Evidence[] =>
+    program === undefined ? [] : [{ member, source: 'ssh', at: observation.at, says: toParams(program) }],
+  );
+}

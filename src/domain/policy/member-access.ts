@@ -1,0 +1,101 @@
+/**
+ * Predicts whether the members would accept a change, so that it is refused before approval and not halfway through a
+ * run. The members enforce their own policy regardless. Whatever a member has not reported counts as not allowed.
+ */
+import type { MemberName } from '../common/ids.ts';
+import { groupBy, memberNames } from '../diagnosis/rule-helpers.ts';
+import { GROUP_BY_STEP, STEP_GROUPS, type StepGroup } from '../enums/step-groups.ts';
+import type { StepKind } from '../enums/step-kinds.ts';
+import type { AccessProblem } from '../message-params/member-access.ts';
+import type { ClusterConfig } from '../observation/cluster-config.ts';
+import type { ClusterObservation, MemberObservation, ProgramFacts } from '../observation/observation.ts';
+
+export type ClusterAccess = Pick<ClusterConfig, 'name' | 'ssh'>;
+
+export interface MemberStep {
+  readonly member: MemberName;
+  readonly call: { readonly kind: StepKind };
+}
+
+export function isReadOnly({ ssh }: Pick<ClusterConfig, 'ssh'>): boolean {
+  return ssh.access === 'read-only';
+}
+
+/** Returns the step groups that a member allows, without any that this version of Lockstep does not know. */
+export function listAllowedGroups({ groups }: ProgramFacts): readonly StepGroup[] {
+  return STEP_GROUPS.filter((group) => groups?.includes(group) === true);
+}
+
+/** Whether a member with `lockstep-member` is known to accept the steps of this group. */
+export function acceptsGroup({ facts }: MemberObservation, group: StepGroup): boolean {
+  return facts?.program?.isCurrent === true && listAllowedGroups(facts.program).includes(group);
+}
+
+export function buildReadOnlyProblem(
+  { name }: ClusterAccess,
+  steps: readonly MemberStep[],
+): AccessProblem<'read-only'> {
+  return { of: 'read-only', cluster: name, groups: listNeededGroups(steps) };
+}
+
+/**
+ * Returns what keeps a run with these steps from being executed. If `steps` is null, they are not known, and only the
+ * problems that block every run are returned. Members that did not respond are left to the caller.
+ */
+export function findAccessProblems(
+  cluster: ClusterAccess,
+  observation: ClusterObservation,
+  steps: readonly MemberStep[] | null,
+): readonly AccessProblem[] {
+  if (cluster.ssh.access === 'shell') return [];
+  if (isReadOnly(cluster)) return [buildReadOnlyProblem(cluster, steps ?? [])];
+  const reached = observation.members.flatMap(({ member, facts }) =>
+    facts === null ? [] : [{ member, program: facts.program }],
+  );
+  const reported = reached.flatMap(({ member, program }) =>
+    program === undefined || program.groups === null ? [] : [{ member, program }],
+  );
+  const unreported = memberNames(reached).filter((member) => !memberNames(reported).includes(member));
+  const outdated = memberNames(reported.filter(({ program }) => !program.isCurrent));
+  return [
+    ...(unreported.length === 0
+      ? []
+      : [{ of: 'program-unreported', cluster: cluster.name, members: unreported } as const]),
+    ...(outdated.length === 0 ? [] : [{ of: 'program-outdated', cluster: cluster.name, members: outdated } as const]),
+    ...(steps === null ? [] : findGroupProblems(cluster, reported, steps)),
+  ];
+}
+
+function findGroupProblems(
+  { name: cluster }: ClusterAccess,
+  members: readonly { readonly member: MemberName; readonly program: ProgramFacts }[],
+  steps: readonly MemberStep[],
+): readonly AccessProblem[] {
+  const policies = members.map(({ member, program }) => {
+    const allowed = listAllowedGroups(program);
+    const needed = listNeededGroups(steps.filter((step) => step.member === member));
+    return { member, allowed, missing: needed.filter((group) => !allowed.includes(group)) };
+  });
+  const lacking = groupBy(
+    policies.filter(({ missing }) => missing.length > 0),
+    ({ missing }) => missing.join(),
+  );
+  const unlockable = memberNames(policies.filter(({ allowed, missing }) => allowed.length + missing.length === 0));
+  // Suggest a group that the run needs elsewhere, so that all members can get the same policy.
+  const [group = STEP_GROUPS[0]] = listNeededGroups(steps);
+  return [
+    ...lacking.map(
+      (same): AccessProblem => ({
+        of: 'groups-missing',
+        cluster,
+        members: memberNames(same),
+        groups: same[0]?.missing ?? [],
+      }),
+    ),
+    ...(unlockable.length === 0 ? [] : [{ of: 'no-group', cluster, members: unlockable, group } as const]),
+  ];
+}
+
+function listNeededGroups(steps: readonly MemberStep[]): readonly StepGroup[] {
+  return STEP_GROUPS.filter((group) => steps.some(({ call }) => GROUP_BY_STEP[call.kind] === group));
+}

@@ -1,0 +1,45 @@
+/**
+ * The part of the pre-start admission check that confirms that the cluster's access mode and the members' policies
+ * allow the run's remaining steps. Both can change after a plan was approved.
+ */
+import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
+import type { AccessProblem } from '../../domain/message-params/member-access.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import { buildReadOnlyProblem, findAccessProblems, isReadOnly } from '../../domain/policy/member-access.ts';
+import type { Run } from '../../domain/run/run.ts';
+import { listRunSteps, type RunStep } from '../../domain/run/steps.ts';
+import { formatAccessFixes, formatAccessProblem } from '../../messages/member-access.ts';
+import { reprobeCluster } from '../reprobe.ts';
+import type { RunContext } from '../run-context.ts';
+
+/** Returns null unless the cluster is configured as read-only. Contacts no member. */
+export function checkAccessMode(context: RunContext, run: Run): RunEvent | null {
+  const cluster = getCurrentCluster(context);
+  return isReadOnly(cluster) ? toEvent([buildReadOnlyProblem(cluster, listRemainingSteps(run))]) : null;
+}
+
+/**
+ * Returns null if no member is known to refuse the run. It must be called before the lease is acquired or renewed,
+ * because a member that allows no steps also refuses its lock. Only `restricted` access needs a probe.
+ */
+export async function checkMemberAccess(context: RunContext, run: Run): Promise<RunEvent | null> {
+  const cluster = getCurrentCluster(context);
+  if (cluster.ssh.access !== 'restricted') return checkAccessMode(context, run);
+  const { observation } = await reprobeCluster({ ...context, cluster });
+  const problems = findAccessProblems(cluster, observation, listRemainingSteps(run));
+  return problems.length === 0 ? null : toEvent(problems);
+}
+
+/** The configuration may have been reloaded since the context was created. */
+function getCurrentCluster({ deps, cluster }: RunContext): ClusterConfig {
+  return deps.findCluster(cluster.name) ?? cluster;
+}
+
+function listRemainingSteps(run: Run): readonly RunStep[] {
+  return listRunSteps(run).filter(({ record }) => record.state !== 'done');
+}
+
+/** Like a planner refusal, the problems are stored as text, so that their params may change between versions. */
+function toEvent(problems: readonly AccessProblem[]): RunEvent {
+  return { code: 'text', text: [...problems.map(formatAccessProblem), formatAccessFixes(problems)].join(' ') };
+}

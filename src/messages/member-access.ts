@@ -1,0 +1,76 @@
+/** Text about access modes, `lockstep-member` and its policy file, shared by findings, refusals and `doctor`. */
+import { assertNever } from '../domain/common/assert-never.ts';
+import type { StepGroup } from '../domain/enums/step-groups.ts';
+import type { AccessProblem } from '../domain/message-params/member-access.ts';
+import { inflect, listAll } from './grammar.ts';
+
+export const PROGRAM_PATH = '/usr/local/bin/lockstep-member';
+export const POLICY_PATH = '/etc/lockstep/member.conf';
+
+/** Returns the command that installs or updates `lockstep-member`. `destination` holds the arguments of `ssh`. */
+export function formatSetupCommand(cluster: string, destination: string = 'ADMIN@HOST'): string {
+  return `lockstep member-setup ${cluster} | ssh ${destination} sudo sh`;
+}
+
+export function formatAccessProblem(problem: AccessProblem): string {
+  switch (problem.of) {
+    case 'read-only':
+      return `${problem.cluster} has ssh.access: read-only.`;
+    case 'program-outdated':
+      return `lockstep-member on ${listAll(problem.members)} is outdated and refuses every step.`;
+    case 'program-unreported':
+      return `${listAll(problem.members)} did not report the version and the allowed step groups of lockstep-member.`;
+    case 'groups-missing': {
+      const { members, groups } = problem;
+      return `${listAll(members)} ${inflect(members.length, 'does', 'do')} not allow the step ${inflect(groups.length, 'group', 'groups')} ${listAll(groups.map((group) => `"${group}"`))}.`;
+    }
+    case 'no-group':
+      return `${listAll(problem.members)} ${inflect(problem.members.length, 'allows', 'allow')} no step group, but a run needs at least one to lock a member.`;
+    default:
+      return assertNever(problem);
+  }
+}
+
+/** Says how to resolve the problems, in complete sentences. */
+export function formatAccessFixes(problems: readonly AccessProblem[]): string {
+  return mergeProblems(problems).map(formatAccessFix).join(' ');
+}
+
+/** Combines the problems that have the same fix. */
+function mergeProblems(problems: readonly AccessProblem[]): readonly AccessProblem[] {
+  const byFix = new Map<string, AccessProblem>();
+  for (const problem of problems) {
+    const key = problem.of === 'read-only' ? problem.of : listMissingGroups(problem).join();
+    const earlier = byFix.get(key);
+    const canMerge = earlier !== undefined && earlier.of !== 'read-only' && problem.of !== 'read-only';
+    byFix.set(key, canMerge ? { ...earlier, members: [...earlier.members, ...problem.members].toSorted() } : problem);
+  }
+  return [...byFix.values()];
+}
+
+function listMissingGroups(problem: AccessProblem): readonly StepGroup[] {
+  if (problem.of === 'no-group') return [problem.group];
+  return 'groups' in problem ? problem.groups : [];
+}
+
+function formatAccessFix(problem: AccessProblem): string {
+  const groups = listMissingGroups(problem);
+  switch (problem.of) {
+    case 'read-only':
+      return `Add ${formatPolicyLines(groups)} to ${POLICY_PATH} on every member, set ssh.access: restricted in clusters.yaml and reload.`;
+    case 'program-outdated':
+    case 'program-unreported':
+      return `Update lockstep-member on ${listAll(problem.members)}: ${formatSetupCommand(problem.cluster)}.`;
+    case 'groups-missing':
+    case 'no-group':
+      return `Add ${formatPolicyLines(groups)} to ${POLICY_PATH} on ${listAll(problem.members)}.`;
+    default:
+      return assertNever(problem);
+  }
+}
+
+/** Names the lines of the policy file that allow these groups, or gives an example if the groups are not known. */
+export function formatPolicyLines(groups: readonly StepGroup[]): string {
+  if (groups.length === 0) return 'a line such as "allow database" for each step group';
+  return listAll(groups.map((group) => `"allow ${group}"`));
+}

@@ -1,0 +1,56 @@
+/** The admission check refuses a run that the members no longer allow, before it locks any of them. */
+import { expect, test } from 'vitest';
+import { aCluster } from '../support/cluster.ts';
+import { createEngineFixture, type EngineFixture } from '../support/engine-fixture.ts';
+import { formatExplanation } from '../support/explanation.ts';
+import { NOW } from '../support/observation.ts';
+import { RUN } from '../support/planning.ts';
+import { withProgram } from '../support/program.ts';
+
+/** Returns a runner for which the cluster has this access mode, and m2 has this program. */
+function restartWith(fixture: EngineFixture, access, m2 = {}) {
+  return fixture.restart({
+    findCluster: () => aCluster({ access }),
+    prober: { probe: async () => withProgram(fixture.world.observe(), {}, { m2 }) },
+  });
+}
+
+const DENIALS = [
+  ['the cluster is read-only', 'read-only', {}, 'ssh.access: restricted'],
+  ['a group was removed', 'restricted', { groups: ['snap'] }, '"allow database" to /etc/lockstep/member.conf on m2'],
+  ['the program is outdated', 'restricted', { isCurrent: false }, 'lockstep member-setup prod'],
+  ['the program is unreported', 'restricted', null, 'lockstep member-setup prod'],
+] as const;
+
+test('a run that the members allow succeeds', async () => {
+  const fixture = await createEngineFixture();
+  expect((await restartWith(fixture, 'restricted', { groups: ['database'] }).start(RUN)).state).toBe('succeeded');
+});
+
+test.each(DENIALS)('an approved run ends as stale if %s', async (_name, access, m2, fix) => {
+  const fixture = await createEngineFixture();
+  const run = await restartWith(fixture, access, m2).start(RUN);
+  expect(run.state).toBe('stale');
+  expect(formatExplanation(run)).toContain(fix);
+  expect([fixture.world.sent, fixture.locks.asked]).toEqual([[], []]);
+});
+
+test.each(DENIALS)('a paused run cannot be resumed while %s', async (_name, access, m2, fix) => {
+  const fixture = await createEngineFixture();
+  fixture.world.injectFault('await-ready', 'm1', { kind: 'exit', code: 1 });
+  expect((await fixture.runner.start(RUN)).state).toBe('paused');
+  const before = [[...fixture.world.sent], [...fixture.locks.asked]];
+  const request = { run: RUN, verdict: 'retry', by: 'alice', step: null, member: null } as const;
+  const refused = await restartWith(fixture, access, m2).resume(request);
+  expect(refused.state).toBe('paused');
+  expect(formatExplanation(refused)).toContain(fix);
+  expect([fixture.world.sent, fixture.locks.asked]).toEqual(before);
+  const runner = restartWith(fixture, 'restricted');
+  await runner.resume(request);
+  expect((await runner.settled(RUN)).state).toBe('succeeded');
+});
+
+test('a scheduled run ends as soon as a reload makes the cluster read-only', async () => {
+  const fixture = await createEngineFixture({ altered: (plan) => ({ ...plan, startsAt: NOW + 86_400_000 }) });
+  expect(await restartWith(fixture, 'read-only').reviewScheduled()).toMatchObject([{ state: 'stale' }]);
+});
