@@ -1,0 +1,53 @@
+/** Reads the public keys that a member should authorize. A key is returned as `TYPE BASE64`, without its comment. */
+import { readFileSync, statSync } from 'node:fs';
+import { formatErrorMessage } from '../../adapters/ssh/error-text.ts';
+import { parseKeyType } from '../../adapters/ssh/known-hosts.ts';
+import { parsePrivateKey } from '../../adapters/ssh/private-key.ts';
+import { err, ok, type Result } from '../../domain/common/result.ts';
+import { decodeTextFile } from '../../domain/common/text-file.ts';
+import { MEMBER_SETUP_ERRORS } from '../../messages/cli/member-setup.ts';
+import type { Hint } from '../../messages/hint.ts';
+
+const MAX_KEYS = 16;
+const MAX_FILE_BYTES = 64 * 1024;
+const KEY_LINE = /^(ssh-ed25519|ssh-rsa|ecdsa-sha2-nistp(?:256|384|521))\s+([A-Za-z0-9+/]{60,}={0,2})(?:\s|$)/;
+
+/** Reads a file with one key per line, such as a `.pub` file. */
+export function readPublicKeys(path: string): Result<readonly string[], Hint> {
+  const bytes = readKeyFile(path);
+  if (!bytes.ok) return bytes;
+  const { text } = decodeTextFile(bytes.value);
+  if (text.includes('PRIVATE KEY-----')) return err(MEMBER_SETUP_ERRORS.privateKeyGiven(path));
+  const keys = new Set<string>();
+  for (const [index, line] of text.split('\n').entries()) {
+    if (/^\s*(?:#|$)/.test(line)) continue;
+    const [, type, encoded = ''] = KEY_LINE.exec(line.trim()) ?? [];
+    if (type === undefined || parseKeyType(Buffer.from(encoded, 'base64')) !== type)
+      return err(MEMBER_SETUP_ERRORS.notAPublicKey(path, index + 1));
+    keys.add(`${type} ${encoded}`);
+  }
+  return keys.size === 0 || keys.size > MAX_KEYS
+    ? err(MEMBER_SETUP_ERRORS.keyCount(path, keys.size, MAX_KEYS))
+    : ok([...keys]);
+}
+
+/** Prefers the private key, because a `.pub` file may be left over from an older key. A key with a passphrase needs it. */
+export function derivePublicKeys(privateKeyPath: string): Result<readonly string[], Hint> {
+  const bytes = readKeyFile(privateKeyPath);
+  if (!bytes.ok) return bytes;
+  const key = parsePrivateKey(bytes.value);
+  if (!(key instanceof Error)) return ok([`${key.type} ${key.getPublicSSH().toString('base64')}`]);
+  const keys = readPublicKeys(`${privateKeyPath.replace(/\.pub$/, '')}.pub`);
+  return keys.ok ? keys : err(MEMBER_SETUP_ERRORS.cannotDeriveKey(privateKeyPath, key.message));
+}
+
+function readKeyFile(path: string): Result<Buffer, Hint> {
+  try {
+    const stats = statSync(path);
+    if (stats.size > MAX_FILE_BYTES || stats.isCharacterDevice())
+      return err(MEMBER_SETUP_ERRORS.notAPublicKey(path, 1));
+    return ok(readFileSync(path));
+  } catch (error) {
+    return err(MEMBER_SETUP_ERRORS.keyUnreadable(path, formatErrorMessage(error)));
+  }
+}

@@ -1,0 +1,54 @@
+/** Builds the install script for a member from its settings, the member program and `install.sh`. */
+import { readFileSync } from 'node:fs';
+import type { StepGroup } from '../../domain/enums/step-groups.ts';
+import { buildInstalledProgram } from '../../lxd/program.ts';
+import { formatScriptHeading } from '../../messages/cli/member-setup.ts';
+
+export interface InstallSettings {
+  readonly action: 'install';
+  readonly user: string;
+  /** Each is `TYPE BASE64`. */
+  readonly keys: readonly string[];
+  /** What happens to keys that are already authorized and not in `keys`. */
+  readonly otherKeys: 'keep' | 'remove';
+  /** Addresses and networks separated by commas, `any`, or null to keep the member's current restriction. */
+  readonly from: string | null;
+  /** Empty for read-only access. */
+  readonly groups: readonly StepGroup[];
+  /** What happens to an existing policy file. */
+  readonly policy: 'keep' | 'replace';
+}
+
+export type SetupSettings = InstallSettings | { readonly action: 'remove'; readonly user: string };
+
+const PROGRAM_END = 'END_OF_LOCKSTEP_MEMBER';
+
+/** The script is one brace group, which a shell reads to its end before it runs any of it. A truncated copy does nothing. */
+export function buildSetupScript(settings: SetupSettings, version: string): string {
+  return [
+    '#!/bin/sh\n{\n',
+    `# ${formatScriptHeading(version)}\n`,
+    ...Object.entries(toVariables(settings)).map(([name, value]) => `${name}='${value.replaceAll("'", `'\\''`)}'\n`),
+    '\n',
+    readFileSync(new URL('install.sh', import.meta.url), 'utf8').replaceAll('\r\n', '\n'),
+    settings.action === 'install' ? formatProgramFunction(buildInstalledProgram({ version })) : '',
+    '\nmain </dev/null\n}\n',
+  ].join('');
+}
+
+function toVariables(settings: SetupSettings): Readonly<Record<string, string>> {
+  const common = { ACTION: settings.action, ACCOUNT: settings.user };
+  if (settings.action === 'remove') return common;
+  return {
+    ...common,
+    KEYS: settings.keys.join('\n'),
+    OTHER_KEYS: settings.otherKeys,
+    FROM: settings.from ?? '',
+    ALLOW: settings.groups.join(' '),
+    POLICY: settings.policy,
+  };
+}
+
+function formatProgramFunction(program: string): string {
+  return `\nprint_program() {\n  cat <<'${PROGRAM_END}'\n${program}${PROGRAM_END}\n}\n`;
+}
