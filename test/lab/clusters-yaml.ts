@@ -1,4 +1,6 @@
 /** Renders the clusters.yaml that connects Lockstep to a lab. */
+import { DEFAULT_USER } from '../../src/cli/member-setup/settings.ts';
+import type { AccessMode } from '../../src/domain/observation/cluster-config.ts';
 import type { LabMember } from './machines.ts';
 
 export interface LabAccess {
@@ -7,7 +9,8 @@ export interface LabAccess {
   readonly knownHosts: string;
 }
 
-export function renderClustersYaml(access: LabAccess): string {
+export function renderClustersYaml(access: LabAccess, mode: AccessMode = 'shell'): string {
+  const login = mode === 'shell' ? 'user: ops\n      sudo: true' : `user: ${DEFAULT_USER}\n      access: ${mode}`;
   const members = access.members.map(
     (member) => `      - {name: ${member.name}, host: ${member.host}, port: ${member.port}}`,
   );
@@ -17,10 +20,9 @@ export function renderClustersYaml(access: LabAccess): string {
     members:
 ${members.join('\n')}
     ssh:
-      user: ops
+      ${login}
       key: ${JSON.stringify(access.key)}
       knownHosts: ${JSON.stringify(access.knownHosts)}
-      sudo: true
       timeout: 10s
     roles:
       viewers: ["*"]

@@ -184,6 +184,12 @@ export class Machines {
     await this.must(member, `echo ${revision} > /lab/state/channel-head`);
   }
 
+  /** Runs a script as root in the member's file system. This also works while the member is powered off. */
+  runOnDisk(member: string, script: string): Promise<string> {
+    this.pristine = false;
+    return requireLabScript(this.place, ['disk', member, 'sh'], { input: script });
+  }
+
   /** Writes LXD's patch file atomically with mode 0600. This also works while the member is powered off. */
   async putPatch(member: string, sql: string): Promise<void> {
     const target = `${DATABASE}/patch.global.sql`;

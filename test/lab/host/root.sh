@@ -3,11 +3,13 @@
 
 # The tools on a member's PATH in addition to coreutils. These are the only ones Lockstep may use.
 TOOLS='sh bash grep tar gzip curl sqlite3 pgrep ps sudo env flock'
+# What the script from `lockstep member-setup` needs in addition.
+ADMIN_TOOLS='bin/getent sbin/useradd sbin/userdel sbin/groupdel sbin/runuser sbin/visudo sbin/sshd'
 
 make_root() {
   local root=$1/root tool
   mkdir -p "$root"/{dev,proc,sys,run,tmp,root,snap/lxd,snap/bin,lab,var/snap,var/log,var/tmp,opt/host/usr,opt/lab/fake,home/ops,.old}
-  mkdir -p "$root"/usr/{bin,sbin,local/bin,local/sbin,lib,libexec,share} "$root"/etc/{sudoers.d,pam.d,security}
+  mkdir -p "$root"/usr/{bin,sbin,local/bin,local/sbin,lib,libexec,share} "$root"/etc/{sudoers.d,pam.d,security,ssh}
   chmod 1777 "$root/tmp" "$root/var/tmp"
   for tool in bin sbin lib; do ln -s "usr/$tool" "$root/$tool"; done
   for tool in lib32 lib64 libx32; do
@@ -19,8 +21,8 @@ make_root() {
   for tool in $TOOLS $(coreutils); do
     [ ! -x "/usr/bin/$tool" ] || ln -sf "/opt/host/usr/bin/$tool" "$root/usr/bin/$tool"
   done
-  ln -s /opt/host/usr/sbin/sshd "$root/usr/sbin/sshd"
-  for tool in snap systemctl unsquashfs journalctl labctl; do ln -s /lab/member/ask.py "$root/usr/bin/$tool"; done
+  for tool in $ADMIN_TOOLS; do ln -s "/opt/host/usr/$tool" "$root/usr/$tool"; done
+  for tool in snap systemctl unsquashfs journalctl logger labctl; do ln -s /lab/member/ask.py "$root/usr/bin/$tool"; done
   make_etc "$root/etc" "$2"
   make_snap "$1"
 }
@@ -45,6 +47,7 @@ make_etc() {
   grep -v '^Defaults !syslog' "$etc/sudoers" > "$etc/sudoers-rs"
   echo 'ops ALL=(ALL) NOPASSWD: ALL' > "$etc/sudoers.d/ops"
   chmod 440 "$etc/sudoers" "$etc/sudoers-rs" "$etc/sudoers.d/ops"
+  ln -s /lab/sshd_config "$etc/ssh/sshd_config"
   cp /etc/ld.so.cache "$etc/" 2>/dev/null || true
   # LXD's group and host name lookups must not wait for a server that members cannot reach.
   : > "$etc/resolv.conf"

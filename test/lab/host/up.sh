@@ -70,7 +70,7 @@ make_store() {
 }
 
 install_member() {
-  local member=$1 dir=$LAB/$1
+  local member=$1 dir=$LAB/$1 home
   mkdir -p "$dir/state"
   cp -rl "$LAB/store" "$dir/store"
   make_root "$dir" "$member"
@@ -84,11 +84,15 @@ install_member() {
   chmod +x "$dir/login"
   ssh-keygen -q -t ed25519 -N '' -C "$member" -f "$dir/state/hostkey"
   cp "$LAB/key.pub" "$dir/authorized_keys"
+  for home in root home/ops; do
+    mkdir "$dir/root/$home/.ssh"
+    ln -s /lab/authorized_keys "$dir/root/$home/.ssh/authorized_keys"
+  done
   echo "$(ip_of "$member") $(cut -d' ' -f1,2 "$dir/state/hostkey.pub")" >> "$LAB/known_hosts"
   cat > "$dir/sshd_config" <<S
 ListenAddress $(ip_of "$member"):$SSH_PORT
 HostKey /lab/state/hostkey
-AuthorizedKeysFile /lab/authorized_keys
+AuthorizedKeysFile .ssh/authorized_keys
 PermitRootLogin prohibit-password
 PasswordAuthentication no
 KbdInteractiveAuthentication no

@@ -1,5 +1,5 @@
 #!/opt/host/usr/bin/python3 -SE
-"""snap, systemctl, journalctl and labctl on a lab member: forward the command line to the member's init and print the result.
+"""snap, systemctl, journalctl, logger and labctl on a lab member: forward the command line to the member's init and print the result.
 
 argv[0] selects the tool. As with the real tools, another process does the work, so the operation continues if the caller
 exits (timeout, lost connection).

@@ -70,7 +70,7 @@ class Init:
         self.units = Units(self)
         self.snapd = Snapd(self)
         self.tools = {"systemctl": self.units.command, "snap": self.snapd.command, "journalctl": self.journal.command,
-                      "labctl": Labctl(self).command, "unsquashfs": Unsquashfs().command}
+                      "logger": self.journal.logger, "labctl": Labctl(self).command, "unsquashfs": Unsquashfs().command}
 
     def start_sshd(self):
         log = os.open("/lab/state/sshd.log", os.O_WRONLY | os.O_CREAT | os.O_APPEND, 0o600)

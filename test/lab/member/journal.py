@@ -1,4 +1,4 @@
-"""The member's journal: collects what units print, and implements `journalctl` and `snap logs`.
+"""The member's journal: collects what units print, and implements `journalctl`, `logger` and `snap logs`.
 
 One line of /lab/state/journal is one entry: time (seconds since the epoch), unit, identifier, pid, message, separated by tabs.
 """
@@ -13,7 +13,8 @@ from answer import Answer, append, background, fail
 
 Entry = namedtuple("Entry", "at unit identifier pid message")
 WITH_VALUE = {"-u": "unit", "--unit": "unit", "-n": "lines", "--lines": "lines", "-o": "output", "--output": "output",
-              "-S": "since", "--since": "since", "-U": "until", "--until": "until", "-g": "grep", "--grep": "grep", "-b": "boot"}
+              "-S": "since", "--since": "since", "-U": "until", "--until": "until", "-g": "grep", "--grep": "grep", "-b": "boot",
+              "-t": "identifier", "--identifier": "identifier"}
 FLAGS = {"--no-pager": "plain", "-q": "quiet", "--quiet": "quiet", "--utc": "utc", "-r": "reverse", "--reverse": "reverse",
          "-a": "all", "--all": "all", "--no-hostname": "nohost", "-e": "end", "-b": "boot", "--boot": "boot", "--no-full": "cut"}
 AGO = {"s": 1, "sec": 1, "second": 1, "m": 60, "min": 60, "minute": 60, "h": 3600, "hour": 3600, "d": 86400, "day": 86400}
@@ -55,6 +56,7 @@ class Journal:
             return Answer(1, out="-- No entries --\n", err="Hint: You are currently not seeing messages from other users and the system.\n")
         units = [name if "." in name.rsplit("/", 1)[-1] and name.endswith((".service", ".socket")) else f"{name}.service" for name in options["unit"]]
         found = list(self.entries(units))
+        found = [entry for entry in found if options.get("identifier") in (None, entry.identifier)]
         since, until = parse_time(options.get("since")), parse_time(options.get("until"))
         found = [entry for entry in found if (since is None or entry.at >= since) and (until is None or entry.at <= until)]
         if options.get("grep"):
@@ -67,6 +69,11 @@ class Journal:
         if not found:
             return Answer(0 if not options.get("grep") else 1, out="-- No entries --\n")
         return Answer(out="".join(f"{line(entry, options.get('output', 'short'))}\n" for entry in found))
+
+    async def logger(self, argv, root):
+        """`logger -t IDENTIFIER [OPTION...] -- MESSAGE`, the only form that members use."""
+        self.append("session.scope", argv[argv.index("-t") + 1], 0, " ".join(argv[argv.index("--") + 1:]))
+        return Answer()
 
     def snap_logs(self, count):
         """`snap logs lxd`: only the services' own output."""
