@@ -1,7 +1,8 @@
 /**
- * The commands that member scripts call, each with the Debian or Ubuntu package that provides it. The probe reports
- * which of them are missing, and a test compares this list with the scripts. `snap`, `lxd` and `lxc` are omitted
- * because the snap is checked separately, and `unsquashfs` because it is installed with snapd.
+ * The commands that the member program calls, each with the Debian or Ubuntu package that provides it. The probe
+ * reports which of them are missing, and a test compares this list with the program. `snap`, `lxd` and `lxc` are
+ * omitted because the snap is checked separately, `unsquashfs` because it is installed with snapd, and `sudo` because
+ * the probe cannot start without it where it is needed.
  */
 export interface MemberCommand {
   readonly name: string;
@@ -16,7 +17,7 @@ const requiredCommands = (packageName: string, names: string): readonly MemberCo
 export const MEMBER_COMMANDS: readonly MemberCommand[] = [
   ...requiredCommands(
     'coreutils',
-    'base64 cat chmod cp cut date du env head ln ls mkdir mktemp mv od readlink rm sha256sum sleep stat sync tail timeout tr uname wc',
+    'base64 cat chmod cp cut date du env head id ln ls mkdir mktemp mv od readlink rm sha256sum sleep stat sync tail timeout tr uname wc',
   ),
   ...requiredCommands('dash', 'sh'),
   ...requiredCommands('grep', 'grep'),
@@ -25,4 +26,5 @@ export const MEMBER_COMMANDS: readonly MemberCommand[] = [
   ...requiredCommands('util-linux', 'flock'),
   { name: 'curl', package: 'curl', isNeeded: false },
   { name: 'sqlite3', package: 'sqlite3', isNeeded: false },
+  { name: 'logger', package: 'bsdutils', isNeeded: false },
 ];

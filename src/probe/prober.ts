@@ -10,7 +10,7 @@ import type { MeasuredBinary } from '../lxd/parse/binary.ts';
 import { parseFrame } from '../lxd/parse/frame.ts';
 import type { LogMatcher } from '../lxd/parse/log.ts';
 import { parseMember } from '../lxd/parse/member.ts';
-import { compileProbe } from '../lxd/probe/probe-script.ts';
+import { buildProbeCall } from '../lxd/probe-calls.ts';
 import type { Clock, Ids, Log } from '../ports/system.ts';
 import type { Transport } from '../ports/transport.ts';
 import { classifyExecFailure } from './reachability.ts';
@@ -66,11 +66,11 @@ async function probeMember(
     .token()
     .replace(/[^A-Za-z0-9_-]/g, '')
     .slice(0, 64);
-  const script = compileProbe({ nonce, knownBinaries: [...knownBinaries.keys()] });
+  const call = buildProbeCall({ nonce, knownBinaries: [...knownBinaries.keys()] });
   const sentAt = deps.clock.nowMs();
   const outcome = await deps.transport.exec(
     { cluster: cluster.name, member, ssh: cluster.ssh },
-    { text: script, timeoutMs, maxOutputBytes: MAX_OUTPUT_BYTES, yields },
+    { call, timeoutMs, maxOutputBytes: MAX_OUTPUT_BYTES, yields },
   );
   const receivedAt = deps.clock.nowMs();
   const observation = { member: member.name, host: member.host, port: member.port, at: receivedAt };

@@ -6,11 +6,12 @@
 import { err, type Result } from '../domain/common/result.ts';
 import type { ClusterConfig, Member } from '../domain/observation/cluster-config.ts';
 import type { AvailableUpdate, UpdateCheckResult, ChannelHead } from '../domain/observation/snap-updates.ts';
+import type { MemberCall } from '../domain/plan/member-call.ts';
 import { parseChannels } from '../lxd/parse/channels.ts';
 import { parseFrame } from '../lxd/parse/frame.ts';
 import { parseAvailableUpdate } from '../lxd/parse/available-update.ts';
 import type { Parsed, ProbeParts } from '../lxd/parse/part.ts';
-import { compileChannels, compileUpdateCheck, UPDATE_CHECK_TIMEOUT_S } from '../lxd/probe/update-script.ts';
+import { buildCheckUpdatesCall, buildListChannelsCall, STORE_QUERY_TIMEOUT_S } from '../lxd/probe-calls.ts';
 import { PROBE_READ_ERRORS } from '../messages/probe-errors.ts';
 import type { Ids } from '../ports/system.ts';
 import type { SshTarget, Transport } from '../ports/transport.ts';
@@ -32,17 +33,17 @@ export interface UpdateReader {
   channels(cluster: ClusterConfig, member: Member, stopping: AbortSignal): Promise<readonly ChannelHead[]>;
 }
 
-/** The script's own timeout on the member, plus time for connecting. */
-const TIMEOUT_MS = (UPDATE_CHECK_TIMEOUT_S + 20) * 1000;
+/** The query's own timeout on the member, plus time for connecting. */
+const TIMEOUT_MS = (STORE_QUERY_TIMEOUT_S + 20) * 1000;
 
-/** A query script and the parser for its output. */
+/** A query's call and the parser for its output. */
 interface StoreQuery<T> {
-  readonly compile: (nonce: string) => string;
+  readonly buildCall: (nonce: string) => MemberCall;
   readonly parse: (deps: ProbeParts) => Parsed<T>;
 }
 
-const UPDATE_QUERY: StoreQuery<AvailableUpdate> = { compile: compileUpdateCheck, parse: parseAvailableUpdate };
-const CHANNELS_QUERY: StoreQuery<readonly ChannelHead[]> = { compile: compileChannels, parse: parseChannels };
+const UPDATE_QUERY: StoreQuery<AvailableUpdate> = { buildCall: buildCheckUpdatesCall, parse: parseAvailableUpdate };
+const CHANNELS_QUERY: StoreQuery<readonly ChannelHead[]> = { buildCall: buildListChannelsCall, parse: parseChannels };
 
 export function createUpdateReader(deps: UpdateReaderDeps): UpdateReader {
   async function runOnNewTransport<T>(
@@ -78,14 +79,14 @@ export function createUpdateReader(deps: UpdateReaderDeps): UpdateReader {
 async function runQuery<T>(
   transport: Transport,
   { ids }: UpdateReaderDeps,
-  { compile, parse }: StoreQuery<T>,
+  { buildCall, parse }: StoreQuery<T>,
   target: SshTarget,
 ): Promise<Result<T, string>> {
   const nonce = ids
     .token()
     .replace(/[^A-Za-z0-9_-]/g, '')
     .slice(0, 64);
-  const outcome = await transport.exec(target, { text: compile(nonce), timeoutMs: TIMEOUT_MS });
+  const outcome = await transport.exec(target, { call: buildCall(nonce), timeoutMs: TIMEOUT_MS });
   const reach = classifyExecFailure(outcome);
   if (reach !== null || outcome.kind !== 'exited') {
     return err(reach === null || !('text' in reach) ? outcome.kind : reach.text);

@@ -14,6 +14,7 @@ import { createSshTransport } from '../../src/adapters/ssh/transport.ts';
 import type { ClusterConfig } from '../../src/domain/observation/cluster-config.ts';
 import { requireMemberName } from '../../src/domain/common/ids.ts';
 import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
+import { buildCallScript } from '../../src/lxd/program.ts';
 import { shellJoin } from '../../src/simulator/host/shell-quote.ts';
 import type { Transport } from '../../src/ports/transport.ts';
 import { type Prober, createProber } from '../../src/probe/prober.ts';
@@ -55,7 +56,7 @@ function createProbeClient(): ProbeClient {
   let sent = '';
   const transport: Transport = {
     exec: (target, request) => {
-      sent = request.text;
+      sent = 'call' in request ? buildCallScript(request.call) : request.text;
       return ssh.exec(target, request);
     },
     close: () => ssh.close(),

@@ -48,7 +48,7 @@ async function serve({ members, clientKey, start, factor, answersAfterMs }: Farm
 function answer(exec: ScriptedExec, now: () => number, afterMs: number): void {
   let text = '';
   const tryRespond = (): boolean => {
-    const nonce = /^N='([A-Za-z0-9_-]+)'$/m.exec(text)?.[1];
+    const nonce = /^set -- probe nonce=([A-Za-z0-9_-]+)\s/.exec(text)?.[1];
     if (nonce === undefined) return false;
     setTimeout(() => {
       const frame = FRAME.replace(/lockstep-probe 1 n1 \d+/, `lockstep-probe 1 ${nonce} ${Math.round(now())}000000`);

@@ -9,7 +9,8 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { compileStepCheck } from '../../src/lxd/compile.ts';
 import { requireRunId } from '../../src/domain/common/ids.ts';
 import { parseFrame } from '../../src/lxd/parse/frame.ts';
-import { compileProbe } from '../../src/lxd/probe/probe-script.ts';
+import { buildProbeCall } from '../../src/lxd/probe-calls.ts';
+import { buildCallScript } from '../../src/lxd/program.ts';
 import { parseStepCheck } from '../../src/lxd/step-result.ts';
 import type { ExecOutcome, Transport } from '../../src/ports/transport.ts';
 import { createSshTransport } from '../../src/adapters/ssh/transport.ts';
@@ -95,7 +96,7 @@ test.each(SHELLS)(
   'a probe and a postcondition check work under %s, and sudo logs fewer than 300 bytes',
   async (shell) => {
     const before = (await readSudoLog()).length;
-    const outcome = await send(shell, compileProbe({ nonce: 'n1' }));
+    const outcome = await send(shell, buildCallScript(buildProbeCall({ nonce: 'n1' })));
     const log = (await readSudoLog()).slice(before);
     console.log(
       `sudo log for one probe, login shell ${shell}: ${log.length} bytes, ${log.trim().split('\n').length} lines`,

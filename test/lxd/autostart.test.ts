@@ -1,7 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
-import { parseAutostart } from '../../src/lxd/parse/autostart.ts';
-import { AUTOSTART_SQL, MAX_AUTOSTART_INSTANCES } from '../../src/lxd/probe/autostart.ts';
+import { MAX_AUTOSTART_INSTANCES, parseAutostart } from '../../src/lxd/parse/autostart.ts';
+import { readShellConstant } from '../support/probe.ts';
+
+const AUTOSTART_SQL = readShellConstant('AUTOSTART_SQL');
 
 /** The columns that the autostart query uses, as defined in LXD 5.0 to 6.9. */
 const TABLES = `
@@ -68,6 +70,7 @@ INSERT INTO instances_config VALUES (1, 'boot.autostart', 'true'), (1, 'security
     const many = Array.from({ length: MAX_AUTOSTART_INSTANCES + 5 }, (_, index) => `(${index + 1}, 1, 1, 'c${index}')`);
     const rows = runQuery(`INSERT INTO instances VALUES ${many.join(',')};
 INSERT INTO instances_config SELECT id, 'boot.autostart', '1' FROM instances;`);
+    expect(rows).toHaveLength(MAX_AUTOSTART_INSTANCES + 2);
     const facts = parseRows(rows);
     expect(facts?.rows).toHaveLength(MAX_AUTOSTART_INSTANCES);
     expect(facts?.more).toBe(true);

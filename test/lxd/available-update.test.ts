@@ -7,9 +7,12 @@ import { afterEach, describe, expect, test } from 'vitest';
 import type { AvailableUpdate } from '../../src/domain/observation/snap-updates.ts';
 import { parseFrame } from '../../src/lxd/parse/frame.ts';
 import { parseAvailableUpdate } from '../../src/lxd/parse/available-update.ts';
+import { parseChannels } from '../../src/lxd/parse/channels.ts';
 import type { Parsed } from '../../src/lxd/parse/part.ts';
-import { compileUpdateCheck } from '../../src/lxd/probe/update-script.ts';
+import { buildCheckUpdatesCall, buildListChannelsCall, STORE_QUERY_TIMEOUT_S } from '../../src/lxd/probe-calls.ts';
+import { buildCallScript } from '../../src/lxd/program.ts';
 import { FakeMemberRoot } from '../support/member-root.ts';
+import { readShellConstant } from '../support/probe.ts';
 
 const roots: FakeMemberRoot[] = [];
 
@@ -26,7 +29,7 @@ afterEach(() => {
 });
 
 function checkForUpdate(root: FakeMemberRoot, shell = 'sh'): Parsed<AvailableUpdate> {
-  const output = root.run(compileUpdateCheck('nonce'), shell);
+  const output = root.call(buildCheckUpdatesCall('nonce'), shell);
   expect({ code: output.code, stderr: output.stderr }).toEqual({ code: 0, stderr: '' });
   const frame = parseFrame(output.stdout, 'nonce');
   if (!frame.ok) throw new Error(frame.error.text);
@@ -48,7 +51,9 @@ describe.each(['dash', 'bash'])('update check script under %s', (shell) => {
   });
 
   test('passes the syntax check', () => {
-    expect(spawnSync(shell, ['-n'], { input: compileUpdateCheck('nonce') }).stderr.toString()).toBe('');
+    expect(spawnSync(shell, ['-n'], { input: buildCallScript(buildCheckUpdatesCall('nonce')) }).stderr.toString()).toBe(
+      '',
+    );
   });
 });
 
@@ -91,6 +96,21 @@ describe('snap refresh --list output', () => {
   });
 });
 
-test('rejects a nonce that could escape its quotes', () => {
-  expect(() => compileUpdateCheck("x'; reboot; '")).toThrow('nonce');
+test('lists the channels with snap info', () => {
+  const root = createMember('');
+  root.answer('snap.info', 'channels:\n  5.21/stable:  5.21.4-aee7e08  2026-08-01  (38767)  116MB  -\n');
+  const frame = parseFrame(root.call(buildListChannelsCall('nonce')).stdout, 'nonce');
+  expect(frame.ok && parseChannels(frame.value.parts)).toEqual({
+    ok: true,
+    value: [{ channel: '5.21/stable', version: '5.21.4-aee7e08', revision: '38767' }],
+  });
+  expect(root.calls()).toEqual(['snap info lxd']);
+});
+
+test("knows the member's time limit for a snap store query", () => {
+  expect(Number(readShellConstant('STORE_QUERY_TIMEOUT_S', buildCheckUpdatesCall('n')))).toBe(STORE_QUERY_TIMEOUT_S);
+});
+
+test('rejects an invalid nonce', () => {
+  expect(() => buildCheckUpdatesCall("x'; reboot; '")).toThrow('nonce');
 });

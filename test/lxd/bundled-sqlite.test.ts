@@ -3,13 +3,9 @@
  * dynamic loader needed to run it outside the snap.
  */
 import { afterEach, describe, expect, test } from 'vitest';
-import type { MemberFacts } from '../../src/domain/observation/observation.ts';
-import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
 import { MEMBER_COMMANDS } from '../../src/lxd/member-commands.ts';
-import { parseFrame } from '../../src/lxd/parse/frame.ts';
-import { parseMember } from '../../src/lxd/parse/member.ts';
-import { compileProbe } from '../../src/lxd/probe/probe-script.ts';
 import { LXD_DATABASE_DIR, createOnlineMember, type FakeMemberRoot } from '../support/member-root.ts';
+import { probe } from '../support/probe.ts';
 
 const ROWS = 'id,name,address,schema,api_extensions,heartbeat,state\r\n1,m1,10.0.0.1:8443,73,402,,0\r\n';
 /** A fake sqlite3 that writes the fixture rows to the file named by its `.output` command. */
@@ -41,13 +37,6 @@ function createMember(): FakeMemberRoot {
   root.standIn('sleep', '#!/bin/sh\n');
   root.put('rows', ROWS);
   return root;
-}
-
-function probe(root: FakeMemberRoot): MemberFacts {
-  const frame = parseFrame(root.run(compileProbe({ nonce: 'nonce' })).stdout, 'nonce');
-  if (!frame.ok) throw new Error(frame.error.text);
-  const context = { knownBinaries: new Map(), releases: releaseTable, patterns: logPatterns };
-  return parseMember(frame.value, { sentAt: 0, receivedAt: 1000, ...context }).facts;
 }
 
 describe('sqlite3 bundled in the LXD snap', () => {

@@ -3,8 +3,6 @@ import { describe, expect, test } from 'vitest';
 import type { StepParams } from '../../src/domain/enums/step-kinds.ts';
 import type { RunId } from '../../src/domain/common/ids.ts';
 import { compileStepCheck, compileStep } from '../../src/lxd/compile.ts';
-import { compileProbe } from '../../src/lxd/probe/probe-script.ts';
-import { compileUpdateCheck } from '../../src/lxd/probe/update-script.ts';
 import { BACKUP_STEP, PATCH, REMOVE_PATCH_STEP, RUN, WRITE_PATCH_STEP } from '../support/step-members.ts';
 
 const STEP_PARAMS: readonly StepParams[] = [
@@ -82,11 +80,4 @@ describe('script input validation', () => {
       /invalid run id/i,
     );
   });
-});
-
-test.each([
-  ['probe', compileProbe({ nonce: 'n'.repeat(16) })],
-  ['update check', compileUpdateCheck('n'.repeat(16))],
-])('the %s script uses no command that a member may lack', (_, script) => {
-  expect(script.match(/(?:^|[|;&(]\s*|\s{2})(?:sed|awk|perl|python3?|jq|find|xargs|openssl)\s/gm)).toBeNull();
 });

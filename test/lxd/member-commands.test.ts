@@ -1,76 +1,88 @@
 /**
- * Extracts the external commands from all member scripts and verifies that they match the list that `doctor` checks.
+ * Extracts the external commands from the member program and verifies that they match the list that `doctor` checks.
  */
+import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import type { StepParams } from '../../src/domain/enums/step-kinds.ts';
-import { compileStepCheck, compileStep } from '../../src/lxd/compile.ts';
+import { buildCall } from '../../src/lxd/call.ts';
 import { MEMBER_COMMANDS } from '../../src/lxd/member-commands.ts';
-import { compileProbe } from '../../src/lxd/probe/probe-script.ts';
-import { buildPruneBackupsScript } from '../../src/lxd/shell/prune.ts';
-import { buildStageScript, buildStagingProgressScript, buildUnstageScript } from '../../src/lxd/staging.ts';
-import { BACKUP_STEP, PATCH, RUN } from '../support/step-members.ts';
+import { buildCallScript } from '../../src/lxd/program.ts';
+import { readShellConstant } from '../support/probe.ts';
 
-/** One example of each step kind. The mapped type requires an entry for every new kind. */
-const STEP_PARAMS: { readonly [K in StepParams['kind']]: Extract<StepParams, { kind: K }> } = {
-  'hold-refreshes': { kind: 'hold-refreshes' },
-  'release-hold': { kind: 'release-hold' },
-  'back-up': BACKUP_STEP,
-  'stop-serving': { kind: 'stop-serving', waitS: 60 },
-  'stop-not-ready': { kind: 'stop-not-ready' },
-  'stop-plain': { kind: 'stop-plain', waitS: 600 },
-  'write-patch': { kind: 'write-patch', run: RUN, patch: PATCH },
-  'await-patch-consumed': { kind: 'await-patch-consumed', waitS: 30 },
-  'remove-patch': { kind: 'remove-patch', run: RUN },
-  'run-sql': { kind: 'run-sql', run: RUN, statements: [PATCH] },
-  'end-change': { kind: 'end-change', revision: '33110', waitS: 60 },
-  'ask-snapd': { kind: 'ask-snapd', revision: '33110', waitS: 60 },
-  refresh: { kind: 'refresh', revision: '33110', waitS: 600 },
-  'check-refreshed': { kind: 'check-refreshed', revision: '33110' },
-  start: { kind: 'start' },
-  'await-ready': { kind: 'await-ready', waitS: 120 },
-  'check-staged': { kind: 'check-staged', revision: '33110', sha256: 'a'.repeat(64), waitS: 60 },
-  'prepare-upgrade': { kind: 'prepare-upgrade', revision: '33110' },
-  'install-staged': { kind: 'install-staged', revision: '33110', waitS: 900 },
-  'check-upgraded': { kind: 'check-upgraded', revision: '33110', waitS: 60 },
-  'tidy-upgrade': { kind: 'tidy-upgrade', revision: '33110', waitS: 60 },
-  'healing-off': { kind: 'healing-off', thresholdS: 60 },
-  'healing-back': { kind: 'healing-back', thresholdS: 60 },
-};
-/** The scripts that Lockstep sends to members. */
-const SCRIPTS: readonly string[] = [
-  compileProbe({ nonce: 'n'.repeat(16) }),
-  buildPruneBackupsScript([RUN]),
-  buildStageScript({ revision: '33110' }),
-  buildStagingProgressScript(),
-  buildUnstageScript(),
-  ...Object.values(STEP_PARAMS).flatMap((call) => [
-    compileStep({ call, timeoutMs: 60_000 }),
-    compileStepCheck({ call }),
-  ]),
+const SOURCE_DIR = new URL('../../src/lxd/member/', import.meta.url);
+/** Every file of the member program, and the script that starts it with a time limit in `shell` access mode. */
+const PROGRAM_FILES: readonly string[] = [
+  ...readdirSync(SOURCE_DIR, { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.sh'))
+    .map((name) => readFileSync(new URL(name, SOURCE_DIR), 'utf8')),
+  buildCallScript(buildCall('version', { timeout: 1 })),
 ];
 
-/**
- * Shell keywords and builtins that appear in command position. `until` is left out on purpose: a script that uses it
- * needs the extraction to be reviewed.
- */
+/** The commands that the program calls but `MEMBER_COMMANDS` omits, for the reasons given there. */
+const UNLISTED = ['lxc', 'lxd', 'snap', 'sudo', 'unsquashfs'];
+const LISTED = MEMBER_COMMANDS.map(({ name }) => name);
+
+/** Shell keywords and builtins that appear in command position. `eval` is left out because no script may use it. */
 const SHELL_BUILTIN =
-  /^(?:\[|:|case|esac|if|then|elif|else|fi|for|do|done|while|break|continue|return|exit|echo|printf|read|set|shift|trap|umask|export|wait|command|cd|exec|in|true|false|kill|test)$/;
-const COMMAND =
-  /(?:^|[\n;&|(){]|\b(?:then|do|else|if|elif|while)\s)\s*(?:!\s+|[A-Za-z_]+=(?:"[^"$]*"|[^\s"$();]*)\s+)*((?:(?:run \S+ \S+|timeout (?:-k \S+ )?\S+|env) )*)(?!(?:then|do|else|if|elif|while)\b)([a-z][a-z0-9_-]*)(?=[\s;)"&|]|$)/g;
+  /^(?:case|esac|fi|for|done|break|continue|return|exit|echo|printf|read|set|unset|shift|trap|umask|export|wait|command|cd|in|true|false|kill|test)$/;
+const KEYWORD = '(?:then|do|else|if|elif|while|until)';
+/** The words of a command or function that runs the rest of its arguments as a command. */
+const WRAPPER = String.raw`(?:(?:capture_part \S+ \S+|print_store_frame \S+|timeout (?:-k \S+ )?\S+|env|exec) +)`;
+const ASSIGNMENT = String.raw`[A-Za-z_]+=(?:"[^"$]*"|[^\s"$();]*)[ \t]+`;
+const COMMAND = new RegExp(
+  String.raw`(?:^|[\n;&|(){])\s*(?:${KEYWORD}\s+|!\s+|${ASSIGNMENT})*(${WRAPPER}*)(?!${KEYWORD}\b)([a-z][a-z0-9_-]*)(?=[\s;)"&|]|$)`,
+  'g',
+);
 
 function listFunctions(script: string): readonly string[] {
-  return [...script.matchAll(/^\s*([a-z_]+)\(\) /gm)].map(([, name = '']) => name);
+  return [...script.matchAll(/^\s*([a-z0-9_]+)\(\) /gm)].map(([, name = '']) => name);
 }
 
-/** Strips here-documents, quoted strings, arithmetic and `case` patterns, leaving only commands and their arguments. */
+/**
+ * Removes comments and replaces quoted text with Q. The commands that a double-quoted string substitutes are kept, in
+ * parentheses.
+ */
+function stripQuotes(script: string): string {
+  const open: string[] = [];
+  let result = '';
+  for (let at = 0; at < script.length; at += 1) {
+    const char = script.charAt(at);
+    const isQuoted = open.at(-1) === '"';
+    if (char === '\\') {
+      at += 1;
+      if (!isQuoted && script[at] !== '\n') result += 'Q';
+    } else if (char === '"') {
+      if (isQuoted) open.pop();
+      else open.push('"');
+      if (!isQuoted) result += 'Q';
+    } else if (script.startsWith('$(', at)) {
+      open.push('(');
+      result += '$(';
+      at += 1;
+    } else if (isQuoted) continue;
+    else if (char === "'" || (char === '#' && /^\s?$/.test(script.charAt(at - 1)))) {
+      at = char === '#' ? script.indexOf('\n', at) - 1 : script.indexOf("'", at + 1);
+      if (at < 0) throw new Error('unterminated quote or comment');
+      if (char === "'") result += 'Q';
+    } else {
+      if (char === '(') open.push('(');
+      if (char === ')') open.pop();
+      result += char;
+    }
+  }
+  if (open.length > 0) throw new Error(`unterminated ${open.join('')}`);
+  return result;
+}
+
+/** Strips everything but commands and their arguments. */
 function stripNonCommands(script: string): string {
-  return script
+  const withoutExpansions = script
     .replace(/<<(?!'LOCKSTEP')'?([A-Z]+)'?( &)?\n[\s\S]*?\n\1\n/g, '\n')
-    .replace(/'[^']*'/g, 'Q')
-    .replace(/"([^"\n]*)"/g, (_, inner: string) => (inner.includes('$(') ? inner : 'Q'))
-    .replace(/\$\(\((?:[^()]|\([^()]*\))*\)\)/g, 'N')
-    .replace(/\$\{[^}]*\}/g, 'V')
-    .replace(/(\bin|;;)(\s+)[^\s()]+(?: [^\s()]+)*\)/g, '$1$2');
+    .replace(/\$\{(?:[^{}]|\$\{[^{}]*\})*\}/g, 'V');
+  return stripQuotes(withoutExpansions)
+    .replace(/\$\(\((?:[^()]|\((?:[^()]|\([^()]*\))*\))*\)\)/g, (sum) =>
+      (sum.slice(3).match(/\$\([^()]*\)/g) ?? ['N']).join(''),
+    )
+    .replace(/(\bcase [^\n]*? in|;;)(\s+)(?!esac\b)[^\s()]+(?: +[^\s()]+)*\)/g, '$1$2;');
 }
 
 function listCommands(script: string): readonly string[] {
@@ -80,22 +92,43 @@ function listCommands(script: string): readonly string[] {
   ]);
 }
 
-test('lists exactly the commands that the member scripts call', () => {
-  const functions = new Set(SCRIPTS.flatMap(listFunctions));
-  const called = new Set(
-    SCRIPTS.flatMap(listCommands).filter((word) => !functions.has(word) && !SHELL_BUILTIN.test(word)),
-  );
-  const listed = MEMBER_COMMANDS.map(({ name }) => name);
-  expect([...called].sort()).toEqual([...listed, 'lxc', 'lxd', 'snap', 'unsquashfs'].sort());
+/** Returns the sorted names that the scripts call and that are neither builtins nor their own functions. */
+function listExternalCommands(scripts: readonly string[]): readonly string[] {
+  const functions = new Set(scripts.flatMap(listFunctions));
+  const called = scripts.flatMap(listCommands).filter((word) => !functions.has(word) && !SHELL_BUILTIN.test(word));
+  return [...new Set(called)].sort();
+}
+
+test('lists exactly the commands that the member program calls', () => {
+  const called = listExternalCommands(PROGRAM_FILES).filter((name) => !UNLISTED.includes(name));
+  expect(called).toEqual([...LISTED].sort());
+});
+
+test('lists the same commands that the probe looks for', () => {
+  expect(readShellConstant('EXPECTED_COMMANDS').split(/\s+/)).toEqual(LISTED);
 });
 
 test.each([
   ['plain', 'perl -e 1\n'],
   ['after a pipe', 'cat x | perl\n'],
   ['in a substitution', 'x="$(perl -e "$y")"\n'],
+  ['in arithmetic', 'x=$(($(perl -e 1) + 1))\n'],
   ['under timeout', 'timeout -k 1 5 perl x\n'],
-  ['in a branch', 'if [ -n "$R" ]; then perl "$1"; fi\n'],
-  ['as a part of the probe', 'run files 4 perl x &\n'],
+  ['on a continuation line', 'timeout -k 1 5 \\\n  perl x\n'],
+  ['after exec', 'A=b exec perl x\n'],
+  ['in a branch', 'if [ -n "$ROOT" ]; then perl "$1"; fi\n'],
+  ['in a case', 'case $1 in\n  a | b) perl ;;\nesac\n'],
+  ['after a comment with an apostrophe', "# It's here.\nperl # That's all.\n"],
+  ['as a part of the probe', 'capture_part files 4 perl x &\n'],
 ])('detects a new command: %s', (_, script) => {
   expect(listCommands(script)).toContain('perl');
+});
+
+test.each([
+  ['a comment', '# run it; perl\n'],
+  ['a string', 'echo "a; perl \\"x\\"" \'\nperl\'\n'],
+  ['a case pattern', 'case $1 in\n  sed | perl) : ;;\n  awk) : ;;\nesac\n'],
+  ['a continued argument list', 'echo a \\\n  perl\n'],
+])('ignores a name in %s', (_, script) => {
+  expect(listExternalCommands([script])).toEqual([]);
 });

@@ -1,12 +1,10 @@
 /** Tests the probe on a member that has only the required commands, or lacks some of them. */
 import { afterEach, describe, expect, test } from 'vitest';
-import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
+import { releaseTable } from '../../src/lxd/data/index.ts';
 import { MEMBER_COMMANDS } from '../../src/lxd/member-commands.ts';
-import { parseFrame } from '../../src/lxd/parse/frame.ts';
-import { parseMember, type ParsedMember } from '../../src/lxd/parse/member.ts';
-import { compileProbe } from '../../src/lxd/probe/probe-script.ts';
 import { buildLxdBinary } from '../../src/simulator/binary.ts';
 import { createOnlineMember, type FakeMemberRoot } from '../support/member-root.ts';
+import { probe } from '../support/probe.ts';
 
 const NAMES = releaseTable.extensionNames('5.21.2');
 const BINARY = buildLxdBinary({ names: NAMES, globalSchema: 73, localSchema: 43, version: '5.21.2' });
@@ -22,29 +20,16 @@ function createMember(): FakeMemberRoot {
   return root;
 }
 
-function probe(root: FakeMemberRoot): ParsedMember['facts'] {
-  const { stdout } = root.run(compileProbe({ nonce: 'nonce' }));
-  const frame = parseFrame(stdout, 'nonce');
-  if (!frame.ok) throw new Error(frame.error.text);
-  const context = {
-    sentAt: 0,
-    receivedAt: 1000,
-    knownBinaries: new Map(),
-    releases: releaseTable,
-    patterns: logPatterns,
-  };
-  return parseMember(frame.value, context).facts;
-}
-
 describe('commands on a member', () => {
   const REQUIRED = MEMBER_COMMANDS.filter(({ isNeeded }) => isNeeded).map(({ name }) => name);
 
   test('needs only the commands that are listed as required', () => {
     const root = createMember();
+    root.remove('bin/logger');
     root.keepOnly(REQUIRED);
     const facts = probe(root);
     expect(facts.failedParts).toEqual([]);
-    expect(facts).toMatchObject({ install: 'snap', ready: 'ready', lacks: ['sqlite3'] });
+    expect(facts).toMatchObject({ install: 'snap', ready: 'ready', lacks: ['sqlite3', 'logger'] });
   });
 
   test("queries the local daemon with lxc if curl is missing, regardless of root's default remote", () => {

@@ -1,11 +1,8 @@
 import { createHash } from 'node:crypto';
 import { afterEach, describe, expect, test } from 'vitest';
-import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
-import { parseFrame } from '../../src/lxd/parse/frame.ts';
-import { parseMember } from '../../src/lxd/parse/member.ts';
-import { compileProbe } from '../../src/lxd/probe/probe-script.ts';
-import type { MemberFacts } from '../../src/domain/observation/observation.ts';
+import { buildCallScript } from '../../src/lxd/program.ts';
 import { SNAP_COMMON_DIR, LXD_DATABASE_DIR, createOnlineMember, type FakeMemberRoot } from '../support/member-root.ts';
+import { PROBE_CALL, probe } from '../support/probe.ts';
 
 const roots: FakeMemberRoot[] = [];
 
@@ -18,13 +15,6 @@ function createMember(): FakeMemberRoot {
 afterEach(() => {
   for (const root of roots.splice(0)) root.dispose();
 });
-
-function probe(root: FakeMemberRoot): MemberFacts {
-  const frame = parseFrame(root.run(compileProbe({ nonce: 'nonce' })).stdout, 'nonce');
-  if (!frame.ok) throw new Error(frame.error.text);
-  const context = { knownBinaries: new Map(), releases: releaseTable, patterns: logPatterns };
-  return parseMember(frame.value, { sentAt: 0, receivedAt: 1000, ...context }).facts;
-}
 
 function pem(bytes: Uint8Array, width = 64): string {
   const body =
@@ -52,7 +42,7 @@ describe('cluster certificate', () => {
     expect(probe(root).clusterCertificate).toBeNull();
     root.put(`${SNAP_COMMON_DIR}/lxd/cluster.crt`, '');
     expect(probe(root).clusterCertificate).toBeNull();
-    expect(compileProbe({ nonce: 'nonce' })).not.toContain('cluster.key');
+    expect(buildCallScript(PROBE_CALL)).not.toContain('cluster.key');
   });
 });
 

@@ -5,8 +5,8 @@ import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
 import type { MeasuredBinary } from '../../src/lxd/parse/binary.ts';
 import { parseFrame, type ProbeFrame } from '../../src/lxd/parse/frame.ts';
 import { parseMember, type ParsedMember } from '../../src/lxd/parse/member.ts';
-import { compileProbe } from '../../src/lxd/probe/probe-script.ts';
-import { LOG_FILTER } from '../../src/lxd/probe/files.ts';
+import { buildProbeCall } from '../../src/lxd/probe-calls.ts';
+import { buildCallScript } from '../../src/lxd/program.ts';
 import { buildLxdBinary } from '../../src/simulator/binary.ts';
 import {
   SNAP_COMMON_DIR,
@@ -15,6 +15,7 @@ import {
   type FakeMemberRoot,
   type ShellRunResult,
 } from '../support/member-root.ts';
+import { PROBE_CALL, readShellConstant } from '../support/probe.ts';
 import { LOG_SAMPLES } from '../support/log-samples.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 
@@ -72,7 +73,7 @@ function requireFrame(output: ShellRunResult): ProbeFrame {
 
 function probe(root: FakeMemberRoot, cachedBinaries = measured, shell = 'sh'): ParsedMember {
   const frame = requireFrame(
-    root.run(compileProbe({ nonce: 'nonce', knownBinaries: [...cachedBinaries.keys()] }), shell),
+    root.call(buildProbeCall({ nonce: 'nonce', knownBinaries: [...cachedBinaries.keys()] }), shell),
   );
   return parseMember(frame, {
     sentAt: 0,
@@ -204,13 +205,15 @@ describe('probe safety', () => {
   });
 
   test('prefixes every LXD and snap path with the root directory', () => {
-    const rest = compileProbe({ nonce: 'n' }).replaceAll('$R/var/snap/', '').replaceAll('$R/snap/', '');
+    const rest = buildCallScript(PROBE_CALL).replaceAll('$ROOT/var/snap/', '').replaceAll('$ROOT/snap/', '');
     expect(rest).not.toMatch(/\/snap(?!\.yaml)\b/);
   });
 
   test('rejects an invalid nonce and drops invalid binary cache keys', () => {
-    expect(() => compileProbe({ nonce: "n'; reboot; '" })).toThrow('nonce');
-    expect(compileProbe({ nonce: 'n', knownBinaries: ["1:2:3:4'; reboot", '1:2:3:4'] })).toContain("KNOWN=' 1:2:3:4 '");
+    expect(() => buildProbeCall({ nonce: "n'; reboot; '" })).toThrow('nonce');
+    expect(buildProbeCall({ nonce: 'n', knownBinaries: ["1:2:3:4'; reboot", '1:2:3:4'] }).args.binaries).toBe(
+      '1:2:3:4',
+    );
   });
 });
 
@@ -218,7 +221,9 @@ describe('binaries', { tags: 'long' }, () => {
   test('reuses the facts of known binaries without reading them again', () => {
     const root = createMember();
     const first = probe(root, new Map());
-    const frame = requireFrame(root.run(compileProbe({ nonce: 'nonce', knownBinaries: [...first.measured.keys()] })));
+    const frame = requireFrame(
+      root.call(buildProbeCall({ nonce: 'nonce', knownBinaries: [...first.measured.keys()] })),
+    );
     expect([...frame.parts.keys()].filter((name) => name.startsWith('binary-'))).toEqual([]);
     expect(probe(root, first.measured).facts.binaries).toEqual(first.facts.binaries);
   });
@@ -292,7 +297,7 @@ describe('binaries', { tags: 'long' }, () => {
 describe('unusual hosts', { tags: 'long' }, () => {
   test('falls back to the LXD CLI without curl', () => {
     const root = createMember();
-    const script = compileProbe({ nonce: 'nonce' }).replace('command -v curl', 'command -v no-such-command');
+    const script = buildCallScript(PROBE_CALL).replaceAll('command -v curl', 'command -v no-such-command');
     root.answer('lxd.waitready', '');
     root.answer('lxc.query', '{"api_extensions": ["a", "b"], "environment": {"server_clustered": true}}');
     root.answer('lxd.sql', '+----+\n| id |\n+----+\n| 1  |\n+----+\n');
@@ -366,6 +371,8 @@ describe('unusual hosts', { tags: 'long' }, () => {
 });
 
 describe('log prefilter', () => {
+  const LOG_FILTER = readShellConstant('LOG_FILTER').replaceAll('\n', '|');
+
   test.each(
     logPatterns.filter((entry) => LOG_SAMPLES[entry.id] !== undefined).map((entry) => [entry.id, entry] as const),
   )('passes the sample line for %s, which its pattern matches', (id, entry) => {
@@ -380,6 +387,15 @@ describe('log prefilter', () => {
     const line = `Error: Failed to initialize global database: failed to ensure schema: ${message}`;
     expect(logPatterns.filter(({ pattern }) => pattern.test(line)).map(({ id }) => id)).toContain('engine_error');
     expect(new RegExp(LOG_FILTER).test(line)).toBe(true);
+  });
+
+  test('leaves other lines on the member', () => {
+    const root = createMember();
+    root.put(`${SNAP_COMMON_DIR}/lxd/logs/lxd.log`, 'level=debug msg="API request"\nlevel=error msg="Failed"\n');
+    const log = requireFrame(
+      root.call(buildProbeCall({ nonce: 'nonce', knownBinaries: [...measured.keys()] })),
+    ).parts.get('log');
+    expect(new TextDecoder().decode(log?.bytes)).toBe('level=error msg="Failed"\n');
   });
 
   test('has a sample for every pattern that can appear in a log', () => {

@@ -15,7 +15,7 @@ import type { MemberFacts } from '../../src/domain/observation/observation.ts';
 import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
 import { parseFrame } from '../../src/lxd/parse/frame.ts';
 import { parseMember } from '../../src/lxd/parse/member.ts';
-import { compileProbe } from '../../src/lxd/probe/probe-script.ts';
+import { buildProbeCall } from '../../src/lxd/probe-calls.ts';
 import {
   buildCancelStagingScript,
   STAGE_KIND,
@@ -102,7 +102,7 @@ const progress = (root: FakeMemberRoot): StepResult =>
 const unstage = (root: FakeMemberRoot): StepResult => runScript(root, UNSTAGE_KIND, buildUnstageScript());
 
 function probe(root: FakeMemberRoot): MemberFacts {
-  const frame = parseFrame(root.run(compileProbe({ nonce: 'nonce' })).stdout, 'nonce');
+  const frame = parseFrame(root.call(buildProbeCall({ nonce: 'nonce' })).stdout, 'nonce');
   if (!frame.ok) throw new Error(frame.error.text);
   const context = { knownBinaries: new Map(), releases: releaseTable, patterns: logPatterns };
   return parseMember(frame.value, { sentAt: 0, receivedAt: 1000, ...context }).facts;

@@ -33,16 +33,16 @@ type Responder = (request: ExecRequest, member: string) => ExecOutcome | Promise
 
 interface Setup {
   readonly prober: Prober;
-  readonly sent: { readonly member: string; readonly text: string }[];
+  readonly sent: { readonly member: string; readonly request: ExecRequest }[];
   tick(ms: number): void;
 }
 
 function setUp(respond: Responder): Setup {
   let now = 1_795_418_285_000;
-  const sent: { member: string; text: string }[] = [];
+  const sent: { member: string; request: ExecRequest }[] = [];
   const transport: Transport = {
     async exec(target, request) {
-      sent.push({ member: target.member.name, text: request.text });
+      sent.push({ member: target.member.name, request });
       return respond(request, target.member.name);
     },
     close: async () => undefined,
@@ -95,10 +95,13 @@ describe('cluster probe', () => {
       member === 'm1' ? exited(SERVING) : { kind: 'unreachable', reason: 'no route' },
     );
     const first = await prober.probe(CLUSTER);
-    expect(sent[0]?.text).toContain("KNOWN='  '");
+    expect(sent[0]?.request.call).toEqual({ command: 'probe', args: { nonce: 'n1' } });
     const second = await prober.probe(CLUSTER);
-    expect(sent.find(({ member }, at) => at > 2 && member === 'm1')?.text).toMatch(/KNOWN=' 502:\d+:\d+:\d+ '/);
-    expect(sent.find(({ member }, at) => at > 2 && member === 'm2')?.text).toContain("KNOWN='  '");
+    expect(sent.find(({ member }, at) => at > 2 && member === 'm1')?.request.call.args).toEqual({
+      nonce: 'n1',
+      binaries: expect.stringMatching(/^502:\d+:\d+:\d+$/),
+    });
+    expect(sent.find(({ member }, at) => at > 2 && member === 'm2')?.request.call.args).toEqual({ nonce: 'n1' });
     expect(requireMember(second.members, 'm1').facts?.binaries).toEqual(
       requireMember(first.members, 'm1').facts?.binaries,
     );

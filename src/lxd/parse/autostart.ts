@@ -3,10 +3,12 @@
  * The query always returns one row of empty cells, which distinguishes "no instances to start" from "nothing was read".
  */
 import type { AutostartFacts } from '../../domain/observation/observation.ts';
-import { MAX_AUTOSTART_INSTANCES } from '../probe/autostart.ts';
 import { clipText, decodeText } from './bytes.ts';
 import type { ProbeParts } from './part.ts';
 import { parseCsv, parseAsciiTables, parseSqlJson, type ResultTable } from './tables.ts';
+
+/** The maximum number of instances to report. The query fetches one more to detect that the list is incomplete. */
+export const MAX_AUTOSTART_INSTANCES = 300;
 
 const COLUMNS = 'member,project,name';
 

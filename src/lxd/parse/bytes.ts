@@ -27,6 +27,12 @@ export function splitLines(text: string): readonly string[] {
   return text.split(/\r?\n/).filter((line) => line.trim() !== '');
 }
 
+/** Returns the rest of the first line that starts with the word `name`, or null if there is no such line. */
+export function findLineValue(lines: readonly string[], name: string): string | null {
+  const line = lines.find((one) => one === name || one.startsWith(`${name} `));
+  return line === undefined ? null : clipText(line.slice(name.length + 1));
+}
+
 /** Parses an unsigned integer of up to 15 digits, which a number represents exactly. Returns null for anything else. */
 export function parseCount(text: string | undefined): number | null {
   if (text === undefined || !/^\d{1,15}$/.test(text)) return null;

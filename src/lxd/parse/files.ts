@@ -2,7 +2,7 @@
 import type { DiskFacts, Leftovers } from '../../domain/observation/observation.ts';
 import { err, ok } from '../../domain/common/result.ts';
 import { MEMBER_COMMANDS } from '../member-commands.ts';
-import { clipText, decodeText, parseCount, splitLines } from './bytes.ts';
+import { decodeText, findLineValue, parseCount, splitLines } from './bytes.ts';
 import { parseLockLine, type LockLine } from './lease.ts';
 import { failedPart, getPartText, unparsable, type Parsed, type ProbeParts } from './part.ts';
 import { PROBE_READ_ERRORS } from '../../messages/probe-errors.ts';
@@ -26,11 +26,6 @@ export interface FileFacts {
 }
 
 const MAX_PATCH_LENGTH = 4096;
-
-function findValue(lines: readonly string[], name: string): string | null {
-  const line = lines.find((one) => one === name || one.startsWith(`${name} `));
-  return line === undefined ? null : clipText(line.slice(name.length + 1));
-}
 
 function parseLeftovers(parts: ProbeParts, lines: readonly string[]): Parsed<Leftovers> {
   if (lines.includes('unreadable')) return err(failedPart('leftovers', 'failed', PROBE_READ_ERRORS.directory()));
@@ -62,16 +57,16 @@ export function parseFiles(parts: ProbeParts): Parsed<FileFacts> {
   const text = getPartText(parts, 'files');
   if (!text.ok) return text;
   const lines = splitLines(text.value);
-  const command = findValue(lines, 'lxd');
+  const command = findLineValue(lines, 'lxd');
   return ok({
-    stateFile: findValue(lines, 'state'),
-    lxcfsPidFile: parseCount(findValue(lines, 'lxcfs.pid') ?? undefined),
+    stateFile: findLineValue(lines, 'state'),
+    lxcfsPidFile: parseCount(findLineValue(lines, 'lxcfs.pid') ?? undefined),
     snapMounted: lines.includes('current'),
     command: command === '' ? null : command,
-    lacks: parseMissingCommands(findValue(lines, 'lacks')),
+    lacks: parseMissingCommands(findLineValue(lines, 'lacks')),
     directory: lines.includes('readable') || lines.includes('unreadable'),
-    clusterCertificate: parseFingerprint(findValue(lines, 'certificate')),
-    marker: parseLockLine(findValue(lines, 'marker')),
+    clusterCertificate: parseFingerprint(findLineValue(lines, 'certificate')),
+    marker: parseLockLine(findLineValue(lines, 'marker')),
     leftovers: parseLeftovers(parts, lines),
   });
 }

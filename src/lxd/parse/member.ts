@@ -16,6 +16,7 @@ import { toLockFacts } from './lease.ts';
 import { mergeLogs, parseLog, type LogMatcher } from './log.ts';
 import type { Parsed, ProbeParts } from './part.ts';
 import { parseProcesses, type ProcessTable } from './processes.ts';
+import { parseProgram } from './program.ts';
 import { parseKeptVersions, parseSnapChanges, parseSnapList, parseStoreBlock, withHolds } from './snap.ts';
 import { parseStaged } from './staged.ts';
 import { parseUnit } from './unit.ts';
@@ -125,7 +126,9 @@ export function parseMember(frame: ProbeFrame, context: ParseContext): ParsedMem
   const clustered = api?.clustered ?? (database.clusterAddress === undefined ? null : database.clusterAddress !== null);
   const keptVersions = parseKeptVersions(parts);
   const storeClosed = parseStoreBlock(parts);
+  const program = parseProgram(parts);
   const facts: MemberFacts = {
+    ...(program === null ? {} : { program }),
     ...parseMachine(parts),
     clockOffsetMs: computeClockOffset(frame, context.sentAt, context.receivedAt),
     install,

@@ -19,5 +19,3 @@ P="$R/proc"
 
 /** The systemd service of the LXD daemon. */
 export const SERVICE_UNIT = 'snap.lxd.daemon.service';
-/** The systemd socket that activates the LXD daemon. */
-export const SOCKET_UNIT = 'snap.lxd.daemon.unix.socket';

@@ -1,0 +1,61 @@
+# Reports the state of this member. It writes only to a temporary directory of its own, which it removes.
+#
+#   nonce=TEXT        echoed in the first and last line of the output
+#   binaries=KEY,...  the lxd binaries that Lockstep has already measured, which are not read again
+#
+# Lockstep also probes members whose installed program is older, and a program refuses arguments that it does not know.
+# These arguments must therefore never change. Report a new fact as a new part instead.
+. probe/frame.sh
+. probe/program.sh
+. probe/files.sh
+. probe/processes.sh
+. probe/logs.sh
+. probe/daemon.sh
+. probe/database-files.sh
+. probe/snapd.sh
+. probe/staged.sh
+. probe/binaries.sh
+
+define_probe() {
+  describe none read
+  required nonce is_nonce; nonce=$value
+  optional binaries is_list_of 64 is_binary_key; known_binaries=$value
+}
+
+run_probe() {
+  if [ ! -e "$SNAP_DIR" ] && [ ! -e "$COMMON_DIR" ]; then
+    print_frame_without_lxd
+    return
+  fi
+  create_parts_dir
+  find_sqlite
+  record_probe_start
+  # A query takes 2 to 3 s on a host that is busy with a crash loop, and no plan can be made without the answer.
+  capture_part snap 10 snap list lxd &
+  capture_part changes 10 snap changes lxd &
+  capture_part hold 10 snap get system refresh.hold &
+  capture_part store 10 snap get system store.access &
+  collect_snapd_api &
+  capture_part host 2 uname -nm &
+  collect_daemon &
+  collect_files &
+  collect_processes &
+  collect_log &
+  collect_staged &
+  collect_binaries &
+  collect_program
+  wait
+  print_frame
+}
+
+# Reports a host without the LXD snap using only shell builtins, so that probing it costs little more than connecting to
+# it. The clock is not read.
+print_frame_without_lxd() {
+  find_lxd_command
+  printf 'lockstep-probe 1 %s -\n' "$nonce"
+  print_part program 0 "$(print_program_facts)"
+  print_part files 0 "lxd $lxd_command"
+  print_part processes 1 ''
+  print_part binaries 0 ''
+  printf 'end %s\n' "$nonce"
+}

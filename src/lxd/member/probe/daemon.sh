@@ -1,0 +1,118 @@
+# The LXD daemon: its systemd unit, readiness, /1.0, live tables and list of cluster members. The order matters for
+# safety:
+#
+# - The socket is used only while the unit is active, because connecting to the socket of a stopped service starts LXD
+#   and its instances.
+# - Readiness is requested first, because on a waiting member the public API hangs while /internal responds.
+# - The global database is queried only after LXD has opened it, because each earlier query causes a panic and a stack
+#   trace in the journal.
+. probe/frame.sh
+. probe/queries.sh
+. probe/logs.sh
+. probe/database-files.sh
+
+LOCAL_TABLES_BODY="{\"database\":\"local\",\"query\":\"$LOCAL_TABLES_SQL\"}"
+GLOBAL_TABLES_BODY="{\"database\":\"global\",\"query\":\"$GLOBAL_TABLES_SQL\"}"
+AUTOSTART_BODY="{\"database\":\"global\",\"query\":\"$AUTOSTART_SQL\"}"
+
+# A snap command starts in about 0.25 s, and takes ten times as long on a busy host.
+PROBE_CLI_TIMEOUT_S=5
+
+# Returns as soon as a healthy member has answered. Otherwise it also samples systemd's restart counter again, reads the
+# journal, and reads the tables from disk.
+collect_daemon() {
+  active_state='' ready_code=000
+  collect_units unit
+  # The first ActiveState is that of the service.
+  while IFS='=' read -r key value; do
+    case $key:$active_state in ActiveState:) active_state=$value ;; esac
+  done <"$parts_dir/unit"
+  if [ "$active_state" = active ]; then
+    if command -v curl >/dev/null; then collect_api_with_curl; else collect_api_with_cli; fi
+  fi
+  if [ "$ready_code" = 200 ] && has_live_tables global; then return 0; fi
+  if [ "$ready_code" != 200 ]; then
+    { sleep 1; collect_units unit-later; } &
+  fi
+  collect_journal &
+  has_live_tables global || collect_database_files
+  wait
+}
+
+# collect_units PART: the service has no install section, so only the socket unit shows whether LXD is disabled.
+collect_units() {
+  capture_part "$1" 3 systemctl show "$SERVICE_UNIT" "$SOCKET_UNIT" \
+    --property=LoadState,ActiveState,SubState,UnitFileState,Result,MainPID,NRestarts
+}
+
+# Tests whether a daemon that is not ready has opened the global database anyway. That is the case while a release
+# without LXD's version skew fix (canonical/lxd#15314) waits for older members. Its message must be newer than the last
+# start.
+has_opened_global_database() {
+  collect_journal
+  case $(grep -aoE '=> Starting LXD|Wait for other cluster nodes' "$parts_dir/journal" | tail -n 1) in
+    Wait*) return 0 ;;
+  esac
+  return 1
+}
+
+# Sends all requests with one curl process over one connection, and stops at the first failure. -q must come first and
+# disables root's .curlrc, in which an `ipv4` line would make curl refuse a Unix socket. The part `http` gets one line
+# with the HTTP status of each request. Sets $ready_code.
+collect_api_with_curl() {
+  set -- -sS -f -m 3 --unix-socket "$LXD_SOCKET"
+  timeout -k 1 7 curl -q --fail-early \
+    -sS -f -m 2 --unix-socket "$LXD_SOCKET" -o "$parts_dir/ready" -w 'ready %{http_code}\n' http://lxd/internal/ready \
+    --next "$@" -o "$parts_dir/api" -w 'api %{http_code}\n' http://lxd/1.0 \
+    --next "$@" -o "$parts_dir/local" -w 'local %{http_code}\n' -d "$LOCAL_TABLES_BODY" http://lxd/internal/sql \
+    --next "$@" -o "$parts_dir/global" -w 'global %{http_code}\n' -d "$GLOBAL_TABLES_BODY" http://lxd/internal/sql \
+    --next "$@" -o "$parts_dir/members" -w 'members %{http_code}\n' 'http://lxd/1.0/cluster/members?recursion=1' \
+    --next "$@" -o "$parts_dir/autostart" -w 'autostart %{http_code}\n' -d "$AUTOSTART_BODY" http://lxd/internal/sql \
+    >"$parts_dir/http" 2>"$parts_dir/http.err" </dev/null
+  add_part http $?
+  while read -r name http_code; do
+    [ "$name" = ready ] && ready_code=$http_code
+  done <"$parts_dir/http"
+  if [ "$ready_code" = 503 ]; then collect_tables_before_ready "$@"; fi
+  for part in api local global members autostart; do
+    [ -s "$parts_dir/$part" ] && add_part "$part" 0
+  done
+}
+
+# collect_tables_before_ready CURL_OPTION...: queries the databases that a daemon that is not ready has opened.
+collect_tables_before_ready() {
+  if has_opened_global_database; then
+    timeout -k 1 4 curl -q \
+      "$@" -o "$parts_dir/local" -w 'local %{http_code}\n' -d "$LOCAL_TABLES_BODY" http://lxd/internal/sql \
+      --next "$@" -o "$parts_dir/global" -w 'global %{http_code}\n' -d "$GLOBAL_TABLES_BODY" http://lxd/internal/sql \
+      --next "$@" -o "$parts_dir/autostart" -w 'autostart %{http_code}\n' -d "$AUTOSTART_BODY" http://lxd/internal/sql
+  else
+    timeout -k 1 4 curl -q \
+      "$@" -o "$parts_dir/local" -w 'local %{http_code}\n' -d "$LOCAL_TABLES_BODY" http://lxd/internal/sql
+  fi >>"$parts_dir/http" 2>>"$parts_dir/http.err" </dev/null
+}
+
+# The fallback without curl, with one process per request. It names `local:` because root's default remote may be
+# another server. Sets $ready_code.
+collect_api_with_cli() {
+  capture_part waitready "$PROBE_CLI_TIMEOUT_S" lxd waitready --timeout 1
+  read -r part_code <"$parts_dir/waitready.rc"
+  if [ "$part_code" = 0 ]; then
+    ready_code=200
+  elif grep -qsE '<nil>|not ready yet' "$parts_dir/waitready" "$parts_dir/waitready.err"; then
+    ready_code=503
+  fi
+  echo "ready $ready_code" >"$parts_dir/http"
+  add_part http 0
+  case $ready_code in 200 | 503) ;; *) return 0 ;; esac
+  capture_part local-text "$PROBE_CLI_TIMEOUT_S" lxd sql local "$LOCAL_TABLES_SQL" &
+  if [ "$ready_code" = 200 ] || has_opened_global_database; then
+    capture_part global-text "$PROBE_CLI_TIMEOUT_S" lxd sql global "$GLOBAL_TABLES_SQL" &
+    capture_part autostart-text "$PROBE_CLI_TIMEOUT_S" lxd sql global "$AUTOSTART_SQL" &
+  fi
+  if [ "$ready_code" = 200 ]; then
+    capture_part api "$PROBE_CLI_TIMEOUT_S" lxc query local:/1.0 &
+    capture_part members "$PROBE_CLI_TIMEOUT_S" lxc query 'local:/1.0/cluster/members?recursion=1' &
+  fi
+  wait
+}

@@ -1,0 +1,96 @@
+# What is on the member's disk: leftover files, LXD's state file, the lock file, sizes and missing commands. Shell
+# builtins are used where possible, to avoid starting processes.
+. probe/frame.sh
+. probe/database-files.sh
+
+# The commands that this program calls, apart from sudo and those that come with snapd and LXD.
+EXPECTED_COMMANDS="base64 cat chmod cp cut date du env head id ln ls mkdir mktemp mv od readlink rm sha256sum sleep \
+stat sync tail timeout tr uname wc sh grep journalctl systemctl tar flock curl sqlite3 logger"
+
+collect_files() {
+  print_file_facts >"$parts_dir/files" 2>/dev/null
+  add_part files 0
+  if [ -e "$DATABASE_DIR/patch.global.sql" ]; then
+    capture_part patch 2 head -c 4096 "$DATABASE_DIR/patch.global.sql"
+  fi
+  if [ -d "$DATABASE_DIR" ]; then
+    capture_part size 3 du -sb "$DATABASE_DIR" &
+    capture_part free 2 stat -f -c '%a %S' "$DATABASE_DIR" &
+  fi
+  if [ -e "$SNAP_DIR/current" ]; then
+    capture_part versions 2 grep -sHm1 '^version:' "$SNAP_DIR"/[0-9x]*/meta/snap.yaml &
+    capture_part stop-script 2 grep -c crashed "$SNAP_DIR/current/commands/daemon.stop"
+  fi
+  wait
+}
+
+# Prints one line per fact.
+print_file_facts() {
+  if [ -d "$DATABASE_DIR" ] && [ -r "$DATABASE_DIR" ] && [ -x "$DATABASE_DIR" ]; then
+    echo readable
+  elif [ -e "$DATA_DIR" ]; then
+    echo unreadable
+  fi
+  for database in local global; do
+    if [ -e "$DATABASE_DIR/patch.$database.sql" ] || [ -L "$DATABASE_DIR/patch.$database.sql" ]; then
+      echo "patch-$database"
+    fi
+  done
+  [ -e "$DATABASE_DIR/lxd_recovery_db.tar.gz" ] && echo recovery-tarball
+  [ -f "$COMMON_DIR/lxd.debug" ] && [ -x "$COMMON_DIR/lxd.debug" ] && echo lxd-debug
+  [ -e "$SNAP_DIR/current" ] && echo current
+  for file in state lxd.pid lxcfs.pid; do
+    [ -r "$COMMON_DIR/$file" ] && [ -f "$COMMON_DIR/$file" ] || continue
+    printf '%s ' "$file"
+    first_line "$COMMON_DIR/$file"
+    echo
+  done
+  if [ -f "$DATA_DIR/cluster.crt" ]; then
+    printf 'certificate %s\n' "$(print_certificate_hash "$DATA_DIR/cluster.crt")"
+  fi
+  print_lock_fact
+  find_lxd_command
+  printf 'lxd %s\n' "$lxd_command"
+  print_missing_commands
+}
+
+# print_certificate_hash FILE: prints the SHA-256 of the first certificate in a PEM file.
+print_certificate_hash() {
+  while IFS= read -r line; do
+    case $line in
+      -----END*) break ;;
+      -----*) ;;
+      *) printf '%s\n' "$line" ;;
+    esac
+  done <"$1" | base64 -d | sha256sum
+}
+
+# The lock's expiry time is on the member's clock, so the current time is printed with it.
+print_lock_fact() {
+  if [ -f "$LOCK_FILE" ] && [ ! -L "$LOCK_FILE" ]; then
+    line=
+    IFS= read -r line <"$LOCK_FILE"
+    printf 'marker %s %s\n' "$(date +%s)" "$line"
+  elif [ -e "$LOCK_FILE" ] || [ -L "$LOCK_FILE" ]; then
+    echo 'marker unreadable'
+  fi
+}
+
+# Sets $lxd_command to the path of `lxd`, or empties it. It ignores the script of that name from Ubuntu's
+# lxd-installer, which is not LXD and would install LXD if it ran.
+find_lxd_command() {
+  lxd_command=
+  command -v lxd >/dev/null || return 0
+  lxd_command=$(command -v lxd)
+  case $lxd_command in "$ROOT/snap/"*) return 0 ;; esac
+  if head -c 4096 "$lxd_command" 2>/dev/null | grep -q lxd-installer; then lxd_command=; fi
+}
+
+print_missing_commands() {
+  missing_commands=
+  for name in $EXPECTED_COMMANDS; do
+    [ "$name" = sqlite3 ] && has_sqlite && continue
+    command -v "$name" >/dev/null || missing_commands="$missing_commands $name"
+  done
+  echo "lacks$missing_commands"
+}

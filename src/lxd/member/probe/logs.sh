@@ -1,0 +1,64 @@
+# LXD's log file and the journal of its service.
+. probe/frame.sh
+
+# Selects the lines of lxd.log to send, with one pattern per line. It must pass every line that Lockstep's log patterns
+# can match, and a test verifies this.
+LOG_FILTER='level=(error|fatal|panic)
+lvl=(eror|crit)
+LXD is starting
+msg="Initializing[ ]
+update [0-9]+:[ ]
+Required tool
+: bind:[ ]
+Assertion .* failed
+cannot change profile
+base snap
+already running
+OOM killer
+Illegal instruction
+Failed at step
+no space left
+is behind
+cluster not started yet
+inconsistent versions
+more recent than expected
+queries from
+updated 0 rows
+No node registered
+Failed (to start|starting|to initialize|initializing)[ ]
+Failed (connecting to global|heartbeat|adding member event|applying patch)
+qlite
+past last snapshot
+count in preamble
+out-of-date
+Triggering cluster
+Rejecting heartbeat
+Could not notify
+Time skew
+storage buckets backed
+Unsupported upgrade path
+ecovery tarball
+Custom patches
+joining server
+daemon (not ready|setup)
+waiting for other nodes
+LXD failed
+Stop reason
+Forcefully stopping
+custom debug
+repeated too quickly
+start-limit-hit
+restart counter is'
+
+collect_log() {
+  {
+    timeout -k 1 3 tail -c 262144 "$DATA_DIR/logs/lxd.log" 2>"$parts_dir/log.err" </dev/null
+    add_part log $?
+  } | grep -aE "$LOG_FILTER" >"$parts_dir/log"
+}
+
+# Reads the journal at most once per probe.
+collect_journal() {
+  [ ! -e "$parts_dir/journal.rc" ] || return 0
+  capture_part journal 3 journalctl -u "$SERVICE_UNIT" -n 300 -o short-iso-precise --no-pager -q
+}

@@ -1,0 +1,38 @@
+# The processes of running instances, LXCFS and the LXD daemon. The patterns are matched against each argument of each
+# process, and against the daemon's environment. Only the matching text is sent, so a huge argument does not inflate the
+# output, and other arguments and variables stay on the member.
+. lib/processes.sh
+. probe/frame.sh
+
+INSTANCE_ARGUMENTS='^\[lxc monitor\] .{0,300}|/common/lxd/(logs|run)/[^/]{1,200}/qemu\.pid$'
+LXCFS_ARGUMENTS='^([^ ]{0,200}/)?lxcfs( |$)|/common/var/lib/lxcfs( |$)'
+DAEMON_ARGUMENTS='^--logfile(=|$)|/common/lxd/logs/lxd\.log$'
+DAEMON_VARIABLES='^LXD_ARTIFICIALLY_BUMP_API_EXTENSIONS=.{0,20}'
+PROCESS_FILTER="$INSTANCE_ARGUMENTS|$LXCFS_ARGUMENTS|$DAEMON_ARGUMENTS|$DAEMON_VARIABLES"
+
+# Sets $pid to the number in LXD's PID file, or to 0. The process may have exited.
+read_recorded_pid() {
+  pid=
+  if [ -r "$COMMON_DIR/lxd.pid" ]; then read -r pid <"$COMMON_DIR/lxd.pid"; fi
+  case $pid in '' | *[!0-9]*) pid=0 ;; esac
+}
+
+collect_processes() {
+  read_recorded_pid
+  list_own_processes
+  # shellcheck disable=SC2086 # The list is split on purpose.
+  (cd "$PROC" 2>/dev/null && capture_part processes 10 grep -aosHzE "$PROCESS_FILTER" $own_cmdlines "$pid/environ")
+  collect_start_times
+}
+
+# Adds the stat file of each process that was found, which has its start time.
+collect_start_times() {
+  [ -s "$parts_dir/processes" ] || return 0
+  tr '\000' '\n' <"$parts_dir/processes" >"$parts_dir/process-lines"
+  stat_files=
+  while IFS=/ read -r pid _; do
+    case $pid in '' | *[!0-9]*) ;; *) stat_files="$stat_files $pid/stat" ;; esac
+  done <"$parts_dir/process-lines"
+  # shellcheck disable=SC2086 # The list is split on purpose.
+  [ -z "$stat_files" ] || (cd "$PROC" && capture_part started 3 cat $stat_files)
+}

@@ -1,0 +1,48 @@
+/**
+ * Builds the read-only calls that answer in the probe's output format: the probe itself and the two snap store queries.
+ * Their code is in `member/commands` and `member/probe`, and `parse/` parses their output.
+ *
+ * These calls must work with every installed version of the member program, so they have no `code` argument and never
+ * gain a new one. They have no `timeout` either, which would cost a process and, in some shells, a file on disk. Each
+ * command that they run on the member has its own time limit.
+ */
+import type { MemberCall } from '../domain/plan/member-call.ts';
+import { buildCall } from './call.ts';
+
+export interface ProbeCallOptions {
+  /** Unique for each call and echoed in the first and last line of the output. Must match `[A-Za-z0-9_-]{1,64}`. */
+  readonly nonce: string;
+  /**
+   * The cache keys (revision, size, mtime and inode) of lxd binaries that were measured earlier and need not be read
+   * again. Malformed keys are ignored.
+   */
+  readonly knownBinaries?: readonly string[];
+}
+
+/** The time limit that the member applies to a snap store query, in seconds. */
+export const STORE_QUERY_TIMEOUT_S = 30;
+
+const NONCE_PATTERN = /^[A-Za-z0-9_-]{1,64}$/;
+const BINARY_KEY_PATTERN = /^(?:[0-9x]{1,16}|running):\d{1,15}:\d{1,15}:\d{1,20}$/;
+const MAX_KNOWN_BINARIES = 64;
+
+export function buildProbeCall({ nonce, knownBinaries = [] }: ProbeCallOptions): MemberCall {
+  const binaries = knownBinaries.filter((key) => BINARY_KEY_PATTERN.test(key)).slice(0, MAX_KNOWN_BINARIES);
+  return buildCall('probe', { nonce: requireNonce(nonce), binaries });
+}
+
+/** Builds the call that checks for an update (`snap refresh --list`). */
+export function buildCheckUpdatesCall(nonce: string): MemberCall {
+  return buildCall('check-updates', { nonce: requireNonce(nonce) });
+}
+
+/** Builds the call that lists the revision in each channel (`snap info lxd`). */
+export function buildListChannelsCall(nonce: string): MemberCall {
+  return buildCall('list-channels', { nonce: requireNonce(nonce) });
+}
+
+/** Throws on an invalid nonce, which is a bug in the caller. */
+function requireNonce(nonce: string): string {
+  if (!NONCE_PATTERN.test(nonce)) throw new Error('invalid nonce');
+  return nonce;
+}
