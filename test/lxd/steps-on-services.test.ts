@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, test } from 'vitest';
+import { buildCheckCall } from '../../src/lxd/compile.ts';
 import { SNAP_COMMON_DIR, type FakeMemberRoot } from '../support/member-root.ts';
 import { createStepMembers, runPostconditionCheck, runStep } from '../support/step-members.ts';
 
@@ -258,6 +259,22 @@ esac
     expect(runStep(root, { kind: 'start' })).toMatchObject({ status: 'done' });
     expect(runPostconditionCheck(root, { kind: 'start' })).toBe('done');
     expect(runStep(root, { kind: 'await-ready', waitS: 1 })).toMatchObject({ status: 'done' });
+  });
+
+  test('keeps waiting if systemd does not answer the first poll', () => {
+    const root = members.serving();
+    root.answer('systemctl.show.sh', '[ -e "$LOCKSTEP_ROOT/polled" ] || { : >"$LOCKSTEP_ROOT/polled"; exit 124; }\n');
+    expect(runStep(root, { kind: 'await-ready', waitS: 30 })).toMatchObject({ status: 'done' });
+  });
+
+  test('reports an unknown state if systemd never answers', () => {
+    const root = members.serving();
+    const call = { kind: 'await-ready', waitS: 1 } as const;
+    root.answer('systemctl.show.sh', 'exit 124\n');
+    expect(runStep(root, call)).toMatchObject({ status: 'waiting', values: { reason: 'not-ready', state: 'unknown' } });
+    expect(root.call(buildCheckCall({ call })).stdout.toString()).toBe(
+      'lockstep-result await-ready status=unknown reason=systemctl\n',
+    );
   });
 
   test('keeps waiting for a member that is not ready in time', { tags: 'long' }, () => {

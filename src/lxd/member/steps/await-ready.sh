@@ -13,7 +13,7 @@ define_await_ready() {
 run_await_ready() {
   [ "$timed" = no ] || first_request_ns=$(date +%s%N) first_response_ns=
   started_at=$(date +%s)
-  deadline=$((started_at + wait_s)) rounds=0
+  deadline=$((started_at + wait_s)) rounds=0 state=unknown
   while :; do
     if [ "$timed" = yes ]; then
       record_first_api_response
@@ -32,7 +32,8 @@ run_await_ready() {
 }
 
 check_await_ready() {
-  is_ready && finish_done
+  read_unit_state || cannot_tell reason=systemctl
+  [ "$state" = active ] && query_readiness && finish_done
   not_done "state=$state"
 }
 
