@@ -6,7 +6,7 @@ import { utimesSync } from 'node:fs';
 import { afterEach, expect, test } from 'vitest';
 import { parseStepResult } from '../../src/lxd/step-result.ts';
 import { buildAcquireLockCall } from '../../src/lxd/lock.ts';
-import { buildLockGuardScript } from '../../src/lxd/shell/lease.ts';
+import { buildCall } from '../../src/lxd/call.ts';
 import {
   BACKUP_STEP,
   createStepMembers,
@@ -111,7 +111,8 @@ test('does not create or revive a lock on renewal, and allows only cleanup under
     const result = root.call(buildAcquireLockCall({ ...owner, by: 'ada', ttlS: 600, replaces: null, renewOnly }));
     return parseStepResult('acquire-lock', result.stdout, result.code);
   };
-  const isPermitted = (isCleanup) => root.run(buildLockGuardScript(owner, { kind: 'start', isCleanup })).code === 0;
+  const isPermitted = (isCleanup) =>
+    root.call(buildCall('start', { lock: `ops:${RUN}`, mode: isCleanup ? 'cleanup' : undefined })).code === 0;
   const lockGone = { status: 'refused', values: { reason: 'marker-gone' } };
   expect(acquire(true)).toMatchObject(lockGone);
   expect(root.has(`${COMMON}/lockstep/marker`)).toBe(false);

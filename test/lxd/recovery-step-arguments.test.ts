@@ -1,9 +1,19 @@
-/** The member's own validation of the recovery steps' arguments, with values that Lockstep would never send. */
+/** Validation of the recovery steps' arguments: by Lockstep before approval, and again by the member. */
 import { afterEach, describe, expect, test } from 'vitest';
-import { buildCall, type CallArguments } from '../../src/lxd/call.ts';
+import type { RunId } from '../../src/domain/common/ids.ts';
+import { buildCall, type CallArguments, formatCall } from '../../src/lxd/call.ts';
+import { buildStepCall } from '../../src/lxd/compile.ts';
 import { parseStepResult, type StepResult } from '../../src/lxd/step-result.ts';
+import { installProgram, runForced } from '../support/installed-program.ts';
 import { type FakeMemberRoot, SNAP_COMMON_DIR } from '../support/member-root.ts';
-import { createStepMembers, RUN } from '../support/step-members.ts';
+import {
+  BACKUP_STEP,
+  createStepMembers,
+  PATCH,
+  REMOVE_PATCH_STEP,
+  RUN,
+  WRITE_PATCH_STEP,
+} from '../support/step-members.ts';
 
 const members = createStepMembers();
 afterEach(() => members.dispose());
@@ -100,4 +110,42 @@ test('write-patch refuses an old count equal to the target even if it may raise 
     status: 'refused',
     values: { reason: 'bad-argument', key: 'old' },
   });
+});
+
+test.each(['sh', 'bash'])('the installed program accepts the arguments that Lockstep sends, under %s', (shell) => {
+  const root = members.stopped();
+  installProgram(root, 'allow database\n');
+  for (const call of [BACKUP_STEP, WRITE_PATCH_STEP, REMOVE_PATCH_STEP]) {
+    const result = runForced(root, formatCall(buildStepCall({ call, timeoutMs: 60_000 })), shell);
+    expect(result).toMatchObject({ code: 0, stdout: expect.stringContaining(`${call.kind} status=done`), stderr: '' });
+  }
+  expect(root.journal()).toEqual([
+    'back-up run=r123abc consistent=yes timeout=60',
+    'write-patch run=r123abc target=387 schema=73 rows=1,2,3 old=402,433 lifetime=600 timeout=60',
+    'remove-patch run=r123abc timeout=60',
+  ]);
+});
+
+describe('before approval', () => {
+  test.each([
+    ['a target above an old count', { target: 403 }, /higher than/],
+    ['a target equal to an old count', { target: 402, mayRaise: true as const }, /equals one of/],
+    ['no rows', { rowIds: [] }, /1 to 1000 values/],
+    ['no old counts', { oldCounts: [] }, /1 to 1000 values/],
+    ['a fractional schema version', { schema: 73.5 }, /integer/],
+    ['a negative row ID', { rowIds: [-1] }, /integer/],
+    ['a lifetime over 15 minutes', { lifetimeS: 901 }, /1 to 900/],
+    ['a healing threshold of 0', { healingS: 0 }, /integer/],
+  ])('Lockstep rejects a patch with %s', (_, change, error) => {
+    const patch = { ...PATCH, ...change };
+    expect(() => buildStepCall({ call: { kind: 'write-patch', run: RUN, patch }, timeoutMs: 1000 })).toThrow(error);
+  });
+
+  test.each([BACKUP_STEP, WRITE_PATCH_STEP, REMOVE_PATCH_STEP, { kind: 'run-sql', statements: [PATCH] } as const])(
+    'Lockstep rejects an invalid run ID for $kind',
+    (step) => {
+      const call = { ...step, run: '../lxd' as RunId };
+      expect(() => buildStepCall({ call, timeoutMs: 1000 })).toThrow(/invalid run id/);
+    },
+  );
 });

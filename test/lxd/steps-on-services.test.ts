@@ -261,6 +261,26 @@ esac
     expect(runStep(root, { kind: 'await-ready', waitS: 1 })).toMatchObject({ status: 'done' });
   });
 
+  test.each([
+    ['at once', 500, 'no'],
+    ['after holding the request', 4000, 'yes'],
+  ])('reports how long ago the API answered %s', (_, tickMs, waited) => {
+    const root = members.serving();
+    // The fake nanosecond clock advances by one tick per reading.
+    root.standIn(
+      'date',
+      `#!/bin/sh
+[ "$1" = +%s%N ] || exec /bin/date "$@"
+echo tick >>"$LOCKSTEP_ROOT/clock"
+echo $(($(grep -c tick "$LOCKSTEP_ROOT/clock") * ${tickMs}000000))
+`,
+    );
+    expect(runStep(root, { kind: 'await-ready', waitS: 30, timed: true })).toMatchObject({
+      status: 'done',
+      values: { 'answered-ms-ago': String(tickMs), waited },
+    });
+  });
+
   test('keeps waiting if systemd does not answer the first poll', () => {
     const root = members.serving();
     root.answer('systemctl.show.sh', '[ -e "$LOCKSTEP_ROOT/polled" ] || { : >"$LOCKSTEP_ROOT/polled"; exit 124; }\n');
