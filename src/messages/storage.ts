@@ -19,6 +19,10 @@ export const STORAGE_ERRORS = {
     text: `Cannot write to the data directory ${dataDir} (${reason}).`,
     next: `Make the directory writable by the user that runs Lockstep (ls -ld ${dataDir}), or choose another with --data DIR or LOCKSTEP_DATA.`,
   }),
+  unreadable: (dataDir: string, reason: string): Hint => ({
+    text: `Cannot read Lockstep's database in ${dataDir} (${reason}).`,
+    next: `Run this command as root or as the owner of the directory (ls -ld ${dataDir}).`,
+  }),
   /** `reason` is the SQLite error, or null if the database belongs to another application. */
   corrupt: (dataDir: string, reason: string | null): Hint => ({
     text: `The database in ${dataDir} is corrupt or is not a Lockstep database (${reason ?? 'it has the application ID of another program'}).`,

@@ -188,6 +188,9 @@ export interface TimelineQuery {
 }
 
 export interface Store {
+  /** Set if the store rejects writes. Probe results are then reported without being recorded. */
+  readonly isReadOnly?: true;
+
   /** Creates a run. If the cluster already has a run that has not ended, returns that run as the error. */
   draftRun(draft: DraftRun): Promise<Result<Run, Run>>;
   findRun(id: RunId): Promise<Run | null>;

@@ -82,13 +82,17 @@ export function openReader(files: DataFiles): Result<Connection, Problem> {
  * Checks the database's application ID and schema version. Runs before any write, so that a database of another
  * application or of a newer Lockstep is left untouched.
  */
-function checkFormat(raw: Database, directory: string): Problem | null {
+export function checkFormat(raw: Database, directory: string): Problem | null {
   const version = readPragma(raw, 'user_version');
   const application = readPragma(raw, 'application_id');
   const isEmpty = readPragma(raw, 'schema_version') === 0;
   if (isEmpty) return null;
   if (application !== APPLICATION_ID) return buildCorruptProblem(directory, null);
   return version > MIGRATIONS.length ? buildNewerFormatProblem(raw, directory, version) : null;
+}
+
+export function isCurrentFormat(raw: Database): boolean {
+  return readPragma(raw, 'user_version') === MIGRATIONS.length;
 }
 
 function checkStructure(raw: Database, directory: string): Problem | null {

@@ -46,9 +46,11 @@ export async function inspectCluster(
     onRetry: (number, max) => progress.restart({ number, max }),
   });
   const card = await progress.end();
-  await recordOnce(deps, observation, () =>
-    recordIfPossible(() => recordProbe(deps, cluster, diagnosis, observation), deps),
-  );
+  if (deps.store.isReadOnly !== true) {
+    await recordOnce(deps, observation, () =>
+      recordIfPossible(() => recordProbe(deps, cluster, diagnosis, observation), deps),
+    );
+  }
   return {
     cluster,
     observation,

@@ -18,6 +18,7 @@ import { selectClusters } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { buildCommandActions, type CommandButton } from '../button-tokens/command-button.ts';
 import { inspectCluster, type ClusterInspection } from './inspect-cluster.ts';
+import { loadMemberStates } from './member-states.ts';
 
 /** Probes the clusters concurrently and posts their cards in configuration order. */
 export async function showStatus(ctx: CommandContext, name: string | null, sinceMs: number | null): Promise<void> {
@@ -100,13 +101,17 @@ async function buildHistoryMessage(
   ms: number,
 ): Promise<Message> {
   const to = ctx.deps.clock.nowMs();
-  const all = await ctx.deps.store.listTimeline({ cluster: cluster.name });
+  const { store } = ctx.deps;
+  const all = await store.listTimeline({ cluster: cluster.name });
+  // The state is known only up to the last recorded probe, and a read-only store has not recorded this one.
+  const lastProbeAt =
+    store.isReadOnly === true ? ((await loadMemberStates(store, cluster.name))?.at ?? null) : observation.endedAt;
   const members = cluster.members.map(({ name }) => name);
   return historyMessage({
     cluster: cluster.name,
     ms,
     entries: all.filter((entry) => entry.happenedAt >= to - ms),
-    history: computeHistory(all, { from: to - ms, to, lastProbeAt: observation.endedAt, members }),
+    history: computeHistory(all, { from: to - ms, to, lastProbeAt, members }),
   });
 }
 

@@ -1,0 +1,48 @@
+/** A read-only store without records, for a data directory that has no readable database. It loads no SQLite driver. */
+import type { Store } from '../../ports/store.ts';
+
+const findNothing = (): Promise<null> => Promise.resolve(null);
+const listNothing = (): Promise<readonly never[]> => Promise.resolve([]);
+const countNothing = (): Promise<number> => Promise.resolve(0);
+const rejectWrite = (): Promise<never> => Promise.reject(new Error('read-only store'));
+
+export const EMPTY_STORE: Store = {
+  isReadOnly: true,
+
+  findRun: findNothing,
+  findActiveRun: findNothing,
+  findAction: findNothing,
+  findIncident: findNothing,
+  findOpenIncident: findNothing,
+  findTimelineEntry: findNothing,
+  timelineHead: findNothing,
+  findCard: findNothing,
+  findCardAt: findNothing,
+  getMeta: findNothing,
+  listRuns: listNothing,
+  expireRuns: listNothing,
+  listIncidents: listNothing,
+  listTimeline: listNothing,
+  listCards: listNothing,
+  dueCards: listNothing,
+  countTimeline: countNothing,
+  pendingCards: countNothing,
+
+  draftRun: rejectWrite,
+  decide: rejectWrite,
+  changeState: rejectWrite,
+  recordIntent: rejectWrite,
+  recordOutcome: rejectWrite,
+  requestAbort: rejectWrite,
+  openIncident: rejectWrite,
+  changeIncident: rejectWrite,
+  appendTimeline: rejectWrite,
+  addCard: rejectWrite,
+  touchCard: rejectWrite,
+  recordDelivery: rejectWrite,
+  recordDeliveryFailure: rejectWrite,
+  claimDelivery: rejectWrite,
+  setMeta: rejectWrite,
+
+  close: () => Promise.resolve(),
+};
