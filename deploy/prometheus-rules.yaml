@@ -1,4 +1,5 @@
-# Alerts for Lockstep and the clusters it monitors. docs/operation.md has a runbook entry for each.
+# Alerts for Lockstep and the clusters it monitors. docs/operation.md has a runbook entry for each. The runbook links
+# are relative to the installation: /usr/share/doc/lockstep for the Debian package, $(npm root -g)/lockstep for npm.
 groups:
   - name: lockstep
     rules:
@@ -19,7 +20,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.cluster }} is unhealthy"
-          description: "An LXD cluster member is offline or unreachable, or there is version skew. For a diagnosis, send Lockstep this chat command: explain {{ $labels.cluster }}"
+          description: "An LXD cluster member is offline or unreachable, or there is version skew. For a diagnosis, run `lockstep explain {{ $labels.cluster }}` on the Lockstep host."
           runbook: docs/operation.md#alerts
 
       - alert: LockstepNotLooking
@@ -29,7 +30,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Lockstep has not probed {{ $labels.cluster }} for {{ $value | humanizeDuration }}"
-          description: "Monitoring is enabled, but no probe is completing, so the cluster's metrics are stale. Send Lockstep this chat command: status {{ $labels.cluster }}"
+          description: "Monitoring is enabled, but no probe is completing, so the cluster's metrics are stale. Run `lockstep status {{ $labels.cluster }}` on the Lockstep host."
           runbook: docs/operation.md#alerts
 
       - alert: LockstepRunPaused
@@ -38,7 +39,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "A Lockstep run ({{ $labels.strategy }}) is paused and needs an operator decision"
-          description: "The run's chat message shows the reason and the next steps. To find the run, send Lockstep this chat command: runs"
+          description: "The run's chat message shows the reason and the next steps. To find the run, run `lockstep runs` on the Lockstep host."
           runbook: docs/operation.md#alerts
 
       - alert: LockstepRunFailed
@@ -46,7 +47,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A Lockstep run ({{ $labels.strategy }}) failed in the last hour"
-          description: "To find the run and see which step failed, send Lockstep this chat command: runs"
+          description: "To find the run and see which step failed, run `lockstep runs` on the Lockstep host."
           runbook: docs/operation.md#alerts
 
       - alert: LockstepChatDisconnected

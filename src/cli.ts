@@ -1,19 +1,34 @@
 #!/usr/bin/env node
 /**
- * The command-line entry point. The first argument selects a command, and only that command's code is loaded. This file
- * sets the exit code and reports any error that the command did not catch.
+ * The command-line entry point. The first argument after any global options selects a command, and only that command's
+ * code is loaded. This file sets the exit code and reports any error that the command did not catch.
  */
 import { reportUsageError, printStderr, USAGE_EXIT } from './cli/usage-error.ts';
+import { splitArguments, type SplitArguments } from './cli/command-syntax.ts';
+import type { QueryName } from './cli/query.ts';
 import { readVersion } from './cli/installation.ts';
 import { formatCrashLines } from './messages/cli/crash.ts';
+import { isCliCommandName, type CliCommandName } from './messages/cli/manual.ts';
 
 type CliCommand = (args: readonly string[]) => Promise<number>;
 
-const COMMANDS: Readonly<Record<string, () => Promise<CliCommand>>> = {
+async function loadQuery(name: QueryName): Promise<CliCommand> {
+  const { queryCommand } = await import('./cli/query-command.ts');
+  return (args) => queryCommand(name, args);
+}
+
+/** Loads the code of each command in the manual (`src/messages/cli/manual.ts`). */
+const LOADERS: Readonly<Record<CliCommandName, () => Promise<CliCommand>>> = {
+  status: () => loadQuery('status'),
+  explain: () => loadQuery('explain'),
+  check: () => loadQuery('check'),
+  runs: () => loadQuery('runs'),
+  timeline: () => loadQuery('timeline'),
   console: async () => (await import('./cli/console-command.ts')).consoleCommand,
   demo: async () => (await import('./cli/demo-command.ts')).demoCommand,
   start: async () => (await import('./cli/start-command.ts')).startCommand,
   register: async () => (await import('./cli/register-command.ts')).registerCommand,
+  config: async () => (await import('./cli/config-command.ts')).configCommand,
   doctor: async () => (await import('./cli/doctor-command.ts')).doctorCommand,
   reload: async () => (await import('./cli/reload-command.ts')).reloadCommand,
   trust: async () => (await import('./cli/trust-command.ts')).trustCommand,
@@ -22,22 +37,24 @@ const COMMANDS: Readonly<Record<string, () => Promise<CliCommand>>> = {
   backup: async () => (await import('./cli/backup-command.ts')).backupCommand,
   restore: async () => (await import('./cli/backup-command.ts')).restoreCommand,
   rehearsal: async () => (await import('./cli/rehearsal-command.ts')).rehearsalCommand,
+  completion: async () => (await import('./cli/completion-command.ts')).completionCommand,
 };
 
 const HELP: ReadonlySet<string> = new Set(['help', '--help', '-h']);
+/** The hidden command that the completion scripts call. */
+const COMPLETE = '__complete';
 
-async function main(argv: readonly string[]): Promise<number> {
-  const [commandName, ...args] = argv;
-  if (commandName === '--version' || commandName === '-v' || commandName === 'version') {
+async function main({ name, args }: SplitArguments): Promise<number> {
+  if (name === '--version' || name === '-v' || name === 'version') {
     process.stdout.write(`${readVersion()}\n`);
     return 0;
   }
-  if (commandName === undefined) return help(undefined, USAGE_EXIT);
-  if (HELP.has(commandName)) return help(args[0]);
-  if (args.some((arg) => arg !== 'help' && HELP.has(arg))) return help(commandName);
-  const load = Object.hasOwn(COMMANDS, commandName) ? COMMANDS[commandName] : undefined;
-  if (load === undefined) return unknownCommand(commandName);
-  return (await load())(args);
+  if (name === undefined) return help(undefined, USAGE_EXIT);
+  if (name === COMPLETE) return (await import('./cli/completion-command.ts')).completeCommand(args);
+  if (HELP.has(name)) return help(splitArguments(args).name);
+  if (args.some((arg) => arg !== 'help' && HELP.has(arg))) return help(name);
+  if (!isCliCommandName(name)) return unknownCommand(name, args);
+  return (await LOADERS[name]())(args);
 }
 
 async function help(commandName: string | undefined, exitCode = 0): Promise<number> {
@@ -48,21 +65,22 @@ async function help(commandName: string | undefined, exitCode = 0): Promise<numb
     commandName === undefined || commandName.startsWith('-')
       ? formatCliOverview(width)
       : formatCliCommandHelp(commandName, width);
-  if (text === null) return unknownCommand(commandName ?? '');
+  if (text === null) return unknownCommand(commandName ?? '', []);
   process.stdout.write(text);
   return exitCode;
 }
 
-async function unknownCommand(commandName: string): Promise<number> {
+async function unknownCommand(commandName: string, args: readonly string[]): Promise<number> {
   const { ARGUMENT_ERRORS } = await import('./messages/cli/arguments.ts');
+  if (commandName.startsWith('-')) return reportUsageError(ARGUMENT_ERRORS.optionBeforeCommand(commandName));
   const { COMMANDS: typed } = await import('../commands/index.ts');
   if (typed.some(({ name }) => name === commandName)) {
-    const { formatCliCommand } = await import('./cli/installation.ts');
-    return reportUsageError(ARGUMENT_ERRORS.chatOnlyCommand(commandName, formatCliCommand('console')));
+    const { describeConsoleRoute } = await import('./cli/console-route.ts');
+    return reportUsageError(describeConsoleRoute(commandName, args));
   }
   const { suggest } = await import('./app/parser/suggest.ts');
   return reportUsageError(
-    ARGUMENT_ERRORS.unknownCommand(commandName, suggest(commandName, [...Object.keys(COMMANDS), 'help'])),
+    ARGUMENT_ERRORS.unknownCommand(commandName, suggest(commandName, [...Object.keys(LOADERS), 'help'])),
   );
 }
 
@@ -72,8 +90,11 @@ function flushAndExit(code: number): void {
   process.stdout.write('', () => process.exit(code));
 }
 
-main(process.argv.slice(2)).then(flushAndExit, (error: unknown) => {
+const invocation = splitArguments(process.argv.slice(2));
+
+main(invocation).then(flushAndExit, (error: unknown) => {
   const details = error instanceof Error ? (error.stack ?? error.message) : String(error);
   for (const line of formatCrashLines(details)) printStderr(line);
-  flushAndExit(1);
+  // For a monitoring plugin, 1 would mean a warning. 3 means unknown.
+  flushAndExit(invocation.name === 'status' || invocation.name === 'check' ? 3 : 1);
 });

@@ -21,11 +21,12 @@ import {
 } from '../messages/cli/records.ts';
 import { StoreError } from '../ports/store.ts';
 import { renderReport, TEXT_FORMATS, type TextFormat } from '../report/formats.ts';
+import { formatShellUsage } from '../messages/cli/manual.ts';
 import { reportUsageError, printStderr } from './usage-error.ts';
 import { readVersion } from './installation.ts';
 import { parseOptions } from './options.ts';
 
-const USAGE = 'lockstep archive FILE [NAME] [--format FORMAT]';
+const USAGE = formatShellUsage('archive');
 
 /** Returns exit code 1 if the file fails verification. */
 export async function archiveCommand(args: readonly string[]): Promise<number> {

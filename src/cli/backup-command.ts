@@ -17,13 +17,14 @@ import {
   formatRestoreResult,
 } from '../messages/cli/records.ts';
 import { META_KEYS } from '../ports/meta-keys.ts';
+import { formatShellUsage } from '../messages/cli/manual.ts';
 import { reportUsageError, printStderr } from './usage-error.ts';
 import { readVersion } from './installation.ts';
 import { openWithoutClusters } from './setup.ts';
 import { parseOptions } from './options.ts';
 
-const BACKUP_USAGE = 'lockstep backup FILE [--data DIR]';
-const RESTORE_USAGE = 'lockstep restore FILE [--data DIR]';
+const BACKUP_USAGE = formatShellUsage('backup');
+const RESTORE_USAGE = formatShellUsage('restore');
 
 interface BackupPaths {
   readonly file: string;

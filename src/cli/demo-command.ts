@@ -30,6 +30,7 @@ import {
 } from '../messages/cli/demo.ts';
 import type { ChatPort, RenderedMessage } from '../ports/chat.ts';
 import { REPORT_FORMATS } from '../report/formats.ts';
+import { formatShellUsage } from '../messages/cli/manual.ts';
 import { reportUsageError, printStderr } from './usage-error.ts';
 import { openLockstep } from './console-command.ts';
 import { trimForDemo } from './demo-cards.ts';
@@ -40,7 +41,7 @@ import { parseOptionsOnly } from './options.ts';
 import { createShutdownSignal } from './signals.ts';
 import { isScreen, outputLayout } from './terminal.ts';
 
-const USAGE = 'lockstep demo [--data DIR]';
+const USAGE = formatShellUsage('demo');
 const SCENARIO = 'downgraded-all';
 
 export async function demoCommand(args: readonly string[]): Promise<number> {

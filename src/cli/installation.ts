@@ -38,13 +38,16 @@ export function expandBundledPaths(text: string, cwd = process.cwd(), folder = f
   return text.replace(BUNDLED_FILE, (name) => (existsSync(join(folder, name)) ? join(folder, name) : name));
 }
 
+/** Matches the commands that have an npm script of the same name. */
+const NPM_SCRIPT = /^(?:start|console|demo)(?: |$)/;
+
 /**
- * Formats a command for this installation: `npm run` in a checkout, `npx lockstep` in a project that depends on it, and
- * otherwise `lockstep`.
+ * Formats a command for this installation: `npm run` or `npx lockstep` in a checkout, `npx lockstep` in a project that
+ * depends on it, and otherwise `lockstep`.
  */
 export function formatCliCommand(args: string, cwd = process.cwd(), folder = findInstallation()?.folder): string {
-  if (folder === cwd) return `npm run --silent ${args.replace(' ', ' -- ')}`;
-  const isInProject = folder !== undefined && relative(cwd, folder) === join('node_modules', 'lockstep');
+  if (folder === cwd && NPM_SCRIPT.test(args)) return `npm run --silent ${args.replace(' ', ' -- ')}`;
+  const isInProject = folder !== undefined && ['', join('node_modules', 'lockstep')].includes(relative(cwd, folder));
   return `${isInProject ? 'npx ' : ''}lockstep ${args}`;
 }
 

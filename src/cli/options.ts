@@ -79,3 +79,21 @@ function unknownOptionProblem(typed: string, names: readonly string[], usage: st
   const suggestion = suggest(parseOptionToken(typed)?.name ?? '', names);
   return { code: 'unknown-option', ...ARGUMENT_ERRORS.unknownOption(typed, suggestion, usage) };
 }
+
+export interface PathOptions {
+  readonly config: string | undefined;
+  readonly data: string | undefined;
+}
+
+/** Takes `--config` and `--data` out of arguments that may be incomplete or invalid. */
+export function extractPathOptions(args: readonly string[]): PathOptions & { readonly rest: readonly string[] } {
+  const values = new Map<string, string | undefined>();
+  const rest: string[] = [];
+  for (let at = 0; at < args.length; at += 1) {
+    const word = args[at] ?? '';
+    const [, name, inline] = /^--(config|data)(?:=(.*))?$/s.exec(word) ?? [];
+    if (name === undefined) rest.push(word);
+    else values.set(name, inline ?? args[(at += 1)]);
+  }
+  return { config: values.get('config'), data: values.get('data'), rest };
+}

@@ -15,11 +15,12 @@ import {
   formatCannotClearActiveScope,
   formatRegistrationResult,
 } from '../messages/cli/discord.ts';
+import { formatShellUsage } from '../messages/cli/manual.ts';
 import { reportUsageError, printStderr } from './usage-error.ts';
 import { openWithoutClusters } from './setup.ts';
 import { parseOptionsOnly } from './options.ts';
 
-const USAGE = 'lockstep register [--clear global|SERVER-ID]';
+const USAGE = formatShellUsage('register');
 
 const SERVER_ID = /^\d{1,20}$/;
 

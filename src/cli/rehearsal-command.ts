@@ -4,12 +4,13 @@
  */
 import { findScenario, SCENARIOS } from '../simulator/scenarios.ts';
 import { SIMULATOR_ERRORS, formatSimulatorRunning } from '../messages/cli/console.ts';
+import { formatShellUsage } from '../messages/cli/manual.ts';
 import { reportUsageError } from './usage-error.ts';
 import { reportUnknownScenario } from './setup.ts';
 import { parseOptionsOnly } from './options.ts';
 import { createShutdownSignal } from './signals.ts';
 
-const USAGE = 'lockstep rehearsal --scenario NAME --dir DIR [--series 5.21] [--fresh]';
+const USAGE = formatShellUsage('rehearsal');
 
 export async function rehearsalCommand(args: readonly string[]): Promise<number> {
   const parsed = parseOptionsOnly(

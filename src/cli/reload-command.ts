@@ -4,12 +4,13 @@ import { createTimers } from '../adapters/system/timers.ts';
 import { toVisibleLine } from '../chat/visible.ts';
 import { err, ok, type Result } from '../domain/common/result.ts';
 import { type ReloadError, formatReloadError } from '../messages/cli/service.ts';
+import { formatShellUsage } from '../messages/cli/manual.ts';
 import { reportUsageError, printStderr, USAGE_EXIT } from './usage-error.ts';
 import { openWithoutClusters } from './setup.ts';
 import { parseOptionsOnly } from './options.ts';
 import { readReloadStatus, type ReloadStatus } from './reload-status.ts';
 
-const USAGE = 'lockstep reload [--data DIR]';
+const USAGE = formatShellUsage('reload');
 
 /** Returns exit code 2 if the configuration was not reloaded. */
 export async function reloadCommand(args: readonly string[]): Promise<number> {

@@ -2,47 +2,40 @@
 import { keepTogether, wrap } from '../adapters/console/word-wrap.ts';
 import { SCENARIOS } from '../simulator/scenarios.ts';
 import {
-  MANUAL,
+  GLOBAL_USAGE,
+  HELP_ENTRY,
   formatMoreHelpHint,
-  OPTIONS,
   formatOtherCommands,
   formatScenarioList,
 } from '../messages/cli/manual.ts';
+import { CLI_COMMANDS, formatOption } from './command-syntax.ts';
 
 const INDENT = 6;
 /** Maximum line width in the manual. */
 const MANUAL_WIDTH = 120;
+const SYNOPSIS = `lockstep ${GLOBAL_USAGE} COMMAND`;
 
-/** Formats the command overview, which is short enough for a small window. */
+/** Formats the command overview, with one line per command. */
 export function formatCliOverview(width: number): string {
-  const names = MANUAL.map(({ usage }) => /^[a-z]+(?: [a-z]+)?(?= )/.exec(usage)?.[0] ?? usage);
-  const column = Math.max(...names.map((name) => name.length));
-  return [
-    'lockstep <command>',
-    '',
-    ...MANUAL.flatMap(({ brief }, index) => wrapWithPrefix(`  ${(names[index] ?? '').padEnd(column)}  `, brief, width)),
-    '',
-    ...wrap(formatMoreHelpHint(), width),
-    ...formatScenarioNames(width),
-    '',
-  ].join('\n');
+  const rows = CLI_COMMANDS.map(({ title, brief }) => [title, brief] as const);
+  return [...wrap(SYNOPSIS, width), '', ...formatList(rows, width), ...wrap(formatMoreHelpHint(), width), ''].join(
+    '\n',
+  );
 }
 
 /** Formats the help for one command, or returns null if there is no such command. */
 export function formatCliCommandHelp(name: string, width: number): string | null {
-  const command = MANUAL.find(({ usage }) => usage.split(' ')[0] === name);
+  const command = CLI_COMMANDS.find((each) => each.name === name);
   if (command === undefined) return null;
-  const { usage, brief, more } = command;
-  const options = Object.entries(OPTIONS).filter(([option]) => usage.includes(`[${option}]`));
-  const others = MANUAL.filter((other) => other !== command).map((other) => other.usage.split(' ')[0] ?? '');
+  const usage = command.usage.replace(/\[.+?\]/g, (option) => keepTogether(option, width - 'lockstep '.length));
+  const options = command.options.map(
+    (option) => [formatOption(option).replace(/ .*\|.*/, ' …'), option.help] as const,
+  );
+  const others = CLI_COMMANDS.filter((other) => other !== command).map((other) => other.name);
   return [
-    ...wrapWithPrefix(
-      'lockstep ',
-      usage.replace(/\[.+?\]/g, (option) => keepTogether(option, width)),
-      width,
-    ),
+    ...wrapWithPrefix('lockstep ', `${name} ${usage}`, width),
     '',
-    ...wrap(more === undefined ? brief : `${brief} ${more}`, width),
+    ...wrap(command.description, width),
     '',
     ...formatList(options, width),
     ...(name === 'console' ? [...formatScenarioNames(width), ''] : []),
@@ -59,11 +52,14 @@ export function formatCliCommandHelp(name: string, width: number): string | null
 
 /** Formats the reference of all commands for the manual. */
 export function usageText(): string {
-  const all = MANUAL.flatMap(({ usage, brief, more }) => [
-    `  ${usage}`,
-    ...wrapWithPrefix(' '.repeat(INDENT), more === undefined ? brief : `${brief} ${more}`, MANUAL_WIDTH),
+  const all = CLI_COMMANDS.flatMap(({ name, usage, description, options }) => [
+    `  ${name} ${usage}`,
+    ...wrapWithPrefix(' '.repeat(INDENT), description, MANUAL_WIDTH),
+    ...options
+      .filter((option) => !GLOBAL_USAGE.includes(option.name))
+      .flatMap((option) => wrapWithPrefix(`${' '.repeat(INDENT)}${option.name}: `, option.help, MANUAL_WIDTH)),
   ]);
-  return ['lockstep <command>', '', ...all, '  help [command], --version'].join('\n');
+  return [SYNOPSIS, '', ...all, `  help ${HELP_ENTRY.usage}, --version`].join('\n');
 }
 
 /** Lists only the scenario names, because their descriptions would fill a window. */

@@ -19,7 +19,7 @@ import { type SimilarFile, CONFIG_FILE_ERRORS } from '../messages/configuration/
 import { CONFIG_VALUE_ERRORS } from '../messages/configuration/values.ts';
 import { listProxySecrets, type ProxyConfig, readProxy } from './proxy.ts';
 import type { RetentionPolicy } from './clusters-schema.ts';
-import { readTokens, type Tokens, hasChat } from './tokens.ts';
+import { NO_TOKENS, readTokens, type Tokens, hasChat } from './tokens.ts';
 import {
   parseVariable,
   collectVariables,
@@ -55,6 +55,8 @@ export interface LoadOptions {
    * permission and console approver checks, because no real cluster is affected.
    */
   readonly clusters: 'required' | 'none' | 'rehearsal';
+  /** `ignore` skips the chat platforms' credentials and their checks, for commands that never connect to a chat. */
+  readonly chats?: 'ignore';
   readonly files?: ConfigFiles;
 }
 
@@ -84,12 +86,14 @@ export function loadConfig(options: LoadOptions): Result<Config, readonly Config
   const source = readEnvSource(options, files, problems);
   problems.push(...findUnknownVariables(source, FILE_VARIABLES));
   const secretSources = { environment: env, source, files, cwd: options.cwd, home };
-  const variables = withSecretFiles(collectVariables(env, source), secretSources, problems);
+  const usesChats = options.chats !== 'ignore';
+  const collected = collectVariables(env, source);
+  const variables = usesChats ? withSecretFiles(collected, secretSources, problems) : collected;
   const agentSocket = valueOrDefault(env['SSH_AUTH_SOCK'], '') === '' ? null : valueOrDefault(env['SSH_AUTH_SOCK'], '');
   const clustersPath = options.clusters === 'none' ? null : resolveClustersPath(options, variables, home, problems);
   const { clusters, outlines, keep, problems: found } = loadClusters(clustersPath, { files, home, agentSocket });
   problems.push(...found);
-  const tokens = readTokens(variables, outlines, problems);
+  const tokens = usesChats ? readTokens(variables, outlines, problems) : NO_TOKENS;
   const metrics = readMetricsAddress(variables, tokens, problems);
   const proxy = readProxy(env, source, problems);
   if (options.clusters !== 'rehearsal') {

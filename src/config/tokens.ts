@@ -38,6 +38,8 @@ export interface Tokens {
   readonly secrets: readonly string[];
 }
 
+export const NO_TOKENS: Tokens = { slack: null, discord: null, secrets: [] };
+
 export function hasChat(tokens: Pick<Tokens, (typeof CHATS)[number]>): boolean {
   return CHATS.some((chat) => tokens[chat] !== null);
 }
@@ -108,6 +110,10 @@ function checkSlack(variables: Variables, problems: ConfigProblem[]): void {
     report(first, ENVIRONMENT_ERRORS.slackIncomplete(first, missing, isHttp ? required : null, present));
   }
   if (isHttp && variables.has('SLACK_APP_TOKEN')) report('SLACK_APP_TOKEN', ENVIRONMENT_ERRORS.slackModeConflict());
+}
+
+export function isMissingTokenWarning({ file, where }: ConfigProblem): boolean {
+  return file === 'environment' && where.endsWith('.channels');
 }
 
 function findChannelsWithoutToken(

@@ -37,6 +37,10 @@ test('user paths and files that are not shipped are left unchanged', () => {
   expect(expandBundledPaths(text, '/', folder)).toBe(text);
 });
 
+test('in a checkout, a command without an npm script is suggested with npx', () => {
+  expect(formatCliCommand('explain prod', folder, folder)).toBe('npx lockstep explain prod');
+});
+
 test.each([
   ['globally', '/', 'lockstep console --config clusters.yaml'],
   ['in a project', 'project', 'npx lockstep console --config clusters.yaml'],

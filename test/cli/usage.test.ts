@@ -1,20 +1,31 @@
-/** The layout of the command-line help in a terminal. */
+/** The manual of the command line: the help in a terminal, the man page and the files that the package ships. */
+import { execFileSync, spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { displayWidth } from '../../src/chat/columns.ts';
+import { CLI_COMMANDS, splitArguments } from '../../src/cli/command-syntax.ts';
+import { QUERIES } from '../../src/cli/query.ts';
 import { formatCliCommandHelp, formatCliOverview, usageText } from '../../src/cli/usage.ts';
 import { SCENARIOS } from '../../src/simulator/scenarios.ts';
+import { PAGES, ROOT } from '../docs/pages.ts';
+import { formatManPage } from '../support/man-page.ts';
+import { hasProgram } from '../support/programs.ts';
 
 const NAMES = [...usageText().matchAll(/^ {2}([a-z]+)/gm)]
   .map(([, name]) => name ?? '')
   .filter((name) => name !== 'help');
 
 describe('the help text', () => {
-  test('fits an 80x24 terminal and lists every command and scenario', () => {
+  test('lists every command on one line of at most 80 columns', () => {
     const lines = formatCliOverview(80).trimEnd().split('\n');
-    expect(lines.length).toBeLessThan(24);
+    expect(lines).toHaveLength(NAMES.length + 4);
     expect(Math.max(...lines.map(displayWidth))).toBeLessThanOrEqual(80);
-    for (const name of [...NAMES, ...SCENARIOS.map((scenario) => scenario.name)])
-      expect(formatCliOverview(80)).toContain(name);
+    for (const name of ['status', ...NAMES]) expect(formatCliOverview(80)).toMatch(new RegExp(`^  ${name} `, 'm'));
+  });
+
+  test.each(['console', 'rehearsal'])('for %s lists every scenario', (name) => {
+    for (const scenario of SCENARIOS) expect(formatCliCommandHelp(name, 80)).toContain(scenario.name);
   });
 
   test.each(NAMES)('for %s starts with the usage line and fits the terminal width', (name) => {
@@ -28,4 +39,57 @@ describe('the help text', () => {
   test('is null for an unknown command', () => {
     expect(formatCliCommandHelp('nosuch', 80)).toBeNull();
   });
+});
+
+describe('the manual', () => {
+  test('describes every option', () => {
+    const options = CLI_COMMANDS.flatMap(({ name, options: all }) =>
+      all.map((option) => ({ ...option, command: name })),
+    );
+    expect(options.length).toBeGreaterThan(30);
+    expect(options.filter(({ help }) => help === '')).toEqual([]);
+  });
+
+  test.each(Object.entries(QUERIES))('lists exactly the options of the chat command %s', async (name, load) => {
+    const own = Object.entries((await load()).params).filter(([, { place }]) => place === 'option');
+    const listed = CLI_COMMANDS.find((command) => command.name === name)?.options.map((option) => option.name);
+    expect(listed).toEqual([...own.map(([option]) => `--${option}`), '--json', '--config', '--data']);
+  });
+});
+
+test.each([
+  [['status', 'prod'], 'status', ['prod']],
+  [['--config', 'status', '--json', 'runs', 'prod'], 'runs', ['--config', 'status', '--json', 'prod']],
+  [['--data=d', 'audit', 'verify'], 'audit', ['--data=d', 'verify']],
+  [['--config'], undefined, ['--config']],
+])('global options can come before the command in %j', (argv, name, args) => {
+  expect(splitArguments(argv)).toEqual({ name, args });
+});
+
+describe('the man page', () => {
+  const path = join(ROOT, 'docs/lockstep.1');
+
+  test('is up to date (run npm run readme to update it)', () => {
+    expect(readFileSync(path, 'utf8')).toBe(formatManPage());
+  });
+
+  test.skipIf(!hasProgram('groff'))('renders without warnings, and shows the usage of every command', () => {
+    const groff = spawnSync('groff', ['-man', '-ww', '-Tutf8', '-P-cbou', '-rLL=300n', path], { encoding: 'utf8' });
+    expect(groff.stderr).toBe('');
+    for (const { name, usage } of CLI_COMMANDS) expect(groff.stdout).toContain(`${name} ${usage}`);
+  });
+});
+
+test('the package contains the man page, the completion scripts and every file that its docs link to', () => {
+  const { files, man } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
+  const included = files.filter((entry: string) => !entry.startsWith('!'));
+  const shipped = execFileSync('find', [...included, '-type', 'f'], { cwd: ROOT, encoding: 'utf8' }).split('\n');
+  const links = PAGES.flatMap(({ name, links: all }) =>
+    all.filter(({ text }) => !/^(?:https?:|#)/.test(text)).map(({ text }) => join(dirname(name), text)),
+  );
+  const rules = readFileSync(join(ROOT, 'deploy/prometheus-rules.yaml'), 'utf8');
+  const runbooks = [...rules.matchAll(/runbook: (\S+)/g)].map(([, link = '']) => link);
+  expect(runbooks).not.toEqual([]);
+  const needed = [man, 'deploy/completion/_lockstep', ...links, ...runbooks].map((link) => link.split('#')[0]);
+  expect(needed.filter((file) => !shipped.includes(file))).toEqual([]);
 });

@@ -42,7 +42,7 @@ tests:
           - exp_labels: {instance: a, cluster: prod, severity: critical}
             exp_annotations:
               summary: prod is unhealthy
-              description: "An LXD cluster member is offline or unreachable, or there is version skew. For a diagnosis, send Lockstep this chat command: explain prod"
+              description: "An LXD cluster member is offline or unreachable, or there is version skew. For a diagnosis, run `lockstep explain prod` on the Lockstep host."
               runbook: docs/operation.md#alerts
 
   - name: the service is down
@@ -73,7 +73,7 @@ tests:
           - exp_labels: {instance: a, cluster: prod, severity: warning}
             exp_annotations:
               summary: Lockstep has not probed prod for 21m 0s
-              description: "Monitoring is enabled, but no probe is completing, so the cluster's metrics are stale. Send Lockstep this chat command: status prod"
+              description: "Monitoring is enabled, but no probe is completing, so the cluster's metrics are stale. Run `lockstep status prod` on the Lockstep host."
               runbook: docs/operation.md#alerts
 
   - name: paused and failed runs
@@ -88,7 +88,7 @@ tests:
           - exp_labels: {instance: a, strategy: align-revision, severity: critical}
             exp_annotations:
               summary: A Lockstep run (align-revision) is paused and needs an operator decision
-              description: "The run's chat message shows the reason and the next steps. To find the run, send Lockstep this chat command: runs"
+              description: "The run's chat message shows the reason and the next steps. To find the run, run `lockstep runs` on the Lockstep host."
               runbook: docs/operation.md#alerts
       - eval_time: 16m
         alertname: LockstepRunFailed
@@ -96,7 +96,7 @@ tests:
           - exp_labels: {instance: a, strategy: rollback, outcome: failed, severity: warning}
             exp_annotations:
               summary: A Lockstep run (rollback) failed in the last hour
-              description: "To find the run and see which step failed, send Lockstep this chat command: runs"
+              description: "To find the run and see which step failed, run `lockstep runs` on the Lockstep host."
               runbook: docs/operation.md#alerts
       - {eval_time: 80m, alertname: LockstepRunFailed}
 

@@ -43,6 +43,10 @@ test('builds and installs the package', () => {
   copyFileSync(join(ROOT, name), system.hostPath(`/root/${name}`));
   runShell(apt);
   expect(runShell('lockstep --version')).toMatch(/^\d+\.\d+\.\d+\n$/);
+  expect(runShell('man lockstep')).toContain('EXIT STATUS');
+  runShell('grep -q "^### Alerts" /usr/share/doc/lockstep/docs/operation.md');
+  runShell('cd /usr/share; test -e bash-completion/completions/lockstep -a -e zsh/vendor-completions/_lockstep');
+  expect(runShell(`fish -c 'complete -C "lockstep stat"'`)).toMatch(/^status\t/m);
   // The service stays inactive because no cluster is configured yet.
   expect(system.exec('systemctl is-active lockstep').said).toBe('inactive\n');
 });

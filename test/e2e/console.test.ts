@@ -170,16 +170,16 @@ describe('the CLI', () => {
     [['console', '--data', '/proc/nowhere'], 'Cannot create the data directory'],
     [['start', '--config', 'absent.yaml'], 'File not found'],
     [['trust'], 'exactly one cluster name'],
-    [['status', 'prod'], 'chat or console command'],
+    [['recover', 'prod', '--config', 'a b.yaml'], `--config 'a b.yaml'", then type: recover prod`],
     [['help', 'nosuch'], 'Unknown command "nosuch"'],
     [['audit', 'verify', '--data', join(home.path, 'absent')], 'No Lockstep database'],
     [['rehearsal'], 'requires --scenario and --dir'],
   ])('%j exits with 2 and explains the error', { tags: 'long' }, expectUsageError);
 
-  test('help lists the commands and the simulator scenarios', async () => {
+  test('help lists the commands', async () => {
     const { code, stdout } = await run(['help']);
     expect(code).toBe(0);
-    for (const word of ['console', 'demo', 'doctor', 'trust', 'audit verify', 'downgraded-all', 'host-key-changed']) {
+    for (const word of ['status', 'console', 'demo', 'doctor', 'trust', 'audit verify']) {
       expect(stdout).toContain(word);
     }
   });

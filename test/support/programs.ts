@@ -6,7 +6,13 @@ import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
 
 /** Maps each program to the Debian package that provides it. */
-const PROGRAMS = { 'systemd-analyze': 'systemd', promtool: 'prometheus' } as const;
+const PROGRAMS = {
+  'systemd-analyze': 'systemd',
+  promtool: 'prometheus',
+  zsh: 'zsh',
+  fish: 'fish',
+  groff: 'groff-base',
+} as const;
 
 export function hasProgram(name: keyof typeof PROGRAMS): boolean {
   return (process.env['PATH'] ?? '').split(delimiter).some((folder) => {
@@ -22,5 +28,5 @@ export function hasProgram(name: keyof typeof PROGRAMS): boolean {
 export function formatMissingPrograms(): readonly string[] {
   return (Object.keys(PROGRAMS) as (keyof typeof PROGRAMS)[])
     .filter((name) => !hasProgram(name))
-    .map((name) => `Skipped: the checks of deploy/ that need ${name} (Debian package ${PROGRAMS[name]}).`);
+    .map((name) => `Skipped: the checks that need ${name} (Debian package ${PROGRAMS[name]}).`);
 }

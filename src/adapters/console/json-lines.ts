@@ -31,6 +31,11 @@ export function formatJsonLine({ at, kind, id, thread, to, rendered }: JsonLine)
     message: withoutButtonTokens(message),
     data,
   };
+  return toTerminalSafeJson(value);
+}
+
+/** Serializes a value on one line, with JSON escapes for the characters that a terminal would interpret. */
+export function toTerminalSafeJson(value: unknown): string {
   return JSON.stringify(value).replace(
     UNSAFE_CHARACTERS,
     (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`,

@@ -14,6 +14,8 @@ import { renderTable } from './table.ts';
 export interface Layout {
   readonly width: number;
   readonly style: Style;
+  /** Leaves the wrapping of a paragraph with a command to the terminal, so that a long command can be copied. */
+  readonly keepsCommandsWhole?: true;
 }
 
 const INDENT = '  ';
@@ -65,8 +67,10 @@ function renderBlock(block: Block, layout: Layout): readonly string[] {
       return wrap(toVisibleLine(block.text), width).map((line) => style.strong(line));
     case 'text':
       return renderInline(block.parts, layout);
-    case 'note':
-      return wrap(block.parts.map(toPlainText).join(''), width).map((line) => style.faint(line));
+    case 'note': {
+      const note = block.parts.map(toPlainText).join('');
+      return (mustStayWhole(block.parts, layout) ? [note] : wrap(note, width)).map((line) => style.faint(line));
+    }
     case 'fields':
       return renderFields(block.fields, layout);
     case 'table':
@@ -86,8 +90,9 @@ function renderBlock(block: Block, layout: Layout): readonly string[] {
  * Renders a paragraph of inline text elements. Text that fits on one line is fully styled. In wrapped text only
  * commands are styled, and they are kept on one line so that they can be copied.
  */
-function renderInline(parts: readonly Inline[], { width, style }: Layout): readonly string[] {
-  if (displayWidth(parts.map(toPlainText).join('')) <= width)
+function renderInline(parts: readonly Inline[], layout: Layout): readonly string[] {
+  const { width, style } = layout;
+  if (mustStayWhole(parts, layout) || displayWidth(parts.map(toPlainText).join('')) <= width)
     return [parts.map((part) => toStyledText(part, style)).join('')];
   const commands = parts.flatMap((part) => (part.kind === 'mono' ? [toPlainText(part)] : []));
   const joined = parts
@@ -96,6 +101,10 @@ function renderInline(parts: readonly Inline[], { width, style }: Layout): reado
   return wrap(joined, width).map((line) =>
     commands.reduce((styled, command) => styled.replace(command, () => style.mono(command)), line),
   );
+}
+
+function mustStayWhole(parts: readonly Inline[], { keepsCommandsWhole }: Layout): boolean {
+  return keepsCommandsWhole === true && parts.some(({ kind }) => kind === 'mono');
 }
 
 function toPlainText(part: Inline): string {

@@ -2,11 +2,20 @@
 import { didYouMean } from '../answers/parse-errors.ts';
 import type { Hint } from '../hint.ts';
 
+/** Explains how to run a command that exists only in chat and in the console. */
+export function formatConsoleRoute(consoleCommand: string, line: string): string {
+  return `Run "${consoleCommand}", then type: ${line}`;
+}
+
 export const ARGUMENT_ERRORS = {
-  /** `consoleCommand` is the shell command that opens the console in this installation. */
-  chatOnlyCommand: (command: string, consoleCommand: string): Hint => ({
+  /** `consoleCommand` is the shell command that opens the console, and `line` is the command with its arguments. */
+  chatOnlyCommand: (command: string, consoleCommand: string, line: string): Hint => ({
     text: `"${command}" is a chat or console command, not a subcommand of "lockstep".`,
-    next: `Run "${consoleCommand}", then type: ${command}`,
+    next: formatConsoleRoute(consoleCommand, line),
+  }),
+  optionBeforeCommand: (typed: string): Hint => ({
+    text: `Only --config, --data and --json can come before the command, not ${JSON.stringify(typed)}.`,
+    next: 'lockstep help',
   }),
   unknownCommand: (command: string, suggestion: string | null): Hint => ({
     text: `Unknown command ${JSON.stringify(command)}.${didYouMean(suggestion)}`,
@@ -39,6 +48,9 @@ export const ARGUMENT_ERRORS = {
     next: `lockstep trust ${suggestion ?? first ?? '<cluster>'}`,
   }),
   auditUsage: (usage: string): Hint => ({ text: '"audit" requires the subcommand "verify".', next: usage }),
+  configUsage: (usage: string): Hint => ({ text: '"config" requires the subcommand "validate".', next: usage }),
+  twoConfigFiles: (usage: string): Hint => ({ text: '"config validate" checks one file at a time.', next: usage }),
+  shellRequired: (usage: string): Hint => ({ text: '"completion" requires one of bash, zsh and fish.', next: usage }),
   invalidHash: (): Hint => ({
     text: '--expect requires a hash of 64 hexadecimal digits.',
     next: 'Copy the hash from a timeline export or from the log.',

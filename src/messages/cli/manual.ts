@@ -1,88 +1,163 @@
-/** Help text for the command line, used by `lockstep help` and the manual. */
-interface ManualEntry {
+/**
+ * The manual of the command line. Each entry of `MANUAL` defines a command for `lockstep help`, shell completion, the
+ * man page and docs/commands.md, and the type checker requires a loader for it in `src/cli.ts`.
+ */
+export interface ManualEntry {
+  /**
+   * The arguments that follow the command's name. Completion is derived from them: a lowercase word is typed as shown,
+   * `a|b` is a choice, and `FILE`, `DIR`, `CLUSTER`, `SCENARIO` and `COMMAND` complete to what they name.
+   */
   readonly usage: string;
   /** A one-line summary for the command list. `more` is added in the help for the individual command. */
   readonly brief: string;
   readonly more?: string;
+  /** Help for the command's options, by name. It takes precedence over `OPTIONS`. */
+  readonly options?: Readonly<Record<string, string>>;
 }
 
-export const MANUAL: readonly ManualEntry[] = [
-  {
-    usage: 'console [--config FILE] [--data DIR] [--as NAME] [--json] [--scenario NAME] [--fresh]',
-    brief: 'Open an interactive console.',
-    more:
-      'If a service is using the data directory, the console attaches to it. With no service and no --config, it starts a ' +
-      'simulated cluster on this machine; --fresh resets that cluster. The simulator refuses a data directory that contains real clusters.',
+const QUERY_OPTIONS = '[--json] [--config FILE] [--data DIR]';
+
+export const MANUAL = {
+  status: {
+    usage: `[CLUSTER] [--since DURATION] ${QUERY_OPTIONS}`,
+    brief: 'Show the health of one cluster, or of all clusters.',
+    more: 'The first line is a summary. The exit code is that of a monitoring plugin: 0 OK, 1 warning, 2 critical, 3 unknown.',
+    options: { '--since': 'Also show the recorded history for a duration, such as 7d, or since a given time.' },
   },
-  {
-    usage: 'demo [--data DIR]',
+  explain: {
+    usage: `[CLUSTER] ${QUERY_OPTIONS}`,
+    brief: 'Explain each problem: its cause, evidence and fix.',
+  },
+  check: {
+    usage: `[CLUSTER] --to VERSION ${QUERY_OPTIONS}`,
+    brief: 'Check whether a version change would break a cluster.',
+    more: 'The first line is a summary. The exit code is 0 if the change is safe, 1 if it is safe but the cluster has a warning or worse, 2 if it would break the cluster, and 3 if that is unknown.',
+    options: { '--to': 'The target version or snap revision, such as 5.21.2.' },
+  },
+  runs: {
+    usage: `[CLUSTER|RUN] [--text] ${QUERY_OPTIONS}`,
+    brief: 'List recent runs, or show one run with its steps.',
+    options: { '--text': 'Show the full script of every step of the run.' },
+  },
+  timeline: {
+    usage: `[CLUSTER|RUN|INCIDENT] [--format md|json|csv|html|svg|png] ${QUERY_OPTIONS}`,
+    brief: 'Show the history of findings, approvals and changes.',
+    options: { '--format': 'Export all entries to standard output in this format.' },
+  },
+  console: {
+    usage: '[--config FILE] [--data DIR] [--as NAME] [--json] [--scenario SCENARIO] [--fresh]',
+    brief: 'Open an interactive console, to recover or upgrade.',
+    more: 'If a service is using the data directory, the console attaches to it. With no service and no --config, it starts a simulated cluster on this machine. The simulator refuses a data directory that contains real clusters.',
+    options: {
+      '--config': 'Cluster configuration. Without this option, the console uses the simulator.',
+      '--as': 'User name in the console. Default: your login name.',
+      '--json': 'Print replies as JSON lines.',
+    },
+  },
+  demo: {
+    usage: '[--data DIR]',
     brief: 'Run a guided demo in under a minute.',
     more: 'The demo needs no input. It diagnoses and recovers a simulated cluster that is down after a downgrade.',
+    options: { '--data': "Directory for the demo's data." },
   },
-  {
-    usage: 'start [--config FILE] [--data DIR] [--wait]',
+  start: {
+    usage: '[--config FILE] [--data DIR] [--wait]',
     brief: 'Run the service in the foreground.',
-    more: 'The service connects to each chat platform that has a token configured. With --wait, it waits instead of exiting while another process is using the data directory or the disk is full.',
+    more: 'The service monitors the clusters, serves metrics, accepts consoles and connects to each chat platform that has a token configured. It also runs without a chat platform.',
+    options: {
+      '--wait': 'Wait instead of exiting while another process is using the data directory or the disk is full.',
+    },
   },
-  {
-    usage: 'reload [--data DIR]',
+  reload: {
+    usage: '[--data DIR]',
     brief: 'Reload the configuration of the running service.',
     more: 'If the new configuration is invalid, all errors are listed and the previous configuration stays in effect.',
   },
-  {
-    usage: 'register [--clear global|SERVER-ID]',
+  register: {
+    usage: '[--clear global|SERVER-ID]',
     brief: 'Register the commands with Discord if they have changed.',
-    more: '"start" also does this. If users see each command twice, use --clear to remove the duplicate registration.',
+    more: '"start" also does this.',
+    options: { '--clear': 'Remove a duplicate registration, if users see each command twice.' },
   },
-  {
-    usage: 'doctor [--config FILE] [--data DIR]',
+  config: {
+    usage: 'validate [FILE] [--json] [--config FILE]',
+    brief: 'Validate the configuration without connecting anywhere.',
+    more: 'It checks clusters.yaml, the files that it names, .env and the environment, and lists every error and warning. The exit code is 2 if there is an error.',
+  },
+  doctor: {
+    usage: `[CLUSTER] ${QUERY_OPTIONS}`,
     brief: 'Check the setup and suggest fixes.',
+    more: 'The exit code is 1 if a check fails.',
   },
-  {
-    usage: 'trust <cluster> [--config FILE]',
+  trust: {
+    usage: 'CLUSTER [--config FILE]',
     brief: "Review and trust the members' SSH host keys.",
     more: 'The keys are written to known_hosts after you confirm them.',
   },
-  {
-    usage: 'audit verify [--data DIR] [--expect HASH]',
+  audit: {
+    usage: 'verify [--data DIR] [--expect HASH]',
     brief: 'Verify that the timeline was not modified or truncated.',
+    options: { '--expect': 'A hash from an earlier export or log line that the timeline must contain.' },
   },
-  {
-    usage: 'archive FILE [NAME] [--format FORMAT]',
+  archive: {
+    usage: 'FILE [NAME] [--format md|json|csv|html|svg]',
     brief: 'Verify and show archived timeline entries.',
-    more: 'The "keep" setting moves old entries into archive files. NAME is an incident, a run, a cluster or "everything". FORMAT is md, json, csv, html or svg.',
+    more: 'The "keep" setting moves old entries into archive files. NAME is an incident, a run, a cluster or "everything".',
+    options: { '--format': 'Export the entries to standard output in this format.' },
   },
-  {
-    usage: 'backup FILE [--data DIR]',
+  backup: {
+    usage: 'FILE [--data DIR]',
     brief: "Back up Lockstep's database, even while it is running.",
   },
-  {
-    usage: 'restore FILE [--data DIR]',
+  restore: {
+    usage: 'FILE [--data DIR]',
     brief: 'Restore a backup. Lockstep must be stopped.',
     more: 'The existing data is moved aside. Runs in the backup do not continue without a new approval.',
   },
-  {
-    usage: 'rehearsal --scenario NAME --dir DIR [--fresh]',
+  rehearsal: {
+    usage: '--scenario SCENARIO --dir DIR [--series 5.21|5.0] [--fresh]',
     brief: 'Run a standalone simulated cluster until Ctrl-C.',
+    options: {
+      '--dir': 'Directory for the simulated members and their configuration.',
+      '--series': 'LXD series of the simulated members. Default: 5.21.',
+    },
   },
-];
+  completion: {
+    usage: 'bash|zsh|fish',
+    brief: 'Print the completion script for a shell.',
+    more: 'To load it in bash or zsh, run "source <(lockstep completion bash)" with the name of that shell. In fish, run "lockstep completion fish | source".',
+  },
+} as const satisfies Readonly<Record<string, ManualEntry>>;
 
-/** Help text for the options that mean the same in every command that accepts them. */
+export type CliCommandName = keyof typeof MANUAL;
+
+export function isCliCommandName(name: string): name is CliCommandName {
+  return Object.hasOwn(MANUAL, name);
+}
+
+/** Help for the options that mean the same in every command that accepts them. */
 export const OPTIONS: Readonly<Record<string, string>> = {
-  '--config FILE':
-    'Cluster configuration. Default: LOCKSTEP_CONFIG, then ./clusters.yaml. Without this option, the console uses the simulator.',
-  '--data DIR': 'Data directory. Default: LOCKSTEP_DATA, then ~/.local/state/lockstep.',
-  '--as NAME': 'User name in the console. Default: your login name.',
-  '--json': 'Print replies as JSON lines.',
+  '--config': 'Cluster configuration. Default: LOCKSTEP_CONFIG, then ./clusters.yaml.',
+  '--data': 'Data directory. Default: LOCKSTEP_DATA, then ~/.local/state/lockstep.',
+  '--json': 'Print the result as one JSON document.',
+  '--scenario': 'State of the simulated cluster.',
+  '--fresh': 'Reset the simulated cluster instead of continuing from its saved state.',
 };
 
+/** The options that may also be given before the command. */
+export const GLOBAL_USAGE = '[--config FILE] [--data DIR] [--json]';
+
+/** `help` and `--version`, which the entry point handles itself. */
+export const HELP_ENTRY: ManualEntry = { usage: '[COMMAND]', brief: 'Show the commands, or the help for one command.' };
+export const VERSION_BRIEF = 'Print the version.';
+
 /** Returns the usage line of a command, such as `lockstep audit verify [--data DIR] [--expect HASH]`. */
-export function formatShellUsage(command: string): string {
-  return `lockstep ${MANUAL.find(({ usage }) => usage.split(' ')[0] === command)?.usage ?? command}`;
+export function formatShellUsage(command: CliCommandName): string {
+  return `lockstep ${command} ${MANUAL[command].usage}`;
 }
 
 export function formatMoreHelpHint(): string {
-  return 'Options: "lockstep help <command>". Chat commands: "help" in the console.';
+  return 'Options: "lockstep help COMMAND". Chat commands: "help" in the console.';
 }
 
 export function formatOtherCommands(names: readonly string[]): string {
@@ -92,3 +167,40 @@ export function formatOtherCommands(names: readonly string[]): string {
 export function formatScenarioList(names: readonly string[]): string {
   return `Simulator scenarios (see "lockstep help rehearsal"): ${names.join(', ')}.`;
 }
+
+/** The sections of the man page that are not about a single command. */
+export const MAN_PAGE = {
+  purpose: 'diagnose and recover LXD clusters',
+  description: [
+    'Lockstep diagnoses version skew between the members of an LXD cluster, plans the recovery, and runs it after a second person approves. It reaches the members over SSH, so it works while the LXD API is down.',
+    'The commands status, explain, check, runs and timeline change nothing and take no lock, so they work beside a running service. To recover or upgrade a cluster, use the console, Slack or Discord.',
+  ],
+  globalOptions: 'These options can be given before or after a command that accepts them.',
+  exitStatus: [
+    ['0', 'Success. For status and check: OK.'],
+    ['1', 'A failure. For status and check: warning.'],
+    ['2', 'Invalid arguments, configuration or data directory. For status and check: critical.'],
+    ['3', 'Only for status and check: unknown. This includes invalid arguments or configuration.'],
+    ['130', 'Interrupted.'],
+  ],
+  environment: [
+    ['LOCKSTEP_CONFIG', 'Path of the cluster configuration.'],
+    ['LOCKSTEP_DATA', 'Path of the data directory.'],
+    ['LOCKSTEP_LOG_LEVEL', 'One of debug, info, warn, error and silent.'],
+    ['LOCKSTEP_METRICS_PORT', 'Port on which the service serves metrics and health checks.'],
+    ['NO_COLOR', 'Disables colors.'],
+  ],
+  files: [
+    ['./clusters.yaml', 'The default cluster configuration.'],
+    ['./.env', 'Optional environment variables, such as chat tokens.'],
+    ['~/.local/state/lockstep', 'The default data directory.'],
+  ],
+  examples: [
+    ['lockstep status prod', 'Show the health of the cluster prod.'],
+    ['lockstep check prod --to 5.21.2', 'Check whether prod would survive a change to LXD 5.21.2.'],
+    ['lockstep timeline prod --format html > prod.html', 'Export the timeline of prod.'],
+    ['lockstep console --config clusters.yaml', 'Open the console, where "recover prod" plans a recovery.'],
+  ],
+  seeAlso:
+    'The full manual, with all configuration keys and environment variables, is in the docs directory of the installation: /usr/share/doc/lockstep/docs for the Debian package, and $(npm root -g)/lockstep/docs for npm.',
+} as const;

@@ -1,0 +1,114 @@
+/**
+ * Wires up the app for a command that only reads. Unlike `bootstrap.ts`, it takes no lock and creates no engine, outbox
+ * or chat connection. Startup time matters here, so whatever only some commands need is loaded on demand.
+ */
+import { statSync } from 'node:fs';
+import { getDataFiles } from '../adapters/sqlite/data-files.ts';
+import { createSshTransport } from '../adapters/ssh/transport.ts';
+import { createClock } from '../adapters/system/clock.ts';
+import { createIds } from '../adapters/system/ids.ts';
+import { createTimers } from '../adapters/system/timers.ts';
+import type { AppDeps, UpdateReader } from '../app/context/deps.ts';
+import type { Config } from '../config/load.ts';
+import type { Problem } from '../domain/common/problem.ts';
+import { ok, type Result } from '../domain/common/result.ts';
+import { logPatterns, releaseTable } from '../lxd/data/index.ts';
+import { META_KEYS } from '../ports/meta-keys.ts';
+import type { Store } from '../ports/store.ts';
+import type { Log } from '../ports/system.ts';
+import type { Transport } from '../ports/transport.ts';
+import { createProber } from '../probe/prober.ts';
+import { readVersion } from './installation.ts';
+
+export interface QueryDeps {
+  readonly deps: AppDeps;
+  /** Closes the SSH connections and the store. */
+  close(): Promise<void>;
+}
+
+/** Opens the database read-only. Returns null if it does not exist. */
+export async function openStoreIfPresent(dataDir: string): Promise<Result<Store | null, Problem>> {
+  if (isMissing(getDataFiles(dataDir).database)) return ok(null);
+  const { openReadOnlyStore } = await import('../adapters/sqlite/read-only-store.ts');
+  return openReadOnlyStore(dataDir, createClock());
+}
+
+/** A file in a directory that this user may not enter does not count as missing. */
+function isMissing(path: string): boolean {
+  try {
+    return statSync(path, { throwIfNoEntry: false }) === undefined;
+  } catch {
+    return false;
+  }
+}
+
+export async function createQueryDeps(config: Config, store: Store): Promise<QueryDeps> {
+  const clock = createClock();
+  const ids = createIds();
+  const timers = createTimers();
+  const log = await createQueryLog(config);
+  const connect = (): Transport => createSshTransport({ clock, timers, log, agentSocket: config.agentSocket });
+  const transport = connect();
+  const installation = await store.getMeta(META_KEYS.installation);
+  const probeOptions = { releases: releaseTable, patterns: logPatterns };
+  const loadOffers = async (): Promise<UpdateReader> =>
+    (await import('../probe/update-reader.ts')).createUpdateReader({ connect, ids });
+  const deps: AppDeps = {
+    // Roles do not apply: this user can read the SSH key or the database, and could choose any name in the console.
+    clusters: config.clusters.map((cluster) => ({ ...cluster, roles: { ...cluster.roles, viewers: ['*'] } })),
+    releases: releaseTable,
+    store,
+    clock,
+    timers,
+    ids,
+    log,
+    prober: createProber({
+      transport,
+      clock,
+      ids,
+      log,
+      ...probeOptions,
+      ...(installation === null ? {} : { installation }),
+    }),
+    offers: {
+      read: async (...args) => (await loadOffers()).read(...args),
+      channels: async (...args) => (await loadOffers()).channels(...args),
+    },
+    runs: { begin: refuseChange, release: refuseChange, settled: refuseChange, resume: refuseChange },
+    outbox: { kick: () => undefined },
+    chats: new Map(),
+    // Buttons are printed as commands, so their tokens are never used.
+    tokenKey: ids.token(),
+    codeVersion: readVersion(),
+    localChecks: () => Promise.resolve([]),
+    docs: [],
+    helpNotes: [],
+  };
+  return {
+    deps,
+    async close() {
+      await transport.close();
+      await store.close();
+    },
+  };
+}
+
+function refuseChange(): never {
+  throw new Error('a query cannot control runs');
+}
+
+const SILENT_LOG: Log = {
+  debug: () => undefined,
+  info: () => undefined,
+  warn: () => undefined,
+  error: () => undefined,
+  child: () => SILENT_LOG,
+};
+
+/** A query reports its failures in its result, so it logs only at the `debug` level. */
+async function createQueryLog({ logLevel, secrets }: Config): Promise<Log> {
+  if (logLevel !== 'debug') return SILENT_LOG;
+  const log = (await import('../adapters/system/log.ts')).createLog({ level: logLevel });
+  for (const secret of secrets) log.registerSecret(secret);
+  return log;
+}

@@ -1,0 +1,118 @@
+/**
+ * Rewrites the commands that a card suggests, which are written for chat, for a user at a shell. `/lxd explain prod`
+ * becomes `lockstep explain prod` with the paths that the user passed. A command that exists only in the console, such
+ * as `recover`, comes with the command that opens the console.
+ */
+import { mono, text } from '../chat/build.ts';
+import type { Block, Inline, Message } from '../chat/message.ts';
+import { formatConsoleRoute } from '../messages/cli/arguments.ts';
+import { isCliCommandName } from '../messages/cli/manual.ts';
+import { SHELL_HINTS } from '../messages/cli/query.ts';
+import { formatCliCommand } from './installation.ts';
+
+export interface HintPaths {
+  /** The values of `--config` and `--data`, which a suggested command must repeat. */
+  readonly config: string | undefined;
+  readonly data: string | undefined;
+  /** The configuration in use. The console needs it even if it is the default, or it would start the simulator. */
+  readonly clustersPath: string;
+}
+
+const CHAT_PREFIX = '/lxd ';
+/** Matches the start of a command inside a sentence. Some texts, such as those of a stored plan, have no structure. */
+const COMMAND_IN_SENTENCE = /(?<=: |\()\/lxd ([a-z]+)/g;
+
+export function quoteForShell(word: string): string {
+  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
+}
+
+/** Formats `--config` and `--data` for a shell, omitting those that are undefined. */
+export function formatPathOptions({ config, data }: Pick<HintPaths, 'config' | 'data'>): readonly string[] {
+  return [
+    ...(config === undefined ? [] : [`--config ${quoteForShell(config)}`]),
+    ...(data === undefined ? [] : [`--data ${quoteForShell(data)}`]),
+  ];
+}
+
+export function formatConsoleCommand({ config, data, clustersPath }: HintPaths): string {
+  return formatCliCommand(['console', ...formatPathOptions({ config: config ?? clustersPath, data })].join(' '));
+}
+
+function isShellCommand(line: string): boolean {
+  return isCliCommandName(line.split(' ')[0] ?? '');
+}
+
+/** Formats a chat command, given without its prefix, as an instruction that works in a shell. */
+export function formatShellHint(line: string, paths: HintPaths): string {
+  if (!isShellCommand(line)) return formatConsoleRoute(formatConsoleCommand(paths), line);
+  return formatCliCommand([line, ...formatPathOptions(paths)].join(' '));
+}
+
+/** Returns the card with its commands rewritten, and with a `Next:` line in place of its buttons. */
+export function toShellMessage(message: Message, paths: HintPaths): Message {
+  const blocks = message.blocks.map((block) => mapInlines(block, (part) => rewriteInline(part, paths)));
+  const buttons = message.actions.flatMap(({ command }) => command ?? []);
+  const inShell = buttons.filter(isShellCommand);
+  const inConsole = buttons.filter((line) => !isShellCommand(line));
+  const needsConsole = !listSuggestedCommands(message).every(isShellCommand);
+  const next = [
+    ...inShell.map((line) => [mono(formatShellHint(line, paths))]),
+    ...inConsole.map((line) => SHELL_HINTS.viaConsole(mono(formatConsoleCommand(paths)), mono(line))),
+  ];
+  const footer = [
+    ...next.map((parts, index) => text(index === 0 ? SHELL_HINTS.next() : SHELL_HINTS.alternative(), ...parts)),
+    ...(needsConsole && inConsole.length === 0
+      ? [text(SHELL_HINTS.openConsole(), mono(formatConsoleCommand(paths)))]
+      : []),
+  ];
+  return { ...message, blocks: [...blocks, ...footer], actions: [] };
+}
+
+/**
+ * Rewrites the `next` field of a card's JSON data. That field is plain text that ends with a command, so only the
+ * commands that the card holds as structured values are recognized.
+ */
+export function toShellNext(next: string, message: Message, paths: HintPaths): string {
+  for (const line of listSuggestedCommands(message)) {
+    const suffix = [CHAT_PREFIX + line, line].find((each) => next === each || next.endsWith(` ${each}`));
+    if (suffix !== undefined) return next.slice(0, -suffix.length) + formatShellHint(line, paths);
+  }
+  return rewriteSentence(next, paths);
+}
+
+function listSuggestedCommands({ blocks }: Message): readonly string[] {
+  return blocks.flatMap(listInlines).flatMap((part) => {
+    if (part.kind === 'plain') return [...part.text.matchAll(COMMAND_IN_SENTENCE)].map(([, name = '']) => name);
+    return part.kind === 'mono' && part.text.startsWith(CHAT_PREFIX) ? [part.text.slice(CHAT_PREFIX.length)] : [];
+  });
+}
+
+function rewriteInline(part: Inline, paths: HintPaths): readonly Inline[] {
+  if (part.kind === 'plain') return [{ ...part, text: rewriteSentence(part.text, paths) }];
+  if (part.kind !== 'mono' || !part.text.startsWith(CHAT_PREFIX)) return [part];
+  const line = part.text.slice(CHAT_PREFIX.length);
+  if (isShellCommand(line)) return [mono(formatShellHint(line, paths))];
+  return [mono(line), { kind: 'plain', text: ` ${SHELL_HINTS.inConsole()}` }];
+}
+
+/** The end of a command in a sentence is unknown, so the path options go before the command's name. */
+function rewriteSentence(sentence: string, paths: HintPaths): string {
+  return sentence.replaceAll(COMMAND_IN_SENTENCE, (_match, name: string) =>
+    isShellCommand(name)
+      ? formatCliCommand([...formatPathOptions(paths), name].join(' '))
+      : `${SHELL_HINTS.inConsole()} ${name}`,
+  );
+}
+
+function listInlines(block: Block): readonly Inline[] {
+  if (block.kind === 'fields') return block.fields.flatMap(({ value }) => value);
+  return block.kind === 'text' || block.kind === 'note' ? block.parts : [];
+}
+
+/** Code blocks and tables hold output from members and recorded text, and are left as they are. */
+function mapInlines(block: Block, map: (part: Inline) => readonly Inline[]): Block {
+  if (block.kind === 'fields') {
+    return { ...block, fields: block.fields.map((field) => ({ ...field, value: field.value.flatMap(map) })) };
+  }
+  return block.kind === 'text' || block.kind === 'note' ? { ...block, parts: block.parts.flatMap(map) } : block;
+}

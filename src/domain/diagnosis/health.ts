@@ -1,0 +1,23 @@
+/** Reduces a diagnosis to the four states that monitoring systems use. */
+import type { Diagnosis } from './types.ts';
+
+/** From best to worst. `unknown` outranks `warning`, because a cluster that cannot be probed may be down. */
+const HEALTH_STATES = ['ok', 'warning', 'unknown', 'critical'] as const;
+
+export type Health = (typeof HEALTH_STATES)[number];
+
+/**
+ * The most severe finding determines the health. If no member could be probed, the findings describe Lockstep's access
+ * and not the cluster, so the health is unknown.
+ */
+export function assessHealth({ findings, members }: Diagnosis): Health {
+  if (!members.some(({ reachable }) => reachable)) return 'unknown';
+  if (findings.some(({ severity }) => severity === 'critical')) return 'critical';
+  if (members.every(({ phase }) => phase === 'unknown')) return 'unknown';
+  return findings.some(({ severity }) => severity === 'warning') ? 'warning' : 'ok';
+}
+
+/** Returns `unknown` for an empty list, because nothing was checked. */
+export function selectWorstHealth(states: readonly Health[]): Health {
+  return HEALTH_STATES.findLast((state) => states.includes(state)) ?? 'unknown';
+}

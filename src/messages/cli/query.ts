@@ -1,0 +1,66 @@
+/** Text of the commands that run once and exit: `lockstep status`, the other queries and `config validate`. */
+import type { Health } from '../../domain/diagnosis/health.ts';
+import { plural } from '../grammar.ts';
+import type { Hint } from '../hint.ts';
+
+/** Returns the first line of a monitoring plugin's output. A `|` would start its performance data, so it is replaced. */
+export function formatPluginLine(health: Health, summary: string): string {
+  return `${health.toUpperCase()}: ${summary.replaceAll('|', '¦')}`;
+}
+
+/** The number of clusters that the summary describes in full. */
+const MAX_SUMMARIZED = 3;
+
+/** Summarizes several clusters. `notOk` has the summary of each cluster that is not OK, worst first. */
+export function formatClustersSummary(total: number, notOk: readonly string[]): string {
+  if (notOk.length === 0) return `${total} of ${total} clusters OK`;
+  const more = notOk.length - MAX_SUMMARIZED;
+  const described = [...notOk.slice(0, MAX_SUMMARIZED), ...(more > 0 ? [`${more} more`] : [])];
+  return `${described.join('; ')} (${total - notOk.length} of ${total} clusters OK)`;
+}
+
+export function formatSafeButUnhealthy(summary: string): string {
+  return `${summary}, but the cluster needs attention`;
+}
+
+export const SHELL_HINTS = {
+  next: () => 'Next: ',
+  alternative: () => 'Or: ',
+  inConsole: () => '(in the console)',
+  openConsole: () => 'To open the console: ',
+  viaConsole: <T>(consoleCommand: T, line: T): readonly (string | T)[] => [consoleCommand, ', then type: ', line],
+} as const;
+
+export const QUERY_ERRORS = {
+  invalidConfig: (errors: number, command: string): Hint => ({
+    text: formatConfigErrorCount(errors),
+    next: `Fix ${errors === 1 ? 'it' : 'them'}, then run: ${command}`,
+  }),
+  jsonWithFormat: (): Hint => ({
+    text: '--json and --format cannot be used together.',
+    next: 'Use --format json for the full export, or --json for the newest entries.',
+  }),
+  imageToTerminal: (command: string): Hint => ({
+    text: 'A PNG image cannot be written to a terminal.',
+    next: `${command} > timeline.png`,
+  }),
+  interrupted: (): Hint => ({ text: 'The command was interrupted.', next: 'Run it again.' }),
+  internal: (error: string): Hint => ({
+    text: `Internal error: ${error}`,
+    next: 'Run "lockstep doctor". If the error persists, report it with this output.',
+  }),
+} as const;
+
+/** `reason` is a sentence that says why the database is not available. */
+export function formatProbingWithoutDatabase(reason: string): string {
+  return `${reason} Runs and history are not shown, and this installation's own lock is reported as another's.`;
+}
+
+export function formatConfigErrorCount(errors: number): string {
+  return `The configuration has ${plural(errors, 'error')}.`;
+}
+
+export function formatConfigValid(path: string, clusters: number, members: number, warnings: number): string {
+  const counts = [plural(clusters, 'cluster'), plural(members, 'member')];
+  return `${path} is valid: ${[...counts, ...(warnings === 0 ? [] : [plural(warnings, 'warning')])].join(', ')}.`;
+}
