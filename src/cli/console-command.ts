@@ -15,6 +15,7 @@ import type { DoctorCheck } from '../app/context/deps.ts';
 import { startWatch } from '../app/watch/start-watch.ts';
 import { createLockstep, type Lockstep } from '../bootstrap.ts';
 import { hasChat } from '../config/tokens.ts';
+import { isScheduled, type Run } from '../domain/run/run.ts';
 import { createFailpoints, type Failpoints } from '../engine/failpoints.ts';
 import { ARGUMENT_ERRORS } from '../messages/cli/arguments.ts';
 import {
@@ -22,20 +23,25 @@ import {
   formatConsoleStopping,
   formatGreeting,
   formatConsoleHelpHint,
+  formatStartServiceHint,
+  formatUnattendedRun,
 } from '../messages/cli/console.ts';
+import { formatShellUsage } from '../messages/cli/manual.ts';
 import { raceWithAbort } from '../ports/abortable.ts';
+import { StoreError } from '../ports/store.ts';
 import type { Log } from '../ports/system.ts';
 import { attachToService, UNSUCCESSFUL_STATES, reportLostOutput, printServiceHint } from './attached-console.ts';
 import { checkConfiguredChats } from './chats.ts';
 import { reportUsageError, printStderr } from './usage-error.ts';
-import { readVersion } from './installation.ts';
+import { formatCliCommand, readVersion } from './installation.ts';
 import { runLocalChecks } from './local-checks.ts';
 import { buildHelpNotes, openSetup, printConfigurationHint, type Setup } from './setup.ts';
 import { parseOptions } from './options.ts';
+import { formatPathOptions } from './shell-hints.ts';
 import { createShutdownSignal } from './signals.ts';
 import { isScreen, outputLayout } from './terminal.ts';
 
-const USAGE = 'lockstep console [--config FILE] [--data DIR] [--as NAME] [--json] [--scenario NAME] [--fresh]';
+const USAGE = formatShellUsage('console');
 /**
  * Card edits at the console are not throttled, because they are cheap and each one shows a step of a run's progress.
  */
@@ -104,8 +110,30 @@ async function runConsole(setup: Setup, options: ConsoleOptions): Promise<number
     return await runSession({ lockstep, session, chat, output, interactive, setup });
   } finally {
     await watch.stop();
+    const scheduled = await listScheduledRuns(lockstep);
     await lockstep.stop();
+    warnAboutScheduledRuns(scheduled, setup);
   }
+}
+
+/** A database error must not prevent the shutdown. The command that ran into it has already reported it. */
+async function listScheduledRuns({ store }: Lockstep): Promise<readonly Run[]> {
+  try {
+    return (await store.listRuns({ states: ['approved'] })).filter(isScheduled);
+  } catch (error) {
+    if (error instanceof StoreError) return [];
+    throw error;
+  }
+}
+
+/** This console held the data directory, so no other process is there to start a scheduled run. */
+function warnAboutScheduledRuns(runs: readonly Run[], { config, dataDir }: Setup): void {
+  if (runs.length === 0) return;
+  for (const { id, cluster, plan } of runs) {
+    printStderr(`lockstep: warning: ${formatUnattendedRun(id, cluster, plan.startsAt ?? 0)}`);
+  }
+  const options = formatPathOptions({ config: config.clustersPath ?? undefined, data: dataDir });
+  printStderr(formatStartServiceHint(formatCliCommand(['start', ...options].join(' '))));
 }
 
 interface OpenOptions {

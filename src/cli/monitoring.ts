@@ -96,10 +96,12 @@ const EMPTY_GAUGES: ScrapeData = { clusters: [], runs: [], cards: [], chats: [] 
 
 /**
  * The service is ready if at least one chat is connected, so that an outage of one platform does not affect the other.
+ * A service without chats only needs its database.
  */
 async function readyPage({ store, chats }: MonitoredService): Promise<EndpointResponse> {
   // Throws if the database cannot be read.
   await store.getMeta(META_KEYS.installation);
+  if (chats.length === 0) return { status: 200, text: 'ok\n' };
   const lines = chats.map(({ platform, isUp }) => `${platform}: ${isUp() ? 'connected' : 'not connected'}\n`);
   return { status: chats.some(({ isUp }) => isUp()) ? 200 : 503, text: lines.join('') };
 }

@@ -51,7 +51,7 @@ export async function openSetup(options: SetupOptions): Promise<SetupResult> {
  * Loads the configuration from `--config`, LOCKSTEP_CONFIG or ./clusters.yaml, in that order, and creates the data
  * directory.
  */
-export function openConfigured(options: Pick<SetupOptions, 'config' | 'data'>): SetupResult {
+export function openConfigured(options: ReadOptions): SetupResult {
   const opened = readConfigured(options);
   if (!opened.ok) return opened;
   const created = makeDirectory(opened.setup.dataDir);
@@ -64,6 +64,8 @@ interface ReadOptions extends Pick<SetupOptions, 'config' | 'data'> {
    * fix them.
    */
   readonly ignoreWarningsFor?: string;
+  /** Selects the warnings to print. Defaults to all. */
+  readonly selectWarnings?: (config: Config) => Config['warnings'];
 }
 
 /** Loads the configuration and returns its problems instead of printing them. */
@@ -77,10 +79,10 @@ export function loadConfigured({ config, data }: Pick<SetupOptions, 'config' | '
 }
 
 /** Loads the configuration and prints its problems, without creating the data directory. */
-export function readConfigured({ ignoreWarningsFor, ...options }: ReadOptions): SetupResult {
+export function readConfigured({ ignoreWarningsFor, selectWarnings, ...options }: ReadOptions): SetupResult {
   const loaded = loadConfigured(options);
   if (!loaded.ok) return failed(reportConfigProblems(loaded.error));
-  const warnings = loaded.value.warnings.filter(
+  const warnings = (selectWarnings?.(loaded.value) ?? loaded.value.warnings).filter(
     ({ where }) => ignoreWarningsFor === undefined || !where.endsWith(ignoreWarningsFor),
   );
   if (warnings.length > 0) process.stderr.write(expandBundledPaths(formatConfigProblems(warnings)));

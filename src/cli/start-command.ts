@@ -1,32 +1,35 @@
-/** `lockstep start`: runs the service and connects to each chat platform that has a token. At least one is required. */
+/** `lockstep start`: runs the service and connects to each chat platform that has a token, if any has one. */
 import { createClock } from '../adapters/system/clock.ts';
 import { createLog } from '../adapters/system/log.ts';
 import { createTimers } from '../adapters/system/timers.ts';
 import { toVisibleLine } from '../chat/visible.ts';
 import type { Config } from '../config/load.ts';
+import type { ConfigProblem } from '../config/problem.ts';
 import { readSystemdSettings } from '../config/systemd.ts';
-import { hasChat } from '../config/tokens.ts';
+import { hasChat, isMissingTokenWarning } from '../config/tokens.ts';
 import type { ProblemCode } from '../domain/common/problem.ts';
+import { formatShellUsage } from '../messages/cli/manual.ts';
 import {
   formatShuttingDown,
-  formatNoChatConfigured,
+  formatNoChatWarning,
   formatServiceStarting,
   formatOrphanedRunError,
 } from '../messages/cli/service.ts';
 import type { Log } from '../ports/system.ts';
 import { reportUsageError, printStderr } from './usage-error.ts';
-import { readVersion } from './installation.ts';
+import { formatCliCommand, readVersion } from './installation.ts';
 import { runLocalChecks } from './local-checks.ts';
 import type { MonitoringServer } from './monitoring.ts';
 import { buildHelpNotes, loadConfigured, openConfigured, type Setup } from './setup.ts';
 import { parseOptionsOnly } from './options.ts';
 import { createReloadQueue } from './reload-queue.ts';
 import { startService, type Service, type ServiceOptions } from './service.ts';
+import { formatPathOptions } from './shell-hints.ts';
 import { createShutdownSignal } from './signals.ts';
 import { installUncaughtErrorHandlers } from './uncaught-errors.ts';
 import { createSystemdStatus, type SystemdStatus } from './systemd-status.ts';
 
-const USAGE = 'lockstep start [--config FILE] [--data DIR] [--wait]';
+const USAGE = formatShellUsage('start');
 
 /**
  * Startup errors that can clear without a restart, when another process finishes shutting down or disk space is freed.
@@ -40,10 +43,19 @@ const RETRY_MS = 5_000;
 export async function startCommand(args: readonly string[]): Promise<number> {
   const parsed = parseOptionsOnly(args, { config: 'string', data: 'string', wait: 'boolean' } as const, USAGE);
   if (!parsed.ok) return reportUsageError(parsed.error);
-  const opened = openConfigured(parsed.value);
+  const opened = openConfigured({ ...parsed.value, selectWarnings: withoutMissingTokenWarnings });
   if (!opened.ok) return opened.exitCode;
-  if (hasChat(opened.setup.config)) return serve(opened.setup, parsed.value);
-  return reportUsageError(formatNoChatConfigured());
+  if (!hasChat(opened.setup.config)) {
+    const { config = opened.setup.config.clustersPath ?? undefined } = parsed.value;
+    const options = formatPathOptions({ config, data: opened.setup.dataDir });
+    printStderr(`lockstep: warning: ${formatNoChatWarning(formatCliCommand(['console', ...options].join(' ')))}`);
+  }
+  return serve(opened.setup, parsed.value);
+}
+
+/** Without any token, one warning about that replaces the warning for each configured channel. */
+function withoutMissingTokenWarnings(config: Config): readonly ConfigProblem[] {
+  return config.warnings.filter((warning) => hasChat(config) || !isMissingTokenWarning(warning));
 }
 
 interface StartOptions {

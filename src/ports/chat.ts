@@ -56,6 +56,8 @@ export interface ChatPort {
   readonly platform: Platform;
   /** Set if edits are not rate limited on this platform, so that they need no throttling. */
   readonly hasFreeEdits?: true;
+  /** Set on the service's console adapter, to which consoles attach. A standalone console does not have it. */
+  readonly acceptsConsoles?: true;
   /** `nonce` deduplicates repeated posts of the same card on platforms that support it. */
   post(address: Address, rendered: RenderedMessage, nonce: string): Promise<DeliveryResult>;
   edit(address: Address, externalId: string, rendered: RenderedMessage): Promise<DeliveryResult>;

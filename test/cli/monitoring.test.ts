@@ -84,6 +84,13 @@ test('the service is ready while at least one chat platform is connected, and re
   expect((await read('/readyz')).status).toBe(503);
 });
 
+test('a service without a chat platform is ready once its database is open', async () => {
+  const monitoring = startServer();
+  const read = await createClient(monitoring);
+  monitoring.attach({ store: aStore(), clusters: [aCluster()], chats: [] });
+  expect((await read('/readyz')).status).toBe(200);
+});
+
 test('an unreadable database makes the service not ready, and the cause appears only in the log', async () => {
   const monitoring = startServer();
   const read = await createClient(monitoring);

@@ -178,6 +178,7 @@ export function createConsoleServer(options: ConsoleServerOptions): ConsoleServe
 
   return {
     platform: 'console',
+    acceptsConsoles: true,
     hasFreeEdits: true,
     post: (address, rendered, nonce) => Promise.resolve(deliver('post', address, nonce, rendered)),
     edit: (address, id, rendered) => Promise.resolve(deliver('edit', address, id, rendered)),

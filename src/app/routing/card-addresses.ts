@@ -26,6 +26,9 @@ export function listCardAddresses(
   return [clusterAddress(address.platform)[0] ?? address, ...others];
 }
 
+/** A service without a chat platform also has only the console adapter, but it is not standalone. */
 export function isStandaloneConsole(chats: ReadonlyMap<Platform, unknown>): boolean {
-  return chats.size === 1 && chats.has('console');
+  const adapter = chats.get('console');
+  const isService = typeof adapter === 'object' && adapter !== null && 'acceptsConsoles' in adapter;
+  return chats.size === 1 && chats.has('console') && !isService;
 }

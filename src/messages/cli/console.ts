@@ -1,6 +1,7 @@
 /** Messages from the console itself: startup, exit, input and attach errors, and the simulator that it can open. */
 import type { Hint } from '../hint.ts';
 import { didYouMean } from '../answers/parse-errors.ts';
+import { formatScheduledTime } from '../time.ts';
 
 interface GreetingParams {
   readonly version: string;
@@ -37,6 +38,14 @@ export function formatConsoleStopping(mode: 'own' | 'service'): string {
   return mode === 'own'
     ? 'shutting down. A run in progress finishes its current step and continues the next time Lockstep starts.'
     : 'detaching. The service keeps running, and any run in progress continues.';
+}
+
+export function formatUnattendedRun(run: string, cluster: string, startsAt: number): string {
+  return `Run ${run} on ${cluster} is scheduled for ${formatScheduledTime(startsAt)}, but nothing will be running to start it: this console has exited, and no service uses its data directory. A missed run does not start late.`;
+}
+
+export function formatStartServiceHint(command: string): string {
+  return `Next: start the service before then, and keep it running: ${command}`;
 }
 
 export function formatServiceStopped(): string {

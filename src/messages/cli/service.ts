@@ -5,11 +5,12 @@ import { isScheduled, type Run, type RunState } from '../../domain/run/run.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { Hint } from '../hint.ts';
 
-export function formatNoChatConfigured(): Hint {
-  return {
-    text: 'No chat platform is configured: no token was found in the environment or in .env.',
-    next: 'Set SLACK_BOT_TOKEN and SLACK_APP_TOKEN, or DISCORD_BOT_TOKEN. To work without chat, run "lockstep console".',
-  };
+/** `consoleCommand` is the shell command that attaches a console to this service. */
+export function formatNoChatWarning(consoleCommand: string): string {
+  return (
+    'No chat token is set, so no alerts or approval requests are posted. Monitoring and metrics still work. ' +
+    `To use chat, set SLACK_BOT_TOKEN and SLACK_APP_TOKEN, or DISCORD_BOT_TOKEN. To attach a console: ${consoleCommand}`
+  );
 }
 
 interface StartupParams {
