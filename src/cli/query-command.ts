@@ -45,7 +45,7 @@ export function queryCommand(name: QueryName, args: readonly string[]): Promise<
   return runAndPrint(name, args, { interrupted: createShutdownSignal({ interrupts: true }), crashed: crashed.signal });
 }
 
-export interface StatusOptions {
+interface StatusOptions {
   /** Path of clusters.yaml. */
   readonly config: string;
   readonly data?: string | undefined;

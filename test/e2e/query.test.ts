@@ -7,14 +7,22 @@ import { once } from 'node:events';
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { z } from 'zod';
 import { openStore } from '../../src/adapters/sqlite/open-store.ts';
+import { createSshTransport } from '../../src/adapters/ssh/transport.ts';
+import { createClock } from '../../src/adapters/system/clock.ts';
+import { createTimers } from '../../src/adapters/system/timers.ts';
+import { runStatus } from '../../src/cli/query-command.ts';
+import { loadConfig } from '../../src/config/load.ts';
+import { createLeaseClient } from '../../src/engine/lease/client.ts';
+import { META_KEYS } from '../../src/ports/meta-keys.ts';
 import { runSimulator, type Simulator } from '../../src/simulator/run.ts';
 import { DATA_SCHEMA } from '../contract/data-schema.ts';
-import { aDraft, T0 } from '../contract/store-fixtures.ts';
+import { aDraft, RUN_A, T0 } from '../contract/store-fixtures.ts';
 import { CLI } from '../support/build.ts';
 import { hashDirectory } from '../support/directory-contents.ts';
+import { createMemoryLog } from '../support/ssh/system.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 import type { ProcessResult } from './cli.ts';
 
@@ -95,6 +103,16 @@ describe.skipIf(process.platform !== 'linux')('lockstep status', () => {
     const packages = /node_modules\/(?:@slack|discord\.js|@discordjs|@resvg|prom-client|pino|better-sqlite3)/;
     const own = /dist\/src\/(?:adapters\/(?:slack|discord|image|metrics)|simulator|outbox|bootstrap|engine\/runner)/;
     expect(loaded.filter((url) => packages.test(url) || own.test(url))).toEqual([]);
+  });
+
+  test('can run as part of another command', async () => {
+    const write = vi.spyOn(process.stdout, 'write').mockImplementation((_text, done) => {
+      done();
+      return true;
+    });
+    onTestFinished(() => write.mockRestore());
+    expect(await runStatus({ config: join(home, 'clusters.yaml'), data: join(home, 'none'), cluster: 'prod' })).toBe(0);
+    expect(write.mock.calls[0]?.[0]).toContain('OK: prod: healthy');
   });
 
   test.each([
@@ -199,6 +217,27 @@ describe.skipIf(process.platform !== 'linux')('errors and the data directory', {
     writeFileSync(join(home, 'corrupt/lockstep.db'), 'not a database'.repeat(100));
     expect(await query('status --data corrupt')).toMatchObject({ code: 0, stderr: expect.stringContaining('corrupt') });
     expect(await query('runs --data corrupt')).toMatchObject({ code: 2, error: { code: 'data-corrupt' } });
+  });
+
+  test("status recognizes this installation's lock on the members by the database", async () => {
+    const clock = createClock();
+    const writer = openStore({ dataDir: join(home, 'own'), command: 'test', clock });
+    const config = loadConfig({ cwd: home, env: ENVIRONMENT, clusters: 'required' });
+    if (!writer.ok || !config.ok) throw new Error('cannot set up the installation');
+    await writer.value.setMeta(META_KEYS.installation, 'here-1');
+    const timers = createTimers();
+    const transport = createSshTransport({ clock, timers, log: createMemoryLog() });
+    const locks = createLeaseClient({ transport, clock, timers, installation: 'here-1' });
+    const [cluster] = config.value.clusters;
+    const members = cluster.members.map(({ name }) => name);
+    onTestFinished(async () => {
+      await locks.release(cluster, members, RUN_A);
+      await Promise.all([transport.close(), writer.value.close()]);
+    });
+    const claim = { cluster, members, run: RUN_A, by: 'alice', needMs: 1, findEndedRun: () => Promise.resolve(null) };
+    expect(await locks.acquire(claim)).toMatchObject({ kind: 'held' });
+    expect((await query('status --data elsewhere')).stdout).toContain('"held-elsewhere"');
+    expect((await query('status --data own')).stdout).not.toContain('"held-elsewhere"');
   });
 
   test('runs needs no write access, whether or not the database is in use', async () => {
