@@ -32,6 +32,7 @@ const LOADERS: Readonly<Record<CliCommandName, () => Promise<CliCommand>>> = {
   doctor: async () => (await import('./cli/doctor-command.ts')).doctorCommand,
   reload: async () => (await import('./cli/reload-command.ts')).reloadCommand,
   trust: async () => (await import('./cli/trust-command.ts')).trustCommand,
+  'member-setup': async () => (await import('./cli/member-setup-command.ts')).memberSetupCommand,
   audit: async () => (await import('./cli/audit-command.ts')).auditCommand,
   archive: async () => (await import('./cli/archive-command.ts')).archiveCommand,
   backup: async () => (await import('./cli/backup-command.ts')).backupCommand,

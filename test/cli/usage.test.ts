@@ -12,7 +12,7 @@ import { PAGES, ROOT } from '../docs/pages.ts';
 import { formatManPage } from '../support/man-page.ts';
 import { hasProgram } from '../support/programs.ts';
 
-const NAMES = [...usageText().matchAll(/^ {2}([a-z]+)/gm)]
+const NAMES = [...usageText().matchAll(/^ {2}([a-z-]+)/gm)]
   .map(([, name]) => name ?? '')
   .filter((name) => name !== 'help');
 

@@ -94,6 +94,20 @@ export const MANUAL = {
     brief: "Review and trust the members' SSH host keys.",
     more: 'The keys are written to known_hosts after you confirm them.',
   },
+  'member-setup': {
+    usage:
+      '[CLUSTER] [--access read-only|restricted] [--allow GROUPS] [--user NAME] [--from ADDRESSES] [--public-key FILE] [--remove] [--config FILE]',
+    brief: 'Print the script that sets up access on a member.',
+    more: "Run the script as root on each member. It installs or updates Lockstep's user, key, sudo rule and program.",
+    options: {
+      '--access': "The access mode. Default: the cluster's ssh.access.",
+      '--allow': 'The step groups that restricted access allows, separated by commas, or "all".',
+      '--user': "Lockstep's account on the member.",
+      '--from': 'The addresses or networks from which the key may log in, separated by commas, or "any".',
+      '--public-key': 'Install this public key instead of the one from the configuration.',
+      '--remove': "Print the script that removes Lockstep's access.",
+    },
+  },
   audit: {
     usage: 'verify [--data DIR] [--expect HASH]',
     brief: 'Verify that the timeline was not modified or truncated.',
