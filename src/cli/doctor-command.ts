@@ -1,38 +1,128 @@
-/** `lockstep doctor`: runs the same checks as the chat command, without needing a working chat connection. */
-import { createConsoleChat } from '../adapters/console/chat.ts';
-import { createOutput } from '../adapters/console/output.ts';
-import { CONSOLE_ADDRESS } from '../adapters/console/session.ts';
-import { createClock } from '../adapters/system/clock.ts';
+/**
+ * `lockstep doctor`: runs the same checks as the chat command. It needs no chat connection and takes no lock, so it
+ * works beside a running service.
+ */
+import { toTerminalSafeJson } from '../adapters/console/json-lines.ts';
+import { renderMessage, type Layout } from '../adapters/console/render.ts';
+import { EMPTY_STORE } from '../adapters/sqlite/empty-store.ts';
+import type { AppDeps } from '../app/context/deps.ts';
+import { suggest } from '../app/parser/suggest.ts';
 import { runDoctorChecks } from '../app/status/doctor-checks.ts';
-import { doctorData, doctorDetailMessage, hasFailure } from '../chat/views/doctor.ts';
-import { reportUsageError } from './usage-error.ts';
-import { openLockstep } from './console-command.ts';
-import { expandBundledPaths } from './installation.ts';
-import { openConfigured } from './setup.ts';
-import { parseOptionsOnly } from './options.ts';
-import { outputLayout } from './terminal.ts';
+import { mono, text } from '../chat/build.ts';
+import type { Block, Message } from '../chat/message.ts';
+import { doctorData, doctorDetailMessage, hasFailure, type DoctorCheck } from '../chat/views/doctor.ts';
+import { toVisibleLines } from '../chat/visible.ts';
+import { hasChat } from '../config/tokens.ts';
+import type { Config } from '../config/load.ts';
+import type { ClusterConfig } from '../domain/observation/cluster-config.ts';
+import { DOCTOR_CARD } from '../messages/cards/answers.ts';
+import { ARGUMENT_ERRORS } from '../messages/cli/arguments.ts';
+import { formatShellUsage } from '../messages/cli/manual.ts';
+import { expandBundledPaths, formatCliCommand } from './installation.ts';
+import { runLocalChecksWithoutLock, toConfigChecks } from './local-checks.ts';
+import { parseOptions } from './options.ts';
+import { createQueryDeps, openStoreIfPresent } from './query-deps.ts';
+import { loadConfigured, openConfigured, type Setup } from './setup.ts';
+import { formatPathOptions } from './shell-hints.ts';
+import { outputLayout, writeStdout } from './terminal.ts';
+import { reportUsageError, USAGE_EXIT } from './usage-error.ts';
 
-const USAGE = 'lockstep doctor [--config FILE] [--data DIR]';
+const USAGE = formatShellUsage('doctor');
 
-/** Returns exit code 1 if a check failed. */
+export interface DoctorOptions {
+  /** Path of clusters.yaml. Defaults to the normal configuration lookup. */
+  readonly config?: string | undefined;
+  readonly data?: string | undefined;
+  /** Defaults to all clusters. */
+  readonly cluster?: string | undefined;
+  readonly json?: boolean;
+}
+
 export async function doctorCommand(args: readonly string[]): Promise<number> {
-  const parsed = parseOptionsOnly(args, { config: 'string', data: 'string' } as const, USAGE);
+  const parsed = parseOptions(args, { config: 'string', data: 'string', json: 'boolean' } as const, USAGE);
   if (!parsed.ok) return reportUsageError(parsed.error);
-  const opened = openConfigured(parsed.value);
-  if (!opened.ok) return opened.exitCode;
-  const output = createOutput(process.stdout, false);
-  const chat = createConsoleChat({ output, clock: createClock(), json: false, layout: outputLayout });
-  const started = await openLockstep(opened.setup, chat);
-  if (!started.ok) return reportUsageError(started.error);
-  try {
-    const results = await runDoctorChecks(started.value.deps, opened.setup.config.clusters);
-    const checks = results.map((check) => ({
-      ...check,
-      next: check.next === null ? null : expandBundledPaths(check.next),
-    }));
-    await chat.post(CONSOLE_ADDRESS, { message: doctorDetailMessage(checks), data: doctorData(checks) }, 'doctor');
-    return hasFailure(checks) ? 1 : 0;
-  } finally {
-    await started.value.stop();
+  const [cluster, extra] = parsed.value.rest;
+  if (extra !== undefined) return reportUsageError(ARGUMENT_ERRORS.unexpectedArgument('doctor', extra, USAGE));
+  return runDoctor({ ...parsed.value.values, cluster });
+}
+
+/** Runs and prints the checks. Returns 0 if none failed, 1 if one did, and 2 if they could not be run. */
+export async function runDoctor({ config, data, cluster, json = false }: DoctorOptions): Promise<number> {
+  const paths = { config, data };
+  const loaded = json ? loadConfigured(paths) : null;
+  if (loaded?.ok === false) {
+    await writeStdout(formatJson(toConfigChecks(loaded.error)));
+    return USAGE_EXIT;
   }
+  // The warnings are reported as checks.
+  const opened = openConfigured({ ...paths, selectWarnings: () => [] });
+  if (!opened.ok) return opened.exitCode;
+  const formatCommand = (name: string, target = cluster): string =>
+    formatCliCommand([name, ...(target === undefined ? [] : [target]), ...formatPathOptions(paths)].join(' '));
+  const { clusters } = opened.setup.config;
+  const selected = clusters.filter(({ name }) => cluster === undefined || name === cluster);
+  if (cluster !== undefined && selected.length === 0) {
+    const names = clusters.map(({ name }) => name);
+    const suggestion = suggest(cluster, names);
+    const problem = ARGUMENT_ERRORS.unknownCluster(cluster, suggestion, names[0]);
+    return reportUsageError({ ...problem, next: formatCommand('doctor', suggestion ?? names[0]) });
+  }
+  const checks = (await collectChecks(opened.setup, selected)).map((check) => adaptToShell(check, config));
+  const hasFailed = hasFailure(checks);
+  const next = text(DOCTOR_CARD.next(hasFailed), mono(formatCommand(hasFailed ? 'doctor' : 'status')));
+  const output = json ? formatJson(checks) : formatText(doctorDetailMessage(checks, next), outputLayout());
+  return (await writeStdout(output)) && !hasFailed ? 0 : 1;
+}
+
+async function collectChecks(setup: Setup, clusters: readonly ClusterConfig[]): Promise<readonly DoctorCheck[]> {
+  // The store only identifies this installation's own locks. If it cannot be read, the database check says why.
+  const store = await openStoreIfPresent(setup.dataDir);
+  const query = await createQueryDeps(setup.config, (store.ok ? store.value : null) ?? EMPTY_STORE);
+  const localChecks = async (): Promise<readonly DoctorCheck[]> => [
+    ...(await runLocalChecksWithoutLock(setup)),
+    ...(await checkChats({ ...setup.config, clusters }, query.deps)),
+  ];
+  try {
+    return await runDoctorChecks({ ...query.deps, localChecks }, clusters);
+  } finally {
+    await query.close();
+  }
+}
+
+async function checkChats(
+  config: Config,
+  system: Pick<AppDeps, 'clock' | 'timers' | 'log'>,
+): Promise<readonly DoctorCheck[]> {
+  if (!hasChat(config)) return [];
+  const { checkConfiguredChats } = await import('./chats.ts');
+  const { clock, timers, log } = system;
+  return checkConfiguredChats({ access: config, clusters: config.clusters, clock, timers, log });
+}
+
+/** Makes the paths and Lockstep commands in a check work from this shell. */
+function adaptToShell(check: DoctorCheck, config: string | undefined): DoctorCheck {
+  const { next, command } = check;
+  const options = formatPathOptions({ config, data: undefined });
+  const adapted = command?.replace(/^lockstep ([^|]+)(?= \|)/, (_match, args: string) =>
+    formatCliCommand([args, ...options].join(' ')),
+  );
+  return {
+    ...check,
+    next: next === null ? null : expandBundledPaths(next),
+    ...(adapted === undefined ? {} : { command: adapted }),
+  };
+}
+
+function formatJson(checks: readonly DoctorCheck[]): string {
+  return `${toTerminalSafeJson(doctorData(checks))}\n`;
+}
+
+/** Renders the card, but leaves commands and YAML unwrapped and without a margin rule, so that they can be pasted. */
+function formatText(message: Message, layout: Layout): string {
+  const render = (block: Block): readonly string[] => {
+    if (block.kind === 'code') return toVisibleLines(block.text).map((line) => `      ${line}`);
+    const lines = renderMessage({ ...message, blocks: [block] }, layout);
+    return block.kind === 'table' ? ['', ...lines, ''] : lines;
+  };
+  return `${message.blocks.flatMap(render).join('\n')}\n`;
 }

@@ -142,6 +142,7 @@ describe('status on a cluster that is not set up', () => {
     expect(only(lines, 'explanation').findings).toMatchObject([
       { kind: 'not-root', severity: 'warning', next: expect.stringContaining('Set sudo: true') },
     ]);
+    expect(JSON.stringify(lines[0].message)).toContain('Set sudo: true');
     expect(probes).toBe(1);
   });
 
@@ -170,7 +171,7 @@ describe('status on a cluster that is not set up', () => {
     await world.type('alice', 'status prod');
     const output = printed.join('\n');
     expect(output).toContain('m2 (10.0.0.2:8443) and m3 (10.0.0.3:8443)');
-    expect(output).toMatch(/- \{name: m2, host: 10\.0\.0\.2\}\n.*- \{name: m3, host: 10\.0\.0\.3\}\n/);
+    expect(printed[0]).toMatch(/- \{name: m2, host: 10\.0\.0\.2\}\n.*- \{name: m3, host: 10\.0\.0\.3\}\n/);
   });
 
   test.each([

@@ -7,10 +7,11 @@ import type { Diagnosis, MemberAssessment } from '../../domain/diagnosis/types.t
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
-import { formatPlainFindingTitle, formatFindingTitle } from '../../messages/findings/index.ts';
+import { formatPlainFindingTitle, formatFindingTitle, formatRemediation } from '../../messages/findings/index.ts';
+import { formatMissingMembersYaml } from '../../messages/findings/membership.ts';
 import { takeFitting, countPhoneLines, PHONE_WIDTH } from '../budget.ts';
 import { truncateSentences } from '../../messages/grammar.ts';
-import { heading, message, note, richTextParts, table, text } from '../build.ts';
+import { code, heading, message, note, richTextParts, table, text } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { clockTime, isoTime } from '../../messages/cards/values.ts';
 import { formatDuration } from '../../messages/time.ts';
@@ -71,6 +72,7 @@ export function statusMessage(view: StatusView): Message {
       heading(title),
       ...(isAllClear(diagnosis) ? [formatHealthySummary(diagnosis)] : findingList.shown).map((each) => text(each)),
       ...memberTableBlocks(diagnosis),
+      ...diagnosis.findings.flatMap(configurationFixBlocks),
       ...(run === null ? [] : [text(...richTextParts(formatStartedRun(run)))]),
       footerNote(view, findingList),
     ],
@@ -174,6 +176,16 @@ function memberTableBlocks({ members, findings }: Diagnosis): readonly Block[] {
   const rows = memberRows(members, notSetUp);
   const isPlain = rows.length === 1 && members.every(({ reachable, phase }) => reachable && phase === 'serving');
   return isPlain ? [] : [table(rows[0]?.map(() => '') ?? [], rows)];
+}
+
+/** Maximum number of missing members whose YAML is shown on the card. The explanation always has all of them. */
+const MAX_YAML_LINES = 5;
+
+/** Shows the fix for the two mistakes in a first configuration that still let the probe succeed. */
+function configurationFixBlocks(finding: Finding): readonly Block[] {
+  if (finding.kind === 'not-root') return [text(...richTextParts(formatRemediation(finding)))];
+  const yaml = formatMissingMembersYaml(finding);
+  return yaml === null || yaml.split('\n').length > MAX_YAML_LINES ? [] : [code(yaml, STATUS_CARD.membersYaml())];
 }
 
 /** Builds the footer: the common LXD version, the instance count, and the time and source of the data. */

@@ -61,5 +61,7 @@ export const DOCTOR_CARD = {
   passed: (count: number) => `${plural(count, 'other check')} passed.`,
   access: (members: readonly string[], access: string) => `Access to ${listTruncated(members)}: ${access}.`,
   moreAccess: (count: number) => `lockstep doctor lists ${plural(count, 'more policy', 'more policies')}.`,
+  next: (hasFailed: boolean) => (hasFailed ? 'Next: Fix the failed checks, then run: ' : 'Next: '),
+  noDatabase: () => 'not created yet',
   columns: () => ['', 'check', 'target'],
 } as const;

@@ -31,6 +31,7 @@ export const STATUS_CARD = {
   instances: (count: number, isPartial: boolean) =>
     `${isPartial ? 'at least ' : ''}${plural(count, 'instance')} running`,
   checked: (at: string, took: string) => `checked ${at} in ${took}`,
+  membersYaml: () => 'Add under members: in clusters.yaml',
   noRecords: () => 'cluster database not readable',
   recordsLive: (member: string) => `cluster database queried through ${member}`,
   recordsFromDisk: (member: string, age: string) =>
