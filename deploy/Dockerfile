@@ -5,6 +5,8 @@ COPY . .
 RUN npm ci && npm ci --omit=dev && chmod +x dist/src/cli.js
 
 FROM node:24-slim
+# For ssh.client: openssh. tini reaps the proxy processes that ssh leaves behind, which Node.js as PID 1 would not.
+RUN apt-get update && apt-get install -y --no-install-recommends openssh-client tini && rm -rf /var/lib/apt/lists/*
 RUN useradd --uid 10001 --user-group --home-dir /var/lib/lockstep --shell /usr/sbin/nologin lockstep \
   && install -d -m 0700 -o lockstep -g lockstep /var/lib/lockstep \
   && ln -s /opt/lockstep/dist/src/cli.js /usr/local/bin/lockstep
@@ -23,5 +25,5 @@ USER 10001:10001
 # The first start after an upgrade may have to migrate years of data. Lockstep does not respond during the migration.
 HEALTHCHECK --interval=60s --timeout=10s --start-period=600s \
   CMD ["node", "-e", "fetch('http://127.0.0.1:9464/healthz').then(({ ok }) => process.exit(ok ? 0 : 1), () => process.exit(1))"]
-ENTRYPOINT ["lockstep"]
+ENTRYPOINT ["tini", "--", "lockstep"]
 CMD ["start", "--wait"]

@@ -165,6 +165,7 @@ const PROSE_EXCEPTIONS: Readonly<Record<string, string>> = {
   'src/adapters/metrics/registry.ts': 'metric help text, kept next to the metric name',
   'src/adapters/ssh/connection.ts': 'ssh2 error messages',
   'src/adapters/ssh/host-keys.ts': 'ssh2 error messages',
+  'src/adapters/ssh/openssh/process.ts': 'a shell script',
   'src/adapters/ssh/run-command.ts': 'ssh2 error messages',
   'src/adapters/discord/permissions.ts': 'Discord permission names',
   'src/report/html-page.ts': 'a style sheet and a script',

@@ -1,7 +1,6 @@
 /** `lockstep trust <cluster>`: shows the members' host keys and saves them after the user confirms. */
 import { createInterface } from 'node:readline/promises';
-import { createHostKeyScanner } from '../adapters/ssh/host-keys.ts';
-import { trustCluster } from '../adapters/ssh/trust.ts';
+import { trustHostKeys } from '../adapters/ssh/trust.ts';
 import { createTimers } from '../adapters/system/timers.ts';
 import { suggest } from '../app/parser/suggest.ts';
 import { toVisibleLine } from '../chat/visible.ts';
@@ -32,18 +31,9 @@ export async function trustCommand(args: readonly string[]): Promise<number> {
     const names = clusters.map((each) => each.name);
     return reportUsageError(ARGUMENT_ERRORS.unknownCluster(name, suggest(name, names), names[0]));
   }
-  const scanner = createHostKeyScanner({ timers: createTimers(), agentSocket });
-  try {
-    const summary = await trustCluster({
-      cluster,
-      scan: (target, isKnown) => scanner.scan(target, isKnown),
-      ask: confirm,
-      print: (line) => process.stdout.write(`${toVisibleLine(line)}\n`),
-    });
-    return summary.problems > 0 || summary.declined ? 1 : 0;
-  } finally {
-    scanner.close();
-  }
+  const print = (line: string): void => void process.stdout.write(`${toVisibleLine(line)}\n`);
+  const summary = await trustHostKeys(cluster, { ask: confirm, print }, { timers: createTimers(), agentSocket });
+  return summary.problems > 0 || summary.declined ? 1 : 0;
 }
 
 /** Asks for confirmation. Anything but an explicit yes, including end of input, counts as no. */

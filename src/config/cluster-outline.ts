@@ -16,7 +16,8 @@ import { parseValidItems, tryParseField } from './yaml-schema.ts';
 
 export interface ClusterOutline extends Pick<ClusterConfig, 'channels'> {
   readonly name: string;
-  readonly knownHostsPath: string | null;
+  /** The known_hosts file and the OpenSSH configuration, if they are set. */
+  readonly sshFiles: readonly string[];
   /** Whether a plan can be approved from the console, where identities are self-declared. */
   readonly hasConsoleApprover: boolean;
 }
@@ -28,7 +29,9 @@ export function readClusterOutlines(root: Field, folders: BaseDirs): readonly Cl
       slack: tryParseField(findField(cluster, 'channels', 'slack'), SLACK_CHANNEL) ?? null,
       discord: tryParseField(findField(cluster, 'channels', 'discord'), DISCORD_CHANNEL) ?? null,
     },
-    knownHostsPath: tryParseField(findField(cluster, 'ssh', 'knownHosts'), pathSchema(folders)) ?? null,
+    sshFiles: ['knownHosts', 'config'].flatMap(
+      (key) => tryParseField(findField(cluster, 'ssh', key), pathSchema(folders)) ?? [],
+    ),
     hasConsoleApprover: hasConsoleApprover(cluster),
   }));
 }

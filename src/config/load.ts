@@ -132,7 +132,7 @@ function listSensitiveFiles(
   return [
     ...(clustersPath === null ? [] : [clustersPath]),
     ...(source.parsed === null ? [] : [{ file: source.file, path: resolve(options.cwd, source.file) }]),
-    ...clusters.flatMap(({ knownHostsPath: path }) => (path === null ? [] : [{ file: path, path }])),
+    ...clusters.flatMap(({ sshFiles }) => sshFiles.map((path) => ({ file: path, path }))),
   ];
 }
 

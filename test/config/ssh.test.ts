@@ -86,10 +86,14 @@ describe('ssh.client', () => {
     expect(listAdvice('[m1]', ssh)).toEqual([expect.stringContaining('ssh.client: openssh')]);
   });
 
-  test('resolves ssh.config, and requires the file', () => {
+  test('resolves ssh.config, and requires a file that not everyone can write', () => {
     const input = cluster('[m1]', 'client: openssh, config: ssh_config');
     const files = { '/etc/lockstep/ssh_config': { text: '' } };
     expect(requireConfig({ ...input, files }).clusters[0].ssh.configPath).toBe('/etc/lockstep/ssh_config');
+    const writers = { '/etc/lockstep/ssh_config': { everybody: true } };
+    expect(loadErrors({ ...input, files, writers })).toEqual([
+      expect.stringContaining('can modify /etc/lockstep/ssh_config'),
+    ]);
     expect(loadErrors(input)).toEqual(['4 clusters.prod.ssh.config: /etc/lockstep/ssh_config does not exist.']);
   });
 

@@ -18,6 +18,11 @@ test('the stop timeout exceeds the longest step timeout', () => {
   expect(seconds * 1000).toBeGreaterThan(Math.max(...steps.map(({ timeoutMs }) => timeoutMs)));
 });
 
+test('a stop leaves the ssh processes of the current step to Lockstep', () => {
+  const unit = read('lockstep.service').split('\n');
+  expect(unit).toContain('KillMode=mixed');
+});
+
 test('the unit does not restart after a usage error, and disables core dumps', () => {
   const unit = read('lockstep.service').split('\n');
   expect(unit).toContain(`RestartPreventExitStatus=${String(USAGE_EXIT)}`);

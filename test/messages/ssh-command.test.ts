@@ -29,7 +29,7 @@ test.each([
     'paths with spaces, quotes and percent signs',
     alias,
     { ...openSsh, keyPath: '/100%', knownHostsPath: "/it's here", inheritsKnownHosts: undefined },
-    `ssh -o IdentityFile=/100%% -o IdentitiesOnly=yes -o 'UserKnownHostsFile="/it'\\''s here"' lxd1`,
+    `ssh -o IdentityFile=/100%% -o IdentitiesOnly=yes -o 'UserKnownHostsFile="/it'"'"'s here"' lxd1`,
   ],
 ])('formats the ssh command for %s', (_name, host, ssh, expected) => {
   expect(formatSshCommand({ member: host, ssh })).toBe(expected);

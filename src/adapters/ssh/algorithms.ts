@@ -14,6 +14,7 @@ const KEX: NonNullable<Algorithms['kex']> = [
   'diffie-hellman-group-exchange-sha256',
   'diffie-hellman-group14-sha256',
   'diffie-hellman-group16-sha512',
+  'diffie-hellman-group18-sha512',
 ];
 
 const CIPHERS: NonNullable<Algorithms['cipher']> = [

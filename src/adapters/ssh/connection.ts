@@ -13,11 +13,14 @@ import { type Result, err, ok } from '../../domain/common/result.ts';
 import { SSH_CONNECT_ERRORS, formatConnectionFailed, formatDisconnectReason } from '../../messages/ssh/connect.ts';
 import { SSH_LOGIN_ERRORS } from '../../messages/ssh/login.ts';
 import { buildAlgorithms } from './algorithms.ts';
+import { KEEPALIVE_COUNT } from './client.ts';
 import { raceWithAbort } from '../../ports/abortable.ts';
 import { type ConnectFailure, authFailed, unreachable } from './connect-failure.ts';
 import type { Credentials } from './credentials.ts';
 import type { HostCheck } from './host-check.ts';
 import { formatErrorMessage, getErrorProperty } from './error-text.ts';
+import { explainRejection } from './rejected-login.ts';
+import { createServerOffer, type ServerOffer } from './server-offer.ts';
 
 export interface SshConnection {
   readonly client: Client;
@@ -41,9 +44,6 @@ export interface LoginSettings {
   readonly keepaliveMs: number;
 }
 
-/** Number of unanswered keepalives after which the connection is considered lost. */
-const KEEPALIVE_COUNT = 3;
-
 /**
  * Performs the handshake and login over an open stream. Destroys the stream on failure or when the signal is aborted.
  */
@@ -53,7 +53,7 @@ export async function logIn(
   signal: AbortSignal,
 ): Promise<Result<SshConnection, ConnectFailure>> {
   const ssh = new NodeSSH();
-  const serverInfo: ServerInfo = { hostKeyTypes: [], furtherFactors: null };
+  const serverInfo: ServerInfo = { offer: createServerOffer(), furtherFactors: null };
   const attempt = ssh.connect({
     sock: stream,
     username: settings.username,
@@ -63,9 +63,7 @@ export async function logIn(
     keepaliveInterval: settings.keepaliveMs,
     keepaliveCountMax: KEEPALIVE_COUNT,
     readyTimeout: 0,
-    debug: (line) => {
-      serverInfo.hostKeyTypes = parseHostKeyTypes(line) ?? serverInfo.hostKeyTypes;
-    },
+    debug: serverInfo.offer.debug,
   });
   const client = ssh.connection;
   if (client === null)
@@ -78,24 +76,15 @@ export async function logIn(
     return err(unreachable('stopped'));
   } catch (error) {
     connection.destroy();
-    return err(classifyLoginError(error, settings, serverInfo));
+    return err(await classifyLoginError(error, settings, serverInfo, signal));
   }
 }
 
 /** Details that the server reported during the handshake and login, used to explain a failure. */
 interface ServerInfo {
-  /** Signature algorithms of the server's host keys. */
-  hostKeyTypes: readonly string[];
+  readonly offer: ServerOffer;
   /** Further authentication methods that the server requires after accepting Lockstep's SSH key, or null. */
   furtherFactors: readonly string[] | null;
-}
-
-/**
- * Parses the server's host key algorithms from an ssh2 debug line, the only place where ssh2 exposes them. Returns null
- * for other lines.
- */
-export function parseHostKeyTypes(line: string): readonly string[] | null {
-  return /^Handshake: \(remote\) Host key format: (.*)$/.exec(line)?.[1]?.split(',') ?? null;
 }
 
 function createAuthHandler(methods: readonly AnyAuthMethod[], serverInfo: ServerInfo): AuthHandlerMiddleware {
@@ -165,16 +154,25 @@ function formatConnectionLoss(error: Error): string {
 const NO_RESPONSE = 'No response from server';
 const LOST_EARLY = 'Connection lost before handshake';
 
-function classifyLoginError(error: unknown, settings: LoginSettings, serverInfo: ServerInfo): ConnectFailure {
+async function classifyLoginError(
+  error: unknown,
+  settings: LoginSettings,
+  serverInfo: ServerInfo,
+  signal: AbortSignal,
+): Promise<ConnectFailure> {
   const { check, label } = settings;
   const refusal = check.refusal();
   if (refusal !== null) return refusal;
   const message = formatErrorMessage(error);
-  if (message.includes('no matching host key format')) return check.noSharedType(serverInfo.hostKeyTypes);
+  if (message.includes('no matching host key format')) return check.noSharedType(serverInfo.offer.hostKeyAlgorithms());
+  const mismatch = serverInfo.offer.explainMismatch(message, label);
+  if (mismatch !== null) return mismatch;
   const level = getErrorProperty(error, 'level');
   if (level === 'agent') return authFailed(SSH_LOGIN_ERRORS.agent(label, message));
   if (serverInfo.furtherFactors !== null) return secondFactorRequired(settings, serverInfo.furtherFactors);
-  if (level === 'client-authentication' || /authentication failures/i.test(message)) return loginRejected(settings);
+  const isOverLimit = /authentication failures/i.test(message);
+  if (level === 'client-authentication' || isOverLimit)
+    return await explainRejection(settings, { isOverLimit }, signal);
   if (message === NO_RESPONSE) return unreachable(SSH_CONNECT_ERRORS.closedEarly(label));
   return unreachable(SSH_CONNECT_ERRORS.handshake(label, message, message === LOST_EARLY));
 }
@@ -184,8 +182,4 @@ function classifyLoginError(error: unknown, settings: LoginSettings, serverInfo:
  */
 function secondFactorRequired({ username, label }: LoginSettings, factors: readonly string[]): ConnectFailure {
   return authFailed(SSH_LOGIN_ERRORS.moreFactors(label, username, factors.map(formatErrorMessage)));
-}
-
-function loginRejected({ username, credentials, label }: LoginSettings): ConnectFailure {
-  return authFailed(SSH_LOGIN_ERRORS.refused(label, username, credentials));
 }

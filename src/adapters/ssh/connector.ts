@@ -6,15 +6,16 @@
 import type { Duplex } from 'node:stream';
 import { findLoginUser, type SshSettings } from '../../domain/observation/cluster-config.ts';
 import { type Result, err } from '../../domain/common/result.ts';
-import type { Timers } from '../../ports/system.ts';
 import type { SshTarget } from '../../ports/transport.ts';
 import { SSH_CONNECT_ERRORS, JUMP_HOST_ERRORS } from '../../messages/ssh/connect.ts';
 import { SSH_LOGIN_ERRORS } from '../../messages/ssh/login.ts';
 import { raceWithAbort } from '../../ports/abortable.ts';
+import type { ClientOptions } from './client.ts';
 import { getStopReason, withTimeout } from './timeout.ts';
 import { type ConnectFailure, authFailed, unreachable } from './connect-failure.ts';
 import { type SshConnection, type LoginSettings, logIn } from './connection.ts';
 import { type HandshakeLimiter, createHandshakeLimiter } from './handshake-limiter.ts';
+import { withIgnoredConfigHint } from './ignored-config.ts';
 import { createJumpPool } from './jump.ts';
 import { type Endpoint, createLoginSettingsLoader } from './login-settings.ts';
 import { openSocket } from './socket.ts';
@@ -36,18 +37,9 @@ export interface Connector {
   close(): void;
 }
 
-export interface ConnectorOptions {
-  readonly timers: Timers;
-  readonly agentSocket: string | null;
-  readonly keepaliveMs: number;
-  readonly maxConcurrentConnects: number;
-  /** Aborted when the transport closes. */
-  readonly shutdownSignal: AbortSignal;
-}
-
 type OpenStream = (signal: AbortSignal) => Promise<Result<Duplex, ConnectFailure>>;
 
-export function createConnector(options: ConnectorOptions): Connector {
+export function createConnector(options: ClientOptions): Connector {
   const { timers, shutdownSignal } = options;
   const limitHandshake = createHandshakeLimiter(options.maxConcurrentConnects, timers);
   const prepare = createLoginSettingsLoader(options.agentSocket, options.keepaliveMs);
@@ -99,12 +91,13 @@ function formatTimeoutCause(stream: Result<Duplex, ConnectFailure>, endpoint: En
   const { error } = stream;
   return error.kind === 'unreachable' && error.reason !== 'stopped'
     ? error.reason
-    : SSH_CONNECT_ERRORS.noAnswer(endpoint.label);
+    : withIgnoredConfigHint(SSH_CONNECT_ERRORS.noAnswer(endpoint.label), endpoint);
 }
 
 async function openDirectStream(to: HostAddress, signal: AbortSignal): Promise<Result<Duplex, ConnectFailure>> {
   const socket = await openSocket(to.host, to.port, signal);
-  return socket.ok ? socket : err(unreachable(socket.error));
+  if (socket.ok) return socket;
+  return err(unreachable(signal.aborted ? socket.error : withIgnoredConfigHint(socket.error, to)));
 }
 
 async function handshake(

@@ -18,6 +18,8 @@ export interface Credentials {
   methodsFor(username: string): AnyAuthMethod[];
   /** Path of the key file, or null if an agent is used. */
   readonly keyPath: string | null;
+  /** Path of the agent's socket, or null if a key file is used. */
+  readonly agentSocket: string | null;
 }
 
 export type LoadCredentials = (ssh: SshSettings) => Promise<Result<Credentials, ConnectFailure>>;
@@ -44,6 +46,7 @@ function createAgentCredentials(agentSocket: string): Credentials {
   return {
     methodsFor: (username) => [{ type: 'agent', username, agent } satisfies AgentAuthMethod],
     keyPath: null,
+    agentSocket,
   };
 }
 
@@ -63,6 +66,7 @@ async function loadKeyCredentials(
       return ok({
         methodsFor: (username) => [{ type: 'publickey', username, key } satisfies PublicKeyAuthMethod],
         keyPath: path,
+        agentSocket: null,
       });
     }
     case 'too-open':

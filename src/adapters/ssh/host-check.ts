@@ -4,6 +4,7 @@
  */
 import type { ServerHostKeyAlgorithm } from 'ssh2';
 import { assertNever } from '../../domain/common/assert-never.ts';
+import { BUILT_IN_CLIENT_ERRORS } from '../../messages/ssh/built-in-client.ts';
 import { HOST_KEY_ERRORS } from '../../messages/ssh/login.ts';
 import { HOST_KEY_ALGORITHMS, listHostKeyAlgorithms } from './algorithms.ts';
 import { type ConnectFailure, hostKeyRefused, unreachable } from './connect-failure.ts';
@@ -17,6 +18,7 @@ import {
 } from './known-hosts.ts';
 
 import { formatErrorMessage } from './error-text.ts';
+import { offersCertificate } from './server-offer.ts';
 
 export interface HostCheck {
   /**
@@ -45,6 +47,10 @@ export function createHostCheck(path: string, knownHosts: KnownHosts, target: Ch
   const entries = findHostEntries(knownHosts, target.host, target.port);
   const damaged = findMalformedLine(knownHosts, target.host, target.port);
   const hostKeys = entries.filter((entry) => entry.marker === null);
+  // OpenSSH also accepts an authority that is listed without a port.
+  const authorityLine =
+    [...entries, ...findHostEntries(knownHosts, target.host, 22)].find((entry) => entry.marker === 'cert-authority')
+      ?.line ?? null;
   const types = new Set(hostKeys.map((entry) => entry.keyType));
   const knownAlgorithms = listHostKeyAlgorithms(types);
   const allAlgorithms = listHostKeyAlgorithms(new Set(HOST_KEY_ALGORITHMS.keys()));
@@ -60,13 +66,18 @@ export function createHostCheck(path: string, knownHosts: KnownHosts, target: Ch
         ? checkHostKey(findHostEntries(knownHosts, target.host, 22), key)
         : null;
       const portlessLine = defaultPortVerdict?.kind === 'known' ? defaultPortVerdict.line : null;
-      rejection = toRejection(verdict, computeFingerprint(key), path, { ...target, damaged, portlessLine });
+      rejection = toRejection(verdict, computeFingerprint(key), path, {
+        ...target,
+        damaged,
+        portlessLine,
+        authorityLine,
+      });
       return rejection === null;
     },
     refusal: () => rejection,
     noSharedType: (offered) =>
       offered.length > 0 && !allAlgorithms.some((algorithm) => offered.includes(algorithm))
-        ? outdatedAlgorithms(target, offered)
+        ? unsupportedAlgorithms(target, offered)
         : hostKeyRefused(
             'changed',
             null,
@@ -76,10 +87,11 @@ export function createHostCheck(path: string, knownHosts: KnownHosts, target: Ch
 }
 
 /**
- * Builds the failure for a server that offers only unsupported host key algorithms. Its keys may be known, but SHA-1
- * signatures have been broken since 2020.
+ * Builds the failure for a server that offers only unsupported host key algorithms: certificates, or SHA-1 signatures,
+ * which have been broken since 2020.
  */
-function outdatedAlgorithms({ label }: CheckedHost, offered: readonly string[]): ConnectFailure {
+function unsupportedAlgorithms({ label }: CheckedHost, offered: readonly string[]): ConnectFailure {
+  if (offersCertificate(offered)) return unreachable(BUILT_IN_CLIENT_ERRORS.hostCertificate(label));
   return unreachable(HOST_KEY_ERRORS.outdated(label, offered.map(formatErrorMessage)));
 }
 
@@ -94,9 +106,17 @@ interface HostWithHints extends CheckedHost {
    * such an entry for any port.
    */
   readonly portlessLine: number | null;
+  /** Number of a `@cert-authority` line for the host. */
+  readonly authorityLine: number | null;
 }
 
-function formatUnknownKey(fingerprint: string, path: string, { label, damaged, portlessLine }: HostWithHints): string {
+function formatUnknownKey(
+  fingerprint: string,
+  path: string,
+  { label, damaged, portlessLine, authorityLine }: HostWithHints,
+): string {
+  if (authorityLine !== null)
+    return BUILT_IN_CLIENT_ERRORS.certificateAuthority(label, path, authorityLine, fingerprint);
   if (portlessLine !== null) return HOST_KEY_ERRORS.withoutPort(label, path, portlessLine, fingerprint);
   return damaged === null
     ? HOST_KEY_ERRORS.unknown(label, path, fingerprint)

@@ -6,15 +6,16 @@ import type { Duplex } from 'node:stream';
 import ssh2, { type ServerHostKeyAlgorithm } from 'ssh2';
 import type { SshSettings } from '../../domain/observation/cluster-config.ts';
 import type { Timers } from '../../ports/system.ts';
+import { BUILT_IN_CLIENT_ERRORS } from '../../messages/ssh/built-in-client.ts';
 import { SSH_CONNECT_ERRORS } from '../../messages/ssh/connect.ts';
 import { HOST_KEY_ALGORITHMS, buildAlgorithms } from './algorithms.ts';
 import { raceWithAbort } from '../../ports/abortable.ts';
 import { getStopReason, withTimeout } from './timeout.ts';
 import { type ConnectFailure, unreachable } from './connect-failure.ts';
-import { parseHostKeyTypes } from './connection.ts';
 import { type Connector, createConnector } from './connector.ts';
 import { computeFingerprint, parseKeyType } from './known-hosts.ts';
 import { formatErrorMessage } from './error-text.ts';
+import { createServerOffer, offersCertificate } from './server-offer.ts';
 
 export interface ScanTarget {
   /** Name of the host in messages, such as the member name. */
@@ -114,11 +115,18 @@ async function scanKeyTypes({ connector, target, signal, isKnown }: ScanContext)
     keys.push(result.key);
     if (isKnown(result.key.key)) break;
   }
-  return keys.length > 0 ? { kind: 'scanned', keys } : { kind: 'failed', failure: noKeysFailure(target, signal) };
+  return keys.length > 0
+    ? { kind: 'scanned', keys }
+    : { kind: 'failed', failure: noKeysFailure(target, offered ?? [], signal) };
 }
 
-function noKeysFailure(target: ScanTarget, signal: AbortSignal): ConnectFailure {
-  const label = `${target.label} (${target.host}:${target.port})`;
+function formatLabel({ label, host, port }: ScanTarget): string {
+  return `${label} (${host}:${port})`;
+}
+
+function noKeysFailure(target: ScanTarget, offered: readonly string[], signal: AbortSignal): ConnectFailure {
+  const label = formatLabel(target);
+  if (offersCertificate(offered)) return unreachable(BUILT_IN_CLIENT_ERRORS.hostCertificate(label));
   return unreachable(
     getStopReason(signal) === null
       ? SSH_CONNECT_ERRORS.noKeyType(label)
@@ -142,19 +150,22 @@ async function fetchHostKey(
 ): Promise<KeyFetchResult | null> {
   const stream = await connector.openStream(target, target.ssh, signal);
   if (!stream.ok) return getStopReason(signal) === null ? { failure: stream.error } : null;
-  const key = await raceWithAbort(handshakeOnly(stream.value, type), signal);
+  const key = await raceWithAbort(handshakeOnly(stream.value, type, formatLabel(target)), signal);
   stream.value.destroy();
   return key ?? null;
 }
 
-function handshakeOnly(stream: Duplex, type: ServerHostKeyAlgorithm[]): Promise<KeyFetchResult> {
+function handshakeOnly(stream: Duplex, type: ServerHostKeyAlgorithm[], label: string): Promise<KeyFetchResult> {
   return new Promise((resolve) => {
     const client = new ssh2.Client();
     let presented: Buffer | null = null;
-    let offered: readonly string[] = [];
+    const offer = createServerOffer();
     const fail = (reason: string): void => resolve({ failure: unreachable(reason) });
     client.on('error', (error: Error) => {
-      if (error.message.includes('no matching host key format')) resolve({ key: null, offered });
+      const mismatch = offer.explainMismatch(error.message, label);
+      if (error.message.includes('no matching host key format'))
+        resolve({ key: null, offered: offer.hostKeyAlgorithms() });
+      else if (mismatch !== null) resolve({ failure: mismatch });
       else fail(SSH_CONNECT_ERRORS.handshake(null, formatErrorMessage(error), true));
     });
     client.on('close', () => fail(SSH_CONNECT_ERRORS.closedDuring()));
@@ -162,7 +173,11 @@ function handshakeOnly(stream: Duplex, type: ServerHostKeyAlgorithm[]): Promise<
     client.on('handshake', () => {
       const keyType = presented === null ? undefined : parseKeyType(presented);
       if (presented === null || keyType === undefined) fail(SSH_CONNECT_ERRORS.noKey());
-      else resolve({ key: { keyType, key: presented, fingerprint: computeFingerprint(presented) }, offered });
+      else
+        resolve({
+          key: { keyType, key: presented, fingerprint: computeFingerprint(presented) },
+          offered: offer.hostKeyAlgorithms(),
+        });
       stream.destroy();
     });
     client.connect({
@@ -171,9 +186,7 @@ function handshakeOnly(stream: Duplex, type: ServerHostKeyAlgorithm[]): Promise<
       authHandler: [],
       algorithms: buildAlgorithms(type),
       readyTimeout: 0,
-      debug: (line) => {
-        offered = parseHostKeyTypes(line) ?? offered;
-      },
+      debug: offer.debug,
       hostVerifier: (key: Buffer) => {
         presented = Buffer.from(key);
         return true;

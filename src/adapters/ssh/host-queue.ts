@@ -1,6 +1,6 @@
 /**
  * Runs commands on one member, one at a time, over a cached connection. Time spent in the queue counts toward a
- * command's timeout. Combines the results of `connector.ts` and `run-command.ts` into one outcome, with an explicit
+ * command's timeout. Combines the results of connecting and running into one outcome, with an explicit
  * precedence of causes.
  */
 import { buildEnvelope } from '../../lxd/envelope.ts';
@@ -10,11 +10,10 @@ import { assertNever } from '../../domain/common/assert-never.ts';
 import { formatHostBusy, formatDisconnectReason, formatNothingRan } from '../../messages/ssh/connect.ts';
 import { getStopReason, withTimeout } from './timeout.ts';
 import { type ConnectFailure, unreachable } from './connect-failure.ts';
-import type { SshConnection } from './connection.ts';
-import type { Connector } from './connector.ts';
+import type { MemberClient, MemberConnection } from './client.ts';
+import type { CommandResult } from './command-result.ts';
 import { type OutputCollector, createOutputCollector } from './output.ts';
 import { createPriorityQueue, type Turn } from './priority-queue.ts';
-import { type CommandResult, runCommand } from './run-command.ts';
 
 export interface HostQueue {
   exec(target: SshTarget, request: ExecRequest): Promise<ExecOutcome>;
@@ -26,7 +25,7 @@ export interface HostQueueDeps {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly log: Log;
-  readonly connector: Connector;
+  readonly connect: MemberClient['connect'];
   readonly shutdownSignal: AbortSignal;
 }
 
@@ -48,13 +47,13 @@ interface QueuedExec {
 const MAX_QUEUED_FRACTION = 0.25;
 
 interface CachedConnection {
-  readonly connection: SshConnection;
+  readonly connection: MemberConnection;
   /** The settings that the connection was opened with. The connection is not reused if they have changed. */
   readonly connectionKey: string;
 }
 
 export function createHostQueue(dependencies: HostQueueDeps): HostQueue {
-  const { clock, timers, log, connector, shutdownSignal } = dependencies;
+  const { clock, timers, log, connect, shutdownSignal } = dependencies;
   const queue = createPriorityQueue(timers);
   let cached: CachedConnection | null = null;
 
@@ -63,7 +62,7 @@ export function createHostQueue(dependencies: HostQueueDeps): HostQueue {
     cached = null;
   }
 
-  function reuseConnection(target: SshTarget): SshConnection | null {
+  function reuseConnection(target: SshTarget): MemberConnection | null {
     if (cached === null) return null;
     if (cached.connection.isOpen() && cached.connectionKey === getConnectionKey(target)) return cached.connection;
     dropConnection();
@@ -84,16 +83,20 @@ export function createHostQueue(dependencies: HostQueueDeps): HostQueue {
     if (isLate(exec)) return 'late';
     const reused = reuseConnection(target);
     if (reused !== null) {
-      const result = await runCommand(reused, envelope, output, signal);
+      let result = await reused.run(envelope, output, signal);
+      // sshd frees a closed session only after it has handled all packets that arrived together. With MaxSessions 1, it
+      // therefore refuses a session that directly follows the previous one, but accepts the next request.
+      if (result.kind === 'not-sent' && !result.stale && !isLate(exec))
+        result = await reused.run(envelope, output, signal);
       // If the cached connection had already died, nothing was sent, so reconnecting cannot run the command twice.
       if (result.kind !== 'not-sent' || !result.stale) return result;
       dropConnection();
     }
-    const fresh = await connector.connect(target, signal);
+    const fresh = await connect(target, signal);
     if (!fresh.ok) return fresh.error;
     cached = { connection: fresh.value, connectionKey: getConnectionKey(target) };
     log.debug('ssh connected', { member: target.member.name });
-    return isLate(exec) ? 'late' : await runCommand(fresh.value, envelope, output, signal);
+    return isLate(exec) ? 'late' : await fresh.value.run(envelope, output, signal);
   }
 
   /**
@@ -154,8 +157,8 @@ function exitedWithCode1(result: CommandResult | ConnectFailure): boolean {
 }
 
 function getConnectionKey({ member, ssh }: SshTarget): string {
-  const { user, keyPath, agent, knownHostsPath, jump } = ssh;
-  return JSON.stringify([member.host, member.port, member.user, user, keyPath, agent, knownHostsPath, jump]);
+  const { client, user, keyPath, agent, knownHostsPath, inheritsKnownHosts, configPath, jump } = ssh;
+  return JSON.stringify([member, client, user, keyPath, agent, knownHostsPath, inheritsKnownHosts, configPath, jump]);
 }
 
 function toExecOutcome(

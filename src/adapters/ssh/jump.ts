@@ -4,6 +4,7 @@
  */
 import type { Duplex } from 'node:stream';
 import type { SshSettings } from '../../domain/observation/cluster-config.ts';
+import { parseHop } from '../../domain/observation/ssh-route.ts';
 import { type Result, err, ok } from '../../domain/common/result.ts';
 import { SSH_CONNECT_ERRORS, JUMP_HOST_ERRORS } from '../../messages/ssh/connect.ts';
 import { raceWithAbort } from '../../ports/abortable.ts';
@@ -17,18 +18,13 @@ export interface JumpHost {
   readonly port: number;
 }
 
-const JUMP_PATTERN = /^(?:([^@\s]+)@)?(?:\[([0-9A-Fa-f:.%]+)\]|([^:@\s[\]]+))(?::([0-9]{1,5}))?$/;
-
 /**
  * Parses `[user@]host[:port]`, with IPv6 addresses in brackets. The user defaults to `defaultUser` and the port to 22.
  */
 export function parseJump(text: string, defaultUser: string): Result<JumpHost, string> {
-  const match = JUMP_PATTERN.exec(text);
-  const host = match?.[2] ?? match?.[3];
-  if (match === null || host === undefined) return err(JUMP_HOST_ERRORS.invalidFormat(text));
-  const port = match[4] === undefined ? 22 : Number(match[4]);
-  if (port < 1 || port > 65_535) return err(JUMP_HOST_ERRORS.port(text));
-  return ok({ user: match[1] ?? defaultUser, host, port });
+  const hop = parseHop(text);
+  if (hop === null) return err(JUMP_HOST_ERRORS.invalidFormat(text));
+  return ok({ user: hop.user ?? defaultUser, host: hop.host, port: hop.port ?? 22 });
 }
 
 export type ConnectJump = (jump: JumpHost, ssh: SshSettings) => Promise<Result<SshConnection, ConnectFailure>>;

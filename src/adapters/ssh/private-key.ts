@@ -6,6 +6,7 @@
 import { createPrivateKey, type KeyObject } from 'node:crypto';
 import ssh2, { type ParsedKey } from 'ssh2';
 import { decodeTextFile } from '../../domain/common/text-file.ts';
+import { encodeFields } from './wire.ts';
 
 const PEM_BLOCK = /-----BEGIN ([A-Z0-9 ]*PRIVATE KEY)-----[\s\S]*?-----END \1-----/;
 
@@ -48,31 +49,24 @@ function convertPkcs8(key: KeyObject): string {
  */
 function encodeEd25519Key(key: KeyObject): string {
   const { d = '', x = '' } = key.export({ format: 'jwk' });
-  const type = encodeField(Buffer.from('ssh-ed25519'));
+  const type = encodeFields(Buffer.from('ssh-ed25519'));
   const publicKey = Buffer.from(x, 'base64url');
   const privateKey = Buffer.concat([Buffer.from(d, 'base64url'), publicKey]);
   const none = Buffer.from('none');
   const privateSection = Buffer.concat([
     Buffer.alloc(8),
     type,
-    encodeField(publicKey),
-    encodeField(privateKey),
-    encodeField(Buffer.alloc(0)),
+    encodeFields(publicKey),
+    encodeFields(privateKey),
+    encodeFields(Buffer.alloc(0)),
   ]);
   const padding = Buffer.from(Array.from({ length: (8 - (privateSection.length % 8)) % 8 }, (_, at) => at + 1));
   const file = Buffer.concat([
     Buffer.from('openssh-key-v1\0'),
-    ...[none, none, Buffer.alloc(0)].map(encodeField),
+    ...[none, none, Buffer.alloc(0)].map((field) => encodeFields(field)),
     Buffer.from([0, 0, 0, 1]),
-    encodeField(Buffer.concat([type, encodeField(publicKey)])),
-    encodeField(Buffer.concat([privateSection, padding])),
+    encodeFields(Buffer.concat([type, encodeFields(publicKey)])),
+    encodeFields(Buffer.concat([privateSection, padding])),
   ]);
   return `-----BEGIN OPENSSH PRIVATE KEY-----\n${file.toString('base64')}\n-----END OPENSSH PRIVATE KEY-----\n`;
-}
-
-/** Encodes bytes as a length-prefixed SSH field. */
-function encodeField(bytes: Buffer): Buffer {
-  const length = Buffer.alloc(4);
-  length.writeUInt32BE(bytes.length);
-  return Buffer.concat([length, bytes]);
 }

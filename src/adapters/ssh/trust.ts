@@ -1,14 +1,18 @@
 /**
  * Implements `lockstep trust <cluster>`: shows the members' host keys and adds them to known_hosts after the operator
- * confirms. A jump host is handled first, because members behind it cannot be scanned until it is trusted. Scanning,
- * prompting and printing are injected.
+ * confirms. A jump host is handled first, because members behind it cannot be scanned until it is trusted.
  */
 import { readFile } from 'node:fs/promises';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { ClusterConfig, SshSettings } from '../../domain/observation/cluster-config.ts';
 import { TRUST_MESSAGES } from '../../messages/ssh/trust.ts';
-import { type NewKnownHost, appendKnownHosts } from './append-known-hosts.ts';
-import type { PresentedHostKey, ScanResult, ScanTarget } from './host-keys.ts';
+import {
+  createHostKeyScanner,
+  type PresentedHostKey,
+  type ScanOptions,
+  type ScanResult,
+  type ScanTarget,
+} from './host-keys.ts';
 import { parseJump } from './jump.ts';
 import {
   type HostKeyVerdict,
@@ -19,29 +23,44 @@ import {
   parseKnownHosts,
 } from './known-hosts.ts';
 import { formatErrorMessage, getErrorProperty } from './error-text.ts';
+import { trustWithOpenSsh } from './openssh/trust.ts';
+import {
+  addSummaries,
+  confirmNewKeys,
+  EMPTY_SUMMARY,
+  type HostReport,
+  reportFailedScan,
+  type TrustDialog,
+  type TrustSummary,
+} from './trust-dialog.ts';
 
-export interface TrustOptions {
+export interface TrustOptions extends TrustDialog {
   readonly cluster: ClusterConfig;
   /** Scans a host's keys. May stop early at a key that `isKnown` accepts. */
   readonly scan: (target: ScanTarget, isKnown: (key: Buffer) => boolean) => Promise<ScanResult>;
-  /** Prompts the operator and returns true only for an explicit yes. */
-  readonly ask: (question: string) => Promise<boolean>;
-  readonly print: (line: string) => void;
 }
 
-export interface TrustSummary {
-  /** Number of keys added to known_hosts. */
-  readonly added: number;
-  /** Number of keys that were already in known_hosts. */
-  readonly alreadyKnown: number;
-  /** Number of hosts whose keys conflict with known_hosts, could not be scanned or could not be written. */
-  readonly problems: number;
-  /** Whether there were new keys and the operator did not confirm them. */
-  readonly declined: boolean;
+/** Trusts the hosts of a cluster, with the SSH client that the cluster selects. */
+export async function trustHostKeys(
+  cluster: ClusterConfig,
+  dialog: TrustDialog,
+  options: ScanOptions,
+): Promise<TrustSummary> {
+  if (cluster.ssh.client === 'openssh')
+    return await trustWithOpenSsh(cluster, dialog, {
+      timers: options.timers,
+      agentSocket: options.agentSocket ?? null,
+      keepaliveMs: 0,
+    });
+  const scanner = createHostKeyScanner(options);
+  try {
+    return await trustCluster({ ...dialog, cluster, scan: (target, isKnown) => scanner.scan(target, isKnown) });
+  } finally {
+    scanner.close();
+  }
 }
 
-const EMPTY_SUMMARY: TrustSummary = { added: 0, alreadyKnown: 0, problems: 0, declined: false };
-
+/** Trusts the hosts of a cluster that uses the built-in client. */
 export async function trustCluster(options: TrustOptions): Promise<TrustSummary> {
   const { cluster, print } = options;
   const ssh = { ...cluster.ssh, user: cluster.ssh.user ?? cluster.members[0]?.user ?? null };
@@ -57,13 +76,7 @@ export async function trustCluster(options: TrustOptions): Promise<TrustSummary>
     print(TRUST_MESSAGES.untrustedJumpHost(jump.host));
     return jumpSummary;
   }
-  const memberSummary = await trustHosts(members, options);
-  return {
-    added: jumpSummary.added + memberSummary.added,
-    alreadyKnown: jumpSummary.alreadyKnown + memberSummary.alreadyKnown,
-    problems: memberSummary.problems,
-    declined: memberSummary.declined,
-  };
+  return addSummaries(jumpSummary, await trustHosts(members, options));
 }
 
 function toJumpTarget(ssh: SshSettings): ScanTarget | string {
@@ -73,7 +86,7 @@ function toJumpTarget(ssh: SshSettings): ScanTarget | string {
 }
 
 async function trustHosts(targets: readonly ScanTarget[], options: TrustOptions): Promise<TrustSummary> {
-  const { print, ask, scan } = options;
+  const { print, scan } = options;
   const path = options.cluster.ssh.knownHostsPath;
   const knownHosts = await readKnownHosts(path);
   if (typeof knownHosts === 'string') {
@@ -87,25 +100,7 @@ async function trustHosts(targets: readonly ScanTarget[], options: TrustOptions)
     }),
   );
   const hosts = scans.map(({ target, result }) => reportHost(target, result, knownHosts, options));
-  const newKeys = hosts.flatMap((host) => host.newKeys);
-  const problems = hosts.filter((host) => host.problem).length;
-  const alreadyKnown = hosts.reduce((sum, host) => sum + host.alreadyKnown, 0);
-  if (newKeys.length === 0) {
-    if (problems === 0) print(TRUST_MESSAGES.nothingToAdd(path));
-    return { added: 0, alreadyKnown, problems, declined: false };
-  }
-  print(TRUST_MESSAGES.compare());
-  if (!(await ask(TRUST_MESSAGES.ask(newKeys.length, path)))) {
-    print(TRUST_MESSAGES.notWritten(null));
-    return { added: 0, alreadyKnown, problems, declined: true };
-  }
-  const written = await appendKnownHosts(path, newKeys);
-  if (!written.ok) {
-    print(TRUST_MESSAGES.notWritten(written.error.text));
-    return { added: 0, alreadyKnown, problems: problems + 1, declined: false };
-  }
-  print(TRUST_MESSAGES.written(written.value.added, path));
-  return { added: written.value.added, alreadyKnown, problems, declined: false };
+  return await confirmNewKeys(path, hosts, options);
 }
 
 async function readKnownHosts(path: string): Promise<KnownHosts | string> {
@@ -117,20 +112,10 @@ async function readKnownHosts(path: string): Promise<KnownHosts | string> {
   }
 }
 
-interface HostReport {
-  readonly newKeys: readonly NewKnownHost[];
-  readonly alreadyKnown: number;
-  readonly problem: boolean;
-}
-
 function reportHost(target: ScanTarget, result: ScanResult, knownHosts: KnownHosts, options: TrustOptions): HostReport {
   const { host, port } = target;
   options.print(`${target.label} (${host}:${port})`);
-  if (result.kind === 'failed') {
-    const { failure } = result;
-    options.print(`  scan failed: ${failure.kind === 'unreachable' ? failure.reason : failure.text}`);
-    return { newKeys: [], alreadyKnown: 0, problem: true };
-  }
+  if (result.kind === 'failed') return reportFailedScan(result.failure, options);
   const checked = result.keys.map((key) => ({
     key,
     verdict: checkHostKey(findHostEntries(knownHosts, host, port), key.key),

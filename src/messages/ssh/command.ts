@@ -39,16 +39,19 @@ function listJumpArguments(ssh: SshSettings, jumps: readonly SshHop[]): readonly
 }
 
 /** Quotes a value for an OpenSSH option or configuration line. */
-function quoteSshValue(value: string): string {
+export function quoteSshValue(value: string): string {
   return /^[\w@%+:,./-]+$/.test(value) ? value : `"${value.replaceAll(/["\\]/g, '\\$&')}"`;
 }
 
 /** Quotes a path for an OpenSSH option that expands tokens such as `%h`. */
-function quoteSshPath(path: string): string {
+export function quoteSshPath(path: string): string {
   return quoteSshValue(path.replaceAll('%', '%%'));
 }
 
-/** Joins words into a shell command line, with quotes only where they are needed. */
-function joinWords(words: readonly string[]): string {
-  return words.map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`)).join(' ');
+/**
+ * Joins words into a shell command line, with quotes only where they are needed. It adds no backslashes, which ssh would
+ * misread in a ProxyCommand.
+ */
+export function joinWords(words: readonly string[]): string {
+  return words.map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'"'"'`)}'`)).join(' ');
 }

@@ -37,7 +37,6 @@ export const SSH_CONNECT_ERRORS = {
 export const JUMP_HOST_ERRORS = {
   label: ({ host, port }: HostAndPort) => `the jump host ${host}:${port}`,
   invalidFormat: (text: string) => `invalid jump host ${JSON.stringify(text)} (expected [user@]host[:port])`,
-  port: (text: string) => `invalid port in jump host ${JSON.stringify(text)}`,
   timedOut: (jump: string, to: HostAndPort) => `the jump host ${jump} timed out connecting to ${to.host}:${to.port}`,
   failed: (jump: string, to: HostAndPort, detail: string) =>
     `the jump host ${jump} cannot reach ${to.host}:${to.port} (${detail})`,
@@ -53,6 +52,7 @@ const DISCONNECT_REASONS = {
   keepalive: 'the server stopped responding (keepalive timeout)',
   'no-exit': 'the channel was closed without an exit status',
   'not-sent': 'the connection was lost before the command was sent',
+  'exec-refused': 'the server did not start the command (it refused the exec request)',
   starting: 'the connection was lost while the command was starting',
 } as const;
 
@@ -66,6 +66,10 @@ export function formatHostBusy(): string {
 
 export function formatConnectionFailed(detail: string): string {
   return `the connection failed (${detail})`;
+}
+
+export function formatSessionRefused(detail: string): string {
+  return `the server refused to open a session (channel open failure${detail === '' ? '' : `: ${detail}`})`;
 }
 
 export function formatCommandNotStarted(detail: string): string {

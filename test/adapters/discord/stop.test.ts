@@ -1,5 +1,7 @@
-import { afterEach, describe, expect, test } from 'vitest';
+import { createServer } from 'node:net';
+import { afterEach, describe, expect, onTestFinished, test } from 'vitest';
 import { message } from '../../../src/chat/build.ts';
+import { closeServer, listenOnLoopback } from '../../support/ssh/listen.ts';
 import { ADA, closeAll, OPS, startDiscordFixture } from './support/fixture.ts';
 
 afterEach(closeAll);
@@ -45,9 +47,12 @@ describe('stopping the Discord adapter', () => {
   });
 
   test('stops without waiting when Discord is unreachable', async () => {
+    const unreachable = createServer((socket) => socket.resetAndDestroy());
+    const port = await listenOnLoopback(unreachable);
+    onTestFinished(() => closeServer(unreachable));
     const { chat, server } = await startDiscordFixture({
       start: false,
-      discord: { readyLimitMs: 50, rest: { api: 'http://127.0.0.1:9/api' } },
+      discord: { readyLimitMs: 50, rest: { api: `http://127.0.0.1:${port}/api` } },
     });
     expect(await chat.start({} as never)).toMatchObject({ kind: 'not-yet' });
     expect(await chat.post(CHANNEL_ADDRESS, LINE, 'm1')).toMatchObject({

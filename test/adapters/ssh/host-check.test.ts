@@ -126,7 +126,7 @@ describe('host key verification', () => {
   });
 
   test('still runs the command after an SSH rekey', async () => {
-    const server = await harness.serve({ onExec: (exec) => void exec.connection.flushed().then(() => exec.exit(0)) });
+    const server = await harness.serve({ onExec: (exec) => void exec.connection.rekey().then(() => exec.exit(0)) });
     expect(await harness.transport().exec(harness.world().target(server), request)).toMatchObject({ kind: 'exited' });
   });
 });

@@ -1,11 +1,10 @@
 import { createServer } from 'node:net';
 import { describe, expect, test } from 'vitest';
 import { openSocket } from '../../../src/adapters/ssh/socket.ts';
-import { useSshHarness } from '../../support/ssh/harness.ts';
+import { describeEachClient, failNameResolution } from '../../support/ssh/harness.ts';
 import { closeServer, listenOnLoopback } from '../../support/ssh/listen.ts';
 import { createManualTimers } from '../../support/ssh/system.ts';
 
-const harness = useSshHarness();
 const request = { text: 'true', timeoutMs: 7000 };
 
 async function unusedPort(): Promise<number> {
@@ -15,103 +14,107 @@ async function unusedPort(): Promise<number> {
   return port;
 }
 
-describe('connection failures', () => {
-  test('reports a member as unreachable when nothing listens on its port', async () => {
-    const target = harness.world().target({ port: await unusedPort() });
-    const outcome = await harness.transport().exec(target, request);
-    expect(outcome.kind === 'unreachable' && outcome.reason).toMatch(/refused: nothing is listening/);
-  });
-
-  test('reports a member as unreachable when its host name does not resolve', async () => {
-    const target = harness.world().target({ host: 'member.invalid', port: 22 });
-    const outcome = await harness.transport().exec(target, { text: 'true', timeoutMs: 25_000 });
-    expect(outcome.kind === 'unreachable' && outcome.reason).toMatch(/cannot resolve hostname member\.invalid/);
-  });
-
-  test('reports a member as unreachable after the connect timeout when it accepts the connection but never responds', async () => {
-    const timers = createManualTimers();
-    const server = await harness.serve({ onSocket: () => false });
-    const target = harness.world().target(server, { timeoutMs: 3000 });
-    const pending = harness.transport({ timers }).exec(target, request);
-    await expect.poll(() => server.acceptedSockets()).toBe(1);
-    timers.elapse(3000);
-    const outcome = await pending;
-    expect(outcome.kind === 'unreachable' && outcome.reason).toMatch(/no response.*m1 .* within 3000 ms/);
-  });
-
-  test('stops connecting immediately when the attempt is aborted', async () => {
-    const stop = new AbortController();
-    const pending = openSocket('127.0.0.1', await unusedPort(), stop.signal);
-    stop.abort();
-    expect(await pending).toEqual({ ok: false, error: 'stopped' });
-    expect(await openSocket('127.0.0.1', 1, stop.signal)).toEqual({ ok: false, error: 'stopped' });
-  });
-
-  test('reports a timeout when the command timeout expires while connecting', async () => {
-    const timers = createManualTimers();
-    const server = await harness.serve({ onSocket: () => false });
-    const pending = harness.transport({ timers }).exec(harness.world().target(server), request);
-    await expect.poll(() => server.acceptedSockets()).toBe(1);
-    timers.elapse(7000);
-    expect(await pending).toMatchObject({ kind: 'timed-out' });
-  });
-
-  test('reports a member as unreachable when it closes the connection before the SSH banner', async () => {
-    const server = await harness.serve({
-      onSocket: (socket) => {
-        socket.end();
-        return false;
-      },
+describeEachClient((harness) => {
+  describe('connection failures', () => {
+    test('reports a member as unreachable when nothing listens on its port', async () => {
+      const target = harness.world().target({ port: await unusedPort() });
+      const outcome = await harness.transport().exec(target, request);
+      expect(outcome.kind === 'unreachable' && outcome.reason).toMatch(
+        /refused: nothing is listening|Connection refused/,
+      );
     });
-    const outcome = await harness.transport().exec(harness.world().target(server), request);
-    expect(outcome).toMatchObject({ kind: 'unreachable' });
-  });
 
-  test('reports a member as unreachable when it resets the connection immediately', async () => {
-    const server = await harness.serve({
-      onSocket: (socket) => {
-        socket.resetAndDestroy();
-        return false;
-      },
+    test('reports a member as unreachable after the connect timeout when it accepts the connection but never responds', async () => {
+      const timers = createManualTimers();
+      const server = await harness.serve({ onSocket: () => false });
+      const target = harness.world().target(server, { timeoutMs: 3000 });
+      const pending = harness.transport({ timers }).exec(target, request);
+      await expect.poll(() => server.acceptedSockets()).toBe(1);
+      timers.elapse(3000);
+      const outcome = await pending;
+      expect(outcome.kind === 'unreachable' && outcome.reason).toMatch(/no response.*m1 .* within 3000 ms/);
     });
-    const outcome = await harness.transport().exec(harness.world().target(server), request);
-    expect(outcome).toMatchObject({ kind: 'unreachable' });
-  });
 
-  test('reports a member as unreachable when it speaks another protocol, without passing on control characters', async () => {
-    const server = await harness.serve({
-      onSocket: (socket) => {
-        socket.end('HTTP/1.1 400 Bad\u001b[31m Request\r\n\r\n');
-        return false;
-      },
+    test('reports a timeout when the command timeout expires while connecting', async () => {
+      const timers = createManualTimers();
+      const server = await harness.serve({ onSocket: () => false });
+      const pending = harness.transport({ timers }).exec(harness.world().target(server), request);
+      await expect.poll(() => server.acceptedSockets()).toBe(1);
+      timers.elapse(7000);
+      expect(await pending).toMatchObject({ kind: 'timed-out' });
     });
-    const outcome = await harness.transport().exec(harness.world().target(server), request);
-    expect(outcome.kind).toBe('unreachable');
-    expect(JSON.stringify(outcome)).not.toContain('\\u001b');
-  });
 
-  test('reports a member as unreachable when it refuses every session (MaxSessions), because nothing was sent', async () => {
-    const server = await harness.serve({ refuseSessions: true });
-    const outcome = await harness.transport().exec(harness.world().target(server), request);
-    expect(outcome.kind === 'unreachable' && outcome.reason).toMatch(/open failure/);
-  });
+    test('reports a member as unreachable when it closes the connection before the SSH banner', async () => {
+      const server = await harness.serve({
+        onSocket: (socket) => {
+          socket.end();
+          return false;
+        },
+      });
+      const outcome = await harness.transport().exec(harness.world().target(server), request);
+      expect(outcome).toMatchObject({ kind: 'unreachable' });
+    });
 
-  test('reports a refused exec request as lost, because it cannot be distinguished from a lost connection', async () => {
-    const server = await harness.serve({ refuseExec: true });
-    expect(await harness.transport().exec(harness.world().target(server), request)).toMatchObject({ kind: 'lost' });
-  });
+    test('reports a member as unreachable when it resets the connection immediately', async () => {
+      const server = await harness.serve({
+        onSocket: (socket) => {
+          socket.resetAndDestroy();
+          return false;
+        },
+      });
+      const outcome = await harness.transport().exec(harness.world().target(server), request);
+      expect(outcome).toMatchObject({ kind: 'unreachable' });
+    });
 
-  test('releases the slot of a slow handshake so that it does not delay a healthy member', async () => {
-    const timers = createManualTimers();
-    const silent = await harness.serve({ onSocket: () => false });
-    const healthy = await harness.serve();
-    const transport = harness.transport({ timers, maxConcurrentConnects: 1 });
-    const first = transport.exec(harness.world().target({ port: silent.port, name: 'm1' }), request);
-    await expect.poll(() => timers.waiting()).toContain(1000);
-    const second = transport.exec(harness.world().target({ port: healthy.port, name: 'm2' }), request);
-    timers.elapse(1000);
-    expect(await second).toMatchObject({ kind: 'exited' });
-    timers.elapse(7000);
-    expect(await first).toMatchObject({ kind: 'timed-out' });
+    test('reports a member as unreachable when it speaks another protocol, without passing on control characters', async () => {
+      const server = await harness.serve({
+        onSocket: (socket) => {
+          socket.end('HTTP/1.1 400 Bad\u001b[31m Request\r\n\r\n');
+          return false;
+        },
+      });
+      const outcome = await harness.transport().exec(harness.world().target(server), request);
+      expect(outcome.kind).toBe('unreachable');
+      expect(JSON.stringify(outcome)).not.toContain('\\u001b');
+    });
+
+    test('reports a member as unreachable when it refuses every session (MaxSessions), because nothing was sent', async () => {
+      const server = await harness.serve({ refuseSessions: true });
+      const outcome = await harness.transport().exec(harness.world().target(server), request);
+      expect(outcome.kind === 'unreachable' && outcome.reason).toMatch(/open failure/);
+    });
+
+    test('reports a refused exec request as lost, because it cannot be distinguished from a lost connection', async () => {
+      const server = await harness.serve({ refuseExec: true });
+      expect(await harness.transport().exec(harness.world().target(server), request)).toMatchObject({ kind: 'lost' });
+    });
+
+    test('releases the slot of a slow handshake so that it does not delay a healthy member', async () => {
+      const timers = createManualTimers();
+      const silent = await harness.serve({ onSocket: () => false });
+      const healthy = await harness.serve();
+      const transport = harness.transport({ timers, maxConcurrentConnects: 1 });
+      const first = transport.exec(harness.world().target({ port: silent.port, name: 'm1' }), request);
+      await expect.poll(() => timers.waiting()).toContain(1000);
+      const second = transport.exec(harness.world().target({ port: healthy.port, name: 'm2' }), request);
+      timers.elapse(1000);
+      expect(await second).toMatchObject({ kind: 'exited' });
+      timers.elapse(7000);
+      expect(await first).toMatchObject({ kind: 'timed-out' });
+    });
   });
+});
+
+test('stops connecting immediately when the attempt is aborted', async () => {
+  const stop = new AbortController();
+  const pending = openSocket('127.0.0.1', await unusedPort(), stop.signal);
+  stop.abort();
+  expect(await pending).toEqual({ ok: false, error: 'stopped' });
+  expect(await openSocket('127.0.0.1', await unusedPort(), stop.signal)).toEqual({ ok: false, error: 'stopped' });
+});
+
+test('names a host that does not resolve', async () => {
+  failNameResolution();
+  const error = 'cannot resolve hostname lxd1 (ENOTFOUND)';
+  expect(await openSocket('lxd1', 22, new AbortController().signal)).toEqual({ ok: false, error });
 });

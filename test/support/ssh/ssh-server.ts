@@ -33,6 +33,11 @@ export interface ScriptedExec {
   exitBySignal(name: string): void;
   /** Sends only the exit status and leaves the channel open. */
   sendExitStatus(code: number): void;
+  /**
+   * Resolves once the transport has processed everything sent so far. It writes more to stderr than the client's window
+   * holds, so the client must answer. A rekey would reach only as far as OpenSSH's control master.
+   */
+  flushed(): Promise<void>;
   /** Closes the channel without an exit status. */
   closeSilently(): void;
   readonly connection: ServerSideConnection;
@@ -45,8 +50,8 @@ interface ServerSideConnection {
   reset(): void;
   /** Stops reading and responding but keeps the TCP connection open, which simulates a black hole. */
   mute(): void;
-  /** Resolves once the client has processed everything sent so far. A rekey serves as the round trip. */
-  flushed(): Promise<void>;
+  /** Resolves when a new key exchange has completed. */
+  rekey(): Promise<void>;
   /** Resolves when the client has disconnected. */
   readonly closed: Promise<void>;
 }
@@ -86,6 +91,10 @@ export interface SshTestServer {
   readonly commands: readonly string[];
   /** All authenticated connections, in order, including closed ones. */
   readonly connections: readonly ServerSideConnection[];
+  /** The user names for which credentials were offered, without repetitions. */
+  readonly users: readonly string[];
+  /** The types of the requests on session channels, such as `exec` or `pty`. */
+  readonly sessionRequests: readonly string[];
   /** The requested forwarding destinations, as `host:port`. */
   readonly forwarded: readonly string[];
   /** TCP connections accepted so far. */
@@ -118,6 +127,8 @@ interface State {
   readonly commands: string[];
   readonly connections: ServerSideConnection[];
   readonly forwarded: string[];
+  readonly users: string[];
+  readonly sessionRequests: string[];
   readonly execs: ScriptedExec[];
   readonly waiters: Map<number, (exec: ScriptedExec) => void>;
   readonly sockets: Set<Socket>;
@@ -136,6 +147,8 @@ export async function startSshServer(options: SshServerOptions): Promise<SshTest
     commands: [],
     connections: [],
     forwarded: [],
+    users: [],
+    sessionRequests: [],
     execs: [],
     waiters: new Map(),
     sockets: new Set(),
@@ -155,6 +168,8 @@ export async function startSshServer(options: SshServerOptions): Promise<SshTest
     commands: state.commands,
     connections: state.connections,
     forwarded: state.forwarded,
+    users: state.users,
+    sessionRequests: state.sessionRequests,
     acceptedSockets: () => state.accepted,
     peakExecs: () => state.peak,
     peakLogins: () => state.peakLogins,
@@ -193,12 +208,13 @@ function serve(connection: Connection, socket: Socket, state: State): void {
     fin: () => void socket.end(),
     reset: () => void socket.resetAndDestroy(),
     mute: () => void socket.pause(),
-    flushed: () => new Promise((resolve) => connection.rekey(() => resolve())),
+    rekey: () => new Promise((resolve) => connection.rekey(() => resolve())),
     closed: new Promise((resolve) => socket.once('close', () => resolve())),
   };
   connection.on('error', () => undefined);
   countLogin(connection, state);
   connection.on('authentication', (context) => {
+    if (context.method !== 'none' && !state.users.includes(context.username)) state.users.push(context.username);
     const answer = (): void => {
       const allowed =
         context.method === 'publickey' &&
@@ -249,6 +265,8 @@ function countLogin(connection: Connection, state: State): void {
 }
 
 function serveSession(session: Session, serverSide: ServerSideConnection, state: State): void {
+  for (const type of ['exec', 'pty', 'env', 'x11', 'auth-agent'])
+    session.on(type, () => state.sessionRequests.push(type));
   session.on('exec', (accept, reject, info) => {
     if (state.options.refuseExec === true) return reject();
     const channel = accept();
@@ -300,6 +318,7 @@ function createScriptedExec(
       channel.exit(name);
       channel.end();
     },
+    flushed: () => new Promise((resolve) => channel.stderr.write(Buffer.alloc(3 * 1024 * 1024), () => resolve())),
     closeSilently: () => channel.close(),
   };
 }

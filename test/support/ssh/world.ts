@@ -5,7 +5,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { SshSettings } from '../../../src/domain/observation/cluster-config.ts';
+import type { SshClient, SshSettings } from '../../../src/domain/observation/cluster-config.ts';
 import { requireMemberName } from '../../../src/domain/common/ids.ts';
 import type { SshTarget } from '../../../src/ports/transport.ts';
 import { type TestKey, generateTestKey } from './keys.ts';
@@ -15,9 +15,9 @@ export interface SshWorld {
   readonly clientKey: TestKey;
   readonly keyPath: string;
   readonly knownHostsPath: string;
-  writeKnownHosts(text: string): void;
+  readonly writeKnownHosts: (text: string) => void;
   /** Writes a file with mode 0600 to the directory and returns its path. */
-  writeFile(name: string, text: string): string;
+  readonly writeFile: (name: string, text: string) => string;
   target(address: TargetAddress, ssh?: Partial<SshSettings>): SshTarget;
   remove(): void;
 }
@@ -28,7 +28,7 @@ interface TargetAddress {
   readonly name?: string;
 }
 
-export function createSshWorld(): SshWorld {
+export function createSshWorld(client: SshClient = 'node-ssh'): SshWorld {
   const directory = mkdtempSync(join(tmpdir(), 'lockstep-ssh-'));
   const clientKey = generateTestKey();
   const writeFile = (name: string, text: string): string => {
@@ -38,6 +38,7 @@ export function createSshWorld(): SshWorld {
   };
   const keyPath = writeFile('id_ed25519', clientKey.privateText);
   const knownHostsPath = writeFile('known_hosts', '');
+  const configPath = writeFile('ssh_config', '');
   return {
     directory,
     clientKey,
@@ -49,6 +50,9 @@ export function createSshWorld(): SshWorld {
       cluster: 'test',
       member: { name: requireMemberName(address.name ?? 'm1'), host: address.host ?? '127.0.0.1', port: address.port },
       ssh: {
+        client,
+        // An empty file keeps the machine's OpenSSH configuration out of the tests.
+        ...(client === 'openssh' ? { configPath } : {}),
         user: 'ubuntu',
         keyPath,
         agent: false,
