@@ -156,7 +156,6 @@ const PROSE_EXCEPTIONS: Readonly<Record<string, string>> = {
   'src/lxd/probe/': 'shell scripts that run on members',
   'src/lxd/shell/': 'shell scripts that run on members',
   'src/lxd/steps/': 'shell scripts that run on members',
-  'src/lxd/staging.ts': 'shell scripts that run on members',
   'src/lxd/step-sql.ts': 'SQL statements',
   'src/lxd/member-commands.ts': 'command names',
   'src/lxd/parse/sudo.ts': 'patterns for sudo output',

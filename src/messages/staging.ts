@@ -3,6 +3,7 @@ import type { MemberName } from '../domain/common/ids.ts';
 import type { StagingStatus } from '../domain/observation/snap-updates.ts';
 import type { RefusalReason } from '../domain/plan/refusal.ts';
 import { type RichText, lxdCommand, richText } from '../domain/common/rich-text.ts';
+import { formatSetupCommand, POLICY_PATH } from './member-access.ts';
 
 type StagingFailure = Extract<StagingStatus, { kind: 'refused' | 'no-answer' }>;
 
@@ -55,6 +56,20 @@ export function formatStagingFailure(member: MemberName, staging: StagingFailure
         text: `The download on ${member} did not finish.`,
         next: `Check that ${member} can reach the snap store (snap download lxd), ${RETRY_HINT}.`,
       };
+    case 'not-allowed':
+      return {
+        code: 'group-not-allowed',
+        text: `${member} does not allow the step group "snap", which an upgrade needs.`,
+        next: `Add the line "allow snap" to ${POLICY_PATH} on ${member}, ${RETRY_HINT}.`,
+      };
+    case 'outdated':
+    case 'unknown-command':
+    case 'bad-argument':
+      return {
+        code: 'program-outdated',
+        text: `lockstep-member on ${member} ${formatProgramMismatch(reason, values['key'])}.`,
+        next: `Update it on ${member} with "${formatSetupCommand(values['cluster'] ?? 'CLUSTER')}", ${RETRY_HINT}.`,
+      };
     default:
       return {
         code: 'not-staged',
@@ -62,6 +77,12 @@ export function formatStagingFailure(member: MemberName, staging: StagingFailure
         next: `Check /var/lib/lockstep on ${member}, ${RETRY_HINT}.`,
       };
   }
+}
+
+function formatProgramMismatch(reason: string, key: string | undefined): string {
+  if (reason === 'outdated') return 'does not match this version of Lockstep';
+  if (reason === 'unknown-command') return 'is outdated and cannot stage a snap';
+  return `rejected ${key === undefined ? 'an argument' : `the argument "${key}"`}, probably because it is outdated`;
 }
 
 const MB = 1_000_000;

@@ -5,17 +5,14 @@
 import type { MemberName } from '../domain/common/ids.ts';
 import type { ClusterConfig, Member } from '../domain/observation/cluster-config.ts';
 import type { ClientSession, StagingStatus } from '../domain/observation/snap-updates.ts';
+import type { MemberCall } from '../domain/plan/member-call.ts';
 import {
-  SESSIONS_KIND,
-  buildSessionsScript,
-  buildCancelStagingScript,
-  STAGE_KIND,
-  STAGING_PROGRESS_KIND,
+  buildCancelStagingCall,
+  buildSessionsCall,
+  buildStageCall,
+  buildStagingProgressCall,
+  buildUnstageCall,
   STAGING_TIMEOUT_S,
-  buildStageScript,
-  buildStagingProgressScript,
-  UNSTAGE_KIND,
-  buildUnstageScript,
 } from '../lxd/staging.ts';
 import { parseStepResult, type StepResult } from '../lxd/step-result.ts';
 import type { Timers } from '../ports/system.ts';
@@ -51,7 +48,7 @@ export interface Stager {
 const COMMAND_TIMEOUT_MS = 30_000;
 const PROGRESS_POLL_MS = 2_000;
 /**
- * The maximum number of times that the staging script is sent to a member. It is resent after a lost connection, and
+ * The maximum number of times that the `stage` command is sent to a member. It is resent after a lost connection, and
  * while an earlier invocation is still running.
  */
 const MAX_ATTEMPTS = 20;
@@ -78,14 +75,14 @@ export function createStager({ connect, timers }: StagerDeps): Stager {
     revision: string,
     signal: AbortSignal,
   ): Promise<StagingStatus> {
-    const script = buildStageScript({ revision });
+    const call = buildStageCall(revision);
     const timeoutMs = STAGING_TIMEOUT_S * 1000 + target.ssh.timeoutMs + COMMAND_TIMEOUT_MS;
     for (let attempt = 1; ; attempt += 1) {
-      const outcome = await transport.exec(target, { text: script, timeoutMs });
-      const result = outcome.kind === 'exited' ? parseStepResult(STAGE_KIND, outcome.stdout, outcome.code) : null;
+      const outcome = await transport.exec(target, { call, timeoutMs });
+      const result = parseOutcome(call, outcome);
       const shouldRetry = result?.kind === 'said' ? result.status === 'waiting' : outcome.kind === 'lost';
       if (!shouldRetry || attempt >= MAX_ATTEMPTS || (await timers.sleep(RETRY_DELAY_MS, signal)) === 'aborted') {
-        return toStagingStatus(outcome, result);
+        return toStagingStatus(target, outcome, result);
       }
     }
   }
@@ -99,7 +96,7 @@ export function createStager({ connect, timers }: StagerDeps): Stager {
       while ((await timers.sleep(PROGRESS_POLL_MS, finished)) === 'elapsed') {
         const downloading = cluster.members.filter(({ name }) => state.get(name)?.kind === 'under-way');
         if (aborted?.aborted === true) {
-          const cancel = { text: buildCancelStagingScript(), timeoutMs: COMMAND_TIMEOUT_MS };
+          const cancel = { call: buildCancelStagingCall(), timeoutMs: COMMAND_TIMEOUT_MS };
           await Promise.all(downloading.map((member) => transport.exec(toSshTarget(cluster, member), cancel)));
           continue;
         }
@@ -115,14 +112,13 @@ export function createStager({ connect, timers }: StagerDeps): Stager {
     });
   }
 
-  function runOnAllMembers(cluster: ClusterConfig, kind: string, script: string): Promise<readonly MemberResult[]> {
-    const request = { text: script, timeoutMs: COMMAND_TIMEOUT_MS + cluster.ssh.timeoutMs };
+  function runOnAllMembers(cluster: ClusterConfig, call: MemberCall): Promise<readonly MemberResult[]> {
+    const request = { call, timeoutMs: COMMAND_TIMEOUT_MS + cluster.ssh.timeoutMs };
     return withTransport((transport) =>
       Promise.all(
         cluster.members.map(async (member): Promise<MemberResult> => {
           const outcome = await transport.exec(toSshTarget(cluster, member), request);
-          const result = outcome.kind === 'exited' ? parseStepResult(kind, outcome.stdout, outcome.code) : null;
-          return { member: member.name, result };
+          return { member: member.name, result: parseOutcome(call, outcome) };
         }),
       ),
     );
@@ -150,14 +146,14 @@ export function createStager({ connect, timers }: StagerDeps): Stager {
       return state;
     },
     async sessions(cluster) {
-      const results = await runOnAllMembers(cluster, SESSIONS_KIND, buildSessionsScript());
+      const results = await runOnAllMembers(cluster, buildSessionsCall());
       return results.flatMap(({ member, result }) => {
         if (result?.kind !== 'said' || result.status !== 'done') return [];
         return [{ member, user: result.values['user'] ?? 'unknown', command: result.values['command'] ?? 'unknown' }];
       });
     },
     async unstage(cluster) {
-      const results = await runOnAllMembers(cluster, UNSTAGE_KIND, buildUnstageScript());
+      const results = await runOnAllMembers(cluster, buildUnstageCall());
       return results.flatMap(({ member, result }) => {
         const isRemoved = result?.kind === 'said' && (result.status === 'done' || result.status === 'already');
         return isRemoved ? [] : [member];
@@ -179,22 +175,27 @@ function toSshTarget(cluster: ClusterConfig, member: Member): SshTarget {
   return { cluster: cluster.name, member, ssh: cluster.ssh };
 }
 
+/** Returns null if the command did not exit. */
+function parseOutcome({ command }: MemberCall, outcome: ExecOutcome): StepResult | null {
+  return outcome.kind === 'exited' ? parseStepResult(command, outcome.stdout, outcome.code) : null;
+}
+
 /** Returns the download progress on a member, or null if the member did not report it. */
 async function fetchProgress(transport: Transport, target: SshTarget): Promise<StagingStatus | null> {
-  const outcome = await transport.exec(target, { text: buildStagingProgressScript(), timeoutMs: COMMAND_TIMEOUT_MS });
-  if (outcome.kind !== 'exited') return null;
-  const result = parseStepResult(STAGING_PROGRESS_KIND, outcome.stdout, outcome.code);
-  if (result.kind !== 'said' || result.status !== 'done') return null;
+  const call = buildStagingProgressCall();
+  const result = parseOutcome(call, await transport.exec(target, { call, timeoutMs: COMMAND_TIMEOUT_MS }));
+  if (result?.kind !== 'said' || result.status !== 'done') return null;
   return { kind: 'under-way', bytes: Number(result.values['bytes'] ?? 0), of: Number(result.values['of'] ?? 0) };
 }
 
-function toStagingStatus(outcome: ExecOutcome, result: StepResult | null): StagingStatus {
+function toStagingStatus({ cluster }: SshTarget, outcome: ExecOutcome, result: StepResult | null): StagingStatus {
   if (result?.kind === 'said') {
     const { status, values } = result;
     if (status === 'done' || status === 'already') {
       return { kind: 'ready', version: values['version'] ?? '', sha256: values['sha256'] ?? '' };
     }
-    return { kind: 'refused', reason: values['reason'] ?? status, values };
+    // The cluster's name is needed for the command that updates `lockstep-member`.
+    return { kind: 'refused', reason: values['reason'] ?? status, values: { ...values, cluster } };
   }
   if (result?.kind === 'unknown' && result.isCutOff) return { kind: 'refused', reason: 'too-slow', values: {} };
   const reach = classifyExecFailure(outcome);

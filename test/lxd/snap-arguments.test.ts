@@ -22,6 +22,11 @@ const VALID_ARGUMENTS = {
   'check-upgraded': REVISION_AND_WAIT,
   'check-resources': { member: 'm1', wait: '1' },
   'tidy-upgrade': { ...REVISION_AND_WAIT, 'keep-store-blocked': 'yes' },
+  stage: { revision: '33000' },
+  'staging-progress': {},
+  'cancel-staging': {},
+  unstage: {},
+  sessions: {},
 };
 
 /** `undefined` leaves a required argument out. */

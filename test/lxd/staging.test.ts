@@ -12,19 +12,18 @@ import { buffer, text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, describe, expect, onTestFinished, test } from 'vitest';
 import type { MemberFacts } from '../../src/domain/observation/observation.ts';
+import type { MemberCall } from '../../src/domain/plan/member-call.ts';
 import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
 import { parseFrame } from '../../src/lxd/parse/frame.ts';
 import { parseMember } from '../../src/lxd/parse/member.ts';
 import { buildProbeCall } from '../../src/lxd/probe-calls.ts';
+import { buildCallScript } from '../../src/lxd/program.ts';
 import {
-  buildCancelStagingScript,
-  STAGE_KIND,
-  STAGING_PROGRESS_KIND,
+  buildCancelStagingCall,
+  buildStageCall,
+  buildStagingProgressCall,
+  buildUnstageCall,
   STAGING_TIMEOUT_S,
-  UNSTAGE_KIND,
-  buildStageScript,
-  buildStagingProgressScript,
-  buildUnstageScript,
 } from '../../src/lxd/staging.ts';
 import { parseStepResult, type StepResult } from '../../src/lxd/step-result.ts';
 import { buildLxdBinary } from '../../src/simulator/binary.ts';
@@ -90,16 +89,14 @@ function createMember(): FakeMemberRoot {
   return root;
 }
 
-function runScript(root: FakeMemberRoot, kind: string, script: string): StepResult {
-  const output = root.run(script);
-  return parseStepResult(kind, output.stdout, output.code ?? -1);
+function runCall(root: FakeMemberRoot, call: MemberCall): StepResult {
+  const output = root.call(call);
+  return parseStepResult(call.command, output.stdout, output.code ?? -1);
 }
 
-const stage = (root: FakeMemberRoot, revision = '33000'): StepResult =>
-  runScript(root, STAGE_KIND, buildStageScript({ revision }));
-const progress = (root: FakeMemberRoot): StepResult =>
-  runScript(root, STAGING_PROGRESS_KIND, buildStagingProgressScript());
-const unstage = (root: FakeMemberRoot): StepResult => runScript(root, UNSTAGE_KIND, buildUnstageScript());
+const stage = (root: FakeMemberRoot, revision = '33000'): StepResult => runCall(root, buildStageCall(revision));
+const progress = (root: FakeMemberRoot): StepResult => runCall(root, buildStagingProgressCall());
+const unstage = (root: FakeMemberRoot): StepResult => runCall(root, buildUnstageCall());
 
 function probe(root: FakeMemberRoot): MemberFacts {
   const frame = parseFrame(root.call(buildProbeCall({ nonce: 'nonce' })).stdout, 'nonce');
@@ -137,12 +134,12 @@ async function serveDownloads(root, canResume) {
 /** Runs the staging script asynchronously, so that this process can serve or cancel the download. */
 async function stageAsync(root) {
   const env = { PATH: `${root.at('bin')}:/usr/bin:/bin`, LOCKSTEP_ROOT: root.path };
-  const child = spawn('sh', ['-c', buildStageScript({ revision: '33000' })], {
+  const child = spawn('sh', ['-c', buildCallScript(buildStageCall('33000'))], {
     env,
     stdio: ['ignore', 'pipe', 'ignore'],
   });
   const [stdout, [code]] = await Promise.all([buffer(child.stdout), once(child, 'close')]);
-  return parseStepResult(STAGE_KIND, stdout, code);
+  return parseStepResult('stage', stdout, code);
 }
 
 const downloads = (root: FakeMemberRoot) => root.calls().filter((call) => call.startsWith('snap download'));
@@ -254,7 +251,7 @@ describe('staging', () => {
     for (;;) {
       await Promise.race([staging, sleep(100)]);
       if (result !== undefined) break;
-      root.run(buildCancelStagingScript());
+      root.call(buildCancelStagingCall());
     }
     expect(result).toMatchObject({ status: 'refused', values: { reason: 'cancelled' } });
     root.remove('slow');
@@ -349,12 +346,11 @@ describe('staging', () => {
   });
 
   test('enforces a timeout on the member', () => {
-    expect(buildStageScript({ revision: '33000' })).toContain(`timeout -k 5 ${STAGING_TIMEOUT_S} sh`);
-    expect(buildStageScript({ revision: '33000', seconds: 90 })).toContain('timeout -k 5 90 sh');
+    expect(buildCallScript(buildStageCall('33000'))).toContain(`timeout -k 5 ${STAGING_TIMEOUT_S} sh`);
   });
 
   test.each(['', '0', '5.21.3', '1; reboot', '$(id)'])('rejects the revision %j', (revision) => {
-    expect(() => buildStageScript({ revision })).toThrow('invalid snap revision');
+    expect(() => buildStageCall(revision)).toThrow('invalid snap revision');
   });
 });
 

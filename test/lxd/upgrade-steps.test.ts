@@ -5,7 +5,7 @@ import type { StepParams } from '../../src/domain/enums/step-kinds.ts';
 import { extendCall } from '../../src/lxd/call.ts';
 import { buildStepCall } from '../../src/lxd/compile.ts';
 import { buildCallScript } from '../../src/lxd/program.ts';
-import { buildUnstageScript } from '../../src/lxd/staging.ts';
+import { buildUnstageCall } from '../../src/lxd/staging.ts';
 import type { FakeMemberRoot } from '../support/member-root.ts';
 import { createStepMembers, runPostconditionCheck, runStep } from '../support/step-members.ts';
 
@@ -393,9 +393,9 @@ describe('channel, cohort and hold after an abort', () => {
     runStep(root, INSTALL);
     root.answer('curl.ready.code', '503');
     expect(runStep(root, CLEAN_UP)).toMatchObject({ status: 'done', values: { cohort: 'left' } });
-    expect(root.run(buildUnstageScript()).stdout.toString()).toContain('status=waiting');
+    expect(root.call(buildUnstageCall()).stdout.toString()).toContain('status=waiting');
     root.put('change', 'none\n');
-    expect(root.run(buildUnstageScript()).stdout.toString()).toContain('status=already');
+    expect(root.call(buildUnstageCall()).stdout.toString()).toContain('status=already');
     expect(callsContaining(root, '--cohort')).toEqual(['snap switch lxd --cohort=MSBz+a/1=']);
     expect(root.has('var/lib/lockstep/cohort')).toBe(false);
   });

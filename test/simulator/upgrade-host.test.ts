@@ -9,7 +9,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runSimulator, type Simulator } from '../../src/simulator/run.ts';
 import { buildCall } from '../../src/lxd/call.ts';
 import { buildCallScript } from '../../src/lxd/program.ts';
-import { buildStageScript, buildStagingProgressScript } from '../../src/lxd/staging.ts';
+import { buildStageCall, buildStagingProgressCall } from '../../src/lxd/staging.ts';
 import { createSshTransport } from '../../src/adapters/ssh/transport.ts';
 import { createClock } from '../../src/adapters/system/clock.ts';
 import { createTimers } from '../../src/adapters/system/timers.ts';
@@ -50,11 +50,13 @@ test('the staging script downloads the same file on each member and reports its 
   tags: 'long',
 }, async () => {
   const [first, second] = await Promise.all(
-    ['m1', 'm2'].map((name) => run(name, buildStageScript({ revision: NEXT }))),
+    ['m1', 'm2'].map((name) => run(name, buildCallScript(buildStageCall(NEXT)))),
   );
   expect(first).toMatch(new RegExp(`revision=${NEXT} version=5\\.21\\.5-8f1d0c2 sha256=[0-9a-f]{64} bytes=32000000`));
   expect(second).toBe(first);
-  expect(await run('m1', buildStagingProgressScript())).toContain('at=staged bytes=32000000 of=32000000');
+  expect(await run('m1', buildCallScript(buildStagingProgressCall()))).toContain(
+    'at=staged bytes=32000000 of=32000000',
+  );
   const staged = await run('m1', `${DIR}; cat "$d/staged"; ls "$d/read"/*`);
   expect(staged).toMatch(/base=core24\nhas-base=yes\nsnapd-wanted=2\.39\nsnapd=2\.63\n/);
 });

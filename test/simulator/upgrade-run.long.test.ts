@@ -9,7 +9,8 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createSshTransport } from '../../src/adapters/ssh/transport.ts';
 import { createClock } from '../../src/adapters/system/clock.ts';
 import { createTimers } from '../../src/adapters/system/timers.ts';
-import { STAGE_KIND, buildStageScript } from '../../src/lxd/staging.ts';
+import { buildCallScript } from '../../src/lxd/program.ts';
+import { buildStageCall } from '../../src/lxd/staging.ts';
 import { parseStepResult } from '../../src/lxd/step-result.ts';
 import { runSimulator } from '../../src/simulator/run.ts';
 import type { Simulator } from '../../src/simulator/run.ts';
@@ -38,7 +39,7 @@ async function runOnAllMembers(script: string): Promise<readonly string[]> {
       const target = { cluster: cluster.name, member, ssh: { ...cluster.ssh, sudo: true } };
       const outcome = await transport.exec(target, { text: script, timeoutMs: 120_000 });
       if (outcome.kind !== 'exited') return outcome.kind;
-      const result = parseStepResult(STAGE_KIND, outcome.stdout, outcome.code);
+      const result = parseStepResult('stage', outcome.stdout, outcome.code);
       return result.kind === 'said' ? result.status : Buffer.from(outcome.stdout).toString();
     }),
   );
@@ -47,7 +48,7 @@ async function runOnAllMembers(script: string): Promise<readonly string[]> {
 test('upgrades all members, unblocks snap store access and removes the staged files', async () => {
   expect(
     await runOnAllMembers(`mkdir -p "$LOCKSTEP_ROOT/snap/core24/current"
-${buildStageScript({ revision: NEXT })}`),
+${buildCallScript(buildStageCall(NEXT))}`),
   ).toEqual(['done', 'done', 'done']);
   const done = await repairCluster(simulator.config, {
     scenario: 'upgrade-due',

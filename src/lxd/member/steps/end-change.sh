@@ -8,6 +8,7 @@
 # refresh, so LXCFS keeps running.
 . lib/daemon.sh
 . lib/snapd.sh
+. lib/stopping.sh
 
 SNAP_ACTIVATE_UNIT=snap.lxd.activate.service
 # A daemon that handles SIGTERM exits within this time.
@@ -38,9 +39,7 @@ kill_waiting_daemon() {
     waiting_pid=
     return
   fi
-  is_daemon_waiting || return
-  # A simulated member has a fake kill in PATH, which the shell's builtin would bypass.
-  if [ -n "$ROOT" ]; then env kill -s KILL "$pid"; else kill -s KILL "$pid"; fi && waiting_pid=
+  is_daemon_waiting && send_signal KILL "$pid" && waiting_pid=
 }
 
 run_end_change() {
