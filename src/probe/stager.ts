@@ -37,7 +37,7 @@ interface StageRequest {
 export interface Stager {
   /** Stages the snap on all members in parallel. Never rejects for member, snapd or snap store errors. */
   stage(request: StageRequest): Promise<ReadonlyMap<MemberName, StagingStatus>>;
-  /** Lists the open LXD client sessions on the members that respond. */
+  /** Lists the open LXD client sessions, and the members that could not be checked. */
   sessions(cluster: ClusterConfig): Promise<readonly ClientSession[]>;
   /** Removes the staged snap. Returns the members on which files may remain. */
   unstage(cluster: ClusterConfig): Promise<readonly MemberName[]>;
@@ -147,10 +147,7 @@ export function createStager({ connect, timers }: StagerDeps): Stager {
     },
     async sessions(cluster) {
       const results = await runOnAllMembers(cluster, buildSessionsCall());
-      return results.flatMap(({ member, result }) => {
-        if (result?.kind !== 'said' || result.status !== 'done') return [];
-        return [{ member, user: result.values['user'] ?? 'unknown', command: result.values['command'] ?? 'unknown' }];
-      });
+      return results.flatMap(toClientSessions);
     },
     async unstage(cluster) {
       const results = await runOnAllMembers(cluster, buildUnstageCall());
@@ -186,6 +183,15 @@ async function fetchProgress(transport: Transport, target: SshTarget): Promise<S
   const result = parseOutcome(call, await transport.exec(target, { call, timeoutMs: COMMAND_TIMEOUT_MS }));
   if (result?.kind !== 'said' || result.status !== 'done') return null;
   return { kind: 'under-way', bytes: Number(result.values['bytes'] ?? 0), of: Number(result.values['of'] ?? 0) };
+}
+
+/** Only an explicit `already` means that the member has no session. */
+function toClientSessions({ member, result }: MemberResult): readonly ClientSession[] {
+  if (result?.kind === 'said' && result.status === 'already') return [];
+  if (result?.kind !== 'said' || result.status !== 'done') {
+    return [{ member, user: 'unknown', command: 'unknown', isUnchecked: true }];
+  }
+  return [{ member, user: result.values['user'] ?? 'unknown', command: result.values['command'] ?? 'unknown' }];
 }
 
 function toStagingStatus({ cluster }: SshTarget, outcome: ExecOutcome, result: StepResult | null): StagingStatus {

@@ -257,6 +257,12 @@ describe('ask-snapd step', () => {
     expect(runStep(root, PREFLIGHT)).toMatchObject({ status: 'refused', values });
   });
 
+  test('refuses if the process table cannot be searched for sessions', () => {
+    const root = onRevision('30131');
+    root.standIn('grep', '#!/bin/sh\nexit 124\n');
+    expect(runStep(root, PREFLIGHT)).toMatchObject({ status: 'refused', values: { reason: 'processes' } });
+  });
+
   test('waits for transient blockers to clear', () => {
     const root = onRevision('30131', '1');
     root.put('no-store', '');

@@ -66,3 +66,12 @@ test('lists client sessions on a read-only member', async () => {
   root.put('proc/77/cmdline', 'lxc\0exec\0web\0');
   expect(await stager.sessions(CLUSTER)).toEqual([{ member: 'm1', user: expect.any(String), command: 'exec' }]);
 });
+
+test.each([
+  ['the process table cannot be searched', 'grep'],
+  ['the program does not answer', 'sudo'],
+])('reports a member as unchecked, not as free of sessions, if %s', async (_, brokenCommand) => {
+  const { root, stager } = setUp(null);
+  root.standIn(brokenCommand, '#!/bin/sh\nexit 124\n');
+  expect(await stager.sessions(CLUSTER)).toMatchObject([{ member: 'm1', isUnchecked: true }]);
+});

@@ -19,7 +19,12 @@ export interface Recommendation {
   readonly upgrade?: UpgradeCardContext;
 }
 
-const SESSION = z.object({ member: STORED_MEMBER, user: z.string(), command: z.string() });
+const SESSION = z.object({
+  member: STORED_MEMBER,
+  user: z.string(),
+  command: z.string(),
+  isUnchecked: z.literal(true).exactOptional(),
+});
 const RECOMMENDATION = z.object({
   recommended: z.boolean(),
   alternatives: lenientArray(z.object({ strategy: z.enum(STRATEGIES), possible: z.boolean(), why: z.string() })),

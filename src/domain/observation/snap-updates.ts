@@ -19,6 +19,8 @@ export interface ClientSession {
   readonly user: string;
   /** The client subcommand, such as `exec` or `list`, or `unknown`. */
   readonly command: string;
+  /** The member could not be checked, so it may have a session. `user` and `command` are `unknown`. */
+  readonly isUnchecked?: true;
 }
 
 /** The newest revision in a channel, for the architecture of the queried member. */

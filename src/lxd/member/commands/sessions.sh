@@ -1,5 +1,5 @@
 # Finds an open LXD client session, which prevents snapd from changing the snap. The result is `done` with the command,
-# PID and user of the first session, or `already` if there is none.
+# PID and user of the first session, `already` if there is none, and `failed` if that is unknown.
 . lib/client-sessions.sh
 
 define_sessions() {
@@ -7,6 +7,10 @@ define_sessions() {
 }
 
 run_sessions() {
-  if find_session; then finish_done "$session"; fi
-  already
+  find_session
+  case $? in
+    0) finish_done "$session" ;;
+    1) already ;;
+    *) failed reason=processes ;;
+  esac
 }
