@@ -311,6 +311,16 @@ describe('failing closed on command errors', () => {
     expect(runStep(root, PREPARE)).toMatchObject({ status: 'failed', values: { reason: 'systemctl' } });
   });
 
+  test('fails the check of the new LXD with a result line if systemd never answers', () => {
+    const root = createStagedMember();
+    root.standIn('systemctl', '#!/bin/sh\nexit 1\n');
+    root.standIn('date', FAST_DATE);
+    expect(runStep(root, VERIFY)).toMatchObject({
+      status: 'failed',
+      values: { reason: 'not-steady', state: 'unknown' },
+    });
+  });
+
   test('does not install if sessions and running instances cannot be listed', () => {
     const root = createStagedMember();
     runStep(root, PREPARE);

@@ -24,7 +24,7 @@ await_stable_daemon() {
     elif [ $((now - stable_since)) -ge "$MIN_STABLE_S" ]; then
       return
     fi
-    [ "$now" -lt "$deadline" ] || failed reason=not-steady "state=$state"
+    [ "$now" -lt "$deadline" ] || failed reason=not-steady "state=${state:-unknown}"
     sleep 1
   done
 }
