@@ -2,7 +2,7 @@
 # Lockstep reports all errors in this file, with line numbers, before it connects to anything.
 
 # Links the accounts of one person, so that a requester cannot approve from another platform and each approver counts once.
-# Grants no role.
+# Grants no role, but the name can be used in roles, notify and breakGlass.
 people:                                 # optional
   alice: [slack:U01ALICE, console:alice]
 
@@ -32,7 +32,7 @@ clusters:
       discord: "112233445566778899"
     notify: [slack:group:S01ONCALL]     # optional: who is @-mentioned when an incident opens
     # Without roles, everyone has read access and no one can make changes.
-    # ID formats: slack:U…, slack:group:S…, discord:ID, discord:role:ID, console:NAME, "*"
+    # ID formats: slack:U…, slack:group:S…, discord:ID, discord:role:ID, console:NAME, "*", or a name from people
     roles:
       viewers: ["*"]
       operators: [console:alice, slack:U01ALICE]

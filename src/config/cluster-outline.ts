@@ -3,14 +3,8 @@
  * that all problems are reported at once.
  */
 import type { ClusterConfig } from '../domain/observation/cluster-config.ts';
-import {
-  CONSOLE_APPROVALS,
-  DISCORD_CHANNEL,
-  type BaseDirs,
-  pathSchema,
-  PRINCIPAL,
-  SLACK_CHANNEL,
-} from './clusters-schema.ts';
+import { CONSOLE_APPROVALS, DISCORD_CHANNEL, type BaseDirs, pathSchema, SLACK_CHANNEL } from './clusters-schema.ts';
+import { readPeople, roleEntrySchema } from './people.ts';
 import { type Field, findField } from './yaml-fields.ts';
 import { parseValidItems, tryParseField } from './yaml-schema.ts';
 
@@ -23,6 +17,7 @@ export interface ClusterOutline extends Pick<ClusterConfig, 'channels'> {
 }
 
 export function readClusterOutlines(root: Field, folders: BaseDirs): readonly ClusterOutline[] {
+  const roleEntry = roleEntrySchema(readPeople(root));
   return [...(findField(root, 'clusters')?.keys ?? [])].map(([name, cluster]) => ({
     name,
     channels: {
@@ -32,13 +27,13 @@ export function readClusterOutlines(root: Field, folders: BaseDirs): readonly Cl
     sshFiles: ['knownHosts', 'config'].flatMap(
       (key) => tryParseField(findField(cluster, 'ssh', key), pathSchema(folders)) ?? [],
     ),
-    hasConsoleApprover: hasConsoleApprover(cluster),
+    hasConsoleApprover: hasConsoleApprover(cluster, roleEntry),
   }));
 }
 
-function hasConsoleApprover(cluster: Field): boolean {
+function hasConsoleApprover(cluster: Field, roleEntry: ReturnType<typeof roleEntrySchema>): boolean {
   if (tryParseField(findField(cluster, 'approvals', 'console'), CONSOLE_APPROVALS) === false) return false;
   return [findField(cluster, 'roles', 'approvers'), findField(cluster, 'approvals', 'breakGlass')]
-    .flatMap((field) => parseValidItems(field, PRINCIPAL))
+    .flatMap((field) => parseValidItems(field, roleEntry).flat())
     .some((name) => /^(?:console:|\*$)/.test(name));
 }

@@ -11,14 +11,13 @@ import { formatEmptyKey } from '../messages/configuration/yaml.ts';
 import {
   DEFAULT_PORT,
   HOST,
-  IDENTITY,
   MEMBER_NAME,
   MEMBER_SHORTHAND,
   PORT,
-  PRINCIPAL,
   REQUIRED_APPROVALS,
   WEEKDAY,
 } from './clusters-schema.ts';
+import { IDENTITY, mentionEntrySchema, type People, readPeople, roleEntrySchema } from './people.ts';
 import { checkSsh, type HostContext } from './ssh-rules.ts';
 import { isIndividual } from './values.ts';
 import { reportError, reportWarning, type ParseContext } from './yaml-document.ts';
@@ -41,6 +40,7 @@ const NEVER_EMPTY: Readonly<Record<string, readonly string[]>> = {
 export function checkRules(context: ParseContext, root: Field, hostContext: HostContext): void {
   rejectEmptyKeys(context, root, ['people']);
   checkPeople(context, findField(root, 'people'));
+  const people = readPeople(root);
   const clusters = findField(root, 'clusters');
   if (!(clusters?.value instanceof Map)) return;
   if (clusters.keys.size === 0) reportError(context, clusters.line, clusters.where, CLUSTER_CONFIG_ERRORS.none());
@@ -53,9 +53,9 @@ export function checkRules(context: ParseContext, root: Field, hostContext: Host
     rejectEmptyKeys(context, findField(cluster, 'ssh'), ['access']);
     checkMembers(context, cluster);
     checkSsh(context, cluster, hostContext);
-    warnAboutWildcardRoles(context, cluster);
-    warnAboutExcessMentions(context, findField(cluster, 'notify'));
-    checkApprovers(context, cluster);
+    warnAboutWildcardRoles(context, cluster, people);
+    warnAboutExcessMentions(context, findField(cluster, 'notify'), people);
+    checkApprovers(context, cluster, people);
     checkDays(context, findField(cluster, 'changeWindow'));
   }
 }
@@ -130,20 +130,20 @@ function warnAboutLikelyTypos(context: ParseContext, member: Field): void {
   }
 }
 
-function warnAboutWildcardRoles(context: ParseContext, cluster: Field): void {
+function warnAboutWildcardRoles(context: ParseContext, cluster: Field, people: People): void {
   const privilegedRoles = [
     findField(cluster, 'roles', 'operators'),
     findField(cluster, 'roles', 'approvers'),
     findField(cluster, 'approvals', 'breakGlass'),
   ];
   for (const field of privilegedRoles.filter((one) => one !== undefined)) {
-    if (parseValidItems(field, PRINCIPAL).includes('*'))
+    if (parseValidItems(field, roleEntrySchema(people)).flat().includes('*'))
       reportWarning(context, field.line, field.where, CLUSTER_CONFIG_ERRORS.wildcardRole());
   }
 }
 
-function warnAboutExcessMentions(context: ParseContext, notify: Field | undefined): void {
-  const principals = parseValidItems(notify, PRINCIPAL);
+function warnAboutExcessMentions(context: ParseContext, notify: Field | undefined, people: People): void {
+  const principals = parseValidItems(notify, mentionEntrySchema(people)).flat();
   const mentioned = new Set(limitMentions(principals));
   const unmentioned = principals.filter((principal) => !mentioned.has(principal));
   if (notify === undefined || unmentioned.length === 0) return;
@@ -154,10 +154,13 @@ function warnAboutExcessMentions(context: ParseContext, notify: Field | undefine
  * Checks that there are enough approvers for the required number of approvals. Skipped if an approver is a group or
  * role, whose size is unknown.
  */
-function checkApprovers(context: ParseContext, cluster: Field): void {
+function checkApprovers(context: ParseContext, cluster: Field, people: People): void {
   const field = findField(cluster, 'approvals', 'required');
   const required = tryParseField(field, REQUIRED_APPROVALS);
-  const approvers = parseValidItems(findField(cluster, 'roles', 'approvers'), PRINCIPAL);
+  // A name from `people` is one approver, however many identities it has.
+  const approvers = parseValidItems(findField(cluster, 'roles', 'approvers'), roleEntrySchema(people)).flatMap(
+    (entry) => entry.slice(0, 1),
+  );
   if (field === undefined || required === undefined || !approvers.every(isIndividual)) return;
   const { size } = new Set(approvers);
   if (size > 0 && size < required)

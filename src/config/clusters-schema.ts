@@ -19,17 +19,15 @@ import {
 import { DAY_MS } from '../domain/time/units.ts';
 import { CONFIG_VALUE_ERRORS } from '../messages/configuration/values.ts';
 import { expandPath } from './paths.ts';
+import { IDENTITY, mentionEntrySchema, type People, principalListSchema, roleEntrySchema } from './people.ts';
 import {
   parseChoice,
   parseJumpHosts,
   parseMemberShorthand,
   parseBoundedDuration,
-  parseMentionTarget,
   parseDiscordChannel,
   parseHost,
-  parseIdentity,
   parseMemberName,
-  parsePrincipal,
   parseSlackChannel,
   parseTimeOfDay,
   parseTimeZone,
@@ -60,8 +58,6 @@ export const PORT = integer(1, 65_535);
 export const DEFAULT_PORT = 22;
 export const SSH_CLIENT = textAs((text) => parseChoice(text, SSH_CLIENTS)).default('node-ssh');
 export const MEMBER_SHORTHAND = textAs(parseMemberShorthand);
-export const PRINCIPAL = textAs(parsePrincipal);
-export const IDENTITY = textAs(parseIdentity);
 export const WEEKDAY = textAs(parseWeekday);
 export const SLACK_CHANNEL = textAs(parseSlackChannel);
 export const DISCORD_CHANNEL = textAs(parseDiscordChannel);
@@ -83,19 +79,23 @@ const MEMBER: z.ZodType<MemberEntry> = scalarOr<MemberEntry>(
 );
 
 /** By default, everyone has read access and no one can make changes. */
-const ROLES: z.ZodType<Roles> = section({
-  viewers: z.array(PRINCIPAL).default(['*']),
-  operators: z.array(PRINCIPAL).default([]),
-  approvers: z.array(PRINCIPAL).default([]),
-});
+function rolesSchema(principals: z.ZodType<readonly string[]>): z.ZodType<Roles> {
+  return section({
+    viewers: principals.default(['*']),
+    operators: principals.default([]),
+    approvers: principals.default([]),
+  });
+}
 
-const APPROVALS: z.ZodType<ApprovalPolicy> = section({
-  required: REQUIRED_APPROVALS,
-  allowRequester: FLAG.default(false),
-  expires: durationSchema('1m', '7d').default(15 * 60_000),
-  console: CONSOLE_APPROVALS,
-  breakGlass: z.array(PRINCIPAL).default([]),
-}).transform(({ expires, ...rest }) => ({ ...rest, expiresMs: expires }));
+function approvalsSchema(principals: z.ZodType<readonly string[]>): z.ZodType<ApprovalPolicy> {
+  return section({
+    required: REQUIRED_APPROVALS,
+    allowRequester: FLAG.default(false),
+    expires: durationSchema('1m', '7d').default(15 * 60_000),
+    console: CONSOLE_APPROVALS,
+    breakGlass: principals.default([]),
+  }).transform(({ expires, ...rest }) => ({ ...rest, expiresMs: expires }));
+}
 
 const CHANGE_WINDOW: z.ZodType<ChangeWindow> = section({
   from: textAs(parseTimeOfDay),
@@ -162,16 +162,17 @@ function toMember(entry: MemberEntry, ssh: SshEntry): Member {
 
 type ClusterEntry = Omit<ClusterConfig, 'name' | 'people'>;
 
-function clusterSchema(dirs: BaseDirs): z.ZodType<ClusterEntry> {
+function clusterSchema(dirs: BaseDirs, people: People): z.ZodType<ClusterEntry> {
+  const principals = principalListSchema(roleEntrySchema(people));
   return section({
     members: z.array(MEMBER),
     ssh: sshSchema(dirs),
     description: orNull(TEXT),
     channels: orDefaults(CHANNELS),
-    notify: z.array(textAs(parseMentionTarget)).exactOptional(),
-    roles: orDefaults(ROLES),
+    notify: principalListSchema(mentionEntrySchema(people)).exactOptional(),
+    roles: orDefaults(rolesSchema(principals)),
     guests: FLAG.exactOptional(),
-    approvals: orDefaults(APPROVALS),
+    approvals: orDefaults(approvalsSchema(principals)),
     changeWindow: orNull(CHANGE_WINDOW),
     backups: orDefaults(BACKUPS),
     watch: orNull(section({ every: durationSchema('10s', '1d') })),
@@ -193,9 +194,9 @@ interface ClustersFileSections {
   readonly keep: RetentionPolicy;
 }
 
-export function clustersFileSchema(dirs: BaseDirs): z.ZodType<ClustersFileSections> {
+export function clustersFileSchema(dirs: BaseDirs, people: People): z.ZodType<ClustersFileSections> {
   return section({
-    clusters: z.map(z.string(), clusterSchema(dirs)),
+    clusters: z.map(z.string(), clusterSchema(dirs, people)),
     people: orDefaults(z.map(z.string(), z.array(IDENTITY))),
     keep: orDefaults(RETENTION),
   });

@@ -9,6 +9,7 @@ import type { TextFile } from '../domain/common/text-file.ts';
 import type { ConfigProblem } from './problem.ts';
 import { type RetentionPolicy, clustersFileSchema, RETAIN_ALL } from './clusters-schema.ts';
 import { checkRules } from './clusters-rules.ts';
+import { readPeople } from './people.ts';
 import type { HostContext } from './ssh-rules.ts';
 import { readYaml, type ParseContext } from './yaml-document.ts';
 import { type Field, buildField } from './yaml-fields.ts';
@@ -54,7 +55,7 @@ export function readClusters(source: ClustersFile, machine: Omit<HostContext, 'b
 }
 
 function readRoot(context: ParseContext, rootField: Field, hostContext: HostContext): Omit<ClustersResult, 'problems'> {
-  const sections = validateField(context, rootField, clustersFileSchema(hostContext));
+  const sections = validateField(context, rootField, clustersFileSchema(hostContext, readPeople(rootField)));
   checkRules(context, rootField, hostContext);
   const outlines = readClusterOutlines(rootField, hostContext);
   if (sections === null) return { ...NO_CLUSTERS, outlines };

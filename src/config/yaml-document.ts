@@ -1,19 +1,10 @@
 /**
  * Parses `clusters.yaml` into a syntax tree with source positions. Reports all YAML syntax errors at once, and rejects
- * the unsupported features: anchors, tags and multiple documents.
+ * the unsupported features: tags and multiple documents.
  */
-import {
-  type Document,
-  isAlias,
-  isMap,
-  isNode,
-  LineCounter,
-  type Node,
-  parseDocument,
-  visit,
-  type YAMLError,
-} from 'yaml';
+import { type Document, isMap, isNode, LineCounter, type Node, parseDocument, visit, type YAMLError } from 'yaml';
 import type { TextPosition } from '../domain/common/text-file.ts';
+import { expandAliases } from './yaml-aliases.ts';
 import type { ConfigProblem } from './problem.ts';
 import { findUnexpectedChar } from '../domain/common/quoting.ts';
 import type { Hint } from '../messages/hint.ts';
@@ -55,11 +46,18 @@ export function readYaml(file: string, text: string, invalidUtf8: readonly TextP
   for (const position of invalidUtf8) if (isInValue(context, document, position)) reportInvalidUtf8(context, position);
   rejectUnsupportedFeatures(context, document);
   const brokenFrom = document.errors.map((error) => getLineAt(context, error.pos[0]));
+  if (isMap(document.contents)) {
+    expandAliases(document.contents, (alias, hint) => {
+      const line = getNodeLine(context, alias, 1);
+      if (!reportedLines.has(line)) reportError(context, line, '', hint);
+      brokenFrom.push(line);
+    });
+  }
   if (!isMap(document.contents) && brokenFrom.length === 0) reportInvalidRoot(context, document.contents === null);
   return {
     reading: context,
     root: isMap(document.contents) ? document.contents : null,
-    firstErrorLine: brokenFrom.length === 0 ? null : Math.min(...brokenFrom),
+    firstErrorLine: brokenFrom.length === 0 ? null : brokenFrom.reduce((first, line) => Math.min(first, line)),
   };
 }
 
@@ -150,8 +148,6 @@ function rejectUnsupportedFeatures(context: ParseContext, document: Document.Par
   visit(document, (_key, node) => {
     if (!isNode(node)) return;
     const line = getNodeLine(context, node, 1);
-    if (isAlias(node)) reportError(context, line, '', YAML_ERRORS.alias(node.source));
-    else if (node.anchor !== undefined) reportError(context, line, '', YAML_ERRORS.anchor(node.anchor));
     if (node.tag !== undefined) reportError(context, line, '', YAML_ERRORS.tag(node.tag));
   });
 }

@@ -2,7 +2,7 @@
  * Converts the YAML tree to values with source positions for schema validation. Detects what a schema can no longer see
  * after conversion: duplicate keys, invalid keys and empty values.
  */
-import { isAlias, isMap, isScalar, isSeq, type Node, type Scalar, type YAMLMap, type YAMLSeq } from 'yaml';
+import { isAlias, isMap, isScalar, isSeq, type Node, type Pair, type Scalar, type YAMLMap, type YAMLSeq } from 'yaml';
 import { YAML_ERRORS } from '../messages/configuration/yaml.ts';
 import { getNodeLine, reportError, type ParseContext } from './yaml-document.ts';
 
@@ -36,6 +36,7 @@ interface EmptyKey extends FieldPosition {
  * traversed.
  */
 const MAX_DEPTH = 5;
+const MERGE_KEY = '<<';
 
 export function buildField(context: ParseContext, node: Node, position: FieldPosition, depth = 0): Field {
   const field: Field = { ...position, value: node, keys: new Map(), emptyKeys: [], items: [] };
@@ -48,13 +49,15 @@ function buildMapField(context: ParseContext, node: YAMLMap, field: Field, depth
   const keys = new Map<string, Field>();
   const emptyKeys: EmptyKey[] = [];
   const firstLines = new Map<string, number>();
-  for (const { key: keyNode, value } of node.items) {
+  for (const { key: keyNode, value } of listPairs(context, node, field)) {
     const key = isScalar(keyNode) ? getScalarText(keyNode) : null;
     const line = getNodeLine(context, isScalar(keyNode) ? keyNode : null, field.line);
     if (key === null || key === '') {
       reportError(context, line, field.where, YAML_ERRORS.invalidKey());
       continue;
     }
+    // As in Docker Compose, top-level `x-` keys only hold anchors.
+    if (field.where === '' && key.startsWith('x-')) continue;
     const where = field.where === '' ? key : `${field.where}.${key}`;
     const firstLine = firstLines.get(key);
     firstLines.set(key, firstLine ?? line);
@@ -63,6 +66,33 @@ function buildMapField(context: ParseContext, node: YAMLMap, field: Field, depth
     else emptyKeys.push({ key, where, line, hasComment: isScalar(value) && typeof value.comment === 'string' });
   }
   return { ...field, keys, emptyKeys, value: new Map([...keys].map(([key, { value }]) => [key, value])) };
+}
+
+/** Lists a map's pairs, with those of its merge keys (`<<`). Its own keys win, and then the earlier merged map. */
+function listPairs(context: ParseContext, node: YAMLMap, field: Field): readonly Pair[] {
+  const pairs = node.items.filter((pair) => getKey(pair) !== MERGE_KEY);
+  const taken = new Set(pairs.map(getKey));
+  for (const { key, value } of node.items.filter((pair) => getKey(pair) === MERGE_KEY)) {
+    for (const source of isSeq(value) ? value.items : [value]) {
+      if (!isMap(source) && !isAlias(source))
+        reportError(
+          context,
+          getNodeLine(context, isScalar(key) ? key : null, field.line),
+          field.where,
+          YAML_ERRORS.invalidMerge(),
+        );
+      const merged = isMap(source) ? listPairs(context, source, field).filter((pair) => !taken.has(getKey(pair))) : [];
+      for (const pair of merged) {
+        taken.add(getKey(pair));
+        pairs.push(pair);
+      }
+    }
+  }
+  return pairs;
+}
+
+function getKey({ key }: Pair): string | null {
+  return isScalar(key) ? getScalarText(key) : null;
 }
 
 function buildListField(context: ParseContext, node: YAMLSeq, field: Field, depth: number): Field {

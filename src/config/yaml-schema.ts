@@ -32,7 +32,7 @@ function reportIssue(parseContext: ParseContext, root: Field, issue: z.core.$Zod
       reportError(parseContext, line, where, YAML_ERRORS.unknownKey(key, validKeys, findClosestName(key, validKeys)));
     }
   } else if (!isAlias(field.value)) {
-    // YAML aliases are skipped because `readYaml` has already reported them as unsupported.
+    // An alias is left in the tree only if it is invalid, which `readYaml` has already reported.
     reportError(parseContext, field.line, field.where, explainIssue(issue, describeValue(field.value)));
   }
 }

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { loadErrors, goodYaml } from './support.ts';
+import { loadErrors, goodYaml, requireConfig } from './support.ts';
 
 describe('invalid YAML', () => {
   test.each<[string, string, string]>([
@@ -21,14 +21,6 @@ describe('invalid YAML', () => {
     expect(loadErrors({ yaml })).toContain(expected);
   });
 
-  test('reports both an anchor and its alias, without follow-on errors', () => {
-    const yaml = goodYaml({ 7: '      user: &u ubuntu', 10: '      jump: *u' });
-    expect(loadErrors({ yaml })).toEqual([
-      '7 : YAML anchors are not supported (&u).',
-      '10 : YAML aliases are not supported (*u).',
-    ]);
-  });
-
   test('reports several syntax errors at once', () => {
     const errors = loadErrors({ yaml: goodYaml({ 7: '      user: @ubuntu', 10: '      timeout: `10s' }) });
     expect(errors.map((error) => error.split(' ')[0])).toEqual(['7', '10']);
@@ -44,5 +36,66 @@ describe('invalid YAML', () => {
   test('reports extremely deep nesting as an error instead of crashing', () => {
     expect(loadErrors({ yaml: '['.repeat(100_000) })).not.toEqual([]);
     expect(loadErrors({ yaml: '{a: '.repeat(20_000) })).not.toEqual([]);
+  });
+});
+
+describe('anchors, aliases and merge keys', () => {
+  const SHARED = 'x-ssh: &ssh {user: ops, key: ~/.ssh/lockstep, knownHosts: ~/.ssh/known_hosts, jump: bastion}\n';
+  const withSsh = (ssh: string, shared = '') => ({
+    yaml: `${SHARED}${shared}clusters:\n  prod:\n    members: [m1]\n    ssh: ${ssh}\n`,
+  });
+
+  test('share values between clusters', () => {
+    const yaml = `${goodYaml({ 2: '  prod: &prod', 12: '      operators: &team [console:alice]' })}  lab: {<<: *prod, members: [l1], roles: {approvers: *team}}\n`;
+    const [prod, lab] = requireConfig({ yaml }).clusters;
+    expect(lab).toMatchObject({
+      ssh: prod.ssh,
+      members: [{ name: 'l1' }],
+      roles: { operators: [], approvers: ['console:alice'] },
+    });
+  });
+
+  test("prefer a map's own keys, and then the earlier merged map", () => {
+    const input = withSsh(
+      '{user: me, <<: [*more, *ssh], jump: null}',
+      'x-more: &more {<<: *ssh, user: other, sudo: true}\n',
+    );
+    expect(requireConfig(input).clusters[0].ssh).toMatchObject({
+      user: 'me',
+      sudo: true,
+      jump: null,
+      keyPath: '/home/op/.ssh/lockstep',
+    });
+  });
+
+  test('report an error in a shared value at its definition, with the path of its use', () => {
+    expect(loadErrors(withSsh('{<<: [*ssh, *bad]}', 'x-bad: &bad {usr: x}\n'))).toEqual([
+      '2 clusters.prod.ssh.usr: Unknown key "usr".',
+    ]);
+  });
+
+  test('do not hide an empty key that restricts access', () => {
+    expect(loadErrors(withSsh('{<<: [*ssh, *empty]}', 'x-empty: &empty {access: }\n'))).toEqual([
+      '2 clusters.prod.ssh.access: access is empty.',
+    ]);
+  });
+
+  test.each([
+    ['{<<: *shh}', '5 : The alias "*shh" has no anchor above it.'],
+    ['&self {<<: *self}', '5 : The alias "*self" is inside the value that it refers to.'],
+    ['{<<: [*ssh, text]}', '5 clusters.prod.ssh: The merge key << requires a map or a list of maps.'],
+  ])('report only the cause for %s', (ssh, error) => {
+    expect(loadErrors(withSsh(ssh))).toEqual([error]);
+  });
+
+  test.each([
+    ['lists', (index: number) => `[${Array(9).fill(`*a${index}`).join(', ')}]`, 30],
+    ['merges', (index: number) => `{<<: [${Array(9).fill(`*a${index}`).join(', ')}]}`, 30],
+    ['a long chain of merges', (index: number) => `{<<: *a${index}}`, 10_000],
+  ])('refuse a bomb of %s', (_name, nest, depth) => {
+    const levels = Array.from({ length: depth }, (_, index) => `x-${index + 1}: &a${index + 1} ${nest(index)}\n`);
+    expect(loadErrors(withSsh(`*a${depth}`, `x-0: &a0 {sudo: true}\n${levels.join('')}`))).toEqual([
+      expect.stringContaining('With its aliases expanded, the file is larger than 1 MiB.'),
+    ]);
   });
 });

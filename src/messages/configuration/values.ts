@@ -61,7 +61,11 @@ export const CONFIG_VALUE_ERRORS = {
   }),
   principal: (text: string): Hint => ({
     text: `${quoteForError(text)} is not a valid user, group or role.`,
-    next: 'Use slack:U…, slack:group:S…, discord:ID, discord:role:ID, console:NAME or "*" (IDs, not display names).',
+    next: 'Use slack:U…, slack:group:S…, discord:ID, discord:role:ID, console:NAME or "*" (IDs, not display names), or a name from people.',
+  }),
+  unknownPerson: (text: string, nearest: string): Hint => ({
+    text: `${quoteForError(text)} is not a valid user, group or role.`,
+    next: `Did you mean ${nearest} from people?`,
   }),
   notMentionable: (text: string): Hint => ({
     text: `${quoteForError(text)} cannot be mentioned in chat.`,

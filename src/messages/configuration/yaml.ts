@@ -60,13 +60,21 @@ export const YAML_ERRORS = {
     text: `Invalid UTF-8 at column ${column}. The file was saved in another encoding.`,
     next: 'Save the file as UTF-8.',
   }),
-  alias: (name: string): Hint => ({
-    text: `YAML aliases are not supported (*${name}).`,
-    next: 'Replace the alias with its value.',
+  unknownAlias: (name: string): Hint => ({
+    text: `The alias ${quoteForError(`*${name}`)} has no anchor above it.`,
+    next: 'Define the anchor with & before its first use. If the value is meant as text, put it in quotes.',
   }),
-  anchor: (name: string): Hint => ({
-    text: `YAML anchors are not supported (&${name}).`,
-    next: 'Remove the anchor and repeat the value wherever it is needed.',
+  circularAlias: (name: string): Hint => ({
+    text: `The alias ${quoteForError(`*${name}`)} is inside the value that it refers to.`,
+    next: 'Move the shared part to an anchor of its own.',
+  }),
+  aliasesTooLarge: (): Hint => ({
+    text: 'With its aliases expanded, the file is larger than 1 MiB.',
+    next: 'Use fewer aliases, or fewer aliases inside anchored values.',
+  }),
+  invalidMerge: (): Hint => ({
+    text: 'The merge key << requires a map or a list of maps.',
+    next: 'Use <<: *name, where &name marks a map.',
   }),
   tag: (name: string): Hint => ({ text: `YAML tags are not supported (${name}).`, next: 'Remove the tag.' }),
   invalidTopLevel: (isEmpty: boolean): Hint => ({
