@@ -1,4 +1,5 @@
 /** Errors of the OpenSSH client. `label` identifies the host, as in `m1 (lxd1)`, and `key` is a fingerprint. */
+import { formatHop, type SshHop } from '../../domain/observation/ssh-route.ts';
 import { joinWords } from './command.ts';
 
 interface KnownHostsLine {
@@ -15,6 +16,12 @@ interface RefusedLogin {
   readonly keyErrors: readonly string[];
   /** The keys that ssh tried. */
   readonly offered: string;
+}
+
+/** Names a host with its address as configured, unless that is the same word. */
+export function formatHostLabel(name: string, hop: SshHop): string {
+  const address = formatHop({ ...hop, user: null });
+  return address === name ? name : `${name} (${address})`;
 }
 
 function formatPresented(key: string | null): string {

@@ -197,7 +197,7 @@ describeEachClient((harness) => {
       const server = await harness.serve({ onSocket: () => false });
       const transport = harness.transport();
       const pending = transport.exec(harness.world().target(server), request);
-      await expect.poll(() => server.acceptedSockets()).toBe(1);
+      await server.until(() => server.acceptedSockets() === 1);
       await transport.close();
       expect(await pending).toMatchObject({ kind: 'unreachable' });
     });

@@ -67,7 +67,7 @@ describe('connecting through a jump host', () => {
     const member = await harness.serve();
     const target = harness.world().target(member, { jump: `127.0.0.1:${bastion.port}`, timeoutMs: 3000 });
     const pending = harness.transport({ timers }).exec(target, request);
-    await expect.poll(() => bastion.acceptedSockets()).toBe(1);
+    await bastion.until(() => bastion.acceptedSockets() === 1);
     timers.elapse(3000);
     const outcome = await pending;
     expect(outcome.kind === 'unreachable' && outcome.reason).toMatch(/no response.*the jump host/);

@@ -240,7 +240,7 @@ suite('jump hosts', () => {
     const [bastion, server] = [await harness.serve({ onSocket: () => false }), await harness.serve()];
     const target = harness.world().target(server, { jump: `127.0.0.1:${bastion.port}`, timeoutMs: 3000 });
     const pending = harness.transport({ timers }).exec(target, request);
-    await expect.poll(() => bastion.acceptedSockets(), { timeout: 20_000 }).toBe(1);
+    await bastion.until(() => bastion.acceptedSockets() === 1);
     timers.elapse(3000);
     expect(await pending).toEqual({ kind: 'unreachable', reason: expect.stringContaining('a jump host of m1') });
   });

@@ -117,7 +117,7 @@ describeEachClient((harness) => {
       const pending = Array.from({ length: 20 }, (_, index) =>
         transport.exec(harness.world().target({ port: server.port, name: `m${index}` }), request),
       );
-      await expect.poll(() => server.peakLogins()).toBe(4);
+      await server.until(() => server.peakLogins() === 4);
       open();
       const outcomes = await Promise.all(pending);
       expect(outcomes.every((outcome) => outcome.kind === 'exited')).toBe(true);

@@ -157,10 +157,7 @@ describe.skipIf(skipReason !== null)(skipReason === null ? 'sshd' : `sshd (skipp
   });
 
   test('with only post-quantum key exchange', async () => {
-    const supported = execFileSync(OPENSSH_TOOLS.ssh, ['-Q', 'kex'], { encoding: 'utf8' }).match(
-      /^(?:mlkem|sntrup).*/gm,
-    );
-    const target = buildTarget(await start([`KexAlgorithms ${supported?.join(',')}`]));
+    const target = buildTarget(await start(['KexAlgorithms sntrup761x25519-sha512@openssh.com']));
     harness.world().writeKnownHosts('');
     expect((await trust(withBuiltInClient(target))).text).toMatch(/sntrup761.*Set ssh\.client: openssh$/);
     expect(await trust(target)).toMatchObject({ added: 1, problems: 0 });

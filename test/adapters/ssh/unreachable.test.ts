@@ -29,7 +29,7 @@ describeEachClient((harness) => {
       const server = await harness.serve({ onSocket: () => false });
       const target = harness.world().target(server, { timeoutMs: 3000 });
       const pending = harness.transport({ timers }).exec(target, request);
-      await expect.poll(() => server.acceptedSockets()).toBe(1);
+      await server.until(() => server.acceptedSockets() === 1);
       timers.elapse(3000);
       const outcome = await pending;
       expect(outcome.kind === 'unreachable' && outcome.reason).toMatch(/no response.*m1 .* within 3000 ms/);
@@ -39,7 +39,7 @@ describeEachClient((harness) => {
       const timers = createManualTimers();
       const server = await harness.serve({ onSocket: () => false });
       const pending = harness.transport({ timers }).exec(harness.world().target(server), request);
-      await expect.poll(() => server.acceptedSockets()).toBe(1);
+      await server.until(() => server.acceptedSockets() === 1);
       timers.elapse(7000);
       expect(await pending).toMatchObject({ kind: 'timed-out' });
     });
@@ -95,6 +95,7 @@ describeEachClient((harness) => {
       const healthy = await harness.serve();
       const transport = harness.transport({ timers, maxConcurrentConnects: 1 });
       const first = transport.exec(harness.world().target({ port: silent.port, name: 'm1' }), request);
+      await silent.until(() => silent.acceptedSockets() === 1);
       await expect.poll(() => timers.waiting()).toContain(1000);
       const second = transport.exec(harness.world().target({ port: healthy.port, name: 'm2' }), request);
       timers.elapse(1000);

@@ -103,6 +103,8 @@ export interface SshTestServer {
   peakExecs(): number;
   /** The peak number of clients that were connected but not yet authenticated. */
   peakLogins(): number;
+  /** Resolves once the condition holds. It is checked whenever a client connects or starts to log in. */
+  until(condition: () => boolean): Promise<void>;
   /** Resolves with the exec request at this index as soon as it arrives. */
   execAt(index: number): Promise<ScriptedExec>;
   knownHostsText(): string;
@@ -132,6 +134,7 @@ interface State {
   readonly execs: ScriptedExec[];
   readonly waiters: Map<number, (exec: ScriptedExec) => void>;
   readonly sockets: Set<Socket>;
+  readonly conditions: (() => void)[];
   accepted: number;
   sessions: number;
   running: number;
@@ -152,6 +155,7 @@ export async function startSshServer(options: SshServerOptions): Promise<SshTest
     execs: [],
     waiters: new Map(),
     sockets: new Set(),
+    conditions: [],
     accepted: 0,
     sessions: 0,
     running: 0,
@@ -173,6 +177,12 @@ export async function startSshServer(options: SshServerOptions): Promise<SshTest
     acceptedSockets: () => state.accepted,
     peakExecs: () => state.peak,
     peakLogins: () => state.peakLogins,
+    until: (condition) =>
+      new Promise((resolve) => {
+        const check = (): void => (condition() ? resolve() : undefined);
+        state.conditions.push(check);
+        check();
+      }),
     execAt: (index) => {
       const exec = state.execs[index];
       return exec === undefined ? new Promise((resolve) => state.waiters.set(index, resolve)) : Promise.resolve(exec);
@@ -188,6 +198,7 @@ export async function startSshServer(options: SshServerOptions): Promise<SshTest
 function listen(state: State, hostKeys: readonly TestKey[]): NetServer {
   return createServer((socket) => {
     state.accepted += 1;
+    for (const check of state.conditions) check();
     state.sockets.add(socket);
     socket.setNoDelay(true);
     socket.on('error', () => undefined);
@@ -255,6 +266,7 @@ function serve(connection: Connection, socket: Socket, state: State): void {
 function countLogin(connection: Connection, state: State): void {
   state.loggingIn += 1;
   state.peakLogins = Math.max(state.peakLogins, state.loggingIn);
+  for (const check of state.conditions) check();
   let counted = true;
   const finishLogin = (): void => {
     if (counted) state.loggingIn -= 1;

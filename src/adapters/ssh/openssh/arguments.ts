@@ -64,9 +64,17 @@ export function buildConfig(ssh: SshSettings, { home, keepaliveMs }: ConfigOptio
     ...(ssh.inheritsKnownHosts === true ? [] : [`UserKnownHostsFile ${quoteSshPath(ssh.knownHostsPath)}`]),
     // Jump hosts from the user's configuration keep their own keys. Any IdentityFile would disable the default ones.
     ...(ssh.keyPath === null || ssh.jump === null ? [] : [`IdentityFile ${quoteSshPath(ssh.keyPath)}`]),
-    ...files.map((path) => `Include ${quoteSshValue(path.replaceAll(/[*?[\\]/g, '\\$&'))}`),
+    ...files.map((path) => `Include ${quoteSshValue(toIncludePattern(path))}`),
   ];
   return `${lines.join('\n')}\n`;
+}
+
+/**
+ * Escapes a path for `Include`, which takes a glob. Newer versions of OpenSSH also expand `%` tokens there and older ones
+ * do not, so a percent sign is written as a range that contains it.
+ */
+function toIncludePattern(path: string): string {
+  return path.replaceAll(/[*?[\\]/g, '\\$&').replaceAll('%', () => '[$-&]');
 }
 
 /** Returns the arguments that select the login key for a member, but not for its jump hosts. */

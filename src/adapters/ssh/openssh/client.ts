@@ -7,10 +7,10 @@ import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { err, ok, type Result } from '../../../domain/common/result.ts';
 import type { SshSettings } from '../../../domain/observation/cluster-config.ts';
-import { formatHop, requireRoute } from '../../../domain/observation/ssh-route.ts';
+import { requireRoute } from '../../../domain/observation/ssh-route.ts';
 import { formatConnectionFailed, formatDisconnectReason } from '../../../messages/ssh/connect.ts';
 import { HOST_KEY_ERRORS } from '../../../messages/ssh/login.ts';
-import { OPENSSH_ERRORS } from '../../../messages/ssh/openssh.ts';
+import { formatHostLabel, OPENSSH_ERRORS } from '../../../messages/ssh/openssh.ts';
 import { raceWithAbort, withTimeout as waitAtMost } from '../../../ports/abortable.ts';
 import type { SshTarget } from '../../../ports/transport.ts';
 import type { ClientOptions, MemberClient, MemberConnection } from '../client.ts';
@@ -37,7 +37,7 @@ export function createOpenSshClient(options: ClientOptions): MemberClient {
   async function connect(target: SshTarget, signal: AbortSignal): Promise<Result<MemberConnection, ConnectFailure>> {
     const { member, ssh } = target;
     const route = requireRoute(target);
-    const label = `${member.name} (${formatHop({ ...route.destination, user: null })})`;
+    const label = formatHostLabel(member.name, route.destination);
     if (signal.aborted) return err(explainTimeout([], label, ssh.timeoutMs));
     const unsafeName = findUnsafeName(route);
     if (unsafeName !== null) return err(unreachable(OPENSSH_ERRORS.unsafeName(unsafeName)));

@@ -6,9 +6,9 @@ import { closeSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { err, ok, type Result } from '../../../domain/common/result.ts';
 import type { ClusterConfig, SshSettings } from '../../../domain/observation/cluster-config.ts';
-import { formatHop, parseHop, requireRoute, type SshRoute } from '../../../domain/observation/ssh-route.ts';
+import { parseHop, requireRoute, type SshRoute } from '../../../domain/observation/ssh-route.ts';
 import { quoteSshPath } from '../../../messages/ssh/command.ts';
-import { OPENSSH_ERRORS } from '../../../messages/ssh/openssh.ts';
+import { formatHostLabel, OPENSSH_ERRORS } from '../../../messages/ssh/openssh.ts';
 import { TRUST_MESSAGES } from '../../../messages/ssh/trust.ts';
 import { withTimeout } from '../../../ports/abortable.ts';
 import type { NewKnownHost } from '../append-known-hosts.ts';
@@ -82,7 +82,7 @@ async function resolveRoute(
   route: SshRoute,
   depth: number,
 ): Promise<Result<readonly ResolvedHost[], ConnectFailure>> {
-  const label = `${name} (${formatHop({ ...route.destination, user: null })})`;
+  const label = formatHostLabel(name, route.destination);
   if (depth > MAX_JUMP_HOSTS) return err(unreachable(OPENSSH_ERRORS.jumpLoop(label, MAX_JUMP_HOSTS)));
   const run = await runSsh(scanner, { label, route }, () => ['-G']);
   if (!run.ok) return run;
