@@ -4,7 +4,7 @@ import { releaseTable } from '../../src/lxd/data/index.ts';
 import { MEMBER_COMMANDS } from '../../src/lxd/member-commands.ts';
 import { buildLxdBinary } from '../../src/simulator/binary.ts';
 import { createOnlineMember, type FakeMemberRoot } from '../support/member-root.ts';
-import { probe } from '../support/probe.ts';
+import { PROBE_CALL, parseProbeOutput, probe } from '../support/probe.ts';
 
 const NAMES = releaseTable.extensionNames('5.21.2');
 const BINARY = buildLxdBinary({ names: NAMES, globalSchema: 73, localSchema: 43, version: '5.21.2' });
@@ -56,5 +56,48 @@ describe('commands on a member', () => {
     const root = createMember();
     root.keepOnly([...REQUIRED, 'sqlite3'].filter((name) => name !== 'flock' && name !== 'tar'));
     expect(probe(root).lacks).toEqual(['tar', 'flock']);
+  });
+});
+
+describe("LXD's server configuration", () => {
+  const SERVER = {
+    config: {
+      'cluster.https_address': '10.0.0.1:8443',
+      'maas.api.key': 'SECRET',
+      'user.note': '"server_name": "SECRET", "api_extensions": ["SECRET"]',
+    },
+    api_extensions: ['a', 'b'],
+    environment: { server_clustered: true, server_name: 'm1', server_version: '5.21.2' },
+  };
+
+  function createMemberWith(client: string, response: string): FakeMemberRoot {
+    const root = createMember();
+    root.answer('curl.api', response);
+
+    root.answer('lxc.query.sh', 'case $2 in local:/1.0) cat "$LOCKSTEP_ROOT/answers/curl.api" ;; esac\n');
+    if (client === 'lxc') root.remove('bin/curl');
+    root.keepOnly(MEMBER_COMMANDS.map(({ name }) => name).filter((name) => name !== 'curl'));
+    return root;
+  }
+
+  test.each([
+    ['curl', JSON.stringify({ metadata: SERVER })],
+    ['lxc', JSON.stringify(SERVER, null, '\t')],
+  ])('stays on the member, apart from the cluster address (%s)', (client, response) => {
+    const { stdout } = createMemberWith(client, response).call(PROBE_CALL);
+    expect(stdout.toString()).not.toContain('SECRET');
+    expect(parseProbeOutput(stdout).api).toEqual({
+      version: '5.21.2',
+      extensions: ['a', 'b'],
+      serverName: 'm1',
+      clustered: true,
+      clusterAddress: '10.0.0.1:8443',
+    });
+  });
+
+  test('is not quoted in the error for a truncated response', () => {
+    const { stdout } = createMemberWith('curl', JSON.stringify(SERVER).slice(0, 90)).call(PROBE_CALL);
+    expect(stdout.toString()).not.toContain('SECRET');
+    expect(parseProbeOutput(stdout)).toMatchObject({ api: null, failedParts: [{ part: 'api', reason: 'unparsable' }] });
   });
 });

@@ -11,6 +11,7 @@ import { PROBE_READ_ERRORS } from '../../messages/probe-errors.ts';
 
 const MAX_EXTENSIONS = 5000;
 const MAX_MEMBERS = 2000;
+const COMMA = 44;
 
 /**
  * Reads LXD's readiness from the `http` part of the probe's output, which has one `NAME STATUS_CODE` line per request.
@@ -44,8 +45,23 @@ function getString(record: unknown, key: string): string | null {
   return typeof value === 'string' && value !== '' ? clipText(value) : null;
 }
 
+/**
+ * Returns `/1.0` as JSON. The probe sends only selected `"name": value` pairs, each followed by NUL, which are put back
+ * into the shape of a response. Output that was recorded by Lockstep 0.1 has the whole response.
+ */
+function getServerResponse(parts: ProbeParts): Parsed<string> {
+  const response = getResponseBody(parts, 'api');
+  const pairs = parts.get('api-fields');
+  if (!response.ok || pairs === undefined) return response;
+  const text = decodeText(pairs.bytes.map((byte) => (byte === 0 ? COMMA : byte))).replace(/,$/, '');
+  const fields = parseJson(`{${text}}`);
+  return isRecord(fields)
+    ? ok(JSON.stringify({ ...fields, environment: fields, config: fields }))
+    : unparsable('api', text);
+}
+
 export function parseApi(parts: ProbeParts): Parsed<ApiFacts> {
-  const text = getResponseBody(parts, 'api');
+  const text = getServerResponse(parts);
   if (!text.ok) return text;
   const server = parseMetadata(text.value);
   const extensions = isRecord(server) ? server['api_extensions'] : undefined;

@@ -15,6 +15,11 @@ LOCAL_TABLES_BODY="{\"database\":\"local\",\"query\":\"$LOCAL_TABLES_SQL\"}"
 GLOBAL_TABLES_BODY="{\"database\":\"global\",\"query\":\"$GLOBAL_TABLES_SQL\"}"
 AUTOSTART_BODY="{\"database\":\"global\",\"query\":\"$AUTOSTART_SQL\"}"
 
+# The only fields of /1.0 that leave the member. The rest includes the server configuration, which can hold credentials
+# such as maas.api.key.
+API_TEXT_FIELDS='"(server_version|server_name|cluster\.https_address)": *"([^"\\]|\\.)*"'
+API_OTHER_FIELDS='"server_clustered": *(true|false)|"api_extensions": *\[[^]]*\]'
+
 # A snap command starts in about 0.25 s, and takes ten times as long on a busy host.
 PROBE_CLI_TIMEOUT_S=5
 
@@ -29,6 +34,7 @@ collect_daemon() {
   done <"$parts_dir/unit"
   if [ "$active_state" = active ]; then
     if command -v curl >/dev/null; then collect_api_with_curl; else collect_api_with_cli; fi
+    filter_api_response
   fi
   if [ "$ready_code" = 200 ] && has_live_tables global; then return 0; fi
   if [ "$ready_code" != 200 ]; then
@@ -37,6 +43,14 @@ collect_daemon() {
   collect_journal &
   has_live_tables global || collect_database_files
   wait
+}
+
+# Empties the part `api`, which keeps its exit code and errors, and adds the selected fields, each followed by NUL.
+filter_api_response() {
+  [ -s "$parts_dir/api" ] || return 0
+  grep -aozE "$API_TEXT_FIELDS|$API_OTHER_FIELDS" "$parts_dir/api" >"$parts_dir/api-fields"
+  add_part api-fields 0
+  : >"$parts_dir/api"
 }
 
 # collect_units PART: the service has no install section, so only the socket unit shows whether LXD is disabled.
