@@ -84,7 +84,8 @@ export async function startService(options: ServiceOptions): Promise<Result<Serv
   const consoles = createConsoleServer({ dataDir, version, osUser: getOsUser(), ids: createIds(), log });
   const opened = await createLockstep({
     ...options,
-    ...config,
+    clusters: config.clusters,
+    agentSocket: config.agentSocket,
     chats: [...chats, consoles],
     minEditMs: 2_000,
     ...(observed === undefined ? {} : { metrics: observed.metrics }),

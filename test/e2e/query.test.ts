@@ -9,6 +9,7 @@ import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { z } from 'zod';
+import { getConsoleSocketPaths } from '../../src/adapters/console/protocol.ts';
 import { openStore } from '../../src/adapters/sqlite/open-store.ts';
 import { createSshTransport } from '../../src/adapters/ssh/transport.ts';
 import { createClock } from '../../src/adapters/system/clock.ts';
@@ -91,18 +92,26 @@ afterAll(async () => {
 
 describe.skipIf(process.platform !== 'linux')('lockstep status', () => {
   test('exits 0 for a healthy cluster, creates no data directory and loads only what it needs', async () => {
-    // V8's coverage report lists every script that the process has loaded.
+    // V8's coverage report lists every script that the process has loaded, with its functions.
     const coverage = join(folder.path, 'coverage');
     const result = await shell('lockstep status', { NODE_V8_COVERAGE: coverage, SLACK_BOT_TOKEN_FILE: 'missing' });
     expect(result).toMatchObject({ code: 0, stdout: expect.stringMatching(/^OK: prod: healthy\n/), stderr: '' });
     expect(existsSync(join(home, '.local'))).toBe(false);
-    const loaded: string[] = readdirSync(coverage)
-      .flatMap((name) => JSON.parse(readFileSync(join(coverage, name), 'utf8')).result)
-      .map(({ url }) => url);
-    expect(loaded.filter((url) => url.endsWith('/commands/status.js'))).toHaveLength(1);
+    const scripts = readdirSync(coverage).flatMap(
+      (name) => JSON.parse(readFileSync(join(coverage, name), 'utf8')).result,
+    );
     const packages = /node_modules\/(?:@slack|discord\.js|@discordjs|@resvg|prom-client|pino|better-sqlite3)/;
-    const own = /dist\/src\/(?:adapters\/(?:slack|discord|image|metrics)|simulator|outbox|bootstrap|engine\/runner)/;
-    expect(loaded.filter((url) => packages.test(url) || own.test(url))).toEqual([]);
+    expect(scripts.map(({ url }) => url).filter((url) => packages.test(url))).toEqual([]);
+    const functions = new Set(scripts.flatMap((script) => script.functions.map(({ functionName }) => functionName)));
+    const watched = [
+      'showStatus',
+      'createImageRenderer',
+      'runSimulator',
+      'findScenario',
+      'createRunner',
+      'createOutbox',
+    ];
+    expect(watched.filter((name) => functions.has(name))).toEqual(['showStatus']);
   });
 
   test('can run as part of another command', async () => {
@@ -317,6 +326,20 @@ describe.skipIf(process.platform !== 'linux')('without a chat token', { tags: 'l
     expect(results[3]?.results[0]?.entries).not.toEqual([]);
     service.kill('SIGTERM');
     expect(await once(service, 'exit')).toEqual([0, null]);
+  });
+
+  test('a service without a metrics port completes a recovery that attached consoles request and approve', async () => {
+    await addCluster('broken', 'downgraded-all');
+    writeConfig('broken.yaml', ['broken']);
+    const paths = '--config broken.yaml --data broken';
+    const service = startService(paths.split(' '), {});
+    const { socket } = getConsoleSocketPaths(join(home, 'broken'));
+    await expect.poll(() => existsSync(socket), { timeout: 120_000 }).toBe(true);
+    await shell(`echo 'recover broken' | lockstep console ${paths} --as alice`);
+    const approved = await shell(`echo approve | lockstep console ${paths} --as bob`);
+    expect(approved).toMatchObject({ code: 0, stderr: expect.stringContaining(`(PID ${service.pid})`) });
+    expect(await query(`runs ${paths}`)).toMatchObject({ results: [{ runs: [{ state: 'succeeded' }] }] });
+    expect(await query(`status ${paths}`)).toMatchObject({ code: 0 });
   });
 
   test('a standalone console that leaves a scheduled run behind says that nothing will start it', async () => {
