@@ -55,7 +55,7 @@ export function formatDataDirInUse(dataDir: string, holder: DirectoryOwner | und
   const stop = holder === undefined ? 'Stop that process' : `Stop that process (kill ${holder.pid})`;
   return {
     text: `The data directory ${dataDir} is in use by ${who}.`,
-    next: `${stop}, wait for it to exit, or choose another directory with --data DIR or LOCKSTEP_DATA.`,
+    next: `${stop}, wait for it to exit, or choose another directory with --data DIR or LOCKSTEP_DATA. Read-only commands, such as "lockstep status", work in the meantime.`,
   };
 }
 
