@@ -99,7 +99,7 @@ describe('the root check', () => {
 
 describe('the access checks', () => {
   test.each([
-    ['shell', null, 'shell, allows any command as root'],
+    ['shell', null, 'shell, allows any command'],
     ['read-only', [], 'read-only'],
     ['restricted', ['snap', 'service'], 'restricted, allows service and snap'],
   ] as const)('pass and report the policy in %s mode', async (access, groups, detail) => {

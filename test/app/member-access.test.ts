@@ -3,6 +3,7 @@ import { parse } from 'yaml';
 import { afterEach, describe, expect, test } from 'vitest';
 import { cleanUpStagedFiles, retainStagedFiles } from '../../src/app/staged-snaps/cleanup.ts';
 import { watchOnce } from '../../src/app/watch/watch-once.ts';
+import { assessHealth } from '../../src/domain/diagnosis/health.ts';
 import { diagnose } from '../../src/domain/planner/triage.ts';
 import { INITIAL_WATCH_STATE } from '../../src/domain/watch/watch-state.ts';
 import { formatMissingMembersYaml } from '../../src/messages/findings/membership.ts';
@@ -153,6 +154,12 @@ describe('status on a cluster that is not set up', () => {
     const lines = await world.type('alice', 'status prod');
     expect(lines[0].message.summary).toBe('prod: LXD is down on m2; the state of LXD is unknown on m1 and m3');
     expect(only(lines, 'status').findings).toMatchObject([{ kind: 'not-root', severity: 'critical' }]);
+  });
+
+  test('has unknown health if the user cannot read the state of any member', async () => {
+    const members = threeMemberSpecs({ daemon: 'waiting', facts: { ...UNREADABLE, ready: 'no-answer' } });
+    open('shell', asUser(buildObservation({ members })));
+    expect(assessHealth(diagnose(world.observation, RELEASES))).toBe('unknown');
   });
 
   test.each([

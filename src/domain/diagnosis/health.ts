@@ -12,8 +12,11 @@ export type Health = (typeof HEALTH_STATES)[number];
  */
 export function assessHealth({ findings, members }: Diagnosis): Health {
   if (!members.some(({ reachable }) => reachable)) return 'unknown';
-  if (findings.some(({ severity }) => severity === 'critical')) return 'critical';
-  if (members.every(({ phase }) => phase === 'unknown')) return 'unknown';
+  // `not-root` also describes Lockstep's access, and is critical even if no member is known to be down.
+  const isStateUnknown = members.every(({ phase }) => phase === 'unknown');
+  const relevant = findings.filter(({ kind }) => kind !== 'not-root' || !isStateUnknown);
+  if (relevant.some(({ severity }) => severity === 'critical')) return 'critical';
+  if (isStateUnknown) return 'unknown';
   return findings.some(({ severity }) => severity === 'warning') ? 'warning' : 'ok';
 }
 

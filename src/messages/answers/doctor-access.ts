@@ -120,7 +120,7 @@ export function describeUnforcedKey(checked: CheckedMember): CheckText {
 
 /** Summarizes a member's access, such as `restricted, allows service and database`. */
 export function formatAccess({ ssh }: ClusterConfig, groups: readonly StepGroup[]): string {
-  if (ssh.access === 'shell') return 'shell, allows any command as root';
+  if (ssh.access === 'shell') return 'shell, allows any command';
   return groups.length === 0 ? ssh.access : `${ssh.access}, allows ${listAll(groups)}`;
 }
 
@@ -134,7 +134,7 @@ export function describeUnexpectedGroups({ cluster, member }: CheckedMember, gro
 export function describeNoGroups({ cluster, member }: CheckedMember): CheckText {
   return {
     detail: `${cluster.name} is configured as restricted, but ${member.name} allows no step group, so no run can start.`,
-    next: `Add ${formatPolicyLines([])} to ${POLICY_PATH} on ${member.name}, or set ssh.access: read-only.`,
+    next: `Add ${formatPolicyLines([])} to ${POLICY_PATH} on ${member.name}, or set ssh.access: read-only. The file is ignored if a user other than root can change it.`,
   };
 }
 
