@@ -5,12 +5,14 @@
  */
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
+import type { AccessMode } from '../domain/observation/cluster-config.ts';
 import type { Series } from './builds.ts';
 import { ensureKey, writeClustersConfig, writeKnownHosts } from './host/config-files.ts';
 import type { MemberEndpoint } from './host/config-files.ts';
 import { buildLayout } from './host/layout.ts';
 import type { SimulatorLayout } from './host/layout.ts';
 import { startLiveSimulation } from './host/live.ts';
+import { buildForcedCommand, setUpMember } from './host/member-program.ts';
 import { getMemberHost, prepareScenario } from './host/prepare.ts';
 import { findUnprefixedPath, spawnScript } from './host/run-script.ts';
 import {
@@ -35,6 +37,11 @@ export interface SimulatorOptions {
   readonly dir: string;
   readonly series?: Series | undefined;
   /**
+   * How the members are set up, and the `ssh.access` in the generated configuration. Defaults to `shell`. In the other
+   * modes, the client key can only run the installed `lockstep-member`.
+   */
+  readonly access?: AccessMode | undefined;
+  /**
    * The simulator exits after this long without a connection or command. Defaults to 30 minutes; 0 disables the
    * timeout.
    */
@@ -43,7 +50,7 @@ export interface SimulatorOptions {
   readonly fresh?: boolean | undefined;
   /** The random seed. The same seed gives the same history. */
   readonly seed?: number;
-  /** Called with every script that a member is about to run. For tests. */
+  /** Called with every script or command line that a member is about to run. For tests. */
   readonly onText?: (member: string, text: string) => void;
 }
 
@@ -83,7 +90,10 @@ export async function runSimulator(options: SimulatorOptions): Promise<Simulator
   const resumed = isSame && options.fresh !== true ? saved : null;
   const seed = options.seed ?? DEFAULT_SEED;
   const state = resumed?.state ?? prepareScenario({ layout, scenario, series, nowMs: Date.now(), seed });
+  const access = options.access ?? 'shell';
+  for (const { name } of state.members) setUpMember(layout, name, access);
   return startSimulator({
+    access,
     layout,
     scenario,
     series,
@@ -95,6 +105,7 @@ export async function runSimulator(options: SimulatorOptions): Promise<Simulator
 }
 
 interface StartupContext {
+  readonly access: AccessMode;
   readonly layout: SimulatorLayout;
   readonly scenario: Scenario;
   readonly series: Series;
@@ -156,17 +167,15 @@ function listEndpoints(state: SimulatedCluster, servers: readonly MemberServer[]
  * Writes the configuration files and then `rehearsal.json`, so that a client that sees `rehearsal.json` can connect.
  */
 function writeConnectionFiles(
-  { layout, scenario, series, state }: StartupContext,
+  { layout, scenario, series, state, access }: StartupContext,
   endpoints: readonly MemberEndpoint[],
 ): SimulatorInfo {
   const changed = new Set(state.members.filter((one) => one.faults.hostKeyChanged).map((one) => one.name));
   writeKnownHosts(layout, endpoints, changed);
-  writeClustersConfig(
-    layout,
-    CLUSTER_NAME,
-    endpoints,
-    `Simulated cluster "${scenario.name}", not production; --fresh resets it`,
-  );
+  writeClustersConfig(layout, CLUSTER_NAME, endpoints, {
+    description: `Simulated cluster "${scenario.name}", not production; --fresh resets it`,
+    access,
+  });
   const info: SimulatorInfo = {
     pid: process.pid,
     startTicks: readStartTicks(process.pid) ?? '',
@@ -189,7 +198,7 @@ async function openServers(startup: StartupContext, onActivity: () => void): Pro
 }
 
 async function openServer(
-  { layout, before, onText }: StartupContext,
+  { layout, before, onText, access }: StartupContext,
   member: SimulatedMember,
   index: number,
   clientKey: string,
@@ -208,7 +217,8 @@ async function openServer(
       const path = findUnprefixedPath(`${command}\n${input ?? ''}`);
       if (path === null) {
         onText(member.name, input ?? command);
-        return spawnScript(layout, member.name, command, member.faults.delayMs / 1000);
+        const script = access === 'shell' ? command : buildForcedCommand(layout, member.name, command);
+        return spawnScript(layout, member.name, script, member.faults.delayMs / 1000);
       }
       return { refusal: `simulator: script refused because an LXD path is not prefixed with LOCKSTEP_ROOT: ${path}` };
     },

@@ -7,6 +7,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import ssh2 from 'ssh2';
+import type { AccessMode } from '../../domain/observation/cluster-config.ts';
 import { writeAtomic } from './files.ts';
 import type { SimulatorLayout } from './layout.ts';
 
@@ -64,7 +65,7 @@ export function writeClustersConfig(
   layout: SimulatorLayout,
   cluster: string,
   endpoints: readonly MemberEndpoint[],
-  description: string,
+  { description, access }: { readonly description: string; readonly access: AccessMode },
 ): void {
   const user = userInfo().username;
   const currentUser = /^[A-Za-z0-9][A-Za-z0-9._-]*$/.test(user) && user !== 'alice' ? [`console:${user}`] : [];
@@ -80,7 +81,7 @@ ${members.join('')}    ssh:
       user: ops
       key: ${JSON.stringify(layout.clientKey)}
       knownHosts: ${JSON.stringify(layout.knownHosts)}
-      sudo: true
+      ${access === 'shell' ? 'sudo: true' : `access: ${access}`}
       timeout: 3s
     roles:
       viewers: ["*"]

@@ -1,7 +1,4 @@
-/**
- * POSIX shell quoting, used only by the simulator. The scripts that Lockstep sends to members do not use it: each of
- * their builders in `src/lxd` validates the values that it interpolates.
- */
+/** POSIX shell quoting, used only by the simulator. The arguments that Lockstep sends to members need no quoting. */
 
 /** Arguments that consist only of these characters need no quoting. */
 const SAFE_ARGUMENT = /^[A-Za-z0-9_@%+=:,./-]+$/;
