@@ -7,7 +7,7 @@ export const runs = defineCommand({
   summary: 'List recent runs, or show one run with its steps and their last lines of output.',
   params: {
     run: argument({ kind: 'run' }, 'Run ID. Omit to list recent runs.'),
-    text: option({ kind: 'flag' }, 'Show the full script of every step.'),
+    text: option({ kind: 'flag' }, 'Show the exact command of every step.'),
   },
   role: 'view',
   examples: ['runs', 'runs r4k2x9a', 'runs r4k2x9a --text'],

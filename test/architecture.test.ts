@@ -153,9 +153,7 @@ const NONDETERMINISM =
  */
 const PROSE_EXCEPTIONS: Readonly<Record<string, string>> = {
   'src/messages/': 'the message catalog',
-  'src/lxd/probe/': 'shell scripts that run on members',
-  'src/lxd/shell/': 'shell scripts that run on members',
-  'src/lxd/steps/': 'shell scripts that run on members',
+  'src/lxd/legacy-script.ts': 'a shell script that runs on members',
   'src/lxd/step-sql.ts': 'SQL statements',
   'src/lxd/member-commands.ts': 'command names',
   'src/lxd/parse/sudo.ts': 'patterns for sudo output',

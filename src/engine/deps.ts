@@ -13,7 +13,7 @@ import type { Transport } from '../ports/transport.ts';
 import type { Failpoints } from './failpoints.ts';
 import type { LeaseClient } from './lease/client.ts';
 
-/** The interpreted result of a step's script. */
+/** The interpreted result of a step. */
 export interface StepVerdict {
   readonly kind: 'done' | 'failed' | 'unknown';
   readonly note: StepNote;
@@ -25,14 +25,9 @@ export interface PostconditionResult {
   readonly note: StepNote;
 }
 
-/**
- * The engine's interface to the step types. Step scripts are stored in the run instead, so that the approved script is
- * the one that is sent.
- */
+/** Interprets what a step or its postcondition check printed. */
 export interface StepCatalog {
   readStep(step: PlanStep, stdout: Uint8Array, exitCode: number): StepVerdict;
-  /** Builds a read-only script that checks whether the step has taken effect. */
-  buildCheckScript(step: PlanStep): string;
   readCheck(step: PlanStep, stdout: Uint8Array, exitCode: number): PostconditionResult;
 }
 

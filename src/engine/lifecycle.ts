@@ -14,10 +14,11 @@ import type { Run } from '../domain/run/run.ts';
 import { requireStepRecord, type RunStep } from '../domain/run/steps.ts';
 import { formatStageTitle } from '../messages/plans/stages.ts';
 import { startApprovedRun } from './admission/first-start.ts';
-import { finishRun } from './completion/finish-run.ts';
+import { endAsStale, finishRun } from './completion/finish-run.ts';
 import { listRemainingSteps, runSteps } from './execution/execute-step.ts';
 import { prepareWaitRetry, reviewPatch } from './execution/retries.ts';
 import { verifyRun } from './execution/verify.ts';
+import { checkApprovedCode } from './interruption/approved-code.ts';
 import { computeStageLeaseMs, extendLease, hasLease, renewLease, VERIFY_LEASE_MS } from './lease/run-lease.ts';
 import { buildLeaseFailureOutcome, buildStepFailureOutcome, type RunOutcome } from './outcome.ts';
 import type { RunContext } from './run-context.ts';
@@ -27,6 +28,11 @@ import type { RunContext } from './run-context.ts';
  * checks, or that another caller started, is returned without being executed.
  */
 export async function admitAndExecuteRun(context: RunContext, approved: Run): Promise<Run> {
+  // Admission refuses a plan of another version, but two builds of one version can also differ in their code.
+  const isDue = approved.state === 'approved' && approved.abortRequestedBy === null;
+  const denied =
+    isDue && approved.codeVersion === context.deps.codeVersion ? checkApprovedCode(context, approved) : null;
+  if (denied !== null) return endAsStale(context, approved, denied.why);
   const { isOwner, run } = await startApprovedRun(context, approved);
   // A `running` run that this caller did not start has lost its worker to a database failure. If an operator requested
   // an abort, handle it here, because nothing else in this process would.
@@ -79,6 +85,9 @@ async function reviewIncompleteStage(
   if (run.abortRequestedBy !== null || !hasLease(context)) return null;
   const lost = await findLostLease(context, run, steps);
   if (lost !== null) return lost;
+  // No automatic retry can succeed until an operator has fixed the member.
+  if (steps.some((step) => requireStepRecord(run, step).note?.code === 'rejected'))
+    return buildStepFailureOutcome(run, steps);
   const patch = await reviewPatch(context, run, stage);
   if (patch === 'again') return null;
   if (patch === 'unproven' && (await prepareWaitRetry(context, run, stage))) return null;

@@ -44,8 +44,8 @@ export interface VerifiedOutcome {
 
 /**
  * Builds the outcome for steps that did not succeed: `failed` if no member was changed, and otherwise a pause. A
- * problem that an operator can clear quickly, such as an open session, also pauses the run, so that its approval stays
- * valid.
+ * problem that an operator can clear quickly, such as an open session or a member that rejects the step, also pauses
+ * the run, so that its approval stays valid.
  */
 export function buildStepFailureOutcome(
   run: Run,
@@ -59,7 +59,8 @@ export function buildStepFailureOutcome(
   const why = [...failing.map((record) => toOpenStepEvent(run, record)), ...causes];
   const mayClear = steps.some((step) => findStepType(STEP_TYPES, step)?.mayFailTransiently);
   const isUnknown = failing.some(({ state }) => state === 'unknown');
-  return mayClear || isUnknown || hasSentChange(STEP_TYPES, run)
+  const isRejected = failing.some(({ note }) => note?.code === 'rejected');
+  return mayClear || isUnknown || isRejected || hasSentChange(STEP_TYPES, run)
     ? { kind: 'paused', why }
     : { kind: 'failed', run, why };
 }

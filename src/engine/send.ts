@@ -1,17 +1,25 @@
 /**
- * Sends one script to one member and converts the transport outcome to a step result. Only an exit code shows what
+ * Sends one call to one member and converts the transport outcome to a step result. Only an exit code shows what
  * happened. A lost connection or a timeout leaves the outcome unknown, and a failure to connect means that nothing was
  * sent.
  */
 import { assertNever } from '../domain/common/assert-never.ts';
 import type { StepNote } from '../domain/message-params/run-details.ts';
+import type { ExecPayload } from '../domain/plan/member-call.ts';
 import { findStepType } from '../domain/plan/step-type.ts';
 import type { PlanStep } from '../domain/plan/step.ts';
 import type { Run } from '../domain/run/run.ts';
+import { mayHaveRun, requireStepRecord, type Step } from '../domain/run/steps.ts';
+import { type CallArguments, extendCall, parseCall } from '../lxd/call.ts';
+import { buildCheckCall, buildStepCall } from '../lxd/compile.ts';
+import { guardLegacyScript } from '../lxd/legacy-script.ts';
+import { formatLockOwner, type LockOwner } from '../lxd/lock.ts';
 import { isSudoRefusal } from '../lxd/parse/sudo.ts';
 import { STEP_TYPES } from '../lxd/steps/index.ts';
 import type { ExecOutcome, ExecOutput, ExecRequest } from '../ports/transport.ts';
+import { loadApprovers } from './approvers.ts';
 import type { PostconditionResult } from './deps.ts';
+import { findRejection } from './rejection.ts';
 import type { RunContext } from './run-context.ts';
 
 /** Maximum length of the script output that is recorded for a step. */
@@ -20,7 +28,10 @@ const CHECK_TIMEOUT_MS = 30_000;
 const SUDO_REFUSED: StepNote = { code: 'sudo-refused' };
 
 export interface SendResult {
-  /** `not-sent` guarantees that nothing ran. If `retriable` is also set, the member may be reachable again shortly. */
+  /**
+   * `not-sent` guarantees that nothing ran, which includes a call that the member rejected. If `retriable` is also set,
+   * the member may be reachable again shortly.
+   */
   readonly kind: 'done' | 'failed' | 'unknown' | 'not-sent';
   readonly retriable: boolean;
   readonly note: StepNote;
@@ -29,45 +40,67 @@ export interface SendResult {
 }
 
 /**
- * Sends the step's approved script. There is no way to send a different one. The caller must have recorded the intent
- * while holding the run's lease.
+ * Sends the step's approved call, adding only the lock that it requires and the approvers for the member's journal.
+ * There is no way to send a different one. The caller must have recorded the intent while holding the run's lease, and
+ * `run` must be the run from before that.
  */
-export function sendStep(context: RunContext, run: Run, step: PlanStep): Promise<SendResult> {
-  return sendWithPrefix(buildLockGuard(context, step, { isCleanup: false }), context, run, step);
+export function sendStep(context: RunContext, run: Run, step: Step, approvers: readonly string[]): Promise<SendResult> {
+  const text = run.compiled.find(({ id, member }) => id === step.id && member === step.member)?.text;
+  if (text === undefined) throw new Error(`run ${run.id} has no call for step ${step.key}`);
+  const call = parseCall(text);
+  const payload =
+    call === null
+      ? { text: requiresLock(step) ? guardLegacyScript(text, step.call.kind, getLockOwner(context)) : text }
+      : { call: extendCall(call, buildRunArguments(context, approvers)) };
+  return send(context, run, step, payload);
 }
 
 /**
  * Sends a step that only reverts the run's own changes, such as its patch file or upgrade settings, outside the plan's
- * order. `settings` are shell lines that are prepended to its script.
+ * order. The call names no code hash, because cleanup must still work after Lockstep or the member was updated.
  */
-export function sendCleanup(context: RunContext, run: Run, step: PlanStep, settings: string = ''): Promise<SendResult> {
-  return sendWithPrefix(`${buildLockGuard(context, step, { isCleanup: true })}${settings}`, context, run, step);
-}
-
-async function sendWithPrefix(prefix: string, context: RunContext, run: Run, step: PlanStep): Promise<SendResult> {
-  const text = run.compiled.find(({ id, member }) => id === step.id && member === step.member)?.text;
-  if (text === undefined) throw new Error(`run ${run.id} has no script for step ${step.id}@${step.member}`);
-  const timeoutMs = computeExecTimeoutMs(context, step);
-  const outcome = await exec(context, step, {
-    text: `${prefix}${text}`,
-    timeoutMs,
-    startWithinMs: timeoutMs - step.timeoutMs,
+export async function sendCleanup(
+  context: RunContext,
+  run: Run,
+  step: Step,
+  options: CallArguments,
+): Promise<SendResult> {
+  const approvers = await loadApprovers(context, run);
+  const call = extendCall(buildStepCall(step), {
+    mode: 'cleanup',
+    ...options,
+    ...buildRunArguments(context, approvers),
   });
-  return readOutcome(context, step, outcome);
+  return send(context, run, step, { call });
 }
 
-function buildLockGuard(
-  { deps, id }: RunContext,
-  step: PlanStep,
-  { isCleanup }: { readonly isCleanup: boolean },
-): string {
-  if (step.effect === 'read' || findStepType(STEP_TYPES, step)?.bypassesLock) return '';
-  return deps.leaseClient.buildGuardPrefix(step.member, id, { kind: step.call.kind, isCleanup });
+/** The member enforces `lock` only for steps that require it. For the others, it identifies the run in the logs. */
+function buildRunArguments(context: RunContext, approvers: readonly string[]): CallArguments {
+  return { lock: formatLockOwner(getLockOwner(context)), approver: approvers };
 }
 
+function getLockOwner({ deps, id }: RunContext): LockOwner {
+  return { installation: deps.leaseClient.installation, run: id };
+}
+
+function requiresLock(step: PlanStep): boolean {
+  return step.effect !== 'read' && findStepType(STEP_TYPES, step)?.bypassesLock !== true;
+}
+
+async function send(context: RunContext, run: Run, step: Step, payload: ExecPayload): Promise<SendResult> {
+  const timeoutMs = computeExecTimeoutMs(context, step);
+  const outcome = await exec(context, step, { ...payload, timeoutMs, startWithinMs: timeoutMs - step.timeoutMs });
+  const rejection = findRejection(context.cluster, step.call.kind, outcome);
+  if (rejection === null || outcome.kind !== 'exited') return readOutcome(context, step, outcome);
+  const note = { code: 'rejected', rejection, hasNeverRun: !mayHaveRun(requireStepRecord(run, step)) } as const;
+  return { kind: 'not-sent', retriable: false, note, exitCode: outcome.code, output: getOutputTail(outcome) };
+}
+
+/** Like cleanup, a check names no code hash. */
 export async function checkPostcondition(context: RunContext, step: PlanStep): Promise<PostconditionResult> {
-  const text = context.deps.catalog.buildCheckScript(step);
-  const outcome = await exec(context, step, { text, timeoutMs: CHECK_TIMEOUT_MS });
+  const outcome = await exec(context, step, { call: buildCheckCall(step), timeoutMs: CHECK_TIMEOUT_MS });
+  const rejection = findRejection(context.cluster, step.call.kind, outcome);
+  if (rejection !== null) return { kind: 'unknown', note: { code: 'look-rejected', rejection } };
   if (outcome.kind !== 'exited') return { kind: 'unknown', note: toStepNote(outcome) };
   if (wasRefusedBySudo(outcome)) return { kind: 'unknown', note: SUDO_REFUSED };
   return context.deps.catalog.readCheck(step, outcome.stdout, outcome.code);

@@ -2,7 +2,6 @@
  * Adapts the step types in `src/lxd` to the engine. A result that is neither a success nor a clear failure is
  * `unknown`, and a postcondition check then decides.
  */
-import { compileStepCheck } from '../lxd/compile.ts';
 import { parseStepCheck, parseStepResult, type StepStatus } from '../lxd/step-result.ts';
 import type { StepCatalog, StepVerdict } from './deps.ts';
 
@@ -15,7 +14,6 @@ export const LXD_STEP_CATALOG: StepCatalog = {
     const { status, values } = result;
     return { kind: VERDICT_BY_STATUS[status], note: { code: 'answer', status, values } };
   },
-  buildCheckScript: compileStepCheck,
   readCheck(step, stdout, exitCode) {
     const verdict = parseStepCheck(step.call.kind, stdout, exitCode);
     return verdict === 'cannot-tell'

@@ -55,7 +55,7 @@ export function buildReadLockCall(): MemberCall {
 }
 
 /** Formats `INSTALLATION:RUN`, the value of a step's `lock` argument. */
-function formatLockOwner(owner: LockOwner): string {
+export function formatLockOwner(owner: LockOwner): string {
   const { installation, run } = requireOwner(owner);
   return `${installation}:${run}`;
 }

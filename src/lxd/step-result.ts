@@ -1,15 +1,20 @@
 /**
- * Parses the output of a step script or postcondition check. Its last line, `lockstep-result KIND status=…`, must agree
+ * Parses the output of a step or postcondition check. Its last line, `lockstep-result KIND status=…`, must agree
  * with the exit code, otherwise the outcome is unknown. The values in that line come from the member, so they are
  * truncated and must be treated as untrusted.
  */
-import { EXIT_CODES } from './shell/build.ts';
 import { clipText, decodeText } from './parse/bytes.ts';
+
+/** The exit code of each status. `member/core/result.sh` defines what they mean. */
+const EXIT_CODES = { done: 0, already: 3, refused: 4, failed: 5, foreign: 6, waiting: 7 } as const;
 
 export type StepStatus = keyof typeof EXIT_CODES;
 export type StepCheckStatus = 'done' | 'not-done' | 'cannot-tell';
 
-/** The exit codes of a script that was killed by its timeout. */
+/**
+ * The exit codes of a command that was killed by its timeout. The `timeout` of uutils up to 0.7 exits with 125 if the
+ * command ends at the first signal.
+ */
 const TIMEOUT_EXIT_CODES: readonly number[] = [124, 125, 137];
 
 export type StepResult =
@@ -45,7 +50,7 @@ function isStatus(word: string): word is StepStatus {
   return Object.hasOwn(EXIT_CODES, word);
 }
 
-/** `kind` is the name that the script prints after `lockstep-result`, as passed to `buildMemberScript`. */
+/** `kind` is the name of the command that was called. */
 export function parseStepResult(kind: string, stdout: Uint8Array, exitCode: number): StepResult {
   const line = findResultLine(stdout);
   if (line !== undefined && line.kind === kind && isStatus(line.status) && EXIT_CODES[line.status] === exitCode) {

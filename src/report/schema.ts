@@ -101,7 +101,10 @@ const STEP = strictObject({
   exitCode: nullable({ type: 'integer' }),
   note: withDescription(nullable(TEXT), 'One-line summary of the result.'),
   output: withDescription(nullable(TEXT), 'End of the output of the step, at most 2 kB. Untrusted.'),
-  command: withDescription(nullable(TEXT), 'The script that was approved and sent to the member.'),
+  command: withDescription(
+    nullable(TEXT),
+    'The command that was approved and sent to the member. In a run of Lockstep 0.1, a shell script.',
+  ),
 });
 
 const RUN = strictObject({
@@ -109,7 +112,7 @@ const RUN = strictObject({
   cluster: TEXT,
   strategy: oneOf(STRATEGIES),
   state: oneOf(RUN_STATES),
-  digest: withDescription(HASH, 'SHA-256 of the plan and its scripts. Approvals are bound to this digest.'),
+  digest: withDescription(HASH, 'SHA-256 of the plan and its commands. Approvals are bound to this digest.'),
   reason: nullable(TEXT),
   requestedBy: TEXT,
   createdAt: TIME,

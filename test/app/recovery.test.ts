@@ -27,7 +27,7 @@ async function timelineKinds(): Promise<readonly string[]> {
 }
 
 describe('recover', () => {
-  test('plans a run and posts the approval card with the exact script of every step', async () => {
+  test('plans a run and posts the approval card with the exact command of every step', async () => {
     setUp();
     const lines = await world.type('alice', 'recover prod --reason "after the refresh"');
     const plan = only(lines, 'plan');

@@ -12,6 +12,6 @@ test('an unknown strategy is shown by its name', async () => {
   const run = { ...known, strategy: 'of-tomorrow', plan: { ...known.plan, strategy: 'of-tomorrow' } };
   const view = { ...run, run: run.id, now: run.createdAt, alternatives: [], actions: [], approvers: [], required: 1 };
   expect(JSON.stringify(runDetailMessage(run, run.createdAt))).toContain('of-tomorrow: a strategy from a newer');
-  expect(JSON.stringify(planDetailMessage(view))).toContain('from a newer Lockstep');
+  expect(JSON.stringify(planDetailMessage(view, () => []))).toContain('from a newer Lockstep');
   expect(JSON.stringify(planMessage(view))).toContain(run.id);
 });

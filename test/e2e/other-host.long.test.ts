@@ -54,7 +54,7 @@ describe.skipIf(process.platform !== 'linux')('a service that was killed in mid-
     const cards = findMessages(APPROVE_BUTTON).map(({ ts }) => ts);
     await slack.click(SLACK.ben, { channel: SLACK.channel, ts: cards.at(-1) ?? '' }, 'Approve').delivery?.ack;
     // LXD is stopped on every member once the database backup begins.
-    await expect.poll(() => scripts.some((text) => text.includes('database.tgz')), { timeout: 200_000 }).toBe(true);
+    await expect.poll(() => scripts.some((text) => text.includes(' -- back-up ')), { timeout: 200_000 }).toBe(true);
     first.child.kill('SIGKILL');
     await first.ended;
 

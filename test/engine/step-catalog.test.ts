@@ -1,6 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { LXD_STEP_CATALOG } from '../../src/engine/step-catalog.ts';
-import { compileStep } from '../../src/lxd/compile.ts';
+import { buildCheckCall, buildStepCall } from '../../src/lxd/compile.ts';
+import { buildCallScript } from '../../src/lxd/program.ts';
+import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
 import { explainStepReason } from '../../src/messages/runs/reasons.ts';
 import { formatStepNote } from '../../src/messages/runs/step.ts';
 import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
@@ -40,19 +42,17 @@ function bytes(text: string): Uint8Array {
 }
 
 describe('the step catalog', () => {
-  test('has a script and a postcondition check for every step that the planner produces', () => {
+  test('has code and a postcondition check for every step that the planner produces', () => {
     expect(new Set(steps.map(({ call }) => call.kind)).size).toBe(15);
     for (const step of steps) {
-      expect(compileStep(step).length, step.id).toBeGreaterThan(100);
-      expect(LXD_STEP_CATALOG.buildCheckScript(step).length, step.id).toBeGreaterThan(100);
+      const suffix = step.call.kind.replaceAll('-', '_');
+      expect(buildCallScript(buildStepCall(step)), step.id).toContain(`\nrun_${suffix}() {`);
+      expect(buildCallScript(buildCheckCall(step)), step.id).toContain(`\ncheck_${suffix}() {`);
     }
   });
 
-  test("includes the plan's SQL statement with all of its guards", () => {
-    const text = compileStep(patchStep);
-    expect(text).toContain(
-      'UPDATE nodes SET api_extensions=387 WHERE schema=73 AND id IN (1,2,3) AND api_extensions IN (402)',
-    );
+  test("includes all guards of the plan's SQL statement", () => {
+    expect(buildStepCall(patchStep).args).toMatchObject({ target: '387', schema: '73', rows: '1,2,3', old: '402' });
   });
 
   test.each<[string, number, string]>([
@@ -79,9 +79,12 @@ describe('the step catalog', () => {
 
 describe('the failure reason of a step', () => {
   test('has a message for every reason code that a script can print', () => {
+    const scripts = Object.keys(STEP_TYPES).map((command) => buildCallScript({ command, args: {} }));
     const reasons = new Set(
-      steps.flatMap((step) => [...compileStep(step).matchAll(/reason=([a-z0-9-]+)/g)].map(([, code]) => code ?? '')),
+      scripts.flatMap((text) => [...text.matchAll(/reason=([a-z0-9-]+)(?![\w$-])/g)].map(([, code]) => code)),
     );
+    // These are rejections of the call itself, which have their own messages.
+    for (const reason of ['bad-argument', 'outdated', 'unknown-command']) reasons.delete(reason);
     expect(reasons.size).toBeGreaterThan(30);
     expect([...reasons].filter((reason) => explainStepReason(reason) === null)).toEqual([]);
   });

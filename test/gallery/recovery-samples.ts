@@ -131,7 +131,7 @@ async function records(stage: Stage, run: Run): Promise<readonly CardSample[]> {
       await stage.say('ada', `runs ${run.id}`, thread),
     ),
     pickSample(
-      { id: 'run-text', group: RUNS, title: 'The script of every step', views: ['runTextMessage'] },
+      { id: 'run-text', group: RUNS, title: 'The command of every step', views: ['runTextMessage'] },
       await stage.say('ada', `runs ${run.id} --text`, thread),
     ),
     pickSample(

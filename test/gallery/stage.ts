@@ -29,7 +29,7 @@ import { createFakeLocks } from '../support/fake-locks.ts';
 import { createMemoryStore } from '../support/memory-store.ts';
 import { RELEASES } from '../support/releases.ts';
 import { SILENT_LOG } from '../support/silent-log.ts';
-import { withCompiledScripts, withOutputs } from './transports.ts';
+import { withOutputs } from './transports.ts';
 import { getPeople, type Role } from './people.ts';
 
 export type ChatPlatform = Exclude<Platform, 'console'>;
@@ -108,7 +108,7 @@ export function createStage(options: StageOptions): Stage {
   };
   const runner = createRunner({
     store,
-    transport: withOutputs(withCompiledScripts(fake.transport, store), time),
+    transport: withOutputs(fake.transport, time),
     prober,
     catalog: fake.catalogue,
     leaseClient: createFakeLocks(time.clock).of('here'),

@@ -1,36 +1,6 @@
-/**
- * Transport wrappers that let the fake cluster run the app's real compiled scripts, with realistic durations and
- * output.
- */
-import type { StepParams } from '../../src/domain/enums/step-kinds.ts';
-import type { Store } from '../../src/ports/store.ts';
+/** A transport wrapper that gives the fake cluster realistic durations and output. */
 import type { Transport } from '../../src/ports/transport.ts';
 import type { FakeTime } from '../support/fake-clock.ts';
-import { buildFakeStepScript } from '../support/fake-scripts.ts';
-
-/**
- * Translates each compiled shell script back into its step params, which is the input that the fake cluster
- * understands.
- */
-export function withCompiledScripts(transport: Transport, store: Store): Transport {
-  return {
-    ...transport,
-    async exec(target, input, ...rest) {
-      const params = await findStepParams(store, target.member.name, input.text);
-      return transport.exec(target, params === null ? input : { ...input, text: buildFakeStepScript(params) }, ...rest);
-    },
-  };
-}
-
-async function findStepParams(store: Store, member: string, text: string): Promise<StepParams | null> {
-  for (const run of await store.listRuns({})) {
-    const compiled = run.compiled.find((step) => step.member === member && step.text === text);
-    const steps = run.plan.stages.flatMap((stage) => stage.steps);
-    const step = steps.find((one) => one.id === compiled?.id && one.member === member);
-    if (step !== undefined) return step.call;
-  }
-  return null;
-}
 
 const STEP_DURATION_MS = 4_300;
 

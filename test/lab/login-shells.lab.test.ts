@@ -6,7 +6,7 @@ import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { compileStepCheck } from '../../src/lxd/compile.ts';
+import { buildCheckCall } from '../../src/lxd/compile.ts';
 import { requireRunId } from '../../src/domain/common/ids.ts';
 import { parseFrame } from '../../src/lxd/parse/frame.ts';
 import { buildProbeCall } from '../../src/lxd/probe-calls.ts';
@@ -109,7 +109,7 @@ test.each(SHELLS)(
 
     const check = await send(
       shell,
-      compileStepCheck({ call: { kind: 'back-up', run: requireRunId('r000001'), consistent: true } }),
+      buildCallScript(buildCheckCall({ call: { kind: 'back-up', run: requireRunId('r000001'), consistent: true } })),
     );
     expect('code' in check && parseStepCheck('back-up', check.stdout, check.code)).toBe('not-done');
     const ended = await send(shell, `printf '%s' "$(id -u)"; exit 3`);

@@ -1,65 +1,131 @@
 import { spawnSync } from 'node:child_process';
-import { describe, expect, test } from 'vitest';
-import type { StepParams } from '../../src/domain/enums/step-kinds.ts';
+import { readFileSync } from 'node:fs';
+import { afterEach, describe, expect, test } from 'vitest';
 import type { RunId } from '../../src/domain/common/ids.ts';
-import { compileStepCheck, compileStep } from '../../src/lxd/compile.ts';
-import { BACKUP_STEP, PATCH, REMOVE_PATCH_STEP, RUN, WRITE_PATCH_STEP } from '../support/step-members.ts';
+import type { StepParams } from '../../src/domain/enums/step-kinds.ts';
+import { computePlanDigest } from '../../src/domain/plan/digest.ts';
+import { splitCodeHash } from '../../src/domain/plan/step.ts';
+import { extendCall, formatCall, parseCall } from '../../src/lxd/call.ts';
+import { buildCheckCall, buildStepCall, compilePlan } from '../../src/lxd/compile.ts';
+import { buildCallScript, getCodeHash } from '../../src/lxd/program.ts';
+import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
+import { findUnprefixedPath } from '../../src/simulator/host/run-script.ts';
+import { BACKUP_STEP, createStepMembers, PATCH, RUN, WRITE_PATCH_STEP } from '../support/step-members.ts';
 
+const members = createStepMembers();
+afterEach(() => members.dispose());
+
+const SNAP_STEP = { revision: '33110', waitS: 60 };
+/** One example of each step kind. */
 const STEP_PARAMS: readonly StepParams[] = [
+  BACKUP_STEP,
+  WRITE_PATCH_STEP,
   { kind: 'hold-refreshes' },
   { kind: 'release-hold' },
-  BACKUP_STEP,
-  { kind: 'back-up', run: RUN, consistent: false },
   { kind: 'stop-serving', waitS: 60 },
   { kind: 'stop-not-ready' },
   { kind: 'stop-plain', waitS: 600 },
-  WRITE_PATCH_STEP,
   { kind: 'await-patch-consumed', waitS: 30 },
-  REMOVE_PATCH_STEP,
+  { kind: 'remove-patch', run: RUN },
+  { kind: 'run-sql', run: RUN, statements: [PATCH] },
   { kind: 'start' },
   { kind: 'await-ready', waitS: 120 },
+  { kind: 'healing-off', thresholdS: 60 },
+  { kind: 'healing-back', thresholdS: 60 },
+  { kind: 'end-change', ...SNAP_STEP },
+  { kind: 'ask-snapd', ...SNAP_STEP },
+  { kind: 'refresh', ...SNAP_STEP },
+  { kind: 'check-refreshed', revision: '33110' },
+  { kind: 'check-staged', sha256: 'a'.repeat(64), ...SNAP_STEP },
+  { kind: 'prepare-upgrade', member: 'm1', revision: '33110', channel: '5.21/stable' },
+  { kind: 'install-staged', ...SNAP_STEP },
+  { kind: 'check-upgraded', ...SNAP_STEP },
+  { kind: 'check-resources', member: 'm1', waitS: 60 },
+  { kind: 'tidy-upgrade', ...SNAP_STEP },
 ];
 
-/** Accepts any non-empty string as a run ID, so that tests can reach the script builder's own validation. */
-function isUncheckedRunId(script: string): script is RunId {
-  return script !== '';
+function toPlan(call: StepParams) {
+  const step = { id: `1-${call.kind}`, member: 'm1', call, effect: STEP_TYPES[call.kind].effect, timeoutMs: 59_001 };
+  return { stages: [{ steps: [step] }] };
 }
 
-describe.each(STEP_PARAMS.map((call) => [call.kind, call] as const))('scripts for %s', (_, call) => {
-  const scripts = [compileStep({ call, timeoutMs: 60_000 }), compileStepCheck({ call })];
+/** Accepts any non-empty string as a run ID, so that tests can reach the step's own validation. */
+function isUncheckedRunId(text: string): text is RunId {
+  return text !== '';
+}
 
-  test('pass the dash and bash syntax checks, with and without the here-document wrapper', () => {
-    for (const script of scripts) {
-      const inner = script.split('\n').slice(1, -2).join('\n');
-      for (const shell of ['dash', 'bash']) {
-        for (const body of [script, inner])
-          expect(spawnSync(shell, ['-n'], { input: body }).stderr.toString()).toBe('');
-      }
-    }
+test('has an example of every step kind', () => {
+  expect(STEP_PARAMS.map(({ kind }) => kind).sort()).toEqual(Object.keys(STEP_TYPES).sort());
+});
+
+describe('a compiled step', () => {
+  const plan = toPlan(WRITE_PATCH_STEP);
+  const [compiled] = compilePlan(plan);
+  const CALL =
+    'lockstep-member write-patch run=r123abc target=387 schema=73 rows=1,2,3 old=402,433 lifetime=600 timeout=60';
+
+  test('names the step, its arguments and the code hash', () => {
+    expect(compiled).toEqual({ id: '1-write-patch', member: 'm1', text: `${CALL} code=${getCodeHash()}` });
+    expect(splitCodeHash(compiled)).toEqual({ call: CALL, codeHash: getCodeHash() });
   });
 
-  test('have a timeout, use set -u, and prefix every LXD and snap path with the root directory', () => {
-    for (const script of scripts) {
-      expect(script).toMatch(/^timeout -k 5 \d+ sh -s <<'LOCKSTEP'\nset -u\n/);
-      expect(script.replaceAll('$R/var/snap/', '').replaceAll('$R/snap/', '')).not.toMatch(/\/snap\b/);
-      expect(script.match(/^LOCKSTEP$/gm)).toHaveLength(1);
-    }
+  test("puts the code hash under the plan's digest", () => {
+    const otherCode = { ...compiled, text: `${CALL} code=${'0'.repeat(64)}` };
+    expect(computePlanDigest(plan, [otherCode])).not.toBe(computePlanDigest(plan, [compiled]));
   });
 
-  test('are deterministic', () => {
-    expect(scripts).toEqual([compileStep({ call, timeoutMs: 60_000 }), compileStepCheck({ call })]);
-  });
-
-  test('include no modifying command in the postcondition check', () => {
-    const checkScript = scripts[1] ?? '';
-    const body = checkScript.slice(checkScript.lastIndexOf('\n{\n'));
-    expect(body).not.toMatch(
-      /\b(?:rm|mv|ln|cp|tar|kill|signal|mkdir|chmod|snap refresh|snap stop|systemctl (?:start|stop))\b|>>|>"/,
-    );
+  test('is refused by any other code, also in shell access mode', () => {
+    const root = members.stopped();
+    const { stdout } = root.call(parseCall(`${CALL} code=${'0'.repeat(64)}`));
+    expect(stdout.toString()).toBe('lockstep-result write-patch status=refused reason=outdated\n');
   });
 });
 
-describe('script input validation', () => {
+describe.each(STEP_PARAMS.map((call) => [call.kind, call] as const))('%s', (kind, call) => {
+  const script = buildCallScript(buildStepCall({ call, timeoutMs: 60_000 }));
+
+  test('compiles to the same call every time, and reads back unchanged', () => {
+    const [{ text }] = compilePlan(toPlan(call));
+    expect(compilePlan(toPlan(call))[0].text).toBe(text);
+    expect(formatCall(parseCall(text))).toBe(text);
+  });
+
+  test('passes the dash and bash syntax checks, with and without the here-document wrapper', () => {
+    const inner = script.split('\n').slice(1, -2).join('\n');
+    for (const shell of ['dash', 'bash']) {
+      for (const body of [script, inner]) expect(spawnSync(shell, ['-n'], { input: body }).stderr.toString()).toBe('');
+    }
+  });
+
+  test('has a timeout, uses set -u, and prefixes every LXD and snap path with the root directory', () => {
+    expect(script).toMatch(/^timeout -k 5 60 sh -s -- .* <<'LOCKSTEP'\n/);
+    expect(buildCallScript(buildCheckCall({ call }))).toMatch(/^timeout -k 5 150 sh -s -- \S+ mode=check /);
+    expect(script).toContain('\nset -u\n');
+    expect(findUnprefixedPath(script)).toBeNull();
+    expect(script.match(/^LOCKSTEP$/gm)).toHaveLength(1);
+  });
+
+  test('has no modifying command in its postcondition check', () => {
+    const source = readFileSync(new URL(`../../src/lxd/member/steps/${kind}.sh`, import.meta.url), 'utf8');
+    const body = /^check_[a-z_]+\(\) \{(?: .*\}$|\n[\s\S]*?^\})/m.exec(source)[0].replace(/^ *#.*$/gm, '');
+    expect(body).not.toMatch(
+      /\b(?:rm|mv|ln|cp|tar|kill|\w*signal\w*|mkdir|chmod|snap refresh|snap stop|systemctl (?:start|stop))\b|>>|>"/,
+    );
+  });
+
+  const { effect, bypassesLock } = STEP_TYPES[kind];
+  if (effect === 'read' || bypassesLock) return;
+
+  test('is refused on a member that the run has not locked, once the member has accepted its arguments', () => {
+    const root = members.stopped();
+    const [{ text }] = compilePlan(toPlan(call));
+    const { stdout } = root.call(extendCall(parseCall(text), { lock: `ops:${RUN}`, approver: 'console:bob' }));
+    expect(stdout.toString()).toBe(`lockstep-result ${kind} status=refused reason=taken-over\n`);
+    expect(root.calls()).toEqual([]);
+  });
+});
+
+describe('validation of step params', () => {
   test.each([
     ['a target above an old count', { ...PATCH, target: 403 }],
     ['a target equal to an old count', { ...PATCH, target: 402, mayRaise: true as const }],
@@ -69,15 +135,13 @@ describe('script input validation', () => {
     ['a negative row ID', { ...PATCH, rowIds: [-1] }],
     ['a TTL over 15 minutes', { ...PATCH, lifetimeS: 901 }],
   ])('rejects a patch with %s', (_, patch) => {
-    expect(() => compileStep({ call: { kind: 'write-patch', run: RUN, patch }, timeoutMs: 1000 })).toThrow();
+    expect(() => compilePlan(toPlan({ kind: 'write-patch', run: RUN, patch }))).toThrow(/count|expected|requires/);
   });
 
   test('rejects an invalid run ID', () => {
     const run = "r1'; reboot";
     if (!isUncheckedRunId(run)) throw new Error('unreachable');
-    expect(() => compileStep({ call: { kind: 'remove-patch', run }, timeoutMs: 1000 })).toThrow(/invalid run id/i);
-    expect(() => compileStep({ call: { kind: 'back-up', run, consistent: true }, timeoutMs: 1000 })).toThrow(
-      /invalid run id/i,
-    );
+    expect(() => compilePlan(toPlan({ kind: 'remove-patch', run }))).toThrow(/invalid run id/i);
+    expect(() => compilePlan(toPlan({ kind: 'back-up', run, consistent: true }))).toThrow(/invalid run id/i);
   });
 });

@@ -1,10 +1,10 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { afterEach, describe, expect, test } from 'vitest';
 import { buildPatchHeader, requireRunId } from '../../src/domain/common/ids.ts';
-import { buildLockGuardScript } from '../../src/lxd/shell/lease.ts';
+import { buildCall } from '../../src/lxd/call.ts';
+import { guardLegacyScript } from '../../src/lxd/legacy-script.ts';
 import { buildAcquireLockCall, buildReadLockCall, buildReleaseLockCall, type LockClaim } from '../../src/lxd/lock.ts';
 import { buildCallScript } from '../../src/lxd/program.ts';
-import { PRUNE_BACKUPS_KIND, buildPruneBackupsScript } from '../../src/lxd/shell/prune.ts';
 import { parseStepResult, type StepResult } from '../../src/lxd/step-result.ts';
 import { installProgram, runForced } from '../support/installed-program.ts';
 import { SNAP_COMMON_DIR, type FakeMemberRoot } from '../support/member-root.ts';
@@ -218,10 +218,6 @@ describe('lock commands of the installed program', () => {
 describe('takeover from an installation that is gone', () => {
   const PLANNED = { strategy: 'stop-patch-start', healingS: 300 } as const;
   const PATCH = `${SNAP_COMMON_DIR}/lxd/database/patch.global.sql`;
-  const runGuarded = (root: FakeMemberRoot, { installation, run }: LockClaim) =>
-    root.run(
-      `${buildLockGuardScript({ installation, run }, { kind: 'start', isCleanup: false })}echo changed >"$R/changed"\n`,
-    );
 
   function readLeftovers(root: FakeMemberRoot): StepResult {
     const output = root.call(buildReadLockCall());
@@ -246,25 +242,6 @@ describe('takeover from an installation that is gone', () => {
     root.put(PATCH, '-- by hand\n');
     expect(acquire(root, { ...OURS, preempts: [THEIRS] })).toMatchObject({ values: { how: 'outranked' } });
     expect(root.read(PATCH)).toBe('-- by hand\n');
-  });
-
-  test("refuses the previous owner's steps both during and after the new run", () => {
-    const root = members.serving();
-    acquire(root, THEIRS);
-    expect(runGuarded(root, THEIRS).code).toBe(0);
-    root.remove('changed');
-    acquire(root, { ...OURS, preempts: [THEIRS] });
-    for (const step of ['during', 'after']) {
-      const output = runGuarded(root, THEIRS);
-      expect(parseStepResult('start', output.stdout, output.code ?? -1), step).toMatchObject({
-        status: 'refused',
-        values: { reason: 'taken-over' },
-      });
-      expect(root.has('changed'), step).toBe(false);
-      if (step === 'during') expect(runGuarded(root, OURS).code).toBe(0);
-      root.remove('changed');
-      release(root, OURS);
-    }
   });
 
   test("reads the previous owner's strategy, leftover files and start time", () => {
@@ -301,44 +278,59 @@ describe('takeover from an installation that is gone', () => {
   });
 });
 
-describe('pruning backups of finished runs', () => {
-  const prunedRun = requireRunId('r000gon');
-
-  test('removes only the named backups', () => {
-    const root = members.serving();
-    for (const run of ['r000gon', 'r000new', 'r777oth'])
-      root.put(`${SNAP_COMMON_DIR}/lockstep/${run}/database.tgz`, 'x');
-    acquire(root, OURS);
-    const script = buildPruneBackupsScript([prunedRun, requireRunId('r000non')]);
-    const output = root.run(script);
-    expect(parseStepResult(PRUNE_BACKUPS_KIND, output.stdout, output.code ?? -1)).toMatchObject({
-      status: 'done',
-      values: { removed: '1' },
+describe.each([
+  [
+    'a call',
+    (root: FakeMemberRoot, { installation, run }: LockClaim) =>
+      root.call(buildCall('start', { lock: `${installation}:${run}` })),
+  ],
+  [
+    'a script of Lockstep 0.1',
+    (root: FakeMemberRoot, owner: LockClaim) => root.run(guardLegacyScript('systemctl start lxd\n', 'start', owner)),
+  ],
+])('the lock check before %s', (_, send) => {
+  /** Sends a step that starts LXD, and tells whether it ran or was refused without touching the member. */
+  function attempt(root: FakeMemberRoot, owner: LockClaim): 'ran' | 'refused' {
+    root.remove('calls');
+    root.remove('journal');
+    const { stdout, code } = send(root, owner);
+    if (root.calls().some((call) => call.startsWith('systemctl start'))) return 'ran';
+    expect(parseStepResult('start', stdout, code ?? -1)).toMatchObject({
+      status: 'refused',
+      values: { reason: 'taken-over' },
     });
-    expect(spawnSync('ls', [root.at(`${SNAP_COMMON_DIR}/lockstep`)]).stdout.toString()).toBe(
-      'marker\nr000new\nr777oth\n',
-    );
+    expect([root.calls(), root.journal()]).toEqual([[], []]);
+    return 'refused';
+  }
+
+  test("refuses the previous owner's steps both during and after a takeover", () => {
+    const root = members.stopped();
+    acquire(root, THEIRS);
+    expect(attempt(root, THEIRS)).toBe('ran');
+    acquire(root, { ...OURS, preempts: [THEIRS] });
+    expect([attempt(root, THEIRS), attempt(root, OURS)]).toEqual(['refused', 'ran']);
+    release(root, OURS);
+    expect([attempt(root, THEIRS), attempt(root, OURS)]).toEqual(['refused', 'refused']);
   });
 
-  test('also removes the links outside the snap directory, even if the snap was removed', () => {
-    const root = members.serving();
-    for (const run of ['r000gon', 'r777oth']) root.put(`var/backups/lockstep/${run}/database.tgz`, 'x');
-    root.remove(`${SNAP_COMMON_DIR}/lockstep`);
-    expect(root.run(buildPruneBackupsScript([prunedRun])).code).toBe(0);
-    expect(root.has('var/backups/lockstep/r000gon')).toBe(false);
-    expect(root.has('var/backups/lockstep/r777oth/database.tgz')).toBe(true);
+  test.each([
+    ['has expired', expiredLock(OURS)],
+    ['belongs to another run of this installation', 'lockstep-marker 1 ops1-aa r000old 99999999999 900 ada\n'],
+    ['belongs to the same run of another installation', 'lockstep-marker 1 ops2-bb r123abc 99999999999 900 ada\n'],
+    ['has no valid expiry time', 'lockstep-marker 1 ops1-aa r123abc soon 900 ada\n'],
+    ['is empty', ''],
+  ])('refuses a step if the lock %s', (_case, content) => {
+    const root = members.stopped();
+    root.put(LOCK_FILE, content, 0o600);
+    expect(attempt(root, OURS)).toBe('refused');
   });
+});
 
-  test('does not follow symlinks', () => {
-    const root = members.serving();
-    root.put('precious/file', 'x');
-    root.link(`${SNAP_COMMON_DIR}/lockstep/r000gon`, root.at('precious'));
-    expect(root.run(buildPruneBackupsScript([prunedRun])).code).toBe(6);
-    expect(root.has('precious/file')).toBe(true);
-  });
-
-  test('rejects an empty list and invalid run IDs', () => {
-    expect(() => buildPruneBackupsScript([])).toThrow('invalid list of run IDs');
-    expect(() => buildPruneBackupsScript(['../x' as typeof prunedRun])).toThrow('invalid list of run IDs');
-  });
+test("allows cleanup under the run's own expired lock, but not under another run's", () => {
+  const root = members.stopped();
+  const cleanup = buildCall('tidy-upgrade', { revision: '33110', wait: 1, mode: 'cleanup', lock: 'ops1-aa:r123abc' });
+  root.put(LOCK_FILE, expiredLock(OURS), 0o600);
+  expect(root.call(cleanup).stdout.toString()).toBe('lockstep-result tidy-upgrade status=already\n');
+  root.put(LOCK_FILE, expiredLock(THEIRS), 0o600);
+  expect(root.call(cleanup).stdout.toString()).toBe('lockstep-result tidy-upgrade status=refused reason=taken-over\n');
 });

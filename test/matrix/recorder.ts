@@ -1,22 +1,26 @@
 /**
- * Analyzes the scripts that actually reached the members, independently of Lockstep's records. It finds steps that ran
+ * Analyzes the calls that actually reached the members, independently of Lockstep's records. It finds steps that ran
  * again without a postcondition check or a probe of the member in between.
  */
+import type { MemberCall } from '../../src/domain/plan/member-call.ts';
 import type { Run } from '../../src/domain/run/run.ts';
-import { compileStepCheck } from '../../src/lxd/compile.ts';
-import { buildEnvelope } from '../../src/lxd/envelope.ts';
+import { formatCallWords, parseCall } from '../../src/lxd/call.ts';
 import type { RecordedScript } from './backend.ts';
 
 /** Added to the recording when an operator decision permits a step to be sent again. */
 export const OPERATOR_DECISION = 'operator decision';
-const PROBE = 'lockstep-probe 1';
+
+/** The first line of a script in `shell` access mode, or the command line that the installed program receives. */
+const CALL_LINE = /^(?:timeout -k 5 \d+ sh -s --|set --|lockstep-member) (.+?)(?: <<'LOCKSTEP')?(?:\n|$)/;
+/** The arguments that differ between a step as it is stored, sent, checked and sent as cleanup. */
+const REQUEST_KEYS = new Set(['mode', 'timeout', 'code', 'lock', 'approver', 'keep-store-blocked']);
 
 /** Describes each repeated step that had no check, probe or operator decision before it. */
 export function findBlindRepeats(run: Run, recorded: readonly RecordedScript[]): readonly string[] {
   const steps = listPlannedSteps(run);
   return steps.flatMap((step) => {
-    // A plan can send the same script to a member in several stages, and the recording cannot tell those steps apart.
-    const same = steps.filter(({ member, text }) => member === step.member && text === step.text);
+    // A plan can send the same call to a member in several stages, and the recording cannot tell those steps apart.
+    const same = steps.filter(({ member, identity }) => member === step.member && identity === step.identity);
     return same[0] === step ? findStepRepeats(step, same.length, recorded) : [];
   });
 }
@@ -24,41 +28,39 @@ export function findBlindRepeats(run: Run, recorded: readonly RecordedScript[]):
 /** Lists every executed step as `step@member`, in order. */
 export function findExecuted(run: Run, recorded: readonly RecordedScript[]): readonly string[] {
   const steps = listPlannedSteps(run);
-  return recorded.flatMap(({ member, text }) =>
-    steps.filter((step) => step.member === member && isStep(text, step.text)).map(({ name }) => name),
-  );
-}
-
-/** Matches the suffix only, because steps that require the run's lock are prefixed with a lock check. */
-function isStep(recorded: string, text: string): boolean {
-  return recorded.endsWith(text);
+  return recorded.flatMap((entry) => steps.filter((step) => classify(entry, step) === 'step').map(({ name }) => name));
 }
 
 interface PlannedStep {
   readonly name: string;
   readonly member: string;
-  readonly text: string;
-  readonly look: string;
+  readonly identity: string;
 }
 
 function listPlannedSteps(run: Run): readonly PlannedStep[] {
-  return run.plan.stages.flatMap(({ steps }) =>
-    steps.map((step) => {
-      const compiled = run.compiled.find(({ id, member }) => id === step.id && member === step.member);
-      if (compiled === undefined) throw new Error(`${step.id} was never compiled`);
-      const name = `${step.id}@${step.member}`;
-      return { name, member: step.member, text: toStdinText(compiled.text), look: toStdinText(compileStepCheck(step)) };
-    }),
-  );
+  return run.compiled.map(({ id, member, text }) => {
+    const call = parseCall(text);
+    if (call === null) throw new Error(`${id} is not stored as a call`);
+    return { name: `${id}@${member}`, member, identity: formatIdentity(call) };
+  });
 }
 
-/** Returns a script as it arrives on a member's standard input. */
-export function toStdinText(text: string): string {
-  return new TextDecoder().decode(buildEnvelope({ text }, { sudo: true, access: 'shell' }).input);
+function formatIdentity({ command, args }: MemberCall): string {
+  const own = Object.entries(args).filter(([key]) => !REQUEST_KEYS.has(key));
+  return formatCallWords({ command, args: Object.fromEntries(own) });
+}
+
+/** Tells whether a recorded request executed the step, or observed its effect through its check or a probe. */
+function classify({ member, text }: RecordedScript, step: PlannedStep): 'step' | 'observation' | 'other' {
+  const words = CALL_LINE.exec(text)?.[1];
+  const call = words === undefined || member !== step.member ? null : parseCall(`lockstep-member ${words}`);
+  if (call?.command === 'probe') return 'observation';
+  if (call === null || formatIdentity(call) !== step.identity) return 'other';
+  return call.args['mode'] === 'check' ? 'observation' : 'step';
 }
 
 function findStepRepeats(
-  { name, member, text, look }: PlannedStep,
+  step: PlannedStep,
   plannedCount: number,
   recorded: readonly RecordedScript[],
 ): readonly string[] {
@@ -66,13 +68,12 @@ function findStepRepeats(
   let executedAt: number | null = null;
   let count = 0;
   for (const entry of recorded) {
-    if (entry.text === OPERATOR_DECISION) executedAt = null;
-    if (entry.member !== member) continue;
-    if (entry.text === look || entry.text.includes(PROBE)) executedAt = null;
-    if (!isStep(entry.text, text)) continue;
+    const kind = classify(entry, step);
+    if (entry.text === OPERATOR_DECISION || kind === 'observation') executedAt = null;
+    if (kind !== 'step') continue;
     count += 1;
     if (executedAt !== null && count > plannedCount)
-      repeats.push(`${name} ran again ${String(entry.at - executedAt)} ms later, without a check in between`);
+      repeats.push(`${step.name} ran again ${String(entry.at - executedAt)} ms later, without a check in between`);
     executedAt = entry.at;
   }
   return repeats;

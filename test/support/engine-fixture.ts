@@ -11,17 +11,17 @@ import type { Plan } from '../../src/domain/plan/plan.ts';
 import { planRecovery } from '../../src/domain/planner/index.ts';
 import { diagnose } from '../../src/domain/planner/triage.ts';
 import { createRun } from '../../src/domain/run/new-run.ts';
-import type { Run } from '../../src/domain/run/run.ts';
+import type { ApprovalRecord, Run } from '../../src/domain/run/run.ts';
 import type { RunnerDeps } from '../../src/engine/deps.ts';
 import { createFailpoints, type Failpoint, type Failpoints } from '../../src/engine/failpoints.ts';
 import { createRunner, type Runner } from '../../src/engine/runner.ts';
+import { compilePlan } from '../../src/lxd/compile.ts';
 import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
 import type { Store } from '../../src/ports/store.ts';
 import { aCluster } from './cluster.ts';
 import { createFakeTime, type FakeTime } from './fake-clock.ts';
 import { createFakeCluster, type FakeCluster } from './fake-cluster.ts';
 import { createFakeLocks, type FakeLocks } from './fake-locks.ts';
-import { buildFakeStepScript } from './fake-scripts.ts';
 import { makeKillable, NEVER } from './killable-port.ts';
 import { createMemoryStore } from './memory-store.ts';
 import type { DaemonState } from './observation-spec.ts';
@@ -88,9 +88,9 @@ function crashAt(
 
 export async function createEngineFixture(options: EngineFixtureOptions = {}): Promise<EngineFixture> {
   const time = createFakeTime();
-  const world = createFakeCluster(time.clock, options.daemon ?? 'crash-looping');
-  options.prepare?.(world);
   const locks = createFakeLocks(time.clock);
+  const world = createFakeCluster(time.clock, options.daemon ?? 'crash-looping', locks);
+  options.prepare?.(world);
   const store = createMemoryStore();
   const failpoints = createFailpoints();
   const notifications: string[] = [];
@@ -154,13 +154,24 @@ interface DraftOptions {
   readonly undo?: RollbackTarget;
   /** Modifies the generated plan before it is approved. */
   readonly altered?: (plan: Plan) => Plan;
+  /** Modifies the text of each compiled step, to imitate a run that another version stored. */
+  readonly stored?: (text: string) => string;
+  readonly approvals?: readonly Pick<ApprovalRecord, 'by' | 'reason'>[];
 }
 
 async function draftApproved(
   store: Store,
   world: FakeCluster,
   time: FakeTime,
-  { run: id = RUN, strategy, to, undo, altered }: DraftOptions,
+  {
+    run: id = RUN,
+    strategy,
+    to,
+    undo,
+    altered,
+    stored = (text) => text,
+    approvals = [{ by: 'console:bob', reason: null }],
+  }: DraftOptions,
 ): Promise<void> {
   const observation = world.observe();
   const cluster = aCluster();
@@ -182,9 +193,7 @@ async function draftApproved(
     ),
   );
   const plan = altered === undefined ? planned : altered(planned);
-  const compiled = plan.stages.flatMap(({ steps }) =>
-    steps.map((step) => ({ id: step.id, member: step.member, text: buildFakeStepScript(step.call) })),
-  );
+  const compiled = compilePlan(plan).map((step) => ({ ...step, text: stored(step.text) }));
   const now = time.clock.nowMs();
   const drafted = await store.draftRun({
     run: createRun({
@@ -210,8 +219,10 @@ async function draftApproved(
     entries: [],
   });
   if (!drafted.ok) throw new Error(`${drafted.error.id} is ${drafted.error.state}`);
-  const record = { by: 'console:bob', describedAs: 'bob', at: now, decision: 'approve', reason: null } as const;
-  await store.decide({ run: id, record, required: 1, entries: [], tokenHash: null });
+  for (const { by, reason } of approvals) {
+    const record = { by, describedAs: by.replace(/^\w+:/, ''), at: now, decision: 'approve', reason } as const;
+    await store.decide({ run: id, record, required: approvals.length, entries: [], tokenHash: null });
+  }
 }
 
 /**

@@ -1,18 +1,18 @@
 /**
  * A fake three-member cluster for engine tests. Each member has a daemon, a row in the nodes table and possibly a patch
- * file, and behaves as LXD does after a downgrade. The cluster responds to step scripts and probes, and tests can
+ * file, and behaves as LXD does after a downgrade. The cluster responds to calls of steps and to probes, and tests can
  * inject a fault into any single step.
  */
 import type { StepKind } from '../../src/domain/enums/step-kinds.ts';
 import { buildPatchHeader } from '../../src/domain/common/ids.ts';
 import type { ClusterObservation, NodeRow } from '../../src/domain/observation/observation.ts';
 import type { StepCatalog } from '../../src/engine/deps.ts';
-import { KEEP_STORE_BLOCKED } from '../../src/lxd/shell/store-access.ts';
 import type { Clock } from '../../src/ports/system.ts';
 import type { ExecOutcome, Transport } from '../../src/ports/transport.ts';
 import { BUILDS } from './builds.ts';
+import { requireFakeCall } from './fake-calls.ts';
+import type { FakeLocks } from './fake-locks.ts';
 import { applyFakeStep, isFakeStepDone, type FakeLxd, type FakeMember } from './fake-lxd.ts';
-import { buildFakeCheckScript, LOCK_LOST_PREFIX, requireFakeScript } from './fake-scripts.ts';
 import { aSnap } from './member-facts.ts';
 import { buildBinaryFacts, type DaemonState, type MemberSpec } from './observation-spec.ts';
 import { buildObservation, UNREACHABLE } from './observation.ts';
@@ -32,13 +32,15 @@ type InjectedFault =
   | { readonly kind: 'unreachable' }
   /** A waiting step ends before its condition is met. */
   | { readonly kind: 'waiting'; readonly reason: string }
-  | { readonly kind: 'exit'; readonly code: number; readonly stderr?: string };
+  | { readonly kind: 'exit'; readonly code: number; readonly stderr?: string }
+  /** The member rejects the call. `values` ends its result line, such as `reason=outdated`. */
+  | { readonly kind: 'rejected'; readonly values: string };
 
 export interface FakeCluster extends FakeLxd {
   readonly transport: Transport;
   readonly catalogue: StepCatalog;
   readonly prober: { probe: () => Promise<ClusterObservation> };
-  /** Every executed script, in order: `kind@member` for a step and `look kind@member` for a postcondition check. */
+  /** Every executed call, in order: `kind@member` for a step and `look kind@member` for a postcondition check. */
   readonly sent: string[];
   /** The members that were told to keep snap store access blocked. */
   readonly snapStoreBlockedOn: string[];
@@ -48,11 +50,12 @@ export interface FakeCluster extends FakeLxd {
   injectFault(kind: StepKind, member: string, ...faults: readonly InjectedFault[]): void;
   /** If set, every postcondition check reports this value instead of the real state. */
   blindLook: 'unknown' | null;
-  /** Called before each script is executed. */
+  /** Called before each call is executed. */
   onExec: ((text: string) => void | Promise<void>) | null;
 }
 
-export function createFakeCluster(clock: Clock, daemon: DaemonState): FakeCluster {
+/** With `locks`, a member refuses a change unless the calling run holds its lock. */
+export function createFakeCluster(clock: Clock, daemon: DaemonState, locks?: FakeLocks): FakeCluster {
   const members = ['m1', 'm2', 'm3'].map((name, index): FakeMember => {
     const file = { patch: false, wrote: null, writes: 0 };
     const id = index + 1;
@@ -87,12 +90,13 @@ export function createFakeCluster(clock: Clock, daemon: DaemonState): FakeCluste
     prober: { probe: async () => observe(world, clock) },
     catalogue: FAKE_CATALOG,
     transport: {
-      async exec(target, { text }) {
-        if (text.startsWith(LOCK_LOST_PREFIX)) return exited(4, '');
-        if (text.startsWith(KEEP_STORE_BLOCKED)) world.snapStoreBlockedOn.push(target.member.name);
-        const { verb, call } = requireFakeScript(text.replace(KEEP_STORE_BLOCKED, ''));
+      async exec(target, request) {
+        const received = requireFakeCall(request);
+        const { mode, params: call, args } = received;
+        if (locks?.permits(target.member.name, received) === false) return exited(4, '');
+        if (args['keep-store-blocked'] === 'yes') world.snapStoreBlockedOn.push(target.member.name);
         const stepKey = `${call.kind}@${target.member.name}`;
-        const isCheck = verb === 'look';
+        const isCheck = mode === 'check';
         if (world.member(target.member.name).dead) return { kind: 'unreachable', reason: 'no route' };
         await world.onExec?.(isCheck ? `look ${stepKey}` : stepKey);
         world.sent.push(isCheck ? `look ${stepKey}` : stepKey);
@@ -107,6 +111,7 @@ export function createFakeCluster(clock: Clock, daemon: DaemonState): FakeCluste
         if (fault.kind === 'unreachable') return { kind: 'unreachable', reason: 'no route' };
         if (fault.kind === 'waiting') return exited(7, fault.reason);
         if (fault.kind === 'exit') return exited(fault.code, '', fault.stderr);
+        if (fault.kind === 'rejected') return rejected(call.kind, fault.values);
         if (fault.effect) applyFakeStep(world, member, call, now);
         return fault.kind === 'lost'
           ? { ...EMPTY_OUTPUT, kind: 'lost', reason: 'reset' }
@@ -125,6 +130,10 @@ function exited(code: number, stdout: string, stderr = ''): ExecOutcome {
   return { ...EMPTY_OUTPUT, kind: 'exited', code, stdout: bytes.encode(stdout), stderr: bytes.encode(stderr) };
 }
 
+export function rejected(command: string, values: string): ExecOutcome {
+  return exited(4, `lockstep-result ${command} status=refused ${values}\n`);
+}
+
 /**
  * Interprets the result of a fake step. Exit code 0 means done, 124 means timed out with an unknown outcome, and any
  * other means failed. Output is treated as the reason why the step was still waiting.
@@ -136,7 +145,6 @@ const FAKE_CATALOG: StepCatalog = {
     if (reason !== '') return { kind: 'failed', note: { code: 'answer', status: 'waiting', values: { reason } } };
     return { kind: exitCode === 124 ? 'unknown' : 'failed', note: { code: 'exit', exit: exitCode } };
   },
-  buildCheckScript: ({ call }) => buildFakeCheckScript(call),
   readCheck(_step, stdout) {
     const output = new TextDecoder().decode(stdout);
     const isConclusive = output === 'done' || output === 'not-done';

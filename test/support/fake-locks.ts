@@ -4,7 +4,7 @@
  */
 import type { LeaseClient } from '../../src/engine/lease/client.ts';
 import type { Clock } from '../../src/ports/system.ts';
-import { LOCK_LOST_PREFIX } from './fake-scripts.ts';
+import type { FakeCall } from './fake-calls.ts';
 
 export interface FakeLocks {
   /** The lock on each member, by member name. `owner` has the form `installation run`. */
@@ -12,22 +12,24 @@ export interface FakeLocks {
   /** The members that do not respond. */
   readonly silent: Set<string>;
   readonly asked: string[];
+  /** Whether the member's lock allows the call, as `require_lock` decides on a real member. */
+  permits(member: string, call: FakeCall): boolean;
   of(installation: string): LeaseClient;
 }
 
 const LEASE_TTL_MS = 1_800_000;
 
 export function createFakeLocks(clock: Clock): FakeLocks {
-  const world: Omit<FakeLocks, 'of'> = { held: new Map(), silent: new Set(), asked: [] };
+  const world: Omit<FakeLocks, 'of' | 'permits'> = { held: new Map(), silent: new Set(), asked: [] };
   return {
     ...world,
+    permits(member, { requiredLock, mode }) {
+      if (requiredLock === null) return true;
+      const lock = world.held.get(member);
+      return lock?.owner === requiredLock.replace(':', ' ') && (mode === 'cleanup' || lock.until > clock.nowMs());
+    },
     of: (installation) => ({
-      buildGuardPrefix(member, run, { isCleanup }) {
-        const lock = world.held.get(member);
-        return lock?.owner === `${installation} ${run}` && (isCleanup || lock.until > clock.nowMs())
-          ? ''
-          : LOCK_LOST_PREFIX;
-      },
+      installation,
       async renew({ members, run, needMs }) {
         const owner = `${installation} ${run}`;
         world.asked.push(`renew ${owner}`);

@@ -1,8 +1,7 @@
-/** Runs a step's script or postcondition check against a `FakeMemberRoot` directory and parses the result. */
+/** Runs a step or its postcondition check against a `FakeMemberRoot` directory and parses the result. */
 import type { PatchParams, StepParams } from '../../src/domain/enums/step-kinds.ts';
 import { requireRunId } from '../../src/domain/common/ids.ts';
-import { buildCheckCall, buildStepCall, compileStepCheck, compileStep } from '../../src/lxd/compile.ts';
-import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
+import { buildCheckCall, buildStepCall } from '../../src/lxd/compile.ts';
 import { parseStepCheck, parseStepResult, type StepResult, type StepCheckStatus } from '../../src/lxd/step-result.ts';
 import { createOnlineMember, type FakeMemberRoot } from './member-root.ts';
 
@@ -46,15 +45,11 @@ export function createStepMembers(): StepMembers {
 }
 
 export function runStep(root: FakeMemberRoot, params: StepParams): StepResult {
-  const result = STEP_TYPES[params.kind].buildArguments
-    ? root.call(buildStepCall({ call: params, timeoutMs: 60_000 }))
-    : root.run(compileStep({ call: params, timeoutMs: 60_000 }));
+  const result = root.call(buildStepCall({ call: params, timeoutMs: 60_000 }));
   return parseStepResult(params.kind, result.stdout, result.code ?? -1);
 }
 
 export function runPostconditionCheck(root: FakeMemberRoot, params: StepParams): StepCheckStatus {
-  const result = STEP_TYPES[params.kind].buildArguments
-    ? root.call(buildCheckCall({ call: params }))
-    : root.run(compileStepCheck({ call: params }));
+  const result = root.call(buildCheckCall({ call: params }));
   return parseStepCheck(params.kind, result.stdout, result.code ?? -1);
 }

@@ -5,12 +5,11 @@
 import type { RunId } from '../../domain/common/ids.ts';
 import { formatPerson, toPrincipal } from '../../domain/common/person.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import { requiresBreakGlass, type Plan, type PlanResult } from '../../domain/plan/plan.ts';
+import { requiresBreakGlass, type PlanResult } from '../../domain/plan/plan.ts';
 import type { Refusal } from '../../domain/plan/refusal.ts';
 import type { CompiledStep } from '../../domain/plan/step.ts';
 import { createRun } from '../../domain/run/new-run.ts';
 import { isScheduled, isPending, type Run } from '../../domain/run/run.ts';
-import { compileStep } from '../../lxd/compile.ts';
 import {
   type BlockingRunState,
   formatRunAlreadyActive,
@@ -41,12 +40,6 @@ export interface PlanSubmission {
   readonly upgrade?: UpgradeCardContext;
   /** The title to use if the run is refused, such as `Not recovering prod`. */
   readonly refusalTitle: string;
-}
-
-export function compilePlan(plan: Plan): readonly CompiledStep[] {
-  return plan.stages.flatMap((stage) =>
-    stage.steps.map((step) => ({ id: step.id, member: step.member, text: compileStep(step) })),
-  );
 }
 
 /**

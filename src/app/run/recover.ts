@@ -20,6 +20,8 @@ import { type PlannerResult, listRefusalCodes } from '../../domain/planner/plann
 import { diagnose } from '../../domain/planner/triage.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { STEP_TYPES } from '../../lxd/steps/index.ts';
+import { compilePlan } from '../../lxd/compile.ts';
+import { listStepSql } from '../../lxd/step-sql.ts';
 import { formatOfRequiresRollback } from '../../messages/answers/control.ts';
 import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
 import { formatPlannerResult } from '../../messages/planner-result.ts';
@@ -32,7 +34,7 @@ import { buildIncidentDetails } from '../incident/incidents.ts';
 import { inspectCluster, type ClusterInspection } from '../status/inspect-cluster.ts';
 import { planningPolicy } from '../status/probe-cluster.ts';
 import { getApprovalTerms } from './approvers.ts';
-import { compilePlan, submitForApproval, activeRunRefusal, type AcceptedPlan } from './draft.ts';
+import { submitForApproval, activeRunRefusal, type AcceptedPlan } from './draft.ts';
 import { findRecommendation } from './recommendation.ts';
 import { findRollbackTarget } from './rollback-target.ts';
 import { resolveStartTime } from './start-time.ts';
@@ -217,5 +219,5 @@ async function showDryRun(
     actions: [],
   };
   const root = await answer({ message: planMessage(view), data: planData(view) });
-  await ctx.post({ message: planDetailMessage(view), data: null }, ctx.address.thread ?? root);
+  await ctx.post({ message: planDetailMessage(view, listStepSql), data: null }, ctx.address.thread ?? root);
 }

@@ -2,6 +2,7 @@
 import { runDetailData, runDetailMessage, runsData, runsMessage, runTextMessage } from '../../chat/views/run.ts';
 import { isPending, RUN_STATES, type Run } from '../../domain/run/run.ts';
 import { planDetailMessage } from '../../chat/views/plan.ts';
+import { listStepSql } from '../../lxd/step-sql.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { loadPlanView } from './render-card.ts';
@@ -23,9 +24,12 @@ export async function showRuns(ctx: CommandContext, id: string | null): Promise<
     await ctx.post(await renderRunDetail(ctx, only), ctx.address.thread ?? root);
 }
 
-/** Shows the full script of every step. */
+/** Shows the exact command of every step. */
 export async function showRunScripts(ctx: CommandContext, id: string | null): Promise<void> {
-  await showOne(ctx, id, async (_ctx, run) => ({ message: runTextMessage(run), data: runDetailData(run) }));
+  await showOne(ctx, id, async (_ctx, run) => ({
+    message: runTextMessage(run, listStepSql),
+    data: runDetailData(run),
+  }));
 }
 
 type Render = (ctx: CommandContext, run: Run) => Promise<RenderedMessage>;
@@ -38,7 +42,7 @@ async function showOne(ctx: CommandContext, id: string | null, render: Render): 
 
 async function renderRunDetail(ctx: CommandContext, run: Run): Promise<RenderedMessage> {
   if (isPending(run)) {
-    return { message: planDetailMessage(await loadPlanView(ctx.deps, run)), data: runDetailData(run) };
+    return { message: planDetailMessage(await loadPlanView(ctx.deps, run), listStepSql), data: runDetailData(run) };
   }
   const pruned = await ctx.deps.store.getMeta(META_KEYS.backupsPruned(run.id));
   const prunedAt = pruned === null ? null : Number(pruned);

@@ -16,6 +16,7 @@ import { planRecovery } from '../../domain/planner/index.ts';
 import { predictDowntime } from '../../domain/run/downtime.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { STEP_TYPES } from '../../lxd/steps/index.ts';
+import { compilePlan } from '../../lxd/compile.ts';
 import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
 import {
   formatFixAndRetryHint,
@@ -35,7 +36,7 @@ import type { CommandContext } from '../context/command-context.ts';
 import { refuse, renderRefusal } from '../context/error-replies.ts';
 import { buildClusterRefusal, findRoleRefusal } from '../context/role-checks.ts';
 import { buildUserEntry } from '../context/user-entry.ts';
-import { compilePlan, submitForApproval, activeRunRefusal } from '../run/draft.ts';
+import { submitForApproval, activeRunRefusal } from '../run/draft.ts';
 import { resolveStartTime } from '../run/start-time.ts';
 import { expireOverdueRuns } from '../run/visible-runs.ts';
 import { saveStagingCard, retainStagedFiles, cleanUpStagedFiles, whileStaging } from '../staged-snaps/cleanup.ts';

@@ -2,10 +2,11 @@
  * The approval card, its Details view and its JSON data. The card shows the action, downtime, effect on instances,
  * rollback, approvers and expiry time.
  */
+import type { StepParams } from '../../domain/enums/step-kinds.ts';
 import { isBreakGlass } from '../../domain/enums/strategy-names.ts';
 import type { PlanData } from '../../domain/json-output.ts';
 import { requiresBreakGlass, type Alternative, type Plan } from '../../domain/plan/plan.ts';
-import type { CompiledStep } from '../../domain/plan/step.ts';
+import { splitCodeHash, type CompiledStep } from '../../domain/plan/step.ts';
 import type { InvalidatedApproval } from '../../domain/policy/approval-validity.ts';
 import type { ApprovalRecord } from '../../domain/run/run.ts';
 import { formatInvalidatedApprovals } from '../../messages/access.ts';
@@ -66,6 +67,9 @@ export interface PlanView {
   readonly actions: readonly Action[];
 }
 
+/** Lists the SQL statements that a step writes or runs. */
+export type ListStepSql = (params: StepParams) => readonly string[];
+
 export function planData(view: PlanView): PlanData {
   const effects = new Map(
     view.plan.stages.flatMap((stage) => stage.steps.map((step) => [`${step.id}@${step.member}`, step.effect] as const)),
@@ -112,8 +116,8 @@ export function planMessage(view: PlanView): Message {
   );
 }
 
-/** Builds the Details view of a plan, with every script, every warning and the alternative strategies. */
-export function planDetailMessage(view: PlanView): Message {
+/** Builds the Details view of a plan, with every command, every warning and the alternative strategies. */
+export function planDetailMessage(view: PlanView, listSql: ListStepSql): Message {
   const { plan } = view;
   const planText = formatPlan(plan);
   const title = view.run === null ? PLAN_CARD.dryRunDetailsTitle(plan.cluster) : PLAN_CARD.detailsTitle(view.run);
@@ -138,8 +142,7 @@ export function planDetailMessage(view: PlanView): Message {
     ...planText.warnings.map((warning) => text(`! ${warning}`)),
     stagesTable(plan),
     ...statementBlocks(plan),
-    ...(view.run === null ? [] : [note(PLAN_CARD.fullScripts(), mono(`/lxd runs ${view.run} --text`))]),
-    ...scriptBlocks(view.compiled).map(foldCode),
+    ...(hasScripts(view) ? foldedScriptBlocks(view) : commandBlocks(view, listSql)),
     ...(planText.around.length === 0 ? [] : [note(PLAN_CARD.locksAndBackups(planText.around.join(' ')))]),
     ...alternativeBlocks(view),
     note(PLAN_CARD.digest(view.digest.slice(0, 12))),
@@ -189,20 +192,47 @@ function statementBlocks(plan: Plan): readonly Block[] {
   );
 }
 
-/** Shows the exact script of each step. Members that run the same script share one block. */
-export function scriptBlocks(compiled: readonly CompiledStep[]): readonly Block[] {
-  const groups = new Map<string, { readonly id: string; readonly text: string; readonly members: string[] }>();
+type ApprovedSteps = Pick<PlanView, 'plan' | 'compiled'>;
+
+/** Shows what the approval covers for each step. Members that run the same command or script share one block. */
+export function commandBlocks(steps: ApprovedSteps, listSql: ListStepSql): readonly Block[] {
+  if (hasScripts(steps)) {
+    return groupByText(steps.compiled).map(({ step, members }) => code(step.text, PLAN_CARD.script(step.id, members)));
+  }
+  const planned = steps.plan.stages.flatMap((stage) => stage.steps);
+  const blocks = groupByText(steps.compiled).flatMap(({ step, members }) => {
+    const params = planned.find(({ id, member }) => id === step.id && member === step.member)?.call;
+    const sql = params === undefined ? [] : listSql(params);
+    return [
+      code(splitCodeHash(step)?.call ?? step.text, PLAN_CARD.command(step.id, members)),
+      ...(sql.length === 0 ? [] : [code(sql.join('\n'), PLAN_CARD.sql(step.id))]),
+    ];
+  });
+  const hashes = new Set(steps.compiled.flatMap((step) => splitCodeHash(step)?.codeHash ?? []));
+  return [...blocks, ...[...hashes].map((hash) => note(PLAN_CARD.codeHash(), mono(`code=${hash}`)))];
+}
+
+/** Whether the run holds shell scripts instead of calls, as a run of Lockstep 0.1 does. */
+function hasScripts({ compiled }: ApprovedSteps): boolean {
+  return compiled.some((step) => splitCodeHash(step) === null);
+}
+
+function foldedScriptBlocks({ run, compiled }: PlanView): readonly Block[] {
+  return [
+    ...(run === null ? [] : [note(PLAN_CARD.fullScripts(), mono(`/lxd runs ${run} --text`))]),
+    ...groupByText(compiled).map(({ step, members }) => foldedCode(step.text, PLAN_CARD.script(step.id, members))),
+  ];
+}
+
+function groupByText(compiled: readonly CompiledStep[]): readonly { step: CompiledStep; members: string }[] {
+  const groups = new Map<string, { readonly step: CompiledStep; readonly members: string[] }>();
   for (const step of compiled) {
     const key = `${step.id}\n${step.text}`;
     const group = groups.get(key);
-    if (group === undefined) groups.set(key, { id: step.id, text: step.text, members: [step.member] });
+    if (group === undefined) groups.set(key, { step, members: [step.member] });
     else group.members.push(step.member);
   }
-  return [...groups.values()].map((group) => code(group.text, PLAN_CARD.script(group.id, listAll(group.members))));
-}
-
-function foldCode(block: Block): Block {
-  return block.kind === 'code' ? foldedCode(block.text, block.title ?? '') : block;
+  return [...groups.values()].map(({ step, members }) => ({ step, members: listAll(members) }));
 }
 
 /**

@@ -49,7 +49,7 @@ import {
 } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { backupBlocks, listBackups } from './backups.ts';
-import { scriptBlocks } from './plan.ts';
+import { commandBlocks, type ListStepSql } from './plan.ts';
 
 export function runData(run: Run): RunData {
   return {
@@ -202,13 +202,13 @@ export function runDetailMessage(run: Run, now: number, prunedAt: number | null 
   ]);
 }
 
-/** Shows the exact scripts that the run's approval covers. */
-export function runTextMessage(run: Run): Message {
+/** Shows the exact commands that the run's approval covers. */
+export function runTextMessage(run: Run, listSql: ListStepSql): Message {
   const title = RUN_CARD.scriptsTitle(run.id);
   return message(title, 'neutral', [
     heading(title),
     text(RUN_CARD.digest(run.digest)),
-    ...scriptBlocks(run.compiled),
+    ...commandBlocks(run, listSql),
     nextCommand(...commandsAfterRun(run)),
   ]);
 }

@@ -6,7 +6,7 @@
 import type { RefusalCode } from '../enums/refusal-codes.ts';
 import type { Strategy } from '../enums/strategy-names.ts';
 import type { ClusterName, MemberName, RunId, IncidentId } from '../common/ids.ts';
-import type { ChangeWindow } from '../observation/cluster-config.ts';
+import type { AccessMode, ChangeWindow } from '../observation/cluster-config.ts';
 import type { ApprovalCountParams } from './access.ts';
 import type { NextCommand } from './actions.ts';
 import type {
@@ -135,6 +135,10 @@ interface ReasonEvents {
    */
   'no-change-recorded': NoFields;
   'other-version': { readonly did: 'drafted' | 'begun'; readonly by: string; readonly now: string };
+  /** The run was approved for a member program other than that of this Lockstep. `by` and `now` are versions. */
+  'other-code': { readonly by: string; readonly now: string };
+  /** The run holds shell scripts, as stored by Lockstep version `by`, which the cluster's access mode cannot run. */
+  'needs-shell': { readonly by: string; readonly access: AccessMode };
   'not-configured': { readonly cluster: ClusterName };
   /**
    * The run's worker failed. `problem` is the error message from Lockstep's database, or null for an internal error.

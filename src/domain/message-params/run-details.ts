@@ -118,6 +118,10 @@ export type StepNote =
     }
   /** The step's script was not sent, so it certainly did not run. */
   | { readonly code: 'not-sent'; readonly why: StepNote }
+  /** The member refused this attempt before running any of it. `hasNeverRun`: it refused every earlier attempt too. */
+  | { readonly code: 'rejected'; readonly rejection: Rejection; readonly hasNeverRun: boolean }
+  /** The member refused the postcondition check, so the step's outcome is still unknown. */
+  | { readonly code: 'look-rejected'; readonly rejection: Rejection }
   /** The result of a postcondition check. `look-exit` means that the check itself exited without a result. */
   | { readonly code: 'look'; readonly found: 'done' | 'not-done' }
   | { readonly code: 'look-exit'; readonly exit: number }

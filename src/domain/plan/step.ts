@@ -34,9 +34,19 @@ export interface PlanStage {
   readonly after?: 'verify';
 }
 
-/** A plan step with its compiled script. The script that was approved is exactly the one that is sent. */
+/** A plan step as it is approved and sent. */
 export interface CompiledStep {
   readonly id: string;
   readonly member: MemberName;
+  /**
+   * The call of the member program: `lockstep-member STEP key=value… code=HASH`. In a run that Lockstep 0.1 stored, it
+   * is a shell script instead.
+   */
   readonly text: string;
+}
+
+/** Separates a step's call from the hash of the code that runs it. Returns null for a script of Lockstep 0.1. */
+export function splitCodeHash({ text }: CompiledStep): { readonly call: string; readonly codeHash: string } | null {
+  const [, call, codeHash] = /^(lockstep-member .+) code=([0-9a-f]{64})$/.exec(text) ?? [];
+  return call === undefined || codeHash === undefined ? null : { call, codeHash };
 }

@@ -6,7 +6,7 @@ import { changesMember, type StepTraitsByKind } from '../plan/step-type.ts';
 import type { ApprovalCountParams } from '../message-params/access.ts';
 import type { RunEvent } from '../message-params/event-payloads.ts';
 import type { Run } from './run.ts';
-import { listRunSteps } from './steps.ts';
+import { listRunSteps, mayHaveRun } from './steps.ts';
 
 /**
  * Which approvals count:
@@ -24,9 +24,9 @@ export interface ApprovalStatus {
   readonly isBreakGlass: boolean;
 }
 
-/** Whether a step that changes a member was sent, whatever its outcome. */
+/** Whether a step that changes a member may have run, whatever its outcome. */
 export function hasSentChange(stepTypes: StepTraitsByKind, run: Run): boolean {
-  return listRunSteps(run).some((step) => changesMember(stepTypes, step) && step.record.attempts > 0);
+  return listRunSteps(run).some((step) => changesMember(stepTypes, step) && mayHaveRun(step.record));
 }
 
 /** Returns the approval request of a paused run that cannot continue without another approval. */

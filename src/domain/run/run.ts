@@ -64,7 +64,7 @@ export interface Run {
   readonly state: RunState;
   readonly plan: Plan;
   readonly compiled: readonly CompiledStep[];
-  /** SHA-256 (hex) of the canonical JSON of the plan and its compiled scripts. */
+  /** SHA-256 (hex) of the canonical JSON of the plan and its compiled steps. */
   readonly digest: string;
   readonly requestedBy: string;
   readonly requesterDescribedAs: string;

@@ -42,6 +42,11 @@ export function requireStepRecord(run: Run, step: Step): StepRecord {
   return found;
 }
 
+/** Whether any attempt of the step may have run. False if it was never sent, or if the member rejected every attempt. */
+export function mayHaveRun({ attempts, state, note }: StepRecord): boolean {
+  return attempts > 0 && !(state === 'failed' && note?.code === 'rejected' && note.hasNeverRun);
+}
+
 /** Returns the index of the first unfinished stage, or the number of stages if all are done. */
 export function getCurrentStageIndex(run: Run): number {
   const open = run.plan.stages.findIndex((stage) => getWorstStepState(listStageRecords(run, stage)) !== 'done');

@@ -4,7 +4,7 @@ import type { MemberName } from '../common/ids.ts';
 import type { RunEvent } from '../message-params/event-payloads.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Run, StepRecord } from './run.ts';
-import { type RunStep, listRunSteps } from './steps.ts';
+import { type RunStep, listRunSteps, mayHaveRun } from './steps.ts';
 
 type StepsOfKind = (kind: StepKind) => readonly RunStep[];
 
@@ -89,5 +89,5 @@ function isDone({ record }: RunStep): boolean {
 }
 
 function wasSent({ record }: RunStep): boolean {
-  return record.attempts > 0;
+  return mayHaveRun(record);
 }

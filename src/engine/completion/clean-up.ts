@@ -1,14 +1,13 @@
 /**
  * Automatic cleanup on the members: removes the run's unconsumed patch file, reverts upgrade preparations, and releases
- * the lease. The only steps sent are the plan's own approved `remove-patch` and `tidy-upgrade` scripts. `remove-patch`
+ * the lease. The only steps sent are the plan's own approved `remove-patch` and `tidy-upgrade` steps. `remove-patch`
  * deletes only a file with this run's header.
  */
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
-import type { PlanStep } from '../../domain/plan/step.ts';
 import { isPartlyInstalled, listCleanupLeftovers } from '../../domain/run/unreverted-changes.ts';
 import type { Run } from '../../domain/run/run.ts';
-import { listRunSteps, type RunStep } from '../../domain/run/steps.ts';
-import { KEEP_STORE_BLOCKED } from '../../lxd/shell/store-access.ts';
+import { listRunSteps, mayHaveRun, type RunStep } from '../../domain/run/steps.ts';
+import type { CallArguments } from '../../lxd/call.ts';
 import { releaseLease } from '../lease/run-lease.ts';
 import type { RunContext } from '../run-context.ts';
 import { computeExecTimeoutMs, type SendResult, sendCleanup, checkPostcondition } from '../send.ts';
@@ -19,7 +18,7 @@ import { computeExecTimeoutMs, type SendResult, sendCleanup, checkPostcondition 
  */
 export async function removeOwnPatch(context: RunContext, run: Run): Promise<readonly RunEvent[]> {
   const steps = listRunSteps(run);
-  const written = steps.filter(({ call, record }) => call.kind === 'write-patch' && record.attempts > 0);
+  const written = steps.filter(({ call, record }) => call.kind === 'write-patch' && mayHaveRun(record));
   const removing = steps
     .filter(({ call }) => call.kind === 'remove-patch')
     .flatMap((step) => {
@@ -32,7 +31,7 @@ export async function removeOwnPatch(context: RunContext, run: Run): Promise<rea
 async function removePatchOnMember(
   context: RunContext,
   run: Run,
-  step: PlanStep,
+  step: RunStep,
   writing: RunStep,
 ): Promise<readonly RunEvent[]> {
   const { journal } = context;
@@ -61,14 +60,16 @@ async function waitForStepTimeout(context: RunContext, step: RunStep): Promise<v
 async function cleanUpUpgrade(context: RunContext, run: Run): Promise<readonly RunEvent[]> {
   const steps = listRunSteps(run);
   const prepared = steps
-    .filter(({ call, record }) => call.kind === 'prepare-upgrade' && record.attempts > 0)
+    .filter(({ call, record }) => call.kind === 'prepare-upgrade' && mayHaveRun(record))
     .map(({ member }) => member);
   const due = steps.filter(
     ({ call, record, member }) => call.kind === 'tidy-upgrade' && record.state !== 'done' && prepared.includes(member),
   );
-  const settings = isPartlyInstalled(run) ? KEEP_STORE_BLOCKED : '';
+  // A member cannot detect a partial upgrade itself: the rows in the nodes table stay equal after an installation, until
+  // the new LXD updates its own row.
+  const options = isPartlyInstalled(run) ? { 'keep-store-blocked': 'yes' } : {};
   const results = await Promise.all(
-    due.map(async (step) => ({ member: step.member, ...(await sendUnlessDone(context, run, step, settings)) })),
+    due.map(async (step) => ({ member: step.member, ...(await sendUnlessDone(context, run, step, options)) })),
   );
   const left = results.filter(({ kind }) => kind !== 'done').map(({ member }) => member);
   return [
@@ -81,13 +82,13 @@ async function cleanUpUpgrade(context: RunContext, run: Run): Promise<readonly R
 async function sendUnlessDone(
   context: RunContext,
   run: Run,
-  step: PlanStep,
-  settings: string = '',
+  step: RunStep,
+  options: CallArguments = {},
 ): Promise<Pick<SendResult, 'kind' | 'note' | 'output'>> {
   const check = await checkPostcondition(context, step);
   return check.kind === 'done'
     ? { kind: 'done', note: check.note, output: null }
-    : sendCleanup(context, run, step, settings);
+    : sendCleanup(context, run, step, options);
 }
 
 /**

@@ -6,11 +6,12 @@
 import type { BackupPolicy } from '../../domain/observation/cluster-config.ts';
 import type { RunId } from '../../domain/common/ids.ts';
 import { isEnded, type Run } from '../../domain/run/run.ts';
-import { MAX_PRUNED_RUNS } from '../../lxd/shell/prune.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { RunContext } from '../run-context.ts';
 
 const MAX_RUNS_SCANNED = 500;
+/** The most runs that a member accepts in one `prune-backups` call. */
+const MAX_PRUNED_RUNS = 50;
 
 /**
  * Returns the runs whose backups may be removed, oldest first. `current` counts toward the number of backups to keep.

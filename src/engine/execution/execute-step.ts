@@ -1,8 +1,9 @@
 /**
- * Executes one step on one member: commit the intent, send the script, then commit the outcome. If an earlier attempt's
+ * Executes one step on one member: commit the intent, send the call, then commit the outcome. If an earlier attempt's
  * outcome is unknown, the step's postcondition is checked first. This module also limits the number of attempts.
  */
 import type { Run, StepState } from '../../domain/run/run.ts';
+import { loadApprovers } from '../approvers.ts';
 import { sendStep } from '../send.ts';
 import type { RunContext } from '../run-context.ts';
 import { listRunSteps, type RunStep, type Step, requireStepRecord } from '../../domain/run/steps.ts';
@@ -37,7 +38,9 @@ async function runStep(context: RunContext, run: Run, { record, ...step }: RunSt
   if ((state === 'done' || state === 'failed') && !isForced) return state;
   if (state !== 'started' && state !== 'unknown') return attemptStep(context, run, step, isForced);
   const reconciled = await reconcileStep(context, run, step, record);
-  if (reconciled.kind !== 'not-done' && !(reconciled.kind === 'unknown' && isForced)) return reconciled.kind;
+  // An operator's retry overrides an inconclusive check, but not one that can be repeated once the member is fixed.
+  const isOverridden = reconciled.kind === 'unknown' && isForced && !reconciled.isRejected;
+  if (reconciled.kind !== 'not-done' && !isOverridden) return reconciled.kind;
   return attemptStep(context, reconciled.run, step, isForced);
 }
 
@@ -46,6 +49,8 @@ async function runStep(context: RunContext, run: Run, { record, ...step }: RunSt
  * regardless of the attempt limit.
  */
 async function attemptStep(context: RunContext, initialRun: Run, step: Step, isForced: boolean): Promise<StepState> {
+  // Loaded first, because nothing may delay a step between its intent and its sending.
+  const approvers = await loadApprovers(context, initialRun);
   let run = initialRun;
   for (let tries = 0; ; tries += 1) {
     const { state, attempts } = requireStepRecord(run, step);
@@ -59,7 +64,7 @@ async function attemptStep(context: RunContext, initialRun: Run, step: Step, isF
     }
     const { clock } = context.deps;
     const sentAt = clock.monotonicMs();
-    const sent = await sendStep(context, run, step);
+    const sent = await sendStep(context, run, step, approvers);
     await context.deps.failpoints.hit('after-exec', step);
     run = await recordSent(context, intended, step, sent);
     if (sent.kind === 'done' || sent.kind === 'failed') return sent.kind;

@@ -18,6 +18,8 @@ const POLL_INTERVAL_MS = 5_000;
 interface ReconcileResult {
   readonly kind: PostconditionResult['kind'];
   readonly run: Run;
+  /** The outcome is unknown because the member rejected the check. */
+  readonly isRejected: boolean;
 }
 
 /**
@@ -37,13 +39,15 @@ export async function reconcileStep(
 ): Promise<ReconcileResult> {
   const result = (await checkBeforeTimeout(context, step, record)) ?? (await checkWithRetries(context, step));
   const { kind, note } = result;
-  if (context.draining.aborted && kind !== 'done') return { kind: 'unknown', run };
+  const isRejected = note.code === 'look-rejected';
+  if (context.draining.aborted && kind !== 'done') return { kind: 'unknown', run, isRejected };
   // A `not-done` check result means that the attempt is over, so a step record that is still `started` must be updated
   // below.
-  if (kind === 'not-done' && record.state !== 'started') return { kind, run };
+  if (kind === 'not-done' && record.state !== 'started') return { kind, run, isRejected };
   const stepNote = { code: kind === 'unknown' ? 'looked-in-vain' : 'looked', look: note } as const;
   return {
     kind,
+    isRejected,
     run: await recordOutcome(context, run, step, { state: kind === 'done' ? 'done' : 'unknown', note: stepNote }),
   };
 }
@@ -96,7 +100,7 @@ async function checkWithRetries(context: RunContext, step: Step): Promise<Postco
   for (let tries = 0; tries < CHECK_ATTEMPTS && !context.draining.aborted; tries += 1) {
     if (tries > 0) await context.deps.timers.sleep(CHECK_RETRY_DELAY_MS, context.draining);
     last = await checkOnce(context, step);
-    if (last.kind !== 'unknown') return last;
+    if (last.kind !== 'unknown' || last.note.code === 'look-rejected') return last;
   }
   return last;
 }

@@ -14,6 +14,7 @@ import { endAsStale, pauseRun, stopDeniedRun } from '../completion/finish-run.ts
 import { executeRun } from '../lifecycle.ts';
 import type { AdmissionDenial } from '../outcome.ts';
 import type { RunContext } from '../run-context.ts';
+import { checkApprovedCode } from './approved-code.ts';
 
 /** Maximum number of automatic resumes after a crash. After that, the run waits for an operator. */
 const MAX_AUTO_RESUMES = 3;
@@ -37,6 +38,9 @@ export async function recoverRunningRun(
       remedy: hasSentChange(STEP_TYPES, run) ? 'new-approval' : 'new-plan',
     });
   }
+  // A requested abort needs only cleanup, which works with any code.
+  const otherCode = run.abortRequestedBy === null ? checkApprovedCode(context, run) : null;
+  if (otherCode !== null) return stop(otherCode);
   const blocker = await findAutoResumeBlocker(context, run);
   if (blocker !== null) return pauseRun(context, [blocker, summarizeProgress(run)]);
   // Aborting sends none of the remaining steps, so it needs no pre-start admission check.
@@ -61,7 +65,8 @@ export async function recoverApprovedRun(
 ): Promise<Run> {
   if (run.plan.startsAt === undefined && context.deps.clock.nowMs() >= run.expiresAt) return expireRun(context, run);
   const blocker = (await checkStart(context, run, 'all')) ?? staleStoreWarning;
-  return blocker === null ? start() : endAsStale(context, run, [blocker]);
+  const why = blocker === null ? checkApprovedCode(context, run)?.why : [blocker];
+  return why === undefined ? start() : endAsStale(context, run, why);
 }
 
 async function expireRun({ journal }: RunContext, run: Run): Promise<Run> {

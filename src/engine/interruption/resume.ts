@@ -26,6 +26,7 @@ import { preparePatchRetry } from '../execution/retries.ts';
 import type { AdmissionDenial } from '../outcome.ts';
 import { reprobeCluster } from '../reprobe.ts';
 import type { RunContext } from '../run-context.ts';
+import { checkApprovedCode } from './approved-code.ts';
 
 export async function applyOperatorDecision(context: RunContext, request: ResumeRequest): Promise<Run> {
   const run = await context.journal.read();
@@ -33,6 +34,8 @@ export async function applyOperatorDecision(context: RunContext, request: Resume
   if (request.onlyLight === true && requiresApprover(STEP_TYPES, run, request)) return run;
   const open = selectSteps(run, request);
   if (open.length === 0 && request.verdict === 'done') return acceptFinalState(context, run, request);
+  const denied = checkApprovedCode(context, run);
+  if (denied !== null) return refuseResume(context, run, request, denied);
   const admission = await admit(context, run, {
     entry: () => buildResumedEntry(context, request, open),
     // Record the manual override before the run resumes, so that a crash in between cannot resend a step that was

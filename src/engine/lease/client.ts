@@ -9,14 +9,13 @@
 import { canonicalJson } from '../../domain/common/canonical-json.ts';
 import type { ClusterConfig, Member } from '../../domain/observation/cluster-config.ts';
 import type { MemberName, RunId } from '../../domain/common/ids.ts';
-import type { ExecPayload } from '../../domain/plan/member-call.ts';
+import type { MemberCall } from '../../domain/plan/member-call.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import type { Rejection } from '../../domain/message-params/run-details.ts';
 import type { LockOwnerArtifacts, PreemptedRun, ArtifactCode } from '../../domain/plan/take-over.ts';
+import { buildCall } from '../../lxd/call.ts';
 import { buildAcquireLockCall, buildReadLockCall, buildReleaseLockCall, MAX_LOCK_TTL_S } from '../../lxd/lock.ts';
-import { type GuardedStep, buildLockGuardScript } from '../../lxd/shell/lease.ts';
-import { PRUNE_BACKUPS_KIND, buildPruneBackupsScript } from '../../lxd/shell/prune.ts';
 import { parseStepResult, type StepResult } from '../../lxd/step-result.ts';
 import type { Clock, Timers } from '../../ports/system.ts';
 import type { Transport } from '../../ports/transport.ts';
@@ -70,17 +69,14 @@ export interface LeaseLost {
 }
 
 export interface LeaseClient {
+  /** The ID of this installation, under which it holds locks. */
+  readonly installation: string;
   acquire(claim: LeaseClaim): Promise<LeaseHeld | LeaseRefused>;
   /**
    * Extends the run's own unexpired locks and never creates one. `refused` means that a lock file could not be written,
    * but no lock is known to be lost.
    */
   renew(renewal: LeaseRenewal): Promise<LeaseHeld | LeaseRefused | LeaseLost>;
-  /**
-   * Builds the shell prefix for a step that changes a member. It stops the script unless the run still holds that
-   * member's lock.
-   */
-  buildGuardPrefix(member: MemberName, run: RunId, step: GuardedStep): string;
   /** Reads what each locked member reports about the run that holds its lock. Unresponsive members are omitted. */
   readArtifacts(cluster: ClusterConfig): Promise<readonly LockOwnerArtifacts[]>;
   /** Removes the backups of the given runs. Returns the members on which the removal was not confirmed. */
@@ -102,6 +98,7 @@ export interface LeaseClientDeps {
 
 const MIN_TTL_S = 1_800;
 const CALL_TIMEOUT_MS = 20_000;
+const PRUNE_TIMEOUT_S = 60;
 const MAX_ATTEMPTS = 3;
 const RETRY_DELAY_MS = 1_000;
 
@@ -122,14 +119,13 @@ export function createLeaseClient(deps: LeaseClientDeps): LeaseClient {
   const { transport, clock, timers, installation } = deps;
 
   /** Sends an idempotent call to a member, with retries. Returns null if there is no result. */
-  async function send(cluster: ClusterConfig, member: Member, payload: ExecPayload): Promise<MemberReply | null> {
+  async function send(cluster: ClusterConfig, member: Member, call: MemberCall): Promise<MemberReply | null> {
     const target = { cluster: cluster.name, member, ssh: cluster.ssh };
-    const command = 'call' in payload ? payload.call.command : PRUNE_BACKUPS_KIND;
     for (let tries = 1; ; tries += 1) {
-      const outcome = await transport.exec(target, { ...payload, timeoutMs: CALL_TIMEOUT_MS + cluster.ssh.timeoutMs });
-      const rejection = findRejection(cluster, command, outcome);
+      const outcome = await transport.exec(target, { call, timeoutMs: CALL_TIMEOUT_MS + cluster.ssh.timeoutMs });
+      const rejection = findRejection(cluster, call.command, outcome);
       if (rejection !== null) return { kind: 'rejected', rejection };
-      const result = outcome.kind === 'exited' ? parseStepResult(command, outcome.stdout, outcome.code) : null;
+      const result = outcome.kind === 'exited' ? parseStepResult(call.command, outcome.stdout, outcome.code) : null;
       if (result?.kind === 'said') return result;
       const isRetriable = outcome.kind === 'lost' || outcome.kind === 'exited' || outcome.kind === 'signalled';
       if (!isRetriable || tries >= MAX_ATTEMPTS) return result;
@@ -146,7 +142,7 @@ export function createLeaseClient(deps: LeaseClientDeps): LeaseClient {
     const { run, by, preempts = [], plan } = claim;
     const planned = plan === undefined ? {} : { planned: { strategy: plan.strategy, healingS: plan.healingS ?? null } };
     const call = buildAcquireLockCall({ installation, run, by, ttlS, replaces, renewOnly, preempts, ...planned });
-    const reply = await send(claim.cluster, member, { call });
+    const reply = await send(claim.cluster, member, call);
     const { name } = member;
     if (reply?.kind === 'rejected') return { ...reply, member: name };
     if (reply?.kind !== 'said') return { kind: 'silent', member: name };
@@ -180,11 +176,11 @@ export function createLeaseClient(deps: LeaseClientDeps): LeaseClient {
   async function sendToAll(
     cluster: ClusterConfig,
     members: readonly MemberName[],
-    payload: ExecPayload,
+    call: MemberCall,
   ): Promise<readonly MemberName[]> {
     const unconfirmed = await Promise.all(
       selectMembers(cluster, members).map(async (member) => {
-        const reply = await send(cluster, member, payload);
+        const reply = await send(cluster, member, call);
         const isDone = reply?.kind === 'said' && (reply.status === 'done' || reply.status === 'already');
         return isDone ? [] : [member.name];
       }),
@@ -193,7 +189,9 @@ export function createLeaseClient(deps: LeaseClientDeps): LeaseClient {
   }
 
   return {
-    pruneBackups: (cluster, members, runs) => sendToAll(cluster, members, { text: buildPruneBackupsScript(runs) }),
+    installation,
+    pruneBackups: (cluster, members, runs) =>
+      sendToAll(cluster, members, buildCall('prune-backups', { runs, timeout: PRUNE_TIMEOUT_S })),
     async acquire(claim) {
       const lockResults = await Promise.all(
         selectMembers(claim.cluster, claim.members).map((one) => lockOrReplace(claim, one)),
@@ -213,11 +211,10 @@ export function createLeaseClient(deps: LeaseClientDeps): LeaseClient {
       const reasons = gone.length === 0 ? foreign : [...foreign, { code: 'marker-gone', members: gone } as const];
       return reasons.length > 0 ? { kind: 'lost', reasons } : combineLockResults(lockResults);
     },
-    buildGuardPrefix: (_member, run, step) => buildLockGuardScript({ installation, run }, step),
     async readArtifacts(cluster) {
       const reports = await Promise.all(
         cluster.members.map(async (member) => {
-          const reply = await send(cluster, member, { call: buildReadLockCall() });
+          const reply = await send(cluster, member, buildReadLockCall());
           return reply?.kind === 'said' && reply.status === 'done'
             ? [parseArtifacts(member.name, reply.values, clock.nowMs())]
             : [];
@@ -225,8 +222,7 @@ export function createLeaseClient(deps: LeaseClientDeps): LeaseClient {
       );
       return reports.flat();
     },
-    release: (cluster, members, run) =>
-      sendToAll(cluster, members, { call: buildReleaseLockCall({ installation, run }) }),
+    release: (cluster, members, run) => sendToAll(cluster, members, buildReleaseLockCall({ installation, run })),
   };
 }
 

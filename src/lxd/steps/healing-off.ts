@@ -1,8 +1,6 @@
 /** Step that sets `cluster.healing_threshold` to 0 for the duration of the run. */
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
-import { buildHealingCheck, buildSetHealingScript, formatThreshold } from '../shell/healing.ts';
 import { settingTimeoutMs } from '../timeouts.ts';
-import type { ScriptBody } from '../shell/build.ts';
 import { formatHealingThreshold } from '../step-sql.ts';
 import type { StepType } from './step-definition.ts';
 
@@ -13,14 +11,4 @@ export const healingOff: StepType<HealingOffParams> = {
   timeoutMs: settingTimeoutMs,
   trustsEarlyCheck: true,
   buildArguments: ({ thresholdS }) => ({ threshold: formatHealingThreshold(thresholdS) }),
-  buildScript,
-  buildCheck,
 };
-
-function buildScript({ thresholdS }: HealingOffParams): ScriptBody {
-  return buildSetHealingScript(formatThreshold(thresholdS), '0');
-}
-
-function buildCheck({ thresholdS }: HealingOffParams): ScriptBody {
-  return buildHealingCheck(formatThreshold(thresholdS), '0');
-}

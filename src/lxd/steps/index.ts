@@ -1,7 +1,6 @@
 /**
  * The registry of step types, in the order in which a run may reach them. `steps/` has one file per step type, with its
- * traits, its script and its postcondition check. The script builder and the shared fragments are in `../shell/`, and
- * the read-only probe is in `../probe/`.
+ * traits and its arguments. The step's code and its postcondition check are in `../member/steps`.
  */
 import type { StepKind } from '../../domain/enums/step-kinds.ts';
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';

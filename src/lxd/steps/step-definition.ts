@@ -1,27 +1,16 @@
-/** The complete definition of a step type. Each step type has its own file in this folder. */
+/** What Lockstep knows about a step type. Its code is in the file of the same name in `../member/steps`. */
 import type { StepParams } from '../../domain/enums/step-kinds.ts';
 import type { StepTraits } from '../../domain/plan/step-type.ts';
 import type { CallArguments } from '../call.ts';
-import type { ScriptBody } from '../shell/build.ts';
 
 export interface StepType<Params extends StepParams = StepParams> extends StepTraits<Params> {
   /**
    * Builds the arguments for the step's file in `../member/steps`. The same params must always give the same arguments,
    * because the approval is bound to them. Throws on params that no planner should produce.
    */
-  buildArguments?(params: Params): CallArguments;
+  buildArguments(params: Params): CallArguments;
   /**
-   * Builds the script that the member runs. The same params must always give the same script, because the approval is
-   * bound to its digest. Throws on params that no planner should produce.
-   */
-  buildScript(params: Params): ScriptBody;
-  /**
-   * Builds the read-only postcondition check, which reports `done`, `not-done` or `unknown`. It is used when a step's
-   * outcome was lost.
-   */
-  buildCheck(params: Params): ScriptBody;
-  /**
-   * A successful postcondition check can be trusted before the step's timeout expires, because the rest of the script
+   * A successful postcondition check can be trusted before the step's timeout expires, because the rest of the step
    * changes nothing. Never set this on stop steps: a late stop could kill a daemon that a later stage has started.
    */
   readonly trustsEarlyCheck?: true;

@@ -255,6 +255,10 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
   'no-change-recorded': () => 'Lockstep has no record of any change by this run.',
   'other-version': ({ did, by, now }) =>
     `The run was ${did === 'drafted' ? 'planned' : 'started'} by Lockstep ${by}, but this is Lockstep ${now}.`,
+  'other-code': ({ by, now }) =>
+    `The approval covers the member scripts of Lockstep ${by}, but ${by === now ? 'this build' : `Lockstep ${now}`} has different ones, so the run needs a new plan.`,
+  'needs-shell': ({ by, access }) =>
+    `The run was planned by Lockstep ${by} as shell scripts, which cannot run with ssh.access: ${access}, so it needs a new plan.`,
   'not-configured': ({ cluster }) => `Cluster ${cluster} is no longer configured.`,
   'worker-lost': ({ problem, wasRunning }) =>
     `${wasRunning ? 'The run was interrupted. ' : ''}${problem ?? 'Lockstep had an internal error; see its log for details.'}`,

@@ -1,5 +1,6 @@
 /** Formats the result of a step as one line. */
 import type { Rejection, StepNote } from '../../domain/message-params/run-details.ts';
+import { formatSetupCommand, POLICY_PATH } from '../member-access.ts';
 import { formatUnknownCode } from '../unknown-code.ts';
 import { explainStepReason } from './reasons.ts';
 
@@ -38,12 +39,6 @@ export function formatRejection(rejection: Rejection): string {
 function formatUpdateHint(cluster: string): string {
   return `Update it with "${formatSetupCommand(cluster)}"`;
 }
-
-function formatSetupCommand(cluster: string): string {
-  return `lockstep member-setup ${cluster} | ssh ADMIN@HOST sudo sh`;
-}
-
-const POLICY_PATH = '/etc/lockstep/member.conf';
 
 const HOST_KEY_MESSAGES: Readonly<Record<string, string>> = {
   changed: 'the host key has changed',
@@ -87,6 +82,10 @@ function formatResult(note: StepNote, formatAnswer: (answer: ScriptAnswer) => st
       return HOST_KEY_MESSAGES[note.reason] ?? `the host key is ${note.reason}`;
     case 'not-sent':
       return `${formatResult(note.why, formatAnswer)}; the step was not sent`;
+    case 'rejected':
+      return `the step did not run, because ${formatRejection(note.rejection)}`;
+    case 'look-rejected':
+      return `the check did not run, because ${formatRejection(note.rejection)}`;
     case 'look':
       return note.found === 'done' ? 'the step took effect' : 'the step did not complete';
     case 'look-exit':

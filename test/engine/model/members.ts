@@ -1,6 +1,6 @@
 /**
  * Transport and prober for the model-based tests. They reach the fake cluster through gates and apply the faults that
- * the test injects. Each step script must belong to a stored run's plan. A command whose connection was lost can still
+ * the test injects. Each call of a step must belong to a stored run's plan. A command whose connection was lost can still
  * take effect until its timeout expires.
  */
 import type { StepKind } from '../../../src/domain/enums/step-kinds.ts';
@@ -9,12 +9,14 @@ import { requireMemberName } from '../../../src/domain/common/ids.ts';
 import type { PlanStep } from '../../../src/domain/plan/step.ts';
 import type { Run } from '../../../src/domain/run/run.ts';
 import type { RunnerDeps } from '../../../src/engine/deps.ts';
+import { formatCall } from '../../../src/lxd/call.ts';
+import { getCodeHash } from '../../../src/lxd/program.ts';
 import type { Store } from '../../../src/ports/store.ts';
 import type { Clock } from '../../../src/ports/system.ts';
 import type { ExecOutcome, ExecRequest, SshTarget, Transport } from '../../../src/ports/transport.ts';
+import { requireFakeCall } from '../../support/fake-calls.ts';
 import type { FakeCluster } from '../../support/fake-cluster.ts';
 import type { FakeLocks } from '../../support/fake-locks.ts';
-import { LOCK_LOST_PREFIX, buildFakeStepScript, requireFakeScript } from '../../support/fake-scripts.ts';
 import type { Event } from './events.ts';
 import type { Gates } from './gates.ts';
 
@@ -63,7 +65,7 @@ export function createGatedTransport({ members, store, gates, events, markers, n
     if (isInconclusive) members.blindLooks -= 1;
     const checkResult =
       isInconclusive || outcome.kind !== 'exited' ? 'unknown' : new TextDecoder().decode(outcome.stdout);
-    const step = `${requireFakeScript(request.text).call.kind}@${target.member.name}`;
+    const step = `${request.call.command}@${target.member.name}`;
     const early = members.late.some((one) => one.step === step && !one.reads && !joinsRunningChange(one.step));
     events.push({ kind: 'look', step, verdict: checkResult, early });
     return { ...EMPTY_OUTPUT, kind: 'exited', code: 0, stdout: new TextEncoder().encode(checkResult) };
@@ -72,8 +74,7 @@ export function createGatedTransport({ members, store, gates, events, markers, n
   async function executeStep(target: SshTarget, request: ExecRequest): Promise<ExecOutcome> {
     const { run, step } = await findStep(store, target, request);
     await gates.wait(`exec ${step.call.kind}`);
-    const act = (): Promise<ExecOutcome> =>
-      cluster.transport.exec(target, { ...request, text: buildFakeStepScript(step.call) });
+    const act = (): Promise<ExecOutcome> => cluster.transport.exec(target, request);
     const fault = members.faultsOf.get(step.call.kind)?.shift() ?? members.faults.shift() ?? null;
     const ran = fault !== 'unreachable';
     const lock = markers.held.get(step.member);
@@ -108,8 +109,9 @@ export function createGatedTransport({ members, store, gates, events, markers, n
 
   return {
     async exec(target, request) {
-      if (request.text.startsWith(LOCK_LOST_PREFIX)) return { ...EMPTY_OUTPUT, kind: 'exited', code: 4 };
-      if (!request.text.startsWith('look ')) return executeStep(target, request);
+      const call = requireFakeCall(request);
+      if (!markers.permits(target.member.name, call)) return { ...EMPTY_OUTPUT, kind: 'exited', code: 4 };
+      if (call.mode !== 'check') return executeStep(target, request);
       await gates.wait('look');
       return checkPostcondition(target, request);
     },
@@ -117,20 +119,28 @@ export function createGatedTransport({ members, store, gates, events, markers, n
   };
 }
 
-/** Finds the run and step that a script belongs to. Throws if no stored run contains the script for that member. */
+/**
+ * Finds the run and step that a call belongs to. Throws unless the run that the call names has stored exactly this call
+ * for the member, apart from the arguments that the engine may add.
+ */
 async function findStep(
   store: Store,
   target: SshTarget,
-  { text }: ExecRequest,
+  { call }: ExecRequest,
 ): Promise<{ readonly run: Run; readonly step: PlanStep }> {
+  const { lock, approver: _approver, ...sent } = call.args;
+  const { mode, 'keep-store-blocked': _keep, ...cleanup } = sent;
+  const isCleanup = mode === 'cleanup' && ['remove-patch', 'tidy-upgrade'].includes(call.command);
+  const text = formatCall({ command: call.command, args: isCleanup ? { ...cleanup, code: getCodeHash() } : sent });
   for (const run of await store.listRuns({})) {
+    if (lock !== `here:${run.id}`) continue;
     const compiled = run.compiled.find((one) => one.text === text && one.member === target.member.name);
     if (compiled === undefined) continue;
     const steps = run.plan.stages.flatMap((stage) => stage.steps);
     const step = steps.find(({ id, member }) => id === compiled.id && member === compiled.member);
     if (step !== undefined) return { run, step };
   }
-  throw new Error(`unapproved script for ${target.member.name}: ${text.slice(0, 80)}`);
+  throw new Error(`unapproved call for ${target.member.name}: ${text}`);
 }
 
 export function buildProbeEvent({ members, healingS }: FakeCluster, by: 'engine' | 'recover'): Event {

@@ -1,0 +1,23 @@
+/** An approval covers the code that runs on the members, so a run can continue only if this Lockstep can send that code. */
+import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
+import type { Run } from '../../domain/run/run.ts';
+import { parseCall } from '../../lxd/call.ts';
+import { getCodeHash } from '../../lxd/program.ts';
+import type { AdmissionDenial } from '../outcome.ts';
+import type { RunContext } from '../run-context.ts';
+
+/** Returns null if the run's steps can be sent as they were approved. Contacts no member. */
+export function checkApprovedCode(context: RunContext, run: Run): AdmissionDenial | null {
+  const blocker = findBlocker(context, run);
+  return blocker === null ? null : { kind: 'denied', why: [blocker], remedy: 'new-plan' };
+}
+
+function findBlocker({ deps, cluster }: RunContext, { compiled, codeVersion: by }: Run): RunEvent | null {
+  const calls = compiled.map(({ text }) => parseCall(text));
+  if (calls.some((call) => call !== null && call.args['code'] !== getCodeHash())) {
+    return { code: 'other-code', by, now: deps.codeVersion };
+  }
+  // A script of Lockstep 0.1 contains its own code, but only a shell can run it.
+  const { access } = cluster.ssh;
+  return calls.includes(null) && access !== 'shell' ? { code: 'needs-shell', by, access } : null;
+}
