@@ -90,6 +90,6 @@ test('the package contains the man page, the completion scripts and every file t
   const rules = readFileSync(join(ROOT, 'deploy/prometheus-rules.yaml'), 'utf8');
   const runbooks = [...rules.matchAll(/runbook: (\S+)/g)].map(([, link = '']) => link);
   expect(runbooks).not.toEqual([]);
-  const needed = [man, 'deploy/completion/_lockstep', ...links, ...runbooks].map((link) => link.split('#')[0]);
+  const needed = [man[0], 'deploy/completion/_lockstep', ...links, ...runbooks].map((link) => link.split('#')[0]);
   expect(needed.filter((file) => !shipped.includes(file))).toEqual([]);
 });

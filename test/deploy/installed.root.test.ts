@@ -43,7 +43,7 @@ test('builds and installs the package', () => {
   copyFileSync(join(ROOT, name), system.hostPath(`/root/${name}`));
   runShell(apt);
   expect(runShell('lockstep --version')).toMatch(/^\d+\.\d+\.\d+\n$/);
-  expect(runShell('man lockstep')).toContain('EXIT STATUS');
+  runShell('zgrep -q "EXIT STATUS" /usr/share/man/man1/lockstep.1.gz');
   runShell('grep -q "^### Alerts" /usr/share/doc/lockstep/docs/operation.md');
   runShell('cd /usr/share; test -e bash-completion/completions/lockstep -a -e zsh/vendor-completions/_lockstep');
   expect(runShell(`fish -c 'complete -C "lockstep stat"'`)).toMatch(/^status\t/m);
