@@ -5,7 +5,12 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { retainStagedFiles, cleanUpStagedFiles, whileStaging } from '../../src/app/staged-snaps/cleanup.ts';
 import type { RunId } from '../../src/domain/common/ids.ts';
-import type { UpdateCheckResult, ChannelHead, StagingStatus } from '../../src/domain/observation/snap-updates.ts';
+import type {
+  ClientSession,
+  UpdateCheckResult,
+  ChannelHead,
+  StagingStatus,
+} from '../../src/domain/observation/snap-updates.ts';
 import { BUILDS } from '../support/builds.ts';
 import { aCluster } from '../support/cluster.ts';
 import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
@@ -21,11 +26,13 @@ let heads: ChannelHead[];
 /** Returns the staging result for a member. */
 let stage: (member: string) => StagingStatus;
 let unstageSucceeds: boolean;
+let sessions: ClientSession[];
 let downloading: (aborted: AbortSignal) => Promise<unknown>;
 
 beforeEach(() => {
   [staged, removed, heads, unstageSucceeds] = [[], 0, [], true];
   downloading = async () => undefined;
+  sessions = [];
   updates = { m1: anAvailableUpdate('5.21.3'), m2: anAvailableUpdate('5.21.3'), m3: anAvailableUpdate('5.21.3') };
   stage = () => ({ kind: 'ready', version: BUILDS['5.21.3'].version, sha256: SNAP_HASH });
   world = createWorld({
@@ -47,7 +54,7 @@ beforeEach(() => {
           world.observation = withStaged(world.observation, '5.21.3');
           return state;
         },
-        sessions: async () => [],
+        sessions: async () => sessions,
         unstage: async ({ members }) => {
           removed += 1;
           return unstageSucceeds ? [] : members.map(({ name }) => name);
@@ -89,6 +96,11 @@ test.each([
   };
   expect(only(await world.type('alice', 'upgrade prod'), 'plan').strategy).toBe('upgrade');
   expect({ probes, staged: staged.length }).toEqual({ probes: 3, staged: 3 });
+});
+
+test('warns about a member whose client sessions could not be checked', async () => {
+  sessions = [{ member: aCluster().members[1].name, user: 'unknown', command: 'unknown', isUnchecked: true }];
+  expect(JSON.stringify(await world.type('alice', 'upgrade prod'))).toContain('any on m2 (could not be checked)');
 });
 
 test('shows staging progress by editing a single card', async () => {

@@ -118,7 +118,8 @@ function formatVersionChange({ from, version, builds }: UpgradeFacts): string {
 const MAX_SESSIONS = 2;
 
 function formatSessions(sessions: readonly ClientSession[]): string {
-  const shown = sessions.slice(0, MAX_SESSIONS).map(({ member, user, command }) => {
+  const shown = sessions.slice(0, MAX_SESSIONS).map(({ member, user, command, isUnchecked }) => {
+    if (isUnchecked === true) return `any on ${member} (could not be checked)`;
     return `lxc${command === 'unknown' ? '' : ` ${command}`} by ${user} on ${member}`;
   });
   const more = sessions.length - shown.length;
