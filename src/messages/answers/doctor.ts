@@ -11,6 +11,7 @@ export function formatSnapMissingHint(member: string, install: 'not-a-snap' | 'a
 /** Optional commands on a member, each with the effect of its absence. */
 const OPTIONAL_COMMAND_EFFECTS: Readonly<Record<string, string>> = {
   curl: 'Lockstep queries LXD through the slower command-line client',
+  logger: "changes are not recorded in the member's journal",
   sqlite3: 'Lockstep cannot read the database tables of a member while its LXD is down',
 };
 
