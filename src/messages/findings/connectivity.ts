@@ -12,8 +12,8 @@ export const CONNECTIVITY_FINDING_MESSAGES: FindingMessages<
     return {
       title: isEverybody ? `No member is reachable over SSH (${names})` : unreachableTitle,
       cause: joinSentences(
-        `Lockstep could not connect to ${names}, so LXD there may or may not be running.`,
-        `The problem may be the host, the network or the SSH settings. The evidence shows the SSH error.`,
+        `Lockstep could not probe ${names}, so LXD there may or may not be running.`,
+        `The problem may be the host, the network or the SSH settings.`,
         ...heard.map(({ member, agoS, isLost }) =>
           isLost
             ? `The cluster has had no heartbeat from ${member} for ${agoS} s either.`
@@ -23,7 +23,7 @@ export const CONNECTIVITY_FINDING_MESSAGES: FindingMessages<
           ? null
           : `The other findings cover only the reachable members, and Lockstep makes no changes while a member is unreachable.`,
       ),
-      act: 'Fix the cause of the SSH error. Then run',
+      act: 'Check the SSH error in the evidence, the hosts and the network. Then run',
     };
   },
 
