@@ -144,7 +144,7 @@ function notSent(why: StepNote, { retriable }: { readonly retriable: boolean }):
 }
 
 /**
- * Detects that sudo refused to run the script. Scripts never call sudo themselves and always print a result to stdout
+ * Detects that sudo refused to run the call. Steps never call sudo themselves and always print a result to stdout
  * when they finish, so a sudo error with empty stdout means that nothing ran.
  */
 function wasRefusedBySudo(outcome: Extract<ExecOutcome, { kind: 'exited' }>): boolean {

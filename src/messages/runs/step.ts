@@ -19,7 +19,7 @@ export function formatRejection(rejection: Rejection): string {
   switch (rejection.reason) {
     case 'not-allowed':
       return rejection.group === null
-        ? `the member is read-only. Add a line "allow GROUP" to ${POLICY_PATH} there for each step group that the plan needs`
+        ? `no step group is allowed there. Add a line "allow GROUP" to ${POLICY_PATH} for each group that the plan needs`
         : `the member does not allow the step group "${rejection.group}". Add the line "allow ${rejection.group}" to ${POLICY_PATH} there`;
     case 'outdated':
       return `lockstep-member is not the version that was approved. ${formatUpdateHint(rejection.cluster)}`;
