@@ -19,6 +19,7 @@ async function loadQuery(name: QueryName): Promise<CliCommand> {
 
 /** Loads the code of each command in the manual (`src/messages/cli/manual.ts`). */
 const LOADERS: Readonly<Record<CliCommandName, () => Promise<CliCommand>>> = {
+  init: async () => (await import('./cli/init-command.ts')).initCommand,
   status: () => loadQuery('status'),
   explain: () => loadQuery('explain'),
   check: () => loadQuery('check'),

@@ -18,6 +18,26 @@ export interface ManualEntry {
 const QUERY_OPTIONS = '[--json] [--config FILE] [--data DIR]';
 
 export const MANUAL = {
+  init: {
+    usage:
+      'USER@MEMBER [--name NAME] [--access read-only|restricted] [--allow GROUPS] [--user NAME] [--from ADDRESSES] [--jump HOSTS] [--ssh-config FILE] [--yes] [--accept-new-host-keys] [--dry-run] [--config FILE]',
+    brief: 'Connect a cluster, using your own SSH login to one member.',
+    more: 'It finds the other members, sets them up, writes clusters.yaml, and runs "doctor" and "status". It never overwrites a file, and running it again completes or updates the setup. The member can also be HOST:PORT or an alias from ~/.ssh/config. The exit code is 1 if a member is not set up or a check fails.',
+    options: {
+      '--name': 'The name of the cluster in Lockstep. Default: lxd.',
+      '--access': 'The access mode. Default: read-only.',
+      '--allow':
+        'The step groups that restricted access allows, separated by commas, or "all". Default: all except instances.',
+      '--user': "Lockstep's account on the members. Default: lockstep-member.",
+      '--from': 'The addresses or networks from which the key may log in, separated by commas.',
+      '--jump': 'Jump hosts, as for ssh -J.',
+      '--ssh-config': 'Read this file instead of ~/.ssh/config.',
+      '--yes': 'Do not ask before setting up the members. This does not trust unknown host keys.',
+      '--accept-new-host-keys': 'Trust host keys that are not in your known_hosts, without verification.',
+      '--dry-run': 'Find the members and show the plan and the configuration, but change nothing.',
+      '--config': 'The file to write. Default: LOCKSTEP_CONFIG, then ./clusters.yaml.',
+    },
+  },
   status: {
     usage: `[CLUSTER] [--since DURATION] ${QUERY_OPTIONS}`,
     brief: 'Show the health of one cluster, or of all clusters.',
@@ -101,10 +121,11 @@ export const MANUAL = {
     more: "Run the script as root on each member. It installs or updates Lockstep's user, key, sudo rule and program.",
     options: {
       '--access': "The access mode. Default: the cluster's ssh.access.",
-      '--allow': 'The step groups that restricted access allows, separated by commas, or "all".',
-      '--user': "Lockstep's account on the member.",
+      '--allow':
+        'The step groups that restricted access allows, separated by commas, or "all". Default: all except instances. A member keeps its current groups unless --allow or --access is given.',
+      '--user': "Lockstep's account on the member. Default: the cluster's ssh.user.",
       '--from': 'The addresses or networks from which the key may log in, separated by commas, or "any".',
-      '--public-key': 'Install this public key instead of the one from the configuration.',
+      '--public-key': 'Authorize exactly the keys in this file and revoke all others. Default: add the configured key.',
       '--remove': "Print the script that removes Lockstep's access.",
     },
   },

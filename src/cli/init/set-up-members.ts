@@ -1,0 +1,63 @@
+/** Runs the script of `lockstep member-setup` on the discovered members, and reports the result for each. */
+import { ok, type Result } from '../../domain/common/result.ts';
+import { INIT_MESSAGES } from '../../messages/cli/init.ts';
+import type { Hint } from '../../messages/hint.ts';
+import { readVersion } from '../installation.ts';
+import { derivePublicKeys } from '../member-setup/public-keys.ts';
+import { buildSetupScript } from '../member-setup/script.ts';
+import { choosePolicy } from '../member-setup/settings.ts';
+import { formatSshError } from './admin-ssh.ts';
+import type { Dialog } from './dialog.ts';
+import type { DiscoveredMember } from './discovery.ts';
+import type { InitOptions } from './options.ts';
+import type { Target } from './target.ts';
+
+/** Other keys are kept, because another Lockstep installation may already use these members. */
+export function buildScript({ access }: InitOptions, target: Target): Result<string, Hint> {
+  const keys = derivePublicKeys(target.keyPath);
+  if (!keys.ok) return keys;
+  const settings = { user: target.user, keys: keys.value, from: access.from, ...choosePolicy(access, target.access) };
+  return ok(buildSetupScript({ action: 'install', otherKeys: 'keep', ...settings }, readVersion()));
+}
+
+interface SetupResult {
+  readonly failures: readonly Hint[];
+  /** Whether a member accepts only certificates, which the built-in client cannot present. */
+  readonly needsCertificate: boolean;
+}
+
+/** The lines of the script's output that only list its changes, or state its result. */
+const ROUTINE_LINE = /^(?:wrote |created |access: |(?:un)?changed$|$)/;
+const MAX_NOTE_LINES = 40;
+
+export async function setUpMembers(
+  dialog: Dialog,
+  members: readonly DiscoveredMember[],
+  script: string,
+): Promise<SetupResult> {
+  const failures: Hint[] = [];
+  let needsCertificate = false;
+  for (const { name, route, shell } of members) {
+    if (!shell.ok) {
+      dialog.print(INIT_MESSAGES.memberSkipped(name));
+      failures.push(shell.error);
+      continue;
+    }
+    const output = await shell.value(script);
+    const lines = output.stdout.toString().trimEnd().split('\n');
+    const [access = '', result] = lines.slice(-2);
+    if (output.code !== 0 || (result !== 'changed' && result !== 'unchanged')) {
+      dialog.print(INIT_MESSAGES.memberFailed(name));
+      const [error = '', next] = formatSshError(output).split(' Next: ');
+      failures.push(INIT_MESSAGES.setupFailed(name, error.replace(/^error: /, ''), next ?? route?.command ?? ''));
+      continue;
+    }
+    const notes = [...lines, ...output.stderr.split('\n')].filter((line) => !ROUTINE_LINE.test(line));
+    dialog.print(
+      INIT_MESSAGES.memberDone(name, result, access),
+      ...notes.slice(0, MAX_NOTE_LINES).map((line) => `  ${line}`),
+    );
+    needsCertificate ||= output.stderr.includes('[certificates-only]');
+  }
+  return { failures, needsCertificate };
+}
