@@ -10,7 +10,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { requirePage, ROOT } from '../docs/pages.ts';
 import { startIsolatedSystem, type IsolatedSystem } from '../support/own-system.ts';
 
-const [installCommands, checkCommands, copyCommands, tokenCommands, startCommands] = requirePage('setup.md')
+const [installCommands, copyCommands, tokenCommands, startCommands, checkCommands] = requirePage('setup.md')
   .blocks.filter(({ marks }) => marks.includes('for=installed'))
   .map(({ text }) => text);
 const packages = () => readdirSync(ROOT).filter((name) => name.endsWith('.deb'));
@@ -56,24 +56,19 @@ test('checks a cluster from the command line', async () => {
   await expect.poll(() => system.exec('test -e /srv/members/rehearsal.json').code, { timeout: 60_000 }).toBe(0);
   const yaml = read('/srv/members/clusters.yaml');
   const key = /key: "(.*)"/.exec(yaml)?.[1] ?? '';
-  runShell(`install -d -m 0700 .ssh && install -m 0600 '${key}' .ssh/lockstep`);
+  runShell(`install -m 0600 '${key}' prod.key`);
   write(
     '/root/clusters.yaml',
     yaml
       .replace('  rehearsal:', '  prod:\n    watch: {every: 10s}')
-      .replace(/key: ".*"/, 'key: ~/.ssh/lockstep')
-      .replace(/knownHosts: ".*"/, 'knownHosts: ~/.ssh/known_hosts'),
+      .replace(/key: ".*"/, 'key: prod.key')
+      .replace(/knownHosts: ".*"/, 'knownHosts: prod.known_hosts'),
   );
   expect(runShell(checkCommands, 'yes\n')).toContain('✓');
 });
 
 test('the service starts, probes the cluster and exposes metrics', async () => {
   runShell(copyCommands);
-  const yaml = read('/etc/lockstep/clusters.yaml');
-  write(
-    '/etc/lockstep/clusters.yaml',
-    yaml.replace('~/.ssh/lockstep', 'key').replace('~/.ssh/known_hosts', 'known_hosts'),
-  );
   const secret = `${'a'.repeat(26)}.bbbbbb.${'c'.repeat(38)}`;
   write('/usr/local/bin/nano', `#!/bin/sh\necho ${secret} > "$1"\n`);
   runShell(`chmod +x /usr/local/bin/nano; ${tokenCommands}`);
@@ -106,7 +101,7 @@ mount -t tmpfs -o mode=3777,gid=10001 none /pod/config
 cd /pod/config
 install -d -m 2755 -g 10001 ..1
 ln -s ..1 ..data
-for file in clusters.yaml known_hosts key; do
+for file in clusters.yaml prod.known_hosts prod.key; do
   install -m 0440 -g 10001 /etc/lockstep/$file ..1
   ln -s ..data/$file $file
 done

@@ -11,7 +11,7 @@ import { listFirstColumnCodes, findTableRows } from './tables.ts';
 
 const PAGE = requirePage('configuration.md');
 const samples = PAGES.flatMap(({ blocks }) => blocks).filter(
-  ({ language, marks }) => language === 'yaml' && !marks.includes('for=prometheus'),
+  ({ language, marks }) => language === 'yaml' && !marks.some((mark) => mark.startsWith('for=')),
 );
 
 test.each(samples.map((sample) => [`${sample.page}:${sample.line}`, sample]))(

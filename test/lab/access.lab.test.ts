@@ -1,9 +1,11 @@
 /** What Lockstep's key can and cannot do on members that `lockstep member-setup` has set up, with real sshd and sudo. */
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { fetchRustTools, type Lab, startLab } from './lab.ts';
 import { setUpAccess } from './support/access.ts';
+import { cleanUpTest } from './support/cluster.ts';
+import { createWorkstation, requireSudoPassword } from './support/workstation.ts';
 
 describe.each(['GNU coreutils and sudo', 'uutils and sudo-rs'])('with %s', (tools) => {
   let lab: Lab;
@@ -11,6 +13,8 @@ describe.each(['GNU coreutils and sudo', 'uutils and sudo-rs'])('with %s', (tool
   beforeAll(async () => {
     lab = await startLab({ members: 1, ...(tools.startsWith('GNU') ? {} : { tools: await fetchRustTools() }) });
   });
+
+  afterEach(cleanUpTest);
 
   afterAll(async () => {
     await lab.down();
@@ -35,6 +39,16 @@ describe.each(['GNU coreutils and sudo', 'uutils and sudo-rs'])('with %s', (tool
     await setUpAccess(lab, 'restricted', { groups: ['snap'] });
     expect(send('lockstep-member await-patch-consumed wait=1').stdout).toContain('reason=not-allowed group=database');
     expect(await lab.must('m1', 'journalctl -t lockstep-member')).toContain('denied: await-patch-consumed');
+  });
+
+  test('init sets up a member whose sudo needs a password', async () => {
+    await lab.reset();
+    const workstation = await createWorkstation(lab);
+    workstation.trustMembers();
+    await requireSudoPassword(lab, 'm1', 'right');
+    const answers = ['wrong', 'right'].map((password) => [/sudo password/, password] as const);
+    const { code, output } = await workstation.runInTerminal('lockstep init admin@m1 --yes', answers);
+    expect(code, output).toBe(0);
   });
 
   test("the setup changes only the member's own files, and a reset undoes it", async () => {

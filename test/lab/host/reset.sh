@@ -17,7 +17,7 @@ signal_daemon() { on "$1" sh -c 'kill -"$1" "$(cat /var/snap/lxd/common/lxd.pid)
 save_member() {
   local dir=$LAB/$1
   mkdir -p "$dir/saved"
-  cp -a "$dir"/{state,sshd_config} "$dir"/root/etc/{sudoers.d,passwd,shadow,group} "$dir/saved/"
+  cp -a "$dir"/{state,sshd_config} "$dir"/root/etc/{sudoers.d,pam.d,passwd,shadow,group,hosts} "$dir/saved/"
   in_hardware "$1" cp -a /var/snap/lxd/common /lab/saved/common
 }
 
@@ -40,7 +40,7 @@ restore_member() {
   find "$dir/root/snap/lxd" -mindepth 1 -maxdepth 1 ! -name 502 -exec rm -rf {} +
   rm -rf "$dir"/root/{etc/lockstep,usr/local/bin/lockstep-member} "$dir"/root/var/lib/lockstep-member*
   cp -a "$dir"/saved/{state,sshd_config} "$dir/"
-  cp -a "$dir"/saved/{sudoers.d,passwd,shadow,group} "$dir/root/etc/"
+  cp -a "$dir"/saved/{sudoers.d,pam.d,passwd,shadow,group,hosts} "$dir/root/etc/"
   make_first_revision "$dir/root/snap/lxd" # snapd may have removed it
   ln -sf /opt/host/usr/bin/date "$dir/root/usr/bin/date"
 }
