@@ -1,17 +1,13 @@
 /**
  * Baselines for the probe benchmark: ClusterShell's `clush`, and the OpenSSH client over open connections. Both are
- * started without a shell.
+ * started without a shell, and fail if the command fails on any host.
  */
 import { spawn } from 'node:child_process';
 import type { Farm } from './farm.ts';
 
-interface ProcessResult {
-  readonly code: number | null;
-  readonly stdout: Buffer;
-}
-
-async function runProcess(command: string, args: readonly string[]): Promise<ProcessResult> {
-  const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'] });
+/** Resolves to the program's standard output. Rejects unless it exits with code 0. */
+export async function runProcess(command: string, args: readonly string[], cwd?: string): Promise<string> {
+  const child = spawn(command, args, { cwd, stdio: ['ignore', 'pipe', 'pipe'] });
   const chunks: Buffer[] = [];
   const errors: Buffer[] = [];
   child.stdout.on('data', (chunk: Buffer) => chunks.push(chunk));
@@ -19,8 +15,9 @@ async function runProcess(command: string, args: readonly string[]): Promise<Pro
   return new Promise((resolve, reject) => {
     child.once('error', reject);
     child.once('close', (code) => {
-      if (code === 0) resolve({ code, stdout: Buffer.concat(chunks) });
-      else reject(new Error(`${command} exited with code ${code}: ${Buffer.concat(errors).toString().slice(0, 500)}`));
+      const output = Buffer.concat([...errors, ...chunks]);
+      if (code === 0) resolve(Buffer.concat(chunks).toString());
+      else reject(new Error(`${command} exited with code ${code}: ${output.toString().slice(0, 500)}`));
     });
   });
 }

@@ -5,7 +5,7 @@
 import { expect, test } from 'vitest';
 import { checkReplies, helpFor } from './chat/replies.ts';
 import { computeRecoveryTimes } from './recovery/recovery-times.ts';
-import { quantile } from './stats.ts';
+import { type Contestant, measureInTurns, quantile } from './stats.ts';
 
 const NAMES = ['m1', 'm2'];
 
@@ -51,6 +51,29 @@ test('the p99 is the second largest of 100 values and the largest of 50', () => 
   const values = Array.from({ length: 100 }, (_, n) => 100 - n);
   expect([quantile(values, 0.5), quantile(values, 0.99)]).toEqual([50, 99]);
   expect(quantile(values.slice(0, 50), 0.99)).toBe(100);
+});
+
+test('contestants take turns, and neither the first round nor the cleanup is counted', async () => {
+  const order: string[] = [];
+  let now = 0;
+  const createContestant = (name: string, ms: number): Contestant => ({
+    name,
+    run: async () => {
+      now += order.includes(name) ? ms : 1000;
+      order.push(name);
+    },
+    cleanUp: async () => {
+      now += 500;
+    },
+  });
+  const contestants = [createContestant('a', 10), createContestant('b', 20), createContestant('c', 30)];
+  const getSeries = await measureInTurns(contestants, 2, () => now);
+  expect(order.join('')).toBe('abcbcacab');
+  expect(contestants.map(getSeries)).toEqual([
+    { name: 'a', ms: [10, 10] },
+    { name: 'b', ms: [20, 20] },
+    { name: 'c', ms: [30, 30] },
+  ]);
 });
 
 test('reports both a missing reply and an unexpected reply', () => {

@@ -21,12 +21,17 @@ interface Bench {
 const SSHD: Prerequisite = { what: 'sshd', there: () => findSshd() !== null, from: 'openssh-server' };
 const CLUSH: Prerequisite = { what: 'clush', there: () => existsSync('/usr/bin/clush'), from: 'clustershell' };
 const ROOT: Prerequisite = { what: 'root', there: () => process.getuid?.() === 0, from: '' };
+const SUDO: Prerequisite = { what: 'sudo', there: () => existsSync('/usr/bin/sudo'), from: 'sudo' };
 const LXD: Prerequisite = { what: 'lxd', there: () => existsSync('/usr/bin/lxd'), from: 'lxd' };
 
 const BENCHES: Readonly<Record<string, Bench>> = {
   probe: {
-    needs: [SSHD, CLUSH],
+    needs: ROOT.there() ? [SSHD, CLUSH, SUDO] : [SSHD, CLUSH],
     run: async (rounds) => (await import('./probe-bench.ts')).benchProbe(16, rounds ?? 7),
+  },
+  status: {
+    needs: [ROOT, SSHD, LXD],
+    run: async (rounds) => (await import('./status-bench.ts')).benchStatus(rounds ?? 9),
   },
   memory: { needs: [SSHD], run: async () => (await import('./memory-bench.ts')).benchMemory() },
   store: { needs: [], run: async () => (await import('./store-bench.ts')).benchStore() },
@@ -59,7 +64,7 @@ async function main(args: string[]): Promise<number> {
   const chosen = names.flatMap((name) => BENCHES[name] ?? []);
   const missing = new Set(chosen.flatMap(({ needs }) => needs.filter(({ there }) => !there())));
   if (missing.has(ROOT))
-    return printUsageError('the recovery and upgrade benchmarks use the lab, which requires root on Debian');
+    return printUsageError('the status, recovery and upgrade benchmarks use the lab, which requires root on Debian');
   if (missing.size > 0) {
     const what = [...missing].map((need) => need.what).join(' and ');
     return printUsageError(`requires ${what}: apt-get install ${[...missing].map(({ from }) => from).join(' ')}`);

@@ -4,12 +4,18 @@
  * measurement.
  */
 import { writeFileSync } from 'node:fs';
+import { userInfo } from 'node:os';
 import { join } from 'node:path';
+import { DEFAULT_USER } from '../../src/cli/member-setup/settings.ts';
+import type { AccessMode } from '../../src/domain/observation/cluster-config.ts';
 import { type Sshd, startSshd } from '../support/ssh/sshd.ts';
 import { type SshWorld, createSshWorld } from '../support/ssh/world.ts';
+import { installMember } from './installed-member.ts';
 
 export interface Farm {
   readonly world: SshWorld;
+  readonly access: AccessMode;
+  readonly user: string;
   readonly hosts: readonly { readonly name: string; readonly server: Sshd }[];
   readonly names: readonly string[];
   /** Paths of two ssh_config files: one without and one with persistent connections. */
@@ -18,22 +24,35 @@ export interface Farm {
   close(): Promise<void>;
 }
 
-/** `environment` holds `NAME=value` pairs that every server sets for the commands it runs. */
-export async function startFarm(count: number, environment: readonly string[] = []): Promise<Farm> {
+export interface FarmOptions {
+  /** Defaults to `shell`, in which the current user logs in. The other modes require root. */
+  readonly access?: AccessMode;
+  /** `NAME=value` pairs that every server sets for the commands it runs. */
+  readonly environment?: readonly string[];
+}
+
+export async function startFarm(
+  count: number,
+  { access = 'shell', environment = [] }: FarmOptions = {},
+): Promise<Farm> {
   const world = createSshWorld();
+  const member = access === 'shell' ? null : await installMember(access, world.clientKey);
+  const user = member === null ? userInfo().username : DEFAULT_USER;
+  const config = [
+    `SetEnv ${[`HOME=${world.directory}`, ...environment].join(' ')}`,
+    // Only the key file that the setup wrote has the forced command.
+    ...(member === null ? [] : ['AuthorizedKeysFile .ssh/authorized_keys', `AllowUsers ${user}`]),
+  ];
   const hosts: { readonly name: string; readonly server: Sshd }[] = [];
   for (let index = 1; index <= count; index += 1) {
     hosts.push({
       name: `n${index}`,
-      server: await startSshd({
-        authorizedKeys: [world.clientKey],
-        config: [`SetEnv ${[`HOME=${world.directory}`, ...environment].join(' ')}`],
-      }),
+      server: await startSshd({ authorizedKeys: [world.clientKey], config, within: member?.within ?? [] }),
     });
   }
   world.writeKnownHosts(hosts.map(({ server }) => server.knownHostsText()).join(''));
   const common = [
-    `  User ${hosts[0]?.server.user ?? 'nobody'}`,
+    `  User ${user}`,
     `  IdentityFile ${world.keyPath}`,
     '  IdentitiesOnly yes',
     `  UserKnownHostsFile ${world.knownHostsPath}`,
@@ -51,6 +70,8 @@ export async function startFarm(count: number, environment: readonly string[] = 
   };
   return {
     world,
+    access,
+    user,
     hosts,
     names: hosts.map(({ name }) => name),
     coldConfig: write('cold_config', []),
@@ -61,6 +82,7 @@ export async function startFarm(count: number, environment: readonly string[] = 
     ]),
     close: async () => {
       for (const { server } of hosts) await server.close();
+      await member?.close();
       world.remove();
     },
   };

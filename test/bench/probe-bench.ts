@@ -1,7 +1,9 @@
 /**
- * Compares the probe over real `sshd` with two baselines that run the same script: ClusterShell (cold and with
- * persistent connections), and the OpenSSH client over open connections as the lower bound. The candidates alternate
- * within one run, so changes in machine speed affect all of them.
+ * Compares the probe over real `sshd`, with both SSH clients and in every access mode, with two baselines: ClusterShell
+ * (cold and with persistent connections), and the OpenSSH client over open connections. The baselines log in with the
+ * same key and run the same thing: the probe script in `shell` mode, and otherwise the same call of the installed
+ * program, through the forced command and sudo. Lockstep is timed inside this process, as in the service, and the
+ * baselines as whole processes.
  *
  * The limits apply to hosts without LXD, where the script costs almost nothing and the connection overhead is measured.
  * With a full member file tree behind each host, the members' own work on this machine dominates, so those ratios are
@@ -11,8 +13,15 @@ import { createClock } from '../../src/adapters/system/clock.ts';
 import { createIds } from '../../src/adapters/system/ids.ts';
 import { createTimers } from '../../src/adapters/system/timers.ts';
 import { createSshTransport } from '../../src/adapters/ssh/transport.ts';
-import type { ClusterConfig } from '../../src/domain/observation/cluster-config.ts';
+import {
+  ACCESS_MODES,
+  type ClusterConfig,
+  SSH_CLIENTS,
+  type SshClient,
+} from '../../src/domain/observation/cluster-config.ts';
 import { requireMemberName } from '../../src/domain/common/ids.ts';
+import { formatCall } from '../../src/lxd/call.ts';
+import type { MemberCall } from '../../src/domain/plan/member-call.ts';
 import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
 import { buildCallScript } from '../../src/lxd/program.ts';
 import { shellJoin } from '../../src/simulator/host/shell-quote.ts';
@@ -22,30 +31,27 @@ import { buildLxdBinary } from '../../src/simulator/binary.ts';
 import { aCluster } from '../support/cluster.ts';
 import { type FakeMemberRoot, createOnlineMember } from '../support/member-root.ts';
 import { createMemoryLog } from '../support/ssh/system.ts';
-import { type Farm, startFarm } from './farm.ts';
+import { type Farm, type FarmOptions, startFarm } from './farm.ts';
 import { clush, closeControlConnections, runOverOpenConnections } from './baselines.ts';
-import { type Series, formatRatio, formatSeries } from './stats.ts';
+import { type Contestant, formatRatio, measureInTurns, printComparison } from './stats.ts';
+
+const MAX_COLD_RATIO = 0.5;
+const MAX_WARM_RATIO = 0.3;
+const MAX_OPEN_SSH_RATIO = 1.25;
 
 interface ProbeClient {
   readonly transport: Transport;
   readonly prober: Prober;
-  /** The last script that was sent, so that the baselines can run the same one. */
-  sent(): string;
+  /** The last call that was sent, so that the baselines can run the same one. */
+  sent(): MemberCall;
 }
 
-function farmCluster(farm: Farm): ClusterConfig {
-  const { world, hosts } = farm;
-  const base = aCluster();
+function farmCluster({ world, hosts, access, user }: Farm, client: SshClient): ClusterConfig {
+  const configPath = world.writeFile('empty_config', '');
   return {
-    ...base,
+    ...aCluster(),
     members: hosts.map(({ name, server }) => ({ name: requireMemberName(name), host: server.host, port: server.port })),
-    ssh: {
-      ...base.ssh,
-      user: hosts[0]?.server.user ?? 'nobody',
-      keyPath: world.keyPath,
-      knownHostsPath: world.knownHostsPath,
-      sudo: false,
-    },
+    ssh: world.target({ port: 22 }, { client, access, user, ...(client === 'openssh' ? { configPath } : {}) }).ssh,
   };
 }
 
@@ -53,92 +59,118 @@ function createProbeClient(): ProbeClient {
   const clock = createClock();
   const log = createMemoryLog();
   const ssh = createSshTransport({ clock, timers: createTimers(), log });
-  let sent = '';
+  let sent: MemberCall | null = null;
   const transport: Transport = {
     exec: (target, request) => {
-      sent = 'call' in request ? buildCallScript(request.call) : request.text;
+      if ('call' in request) sent = request.call;
       return ssh.exec(target, request);
     },
     close: () => ssh.close(),
   };
   const parts = { transport, clock, ids: createIds(), log, releases: releaseTable, patterns: logPatterns };
-  return { transport, prober: createProber(parts), sent: () => sent };
+  return {
+    transport,
+    prober: createProber(parts),
+    sent() {
+      if (sent === null) throw new Error('no probe was sent');
+      return sent;
+    },
+  };
 }
 
+/** Throws unless every member answered, and did so as root through the forced command if the mode has one. */
 async function probeAll(client: ProbeClient, cluster: ClusterConfig): Promise<void> {
-  const snapshot = await client.prober.probe(cluster);
-  const missing = snapshot.members.filter((member) => member.reach.kind !== 'answered');
-  if (missing.length > 0)
-    throw new Error(
-      `no response from ${missing.map((member) => `${member.member}: ${JSON.stringify(member.reach)}`).join(', ')}`,
-    );
-}
-
-async function timed(into: number[], work: () => Promise<void>): Promise<void> {
-  const from = performance.now();
-  await work();
-  into.push(performance.now() - from);
-}
-
-interface Timings {
-  readonly cold: number[];
-  readonly warm: number[];
-  readonly clushCold: number[];
-  readonly clushKept: number[];
-  readonly floor: number[];
-}
-
-async function measure(farm: Farm, rounds: number): Promise<Timings> {
-  const cluster = farmCluster(farm);
-  const timings: Timings = { cold: [], warm: [], clushCold: [], clushKept: [], floor: [] };
-  const warmClient = createProbeClient();
-  const remote = (client: ProbeClient): string => shellJoin(['sh', '-c', client.sent()]);
-  try {
-    await probeAll(warmClient, cluster);
-    await clush(farm, farm.keptConfig, 'true');
-    for (let round = 0; round < rounds; round += 1) {
-      const fresh = createProbeClient();
-      await timed(timings.cold, () => probeAll(fresh, cluster));
-      await fresh.transport.close();
-      await timed(timings.clushCold, () => clush(farm, farm.coldConfig, remote(fresh)));
-      await timed(timings.warm, () => probeAll(warmClient, cluster));
-      await timed(timings.clushKept, () => clush(farm, farm.keptConfig, remote(warmClient)));
-      await timed(timings.floor, () => runOverOpenConnections(farm, remote(warmClient)));
-    }
-  } finally {
-    await warmClient.transport.close();
-    await closeControlConnections(farm);
+  for (const { member, reach, facts } of (await client.prober.probe(cluster)).members) {
+    if (reach.kind !== 'answered') throw new Error(`no response from ${member}: ${JSON.stringify(reach)}`);
+    if (cluster.ssh.access !== 'shell' && !(facts?.program?.isForced === true && facts.program.uid === 0))
+      throw new Error(`${member} did not run the forced command as root: ${JSON.stringify(facts?.program)}`);
   }
-  return timings;
 }
 
-async function measureFarm(members: number, rounds: number, environment: readonly string[]): Promise<Timings> {
-  const farm = await startFarm(members, environment);
+/** Probes once, and returns the baselines' command for a first probe and for a later one, which skips known binaries. */
+async function recordCommands(farm: Farm): Promise<{ readonly first: string; readonly later: string }> {
+  const client = createProbeClient();
+  async function record(): Promise<string> {
+    await probeAll(client, farmCluster(farm, 'node-ssh'));
+    return farm.access === 'shell'
+      ? shellJoin(['sh', '-c', buildCallScript(client.sent())])
+      : formatCall(client.sent());
+  }
   try {
-    return await measure(farm, rounds);
+    return { first: await record(), later: await record() };
   } finally {
+    await client.transport.close();
+  }
+}
+
+interface Entrant {
+  readonly client: SshClient;
+  readonly cold: Contestant;
+  readonly warm: Contestant;
+  close(): Promise<void>;
+}
+
+function createEntrant(farm: Farm, client: SshClient): Entrant {
+  const cluster = farmCluster(farm, client);
+  const kept = createProbeClient();
+  let fresh = createProbeClient();
+  return {
+    client,
+    cold: {
+      name: `Lockstep with ${client}, cold`,
+      run: () => probeAll(fresh, cluster),
+      async cleanUp() {
+        await fresh.transport.close();
+        fresh = createProbeClient();
+      },
+    },
+    warm: { name: `Lockstep with ${client}, warm`, run: () => probeAll(kept, cluster) },
+    async close() {
+      await Promise.all([kept.transport.close(), fresh.transport.close()]);
+    },
+  };
+}
+
+interface Comparison extends FarmOptions {
+  readonly title: string;
+  readonly members: number;
+  readonly rounds: number;
+  readonly hasLimits: boolean;
+}
+
+async function compare({ title, members, rounds, hasLimits, ...options }: Comparison): Promise<boolean> {
+  const farm = await startFarm(members, options);
+  const entrants = SSH_CLIENTS.map((client) => createEntrant(farm, client));
+  try {
+    const { first, later } = await recordCommands(farm);
+    const clushCold = { name: 'clush, cold', run: () => clush(farm, farm.coldConfig, first) };
+    const clushWarm = { name: 'clush, warm', run: () => clush(farm, farm.keptConfig, later) };
+    const sshWarm = { name: 'ssh, warm', run: () => runOverOpenConnections(farm, later) };
+    const contestants = [
+      ...entrants.map(({ cold }) => cold),
+      clushCold,
+      ...entrants.map(({ warm }) => warm),
+      clushWarm,
+      sshWarm,
+    ];
+    const getSeries = await measureInTurns(contestants, rounds);
+    const ratios = entrants.flatMap(({ client, cold, warm }) =>
+      (
+        [
+          [`${client} / clush, cold`, cold, clushCold, MAX_COLD_RATIO],
+          [`${client} / clush, warm`, warm, clushWarm, MAX_WARM_RATIO],
+          [`${client} / ssh, warm`, warm, sshWarm, MAX_OPEN_SSH_RATIO],
+        ] as const
+      ).map(([name, ours, theirs, limit]) =>
+        formatRatio(name, getSeries(ours), getSeries(theirs), hasLimits ? limit : null),
+      ),
+    );
+    return printComparison(`${title}, ${rounds} rounds`, contestants.map(getSeries), ratios);
+  } finally {
+    await Promise.all(entrants.map((entrant) => entrant.close()));
+    await closeControlConnections(farm);
     await farm.close();
   }
-}
-
-function report(title: string, timings: Timings, hasLimits: boolean): boolean {
-  const cold: Series = { name: 'Lockstep, cold', ms: timings.cold };
-  const warm: Series = { name: 'Lockstep, warm', ms: timings.warm };
-  const clushCold: Series = { name: 'clush, cold', ms: timings.clushCold };
-  const clushKept: Series = { name: 'clush, persistent connections', ms: timings.clushKept };
-  const floor: Series = { name: 'lower bound: ssh over open connections', ms: timings.floor };
-  const ratios = [
-    formatRatio('cold / clush', cold, clushCold, hasLimits ? 0.5 : null),
-    formatRatio('warm / clush with persistent connections', warm, clushKept, hasLimits ? 0.3 : null),
-    formatRatio('warm / lower bound', warm, floor, hasLimits ? 1.25 : null),
-  ];
-  const lines = [
-    title,
-    ...[cold, clushCold, warm, clushKept, floor].map(formatSeries),
-    ...ratios.map(({ text }) => text),
-  ];
-  process.stdout.write(`\n${lines.join('\n  ')}\n`);
-  return ratios.every(({ met }) => met);
 }
 
 function buildMember(): FakeMemberRoot {
@@ -149,16 +181,23 @@ function buildMember(): FakeMemberRoot {
 
 /** Resolves to true if every ratio that has a limit is within it. */
 export async function benchProbe(members: number, rounds: number): Promise<boolean> {
-  const bareTimings = await measureFarm(members, rounds, []);
-  const met = report(`Probe of ${members} real sshd on loopback, ${rounds} rounds`, bareTimings, true);
+  let met = true;
+  for (const access of ACCESS_MODES) {
+    const title = `Probe of ${members} real sshd on loopback, ${access} access`;
+    if (access !== 'shell' && process.getuid?.() !== 0) process.stdout.write(`\n${title}: skipped, requires root\n`);
+    else met = (await compare({ title, members, rounds, access, hasLimits: true })) && met;
+  }
   const root = buildMember();
-  const tree = [`LOCKSTEP_ROOT=${root.path}`, `PATH=${root.at('bin')}:/usr/bin:/bin`];
-  const fullTimings = await measureFarm(members, rounds, tree);
-  root.dispose();
-  report(
-    'The same probe with the files of an online member behind every host, all on this machine',
-    fullTimings,
-    false,
-  );
+  try {
+    await compare({
+      title: 'Shell access with the files of an online member behind every host',
+      members,
+      rounds: Math.min(rounds, 3),
+      environment: [`LOCKSTEP_ROOT=${root.path}`, `PATH=${root.at('bin')}:/usr/bin:/bin`],
+      hasLimits: false,
+    });
+  } finally {
+    root.dispose();
+  }
   return met;
 }

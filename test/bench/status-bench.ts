@@ -1,0 +1,74 @@
+/**
+ * Compares the built `lockstep status` on the lab's three healthy members with `ssh MEMBER lxc cluster list` on each
+ * member in turn. Every run is a new process with new connections, and Lockstep has no database. The baseline logs in
+ * as root, so it needs no sudo, while Lockstep uses sudo in every access mode.
+ */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseDocument } from 'yaml';
+import { ACCESS_MODES, SSH_CLIENTS, type SshClient } from '../../src/domain/observation/cluster-config.ts';
+import { type Lab, startLab } from '../lab/lab.ts';
+import { setUpAccess } from '../lab/support/access.ts';
+import { newDirectory, removeDirectories } from '../lab/support/cluster.ts';
+import { CLI, ensureBuilt } from '../support/build.ts';
+import { runProcess } from './baselines.ts';
+import { type Contestant, formatRatio, measureInTurns, printComparison } from './stats.ts';
+
+const MAX_RATIO = 1.5;
+
+/** Resolves to true if every ratio is within the limit. */
+export async function benchStatus(rounds: number): Promise<boolean> {
+  ensureBuilt();
+  const lab = await startLab();
+  try {
+    const baseline = createBaseline(lab);
+    let met = true;
+    for (const mode of ACCESS_MODES) {
+      const configPath = await setUpAccess(lab, mode);
+      const ours = SSH_CLIENTS.map((client) => ({ client, ...createStatus(configPath, client) }));
+      const getSeries = await measureInTurns([...ours, baseline], rounds);
+      const ratios = ours.map((each) =>
+        formatRatio(`${each.client} / ssh`, getSeries(each), getSeries(baseline), MAX_RATIO),
+      );
+      const title = `Status of ${lab.members.length} real members, ${mode} access, ${rounds} rounds`;
+      met = printComparison(title, [...ours, baseline].map(getSeries), ratios) && met;
+    }
+    return met;
+  } finally {
+    await lab.down();
+    removeDirectories();
+  }
+}
+
+/** `lockstep status` exits with code 0 only for a healthy cluster, so a run that fails early cannot be counted. */
+function createStatus(labConfigPath: string, client: SshClient): Contestant {
+  const directory = newDirectory();
+  const config = parseDocument(readFileSync(labConfigPath, 'utf8'));
+  config.setIn(['clusters', 'lab', 'ssh', 'client'], client);
+  if (client === 'openssh') {
+    // An empty file keeps this machine's OpenSSH configuration out of the measurement, as in the baseline.
+    const sshConfigPath = join(directory, 'ssh_config');
+    writeFileSync(sshConfigPath, '');
+    config.setIn(['clusters', 'lab', 'ssh', 'config'], sshConfigPath);
+  }
+  writeFileSync(join(directory, 'clusters.yaml'), String(config));
+  const args = [CLI, 'status', '--config', 'clusters.yaml', '--data', 'data'];
+  return { name: `lockstep status with ${client}`, run: () => runProcess(process.execPath, args, directory) };
+}
+
+function createBaseline({ members, key, knownHosts }: Lab): Contestant {
+  const options = [
+    'BatchMode=yes',
+    'IdentitiesOnly=yes',
+    'StrictHostKeyChecking=yes',
+    `UserKnownHostsFile=${knownHosts}`,
+  ];
+  const common = ['-F', '/dev/null', '-i', key, ...options.flatMap((option) => ['-o', option])];
+  return {
+    name: 'ssh MEMBER lxc cluster list, in turn',
+    async run() {
+      for (const { host, port } of members)
+        await runProcess('ssh', [...common, '-p', String(port), `root@${host}`, '/snap/bin/lxc cluster list']);
+    },
+  };
+}
