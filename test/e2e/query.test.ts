@@ -328,6 +328,16 @@ describe.skipIf(process.platform !== 'linux')('without a chat token', { tags: 'l
     expect(await once(service, 'exit')).toEqual([0, null]);
   });
 
+  test('the service opens an incident for an outage', async () => {
+    await addCluster('down', 'downgraded-all');
+    writeConfig('down.yaml', ['down'], '    watch: {every: 10s}\n');
+    const paths = '--config down.yaml --data down';
+    startService(paths.split(' '), {});
+    await expect
+      .poll(async () => (await shell(`lockstep timeline ${paths} --json`)).stdout, { timeout: 120_000, interval: 1000 })
+      .toContain('incident-opened');
+  });
+
   test('a service without a metrics port completes a recovery that attached consoles request and approve', async () => {
     await addCluster('broken', 'downgraded-all');
     writeConfig('broken.yaml', ['broken']);

@@ -23,7 +23,6 @@ import { formatEvidence } from '../../messages/evidence.ts';
 import { formatAlertResolved, formatAlertTitle, formatAlert, formatEarlyWarning } from '../../messages/watch.ts';
 import type { Address } from '../../ports/chat.ts';
 import { announceEntry } from '../../ports/thread-replies.ts';
-import { isStandaloneConsole } from '../routing/card-addresses.ts';
 import { dateFinding } from '../status/record-probe.ts';
 import type { WatchDeps } from './watch-deps.ts';
 
@@ -57,7 +56,7 @@ export async function publishNotification(
   deps.outbox.kick();
 }
 
-/** Returns the cluster's channels or, in a standalone console, the console itself. */
+/** Returns the cluster's channels or, if no chat platform is connected, the console. */
 function listNotificationAddresses(
   { chats }: Pick<WatchDeps, 'chats'>,
   { channels }: ClusterConfig,
@@ -66,7 +65,7 @@ function listNotificationAddresses(
     const channel = channels[platform];
     return channel === null || !chats.has(platform) ? [] : [{ platform, channel, user: null, thread: null }];
   });
-  if (addresses.length > 0 || !isStandaloneConsole(chats)) return addresses;
+  if (addresses.length > 0 || CHATS.some((platform) => chats.has(platform))) return addresses;
   return [{ platform: 'console', channel: 'console', user: null, thread: null }];
 }
 
