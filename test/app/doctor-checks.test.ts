@@ -144,6 +144,14 @@ describe('the member list check', () => {
     expect(await listProblems(observation)).toMatchObject([{ id: 'members', state: 'warn' }]);
   });
 
+  test('does not pass on a nodes table from disk that predates the other members', async () => {
+    const [m1] = HEALTHY.members;
+    const nodes = { ...m1.facts.nodes, source: 'disk', rows: m1.facts.nodes.rows.slice(0, 1) };
+    const facts = { ...m1.facts, ready: 'not-ready', api: null, clusterList: null, nodes };
+    const observation = { ...HEALTHY, configured: HEALTHY.configured.slice(0, 1), members: [{ ...m1, facts }] };
+    expect(await listProblems(observation, aCluster({ members: ['m1'] }))).toMatchObject([{ id: 'members' }]);
+  });
+
   test('fails for a standalone server', async () => {
     const observation = buildObservation({ members: threeMemberSpecs({}, { m2: { facts: { clustered: false } } }) });
     expect(await listProblems(observation)).toMatchObject([{ id: 'members', state: 'fail' }]);

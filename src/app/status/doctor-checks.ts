@@ -4,7 +4,7 @@ import { type Diagnosis, runDiagnosisRules } from '../../domain/diagnosis/index.
 import { doctorData, doctorDetailMessage, doctorMessage } from '../../chat/views/doctor.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { MEMBER_COMMANDS } from '../../lxd/member-commands.ts';
-import type { MemberObservation } from '../../domain/observation/observation.ts';
+import type { ClusterObservation, MemberObservation } from '../../domain/observation/observation.ts';
 import {
   formatClockSkewHint,
   formatLockedHint,
@@ -45,7 +45,7 @@ export async function runDoctorChecks(
       const observation = await deps.prober.probe(cluster);
       return [
         ...observation.members.flatMap((member) => checkMember(cluster, member)),
-        ...checkMemberList(cluster, runDiagnosisRules(observation, deps.releases)),
+        ...checkMemberList(cluster, observation, runDiagnosisRules(observation, deps.releases)),
       ];
     }),
   ]);
@@ -69,14 +69,21 @@ function checkMember(cluster: ClusterConfig, observed: MemberObservation): reado
 }
 
 /** Compares the configured members with the cluster's own list. Skipped if no member responded. */
-function checkMemberList(cluster: ClusterConfig, { findings, rows, members }: Diagnosis): readonly DoctorCheck[] {
+function checkMemberList(
+  cluster: ClusterConfig,
+  observation: ClusterObservation,
+  { findings, rows, members }: Diagnosis,
+): readonly DoctorCheck[] {
   if (!members.some(({ reachable }) => reachable)) return [];
   const check = { id: 'members', target: cluster.name };
   const standalone = findings.flatMap((finding) => (finding.kind === 'not-clustered' ? finding.members : []));
   if (standalone.length > 0) return [{ ...check, state: 'fail', ...describeStandaloneMembers(standalone) }];
   const mismatch = findings.find((finding) => finding.kind === 'inventory-mismatch');
   if (mismatch !== undefined) return [{ ...check, state: 'fail', ...describeMemberMismatch(mismatch) }];
-  if (rows === null) return [{ ...check, state: 'warn', ...describeUnreadMemberList() }];
+  // The nodes table on disk dates from LXD's last stop, so it can lack members that raft already knows.
+  const isIncomplete =
+    rows?.source === 'disk' && observation.members.some(({ facts }) => (facts?.raft?.length ?? 0) > rows.rows.length);
+  if (rows === null || isIncomplete) return [{ ...check, state: 'warn', ...describeUnreadMemberList() }];
   return [{ ...check, state: 'ok', next: null }];
 }
 
