@@ -7,7 +7,7 @@ import type { Member, SshSettings } from '../domain/observation/cluster-config.t
 
 export type ExecRequest = ExecPayload & ExecLimits;
 
-export interface ExecLimits {
+interface ExecLimits {
   /** The timeout for the whole exec, including queueing and connecting. When it expires, the outcome is `timed-out`. */
   readonly timeoutMs: number;
   /**

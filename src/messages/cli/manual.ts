@@ -57,7 +57,7 @@ export const MANUAL = {
   runs: {
     usage: `[CLUSTER|RUN] [--text] ${QUERY_OPTIONS}`,
     brief: 'List recent runs, or show one run with its steps.',
-    options: { '--text': 'Show the full script of every step of the run.' },
+    options: { '--text': 'Show the exact command of every step of the run.' },
   },
   timeline: {
     usage: `[CLUSTER|RUN|INCIDENT] [--format md|json|csv|html|svg|png] ${QUERY_OPTIONS}`,
