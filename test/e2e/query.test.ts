@@ -329,9 +329,9 @@ describe.skipIf(process.platform !== 'linux')('without a chat token', { tags: 'l
   });
 
   test('the service opens an incident for an outage', async () => {
-    await addCluster('down', 'downgraded-all');
-    writeConfig('down.yaml', ['down'], '    watch: {every: 10s}\n');
-    const paths = '--config down.yaml --data down';
+    await addCluster('watched', 'downgraded-all');
+    writeConfig('watched.yaml', ['watched'], '    watch: {every: 10s}\n');
+    const paths = '--config watched.yaml --data watched';
     startService(paths.split(' '), {});
     await expect
       .poll(async () => (await shell(`lockstep timeline ${paths} --json`)).stdout, { timeout: 120_000, interval: 1000 })
