@@ -104,6 +104,14 @@ export interface UnitFacts {
   readonly mainPid: number | null;
   readonly restarts: number | null;
   readonly restartsLater: number | null;
+  /** How long the service has been in `activeState`, in ms. Absent if systemd did not report it. */
+  readonly stateAgeMs?: number;
+}
+
+/** The `LoadState` of LXD's two systemd units: `loaded`, `not-found`, `masked`, `bad-setting` or `error`. */
+export interface UnitLoadStates {
+  readonly service: string;
+  readonly socket: string | null;
 }
 
 /**
@@ -179,6 +187,13 @@ export interface ProcessFacts {
   readonly exe: string | null;
   /** The API extension count of the running executable. Null if it could not be read. */
   readonly extensions: number | null;
+  /**
+   * The kernel's state of the process. `suspended` means stopped by a signal or a debugger, and `uninterruptible` that
+   * it is blocked in the kernel, usually on I/O. Absent if it could not be read.
+   */
+  readonly state?: 'running' | 'suspended' | 'uninterruptible' | 'zombie';
+  /** How long ago the process started, in ms. Absent if it could not be read. */
+  readonly ageMs?: number;
 }
 
 /** The response to `GET /1.0` from the member's own daemon. */
@@ -188,6 +203,8 @@ export interface ApiFacts {
   readonly serverName: string | null;
   readonly clustered: boolean | null;
   readonly clusterAddress: string | null;
+  /** Hex SHA-256 of the certificate that the daemon has loaded. It differs from the file's until LXD is reloaded. */
+  readonly certificate?: string;
 }
 
 export interface ClusterListEntry {
@@ -286,6 +303,8 @@ export interface Leftovers {
 export interface DiskFacts {
   readonly databaseBytes: number;
   readonly freeBytes: number;
+  /** Absent if the file system has no fixed number of inodes. */
+  readonly freeInodes?: number;
 }
 
 /** Cluster settings from the live database. An unset key is null, which means that LXD's default applies. */
@@ -341,6 +360,104 @@ export interface ProgramFacts {
   readonly isForced: boolean;
 }
 
+/**
+ * Why a readiness request did not succeed.
+ *
+ * - `starting`, `shutting-down`: the daemon said so, with status 503.
+ * - `timed-out`: the socket accepted the connection, but no response came.
+ * - `refused`: the socket is missing or refused the connection.
+ * - `closed`: the connection was closed without a response.
+ */
+export type NotReadyReason = 'starting' | 'shutting-down' | 'timed-out' | 'refused' | 'closed';
+
+/** An unresolved entry of `lxc warning list`. Warnings about missing cgroup controllers are left out. */
+export interface LxdWarning {
+  readonly type:
+    | 'time-skew'
+    | 'network-unavailable'
+    | 'offline-member'
+    | 'autostart-failed'
+    | 'pool-unavailable'
+    | 'certificate-update-failed'
+    | 'other';
+  /** LXD's number for the type. */
+  readonly typeCode: number;
+  /** The pool, network, instance or cluster member that the warning is about. */
+  readonly entity: string | null;
+  readonly project: string | null;
+  readonly isAcknowledged: boolean;
+  readonly count: number;
+  /** On the member's clock. */
+  readonly lastSeenAt: number | null;
+  /** At most 500 characters of untrusted member output. */
+  readonly message: string;
+}
+
+/** A storage pool or managed network on one member. */
+export interface ResourceFacts {
+  readonly name: string;
+  /** Null for a storage pool. */
+  readonly project: string | null;
+  /**
+   * `unavailable` means that LXD could not mount or start it, and retries every minute. `pending` and `errored` mean
+   * that its creation has not finished or has failed.
+   */
+  readonly state: 'created' | 'pending' | 'errored' | 'unavailable' | 'unknown';
+  /** LXD's error if it is unavailable. Untrusted member output. */
+  readonly error: string | null;
+  /** The driver of a storage pool, such as `dir` or `zfs`. */
+  readonly driver?: string;
+  /** The `source` of a storage pool on this member, such as a directory or a ZFS dataset. */
+  readonly source?: string;
+}
+
+/** The validity period of a certificate. Contains no key material. */
+export interface CertificateFacts {
+  readonly notBefore: number;
+  readonly notAfter: number;
+}
+
+/**
+ * The result of connecting to a cluster address.
+ *
+ * - `connected`: the TLS handshake was answered.
+ * - `no-handshake`: TCP connected but TLS got no answer, as with a suspended or hung daemon.
+ * - `refused`: nothing listens there, or a firewall rejects the connection.
+ * - `timed-out`: no TCP response, as with a firewall that drops packets or a host that is down.
+ * - `no-route`: the network or host is unreachable.
+ * - `unresolved`: the host name does not resolve.
+ */
+export type ConnectionResult =
+  | 'connected'
+  | 'no-handshake'
+  | 'refused'
+  | 'timed-out'
+  | 'no-route'
+  | 'unresolved'
+  | 'unknown';
+
+export interface PeerConnection {
+  /** The cluster address as `raft_nodes` has it. */
+  readonly address: string;
+  readonly name: string | null;
+  readonly result: ConnectionResult;
+}
+
+/** What a member can reach. It is measured only if the member sees a problem: see `MemberFacts.connectivity`. */
+export interface ConnectivityFacts {
+  /**
+   * Whether the member's own cluster address is assigned to one of its interfaces. `unresolved` means that it is a host
+   * name that does not resolve.
+   */
+  readonly ownAddress: 'present' | 'missing' | 'unresolved' | 'unknown';
+  /** One entry per other member in this member's `raft_nodes`. Null if they could not be tested, as without curl. */
+  readonly peers: readonly PeerConnection[] | null;
+}
+
+/**
+ * Optional fields are absent in observations from older Lockstep versions and if the member's `lockstep-member` is
+ * older. Where such a field can be null, null means that the probe tried to read it and failed.
+ */
 export interface MemberFacts {
   /** Absent if it could not be read, and in observations from older Lockstep versions. */
   readonly program?: ProgramFacts;
@@ -352,7 +469,10 @@ export interface MemberFacts {
   readonly install: 'snap' | 'not-a-snap' | 'absent';
   readonly snap: SnapFacts | null;
   readonly changes: readonly SnapChange[] | null;
+  /** Null if it could not be read, or if systemd does not know the service. */
   readonly unit: UnitFacts | null;
+  /** Absent if systemd did not answer. */
+  readonly unitLoad?: UnitLoadStates;
   /** The content of `/var/snap/lxd/common/state`: `crashed`, `shutdown`, or empty while LXD is running. */
   readonly stateFile: string | null;
   /** The binaries of the installed revisions, current revision first, and of the staged revision. */
@@ -370,6 +490,8 @@ export interface MemberFacts {
   readonly staged?: StagedFacts | null;
   readonly process: ProcessFacts | null;
   readonly ready: ReadinessStatus;
+  /** Absent if the daemon is ready, was not asked, or the reason is unknown. */
+  readonly notReadyReason?: NotReadyReason;
   readonly api: ApiFacts | null;
   readonly clusterList: readonly ClusterListEntry[] | null;
   readonly nodes: NodesTable | null;
@@ -384,6 +506,20 @@ export interface MemberFacts {
    * material.
    */
   readonly clusterCertificate: string | null;
+  /** `cluster.crt` and `server.crt`. Each is null if the file is missing or is not a certificate. */
+  readonly certificates?: { readonly cluster: CertificateFacts | null; readonly server: CertificateFacts | null };
+  /**
+   * The warnings that this member has raised, and those without a location. Like `pools` and `networks`, they come from
+   * the live database: they are absent unless the daemon is ready and its database answers.
+   */
+  readonly warnings?: readonly LxdWarning[] | null;
+  readonly pools?: readonly ResourceFacts[] | null;
+  readonly networks?: readonly ResourceFacts[] | null;
+  /**
+   * Present only if the member is clustered and its daemon is not ready, its database does not answer, or it lists a
+   * member as offline.
+   */
+  readonly connectivity?: ConnectivityFacts;
   /** Null if the autostart instances could not be read. */
   readonly autostart: AutostartFacts | null;
   /** False if LXD runs as a standalone server. */
