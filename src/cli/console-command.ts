@@ -1,4 +1,5 @@
 /** `lockstep console`: runs Lockstep with a terminal or pipe in place of a chat platform. */
+import { listMemberNames } from '../adapters/console/complete.ts';
 import { join } from 'node:path';
 import { COMMANDS } from '../../commands/index.ts';
 import { createConsoleChat, type ConsoleChat } from '../adapters/console/chat.ts';
@@ -194,7 +195,7 @@ async function runSession(context: SessionContext): Promise<number> {
   reconciled.catch(() => undefined);
   if (interactive) {
     const clusters = setup.config.clusters.map((cluster) => cluster.name);
-    const completion = { commands: COMMANDS, clusters };
+    const completion = { commands: COMMANDS, clusters, members: listMemberNames(setup.config.clusters) };
     const { stdin: input, stdout } = process;
     await runInteractive({
       input,

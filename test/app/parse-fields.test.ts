@@ -7,10 +7,13 @@ import { describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
 import { parseFields, type Fields } from '../../src/app/parser/parse-fields.ts';
 import type { Command, Param } from '../../src/app/parser/command-definition.ts';
+import { isMemberParam } from '../../src/app/parser/member-arguments.ts';
 import { assertNever } from '../../src/domain/common/assert-never.ts';
 
 function read(command: string, fields: Fields) {
-  return parseFields(command, fields, COMMANDS, ['prod', 'lab']);
+  return parseFields(command, fields, COMMANDS, ['prod', 'lab'], {
+    listMembers: (name) => (name === 'prod' ? ['m1'] : []),
+  });
 }
 
 function arbitraryValue({ type }: Param): fc.Arbitrary<string | number | boolean> {
@@ -23,6 +26,9 @@ function arbitraryValue({ type }: Param): fc.Arbitrary<string | number | boolean
       return fc.constantFrom(...type.values);
     case 'cluster':
       return fc.constant('prod');
+    case 'member':
+    case 'members':
+      return fc.constant('m1');
     case 'run':
       return fc.constant('r4k2x9a');
     case 'command':
@@ -58,9 +64,23 @@ describe('command fields', () => {
           name,
           type.kind === 'flag' ? false : null,
         ]);
+        const implied = Object.entries(command.params).flatMap(([name, param]) =>
+          isMemberParam(param) && name in fields
+            ? [
+                ['cluster', 'prod'],
+                [name, param.type.kind === 'members' ? ['m1'] : 'm1'],
+              ]
+            : [],
+        );
         expect(read(command.name, Object.fromEntries(asWritten) as Fields)).toMatchObject({
           ok: true,
-          value: { values: { ...(Object.fromEntries(defaults) as Fields), ...fields } },
+          value: {
+            values: {
+              ...(Object.fromEntries(defaults) as Fields),
+              ...fields,
+              ...(Object.fromEntries(implied) as Fields),
+            },
+          },
         });
       }),
       { numRuns: 500 },

@@ -1,14 +1,23 @@
 /** Tab completion of commands, clusters, options and option values, derived from the command definitions. */
 import { assertNever } from '../../domain/common/assert-never.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { Command, ParamType } from '../../app/parser/command-definition.ts';
+import { isMemberParam } from '../../app/parser/member-arguments.ts';
 
 export interface CompletionSource {
   readonly commands: readonly Command[];
   readonly clusters: readonly string[];
+  /** Member names by cluster. Absent when the console is attached to a service that does not send them. */
+  readonly members?: Readonly<Record<string, readonly string[]>> | undefined;
+}
+
+export function listMemberNames(clusters: readonly ClusterConfig[]): Readonly<Record<string, readonly string[]>> {
+  return Object.fromEntries(clusters.map(({ name, members }) => [name, members.map((member) => member.name)]));
 }
 
 /** Returns the completions for the last word, and the word itself, in the format that `node:readline` expects. */
-export function complete(line: string, { commands, clusters }: CompletionSource): [string[], string] {
+export function complete(line: string, source: CompletionSource): [string[], string] {
+  const { commands, clusters } = source;
   const words = line
     .replace(/^\s*\/?lxd\s+/, '')
     .trimStart()
@@ -26,8 +35,23 @@ export function complete(line: string, { commands, clusters }: CompletionSource)
   if (optionParam !== undefined && optionParam.type.kind !== 'flag')
     return matching(listValues(optionParam.type, commands, clusters));
   if (word.startsWith('-')) return matching(listUnusedOptions(command, words));
+  const member = Object.values(command.params).find(isMemberParam);
+  if (member !== undefined) return matching(listMemberArguments(member.type, words.slice(1, -1), source));
   const first = Object.values(command.params).find((param) => param.place === 'argument');
   return matching(first === undefined || words.length > 2 ? [] : listValues(first.type, commands, clusters));
+}
+
+/** Lists the clusters and members that can follow the arguments in `earlier`. */
+function listMemberArguments(
+  { kind }: ParamType,
+  earlier: readonly string[],
+  { clusters, members = {} }: CompletionSource,
+): readonly string[] {
+  const named = clusters.filter((cluster) => earlier.includes(cluster));
+  const names = [...new Set((named.length > 0 ? named : clusters).flatMap((cluster) => members[cluster] ?? []))];
+  if (earlier.length === 0) return [...clusters, ...names];
+  const unused = names.filter((name) => !earlier.includes(name));
+  return kind === 'members' || unused.length === names.length ? unused : [];
 }
 
 function listUnusedOptions(command: Command, words: readonly string[]): readonly string[] {
@@ -47,6 +71,8 @@ function listValues(type: ParamType, commands: readonly Command[], clusters: rea
       return type.values;
     case 'moment':
       return type.or;
+    case 'member':
+    case 'members':
     case 'run':
     case 'incident':
     case 'int':

@@ -14,6 +14,7 @@ import {
 } from 'discord.js';
 import type { CommandShape } from '../../app/inbound/chat-api.ts';
 import type { Param } from '../../app/parser/command-definition.ts';
+import { isMemberParam } from '../../app/parser/member-arguments.ts';
 import { truncate } from '../../domain/common/truncate.ts';
 import { MAX_TEXT_INPUT_LENGTH } from '../chat-common/forms.ts';
 import { COMMAND_LIMITS } from './limits.ts';
@@ -64,10 +65,11 @@ function sortParams(command: CommandShape): readonly (readonly [string, Param])[
 
 /**
  * Whether Discord should require the option. A command with a form can be entered without arguments, so none of its
- * options are required.
+ * options are required. A member implies its cluster.
  */
 function isRequired(command: CommandShape, param: Param): boolean {
-  return param.required && command.form === undefined;
+  const isImplied = param.type.kind === 'cluster' && Object.values(command.params).some(isMemberParam);
+  return param.required && command.form === undefined && !isImplied;
 }
 
 function addOption(

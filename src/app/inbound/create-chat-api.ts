@@ -50,6 +50,9 @@ async function listChoices(
   switch (type.kind) {
     case 'cluster':
       return clusterChoices(deps, request.person);
+    case 'member':
+    case 'members':
+      return memberChoices(deps, request.person, type.kind === 'members' ? request.typed : '');
     case 'run':
       return runChoices(deps, request.person);
     case 'incident':
@@ -73,6 +76,16 @@ async function listChoices(
 
 function clusterChoices(deps: ChatApiDeps, person: Person): readonly Choice[] {
   return visibleClusters(person, deps.clusters).map(({ name, description }) => choice(name, description ?? ''));
+}
+
+/** For a list of members, each choice repeats the names that are already typed, because it replaces the whole field. */
+function memberChoices(deps: ChatApiDeps, person: Person, typed: string): readonly Choice[] {
+  const earlier = typed.split(/[\s,]+/).slice(0, -1);
+  return visibleClusters(person, deps.clusters).flatMap((cluster) =>
+    cluster.members
+      .filter(({ name }) => !earlier.includes(name))
+      .map(({ name }) => choice([...earlier, name].join(' '), cluster.name)),
+  );
 }
 
 async function runChoices(deps: ChatApiDeps, person: Person): Promise<readonly Choice[]> {

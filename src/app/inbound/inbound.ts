@@ -18,7 +18,7 @@ import { parseCommandToken } from '../button-tokens/command-button.ts';
 import { createRateLimiter, rateLimitProblem, type RateLimiter } from './rate-limit.ts';
 import { addChatNote, type ChatNote } from '../incident/chat-note.ts';
 import { parseFields, type Fields } from '../parser/parse-fields.ts';
-import { parseLine, type ParsedLine } from '../parser/parse.ts';
+import { buildParserHints, parseLine, type ParsedLine } from '../parser/parse.ts';
 import { handleButtonClick } from './button-click.ts';
 import type { Command } from '../parser/command-definition.ts';
 
@@ -154,9 +154,7 @@ function parseCommand(
   // clusters.
   const clusters = visibleClusters(ctx.person, ctx.deps.clusters);
   const names = clusters.map(({ name }) => name);
-  const findClustersWithMember = (member: string): readonly string[] =>
-    clusters.filter(({ members }) => members.some(({ name }) => name === member)).map(({ name }) => name);
-  const hints = { findClustersWithMember, now: ctx.deps.clock.nowMs() };
+  const hints = buildParserHints(clusters, ctx.deps.clock.nowMs());
   return body.kind === 'line'
     ? parseLine(body.text, commands, names, hints)
     : parseFields(body.command, body.fields, commands, names, hints);

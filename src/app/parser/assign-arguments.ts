@@ -17,6 +17,7 @@ import {
 } from './command-definition.ts';
 import { extractFreeText } from './free-text.ts';
 import { isIdPrefix, matchId, matchName, type NameMatch } from './match-name.ts';
+import { isMemberParam, resolveMembers, separateCluster, splitNames } from './member-arguments.ts';
 import { isLoneDash } from './option-token.ts';
 import { badArgument, parseValue, type Vocabulary } from './parse-value.ts';
 import type { Token } from './tokenize.ts';
@@ -52,6 +53,14 @@ export function assignArguments(
       values[name] = extractFreeText(input.text, dropOptionTerminator(rest));
       rest = [];
       continue;
+    }
+    const [memberKey, member] = positionalParams[index + 1] ?? [];
+    if (memberKey !== undefined && member !== undefined && isMemberParam(member)) {
+      const words = dropOptionTerminator(rest).map(({ text }) => text);
+      const { cluster, members } = separateCluster(splitNames(words, vocabulary), member, vocabulary);
+      const value = cluster === null ? ok(null) : parseValue(name, param.type, cluster, vocabulary);
+      if (!value.ok) return value;
+      return applyDefaults(command, { ...values, [name]: value.value, [memberKey]: members }, vocabulary);
     }
     const later = positionalParams.slice(index + 1).flatMap(([, other]) => (appliesTo(other, values) ? [other] : []));
     const tokens = dropNoun(param.type, dropOptionTerminator(rest), vocabulary);
@@ -152,9 +161,13 @@ function getTokensAfterName(
 /** Sets omitted parameters to null and omitted flags to false. Returns a problem if a required parameter is missing. */
 export function applyDefaults(
   command: Command,
-  values: Record<string, Value>,
-  { clusters }: Vocabulary,
+  given: Readonly<Record<string, Value>>,
+  vocabulary: Vocabulary,
 ): Result<ParsedLine, Problem> {
+  const { clusters } = vocabulary;
+  const resolved = resolveMembers(command, given, vocabulary);
+  if (!resolved.ok) return resolved;
+  const values = { ...resolved.value };
   for (const [name, param] of Object.entries(command.params)) {
     if (values[name] !== undefined && values[name] !== null) continue;
     if (param.required && param.type.kind === 'cluster' && clusters.length === 1) {

@@ -5,6 +5,7 @@
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { PolicyAction } from '../../domain/policy/policy.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../domain/time/units.ts';
 import type { CommandContext } from '../context/command-context.ts';
 
 /**
@@ -13,6 +14,12 @@ import type { CommandContext } from '../context/command-context.ts';
  */
 export type ParamType =
   | { readonly kind: 'cluster' }
+  /**
+   * One member, or one or more. The parameter must directly follow an argument named `cluster`, which may then be omitted
+   * if the member names are unique. The handler receives the cluster and configured member names.
+   */
+  | { readonly kind: 'member' }
+  | { readonly kind: 'members' }
   /** A run ID or ID prefix. */
   | { readonly kind: 'run' }
   /** An incident ID or ID prefix. */
@@ -53,7 +60,9 @@ type RawValue<T extends ParamType> = T extends { kind: 'int' | 'duration' }
     ? boolean
     : T extends { kind: 'enum'; values: readonly (infer V)[] }
       ? V
-      : string;
+      : T extends { kind: 'members' }
+        ? readonly string[]
+        : string;
 
 /** The values that the handler receives. An omitted parameter is null, and an omitted flag is false. */
 type Values<P extends Params> = {
@@ -66,7 +75,7 @@ type Values<P extends Params> = {
     : never;
 };
 
-export type Value = string | number | boolean | null;
+export type Value = string | number | boolean | readonly string[] | null;
 
 export interface Definition<P extends Params> {
   readonly name: string;
@@ -81,6 +90,14 @@ export interface Definition<P extends Params> {
    * suggestion and never run the command.
    */
   readonly suggestFor?: readonly string[];
+  /**
+   * Words or phrases that stand for the command, such as `why` or `lxc cluster list`. A pair also implies arguments:
+   * `['plan', 'recover --dry-run']`. A synonym runs the command only if it is read-only. Otherwise the reply is the line
+   * to type.
+   */
+  readonly synonyms?: readonly (string | readonly [phrase: string, replacement: string])[];
+  /** Whether the command changes nothing with these values. Default: true if it needs no more than the viewer role. */
+  readonly isReadOnly?: (values: Readonly<Record<string, Value>>) => boolean;
   /**
    * Whether the command makes a decision, such as an approval, with these values. If so, it is rejected when typed as a
    * question.
@@ -127,6 +144,39 @@ export function findCommand(commands: readonly Command[], name: string): Command
   return commands.find((command) => command.name === name);
 }
 
+export function isReadOnlyCommand(command: Command, values: Readonly<Record<string, Value>>): boolean {
+  return command.isReadOnly?.(values) ?? (command.role === null || command.role === 'view');
+}
+
+/** Formats the line that parses to these values, such as `restart prod m1 m2 --reason "disk replaced"`. */
+export function formatCommandLine(command: Command, values: Readonly<Record<string, Value>>): string {
+  const words = Object.entries(command.params).flatMap(([name, { place, type }]) => {
+    const value = values[name] ?? null;
+    if (value === null || value === false) return [];
+    if (value === true) return [`--${name}`];
+    const parts = typeof value === 'object' ? value : [formatValue(type, value)];
+    return [...(place === 'option' ? [`--${name}`] : []), ...parts.map(quoteIfNeeded)];
+  });
+  return [command.name, ...words].join(' ');
+}
+
+const DURATION_UNITS = [
+  ['d', DAY_MS],
+  ['h', HOUR_MS],
+  ['m', MINUTE_MS],
+] as const;
+
+function formatValue({ kind }: ParamType, value: string | number): string {
+  if (kind !== 'duration' || typeof value !== 'number') return String(value);
+  const [unit, ms] = DURATION_UNITS.find(([, each]) => value % each === 0) ?? ['s', 1000];
+  return `${Math.ceil(value / ms)}${unit}`;
+}
+
+function quoteIfNeeded(text: string): string {
+  if (!/^[-"']|\s/.test(text)) return text;
+  return text.includes('"') ? `'${text}'` : `"${text}"`;
+}
+
 /** Formats the usage line, such as `recover <cluster> [--strategy sql-live|…] [--dry-run]`. */
 export function formatCommandUsage(command: Command): string {
   return [command.name, ...Object.entries(command.params).map(([name, param]) => formatParam(name, param))].join(' ');
@@ -159,6 +209,8 @@ function formatPlaceholder(name: string, type: ParamType): string {
     case 'moment':
       return `<${['when', ...type.or].join('|')}>`;
     case 'cluster':
+    case 'member':
+    case 'members':
     case 'run':
     case 'incident':
     case 'command':

@@ -33,6 +33,7 @@ export interface Vocabulary {
    * name.
    */
   readonly findClustersWithMember: (member: string) => readonly string[];
+  readonly listMembers: (cluster: string) => readonly string[];
   readonly commands: readonly string[];
   /** Current time in ms since the epoch, used to resolve past timestamps. Null if it is unknown. */
   readonly now: number | null;
@@ -51,6 +52,10 @@ export function parseValue(
   switch (type.kind) {
     case 'cluster':
       return parseCluster(text, vocabulary);
+    // `resolveMembers` validates member names once the cluster is known.
+    case 'member':
+    case 'members':
+      return ok(text);
     case 'command':
       return parseCommandName(text, vocabulary.commands);
     case 'run':

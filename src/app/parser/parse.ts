@@ -6,8 +6,9 @@
 import type { Problem } from '../../domain/common/problem.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import { unprefixedCommand } from '../../domain/common/rich-text.ts';
-import { formatEmptyCommand, formatUnknownCommand } from '../../messages/answers/parse-errors.ts';
-import { findCommand, type Command } from './command-definition.ts';
+import { formatEmptyCommand, formatTypeToRun, formatUnknownCommand } from '../../messages/answers/parse-errors.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import { findCommand, formatCommandLine, isReadOnlyCommand, type Command } from './command-definition.ts';
 import { extractCommandText } from './command-text.ts';
 import { trimPunctuation } from './match-name.ts';
 import { findOption } from './option-token.ts';
@@ -16,12 +17,24 @@ import { parseArguments } from './parse-arguments.ts';
 import type { ParsedLine } from './assign-arguments.ts';
 import { findQuestion } from './question.ts';
 import { suggest } from './suggest.ts';
+import { findSynonym } from './synonyms.ts';
 import { tokenize, type Token } from './tokenize.ts';
 
 export type { ParsedLine } from './assign-arguments.ts';
 
 /** Optional context for the parser: the member lookup and the current time. */
-type ParserHints = Partial<Pick<Vocabulary, 'findClustersWithMember' | 'now'>>;
+type ParserHints = Partial<Pick<Vocabulary, 'findClustersWithMember' | 'listMembers' | 'now'>>;
+
+export function buildParserHints(
+  clusters: readonly Pick<ClusterConfig, 'name' | 'members'>[],
+  now: number,
+): ParserHints {
+  const listMembers = (cluster: string): readonly string[] =>
+    clusters.find(({ name }) => name === cluster)?.members.map(({ name }) => name) ?? [];
+  const findClustersWithMember = (member: string): readonly string[] =>
+    clusters.map(({ name }) => name).filter((name) => listMembers(name).includes(member));
+  return { listMembers, findClustersWithMember, now };
+}
 
 export function parseLine(
   line: string,
@@ -33,6 +46,14 @@ export function parseLine(
   const text = extractCommandText(line);
   const tokens = tokenize(text);
   if (!tokens.ok) return tokens;
+  const synonym = findSynonym(tokens.value, commands);
+  if (synonym !== null) {
+    const expanded = `${synonym.replacement} ${text.slice(tokens.value[synonym.length - 1]?.end).trim()}`.trim();
+    const parsed = parseLine(expanded, commands, clusters, hints);
+    if (!parsed.ok || isReadOnlyCommand(parsed.value.command, parsed.value.values)) return parsed;
+    const next = unprefixedCommand(formatCommandLine(parsed.value.command, parsed.value.values));
+    return err({ code: 'unknown-command', text: formatTypeToRun(synonym.command.name), next });
+  }
   const split = splitCommand(tokens.value, commands);
   if (!split.ok) return split;
   const { command, rest } = split.value;
@@ -49,6 +70,7 @@ export function buildVocabulary(
 ): Vocabulary {
   return {
     findClustersWithMember: () => [],
+    listMembers: () => [],
     now: null,
     ...hints,
     clusters,

@@ -182,3 +182,22 @@ export function formatUnexpectedArgument(command: string, extra: string, rest: s
 export function formatQuestionNotRun(command: string): string {
   return `This looks like a question, so the command was not run. To run "${command}", type it without the question mark.`;
 }
+
+export function formatTypeToRun(command: string): string {
+  return `Nothing was run: "${command}" changes something, so it runs only when you type it in full.`;
+}
+
+/** `cluster` is null if the name was looked up in several clusters. */
+export function formatUnknownMember(typed: string, cluster: string | null, members: readonly string[]): string {
+  const known =
+    members.length === 0 ? '' : ` Members${cluster === null ? '' : ` of ${cluster}`}: ${formatNameList(members)}.`;
+  return `Unknown member ${quoteInput(typed)}.${known}${formatShellSyntaxNotice(typed)}`;
+}
+
+export function formatAmbiguousMember(members: readonly string[], clusters: readonly string[]): string {
+  return `More than one cluster has ${formatNameList(members)}: ${formatNameList(clusters)}. Name the cluster too.`;
+}
+
+export function formatTooManyMembers(command: string, members: readonly string[]): string {
+  return `"${command}" takes one member at a time, but got ${formatNameList(members)}.`;
+}

@@ -1,0 +1,107 @@
+/**
+ * Parses the cluster and member arguments of a command together, because each can imply the other: `logs prod m2`,
+ * `logs m2`, `logs m2 on prod` and `logs prod/m2` all name the same member.
+ */
+import type { Problem } from '../../domain/common/problem.ts';
+import { err, ok, type Result } from '../../domain/common/result.ts';
+import { unprefixedCommand } from '../../domain/common/rich-text.ts';
+import {
+  formatAmbiguousMember,
+  formatTooManyMembers,
+  formatUnknownMember,
+} from '../../messages/answers/parse-errors.ts';
+import { NAME_FILLERS } from '../../messages/input-words.ts';
+import { formatCommandLine, type Command, type Param, type Value } from './command-definition.ts';
+import { matchName, trimPunctuation } from './match-name.ts';
+import type { Vocabulary } from './parse-value.ts';
+import { suggest } from './suggest.ts';
+
+export function isMemberParam({ type }: Param): boolean {
+  return type.kind === 'member' || type.kind === 'members';
+}
+
+/** Returns the canonical spelling if the whole word is one of `names`. */
+export function findName(names: readonly string[], word: string): string | null {
+  if (names.includes(word)) return word;
+  const match = matchName(names, word);
+  return match?.consumed === word.length ? match.name : null;
+}
+
+/** Returns the clusters that have a member with this name. */
+export function findClustersOf(word: string, { clusters, listMembers }: Vocabulary): readonly string[] {
+  return clusters.filter((cluster) => findName(listMembers(cluster), word) !== null);
+}
+
+function isName(word: string, vocabulary: Vocabulary): boolean {
+  return findName(vocabulary.clusters, word) !== null || findClustersOf(word, vocabulary).length > 0;
+}
+
+/** Splits lists such as `m1,m2` and `prod/m2` into names, and drops filler words. */
+export function splitNames(words: readonly string[], vocabulary: Vocabulary): readonly string[] {
+  return words
+    .flatMap((word) => (findClustersOf(word, vocabulary).length > 0 ? [word] : word.split(/[\s,/:]+/)))
+    .filter((word) => word !== '' && (isName(word, vocabulary) || !NAME_FILLERS.has(word.toLowerCase())));
+}
+
+/**
+ * Picks the cluster out of typed names. A single name that is both a cluster and a member is the member if the command
+ * requires one.
+ */
+export function separateCluster(
+  names: readonly string[],
+  member: Param,
+  vocabulary: Vocabulary,
+): { readonly cluster: string | null; readonly members: readonly string[] } {
+  const [first = ''] = names;
+  if (names.length === 1 && member.required && findClustersOf(first, vocabulary).length > 0)
+    return { cluster: null, members: names };
+  const at = names.findIndex((name) => findName(vocabulary.clusters, name) !== null);
+  if (at !== -1) return { cluster: names[at] ?? null, members: names.toSpliced(at, 1) };
+  // An unknown first name is reported as a cluster if it resembles one, or if a member must follow it.
+  const isCluster =
+    names.length > 0 &&
+    !isName(first, vocabulary) &&
+    (suggest(trimPunctuation(first), vocabulary.clusters) !== null ||
+      (names.length > 1 && member.type.kind === 'member'));
+  return isCluster ? { cluster: first, members: names.slice(1) } : { cluster: null, members: names };
+}
+
+/** Replaces the typed member names in `values` with configured ones, and fills in their cluster if it was omitted. */
+export function resolveMembers(
+  command: Command,
+  values: Readonly<Record<string, Value>>,
+  vocabulary: Vocabulary,
+): Result<Readonly<Record<string, Value>>, Problem> {
+  const [key, param] = Object.entries(command.params).find(([, each]) => isMemberParam(each)) ?? [];
+  const value = key === undefined ? null : (values[key] ?? null);
+  if (key === undefined || param === undefined || value === null) return ok(values);
+  const typed = splitNames(typeof value === 'object' ? value : [String(value)], vocabulary);
+  if (typed.length === 0) return ok({ ...values, [key]: null });
+  const candidates = typeof values['cluster'] === 'string' ? [values['cluster']] : vocabulary.clusters;
+  const hasMember = (cluster: string, word: string): boolean =>
+    findName(vocabulary.listMembers(cluster), word) !== null;
+  const owners = candidates.filter((cluster) => typed.every((word) => hasMember(cluster, word)));
+  const [cluster] = owners;
+  if (cluster === undefined) {
+    const partial = candidates.filter((each) => typed.some((word) => hasMember(each, word))).slice(0, 1);
+    return err(unknownMemberProblem(typed, partial.length > 0 ? partial : candidates, vocabulary));
+  }
+  const members = [...new Set(typed.map((word) => findName(vocabulary.listMembers(cluster), word) ?? word))];
+  const resolved = { ...values, cluster, [key]: param.type.kind === 'members' ? members : (members[0] ?? null) };
+  const next = unprefixedCommand(formatCommandLine(command, resolved));
+  if (owners.length > 1) return err({ code: 'bad-argument', text: formatAmbiguousMember(members, owners), next });
+  if (param.type.kind === 'member' && members.length > 1)
+    return err({ code: 'bad-argument', text: formatTooManyMembers(command.name, members), next });
+  return ok(resolved);
+}
+
+function unknownMemberProblem(typed: readonly string[], clusters: readonly string[], vocabulary: Vocabulary): Problem {
+  const members = [...new Set(clusters.flatMap(vocabulary.listMembers))];
+  const word = typed.find((each) => findName(members, each) === null) ?? '';
+  const cluster = clusters.length === 1 ? (clusters[0] ?? null) : null;
+  return {
+    code: 'bad-argument',
+    text: formatUnknownMember(word, cluster, members),
+    next: unprefixedCommand(cluster === null ? 'status' : `status ${cluster}`),
+  };
+}
