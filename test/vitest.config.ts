@@ -39,6 +39,8 @@ export default defineConfig({
     sequence: { sequencer: ClustersFirst },
     globalSetup: ['test/support/build.ts', 'test/support/ram-directory.ts'],
     setupFiles: ['test/support/seed.ts'],
+    // Keeps the tests out of the user's cache directory.
+    env: { XDG_CACHE_HOME: '/nonexistent' },
     // Load modules once per worker, because loading them per file would take longer than the tests. Test files must
     // therefore not leak state.
     isolate: false,

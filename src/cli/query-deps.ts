@@ -9,6 +9,7 @@ import { createClock } from '../adapters/system/clock.ts';
 import { createIds } from '../adapters/system/ids.ts';
 import { createTimers } from '../adapters/system/timers.ts';
 import type { AppDeps, UpdateReader } from '../app/context/deps.ts';
+import { findCacheDir } from '../config/cache-dir.ts';
 import type { Config } from '../config/load.ts';
 import type { Problem } from '../domain/common/problem.ts';
 import { ok, type Result } from '../domain/common/result.ts';
@@ -18,6 +19,7 @@ import type { Store } from '../ports/store.ts';
 import type { Log } from '../ports/system.ts';
 import type { Transport } from '../ports/transport.ts';
 import { createProber } from '../probe/prober.ts';
+import { createFileBinaryCache } from './binary-cache.ts';
 import { readVersion } from './installation.ts';
 
 export interface QueryDeps {
@@ -50,6 +52,8 @@ export async function createQueryDeps(config: Config, store: Store): Promise<Que
   const connect = (): Transport => createSshTransport({ clock, timers, log, agentSocket: config.agentSocket });
   const transport = connect();
   const installation = await store.getMeta(META_KEYS.installation);
+  const version = readVersion();
+  const cacheDir = findCacheDir();
   const probeOptions = { releases: releaseTable, patterns: logPatterns };
   const loadOffers = async (): Promise<UpdateReader> =>
     (await import('../probe/update-reader.ts')).createUpdateReader({ connect, ids });
@@ -69,6 +73,7 @@ export async function createQueryDeps(config: Config, store: Store): Promise<Que
       log,
       ...probeOptions,
       ...(installation === null ? {} : { installation }),
+      ...(cacheDir === null ? {} : { binaryCache: createFileBinaryCache({ directory: cacheDir, version, log }) }),
     }),
     offers: {
       read: async (...args) => (await loadOffers()).read(...args),
@@ -79,7 +84,7 @@ export async function createQueryDeps(config: Config, store: Store): Promise<Que
     chats: new Map(),
     // Buttons are printed as commands, so their tokens are never used.
     tokenKey: ids.token(),
-    codeVersion: readVersion(),
+    codeVersion: version,
     localChecks: () => Promise.resolve([]),
     docs: [],
     helpNotes: [],

@@ -24,6 +24,8 @@ export interface ProberDeps {
   readonly patterns: readonly LogMatcher[];
   /** The id of this Lockstep installation, used to tell its own locks from those of other installations. */
   readonly installation?: string;
+  /** Defaults to a cache in memory. */
+  readonly binaryCache?: BinaryCache;
 }
 
 export interface ProbeOptions {
@@ -47,11 +49,17 @@ export interface Prober {
 export const PROBE_TIMEOUT_MS = 20_000;
 const MAX_OUTPUT_BYTES = 4 * 1024 * 1024;
 
+/** A member's measured binaries, by the key that the member reported. */
+export type MemberBinaries = ReadonlyMap<string, MeasuredBinary>;
+
 /**
  * Caches measured binaries per member. Entries are never shared between members, because a cache key is only as
  * trustworthy as the member that reported it.
  */
-type BinaryCache = Map<string, ReadonlyMap<string, MeasuredBinary>>;
+export interface BinaryCache {
+  get(address: string): MemberBinaries | undefined;
+  set(address: string, binaries: MemberBinaries): void;
+}
 
 async function probeMember(
   deps: ProberDeps,
@@ -94,7 +102,7 @@ async function probeMember(
 }
 
 export function createProber(deps: ProberDeps): Prober {
-  const cache: BinaryCache = new Map();
+  const cache = deps.binaryCache ?? new Map<string, MemberBinaries>();
   return {
     async probe(cluster: ClusterConfig, options: ProbeOptions = {}): Promise<ClusterObservation> {
       const startedAt = deps.clock.nowMs();

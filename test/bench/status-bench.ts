@@ -1,7 +1,8 @@
 /**
  * Compares the built `lockstep status` on the lab's three healthy members with `ssh MEMBER lxc cluster list` on each
- * member in turn. Every run is a new process with new connections, and Lockstep has no database. The baseline logs in
- * as root, so it needs no sudo, while Lockstep uses sudo in every access mode.
+ * member in turn. Every run is a new process with new connections, and Lockstep has no database. The uncounted first
+ * round fills its cache of measured binaries. The baseline logs in as root, so it needs no sudo, while Lockstep uses
+ * sudo in every access mode.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -52,8 +53,17 @@ function createStatus(labConfigPath: string, client: SshClient): Contestant {
     config.setIn(['clusters', 'lab', 'ssh', 'config'], sshConfigPath);
   }
   writeFileSync(join(directory, 'clusters.yaml'), String(config));
-  const args = [CLI, 'status', '--config', 'clusters.yaml', '--data', 'data'];
-  return { name: `lockstep status with ${client}`, run: () => runProcess(process.execPath, args, directory) };
+  const args = [
+    `XDG_CACHE_HOME=${directory}`,
+    process.execPath,
+    CLI,
+    'status',
+    '--config',
+    'clusters.yaml',
+    '--data',
+    'data',
+  ];
+  return { name: `lockstep status with ${client}`, run: () => runProcess('env', args, directory) };
 }
 
 function createBaseline({ members, key, knownHosts }: Lab): Contestant {
