@@ -30,7 +30,11 @@ function findCompiler() {
 
 function compile(compiler) {
   rmSync(join(ROOT, 'dist'), { recursive: true, force: true });
-  return runNode([compiler, '-p', 'tsconfig.build.json']) || runNode(['deploy/npm/assemble.js']);
+  return (
+    runNode([compiler, '-p', 'tsconfig.build.json']) ||
+    runNode(['deploy/npm/assemble.js']) ||
+    runNode(['deploy/npm/bundle.js'])
+  );
 }
 
 function runNode(argv) {

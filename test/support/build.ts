@@ -16,7 +16,7 @@ const SOURCES = ['src', 'commands', 'package.json', 'tsconfig.json', 'tsconfig.b
 export function ensureBuilt(): void {
   if (existsSync(CLI) && getNewestMtime(SOURCES.map((source) => join(ROOT, source))) <= statSync(CLI).mtimeMs) return;
   const tsc = ['node_modules/typescript/bin/tsc', '-p', 'tsconfig.build.json', '--noCheck'];
-  for (const argv of [tsc, ['deploy/npm/assemble.js']]) {
+  for (const argv of [tsc, ['deploy/npm/assemble.js'], ['deploy/npm/bundle.js']]) {
     const { status, stdout, stderr } = spawnSync(process.execPath, argv, { cwd: ROOT, encoding: 'utf8' });
     if (status !== 0) throw new Error(`the build failed:\n${stdout}${stderr}`);
   }
