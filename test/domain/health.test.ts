@@ -14,7 +14,7 @@ test.each([
   ['no member whose daemon could be examined', ['warning'], [UNREADABLE, UNREACHABLE], 'unknown'],
   ['a critical finding without any daemon state', ['critical'], [UNREADABLE], 'critical'],
 ])('the health of a cluster with %s', (_name, severities, members, health) => {
-  expect(assessHealth({ findings: severities.map((severity) => ({ severity })), members })).toBe(health);
+  expect(assessHealth({ findings: severities.map((severity) => ({ severity })), members, checks: [] })).toBe(health);
 });
 
 test.each([

@@ -10,14 +10,23 @@ export type Health = (typeof HEALTH_STATES)[number];
  * The most severe finding determines the health. If no member could be probed, the findings describe Lockstep's access
  * and not the cluster, so the health is unknown.
  */
-export function assessHealth({ findings, members }: Diagnosis): Health {
+export function assessHealth(diagnosis: Diagnosis): Health {
+  const { findings, members } = diagnosis;
   if (!members.some(({ reachable }) => reachable)) return 'unknown';
   // `not-root` also describes Lockstep's access, and is critical even if no member is known to be down.
   const isStateUnknown = members.every(({ phase }) => phase === 'unknown');
   const relevant = findings.filter(({ kind }) => kind !== 'not-root' || !isStateUnknown);
   if (relevant.some(({ severity }) => severity === 'critical')) return 'critical';
   if (isStateUnknown) return 'unknown';
-  return findings.some(({ severity }) => severity === 'warning') ? 'warning' : 'ok';
+  return isHealthy(diagnosis) ? 'ok' : 'warning';
+}
+
+/** A cluster is healthy if every check passed on every member, and all findings are informational. */
+export function isHealthy({ findings, checks }: Pick<Diagnosis, 'findings' | 'checks'>): boolean {
+  return (
+    checks.every(({ results }) => results.every(({ state }) => state === 'passed')) &&
+    findings.every(({ severity }) => severity === 'info')
+  );
 }
 
 /** Returns `unknown` for an empty list, because nothing was checked. */

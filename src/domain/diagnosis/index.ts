@@ -1,10 +1,11 @@
 /**
  * Turns a cluster observation into findings. The diagnosis is pure and claims nothing that the facts do not support.
- * Each group of rules has its own file in this folder. This module runs them, sorts their findings, and reports
- * `in-step` (healthy) if there are none.
+ * Each group of rules has its own file in this folder. This module runs them and evaluates the ladder of checks.
+ * It reports `in-step` (healthy) only if every check passed on every member and there is nothing else to report.
  */
+import { sortByCause } from '../finding/checks.ts';
 import { getFindingTraits } from '../finding/finding-kinds.ts';
-import { type Finding, createFinding, sortFindings } from '../finding/finding.ts';
+import { type Finding, createFinding } from '../finding/finding.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
 import { connectivityRules } from './connectivity.ts';
 import { contradictionRules } from './contradictions.ts';
@@ -19,6 +20,7 @@ import {
 import { hostRules } from './host.ts';
 import { incompleteRules } from './incomplete-probe.ts';
 import { inventoryRules } from './inventory.ts';
+import { evaluateChecks } from './ladder.ts';
 import { latentSkewRules } from './latent-skew.ts';
 import { leftoverRules } from './leftovers.ts';
 import { lockRules } from './lock-files.ts';
@@ -67,9 +69,13 @@ const RULES: readonly Rule[] = [
 export function runDiagnosisRules(observation: ClusterObservation, releases: ReleaseTable): Diagnosis {
   const context = buildDiagnosisContext(observation, releases);
   const ruleFindings = RULES.flatMap((rule) => rule(context));
-  const all = [...ruleFindings, ...checkUnexplainedOffline(context, getExplainedMembers(context, ruleFindings))];
+  const found = [...ruleFindings, ...checkUnexplainedOffline(context, getExplainedMembers(context, ruleFindings))];
+  const { checks, incomplete } = evaluateChecks(context, found);
+  // Every check that did not pass leads to a finding, so an empty list means that all of them passed.
+  const all = [...found, ...incomplete];
   return {
-    findings: sortFindings(all.length === 0 ? [reportHealthy(context)] : all),
+    findings: all.length === 0 ? [reportHealthy(context)] : sortByCause(all),
+    checks,
     rows: context.rows,
     members: context.members.map(toAssessment),
   };

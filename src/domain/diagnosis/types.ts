@@ -3,6 +3,7 @@
  * card, the planner and the JSON output read these types, so an unknown fact is always null, never a default value.
  */
 import type { MemberName } from '../common/ids.ts';
+import type { MemberChecks } from '../finding/checks.ts';
 import type { Finding } from '../finding/finding.ts';
 import type { NodeRow, NodesTable, DaemonPhase } from '../observation/observation.ts';
 
@@ -61,6 +62,8 @@ export type ChosenNodesTable = NodesTable & { readonly member: MemberName };
 export interface Diagnosis {
   /** Sorted and never empty. `in-step` (healthy) never appears together with other findings. */
   readonly findings: readonly Finding[];
+  /** The result of every check, with one entry per configured member, in configuration order. */
+  readonly checks: readonly MemberChecks[];
   readonly rows: ChosenNodesTable | null;
   /** One entry per configured member, in configuration order. */
   readonly members: readonly MemberAssessment[];

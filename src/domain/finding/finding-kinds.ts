@@ -1,10 +1,15 @@
 /**
- * All finding kinds, and the traits that determine how each is handled. Findings of equal severity are shown in the
- * order of `FINDING_TRAITS`.
+ * All finding kinds, and the traits that determine how each is handled. Findings of equal severity and check are
+ * shown in the order of `FINDING_TRAITS`.
  */
+import type { CheckId } from '../enums/check-ids.ts';
 import type { RefusalCode } from '../enums/refusal-codes.ts';
 
 interface FindingTraits {
+  /** The check that the finding belongs to, if any. `getFindingCheck` refines this by the finding's params. */
+  readonly check: CheckId | null;
+  /** The finding says that something could not be determined, so its check is unknown rather than failed. */
+  readonly inconclusive?: true;
   /**
    * - `root-cause`: a possible root cause of a member being offline.
    * - `trouble`: never the root cause, but warrants an incident while its member is down.
@@ -32,76 +37,159 @@ interface FindingTraits {
 }
 
 const FINDING_TRAITS = {
-  'in-step': { role: 'root-cause' },
-  'not-root': { role: 'root-cause', refusal: 'not-root', blocksVersionChange: true, recoverable: false },
-  'database-silent': { role: 'root-cause', refusal: 'probe-incomplete', blocksVersionChange: true },
-  'crash-loop-other-cause': { role: 'root-cause', refusal: 'crash-loop-other-cause', blocksVersionChange: true },
-  'stale-counter': { role: 'root-cause', unhealthy: true },
-  'stale-counter-while-serving': { role: 'root-cause', unhealthy: true },
-  'mixed-binaries': { role: 'root-cause', refusal: 'mixed-binaries', rolling: true, unhealthy: true },
-  'latent-skew': { role: 'root-cause', unhealthy: true },
-  'upgrade-waiting': { role: 'root-cause', rolling: true, unhealthy: true },
-  'schema-newer': { role: 'root-cause', refusal: 'schema-newer', unhealthy: true },
-  'same-count-different-version': { role: 'advisory', refusal: 'mixed-binaries', watch: 'always', rolling: true },
-  'self-healing-version': { role: 'root-cause', rolling: true, unhealthy: true },
-  'inventory-mismatch': { role: 'root-cause', refusal: 'inventory-mismatch', blocksVersionChange: true },
-  'quorum-lost': { role: 'root-cause', blocksVersionChange: true, rolling: true, unhealthy: true },
-  'heartbeat-stale': { role: 'advisory', rolling: true },
-  'daemon-down': { role: 'root-cause', rolling: true },
-  'socket-missing': { role: 'root-cause', rolling: true },
-  'member-unreachable': { role: 'root-cause', refusal: 'member-unreachable', recoverable: false },
-  'auth-failed': { role: 'root-cause', refusal: 'auth-failed', recoverable: false },
-  'host-key-changed': { role: 'root-cause', refusal: 'host-key-changed', recoverable: false },
-  'sudo-refused': { role: 'root-cause', refusal: 'sudo-refused', recoverable: false },
-  'program-missing': { role: 'root-cause', refusal: 'program-missing', recoverable: false },
-  'program-refused': { role: 'root-cause', refusal: 'program-refused', recoverable: false },
-  'lxd-missing': { role: 'root-cause', refusal: 'lxd-missing', blocksVersionChange: true, recoverable: false },
-  'not-clustered': { role: 'root-cause', refusal: 'not-clustered', blocksVersionChange: true, recoverable: false },
-  'member-evacuated': { role: 'advisory' },
-  'member-pending': { role: 'root-cause', refusal: 'member-pending', blocksVersionChange: true },
-  'clock-skew': { role: 'advisory', refusal: 'clock-skew' },
-  'patch-left-over': { role: 'advisory', refusal: 'patch-left-over', blocksVersionChange: true },
+  'in-step': { check: null, role: 'root-cause' },
+  'not-root': {
+    check: 'ssh',
+    inconclusive: true,
+    role: 'root-cause',
+    refusal: 'not-root',
+    blocksVersionChange: true,
+    recoverable: false,
+  },
+  'database-silent': { check: 'database', role: 'root-cause', refusal: 'probe-incomplete', blocksVersionChange: true },
+  'crash-loop-other-cause': {
+    check: 'daemon',
+    role: 'root-cause',
+    refusal: 'crash-loop-other-cause',
+    blocksVersionChange: true,
+  },
+  'stale-counter': { check: 'versions', role: 'root-cause', unhealthy: true },
+  'stale-counter-while-serving': { check: 'versions', role: 'root-cause', unhealthy: true },
+  'mixed-binaries': {
+    check: 'versions',
+    role: 'root-cause',
+    refusal: 'mixed-binaries',
+    rolling: true,
+    unhealthy: true,
+  },
+  'latent-skew': { check: 'versions', role: 'root-cause', unhealthy: true },
+  'upgrade-waiting': { check: 'versions', role: 'root-cause', rolling: true, unhealthy: true },
+  'schema-newer': { check: 'versions', role: 'root-cause', refusal: 'schema-newer', unhealthy: true },
+  'same-count-different-version': {
+    check: 'versions',
+    role: 'advisory',
+    refusal: 'mixed-binaries',
+    watch: 'always',
+    rolling: true,
+  },
+  'self-healing-version': { check: 'versions', role: 'root-cause', rolling: true, unhealthy: true },
+  'inventory-mismatch': {
+    check: 'membership',
+    role: 'root-cause',
+    refusal: 'inventory-mismatch',
+    blocksVersionChange: true,
+  },
+  'quorum-lost': { check: 'quorum', role: 'root-cause', blocksVersionChange: true, rolling: true, unhealthy: true },
+  'heartbeat-stale': { check: 'heartbeat', role: 'advisory', rolling: true },
+  'daemon-down': { check: 'daemon', role: 'root-cause', rolling: true },
+  'socket-missing': { check: 'daemon', role: 'root-cause', rolling: true },
+  'member-unreachable': { check: 'ssh', role: 'root-cause', refusal: 'member-unreachable', recoverable: false },
+  'auth-failed': { check: 'ssh', role: 'root-cause', refusal: 'auth-failed', recoverable: false },
+  'host-key-changed': { check: 'ssh', role: 'root-cause', refusal: 'host-key-changed', recoverable: false },
+  'sudo-refused': { check: 'ssh', role: 'root-cause', refusal: 'sudo-refused', recoverable: false },
+  'program-missing': { check: 'ssh', role: 'root-cause', refusal: 'program-missing', recoverable: false },
+  'program-refused': { check: 'ssh', role: 'root-cause', refusal: 'program-refused', recoverable: false },
+  'lxd-missing': {
+    check: 'snap',
+    role: 'root-cause',
+    refusal: 'lxd-missing',
+    blocksVersionChange: true,
+    recoverable: false,
+  },
+  'not-clustered': {
+    check: 'membership',
+    role: 'root-cause',
+    refusal: 'not-clustered',
+    blocksVersionChange: true,
+    recoverable: false,
+  },
+  'member-evacuated': { check: 'membership', role: 'advisory' },
+  'member-pending': { check: 'membership', role: 'root-cause', refusal: 'member-pending', blocksVersionChange: true },
+  'clock-skew': { check: 'host', role: 'advisory', refusal: 'clock-skew' },
+  'patch-left-over': { check: null, role: 'advisory', refusal: 'patch-left-over', blocksVersionChange: true },
   'refresh-in-progress': {
+    check: 'snap',
     role: 'advisory',
     refusal: 'refresh-in-progress',
     blocksVersionChange: true,
     watch: 'never',
     rolling: true,
   },
-  'auto-refresh-not-held': { role: 'advisory', watch: 'always' },
-  'disk-low': { role: 'advisory', refusal: 'disk-low' },
-  'probe-incomplete': { role: 'root-cause', blocksVersionChange: true, rolling: true, recoverable: false },
-  'unknown-version': { role: 'trouble', refusal: 'unknown-version', blocksVersionChange: true },
-  'running-differs-from-installed': { role: 'root-cause', refusal: 'running-differs-from-installed', rolling: true },
-  'dead-row-blocks': { role: 'root-cause', unhealthy: true },
-  'refresh-blocked-by-lxd': { role: 'advisory', rolling: true },
+  'auto-refresh-not-held': { check: 'snap', role: 'advisory', watch: 'always' },
+  'disk-low': { check: 'host', role: 'advisory', refusal: 'disk-low' },
+  'probe-incomplete': {
+    check: 'ssh',
+    inconclusive: true,
+    role: 'root-cause',
+    blocksVersionChange: true,
+    rolling: true,
+    recoverable: false,
+  },
+  'unknown-version': {
+    check: 'versions',
+    inconclusive: true,
+    role: 'trouble',
+    refusal: 'unknown-version',
+    blocksVersionChange: true,
+  },
+  'running-differs-from-installed': {
+    check: 'versions',
+    role: 'root-cause',
+    refusal: 'running-differs-from-installed',
+    rolling: true,
+  },
+  'dead-row-blocks': { check: 'versions', role: 'root-cause', unhealthy: true },
+  'refresh-blocked-by-lxd': { check: null, role: 'advisory', rolling: true },
   'schema-inconsistent': {
+    check: 'versions',
     role: 'root-cause',
     refusal: 'schema-inconsistent',
     blocksVersionChange: true,
     unhealthy: true,
   },
-  'local-schema-newer': { role: 'root-cause', refusal: 'local-schema-newer', unhealthy: true },
-  'own-row-missing': { role: 'root-cause', refusal: 'own-row-missing', blocksVersionChange: true },
-  'raft-damaged': { role: 'root-cause', refusal: 'raft-damaged', blocksVersionChange: true },
-  'healing-on': { role: 'advisory' },
-  'lxcfs-dead': { role: 'trouble' },
-  'unit-failed-or-disabled': { role: 'root-cause' },
-  'lxd-debug': { role: 'trouble', refusal: 'lxd-debug', blocksVersionChange: true },
-  'recovery-tarball': { role: 'advisory', refusal: 'recovery-tarball', blocksVersionChange: true },
-  'extension-bump-env': { role: 'trouble', refusal: 'extension-bump-env', blocksVersionChange: true },
-  'not-a-snap': { role: 'trouble', refusal: 'not-a-snap', blocksVersionChange: true, recoverable: false },
-  'held-elsewhere': { role: 'advisory', watch: 'never' },
-  'marker-unreadable': { role: 'advisory' },
-  'newer-in-channel': { role: 'root-cause' },
-  'name-outdated': { role: 'root-cause', refusal: 'inventory-mismatch', blocksVersionChange: true },
-  'channel-differs': { role: 'root-cause' },
-  'raft-node-left-over': { role: 'root-cause', refusal: 'inventory-mismatch', blocksVersionChange: true },
-  'refresh-failed': { role: 'advisory' },
-  'reboot-due': { role: 'advisory' },
-  'channel-mismatch': { role: 'advisory' },
-  'store-closed': { role: 'advisory' },
-  'program-outdated': { role: 'advisory', watch: 'always' },
+  'local-schema-newer': { check: 'versions', role: 'root-cause', refusal: 'local-schema-newer', unhealthy: true },
+  'own-row-missing': { check: 'membership', role: 'root-cause', refusal: 'own-row-missing', blocksVersionChange: true },
+  'raft-damaged': { check: 'daemon', role: 'root-cause', refusal: 'raft-damaged', blocksVersionChange: true },
+  'healing-on': { check: null, role: 'advisory' },
+  'lxcfs-dead': { check: null, role: 'trouble' },
+  'unit-failed-or-disabled': { check: 'daemon', role: 'root-cause' },
+  'lxd-debug': { check: 'versions', role: 'trouble', refusal: 'lxd-debug', blocksVersionChange: true },
+  'recovery-tarball': { check: null, role: 'advisory', refusal: 'recovery-tarball', blocksVersionChange: true },
+  'extension-bump-env': {
+    check: 'versions',
+    role: 'trouble',
+    refusal: 'extension-bump-env',
+    blocksVersionChange: true,
+  },
+  'not-a-snap': {
+    check: 'snap',
+    role: 'trouble',
+    refusal: 'not-a-snap',
+    blocksVersionChange: true,
+    recoverable: false,
+  },
+  'held-elsewhere': { check: null, role: 'advisory', watch: 'never' },
+  'marker-unreadable': { check: null, role: 'advisory' },
+  'newer-in-channel': { check: null, role: 'root-cause' },
+  'name-outdated': {
+    check: 'membership',
+    role: 'root-cause',
+    refusal: 'inventory-mismatch',
+    blocksVersionChange: true,
+  },
+  'channel-differs': { check: null, role: 'root-cause' },
+  'raft-node-left-over': {
+    check: 'membership',
+    role: 'root-cause',
+    refusal: 'inventory-mismatch',
+    blocksVersionChange: true,
+  },
+  'refresh-failed': { check: 'snap', role: 'advisory' },
+  'reboot-due': { check: 'snap', role: 'advisory' },
+  'channel-mismatch': { check: 'snap', role: 'advisory' },
+  'store-closed': { check: 'snap', role: 'advisory' },
+  'program-outdated': { check: 'ssh', role: 'advisory', watch: 'always' },
+  'check-incomplete': { check: null, inconclusive: true, role: 'advisory', rolling: true, recoverable: false },
 } as const satisfies Record<string, FindingTraits>;
 
 export type FindingKind = keyof typeof FINDING_TRAITS;
@@ -117,5 +205,5 @@ function isFindingKind(kind: string): kind is FindingKind {
  * contain.
  */
 export function getFindingTraits(kind: FindingKind): FindingTraits {
-  return isFindingKind(kind) ? FINDING_TRAITS[kind] : { role: 'root-cause' };
+  return isFindingKind(kind) ? FINDING_TRAITS[kind] : { check: null, role: 'root-cause' };
 }

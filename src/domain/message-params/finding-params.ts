@@ -4,6 +4,7 @@
  * findings are in `version-findings.ts`.
  */
 import type { MemberName, ClusterName } from '../common/ids.ts';
+import type { CheckId } from '../enums/check-ids.ts';
 import type { LockFacts, Reachability } from '../observation/observation.ts';
 import type { SchemaFindingParams, UpdateFindingParams, NoParams, VersionFindingParams } from './version-findings.ts';
 
@@ -150,6 +151,7 @@ interface IncompleteProbeParams {
     /** The nodes table could not be read live. `hasCopy`: a dump on disk was read instead. */
     | { readonly of: 'table'; readonly hasCopy: boolean };
   'unknown-version': NoParams;
+  'check-incomplete': { readonly check: CheckId };
 }
 
 interface LeftoverFindingParams {

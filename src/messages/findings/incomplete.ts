@@ -1,5 +1,6 @@
 /** Messages for findings about data that a probe could not read or interpret. */
 import { assertNever } from '../../domain/common/assert-never.ts';
+import type { CheckId } from '../../domain/enums/check-ids.ts';
 import type { EssentialPart } from '../../domain/message-params/finding-params.ts';
 import { listTruncated, inflect } from '../grammar.ts';
 import type { FindingMessages } from './types.ts';
@@ -10,87 +11,113 @@ const PART_LABELS: Readonly<Record<EssentialPart, string>> = {
   database: 'the database directory',
 };
 
-export const INCOMPLETE_FINDING_MESSAGES: FindingMessages<'probe-incomplete' | 'unknown-version'> = {
-  'probe-incomplete': ({ members, says }) => {
-    const names = listTruncated(members);
-    const count = members.length;
-    switch (says.of) {
-      case 'nobody':
-        return {
-          title: 'No members are configured for this cluster',
-          cause:
-            'The configuration lists no members for this cluster. Lockstep has no host to probe, so the state of the cluster is unknown.',
-          act: 'Add members to the configuration. Then run',
-        };
-      case 'garbled':
-        return {
-          title: `Invalid probe output from ${names}`,
-          cause:
-            `The SSH login to ${names} succeeded, but the output could not be parsed. Possible causes are a login banner, a forced command or a dropped connection. ` +
-            `The state of LXD there is unknown.`,
-          act: 'Check again',
-        };
-      case 'busy':
-        return {
-          title: `${names} ${inflect(count, 'was', 'were')} not probed: Lockstep is running a step there`,
-          cause: `Lockstep runs one command at a time on each member, and the probe timed out waiting for the current command on ${names}. This says nothing about the state of LXD there.`,
-          act: 'Wait for the step to finish. Then run',
-        };
-      case 'parts':
-        return {
-          title: `Incomplete probe of ${names}: cannot read ${says.parts.map((part) => PART_LABELS[part]).join(', ')}`,
-          cause:
-            `${names} responded, but parts of the probe output are missing, so the other findings may be incomplete. ` +
-            `Possible causes are a slow or overloaded host, or a missing command.`,
-          act: 'Check again',
-        };
-      case 'table':
-        return {
-          title: says.hasCopy
-            ? `${names} ${inflect(count, 'is', 'are')} online, but the live nodes table could not be read`
-            : `The nodes table could not be read from ${names}`,
-          cause:
-            `The versions recorded in the cluster database are ${says.hasCopy ? 'uncertain, because only an older copy on disk is available' : 'unknown'}. ` +
-            `Without them, Lockstep cannot predict what a member would do on restart, so it makes no changes.`,
-          act: 'Check again',
-        };
-      case 'tables-differ':
-        return {
-          title: `${names} returned different nodes tables`,
-          cause:
-            `Lockstep read the nodes table through several members within seconds and got different results. ` +
-            `Either the table changed between the reads, which is normal while members start, or the members do not share the same database. ` +
-            `Check again before you change anything.`,
-          act: 'Check again',
-        };
-      case 'behind':
-        return {
-          title: `${names} ${inflect(count, 'fails', 'fail')} with "version is behind", but the other members' versions are unknown`,
-          cause:
-            `LXD on ${names} finds a newer version recorded in the cluster database and exits on every start. ` +
-            `Lockstep could not read a member or the nodes table, so it cannot tell whether that record is stale or another member really has that version. ` +
-            `A change based on a guess could make things worse.`,
-          act: 'Check again in a minute',
-        };
-      case 'daemon':
-        return {
-          title: `The state of LXD on ${names} is unknown`,
-          cause:
-            `${names} responded, but the probe does not show whether LXD is online, waiting or failing there. ` +
-            `LXD may be between two states, in which case another check in a minute usually gives a clear result.`,
-          act: 'Check again in a minute',
-        };
-      default:
-        return assertNever(says);
-    }
-  },
-
-  'unknown-version': ({ members }) => ({
-    title: `The API extension count of LXD on ${listTruncated(members)} is unknown`,
-    cause:
-      `Lockstep could not get the count from the installed binary, the running daemon, other members with the same revision or its table of releases. ` +
-      `The count decides whether a member can start, and it cannot be inferred from the snap's version label. ` +
-      `Lockstep does not plan a recovery until the count is known.`,
-    act: 'Check that the LXD binary is readable there. Then run',
-  }),
+/** What each check verifies. Completes "Could not verify". */
+const CHECK_SUBJECTS: Readonly<Record<CheckId, string>> = {
+  ssh: 'SSH access',
+  host: 'the disk, clock and address of the host',
+  snap: 'the state of the LXD snap',
+  daemon: 'the state of the LXD daemon',
+  membership: 'cluster membership',
+  certificates: 'the certificates',
+  peers: 'the connections to the other members',
+  quorum: 'the database quorum',
+  versions: 'the recorded LXD version',
+  database: 'that the cluster database responds',
+  storage: 'the storage pools',
+  networks: 'the networks',
+  heartbeat: 'the heartbeat',
 };
+
+export const INCOMPLETE_FINDING_MESSAGES: FindingMessages<'probe-incomplete' | 'unknown-version' | 'check-incomplete'> =
+  {
+    'probe-incomplete': ({ members, says }) => {
+      const names = listTruncated(members);
+      const count = members.length;
+      switch (says.of) {
+        case 'nobody':
+          return {
+            title: 'No members are configured for this cluster',
+            cause:
+              'The configuration lists no members for this cluster. Lockstep has no host to probe, so the state of the cluster is unknown.',
+            act: 'Add members to the configuration. Then run',
+          };
+        case 'garbled':
+          return {
+            title: `Invalid probe output from ${names}`,
+            cause:
+              `The SSH login to ${names} succeeded, but the output could not be parsed. Possible causes are a login banner, a forced command or a dropped connection. ` +
+              `The state of LXD there is unknown.`,
+            act: 'Check again',
+          };
+        case 'busy':
+          return {
+            title: `${names} ${inflect(count, 'was', 'were')} not probed: Lockstep is running a step there`,
+            cause: `Lockstep runs one command at a time on each member, and the probe timed out waiting for the current command on ${names}. This says nothing about the state of LXD there.`,
+            act: 'Wait for the step to finish. Then run',
+          };
+        case 'parts':
+          return {
+            title: `Incomplete probe of ${names}: cannot read ${says.parts.map((part) => PART_LABELS[part]).join(', ')}`,
+            cause:
+              `${names} responded, but parts of the probe output are missing, so the other findings may be incomplete. ` +
+              `Possible causes are a slow or overloaded host, or a missing command.`,
+            act: 'Check again',
+          };
+        case 'table':
+          return {
+            title: says.hasCopy
+              ? `${names} ${inflect(count, 'is', 'are')} online, but the live nodes table could not be read`
+              : `The nodes table could not be read from ${names}`,
+            cause:
+              `The versions recorded in the cluster database are ${says.hasCopy ? 'uncertain, because only an older copy on disk is available' : 'unknown'}. ` +
+              `Without them, Lockstep cannot predict what a member would do on restart, so it makes no changes.`,
+            act: 'Check again',
+          };
+        case 'tables-differ':
+          return {
+            title: `${names} returned different nodes tables`,
+            cause:
+              `Lockstep read the nodes table through several members within seconds and got different results. ` +
+              `Either the table changed between the reads, which is normal while members start, or the members do not share the same database. ` +
+              `Check again before you change anything.`,
+            act: 'Check again',
+          };
+        case 'behind':
+          return {
+            title: `${names} ${inflect(count, 'fails', 'fail')} with "version is behind", but the other members' versions are unknown`,
+            cause:
+              `LXD on ${names} finds a newer version recorded in the cluster database and exits on every start. ` +
+              `Lockstep could not read a member or the nodes table, so it cannot tell whether that record is stale or another member really has that version. ` +
+              `A change based on a guess could make things worse.`,
+            act: 'Check again in a minute',
+          };
+        case 'daemon':
+          return {
+            title: `The state of LXD on ${names} is unknown`,
+            cause:
+              `${names} responded, but the probe does not show whether LXD is online, waiting or failing there. ` +
+              `LXD may be between two states, in which case another check in a minute usually gives a clear result.`,
+            act: 'Check again in a minute',
+          };
+        default:
+          return assertNever(says);
+      }
+    },
+
+    'check-incomplete': ({ members, says: { check } }) => ({
+      title: `Could not verify ${CHECK_SUBJECTS[check]} on ${listTruncated(members)}`,
+      cause:
+        `The probe of ${listTruncated(members)} did not return the facts that the ${check} check needs, so the cluster is not reported as healthy. ` +
+        `No fault was found in this check. The evidence lists any parts of the probe that failed.`,
+      act: 'Check again',
+    }),
+
+    'unknown-version': ({ members }) => ({
+      title: `The API extension count of LXD on ${listTruncated(members)} is unknown`,
+      cause:
+        `Lockstep could not get the count from the installed binary, the running daemon, other members with the same revision or its table of releases. ` +
+        `The count decides whether a member can start, and it cannot be inferred from the snap's version label. ` +
+        `Lockstep does not plan a recovery until the count is known.`,
+      act: 'Check that the LXD binary is readable there. Then run',
+    }),
+  };

@@ -99,8 +99,8 @@ describe('disk space', () => {
     ]);
   });
 
-  test('does not report low space if the disk could not be measured', () => {
-    expect(listFindingKinds({ members: threeMemberSpecs({ facts: { disk: null } }) })).toEqual(['in-step']);
+  test('reports the host check as unknown, not low space, if the disk could not be measured', () => {
+    expect(listFindingKinds({ members: threeMemberSpecs({ facts: { disk: null } }) })).toEqual(['check-incomplete']);
   });
 });
 

@@ -31,7 +31,7 @@ describe('host findings', () => {
 
   test('does not report an offset of up to 5 s, or an unknown offset unless LXD logged skew', () => {
     expect(listFindingKinds(withFacts({ clockOffsetMs: 5_000 }))).toEqual(['in-step']);
-    expect(listFindingKinds(withFacts({ clockOffsetMs: null }))).toEqual(['in-step']);
+    expect(listFindingKinds(withFacts({ clockOffsetMs: null }))).toEqual(['check-incomplete']);
     expect(
       listFindingKinds(withFacts({ clockOffsetMs: null, log: [logLine('time_skew', 'warn', 'Time skew detected')] })),
     ).toEqual(['clock-skew']);

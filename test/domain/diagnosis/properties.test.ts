@@ -8,7 +8,7 @@ import { describe, expect, test } from 'vitest';
 import { STRATEGIES } from '../../../src/domain/enums/strategy-names.ts';
 import { checkVersionChange } from '../../../src/domain/diagnosis/check-version-change.ts';
 import type { FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
-import { sortFindings } from '../../../src/domain/finding/finding.ts';
+import { sortByCause } from '../../../src/domain/finding/checks.ts';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
 import { arbitraryObservationSpec } from '../../support/arbitrary-observation.ts';
 import { diagnoseWithText } from '../../support/diagnosis.ts';
@@ -53,7 +53,7 @@ describe('diagnosis of any observation', () => {
         const { findings, members } = diagnoseWithText(observation);
         expect(findings.length).toBeGreaterThan(0);
         if (findings.some(({ kind }) => kind === 'in-step')) expect(findings).toHaveLength(1);
-        expect(findings).toEqual(sortFindings(findings));
+        expect(findings).toEqual(sortByCause(findings));
         expect(new Set(findings.map(({ kind, cause }) => `${kind} ${cause}`)).size).toBe(findings.length);
         expect(members.map(({ member }) => member)).toEqual(observation.members.map(({ member }) => member));
       }),

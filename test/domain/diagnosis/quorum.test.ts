@@ -209,6 +209,7 @@ describe('stale heartbeat', () => {
     expect([severity, cause]).toEqual(['info', expect.stringContaining('No member has a recent heartbeat')]);
     const missingHeartbeats = { m1: old, m2: { heartbeatMs: null }, m3: { heartbeatMs: null } };
     expect(summarizeSpecFindings({ members: threeMemberSpecs({}), row: missingHeartbeats })).toEqual([
+      'warning check-incomplete m2,m3',
       'info heartbeat-stale m1',
     ]);
   });

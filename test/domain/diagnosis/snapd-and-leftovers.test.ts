@@ -73,8 +73,8 @@ describe('snapd changes', () => {
     expect(listFindingKinds(m2(changing, daemon)).filter((one) => one.startsWith('refresh-'))).toEqual([kind]);
   });
 
-  test('reports nothing if the changes could not be listed', () => {
-    expect(listFindingKinds(m2({ changes: null }))).toEqual(['in-step']);
+  test('reports the snap check as unknown if the changes could not be listed', () => {
+    expect(listFindingKinds(m2({ changes: null }))).toEqual(['check-incomplete']);
   });
 });
 

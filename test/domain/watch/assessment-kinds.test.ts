@@ -62,6 +62,7 @@ describe('an incident', () => {
     expect(advisories).toEqual([
       'auto-refresh-not-held',
       'channel-mismatch',
+      'check-incomplete',
       'clock-skew',
       'disk-low',
       'healing-on',
@@ -155,6 +156,7 @@ describe('a rolling refresh', () => {
       return assessed.rolling !== null;
     });
     expect(allowed).toEqual([
+      'check-incomplete',
       'daemon-down',
       'heartbeat-stale',
       // Another installation is working on the cluster, so monitoring ignores this finding.

@@ -1,0 +1,92 @@
+/**
+ * Defines what proves each check, and which earlier checks that proof depends on. The absence of a finding proves
+ * nothing. Why a check fails is decided by the rules in the other files of this folder.
+ */
+import type { CheckId } from '../enums/check-ids.ts';
+import { getHeartbeatAgeMs, getOfflineThresholdMs } from './connectivity.ts';
+import type { DiagnosisContext, ReachableMember } from './diagnosis-context.ts';
+import { getWaitReason } from './log-analysis.ts';
+import { isUnprivileged } from './member-program.ts';
+import { getEffectiveCount, isMemberOnline } from './version-skew.ts';
+
+interface CheckDefinition {
+  /** The member's own earlier checks without which this one may be impossible to decide. */
+  readonly needs: readonly CheckId[];
+  /** The same for the earlier checks of other members. */
+  readonly needsOfOthers?: readonly CheckId[];
+  readonly isProven: (node: ReachableMember, context: DiagnosisContext) => boolean;
+}
+
+const RUNNING: readonly CheckId[] = ['ssh', 'snap', 'daemon'];
+const JOINED: readonly CheckId[] = [...RUNNING, 'membership'];
+const CONNECTED: readonly CheckId[] = [...JOINED, 'certificates', 'peers', 'quorum'];
+const ONLINE: readonly CheckId[] = [...CONNECTED, 'versions', 'database'];
+
+export const CHECK_DEFINITIONS: Readonly<Record<CheckId, CheckDefinition>> = {
+  ssh: { needs: [], isProven: (node) => !isUnprivileged(node) },
+  host: { needs: ['ssh'], isProven: isHostMeasured },
+  snap: {
+    needs: ['ssh'],
+    isProven: ({ facts }) => facts.snap !== null && facts.unit !== null && facts.changes !== null,
+  },
+  // A waiting daemon runs and responds. What it waits for fails a later check.
+  daemon: { needs: ['ssh', 'snap'], isProven: ({ phase }) => phase === 'serving' || phase === 'waiting' },
+  membership: { needs: RUNNING, isProven: isJoined },
+  certificates: {
+    needs: JOINED,
+    isProven: (node) => node.facts.clusterCertificate !== null || hasReachedLeader(node),
+  },
+  peers: { needs: [...JOINED, 'host', 'certificates'], needsOfOthers: [...JOINED, 'host'], isProven: hasReachedLeader },
+  quorum: {
+    needs: [...JOINED, 'certificates', 'peers'],
+    needsOfOthers: [...JOINED, 'certificates', 'peers'],
+    isProven: hasReachedLeader,
+  },
+  versions: { needs: CONNECTED, needsOfOthers: CONNECTED, isProven: matchesOwnRow },
+  database: {
+    needs: [...CONNECTED, 'versions'],
+    needsOfOthers: [...CONNECTED, 'versions'],
+    isProven: (node) => isMemberOnline(node) && node.facts.nodes?.source === 'live' && !hasFailedPart(node, ['api', 'members']),
+  },
+  storage: { needs: ONLINE, isProven: isMemberOnline },
+  networks: { needs: ONLINE, isProven: isMemberOnline },
+  heartbeat: { needs: [...ONLINE, 'host'], needsOfOthers: ['host'], isProven: hasFreshHeartbeat },
+};
+
+function hasFailedPart({ facts }: ReachableMember, parts: readonly string[]): boolean {
+  return facts.failedParts.some(({ part }) => parts.includes(part));
+}
+
+/** The disk is measured at the snap's database directory, which exists only once the snap's LXD has started. */
+function isHostMeasured(node: ReachableMember): boolean {
+  const { clockOffsetMs, disk } = node.facts;
+  const isDiskExpected = isMemberOnline(node) || hasFailedPart(node, ['size', 'free']);
+  return clockOffsetMs !== null && (disk !== null || node.facts.install !== 'snap' || !isDiskExpected);
+}
+
+/** Without a nodes table, the member's own list of raft nodes shows that it has joined. */
+function isJoined({ facts, row }: ReachableMember, { rows }: DiagnosisContext): boolean {
+  if (facts.clustered === false) return false;
+  if (rows !== null) return row !== null && row.state !== 'pending';
+  return facts.raft?.some(({ address }) => address === facts.clusterAddress) ?? false;
+}
+
+/**
+ * Every query of the global database goes through the leader. A daemon that waits for the other members' versions has
+ * read them there.
+ */
+function hasReachedLeader({ facts, phase }: ReachableMember): boolean {
+  return facts.nodes?.source === 'live' || (phase === 'waiting' && getWaitReason(facts) === 'versions');
+}
+
+function matchesOwnRow(node: ReachableMember): boolean {
+  const { installed, row } = node;
+  if (installed === null || row === null) return false;
+  return getEffectiveCount({ ...node, installed }) === row.apiExtensions;
+}
+
+function hasFreshHeartbeat(node: ReachableMember, context: DiagnosisContext): boolean {
+  const ageMs = getHeartbeatAgeMs(context, node);
+  if (ageMs !== null) return ageMs <= getOfflineThresholdMs(context);
+  return node.facts.clusterList?.some(({ name, status }) => name === node.member && status === 'Online') ?? false;
+}

@@ -1,0 +1,123 @@
+/**
+ * Evaluates the fixed ladder of checks for every member. A check fails if a finding says so, and passes only on the
+ * evidence that `check-evidence.ts` requires. Any other check is blocked by an earlier one, or unknown. An unknown check
+ * that no finding accounts for gets a finding of its own.
+ */
+import type { MemberName } from '../common/ids.ts';
+import { CHECK_IDS, type CheckId } from '../enums/check-ids.ts';
+import { type CheckResult, type MemberChecks, getFindingCheck } from '../finding/checks.ts';
+import { getFindingTraits } from '../finding/finding-kinds.ts';
+import { type Finding, createFinding } from '../finding/finding.ts';
+import { buildNextCommand } from '../finding/remediation.ts';
+import { CHECK_DEFINITIONS } from './check-evidence.ts';
+import type { DiagnosisContext } from './diagnosis-context.ts';
+import { memberNames, snapEvidence } from './rule-helpers.ts';
+
+type Cell = CheckResult & { readonly member: MemberName };
+
+export interface LadderResult {
+  readonly checks: readonly MemberChecks[];
+  /** The findings for unknown checks that no other finding accounts for. */
+  readonly incomplete: readonly Finding[];
+}
+
+export function evaluateChecks(context: DiagnosisContext, findings: readonly Finding[]): LadderResult {
+  const cells: Cell[] = [];
+  for (const check of CHECK_IDS) {
+    const results = context.members.map(({ member }) => ({
+      member,
+      ...evaluateCheck({ context, findings, earlier: cells, member, check }),
+    }));
+    cells.push(...results);
+  }
+  return {
+    checks: context.members.map(({ member }) => ({
+      member,
+      results: cells.filter((cell) => cell.member === member).map(({ member: _, ...result }) => result),
+    })),
+    incomplete: CHECK_IDS.flatMap((check) => reportIncomplete(context, check, cells)),
+  };
+}
+
+interface CheckInput {
+  readonly context: DiagnosisContext;
+  readonly findings: readonly Finding[];
+  /** The results of all earlier checks, for all members. */
+  readonly earlier: readonly Cell[];
+  readonly member: MemberName;
+  readonly check: CheckId;
+}
+
+function evaluateCheck(input: CheckInput): CheckResult {
+  const { context, findings, member, check } = input;
+  const node = context.reached.find((one) => one.member === member);
+  const ofCheck = findings.filter((finding) => getFindingCheck(finding) === check);
+  const own = ofCheck.filter((finding) => concerns(finding, member) && finding.severity !== 'info');
+  const failures = own.filter(isConclusive);
+  if (failures.length > 0) return toResult(check, 'failed', failures);
+  if (own.length > 0) return toResult(check, 'unknown', own);
+  if (node !== undefined && CHECK_DEFINITIONS[check].isProven(node, context)) return { check, state: 'passed' };
+  const explanations = findings.filter((finding) => concerns(finding, member) && finding.severity !== 'info');
+  const isDown = node?.phase === 'crash-looping' || node?.phase === 'stopped';
+  if (check === 'daemon' && isDown && explanations.length > 0) return toResult(check, 'failed', explanations);
+  const blocker = findBlocker(input);
+  if (blocker !== null) return { check, state: 'blocked', ...blocker };
+  const related = ofCheck.filter((finding) => concerns(finding, member) || finding.severity !== 'info');
+  if (related.length > 0) return toResult(check, 'unknown', related);
+  // A member that finds no leader cannot tell whether the fault is in its connections, so the later finding covers it.
+  const later = explanations.filter((finding) => check !== 'host' && check !== 'snap' && isAfter(finding, check));
+  if (later.length > 0 && node?.facts.nodes?.source !== 'live') return toResult(check, 'unknown', later);
+  return { check, state: 'unknown', findings: ['check-incomplete'] };
+}
+
+function concerns({ members, covers = [] }: Finding, member: MemberName): boolean {
+  return members.includes(member) || covers.includes(member);
+}
+
+function isConclusive({ kind }: Finding): boolean {
+  return getFindingTraits(kind).inconclusive !== true;
+}
+
+function isAfter(finding: Finding, check: CheckId): boolean {
+  const own = getFindingCheck(finding);
+  return own !== null && CHECK_IDS.indexOf(own) > CHECK_IDS.indexOf(check);
+}
+
+function toResult(check: CheckId, state: 'failed' | 'unknown', findings: readonly Finding[]): CheckResult {
+  return { check, state, findings: [...new Set(findings.map(({ kind }) => kind))] };
+}
+
+/** Returns the earliest check that this one depends on and that did not pass. The member's own checks come first. */
+function findBlocker({ earlier, member, check }: CheckInput): { by: CheckId; on: MemberName } | null {
+  const { needs, needsOfOthers = [] } = CHECK_DEFINITIONS[check];
+  const own = earlier.filter((cell) => cell.member === member && needs.includes(cell.check));
+  const others = earlier.filter((cell) => cell.member !== member && needsOfOthers.includes(cell.check));
+  const cell =
+    own.find(({ state }) => state === 'failed') ??
+    own.find(({ state }) => state !== 'passed') ??
+    others.find(({ state }) => state === 'failed' || state === 'unknown');
+  if (cell === undefined) return null;
+  return cell.state === 'blocked' ? { by: cell.by, on: cell.on } : { by: cell.check, on: cell.member };
+}
+
+function reportIncomplete(context: DiagnosisContext, check: CheckId, cells: readonly Cell[]): readonly Finding[] {
+  const unaccounted = memberNames(
+    cells.filter(
+      (cell) => cell.check === check && cell.state === 'unknown' && cell.findings.includes('check-incomplete'),
+    ),
+  );
+  if (unaccounted.length === 0) return [];
+  const affected = context.reached.filter(({ member }) => unaccounted.includes(member));
+  return [
+    createFinding(
+      { kind: 'check-incomplete', members: unaccounted, says: { check } },
+      {
+        severity: 'warning',
+        evidence: affected.flatMap((node) =>
+          node.facts.failedParts.map((part) => snapEvidence(node, { shows: 'part', ...part })),
+        ),
+        command: buildNextCommand('status', context.cluster),
+      },
+    ),
+  ];
+}
