@@ -21,6 +21,8 @@ interface SourceFile {
   readonly includes: readonly string[];
   /** The text without its includes. */
   readonly text: string;
+  /** `text` without comments and indentation. */
+  readonly code: string;
 }
 
 interface Program {
@@ -45,14 +47,15 @@ function loadProgram(): Program {
     steps: listCommands('steps/'),
     otherCommands: listCommands('commands/'),
     files: new Map(files.map((file) => [file.name, file])),
-    codeHash: sha256(JSON.stringify(files.map(({ name, includes, text }) => [name, includes, minify(text)]))),
+    codeHash: sha256(JSON.stringify(files.map(({ name, includes, code }) => [name, includes, code]))),
   };
   return loaded;
 }
 
 function readSourceFile(name: string): SourceFile {
-  const text = readFileSync(new URL(name, SOURCE_DIR), 'utf8').replaceAll('\r\n', '\n');
-  return { name, includes: [...text.matchAll(INCLUDE)].map(([, path = '']) => path), text: text.replace(INCLUDE, '') };
+  const source = readFileSync(new URL(name, SOURCE_DIR), 'utf8').replaceAll('\r\n', '\n');
+  const text = source.replace(INCLUDE, '');
+  return { name, includes: [...source.matchAll(INCLUDE)].map(([, path = '']) => path), text, code: minify(text) };
 }
 
 /** Removes comment lines, blank lines and indentation. No string or here-document in `member/` may depend on them. */
@@ -99,7 +102,7 @@ function formatConstants(commands: readonly string[]): string {
 export function buildCallScript(call: MemberCall): string {
   const words = formatCallWords(call);
   const files = resolveFiles(['core/shell-access.sh', getCommandFile(call.command)]);
-  const code = `${formatConstants([call.command])}${files.map(({ text }) => minify(text)).join('')}main "$@"\n`;
+  const code = `${formatConstants([call.command])}${files.map((file) => file.code).join('')}main "$@"\n`;
   const { timeout } = call.args;
   // Some shells write a here-document to disk. The probe has no `timeout`, so it also works on a full disk.
   if (timeout === undefined) return `set -- ${words}\n${code}`;

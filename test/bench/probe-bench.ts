@@ -35,7 +35,8 @@ import { type Farm, type FarmOptions, startFarm } from './farm.ts';
 import { clush, closeControlConnections, runOverOpenConnections } from './baselines.ts';
 import { type Contestant, formatRatio, measureInTurns, printComparison } from './stats.ts';
 
-const MAX_COLD_RATIO = 0.5;
+/** The OpenSSH client has no limit for new connections, because it starts one `ssh` per host just as ClusterShell does. */
+const MAX_COLD_RATIO = { 'node-ssh': 0.5, openssh: null } as const;
 const MAX_WARM_RATIO = 0.3;
 const MAX_OPEN_SSH_RATIO = 1.25;
 
@@ -157,7 +158,7 @@ async function compare({ title, members, rounds, hasLimits, ...options }: Compar
     const ratios = entrants.flatMap(({ client, cold, warm }) =>
       (
         [
-          [`${client} / clush, cold`, cold, clushCold, MAX_COLD_RATIO],
+          [`${client} / clush, cold`, cold, clushCold, MAX_COLD_RATIO[client]],
           [`${client} / clush, warm`, warm, clushWarm, MAX_WARM_RATIO],
           [`${client} / ssh, warm`, warm, sshWarm, MAX_OPEN_SSH_RATIO],
         ] as const
