@@ -12,6 +12,11 @@ export function formatDuration(ms: number): string {
   return joinUnits(Math.floor(seconds / 86_400), 'd', Math.floor((seconds % 86_400) / 3600), 'h');
 }
 
+/** Formats a number of seconds. Use it for any measured time, which can be hours or days. */
+export function formatSeconds(seconds: number): string {
+  return Math.abs(seconds) < 60 ? `${seconds} s` : formatDuration(Math.abs(seconds) * 1000);
+}
+
 function joinUnits(large: number, unit: string, small: number, smallUnit: string): string {
   return small === 0 ? `${large} ${unit}` : `${large} ${unit} ${small} ${smallUnit}`;
 }

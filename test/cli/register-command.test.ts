@@ -1,7 +1,10 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
+import { COMMANDS } from '../../commands/index.ts';
+import { buildRegistrationJson } from '../../src/adapters/discord/registration.ts';
 import { clearDiscordScope, registerCommand, registerWithDiscord } from '../../src/cli/register-command.ts';
 import { startDiscordServer, type DiscordServer } from '../support/discord/server.ts';
 
+const NAMES = buildRegistrationJson(COMMANDS).map(({ name }) => name);
 const servers: DiscordServer[] = [];
 
 afterEach(async () => {
@@ -31,8 +34,8 @@ describe('lockstep register', () => {
     expect(await registerWithDiscord(discord, { api: server.apiUrl })).toBe(0);
     expect(await registerWithDiscord(discord, { api: server.apiUrl })).toBe(0);
     expect(out).toEqual([
-      `Registered in server ${server.guildId}: lxd, Add to LXD timeline.\n`,
-      `No changes: the 2 commands in server ${server.guildId} are up to date.\n`,
+      `Registered in server ${server.guildId}: ${NAMES.join(', ')}.\n`,
+      `No changes: the ${NAMES.length} commands in server ${server.guildId} are up to date.\n`,
     ]);
     expect(server.violations).toEqual([]);
   });
@@ -53,14 +56,14 @@ describe('lockstep register', () => {
     expect(await registerWithDiscord({ token, guildId }, api)).toBe(0);
     expect(out.at(-1)).toContain('Run "lockstep register --clear global".');
     expect(await clearDiscordScope({ token, guildId }, 'global', api)).toBe(0);
-    expect(out.at(-1)).toMatch(/^Removed .*all servers: lxd, Add to LXD timeline\.\n$/);
+    expect(out.at(-1)).toMatch(/^Removed .*all servers: lxd, Add to LXD timeline(, lxd-ops)?\.\n$/);
     expect(server.world.commands.get('global')).toEqual([]);
-    expect(server.world.commands.get(guildId)).toHaveLength(2);
+    expect(server.world.commands.get(guildId)).toHaveLength(NAMES.length);
     expect(await clearDiscordScope({ token, guildId }, 'global', api)).toBe(0);
     expect(out.at(-1)).toContain('Nothing to remove');
     out.length = 0;
     await registerWithDiscord({ token, guildId }, api);
-    expect(out).toEqual([`No changes: the 2 commands in server ${guildId} are up to date.\n`]);
+    expect(out).toEqual([`No changes: the ${NAMES.length} commands in server ${guildId} are up to date.\n`]);
     expect(server.violations).toEqual([]);
   });
 

@@ -36,6 +36,7 @@ import { toAddress, toPerson, type ChannelLocation } from './people.ts';
 import { ERROR_CODES } from './error-codes.ts';
 import type { Replies, Reply } from './replies.ts';
 import { toAutocompleteChoices, fetchFormChoices, fetchSuggestions } from './suggestions.ts';
+import { ASK } from './slash-commands.ts';
 import { DISCORD_APP } from '../../messages/discord/app.ts';
 
 export interface ListenerDeps {
@@ -143,6 +144,8 @@ async function handleCommand(deps: ListenerDeps, interaction: ChatInputCommandIn
   const name = interaction.options.getSubcommand(false) ?? '';
   const command = deps.chatApi.commands.find((each) => each.name === name);
   const args = readCommandOptions(interaction.options.data);
+  if (name === ASK.subcommand)
+    return prepareDispatch(deps, interaction, { kind: 'line', text: String(args[ASK.option] ?? '') }, 'defer');
   if (command !== undefined && shouldOpenForm(command, args)) {
     const choices = await fetchFormChoices(deps, command, getSender(interaction));
     await interaction.showModal(buildCommandForm(command, choices));

@@ -1,6 +1,6 @@
 /**
- * Converts the command definitions to Discord's registration JSON, validated by the discord.js builders: `/lxd` with
- * one subcommand per command, and the context menu command that adds a message to the timeline.
+ * Converts the command definitions to Discord's registration JSON, validated by the discord.js builders: the slash
+ * commands with one subcommand per command, and the context menu command that adds a message to the timeline.
  */
 import {
   ApplicationCommandType,
@@ -13,17 +13,25 @@ import {
   type SlashCommandSubcommandBuilder,
 } from 'discord.js';
 import type { CommandShape } from '../../app/inbound/chat-api.ts';
-import type { Param } from '../../app/parser/command-definition.ts';
+import { requiredArgument, type Param } from '../../app/parser/command-definition.ts';
 import { isMemberParam } from '../../app/parser/member-arguments.ts';
 import { truncate } from '../../domain/common/truncate.ts';
 import { MAX_TEXT_INPUT_LENGTH } from '../chat-common/forms.ts';
 import { COMMAND_LIMITS } from './limits.ts';
+import { ASK, getSlashCommandName, OPS_COMMAND_NAME, SLASH_COMMAND_NAME } from './slash-commands.ts';
 import { DISCORD_APP } from '../../messages/discord/app.ts';
 
-export const SLASH_COMMAND_NAME = 'lxd';
 export const NOTE_COMMAND_NAME = DISCORD_APP.noteCommand();
 
 const MAX_NAME_LENGTH = 100;
+
+const ASK_COMMAND: CommandShape = {
+  name: ASK.subcommand,
+  summary: DISCORD_APP.askSummary(),
+  params: { [ASK.option]: requiredArgument({ kind: 'text', placeholder: ASK.option }, DISCORD_APP.askHelp()) },
+  role: null,
+  examples: [],
+};
 
 export type CommandJson = RESTPostAPIApplicationCommandsJSONBody;
 
@@ -32,20 +40,33 @@ export type CommandJson = RESTPostAPIApplicationCommandsJSONBody;
  * tests catch.
  */
 export function buildRegistrationJson(commands: readonly CommandShape[]): readonly CommandJson[] {
-  const slash = new SlashCommandBuilder()
-    .setName(SLASH_COMMAND_NAME)
-    .setDescription(DISCORD_APP.description())
-    .setContexts(InteractionContextType.Guild)
-    .setIntegrationTypes(ApplicationIntegrationType.GuildInstall);
-  if (commands.length > COMMAND_LIMITS.options)
-    throw new Error(`Discord allows at most ${COMMAND_LIMITS.options} subcommands.`);
-  for (const command of commands) slash.addSubcommand((sub) => buildSubcommand(sub, command));
+  const select = (name: string): readonly CommandShape[] =>
+    commands.filter((command) => getSlashCommandName(command.name) === name);
+  const main = buildSlashCommand(SLASH_COMMAND_NAME, DISCORD_APP.description(), [
+    ...select(SLASH_COMMAND_NAME),
+    ASK_COMMAND,
+  ]);
+  const opsCommands = select(OPS_COMMAND_NAME);
+  const ops =
+    opsCommands.length === 0 ? [] : [buildSlashCommand(OPS_COMMAND_NAME, DISCORD_APP.opsDescription(), opsCommands)];
   const note = new ContextMenuCommandBuilder()
     .setName(NOTE_COMMAND_NAME)
     .setType(ApplicationCommandType.Message)
     .setContexts(InteractionContextType.Guild)
     .setIntegrationTypes(ApplicationIntegrationType.GuildInstall);
-  return [slash.toJSON(), note.toJSON()];
+  return [main, note.toJSON(), ...ops];
+}
+
+function buildSlashCommand(name: string, description: string, commands: readonly CommandShape[]): CommandJson {
+  if (commands.length > COMMAND_LIMITS.options)
+    throw new Error(`Discord allows at most ${COMMAND_LIMITS.options} subcommands.`);
+  const slash = new SlashCommandBuilder()
+    .setName(name)
+    .setDescription(description)
+    .setContexts(InteractionContextType.Guild)
+    .setIntegrationTypes(ApplicationIntegrationType.GuildInstall);
+  for (const command of commands) slash.addSubcommand((sub) => buildSubcommand(sub, command));
+  return slash.toJSON();
 }
 
 function buildSubcommand(sub: SlashCommandSubcommandBuilder, command: CommandShape): SlashCommandSubcommandBuilder {

@@ -1,4 +1,5 @@
 /** Hints for the `doctor` checks of a member's host and of local storage that fail or warn. */
+import { formatSeconds } from '../time.ts';
 import { LOCK_FILE_PATH } from '../../domain/diagnosis/lock-files.ts';
 import { formatLockHolders } from '../lock-holders.ts';
 
@@ -44,7 +45,7 @@ export function formatLockedHint(lock: Parameters<typeof formatLockHolders>[0][n
 export function formatClockSkewHint(offsetMs: number | null): string {
   if (offsetMs === null) return 'Could not read the clock of this member. Run doctor again.';
   const seconds = Math.round(Math.abs(offsetMs) / 1000);
-  return `The clock is ${seconds} s ${offsetMs > 0 ? 'ahead' : 'behind'}. Check time synchronization with timedatectl.`;
+  return `The clock is ${formatSeconds(seconds)} ${offsetMs > 0 ? 'ahead' : 'behind'}. Check time synchronization with timedatectl.`;
 }
 
 /** Warns about low disk space in Lockstep's own data directory. */

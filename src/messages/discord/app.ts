@@ -3,6 +3,9 @@
 export const DISCORD_APP = {
   noteCommand: () => 'Add to LXD timeline',
   description: () => 'LXD clusters: status, recovery, approvals, timeline',
+  opsDescription: () => 'LXD maintenance: restart, evacuate, reboot, hold refreshes',
+  askSummary: () => 'Ask a question, or type any command as one line.',
+  askHelp: () => 'For example: is prod ok?',
   otherServer: () =>
     'Lockstep accepts commands only in the channels of its configured server. If this is the right server, set DISCORD_GUILD_ID to its ID.',
   confirmationForOtherUser: () => 'This confirmation is for another user.',

@@ -1,4 +1,5 @@
 /** Errors for failed Discord connections and API calls. */
+import { formatSeconds } from '../time.ts';
 
 export const DISCORD_CONNECTION = {
   badShard: () => 'Discord rejected the shard of this connection. This is a bug in Lockstep.',
@@ -13,7 +14,7 @@ export const DISCORD_CONNECTION = {
   loginStatus: (status: number, code: number | null) =>
     `Discord returned HTTP ${status} (error code ${code ?? 'none'}).`,
   loginUnreachable: (cause: string) => `Cannot reach Discord: ${cause}`,
-  rateLimit: (seconds: number) => `Rate limited by Discord for ${seconds} s.`,
+  rateLimit: (seconds: number) => `Rate limited by Discord for ${formatSeconds(seconds)}.`,
   status: (status: number) => `Discord returned HTTP ${status}. Lockstep will retry.`,
   proxyStatus: (status: number) =>
     `A proxy or another intermediary returned HTTP ${status} instead of Discord. Allow this host to reach discord.com. Lockstep will retry.`,

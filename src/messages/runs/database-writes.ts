@@ -2,11 +2,12 @@
 import type { RunId } from '../../domain/common/ids.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import { shortTime } from '../cards/values.ts';
+import { formatSeconds } from '../time.ts';
 
 export function formatDatabaseBlocked(run: RunId, since: number, { text }: Problem): string {
   return `Run ${run} is blocked: Lockstep has been unable to write to its database since ${shortTime(since)}. ${text}`;
 }
 
 export function formatDatabaseRecovered(run: RunId, seconds: number): string {
-  return `Run ${run} is continuing: Lockstep's database is writable again after ${seconds} s.`;
+  return `Run ${run} is continuing: Lockstep's database is writable again after ${formatSeconds(seconds)}.`;
 }

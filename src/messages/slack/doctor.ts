@@ -1,7 +1,8 @@
 /** Hints for failed `doctor` checks of the Slack app. Each names the setting to change. */
+import { formatSeconds } from '../time.ts';
 
 export function formatSlackClockSkewHint(aheadMs: number, acceptsRequests: boolean): string {
-  const offset = `${Math.round(Math.abs(aheadMs) / 1000)} s ${aheadMs > 0 ? 'ahead of' : 'behind'}`;
+  const offset = `${formatSeconds(Math.round(Math.abs(aheadMs) / 1000))} ${aheadMs > 0 ? 'ahead of' : 'behind'}`;
   const consequence = acceptsRequests ? '' : ', so commands from Slack are rejected as expired';
   return `This host's clock is ${offset} Slack's${consequence}. Enable time synchronization: timedatectl set-ntp true`;
 }

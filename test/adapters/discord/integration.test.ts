@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { afterEach, describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../../commands/index.ts';
 import { registerCommands } from '../../../src/adapters/discord/index.ts';
-import { NOTE_COMMAND_NAME } from '../../../src/adapters/discord/registration.ts';
+import { buildRegistrationJson, NOTE_COMMAND_NAME } from '../../../src/adapters/discord/registration.ts';
 import { createTimers } from '../../../src/adapters/system/timers.ts';
 import type { Inbound } from '../../../src/app/inbound/inbound.ts';
 import type { ChatAdapter } from '../../../src/app/inbound/chat-api.ts';
@@ -113,6 +113,14 @@ describe('the Discord adapter with the real discord.js', () => {
     await server.submitModal(BEN, { Why: 'not tonight' }).response;
     await waitForInbound(1);
     expect(inbound).toMatchObject([{ body: { kind: 'press', token: 'TOKEN', text: 'not tonight' } }]);
+    expect(server.violations).toEqual([]);
+  });
+
+  test('passes the text of ask on as a typed line', async () => {
+    const { server, inbound, waitForInbound } = await startDiscordFixture();
+    await server.slash(ADA, OPS, 'ask', { text: 'is prod ok?' }).response;
+    await waitForInbound(1);
+    expect(inbound).toMatchObject([{ body: { kind: 'line', text: 'is prod ok?' } }]);
     expect(server.violations).toEqual([]);
   });
 
@@ -296,19 +304,20 @@ describe('the Discord adapter with the real discord.js', () => {
   test('registers the commands at startup, and registers them again only if they have changed', async () => {
     const { server } = await startDiscordFixture();
     const countRegistrations = () => server.world.calls.filter(({ route }) => /^POST .*\/commands$/.test(route)).length;
-    expect(countRegistrations()).toBe(2);
+    const count = buildRegistrationJson(COMMANDS).length;
+    expect(countRegistrations()).toBe(count);
     const options = { token: server.token, guildId: server.guildId, rest: { api: server.apiUrl } };
     expect(await registerCommands({ ...options, commands: COMMANDS })).toEqual({
       ok: true,
-      value: { synced: { kind: 'unchanged', commands: 2 }, duplicatesHint: null },
+      value: { synced: { kind: 'unchanged', commands: count }, duplicatesHint: null },
     });
-    expect(countRegistrations()).toBe(2);
-    const changed = COMMANDS.map((each) => ({ ...each, summary: `${each.summary} Now.` }));
+    expect(countRegistrations()).toBe(count);
+    const changed = COMMANDS.map((each) => (each.name === 'status' ? { ...each, summary: 'Other words.' } : each));
     expect(await registerCommands({ ...options, commands: changed })).toMatchObject({
       ok: true,
       value: { synced: { kind: 'changed' } },
     });
-    expect(countRegistrations()).toBe(3);
+    expect(countRegistrations()).toBe(count + 1);
   });
 });
 
@@ -323,7 +332,7 @@ describe('other commands of the same Discord application', () => {
     const options = { token: server.token, guildId: null, commands: COMMANDS, rest: { api: server.apiUrl } };
     expect(await registerCommands(options)).toMatchObject({ ok: true, value: { synced: { kind: 'changed' } } });
     const names = server.world.commands.get('global')?.map(({ name }) => name);
-    expect(names).toEqual(['launch', 'deploy', 'lxd', NOTE_COMMAND_NAME]);
+    expect(names).toEqual(['launch', 'deploy', ...buildRegistrationJson(COMMANDS).map(({ name }) => name)]);
     expect(await registerCommands(options)).toMatchObject({ ok: true, value: { synced: { kind: 'unchanged' } } });
   });
 });

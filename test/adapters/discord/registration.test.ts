@@ -1,11 +1,10 @@
 import { SlashCommandBuilder } from 'discord.js';
 import { describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../../commands/index.ts';
-import {
-  NOTE_COMMAND_NAME,
-  buildRegistrationJson,
-  SLASH_COMMAND_NAME,
-} from '../../../src/adapters/discord/registration.ts';
+import { NOTE_COMMAND_NAME, buildRegistrationJson } from '../../../src/adapters/discord/registration.ts';
+import { renderPayload } from '../../../src/adapters/discord/render.ts';
+import { OPS_COMMAND_NAME, SLASH_COMMAND_NAME } from '../../../src/adapters/discord/slash-commands.ts';
+import { message, nextCommand } from '../../../src/chat/build.ts';
 import { listOutdatedCommands, syncCommands } from '../../../src/adapters/discord/command-sync.ts';
 import {
   argument,
@@ -28,8 +27,8 @@ interface Option {
 }
 
 const listSubcommands = (commands: readonly Command[]): readonly Option[] => {
-  const [slash] = buildRegistrationJson(commands) as readonly { readonly options?: readonly Option[] }[];
-  return slash?.options ?? [];
+  const all = buildRegistrationJson(commands) as readonly { readonly options?: readonly Option[] }[];
+  return all.flatMap(({ options }) => options ?? []);
 };
 
 const buildCommand = (params: Command['params'], overrides: Partial<Command> = {}): Command => ({
@@ -45,16 +44,19 @@ const buildCommand = (params: Command['params'], overrides: Partial<Command> = {
 });
 
 describe('command registration', () => {
-  test('defines one slash command with a subcommand per Lockstep command, plus the message command', () => {
+  test('defines a subcommand per Lockstep command, plus ask and the message command', () => {
     const [slash, note] = buildRegistrationJson(COMMANDS);
     expect(slash).toMatchObject({ name: SLASH_COMMAND_NAME, type: 1, contexts: [0], integration_types: [0] });
-    expect(listSubcommands(COMMANDS).map(({ name }) => name)).toEqual(COMMANDS.map(({ name }) => name));
+    expect(
+      listSubcommands(COMMANDS)
+        .map(({ name }) => name)
+        .toSorted(),
+    ).toEqual([...COMMANDS.map(({ name }) => name), 'ask'].toSorted());
     expect(note).toMatchObject({ name: NOTE_COMMAND_NAME, type: 3 });
   });
 
   test("stays within Discord's limits for names, descriptions, options and choices", () => {
     const subs = listSubcommands(COMMANDS);
-    expect(subs.length).toBeLessThanOrEqual(25);
     for (const each of subs.flatMap((sub) => [sub, ...(sub.options ?? [])])) {
       expect(each.name).toMatch(/^[-_a-z0-9]{1,32}$/);
       expect(each.description.length).toBeGreaterThan(0);
@@ -63,6 +65,14 @@ describe('command registration', () => {
       expect((each.choices ?? []).length).toBeLessThanOrEqual(25);
       expect(each.autocomplete === true && each.choices !== undefined && each.choices.length > 0).toBe(false);
     }
+  });
+
+  test('registers maintenance commands under a second slash command, which hints then name', () => {
+    const [, , ops] = buildRegistrationJson([buildCommand({}), buildCommand({}, { name: 'reboot' })]);
+    expect(ops).toMatchObject({ name: OPS_COMMAND_NAME, options: [{ name: 'reboot' }] });
+    const card = message('', 'info', [nextCommand('reboot prod m2', 'status prod')]);
+    const text = JSON.stringify(renderPayload({ message: card, data: null }).embeds);
+    expect(text).toMatch(/\/lxd-ops reboot prod m2.*\/lxd status prod/);
   });
 
   test('derives each option type from its parameter and lists required options first', () => {
@@ -150,7 +160,7 @@ describe('comparison with the registered commands', () => {
     );
     expect(names(listOutdatedCommands(toApiResponse(changed), definitions))).toEqual([SLASH_COMMAND_NAME]);
     expect(listOutdatedCommands([...toApiResponse(definitions), other], definitions)).toEqual([]);
-    expect(names(listOutdatedCommands([], definitions))).toEqual([SLASH_COMMAND_NAME, NOTE_COMMAND_NAME]);
+    expect(names(listOutdatedCommands([], definitions))).toEqual(names(definitions));
   });
 
   test('registers commands only when they differ', async () => {
@@ -167,10 +177,10 @@ describe('comparison with the registered commands', () => {
     };
     expect(await syncCommands(api, '1', '2', definitions)).toEqual({
       kind: 'changed',
-      names: [SLASH_COMMAND_NAME, NOTE_COMMAND_NAME],
-      commands: 2,
+      names: names(definitions),
+      commands: definitions.length,
     });
-    expect(await syncCommands(api, '1', '2', definitions)).toEqual({ kind: 'unchanged', commands: 2 });
+    expect(await syncCommands(api, '1', '2', definitions)).toEqual({ kind: 'unchanged', commands: definitions.length });
     expect(puts).toEqual(definitions.map((command) => ['1', '2', command]));
   });
 });
