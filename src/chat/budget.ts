@@ -8,12 +8,12 @@ import { displayWidth } from './columns.ts';
 export const PHONE_WIDTH = 44;
 
 export const MAX_CARD_LINES = {
-  status: 14,
+  status: 17,
   incident: 10,
   plan: 17,
   run: 10,
   milestone: 2,
-  refusal: 6,
+  refusal: 7,
   doctor: 12,
 } as const;
 

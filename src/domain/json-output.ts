@@ -3,6 +3,8 @@
  * Unknown values are null, never omitted. Integers are counts. `at` and `expiresAt` are ISO 8601 UTC timestamps with
  * milliseconds.
  */
+import type { CheckId } from './enums/check-ids.ts';
+import type { Need, RemediationAction } from './enums/remediation-actions.ts';
 import type { RefusalCode } from './enums/refusal-codes.ts';
 import type { Strategy } from './enums/strategy-names.ts';
 import type { ProblemCode } from './common/problem.ts';
@@ -14,6 +16,38 @@ import type { RunState, StepState } from './run/run.ts';
 import type { MemberState, TimelineKind } from './timeline/timeline.ts';
 
 export type DaemonStateData = 'serving' | 'waiting' | 'crash-looping' | 'stopped' | 'unknown';
+
+export interface MemberChecksData {
+  readonly member: string;
+  /** One result per check, in dependency order. */
+  readonly results: readonly {
+    readonly check: CheckId;
+    readonly state: 'passed' | 'failed' | 'unknown' | 'blocked';
+    /** The findings that explain a failed or unknown check. */
+    readonly findings: readonly FindingKind[];
+    readonly blockedBy: { readonly check: CheckId; readonly member: string } | null;
+  }[];
+}
+
+export interface RemediationStepData {
+  readonly action: RemediationAction;
+  readonly members: readonly string[];
+  readonly title: string;
+  /** Every need is met, so the step can be done now. Always true for the first step. */
+  readonly ready: boolean;
+  /** The cluster works without this step. Optional steps come last. */
+  readonly optional: boolean;
+  /** The step takes a person. `commands` alone do not complete it, and usually only show the problem. */
+  readonly manual: boolean;
+  readonly findings: readonly FindingKind[];
+  /** `members` are those on which the need is not met. */
+  readonly needs: readonly { readonly need: Need; readonly members: readonly string[]; readonly met: boolean }[];
+  /** Lines for `sh`, in order. If `member` is null, run the line on a machine that can log in to the members. */
+  readonly commands: readonly { readonly member: string | null; readonly command: string }[];
+  /** The Lockstep command that performs the step, such as `recover prod`. `commands` are then the alternative. */
+  readonly lockstep: string | null;
+  readonly instructions: string;
+}
 
 export interface StatusData {
   readonly kind: 'status';
@@ -37,6 +71,8 @@ export interface StatusData {
     readonly daemon: DaemonStateData;
     readonly instances: number | null;
   }[];
+  readonly checks: readonly MemberChecksData[];
+  readonly remediation: readonly RemediationStepData[];
 }
 
 export interface ExplanationData {
@@ -57,6 +93,8 @@ export interface ExplanationData {
     readonly extensionsMissing: readonly string[];
     readonly next: string;
   }[];
+  readonly checks: readonly MemberChecksData[];
+  readonly remediation: readonly RemediationStepData[];
 }
 
 export interface CheckData {
@@ -125,6 +163,8 @@ export interface RefusalData {
     readonly named?: readonly string[];
   }[];
   readonly next: string;
+  /** The same list as in `status`. Present if a plan was refused because of the cluster's state. */
+  readonly remediation?: readonly RemediationStepData[];
 }
 
 /** A backup of a member's database directory, as reported by the step that created it. */

@@ -4,12 +4,15 @@ import { LOCK_FILE_PATH } from '../domain/diagnosis/lock-files.ts';
 import type { ActionParams, ManualTask, StartedRun } from '../domain/message-params/actions.ts';
 import { formatManualFix } from './manual-fixes.ts';
 import { formatAccessFixes } from './member-access.ts';
+import { formatStepWithCommands } from './remediation-steps.ts';
 import { listAll } from './grammar.ts';
 import { type RichText, lxdCommand, richText } from '../domain/common/rich-text.ts';
 
 /** Formats an action without the Lockstep command that follows it and without a final period. */
 export function formatAction(action: ActionParams): RichText {
   switch (action.of) {
+    case 'step':
+      return `${formatStepWithCommands(action.step)}. Then run`;
     case 'safe-now':
       return 'Use the safe alternative';
     case 'follow-run':
@@ -98,6 +101,7 @@ export function formatRefusalNextStep(action: ActionParams, command: RichText): 
     case 'see-why':
     case 'other-plan':
       return command;
+    case 'step':
     case 'see-measurement':
     case 'keep-running':
     case 'see-member':

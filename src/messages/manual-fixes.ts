@@ -14,7 +14,7 @@ export function formatManualFix(fix: ManualCommandParams): RichText {
     case 'roll-back':
       return `Return ${listAll(fix.members)} to ${fix.version}, on the same track as the other members. ${formatRefreshCommands(fix)}`;
     case 'sql': {
-      const commands = fix.statements.map((statement) => `sudo lxd sql global "${buildUpdateStatement(statement)}"`);
+      const commands = fix.statements.map(buildSqlCommand);
       return `${fix.isFirst ? 'Before anything else, run' : 'Run'} this on ${fix.member}: ${commands.join(' && ')}`;
     }
     case 'remove-dead':
@@ -58,6 +58,10 @@ export function buildRefreshCommand(revision: string | null, isDevmode: boolean)
 /** The command that sets the healing threshold. It must be run on an online member. */
 export function buildHealingCommand(thresholdS: number): string {
   return `lxc config set cluster.healing_threshold ${thresholdS}`;
+}
+
+export function buildSqlCommand(statement: CountUpdateParams): string {
+  return `sudo lxd sql global "${buildUpdateStatement(statement)}"`;
 }
 
 /**

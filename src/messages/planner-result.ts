@@ -19,6 +19,7 @@ export function formatPlannerResult(answer: PlannerResult): PlanResult {
       cluster,
       reasons: reasons.map(({ code, says }) => ({ code, text: formatRefusalReason(says) })),
       next: formatPlannerNextStep(next),
+      ...(next.way.list === undefined ? {} : { remediation: next.way.list }),
     },
     alternatives,
   };

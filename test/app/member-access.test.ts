@@ -90,7 +90,10 @@ describe('a read-only cluster', () => {
     await world.close();
     open('read-only', withProgram(downgradedAll(), { groups: [] }));
     const lines = await world.type('alice', 'status prod');
-    expect(only(lines, 'status')).toEqual(expected);
+    expect(only(lines, 'status')).toEqual({
+      ...expected,
+      remediation: [expect.objectContaining({ action: 'recover', lockstep: null, manual: true })],
+    });
     expect(only(lines, 'explanation').findings[0].next).toMatch(/^prod is read-only,.*"allow database".*restricted/);
     expect(listLabels(lines)).toEqual(['Explain', 'Refresh']);
     expect(listLabels(await world.type('alice', 'explain prod'))).toEqual(['Refresh']);

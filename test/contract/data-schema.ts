@@ -4,6 +4,8 @@
  * validate the JSON output that they capture against these schemas.
  */
 import { z } from 'zod';
+import { CHECK_IDS } from '../../src/domain/enums/check-ids.ts';
+import { NEEDS, REMEDIATION_ACTIONS } from '../../src/domain/enums/remediation-actions.ts';
 import { REFUSAL_CODES } from '../../src/domain/enums/refusal-codes.ts';
 import { STRATEGIES } from '../../src/domain/enums/strategy-names.ts';
 import { PROBLEM_CODES } from '../../src/domain/common/problem.ts';
@@ -20,6 +22,38 @@ const severity = z.enum(['info', 'warning', 'critical']);
 const strategy = z.enum(STRATEGIES);
 const names = z.array(text);
 const findingFields = { kind: z.enum(FINDING_KINDS), severity, members: names, title: text };
+
+const checks = z.array(
+  z.strictObject({
+    member: text,
+    results: z
+      .array(
+        z.strictObject({
+          check: z.enum(CHECK_IDS),
+          state: z.enum(['passed', 'failed', 'unknown', 'blocked']),
+          findings: z.array(z.enum(FINDING_KINDS)),
+          blockedBy: z.strictObject({ check: z.enum(CHECK_IDS), member: text }).nullable(),
+        }),
+      )
+      .length(CHECK_IDS.length),
+  }),
+);
+
+const remediation = z.array(
+  z.strictObject({
+    action: z.enum(REMEDIATION_ACTIONS),
+    members: names,
+    title: text,
+    ready: z.boolean(),
+    optional: z.boolean(),
+    manual: z.boolean(),
+    findings: z.array(z.enum(FINDING_KINDS)),
+    needs: z.array(z.strictObject({ need: z.enum(NEEDS), members: names, met: z.boolean() })),
+    commands: z.array(z.strictObject({ member: text.nullable(), command: text })),
+    lockstep: text.nullable(),
+    instructions: text,
+  }),
+);
 
 const status = z.strictObject({
   kind: z.literal('status'),
@@ -42,6 +76,8 @@ const status = z.strictObject({
       instances: count.nullable(),
     }),
   ),
+  checks,
+  remediation,
 });
 
 const explanation = z.strictObject({
@@ -65,6 +101,8 @@ const explanation = z.strictObject({
       }),
     )
     .min(1),
+  checks,
+  remediation,
 });
 
 const upgradePreview = z.strictObject({
@@ -120,6 +158,7 @@ const refusal = z.strictObject({
     .array(z.strictObject({ code: z.enum(REFUSAL_CODES), text, named: z.array(text).min(1).optional() }))
     .min(1),
   next: text,
+  remediation: remediation.optional(),
 });
 
 const runFields = { run: runId, cluster: text, strategy, state: z.enum(RUN_STATES) };

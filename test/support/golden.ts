@@ -5,20 +5,21 @@
  */
 import { richTextToString } from '../../src/domain/common/rich-text.ts';
 import { checkVersionChange, type VersionCheckResult } from '../../src/domain/diagnosis/check-version-change.ts';
-import type { Diagnosis } from '../../src/domain/diagnosis/index.ts';
 import type { Finding, FindingRemediation } from '../../src/domain/finding/finding.ts';
+import type { RemediationStep } from '../../src/domain/finding/remediation-step.ts';
 import { formatNextCommand } from '../../src/domain/finding/remediation.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import type { Plan } from '../../src/domain/plan/plan.ts';
 import type { PlanInput } from '../../src/domain/planner/index.ts';
 import type { PlannerResult } from '../../src/domain/planner/planner-result.ts';
-import { diagnose } from '../../src/domain/planner/triage.ts';
+import { diagnose, type Triage } from '../../src/domain/planner/triage.ts';
 import { formatCheckReason } from '../../src/messages/check-reasons.ts';
 import { formatEvidence } from '../../src/messages/evidence.ts';
 import { formatFindingCause, formatRemediationText, formatFindingTitle } from '../../src/messages/findings/index.ts';
 import { formatPlannerResult } from '../../src/messages/planner-result.ts';
 import { formatPlan } from '../../src/messages/plans/index.ts';
 import { formatStageTitle } from '../../src/messages/plans/stages.ts';
+import { formatStepWithCommands } from '../../src/messages/remediation-steps.ts';
 import { planAndFormat } from './planning.ts';
 import { RELEASES } from './releases.ts';
 
@@ -85,7 +86,7 @@ function normalizeMessage([, text]: Message): string {
     .replaceAll(/m0(?:(?:, | and )m0)*/g, 'm0');
 }
 
-function diagnosisGolden({ findings, rows, members }: Diagnosis): Golden {
+function diagnosisGolden({ findings, rows, members, remediation }: Triage): Golden {
   const memberLines = members.map(({ installed, ...rest }) =>
     json({ ...rest, installed: installed === null ? null : { ...installed, names: installed.names?.length ?? null } }),
   );
@@ -97,7 +98,20 @@ function diagnosisGolden({ findings, rows, members }: Diagnosis): Golden {
           ...rows.rows.map((row) => `  ${json(row)}`),
         ];
   const facts = { decisions: [...memberLines, ...table], messages: [] };
-  return withHeading('> status', joinGoldens([facts, ...findings.map(findingGolden)]));
+  return withHeading('> status', joinGoldens([facts, ...findings.map(findingGolden), ...remediation.map(stepGolden)]));
+}
+
+function stepGolden(step: RemediationStep): Golden {
+  const { action, members, needs, commands, lockstep, isReady, isOptional } = step;
+  const unmet = needs.filter(({ isMet }) => !isMet).map(({ need }) => need);
+  const when = isReady ? 'ready' : `needs ${unmet.join(', ')}`;
+  return {
+    decisions: [
+      `${isOptional ? 'optional step' : 'step'} ${action} (${members.join(', ')}) ${when}${lockstep === null ? '' : ` → ${formatNextCommand(lockstep)}`}`,
+      ...commands.map(({ member, run }) => `  $ ${member}: ${json(run)}`),
+    ],
+    messages: [[`step ${action}`, formatStepWithCommands(step)]],
+  };
 }
 
 function findingGolden(finding: Finding): Golden {

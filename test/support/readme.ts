@@ -7,6 +7,8 @@ import { fileURLToPath } from 'node:url';
 import { COMMANDS } from '../../commands/index.ts';
 import { buildCommandDocs } from '../../src/app/parser/help.ts';
 import { usageText } from '../../src/cli/usage.ts';
+import { CHECK_IDS } from '../../src/domain/enums/check-ids.ts';
+import { NEEDS, REMEDIATION_ACTIONS } from '../../src/domain/enums/remediation-actions.ts';
 import { REFUSAL_CODES } from '../../src/domain/enums/refusal-codes.ts';
 import { STRATEGIES } from '../../src/domain/enums/strategy-names.ts';
 import { PROBLEM_CODES } from '../../src/domain/common/problem.ts';
@@ -126,6 +128,9 @@ export const GENERATED_PARTS: Readonly<Record<string, string>> = {
       ['`RunState`', 'State of a run', formatCodeList(RUN_STATES)],
       ['`StepState`', 'State of a step', formatCodeList(STEP_STATES)],
       ['`FindingKind`', 'Type of a finding', formatCodeList(FINDING_KINDS)],
+      ['`CheckId`', 'A check, in dependency order', formatCodeList(CHECK_IDS)],
+      ['`RemediationAction`', 'Action of a remediation step', formatCodeList(REMEDIATION_ACTIONS)],
+      ['`Need`', 'What a remediation step needs', formatCodeList(NEEDS)],
       ['`RefusalCode`', 'Reason for a refusal', formatCodeList(REFUSAL_CODES)],
       ['`ProblemCode`', 'Error code', formatCodeList(PROBLEM_CODES)],
       ['`IncidentState`', 'State of an incident', formatCodeList(INCIDENT_STATES)],

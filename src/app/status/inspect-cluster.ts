@@ -5,8 +5,8 @@
  */
 import { probeFinishedMessage, probingMessage } from '../../chat/views/status.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import type { Diagnosis } from '../../domain/diagnosis/types.ts';
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
+import type { Triage } from '../../domain/planner/triage.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
 import { isTransientStoreError } from '../../ports/store.ts';
 import type { ProbeAttempt } from '../../messages/cards/status.ts';
@@ -18,7 +18,7 @@ import { probeCluster, type ProbePolicy, REPORT_POLICY } from './probe-cluster.t
 export interface ClusterInspection {
   readonly cluster: ClusterConfig;
   readonly observation: ClusterObservation;
-  readonly diagnosis: Diagnosis;
+  readonly diagnosis: Triage;
   readonly tookMs: number;
   /**
    * Posts the command's reply, replacing the probe's progress card if there is one. Returns the message ID, or null if

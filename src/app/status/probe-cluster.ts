@@ -1,10 +1,9 @@
 /** Probes and diagnoses a cluster for a command, and retries while the result is inconclusive. Probes are read-only. */
 import type { RefusalCode } from '../../domain/enums/refusal-codes.ts';
-import type { Diagnosis } from '../../domain/diagnosis/types.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { ClusterObservation, MemberObservation } from '../../domain/observation/observation.ts';
 import { isProbeIncomplete, isRefusalInconclusive, type ProbeResult } from '../../domain/planner/inconclusive.ts';
-import { diagnose } from '../../domain/planner/triage.ts';
+import { diagnose, type Triage } from '../../domain/planner/triage.ts';
 import { RUN_PROBE_TIMEOUT_MS } from '../../engine/reprobe.ts';
 import { PROBE_TIMEOUT_MS } from '../../probe/prober.ts';
 import type { CommandContext } from '../context/command-context.ts';
@@ -62,7 +61,7 @@ export async function probeCluster(
   cluster: ClusterConfig,
   { timeoutMs, maxAttempts, retryWithinMs, isInconclusive }: ProbePolicy,
   { onMember = () => undefined, onRetry }: ProbeListener = {},
-): Promise<ProbeResult> {
+): Promise<ProbeResult & { readonly diagnosis: Triage }> {
   const deadline = deps.clock.monotonicMs() + retryWithinMs;
   for (let attempt = 1; ; attempt += 1) {
     const observation = await deps.prober.probe(cluster, { timeoutMs, onMember });
@@ -77,9 +76,9 @@ export async function probeCluster(
 }
 
 /** Caches the diagnosis per observation, because concurrent commands share one probe. */
-const DIAGNOSES = new WeakMap<ClusterObservation, Diagnosis>();
+const DIAGNOSES = new WeakMap<ClusterObservation, Triage>();
 
-function diagnoseOnce({ releases }: AppDeps, observation: ClusterObservation): Diagnosis {
+function diagnoseOnce({ releases }: AppDeps, observation: ClusterObservation): Triage {
   const diagnosis = DIAGNOSES.get(observation) ?? diagnose(observation, releases);
   DIAGNOSES.set(observation, diagnosis);
   return diagnosis;

@@ -7,12 +7,10 @@ import { explanationData, explanationMessage, THREAD_DEPTH, FULL_DEPTH } from '.
 import { commandsAfterExplanation, commandsAfterStatus } from '../../chat/views/next-commands.ts';
 import { historyMessage } from '../../chat/views/status-history.ts';
 import { statusData, statusMessage } from '../../chat/views/status.ts';
-import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { Diagnosis } from '../../domain/diagnosis/types.ts';
-import type { Finding } from '../../domain/finding/finding.ts';
 import type { StartedRun } from '../../domain/message-params/actions.ts';
-import { withReadOnlyAdvice } from '../../domain/planner/access.ts';
-import { isReadOnly } from '../../domain/policy/member-access.ts';
+import { adaptAdvice } from '../../domain/planner/adapt-advice.ts';
+import type { Triage } from '../../domain/planner/triage.ts';
 import { computeHistory } from '../../domain/watch/availability.ts';
 import { selectClusters } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
@@ -31,7 +29,7 @@ async function postStatus(ctx: CommandContext, inspection: ClusterInspection, si
   const { cluster } = inspection;
   const { tokenKey } = ctx.deps;
   const run = await findStartedRun(ctx, inspection);
-  const diagnosis = withFeasibleAdvice(ctx, inspection, run);
+  const diagnosis = adaptAdvice({ ...inspection, releases: ctx.deps.releases }, run);
   const root = await inspection.answer({
     message: statusMessage({
       cluster: cluster.name,
@@ -40,7 +38,7 @@ async function postStatus(ctx: CommandContext, inspection: ClusterInspection, si
       at: inspection.observation.endedAt,
       tookMs: inspection.tookMs,
       run,
-      actions: statusActions(tokenKey, cluster, diagnosis, run),
+      actions: buildButtons(tokenKey, commandsAfterStatus(cluster.name, diagnosis), diagnosis),
     }),
     data: statusData(cluster.name, diagnosis),
   });
@@ -64,8 +62,8 @@ export async function explain(ctx: CommandContext, name: string | null): Promise
     const inspection = await pending;
     const { name: cluster } = inspection.cluster;
     const run = await findStartedRun(ctx, inspection);
-    const diagnosis = withFeasibleAdvice(ctx, inspection, run);
-    const actions = explanationActions(ctx.deps.tokenKey, inspection.cluster, diagnosis, run);
+    const diagnosis = adaptAdvice({ ...inspection, releases: ctx.deps.releases }, run);
+    const actions = buildButtons(ctx.deps.tokenKey, commandsAfterExplanation(cluster, diagnosis), diagnosis);
     await inspection.answer({
       message: explanationMessage(cluster, diagnosis, FULL_DEPTH, actions),
       data: explanationData(cluster, diagnosis),
@@ -77,22 +75,6 @@ async function findStartedRun({ deps }: CommandContext, { cluster }: ClusterInsp
   const run = await deps.store.findActiveRun(cluster.name);
   if (run?.state !== 'running' && run?.state !== 'paused') return null;
   return { id: run.id, isUpgrade: run.strategy === 'upgrade', isPaused: run.state === 'paused' };
-}
-
-/** Adjusts the suggestions to recover, which would be refused while a run is active or the cluster is read-only. */
-function withFeasibleAdvice(
-  { deps }: CommandContext,
-  inspection: ClusterInspection,
-  run: StartedRun | null,
-): Diagnosis {
-  const { diagnosis } = inspection;
-  const findings = diagnosis.findings.map(
-    (finding): Finding =>
-      run !== null && finding.way.command?.name === 'recover'
-        ? { ...finding, way: { act: { of: 'follow-run', run }, command: null } }
-        : withReadOnlyAdvice(finding, { ...inspection, releases: deps.releases }),
-  );
-  return { ...diagnosis, findings };
 }
 
 async function buildHistoryMessage(
@@ -119,26 +101,6 @@ function hasNoFindings(diagnosis: Diagnosis): boolean {
   return diagnosis.findings.every((finding) => finding.kind === 'in-step');
 }
 
-/** Returns the next-step buttons for a status card, with recovery first. */
-function statusActions(
-  key: string,
-  cluster: ClusterConfig,
-  { findings }: Diagnosis,
-  run: StartedRun | null = null,
-): readonly Action[] {
-  return buildCommandActions(key, buildButtons(cluster, commandsAfterStatus(cluster.name, findings), run));
-}
-
-/** Returns the next-step buttons for an explanation card, with recovery first. */
-function explanationActions(
-  key: string,
-  cluster: ClusterConfig,
-  { findings }: Diagnosis,
-  run: StartedRun | null = null,
-): readonly Action[] {
-  return buildCommandActions(key, buildButtons(cluster, commandsAfterExplanation(cluster.name, findings), run));
-}
-
 const BUTTON_LABELS: Readonly<Record<string, string>> = {
   recover: 'Plan recovery',
   explain: 'Explain',
@@ -148,23 +110,11 @@ const BUTTON_LABELS: Readonly<Record<string, string>> = {
   runs: 'Show run',
 };
 
-/**
- * While a run is active on the cluster, a button for its details replaces the recovery button. A read-only cluster
- * gets a refresh button instead, to check the result of a manual recovery.
- */
-function buildButtons(
-  cluster: ClusterConfig,
-  lines: readonly string[],
-  run: StartedRun | null,
-): readonly CommandButton[] {
-  const commands = lines.map((line) => {
-    if (!line.startsWith('recover ')) return line;
-    if (run !== null) return `runs ${run.id}`;
-    return isReadOnly(cluster) ? `status ${cluster.name}` : line;
+/** The button that performs the first step is the primary one. */
+function buildButtons(key: string, lines: readonly string[], { remediation: [first] }: Triage): readonly Action[] {
+  const buttons = lines.map((line): CommandButton => {
+    const [name = ''] = line.split(' ');
+    return { label: BUTTON_LABELS[name] ?? line, line, style: name === first?.lockstep?.name ? 'primary' : 'plain' };
   });
-  const buttons = commands.map((line): CommandButton => {
-    const [commandName = ''] = line.split(' ');
-    return { label: BUTTON_LABELS[commandName] ?? line, line, style: commandName === 'recover' ? 'primary' : 'plain' };
-  });
-  return buttons.toSorted((a, b) => Number(b.style === 'primary') - Number(a.style === 'primary'));
+  return buildCommandActions(key, buttons);
 }

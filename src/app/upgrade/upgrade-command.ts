@@ -200,7 +200,7 @@ function listRefusalCodes(refusal: Refusal | null): readonly RefusalCode[] {
   return refusal?.reasons.map(({ code }) => code) ?? [];
 }
 
-type ProbedCluster = Pick<ClusterInspection, 'cluster' | 'observation' | 'diagnosis'>;
+type ProbedCluster = Pick<ClusterInspection, 'cluster'> & ProbeResult;
 
 function planForTarget(
   { deps }: CommandContext,

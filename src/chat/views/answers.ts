@@ -8,9 +8,12 @@ import type { Action, Message } from '../message.ts';
 import { orUnknown } from '../../messages/cards/values.ts';
 import { ANSWER_CARD } from '../../messages/cards/answers.ts';
 import { richTextToString } from '../../domain/common/rich-text.ts';
+import { laterStepsBlocks, remediationData } from './remediation.ts';
 
 export function refusalData(refusal: Refusal): RefusalData {
-  return { kind: 'refusal', cluster: refusal.cluster, reasons: refusal.reasons, next: richTextToString(refusal.next) };
+  const { cluster, reasons, next, remediation } = refusal;
+  const list = remediation === undefined ? {} : { remediation: remediationData(remediation) };
+  return { kind: 'refusal', cluster, reasons, next: richTextToString(next), ...list };
 }
 
 /** Builds the card for a refused request, which has changed nothing. `title` says what was refused. */
@@ -18,7 +21,7 @@ export function refusalMessage(title: string, refusal: Refusal, actions: readonl
   const texts = refusal.reasons.map((reason) => reason.text);
   // The user must choose one of these runs, so show all of them.
   const isChoice = refusal.reasons.every(({ code }) => code === 'ambiguous-run');
-  const shown = isChoice ? texts : takeFitting(texts, MAX_CARD_LINES.refusal - 2);
+  const shown = isChoice ? texts : takeFitting(texts, MAX_CARD_LINES.refusal - 3);
   const more = texts.length - shown.length;
   const authorized = AUTHORIZATION_CODES.has(refusal.reasons[0]?.code ?? '')
     ? (refusal.reasons.find((reason) => (reason.named ?? []).length > 0)?.named ?? [])
@@ -35,6 +38,7 @@ export function refusalMessage(title: string, refusal: Refusal, actions: readonl
       ...shown.map((each) => text(each)),
       ...(more === 0 ? [] : [text(ANSWER_CARD.moreReasons(more))]),
       ...(actions.length === 0 || authorized.length > 0 ? [next] : []),
+      ...laterStepsBlocks(refusal.remediation ?? []),
     ],
     actions,
   );

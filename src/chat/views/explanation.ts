@@ -1,10 +1,12 @@
 /**
- * Explains each finding with its cause, evidence and next step. `status` posts a short version in its thread, and
+ * Shows the remediation list and the checks, and explains each finding with its cause, evidence and next step.
+ * `status` posts a short version in its thread, and
  * `explain` replies with the full version. Evidence from members is shown only in code blocks.
  */
 import type { ExplanationData } from '../../domain/json-output.ts';
-import type { Diagnosis } from '../../domain/diagnosis/types.ts';
 import type { Evidence, Finding } from '../../domain/finding/finding.ts';
+import { findRequiredStep } from '../../domain/finding/remediation-step.ts';
+import type { Triage } from '../../domain/planner/triage.ts';
 import {
   formatRemediation,
   formatFindingCause,
@@ -17,6 +19,8 @@ import { splitSentences, listAll } from '../../messages/grammar.ts';
 import { code, divider, heading, message, note, strong, text, richTextParts } from '../build.ts';
 import type { Action, Block, Message } from '../message.ts';
 import { isoTime, SEVERITY_SYMBOLS, shortTime } from '../../messages/cards/values.ts';
+import { checkMatrixBlocks, checksData } from './checks.ts';
+import { remediationData, remediationListBlocks } from './remediation.ts';
 import { getDiagnosisTone } from './status.ts';
 import { EXPLANATION_CARD } from '../../messages/cards/status.ts';
 
@@ -24,12 +28,14 @@ import { EXPLANATION_CARD } from '../../messages/cards/status.ts';
 export interface ExplanationDepth {
   readonly evidence: number;
   readonly names: number;
+  /** Whether the check matrix is shown. */
+  readonly hasChecks: boolean;
 }
 
-export const THREAD_DEPTH: ExplanationDepth = { evidence: 4, names: 20 };
-export const FULL_DEPTH: ExplanationDepth = { evidence: 40, names: 400 };
+export const THREAD_DEPTH: ExplanationDepth = { evidence: 4, names: 20, hasChecks: false };
+export const FULL_DEPTH: ExplanationDepth = { evidence: 40, names: 400, hasChecks: true };
 
-export function explanationData(cluster: string, diagnosis: Diagnosis): ExplanationData {
+export function explanationData(cluster: string, diagnosis: Triage): ExplanationData {
   return {
     kind: 'explanation',
     cluster,
@@ -48,23 +54,32 @@ export function explanationData(cluster: string, diagnosis: Diagnosis): Explanat
       extensionsMissing: finding.extensionsMissing,
       next: formatRemediationText(finding),
     })),
+    checks: checksData(diagnosis.checks),
+    remediation: remediationData(diagnosis.remediation),
   };
 }
 
 export function explanationMessage(
   cluster: string,
-  diagnosis: Diagnosis,
+  diagnosis: Triage,
   depth: ExplanationDepth,
   actions: readonly Action[] = [],
 ): Message {
   const first = diagnosis.findings[0];
+  const { remediation } = diagnosis;
+  const list = [heading(EXPLANATION_CARD.remediation(cluster)), ...remediationListBlocks(remediation)];
+  const [worst = [], ...others] = diagnosis.findings.map((finding) => findingBlocks(cluster, finding, depth));
+  // A platform cuts a long message off at the end, so the checks precede the less severe findings.
+  const sections = [
+    ...(findRequiredStep(remediation) === null ? [] : [list]),
+    worst,
+    ...(depth.hasChecks ? [[heading(EXPLANATION_CARD.checks()), ...checkMatrixBlocks(diagnosis.checks)]] : []),
+    ...others,
+  ];
   return message(
     `${cluster}: ${first === undefined ? EXPLANATION_CARD.nothing() : formatFindingTitle(first)}`,
     getDiagnosisTone(diagnosis),
-    diagnosis.findings.flatMap((finding, index) => [
-      ...(index === 0 ? [] : [divider]),
-      ...findingBlocks(cluster, finding, depth),
-    ]),
+    sections.flatMap((blocks, index) => (index === 0 ? blocks : [divider, ...blocks])),
     actions,
   );
 }

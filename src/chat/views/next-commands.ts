@@ -1,34 +1,31 @@
-/** Chooses the commands to suggest after `status` and `explain`, based on the findings. */
-import { getFindingTraits, type FindingKind } from '../../domain/finding/finding-kinds.ts';
-import type { Severity } from '../../domain/finding/finding.ts';
+/** Chooses the commands to suggest after `status` and `explain`, based on the first step of the remediation list. */
+import { formatNextCommand } from '../../domain/finding/remediation.ts';
+import type { Triage } from '../../domain/planner/triage.ts';
 
-export interface FindingSummary {
-  readonly kind: FindingKind;
-  readonly severity: Severity;
+type Advice = Pick<Triage, 'findings' | 'remediation'>;
+
+/** Suggests `timeline` for a healthy cluster, and otherwise `explain` next to the command for the first step. */
+export function commandsAfterStatus(cluster: string, advice: Advice): readonly string[] {
+  if (isAllClear(advice)) return [`timeline ${cluster}`];
+  const next = findStepCommand(advice);
+  const explain = `explain ${cluster}`;
+  if (next !== null) return [next, explain];
+  return advice.remediation[0]?.isOptional === false ? [explain, `status ${cluster}`] : [explain];
 }
 
-/**
- * Suggests `timeline` for a healthy cluster, `doctor` if no recovery can fix the finding, and otherwise `explain` and,
- * where it applies, `recover`.
- */
-export function commandsAfterStatus(cluster: string, findings: readonly FindingSummary[]): readonly string[] {
-  const worst = findings[0];
-  if (worst === undefined || worst.kind === 'in-step') return [`timeline ${cluster}`];
-  if (getFindingTraits(worst.kind).recoverable === false) return ['doctor', `explain ${cluster}`];
-  if (worst.severity === 'info' || hasInventoryMismatch(findings)) return [`explain ${cluster}`];
-  return [`explain ${cluster}`, `recover ${cluster}`];
+export function commandsAfterExplanation(cluster: string, advice: Advice): readonly string[] {
+  return [isAllClear(advice) ? `timeline ${cluster}` : (findStepCommand(advice) ?? `status ${cluster}`)];
 }
 
-export function commandsAfterExplanation(cluster: string, findings: readonly FindingSummary[]): readonly string[] {
-  const worst = findings[0];
-  if (worst === undefined || worst.kind === 'in-step') return [`timeline ${cluster}`];
-  if (getFindingTraits(worst.kind).recoverable === false || hasInventoryMismatch(findings)) return ['doctor'];
-  return worst.severity === 'info' ? [`status ${cluster}`] : [`recover ${cluster}`];
+function isAllClear({ findings: [worst] }: Advice): boolean {
+  return worst === undefined || worst.kind === 'in-step';
 }
 
-/**
- * Returns true if the configured hosts do not match the cluster's members. Lockstep refuses every change in that state.
- */
-function hasInventoryMismatch(findings: readonly FindingSummary[]): boolean {
-  return findings.some(({ kind }) => kind === 'inventory-mismatch');
+/** Returns the command that performs the first step, or `doctor` if Lockstep cannot read a member. */
+function findStepCommand({ remediation: [first] }: Advice): string | null {
+  if (first === undefined || first.isOptional) return null;
+  const { act, readOnly } = first.way;
+  if ('of' in act && act.of === 'follow-run') return `runs ${act.run.id}`;
+  if (first.action === 'fix-access' || first.action === 'reach-host') return 'doctor';
+  return first.lockstep === null || readOnly !== undefined ? null : formatNextCommand(first.lockstep);
 }

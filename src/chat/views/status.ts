@@ -3,9 +3,11 @@
  * and as null in the data.
  */
 import type { StatusData } from '../../domain/json-output.ts';
+import { isHealthy } from '../../domain/diagnosis/health.ts';
 import type { Diagnosis, MemberAssessment } from '../../domain/diagnosis/types.ts';
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
+import type { Triage } from '../../domain/planner/triage.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
 import { formatPlainFindingTitle, formatFindingTitle, formatRemediation } from '../../messages/findings/index.ts';
 import { formatMissingMembersYaml } from '../../messages/findings/membership.ts';
@@ -16,6 +18,8 @@ import type { Action, Block, Message, Tone } from '../message.ts';
 import { clockTime, isoTime } from '../../messages/cards/values.ts';
 import { formatDuration } from '../../messages/time.ts';
 import { formatOutageHeadline, isOffline, listMemberStates } from '../../messages/cards/headline.ts';
+import { checksData } from './checks.ts';
+import { remediationData, remediationSummaryBlocks } from './remediation.ts';
 import { memberRows } from './members.ts';
 import { STATUS_CARD, formatProbeProgress, type ProbeAttempt } from '../../messages/cards/status.ts';
 import type { StartedRun } from '../../domain/message-params/actions.ts';
@@ -24,7 +28,7 @@ import { formatStartedRun } from '../../messages/actions.ts';
 export interface StatusView {
   readonly cluster: string;
   readonly description: string | null;
-  readonly diagnosis: Diagnosis;
+  readonly diagnosis: Triage;
   /** When the probe ended, in ms since the epoch. */
   readonly at: number;
   readonly tookMs: number;
@@ -32,7 +36,7 @@ export interface StatusView {
   readonly actions: readonly Action[];
 }
 
-export function statusData(cluster: string, diagnosis: Diagnosis): StatusData {
+export function statusData(cluster: string, diagnosis: Triage): StatusData {
   const { rows } = diagnosis;
   return {
     kind: 'status',
@@ -43,6 +47,8 @@ export function statusData(cluster: string, diagnosis: Diagnosis): StatusData {
     }),
     rows: rows === null ? null : { source: rows.source, member: rows.member, at: isoTime(rows.at) },
     members: diagnosis.members.map(memberData),
+    checks: checksData(diagnosis.checks),
+    remediation: remediationData(diagnosis.remediation),
   };
 }
 
@@ -72,8 +78,8 @@ export function statusMessage(view: StatusView): Message {
       heading(title),
       ...(isAllClear(diagnosis) ? [formatHealthySummary(diagnosis)] : findingList.shown).map((each) => text(each)),
       ...memberTableBlocks(diagnosis),
-      ...diagnosis.findings.flatMap(configurationFixBlocks),
-      ...(run === null ? [] : [text(...richTextParts(formatStartedRun(run)))]),
+      // What an active run does comes before any advice, which may describe one of its intermediate states.
+      ...(run === null ? adviceBlocks(diagnosis) : [text(...richTextParts(formatStartedRun(run)))]),
       footerNote(view, findingList),
     ],
     actions,
@@ -146,7 +152,7 @@ function formatHealthySummary(diagnosis: Diagnosis): string {
 
 export function getDiagnosisTone(diagnosis: Diagnosis): Tone {
   const worst = diagnosis.findings[0]?.severity ?? 'info';
-  return worst === 'critical' ? 'danger' : worst === 'warning' ? 'warning' : 'good';
+  return worst === 'critical' ? 'danger' : isHealthy(diagnosis) ? 'good' : 'warning';
 }
 
 /** Maximum lines for a finding in the headline, and for the findings listed below the headline. */
@@ -178,6 +184,10 @@ function memberTableBlocks({ members, findings }: Diagnosis): readonly Block[] {
   return isPlain ? [] : [table(rows[0]?.map(() => '') ?? [], rows)];
 }
 
+function adviceBlocks({ findings, remediation }: Triage): readonly Block[] {
+  return [...remediationSummaryBlocks(remediation), ...findings.flatMap(configurationFixBlocks)];
+}
+
 /** Maximum number of missing members whose YAML is shown on the card. The explanation always has all of them. */
 const MAX_YAML_LINES = 5;
 
@@ -190,13 +200,12 @@ function configurationFixBlocks(finding: Finding): readonly Block[] {
 
 /** Builds the footer: the common LXD version, the instance count, and the time and source of the data. */
 function footerNote({ description, diagnosis, at, tookMs }: StatusView, { more }: FindingList): Block {
-  const isHealthy = getDiagnosisTone(diagnosis) === 'good';
   const parts = [
     more === 0 ? null : STATUS_CARD.moreFindings(more),
     ...(isAllClear(diagnosis) ? [] : [formatCommonBuild(diagnosis), formatRunningInstances(diagnosis)]),
     STATUS_CARD.checked(clockTime(at, at), formatDuration(tookMs)),
     formatDataSource(diagnosis, at),
-    isHealthy ? description : null,
+    isHealthy(diagnosis) ? description : null,
   ];
   return note(parts.filter((part) => part !== null).join(' · '));
 }

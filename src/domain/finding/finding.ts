@@ -3,7 +3,6 @@ import type { MemberName } from '../common/ids.ts';
 import type { ActionParams, NextCommand } from '../message-params/actions.ts';
 import type { EvidenceParams } from '../message-params/evidence.ts';
 import type { FindingData } from '../message-params/finding-params.ts';
-import { FINDING_KINDS } from './finding-kinds.ts';
 import type { Remediation } from './remediation.ts';
 
 export type Severity = 'info' | 'warning' | 'critical';
@@ -50,14 +49,3 @@ export function createFinding(
 
 type FindingOptions = Omit<FindingDetails, 'way' | 'extensionsMissing'> &
   Partial<Pick<FindingDetails, 'extensionsMissing'>>;
-
-const SEVERITY_RANK: Readonly<Record<Severity, number>> = { critical: 0, warning: 1, info: 2 };
-
-/** Stable sort by severity, then by the order of `FINDING_KINDS`. */
-export function sortFindings(findings: readonly Finding[]): readonly Finding[] {
-  return [...findings].sort(
-    (a, b) =>
-      SEVERITY_RANK[a.severity] - SEVERITY_RANK[b.severity] ||
-      FINDING_KINDS.indexOf(a.kind) - FINDING_KINDS.indexOf(b.kind),
-  );
-}

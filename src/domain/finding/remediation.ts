@@ -3,13 +3,20 @@
  * decides how the command is displayed on each platform.
  */
 import type { ClusterName } from '../common/ids.ts';
-import type { CommandName, ManualCommandParams, NextCommand } from '../message-params/actions.ts';
+import type {
+  CommandName,
+  ManualCommandParams,
+  NextCommand,
+  RemediationStepParams,
+} from '../message-params/actions.ts';
 import type { AccessProblem } from '../message-params/member-access.ts';
 
 export interface Remediation<Action = string> {
   /** The action to take. As text it has no final period, and may include shell commands to run on a member. */
   readonly act: Action;
   readonly command: NextCommand | null;
+  /** The steps that must be done before `act`, because they establish what it needs. */
+  readonly first?: readonly RemediationStepParams[];
   /** Set if `command` would be refused because the cluster is read-only. `byHand` has the same effect. */
   readonly readOnly?: { readonly problem: AccessProblem<'read-only'>; readonly byHand: ManualCommandParams | null };
 }

@@ -3,6 +3,7 @@
  * manually on members. Also defines the Lockstep command that is suggested next.
  */
 import type { MemberName, RunId, ClusterName } from '../common/ids.ts';
+import type { RemediationAction } from '../enums/remediation-actions.ts';
 import type { AccessProblem } from './member-access.ts';
 
 /** A task that the user performs outside Lockstep before probing the cluster again. */
@@ -43,7 +44,61 @@ export interface StartedRun {
   readonly isPaused: boolean;
 }
 
+/** An SSH destination as the configuration has it. */
+export interface HostAddress {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** Read-only commands that show a problem which only a person can fix. */
+export type Inspection =
+  | 'disk'
+  | 'clock'
+  | 'addresses'
+  | 'firewall'
+  | 'snap-changes'
+  | 'log'
+  | 'processes'
+  | 'storage'
+  | 'networks';
+
+/** A shell command in a remediation step. `src/messages/remediation-steps.ts` has the command lines. */
+export type ShellCommand =
+  | { readonly of: 'inspect'; readonly what: Inspection }
+  /** `isReset`: the unit has failed, and systemd will not start it until its failure count is reset. */
+  | { readonly of: 'start'; readonly isReset: boolean }
+  /** `kill` replaces a daemon that is not ready, which would defer a reload. `stop` is only for such a daemon too. */
+  | { readonly of: 'reload' | 'kill' | 'stop' }
+  | { readonly of: 'enable-sockets' | 'disable-sockets' | 'enable-snap' | 'rewrite-units' }
+  | { readonly of: 'hold-refreshes' | 'unblock-store' }
+  | { readonly of: 'remount'; readonly revision: string }
+  | { readonly of: 'abort-change'; readonly change: string }
+  | { readonly of: 'switch-channel'; readonly channel: string }
+  | { readonly of: 'refresh'; readonly revision: string; readonly isDevmode: boolean }
+  | { readonly of: 'sql'; readonly statement: CountUpdateParams }
+  /** `at` (epoch ms) becomes part of the directory's new name. */
+  | { readonly of: 'move-database'; readonly at: number }
+  | { readonly of: 'copy-certificate'; readonly from: HostAddress; readonly to: HostAddress }
+  | { readonly of: 'restore'; readonly member: MemberName }
+  | { readonly of: 'remove-raft-node'; readonly address: string };
+
+export interface MemberCommand {
+  /** Where to run the command. Null means on a machine from which the operator can log in to the members. */
+  readonly member: MemberName | null;
+  readonly run: ShellCommand;
+}
+
+/** What the text of a remediation step is built from. */
+export interface RemediationStepParams {
+  readonly action: RemediationAction;
+  readonly members: readonly MemberName[];
+  /** In the order in which to run them. */
+  readonly commands: readonly MemberCommand[];
+}
+
 export type ActionParams =
+  /** A step that its title and commands describe completely. */
+  | { readonly of: 'step'; readonly step: RemediationStepParams }
   | { readonly of: 'follow-run'; readonly run: StartedRun }
   /** `byHand`: the manual equivalent of the suggested strategy, or null if the strategy is more than a few commands. */
   | { readonly of: 'safe-now'; readonly byHand: ManualCommandParams | null }

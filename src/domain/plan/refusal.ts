@@ -2,6 +2,7 @@
 import type { RefusalCode } from '../enums/refusal-codes.ts';
 import type { ClusterName } from '../common/ids.ts';
 import type { RichText } from '../common/rich-text.ts';
+import type { RemediationStep } from '../finding/remediation-step.ts';
 
 export interface RefusalReason {
   readonly code: RefusalCode;
@@ -18,4 +19,6 @@ export interface Refusal {
   readonly reasons: readonly RefusalReason[];
   /** The next command or action, as a message for the user. */
   readonly next: RichText;
+  /** The cluster's remediation list, if its state is the reason. `next` is then the first required step. */
+  readonly remediation?: readonly RemediationStep[];
 }

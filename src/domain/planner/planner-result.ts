@@ -3,12 +3,18 @@ import type { RefusalCode } from '../enums/refusal-codes.ts';
 import type { Strategy } from '../enums/strategy-names.ts';
 import type { ClusterName } from '../common/ids.ts';
 import type { FindingRemediation } from '../finding/finding.ts';
+import type { RemediationStep } from '../finding/remediation-step.ts';
 import type { RefusalParams } from '../message-params/refusal-params.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Reason } from '../strategies/shared/reasons.ts';
 
+export interface RefusalRemediation extends FindingRemediation {
+  /** The remediation list that `status` shows for the same snapshot. Absent if only the request is at fault. */
+  readonly list?: readonly RemediationStep[];
+}
+
 export interface RefusalNextStep {
-  readonly way: FindingRemediation;
+  readonly way: RefusalRemediation;
   /** The remediation comes from a finding and is displayed with the same wording. */
   readonly isFromFinding: boolean;
 }

@@ -1,20 +1,44 @@
-/**
- * Combines diagnosis and planning: produces the findings that users see, each with a next step that would be accepted.
- */
+/** Combines diagnosis and planning: produces the findings that users see, and the steps that resolve them in order. */
+import { isHealthy } from '../diagnosis/health.ts';
 import { type Diagnosis, runDiagnosisRules } from '../diagnosis/index.ts';
 import type { Finding } from '../finding/finding.ts';
+import type { RemediationStep } from '../finding/remediation-step.ts';
 import type { ClusterObservation } from '../observation/observation.ts';
 import type { ReleaseTable } from '../observation/release.ts';
-import { resolveRemediations } from './resolve-remediation.ts';
+import { buildPlannerContext } from '../strategies/shared/planner-context.ts';
+import { buildRemediationList } from './remediation-list.ts';
 
-/** Diagnoses a cluster and checks each suggested recovery against the planner. Deterministic, and never throws. */
-export function diagnose(observation: ClusterObservation, releases: ReleaseTable): Diagnosis {
-  const diagnosis = runDiagnosisRules(observation, releases);
-  return { ...diagnosis, findings: markOtherwiseHealthy(resolveRemediations({ observation, diagnosis, releases })) };
+export interface Triage extends Diagnosis {
+  /** The cluster's one ordered list of things to do. Empty if there is nothing to do. */
+  readonly remediation: readonly RemediationStep[];
 }
 
-/** If all findings are informational, marks them so that each title also states that the cluster is healthy. */
-function markOtherwiseHealthy(findings: readonly Finding[]): readonly Finding[] {
-  if (findings.some(({ kind, severity }) => severity !== 'info' || kind === 'in-step')) return findings;
-  return findings.map((finding) => ({ ...finding, besides: 'in-step' }));
+/** Placeholder retention policy. Only blockers are computed here, and none of them depends on backup retention. */
+const NO_PRUNING = { keep: 0, olderThanMs: 0 };
+
+/** Diagnoses a cluster and orders the remediation. Deterministic, and never throws. */
+export function diagnose(observation: ClusterObservation, releases: ReleaseTable): Triage {
+  const diagnosis = runDiagnosisRules(observation, releases);
+  const { steps, findings } = buildRemediationList(
+    buildPlannerContext({
+      observation,
+      diagnosis,
+      releases,
+      cluster: { name: observation.cluster, backups: NO_PRUNING },
+      to: null,
+      instances: 'keep',
+      confirmStop: 'at-approval',
+      run: null,
+    }),
+  );
+  return {
+    ...diagnosis,
+    findings: isHealthy(diagnosis) ? findings.map(markOtherwiseHealthy) : findings,
+    remediation: steps,
+  };
+}
+
+/** Makes the title of an advisory also state that the cluster is healthy. */
+function markOtherwiseHealthy(finding: Finding): Finding {
+  return finding.kind === 'in-step' ? finding : { ...finding, besides: 'in-step' };
 }

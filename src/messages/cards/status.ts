@@ -1,4 +1,6 @@
 /** Text of the status, explanation, history and monitoring cards, and of the app home page. */
+import type { CheckId } from '../../domain/enums/check-ids.ts';
+import type { CheckResult } from '../../domain/finding/checks.ts';
 import { computeAvailability, type AvailabilityHistory } from '../../domain/watch/availability.ts';
 import { formatDuration } from '../time.ts';
 import { plural, listAll } from '../grammar.ts';
@@ -76,6 +78,8 @@ export const WATCH_CARD = {
 
 export const EXPLANATION_CARD = {
   nothing: () => 'no findings to explain',
+  remediation: (cluster: string) => `${cluster}: what to do`,
+  checks: () => 'Checks',
   whatToDo: () => 'What to do: ',
   members: (members: string) => `Applies to ${members}.`,
   membersYaml: () => 'Add under members: in clusters.yaml, and change host if SSH uses another address',
@@ -83,6 +87,34 @@ export const EXPLANATION_CARD = {
   missingExtensions: (count: number) => `API extensions missing from the older LXD (${count})`,
   more: (count: number, noun: 'line' | 'name', cluster: string) =>
     `${plural(count, `more ${noun}`)} not shown: /lxd explain ${cluster}`,
+} as const;
+
+export const CHECK_LABELS: Readonly<Record<CheckId, string>> = {
+  ssh: 'SSH',
+  host: 'host',
+  snap: 'snap',
+  daemon: 'daemon',
+  membership: 'membership',
+  certificates: 'certificates',
+  peers: 'peers',
+  quorum: 'quorum',
+  versions: 'versions',
+  database: 'database',
+  storage: 'storage',
+  networks: 'networks',
+  heartbeat: 'heartbeat',
+};
+
+export const CHECK_MATRIX = {
+  check: () => 'check',
+  members: (names: readonly string[]) => (names.length > 3 ? `${names[0]} +${names.length - 1}` : names.join(' ')),
+  state: (state: CheckResult['state']) => (state === 'failed' ? 'FAILED' : state),
+  groupColumns: () => ['members', 'failed', 'unknown', 'blocked', 'passed'],
+  moreMembers: (count: number) => `${plural(count, 'more member')} not shown. The JSON output has all of them.`,
+  allPassed: (members: string, checks: readonly string[]) =>
+    `All ${checks.length} checks passed on ${members}: ${checks.join(', ')}.`,
+  blockedBy: (blockers: readonly { readonly check: string; readonly members: string }[]) =>
+    `Blocked checks cannot be decided until these pass: ${blockers.map(({ check, members }) => `${check} on ${members}`).join('; ')}.`,
 } as const;
 
 export const HOME_PAGE = {

@@ -7,6 +7,7 @@ import type { FindingData, FindingTitleData } from '../../domain/message-params/
 import { formatAction } from '../actions.ts';
 import { formatManualFix } from '../manual-fixes.ts';
 import { formatAccessFixes } from '../member-access.ts';
+import { formatPrerequisites } from '../remediation-steps.ts';
 import { DAEMON_FINDING_MESSAGES } from './daemon.ts';
 import { HOST_FINDING_MESSAGES } from './host.ts';
 import { INCOMPLETE_FINDING_MESSAGES } from './incomplete.ts';
@@ -65,7 +66,8 @@ export function formatFindingCause(finding: Finding): string {
  * period.
  */
 export function formatFindingAction({ way }: Pick<Finding, 'way'>): RichText {
-  return 'kind' in way.act ? formatFindingText(way.act).act : formatAction(way.act);
+  const action = 'kind' in way.act ? formatFindingText(way.act).act : formatAction(way.act);
+  return richText`${formatPrerequisites(way.first)}${action}`;
 }
 
 /** The action followed by its command, such as `Check again: status prod`. `renderCommand` formats the command. */

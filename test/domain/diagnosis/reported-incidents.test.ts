@@ -352,7 +352,7 @@ describe('cross-checks between facts', () => {
   test('suggests a reload, not a configuration change, when renamed members still report their old names', () => {
     const api = (index) => ({
       version: '5.0.2',
-      extensions: ['a'],
+      extensions: [],
       serverName: `10.0.0.${index + 1}`,
       clustered: true,
       clusterAddress: memberAddressAt(index),

@@ -55,10 +55,11 @@ test('does not suggest a recovery that would be refused because a member is miss
     configured: complete.configured.slice(0, 2),
     members: complete.members.slice(0, 2),
   };
-  const { findings } = diagnose(missing, RELEASES);
+  const triage = diagnose(missing, RELEASES);
+  const { findings } = triage;
   expect(findings.map(({ kind }) => kind)).toEqual(expect.arrayContaining(['stale-counter', 'inventory-mismatch']));
   for (const { way } of findings) expect(way.command?.name).not.toBe('recover');
-  const commands = [...commandsAfterStatus('lab', findings), ...commandsAfterExplanation('lab', findings)];
+  const commands = [...commandsAfterStatus('lab', triage), ...commandsAfterExplanation('lab', triage)];
   expect(commands.join()).not.toContain('recover');
 });
 

@@ -68,7 +68,7 @@ test.each<[string, ClusterObservation, string]>([
   [
     'a member has not finished joining',
     buildObservation({ members: threeMemberSpecs({ build: '5.21.3' }), ...LATENT, row: { m3: { state: 'pending' } } }),
-    'Finish the join',
+    'Wait for the join to finish',
   ],
   [
     'a running daemon is older than the installed binary',

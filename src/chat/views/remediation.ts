@@ -1,0 +1,96 @@
+/** The remediation list on cards and in JSON data. Status, explanation and refusal cards all show it through here. */
+import { richTextToString } from '../../domain/common/rich-text.ts';
+import type { RemediationStep } from '../../domain/finding/remediation-step.ts';
+import { formatNextCommand } from '../../domain/finding/remediation.ts';
+import type { RemediationStepData } from '../../domain/json-output.ts';
+import { formatRemediation } from '../../messages/findings/index.ts';
+import { lowercaseFirst } from '../../messages/grammar.ts';
+import {
+  formatShellCommand,
+  formatShortStepTitle,
+  formatStepTitle,
+  formatUnmetNeeds,
+  groupCommands,
+  REMEDIATION_CARD,
+} from '../../messages/remediation-steps.ts';
+import { code, mono, note, type Part, strong, text } from '../build.ts';
+import type { Block } from '../message.ts';
+
+export function remediationData(steps: readonly RemediationStep[]): readonly RemediationStepData[] {
+  return steps.map((step) => ({
+    action: step.action,
+    members: step.members,
+    title: formatStepTitle(step),
+    ready: step.isReady,
+    optional: step.isOptional,
+    manual: step.isManual,
+    findings: step.findings,
+    needs: step.needs.map(({ need, members, isMet }) => ({ need, members, met: isMet })),
+    commands: step.commands.map(({ member, run }) => ({ member, command: formatShellCommand(run) })),
+    lockstep: step.lockstep === null ? null : formatNextCommand(step.lockstep),
+    instructions: richTextToString(formatRemediation(step)),
+  }));
+}
+
+/** A summary names this many later steps, and shows the first step's commands if they have at most this many lines. */
+const MAX_SUMMARY_STEPS = 2;
+const MAX_SUMMARY_COMMANDS = 3;
+/** A full list stays within the platforms' limits on blocks per message. */
+const MAX_LISTED_STEPS = 6;
+const MAX_COMMAND_GROUPS = 4;
+
+/** Builds the short form for a status card: the step to do now with its commands, and one line for the rest. */
+export function remediationSummaryBlocks(steps: readonly RemediationStep[]): readonly Block[] {
+  const [first] = steps;
+  if (first === undefined || first.isOptional) return [];
+  const groups = first.lockstep === null ? groupCommands(first.commands) : [];
+  const isShort = groups.flatMap(({ lines }) => lines).length <= MAX_SUMMARY_COMMANDS;
+  return [
+    text(strong(REMEDIATION_CARD.now()), ...titleParts(first)),
+    ...(isShort && groups.length > 0 ? commandBlocks(first) : []),
+    ...laterStepsBlocks(steps),
+  ];
+}
+
+/** Builds the line that names the required steps after the first. */
+export function laterStepsBlocks(steps: readonly RemediationStep[]): readonly Block[] {
+  const titles = steps
+    .slice(1)
+    .filter(({ isOptional }) => !isOptional)
+    .map((step) => lowercaseFirst(formatShortStepTitle(step)));
+  if (titles.length === 0) return [];
+  const more = titles.length - MAX_SUMMARY_STEPS;
+  const shown = [...titles.slice(0, MAX_SUMMARY_STEPS), ...(more > 0 ? [REMEDIATION_CARD.more(more)] : [])];
+  return [text(REMEDIATION_CARD.later(), shown.join('; '))];
+}
+
+/** Builds the full list. Only a step that is ready has its commands, so that no later one is run too early. */
+export function remediationListBlocks(steps: readonly RemediationStep[]): readonly Block[] {
+  const more = steps.length - MAX_LISTED_STEPS;
+  return [
+    ...steps.slice(0, MAX_LISTED_STEPS).flatMap((step, index) => {
+      const label = step.isOptional ? 'optional' : index === 0 ? 'now' : 'later';
+      const unmet = formatUnmetNeeds(step.needs);
+      return [
+        text(strong(REMEDIATION_CARD[label]()), ...titleParts(step), ...(unmet === null ? [] : [`. It ${unmet}.`])),
+        ...(step.isReady ? commandBlocks(step) : []),
+      ];
+    }),
+    ...(more > 0 ? [note(REMEDIATION_CARD.moreSteps(more))] : []),
+  ];
+}
+
+function titleParts(step: RemediationStep): readonly Part[] {
+  const title = formatStepTitle(step);
+  if (step.lockstep === null || !step.isReady || step.way.readOnly !== undefined) return [title];
+  return [`${title}: `, mono(`/lxd ${formatNextCommand(step.lockstep)}`)];
+}
+
+function commandBlocks({ commands, lockstep }: RemediationStep): readonly Block[] {
+  const groups = groupCommands(commands);
+  const formatTitle = lockstep === null ? REMEDIATION_CARD.runOn : REMEDIATION_CARD.orRunOn;
+  if (groups.length <= MAX_COMMAND_GROUPS) {
+    return groups.map(({ where, lines }) => code(lines.join('\n'), formatTitle(where)));
+  }
+  return [code(groups.flatMap(({ where, lines }) => [`# ${formatTitle(where)}`, ...lines]).join('\n'))];
+}

@@ -1,0 +1,287 @@
+/**
+ * The steps that resolve each kind of finding. The table is total, so a new kind does not compile until it names its
+ * action, and with it the needs in `step-needs.ts`. A rule never looks at the order: `remediation-list.ts` decides it.
+ */
+import { assertNever } from '../common/assert-never.ts';
+import type { RemediationAction } from '../enums/remediation-actions.ts';
+import type { FindingKind } from '../finding/finding-kinds.ts';
+import type { Finding } from '../finding/finding.ts';
+import type { Inspection, ShellCommand } from '../message-params/actions.ts';
+import type { FindingData } from '../message-params/finding-params.ts';
+import { buildManualUnlock } from '../strategies/shared/guard-members.ts';
+import { buildManualMemberRemoval } from '../strategies/shared/manual-commands.ts';
+import { inPhase, type PlannerContext } from '../strategies/shared/planner-context.ts';
+import { draftRecovery, isRecoveryPlannable, suggestsRecovery } from './resolve-remediation.ts';
+import {
+  buildStartCommands,
+  draftAbortChanges,
+  draftFix,
+  draftManual,
+  draftRestart,
+  draftStart,
+  runOn,
+  type StepDraft,
+  withManualFix,
+  withOwnInstructions,
+} from './step-drafts.ts';
+
+type StepRule<K extends FindingKind = FindingKind> = (
+  data: FindingData<K>,
+  context: PlannerContext,
+  finding: Finding,
+) => readonly StepDraft[];
+
+type AnyRule = (data: Pick<FindingData, 'members'>, context: PlannerContext, finding: Finding) => readonly StepDraft[];
+
+function manual(action: RemediationAction, what?: Inspection): AnyRule {
+  return ({ members }) => [draftManual(action, members, what)];
+}
+
+function fix(action: RemediationAction, command: ShellCommand): AnyRule {
+  return ({ members }) => [draftFix(action, members, runOn(members, command))];
+}
+
+const nothing: AnyRule = () => [];
+const wait: AnyRule = ({ members }) => [draftFix('wait', members, [])];
+const restart: AnyRule = ({ members }, context) => [draftRestart(context, members)];
+const symptom: AnyRule = ({ members }) => [{ ...draftManual('investigate', members), isSymptom: true }];
+const recover: AnyRule = (_data, context, finding) => draftRecovery(context, finding);
+
+/** For a finding that suggests a recovery only in some of its forms. */
+function recoverOr(otherwise: AnyRule): AnyRule {
+  return (data, context, finding) => (suggestsRecovery(finding) ? recover : otherwise)(data, context, finding);
+}
+
+const STEP_RULES: { readonly [K in FindingKind]: StepRule<K> } = {
+  'in-step': nothing,
+  'newer-in-channel': nothing,
+
+  'member-unreachable': manual('reach-host'),
+  'auth-failed': manual('fix-access'),
+  'host-key-changed': manual('fix-access'),
+  'sudo-refused': manual('fix-access'),
+  'not-root': manual('fix-access'),
+  'program-missing': manual('fix-access'),
+  'program-refused': manual('fix-access'),
+  'program-outdated': manual('fix-access'),
+  'probe-incomplete': ({ members, says }) => [
+    says.of === 'nobody' ? draftManual('edit-configuration', members) : draftFix('wait', members, []),
+  ],
+  'check-incomplete': wait,
+
+  'disk-low': manual('free-disk-space', 'disk'),
+  'clock-skew': manual('sync-clocks', 'clock'),
+  'lxcfs-dead': manual('restart-containers'),
+
+  'lxd-missing': manual('edit-configuration'),
+  'not-a-snap': manual('investigate'),
+  'refresh-in-progress': ({ members, says }, context) => [
+    says.of === 'stuck' ? draftAbortChanges(context, members) : draftManual('wait-for-snapd', members, 'snap-changes'),
+  ],
+  'refresh-blocked-by-lxd': symptom,
+  'refresh-failed': manual('investigate', 'snap-changes'),
+  'reboot-due': manual('reboot-host'),
+  'channel-differs': ({ members, says }) => [draftChannelSwitch(members, says.home)],
+  'channel-mismatch': ({ members, says }) => [draftChannelSwitch(members, `${says.track}/stable`)],
+  'store-closed': ({ members, says }) => [
+    says.isOverdue
+      ? draftFix('unblock-store', members, runOn(members, { of: 'unblock-store' }))
+      : draftManual('investigate', members),
+  ],
+  'auto-refresh-not-held': fix('hold-refreshes', { of: 'hold-refreshes' }),
+
+  'daemon-down': draftDaemonDown,
+  'unit-failed-or-disabled': draftUnitRepair,
+  'socket-missing': ({ members }, context) => [withOwnInstructions(context, draftRestart(context, members))],
+  'crash-loop-other-cause': ({ members, says }) => [
+    says.line?.pattern === 'no_space'
+      ? draftManual('free-disk-space', members, 'disk')
+      : draftManual('fix-startup-failure', members, 'log'),
+  ],
+  'raft-damaged': manual('fix-startup-failure', 'log'),
+  'running-differs-from-installed': ({ members, says }) => [
+    says.of === 'replaced' ? draftManual('investigate', members) : draftManual('stop-other-lxd', members, 'processes'),
+  ],
+  'patch-left-over': manual('remove-leftover'),
+  'recovery-tarball': manual('remove-leftover'),
+  'lxd-debug': manual('remove-leftover'),
+  'extension-bump-env': manual('remove-leftover'),
+  'held-elsewhere': ({ members }, context) => [
+    withManualFix(context, draftManual('release-lock', members), buildManualUnlock(context)),
+  ],
+  'marker-unreadable': manual('release-lock'),
+
+  'inventory-mismatch': manual('edit-configuration'),
+  'not-clustered': ({ members, says }) => [
+    draftManual(says.of === 'alone' ? 'edit-configuration' : 'fix-membership', members),
+  ],
+  'member-pending': manual('fix-membership'),
+  'own-row-missing': manual('fix-startup-failure', 'addresses'),
+  'name-outdated': restart,
+  'raft-node-left-over': ({ members, says: { addresses } }) => {
+    const commands = addresses.map((address) => ({ of: 'remove-raft-node', address }) as const);
+    return [draftFix('fix-membership', members, runOn(members.slice(0, 1), ...commands))];
+  },
+  'member-evacuated': ({ members }) => [
+    draftFix(
+      'restore-member',
+      members,
+      members.flatMap((member) => runOn([member], { of: 'restore', member })),
+    ),
+  ],
+
+  'quorum-lost': draftQuorumRepair,
+  'database-silent': restart,
+  'heartbeat-stale': ({ members, says }) => [
+    says.isStart ? draftFix('wait', members, []) : draftManual('investigate', members),
+  ],
+  'healing-on': symptom,
+
+  'stale-counter': recoverOr(symptom),
+  'stale-counter-while-serving': recover,
+  'mixed-binaries': recover,
+  'latent-skew': recover,
+  'dead-row-blocks': draftDeadRow,
+  'upgrade-waiting': recoverOr(symptom),
+  'self-healing-version': (data, context, finding) =>
+    data.says.of === 'all' && data.says.stopped.length > 0
+      ? [draftStart(context, data.says.stopped)]
+      : recoverOr(wait)(data, context, finding),
+  'same-count-different-version': manual('investigate'),
+  'unknown-version': manual('investigate'),
+  'schema-newer': manual('change-version'),
+  'schema-inconsistent': manual('change-version'),
+  'local-schema-newer': manual('change-version'),
+};
+
+export function draftFindingSteps(context: PlannerContext, finding: Finding): readonly StepDraft[] {
+  return applyRule(finding, context, finding);
+}
+
+function applyRule<K extends FindingKind>(data: FindingData<K>, context: PlannerContext, finding: Finding) {
+  return STEP_RULES[data.kind](data, context, finding);
+}
+
+/** A channel name is member output, so it goes into a command only if it is well-formed. */
+function draftChannelSwitch(members: FindingData['members'], channel: string): StepDraft {
+  return /^\w[\w./-]*$/.test(channel)
+    ? draftFix('switch-channel', members, runOn(members, { of: 'switch-channel', channel }))
+    : draftManual('switch-channel', members);
+}
+
+function draftDaemonDown(
+  data: FindingData<'daemon-down'>,
+  context: PlannerContext,
+  finding: Finding,
+): readonly StepDraft[] {
+  const { members, says } = data;
+  switch (says.of) {
+    case 'stopped':
+      return draftStartUnlessSkewed(context, finding);
+    case 'starting':
+      return [{ ...draftFix('wait', members, []), ...(says.isLeaderless ? { isSymptom: true } : {}) }];
+    case 'hanging':
+      return [
+        says.at === 'storage'
+          ? draftManual('fix-storage-pool', members, 'storage')
+          : draftManual('fix-network', members, 'networks'),
+      ];
+    default:
+      return assertNever(says);
+  }
+}
+
+/** During version skew, the recovery decides whether and when a stopped daemon is started. */
+function draftStartUnlessSkewed(context: PlannerContext, finding: Finding): readonly StepDraft[] {
+  if (isRecoveryPlannable(context)) return draftRecovery(context, finding);
+  const start = withOwnInstructions(context, draftStart(context, finding.members));
+  const isSkewed = context.input.diagnosis.findings.some(
+    (other) => suggestsRecovery(other) && other.kind !== 'daemon-down' && other.kind !== 'healing-on',
+  );
+  return [isSkewed ? { ...start, isSymptom: true } : start];
+}
+
+/** Startup errors whose cause the probe measures. If no finding reports that cause, it is gone. */
+const MEASURED_CAUSES: ReadonlySet<string> = new Set(['no_space']);
+
+function draftUnitRepair(
+  data: FindingData<'unit-failed-or-disabled'>,
+  context: PlannerContext,
+  finding: Finding,
+): readonly StepDraft[] {
+  const { members, says } = data;
+  switch (says.of) {
+    case 'given-up': {
+      if (says.why === 'versions') return draftRecovery(context, finding);
+      if (says.why === 'elsewhere') return symptom(data, context, finding);
+      const start = withOwnInstructions(context, draftStart(context, members));
+      // A start that fails again leaves a log line with the cause.
+      if (says.line === null || MEASURED_CAUSES.has(says.line.pattern)) return [start];
+      return [draftManual('fix-startup-failure', members, 'log'), start];
+    }
+    case 'switched-off': {
+      if (says.by === null) return [draftManual('enable-service', members)];
+      const commands =
+        says.by === 'snap'
+          ? runOn(members, { of: 'enable-snap' })
+          : [...runOn(members, { of: 'enable-sockets' }), ...buildStartCommands(context, members)];
+      return [draftFix('enable-service', members, commands)];
+    }
+    case 'not-after-reboot':
+      return [draftFix('enable-service', members, runOn(members, { of: 'enable-sockets' }))];
+    case 'broken':
+      return [draftFix('repair-snap', members, runOn(members, { of: 'remount', revision: says.revision }))];
+    default:
+      return assertNever(says);
+  }
+}
+
+/** The step is always to bring the member back. Its instructions name the last resort, if that is available now. */
+function draftDeadRow(
+  { members }: FindingData<'dead-row-blocks'>,
+  context: PlannerContext,
+  finding: Finding,
+): readonly StepDraft[] {
+  const bringBack = { ...draftManual('reach-host', members), isPreferred: true } as const;
+  if (!suggestsRecovery(finding)) return [withManualFix(context, bringBack, buildManualMemberRemoval(context))];
+  const drafts = draftRecovery(context, finding);
+  return drafts.every(({ action, blockedBy }) => action === 'recover' && blockedBy === undefined)
+    ? [bringBack]
+    : drafts;
+}
+
+function draftQuorumRepair(
+  { members, says }: FindingData<'quorum-lost'>,
+  context: PlannerContext,
+): readonly StepDraft[] {
+  if (says.of === 'missing') {
+    if (says.survivor === null && says.stopped.length > 0)
+      return [withOwnInstructions(context, draftStart(context, says.stopped))];
+    if (says.unseen.length > 0) return [{ ...draftManual('reach-host', says.unseen), isPreferred: true }];
+    return [{ ...draftManual('investigate', members), isSymptom: true }];
+  }
+  const { running, trouble } = says;
+  switch (trouble) {
+    case null: {
+      const restarted = withOwnInstructions(context, draftRestart(context, running));
+      // Daemons that are still starting need up to a minute to elect a leader.
+      return [
+        { ...(inPhase(context, 'serving').length === 0 ? draftFix('wait', running, []) : restarted), isSymptom: true },
+      ];
+    }
+    case 'expired':
+    case 'certificate':
+      return [draftManual('replace-certificate', running, 'clock')];
+    case 'names':
+      return [draftManual('fix-name-resolution', running)];
+    case 'own-address':
+      return [draftManual('restore-address', running, 'addresses')];
+    case 'network':
+      return [draftManual('open-cluster-port', running, 'firewall')];
+    case 'forbidden':
+    case 'nobody':
+      return [{ ...draftManual('investigate', running, 'log'), isSymptom: true }];
+    default:
+      return assertNever(trouble);
+  }
+}

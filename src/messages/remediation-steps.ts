@@ -1,0 +1,231 @@
+/** The titles and shell commands of remediation steps. */
+import { assertNever } from '../domain/common/assert-never.ts';
+import type { Need, RemediationAction } from '../domain/enums/remediation-actions.ts';
+import type { NeedResult } from '../domain/finding/remediation-step.ts';
+import type {
+  HostAddress,
+  Inspection,
+  MemberCommand,
+  RemediationStepParams,
+  ShellCommand,
+} from '../domain/message-params/actions.ts';
+import {
+  ENABLE_SOCKETS_COMMAND,
+  RELOAD_LXD_COMMAND,
+  RESET_AND_START_LXD_COMMAND,
+  START_LXD_COMMAND,
+} from './findings/shell-commands.ts';
+import { listAll, listTruncated, lowercaseFirst, plural } from './grammar.ts';
+import { buildRefreshCommand, buildSqlCommand } from './manual-fixes.ts';
+
+/** `on` is ` on m1 and m2`, or empty for a step without members. */
+const STEP_TITLES: Readonly<Record<RemediationAction, (on: string, names: string) => string>> = {
+  'fix-access': (_on, names) => `Fix Lockstep's access to ${names}`,
+  'reach-host': (_on, names) => `Check the host and network of ${names}`,
+  'free-disk-space': (on) => `Free up disk space${on}`,
+  'sync-clocks': (on) => `Synchronize the clock${on}`,
+  'restore-address': (on) => `Restore the cluster address${on}`,
+  'fix-name-resolution': (on) => `Fix name resolution${on}`,
+  'wait-for-snapd': (on) => `Wait for the snap change${on}`,
+  'abort-snap-change': (on) => `Abort the stuck snap change${on}`,
+  'repair-snap': (on) => `Repair the LXD snap${on}`,
+  'enable-service': (on) => `Enable LXD${on}`,
+  'remove-leftover': (on) => `Review what was left behind${on}`,
+  'stop-other-lxd': (on) => `Identify the other LXD process${on}`,
+  'fix-startup-failure': (on) => `Fix the startup failure${on}`,
+  'reset-database-copy': (on) => `Move the damaged database copy aside${on}`,
+  'start-daemon': (on) => `Start LXD${on}`,
+  'reload-daemon': (on) => `Reload LXD${on}`,
+  'restart-daemon': (on) => `Restart LXD${on}`,
+  'edit-configuration': () => 'Check the members in clusters.yaml',
+  'fix-membership': () => "Correct the cluster's member list",
+  'retire-member': (on) => `Stop the removed member's LXD${on}`,
+  'restore-member': (_on, names) => `Restore ${names} when the maintenance is over`,
+  'copy-certificate': (_on, names) => `Copy the cluster certificate to ${names} and restart LXD there`,
+  'renew-certificate': () => 'Renew the certificate',
+  'replace-certificate': (on) => `Replace the certificate files${on}`,
+  'open-cluster-port': (on) => `Restore the cluster network${on}`,
+  'resolve-split': () => 'Stop LXD on one side of the split',
+  recover: () => 'Plan the recovery',
+  'change-version': (on) => `Change the LXD version${on}`,
+  'correct-counts': (on) => `Correct the recorded API extension counts${on}`,
+  'fix-storage-pool': (on) => `Bring the storage pool back${on}`,
+  'fix-network': (on) => `Bring the network back${on}`,
+  'restart-containers': (on) => `Schedule a restart of the containers${on}`,
+  'release-lock': (on) => `Resolve the lock${on}`,
+  'follow-run': () => 'Follow the active run',
+  'hold-refreshes': (on) => `Hold LXD refreshes${on}`,
+  'switch-channel': (on) => `Switch the snap channel${on}`,
+  'unblock-store': (on) => `Unblock the snap store${on}`,
+  'reboot-host': (_on, names) => `Reboot ${names} when convenient`,
+  investigate: (on) => `Investigate${on === '' ? ' the findings' : on}`,
+  wait: () => 'Check again in a minute',
+};
+
+export function formatStepTitle(step: RemediationStepParams): string {
+  const title = formatShortStepTitle(step);
+  if (step.action === 'reload-daemon' || step.action === 'restart-daemon') return `${title} (instances keep running)`;
+  return step.action === 'start-daemon' && step.members.length > 1 ? `${title}, all at the same time` : title;
+}
+
+export function formatShortStepTitle({ action, members }: RemediationStepParams): string {
+  const names = members.length === 0 ? 'the members' : listTruncated(members);
+  return STEP_TITLES[action](members.length === 0 ? '' : ` on ${names}`, names);
+}
+
+const COMMON_DIR = '/var/snap/lxd/common';
+const LXD_DIR = `${COMMON_DIR}/lxd`;
+
+const INSPECTIONS: Readonly<Record<Inspection, string>> = {
+  disk: `df -h ${COMMON_DIR}`,
+  clock: 'timedatectl',
+  addresses: 'ip -br address',
+  firewall: 'sudo nft list ruleset',
+  'snap-changes': 'snap changes lxd',
+  log: 'sudo journalctl -u snap.lxd.daemon -n 100 --no-pager',
+  processes: 'ps -C lxd -o pid,lstart,args',
+  storage: 'df -h',
+  networks: 'ip -br link',
+};
+
+/** Returns a line for `sh` that asks no questions and has no placeholders. */
+export function formatShellCommand(command: ShellCommand): string {
+  switch (command.of) {
+    case 'inspect':
+      return INSPECTIONS[command.what];
+    case 'start':
+      return command.isReset ? RESET_AND_START_LXD_COMMAND : START_LXD_COMMAND;
+    case 'reload':
+      return RELOAD_LXD_COMMAND;
+    case 'kill':
+      return `sudo kill -9 $(sudo cat ${COMMON_DIR}/lxd.pid)`;
+    case 'stop':
+      // With `crashed` in the state file, the snap's stop script leaves the instances and LXCFS running.
+      return `sudo systemctl stop snap.lxd.daemon.unix.socket && echo crashed | sudo tee ${COMMON_DIR}/state && sudo systemctl stop snap.lxd.daemon.service`;
+    case 'enable-sockets':
+      return ENABLE_SOCKETS_COMMAND;
+    case 'disable-sockets':
+      return ENABLE_SOCKETS_COMMAND.replace('enable', 'disable');
+    case 'enable-snap':
+      return 'sudo snap enable lxd';
+    case 'rewrite-units':
+      return 'sudo snap disable lxd && sudo snap enable lxd';
+    case 'hold-refreshes':
+      return 'sudo snap refresh --hold lxd';
+    case 'unblock-store':
+      return 'sudo snap unset system store.access';
+    case 'remount':
+      return `sudo systemctl restart ${quote(`snap-lxd-${command.revision}.mount`)}`;
+    case 'abort-change':
+      return `sudo snap abort ${quote(command.change)}`;
+    case 'switch-channel':
+      return `sudo snap switch lxd --channel=${quote(command.channel)}`;
+    case 'refresh':
+      return buildRefreshCommand(quote(command.revision), command.isDevmode);
+    case 'sql':
+      return buildSqlCommand(command.statement);
+    case 'move-database': {
+      const stamp = new Date(command.at).toISOString().replaceAll(/[-:]|\.\d+/g, '');
+      return `sudo mv ${LXD_DIR}/database/global ${LXD_DIR}/database/global.damaged-${stamp}`;
+    }
+    case 'copy-certificate':
+      return `${formatSsh(command.from)} sudo tar -C ${LXD_DIR} -cf - cluster.crt cluster.key | ${formatSsh(command.to)} sudo tar -C ${LXD_DIR} -xf -`;
+    case 'restore':
+      return `sudo lxc cluster restore ${quote(command.member)} --force`;
+    case 'remove-raft-node':
+      return `echo yes | sudo lxd cluster remove-raft-node ${quote(command.address)}`;
+    default:
+      return assertNever(command);
+  }
+}
+
+function formatSsh({ host, port }: HostAddress): string {
+  return `ssh ${port === 22 ? '' : `-p ${port} `}${quote(host)}`;
+}
+
+/** Values can come from a member, and the operator pastes the command into a root shell. */
+function quote(word: string): string {
+  return /^\w[\w.:/-]*$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
+}
+
+export interface CommandGroup {
+  /** Such as `m1 and m2`. */
+  readonly where: string;
+  readonly lines: readonly string[];
+}
+
+/** Groups commands for display: a line that several members run is shown once, with the lines that follow it there. */
+export function groupCommands(commands: readonly MemberCommand[]): readonly CommandGroup[] {
+  const runs: { readonly line: string; readonly places: string[] }[] = [];
+  for (const { member, run } of commands) {
+    const line = formatShellCommand(run);
+    const place = member ?? 'your workstation';
+    const last = runs.at(-1);
+    if (last?.line === line) last.places.push(place);
+    else runs.push({ line, places: [place] });
+  }
+  const groups: { readonly where: string; readonly lines: string[] }[] = [];
+  for (const { line, places } of runs) {
+    const where = listAll(places);
+    const last = groups.at(-1);
+    if (last?.where === where) last.lines.push(line);
+    else groups.push({ where, lines: [line] });
+  }
+  return groups;
+}
+
+/** Formats a step as running text without a final period, such as `Start LXD on m2: sudo systemctl start …`. */
+export function formatStepWithCommands(step: RemediationStepParams): string {
+  const title = formatStepTitle(step);
+  const groups = groupCommands(step.commands);
+  const [only] = groups;
+  if (only === undefined) return title;
+  if (groups.length > 1 || only.where !== listTruncated(step.members)) {
+    return [title, ...groups.map(({ where, lines }) => `On ${where}: ${lines.join(' && ')}`)].join('. ');
+  }
+  const lines = only.lines.join(' && ');
+  return step.commands.every(({ run }) => run.of === 'inspect') ? `${title} (${lines})` : `${title}: ${lines}`;
+}
+
+/** Formats the steps that must precede a finding's own action. The result is empty or ends with a space. */
+export function formatPrerequisites([first, ...rest]: readonly RemediationStepParams[] = []): string {
+  if (first === undefined) return '';
+  const then = rest.map((step) => `Then ${lowercaseFirst(formatStepTitle(step))}. `).join('');
+  return `First ${lowercaseFirst(formatStepWithCommands(first))}. ${then}Only after that: `;
+}
+
+const NEED_LABELS: Readonly<Record<Need, string>> = {
+  ssh: 'SSH access',
+  'free-disk': 'free disk space',
+  clock: 'correct clocks',
+  address: 'the cluster address',
+  'no-refresh': 'the snap change to end',
+  'idle-snapd': 'an idle snapd',
+  service: 'a working LXD service',
+  'no-leftovers': 'no leftover files or processes',
+  startable: 'an LXD that can start',
+  'consistent-versions': 'consistent versions',
+  peers: 'a working cluster network',
+  daemon: 'a running daemon',
+  leader: 'a database leader',
+  majority: 'a majority of voters online',
+  'recovery-checks': 'the steps above',
+};
+
+/** Says what a step is waiting for, such as `needs free disk space on m2`. Null if it is ready. */
+export function formatUnmetNeeds(needs: readonly NeedResult[]): string | null {
+  const unmet = needs
+    .filter(({ isMet }) => !isMet)
+    .map(({ need, members }) => `${NEED_LABELS[need]}${members.length === 0 ? '' : ` on ${listTruncated(members)}`}`);
+  return unmet.length === 0 ? null : `needs ${listAll(unmet)}`;
+}
+
+export const REMEDIATION_CARD = {
+  now: () => 'Now: ',
+  later: () => 'Then: ',
+  optional: () => 'Optional: ',
+  more: (count: number) => `${count} more`,
+  moreSteps: (count: number) => `${plural(count, 'more step')} not shown. The list moves up as steps are done.`,
+  runOn: (where: string) => `On ${where}`,
+  orRunOn: (where: string) => `Or manually, on ${where}`,
+} as const;
