@@ -21,13 +21,13 @@ function isList(value: unknown): value is readonly unknown[] {
   return Array.isArray(value);
 }
 
-function toTable(result: unknown): ResultTable | null {
+function toTable(result: unknown, maxRows: number): ResultTable | null {
   if (!isRecord(result)) return null;
   const { columns, rows } = result;
   if (!Array.isArray(columns) || !columns.every((name) => typeof name === 'string')) return null;
   const list = isList(rows) ? rows : [];
   const validRows = list.filter(isList).filter((row) => row.length === columns.length);
-  if (list.length > MAX_ROWS || validRows.length !== list.length) return null;
+  if (list.length > maxRows || validRows.length !== list.length) return null;
   return { columns, rows: validRows.map((row) => row.map(toCell)) };
 }
 
@@ -37,11 +37,11 @@ function allTables(candidates: readonly (ResultTable | null)[]): readonly Result
 }
 
 /** Parses a response of the form `{"metadata":{"Results":[{"columns":[…],"rows":[[…]]}]}}`. */
-export function parseSqlJson(text: string): readonly ResultTable[] | null {
+export function parseSqlJson(text: string, maxRows: number = MAX_ROWS): readonly ResultTable[] | null {
   const response = parseJson(text);
   const metadata = isRecord(response) ? response['metadata'] : undefined;
   const results = isRecord(metadata) ? metadata['Results'] : undefined;
-  return Array.isArray(results) ? allTables(results.map(toTable)) : null;
+  return Array.isArray(results) ? allTables(results.map((result) => toTable(result, maxRows))) : null;
 }
 
 function splitCells(line: string): readonly string[] {
@@ -55,7 +55,7 @@ function splitCells(line: string): readonly string[] {
  * Parses ASCII tables with `+----+` borders, one header row and one row per line. Returns null rather than guessing if
  * a cell contains a `|` or a newline.
  */
-export function parseAsciiTables(text: string): readonly ResultTable[] | null {
+export function parseAsciiTables(text: string, maxRows: number = MAX_ROWS): readonly ResultTable[] | null {
   const lines = text.split('\n').map((line) => line.trim());
   const boxes: string[][] = [];
   let borders = 0;
@@ -73,7 +73,7 @@ export function parseAsciiTables(text: string): readonly ResultTable[] | null {
     boxes.map(([header = '', ...body]) => {
       const columns = splitCells(header);
       const rows = body.map((line) => splitCells(line).map((cell) => (cell === '<nil>' ? null : cell)));
-      return rows.length <= MAX_ROWS && rows.every((row) => row.length === columns.length) ? { columns, rows } : null;
+      return rows.length <= maxRows && rows.every((row) => row.length === columns.length) ? { columns, rows } : null;
     }),
   );
 }
@@ -82,7 +82,7 @@ export function parseAsciiTables(text: string): readonly ResultTable[] | null {
  * Parses RFC 4180 CSV with a header row, as sqlite3 writes it. Returns null if the input is malformed or the rows
  * differ in length.
  */
-export function parseCsv(text: string): ResultTable | null {
+export function parseCsv(text: string, maxRows: number = MAX_ROWS): ResultTable | null {
   const rows: string[][] = [];
   const pattern = /(?:"((?:[^"]|"")*)"|([^",\r\n]*))(,|\r?\n|$)/y;
   let row: string[] = [];
@@ -95,7 +95,7 @@ export function parseCsv(text: string): ResultTable | null {
     row = [];
   }
   const [columns, ...body] = rows;
-  if (columns === undefined || body.length > MAX_ROWS || !body.every((one) => one.length === columns.length))
+  if (columns === undefined || body.length > maxRows || !body.every((one) => one.length === columns.length))
     return null;
   return { columns, rows: body };
 }
