@@ -39,6 +39,7 @@ import type { Metrics } from './ports/metrics.ts';
 import type { Ids, Log, Timers } from './ports/system.ts';
 import type { Transport } from './ports/transport.ts';
 import { createUpdateReader } from './probe/update-reader.ts';
+import { createMaintenanceReader } from './probe/maintenance-reader.ts';
 import { createProber } from './probe/prober.ts';
 import { createSharedProber } from './probe/shared-prober.ts';
 import { createStager, type Stager } from './probe/stager.ts';
@@ -141,6 +142,7 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
     ids,
     log,
     prober: createSharedProber({ prober, clock, loadRunStartTime: (name) => findRunStartTime(store, name) }),
+    maintenance: createMaintenanceReader({ transport, ids }),
     offers: createUpdateReader({ connect, ids }),
     stager,
     lockHolders: leaseClient,

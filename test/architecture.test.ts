@@ -106,6 +106,7 @@ const DOMAIN_LAYERS = [
   'finding',
   'timeline',
   'diagnosis',
+  'maintenance',
   'plan',
   'run',
   'verification',

@@ -30,6 +30,7 @@ const ARGUMENTS: Record<string, readonly [string, RegExp]> = {
   channel: ['5.21/edge', /^[a-z0-9][a-z0-9./-]*$/],
   code: [getCodeHash(), HASH],
   consistent: YES,
+  databases: ['nb,sb', /^[ns]b(?:,[ns]b)?$/],
   healing: ['30', NUMBERS],
   installation: ['ops', /^[A-Za-z0-9][A-Za-z0-9.-]*$/],
   'keep-store-blocked': YES,

@@ -55,6 +55,10 @@ export function applyFakeStep(world: FakeLxd, member: FakeMember, step: StepPara
     case 'stop-plain':
       member.daemon = 'stopped';
       return 0;
+    case 'set-noout':
+    case 'unset-noout':
+    case 'await-ceph':
+    case 'await-ovn':
     case 'back-up':
       return 0;
     case 'write-patch':
@@ -124,6 +128,10 @@ export function isFakeStepDone(world: FakeLxd, member: FakeMember, step: StepPar
     case 'stop-not-ready':
     case 'stop-plain':
       return member.daemon === 'stopped';
+    case 'set-noout':
+    case 'unset-noout':
+    case 'await-ceph':
+    case 'await-ovn':
     case 'back-up':
       return false;
     case 'write-patch':

@@ -23,6 +23,7 @@ import type { ImageRenderer } from '../../ports/image.ts';
 import type { Metrics } from '../../ports/metrics.ts';
 import type { Store } from '../../ports/store.ts';
 import type { Clock, Ids, Log, Timers } from '../../ports/system.ts';
+import type { MaintenanceReader } from '../../probe/maintenance-reader.ts';
 
 interface Prober {
   /** Member and network failures are reported in the result, never as a rejection. */
@@ -97,6 +98,8 @@ export interface AppDeps {
   readonly ids: Ids;
   readonly log: Log;
   readonly prober: Prober;
+  /** Absent if this process does not ask the stop gate. */
+  readonly maintenance?: MaintenanceReader;
   /** Absent if this process does not check for available updates. */
   readonly offers?: UpdateReader;
   /** Absent if this process does not perform upgrades. */

@@ -107,6 +107,14 @@ export type StepParams =
    * time.
    */
   | { readonly kind: 'tidy-upgrade'; readonly revision: string; readonly waitS: number }
+  /** Set Ceph's `noout` flag on those OSDs of the host that do not have it, and record which ones they are. */
+  | { readonly kind: 'set-noout'; readonly run: RunId }
+  /** Clear `noout` on the OSDs that this run recorded. */
+  | { readonly kind: 'unset-noout'; readonly run: RunId }
+  /** Wait up to `waitS` until the host's Ceph daemons are up and all placement groups are active and clean. */
+  | { readonly kind: 'await-ceph'; readonly waitS: number }
+  /** Wait up to `waitS` until these OVN databases on the host have a leader and have applied its log. */
+  | { readonly kind: 'await-ovn'; readonly databases: readonly ('northbound' | 'southbound')[]; readonly waitS: number }
   /** Run `systemctl start --no-block` on both LXD sockets and the service. */
   | { readonly kind: 'start' }
   /** Wait up to `waitS` for `/internal/ready` to return 200. With `timed`, also report when the API first responded. */

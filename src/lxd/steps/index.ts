@@ -8,6 +8,7 @@ import { askSnapd } from './ask-snapd.ts';
 import { awaitPatchConsumed } from './await-patch-consumed.ts';
 import { awaitReady } from './await-ready.ts';
 import { backUp } from './back-up.ts';
+import { awaitCeph, awaitOvn, setNoout, unsetNoout } from './ceph-ovn.ts';
 import { checkRefreshed } from './check-refreshed.ts';
 import { checkResources } from './check-resources.ts';
 import { checkStaged } from './check-staged.ts';
@@ -51,6 +52,10 @@ export const STEP_TYPES: { readonly [K in StepKind]: StepType<StepParamsOf<K>> }
   'await-patch-consumed': awaitPatchConsumed,
   'await-ready': awaitReady,
   'check-resources': checkResources,
+  'set-noout': setNoout,
+  'unset-noout': unsetNoout,
+  'await-ceph': awaitCeph,
+  'await-ovn': awaitOvn,
   'remove-patch': removePatch,
   'release-hold': releaseHold,
   'healing-back': healingBack,

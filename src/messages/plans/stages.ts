@@ -56,6 +56,14 @@ export function formatStepTypeTitle(strategy: Strategy, call: StepParams): strin
       return 'Check the upgraded LXD and its instances';
     case 'check-resources':
       return 'Check storage pools and networks';
+    case 'set-noout':
+      return "Set noout on the host's OSDs";
+    case 'unset-noout':
+      return "Clear noout on the host's OSDs";
+    case 'await-ceph':
+      return 'Wait for Ceph to recover';
+    case 'await-ovn':
+      return 'Wait for the OVN databases';
     case 'tidy-upgrade':
       return 'Unblock snap store access and clean up (after verification)';
     case 'start':

@@ -9,6 +9,11 @@ const REASON_MESSAGES: Readonly<Record<string, string>> = {
   ack: 'snapd rejected the assertions of the new snap',
   archive: 'the database backup archive is empty',
   'became-ready': 'LXD became ready while it was being stopped, so it was left running',
+  'ceph-command': 'a Ceph command failed or timed out; run "ceph status" on the member',
+  'ceph-monitor-down': "the host's Ceph monitor is not in the quorum",
+  'ceph-not-clean': 'not all Ceph placement groups are active and clean yet',
+  'ceph-osd-down': 'an OSD of the host is down',
+  'ovn-not-ready': 'an OVN database on the host has not rejoined its cluster',
   'change-failed':
     'the snap change failed and snapd restored the previous revision; run "snap tasks" with the change ID to see why',
   'change-in-progress': 'a snap change of LXD is still in progress',

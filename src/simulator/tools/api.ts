@@ -10,6 +10,7 @@ import { writeJournal, requireBuild } from '../model/world.ts';
 import { runAutostartQuery } from './autostart.ts';
 import type { ToolContext } from './tool.ts';
 import { listClusterMembers, buildServerInfo, setConfig } from './cluster-api.ts';
+import { runWorkloadQuery } from './workload.ts';
 
 export interface ApiRequest {
   readonly method: string;
@@ -93,6 +94,7 @@ function servePublic(context: ToolContext, apiRequest: ApiRequest, path: string,
     const found = listClusterMembers(world);
     return 'error' in found ? failure(500, found.error) : success(found.members);
   }
+  if (path === '/1.0/operations') return success({});
   if (path === '/1.0/cluster') return success({ server_name: member.name, enabled: true, member_config: [] });
   return serveResource(apiRequest.path) ?? failure(404, 'Not Found');
 }
@@ -126,6 +128,8 @@ function serveSql(context: ToolContext, body: string, daemon: Daemon, startedAt:
   if (!canWrite(world.state, member)) {
     return world.state.now - startedAt < NO_LEADER_TIMEOUT_MS ? null : failure(500, NO_LEADER);
   }
+  const workload = runWorkloadQuery(world, sqlRequest.query);
+  if (workload !== null) return toSqlResponse(workload);
   const autostart = runAutostartQuery(world, sqlRequest.query);
   if (autostart !== null) return toSqlResponse([autostart]);
   if (world.state.transaction !== null) return null;

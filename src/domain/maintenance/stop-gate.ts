@@ -1,0 +1,228 @@
+/**
+ * The stop gate: decides whether a member may stop now. `ok-to-stop` shows its answer, and operations ask it before
+ * each member. A check that lacks a fact blocks.
+ */
+import type { MemberName } from '../common/ids.ts';
+import { err } from '../common/result.ts';
+import { getHeartbeatAgeMs, getOfflineThresholdMs } from '../diagnosis/connectivity.ts';
+import { buildDiagnosisContext, type DiagnosisContext, type MemberContext } from '../diagnosis/diagnosis-context.ts';
+import type { InstanceFate, QuorumMargin, StopAssessment, StopBlocker, StopNote } from '../message-params/stop-gate.ts';
+import type {
+  InstanceRef,
+  MaintenanceFacts,
+  MaintenanceObservation,
+  OvnDatabase,
+  Reading,
+} from '../observation/maintenance-facts.ts';
+import type { ClusterObservation, RaftNode } from '../observation/observation.ts';
+import type { ReleaseTable } from '../observation/release.ts';
+import { crashesEvacuation, predictFate } from './instance-fate.ts';
+
+export interface StopGateInput {
+  readonly observation: ClusterObservation;
+  readonly releases: ReleaseTable;
+  /** Scope `daemon` needs only the member's own facts. */
+  readonly maintenance: MaintenanceObservation;
+  readonly member: MemberName;
+  /** `daemon`: only LXD restarts, and instances keep running. `host`: the member is evacuated and its host stops. */
+  readonly scope: 'daemon' | 'host';
+}
+
+/** One check's share of the assessment. */
+type CheckResult = Partial<Omit<StopAssessment, 'member'>>;
+
+export function assessStop(input: StopGateInput): StopAssessment {
+  const context = buildDiagnosisContext(input.observation, input.releases);
+  const hostChecks = input.scope === 'host' ? [checkInstances(context, input), checkCeph(input), checkOvn(input)] : [];
+  const results = [checkQuorum(context, input.member), checkOperations(context, input), ...hostChecks];
+  return {
+    member: input.member,
+    blockers: results.flatMap(({ blockers }) => blockers ?? []),
+    notes: results.flatMap(({ notes }) => notes ?? []),
+    quorum: results.find(({ quorum }) => quorum !== undefined)?.quorum ?? null,
+    fates: results.find(({ fates }) => fates !== undefined)?.fates ?? null,
+  };
+}
+
+/** Whether the blocker can end without anyone changing the cluster, so that asking again is useful. */
+export function canClear(blocker: StopBlocker): boolean {
+  if (blocker.kind === 'ovn') return blocker.servers > blocker.needed;
+  return !['only-voter', 'ephemeral', 'evacuation-crash'].includes(blocker.kind);
+}
+
+export function findMaintenanceFacts(maintenance: MaintenanceObservation, member: MemberName): MaintenanceFacts | null {
+  const facts = maintenance.find((one) => one.member === member)?.facts;
+  return facts?.ok === true ? facts.value : null;
+}
+
+/** Returns one part of the member's facts. The error is null if the member was not asked. */
+function readOwn<T>(
+  { maintenance, member }: StopGateInput,
+  select: (facts: MaintenanceFacts) => Reading<T>,
+): Reading<T> | { readonly ok: false; readonly error: null } {
+  const facts = maintenance.find((one) => one.member === member)?.facts ?? err(null);
+  return facts.ok ? select(facts.value) : facts;
+}
+
+function countMajority(total: number): number {
+  return Math.floor(total / 2) + 1;
+}
+
+/**
+ * Roles move whenever a member stops, and each member learns of that with the next heartbeat. The leader's list is the
+ * current one. If the leader is unknown, the list that leaves the smallest margin counts.
+ */
+function checkQuorum(context: DiagnosisContext, member: MemberName): CheckResult {
+  const own = context.members.find((one) => one.member === member);
+  if (own?.observation.facts?.clustered === false) {
+    return { blockers: [{ kind: 'only-voter' }], quorum: { voters: 1, remaining: 0, needed: 1, isVoter: true } };
+  }
+  const online = context.reached.filter(({ phase, facts }) => phase === 'serving' && facts.raft?.some(isVoter));
+  const leaders = online.filter((one) =>
+    one.facts.clusterList?.some(({ name, isLeader }) => isLeader && name === one.member),
+  );
+  const [margin] = (leaders.length > 0 ? leaders : online)
+    .map(({ facts }) => measureQuorum(context, member, facts.raft?.filter(isVoter) ?? []))
+    .toSorted((a, b) => a.remaining - a.needed - (b.remaining - b.needed));
+  if (margin === undefined) return { blockers: [{ kind: 'unknown', check: 'quorum', text: null }] };
+  const { offline, ...quorum } = margin;
+  const { voters, remaining, needed } = quorum;
+  if (remaining >= needed) return { quorum };
+  if (voters === 1 && quorum.isVoter) return { quorum, blockers: [{ kind: 'only-voter' }] };
+  return { quorum, blockers: [{ kind: 'quorum', voters, remaining, needed, offline }] };
+}
+
+function isVoter({ role }: RaftNode): boolean {
+  return role === 'voter';
+}
+
+function measureQuorum(
+  context: DiagnosisContext,
+  member: MemberName,
+  nodes: readonly RaftNode[],
+): QuorumMargin & { readonly offline: readonly string[] } {
+  const voters = nodes.map((node) => ({ node, owner: context.members.find((one) => isOwnerOf(node, one)) }));
+  const others = voters.filter(({ owner }) => owner?.member !== member);
+  const offline = others.filter(({ owner }) => owner === undefined || !isLive(context, owner));
+  return {
+    voters: voters.length,
+    remaining: others.length - offline.length,
+    needed: countMajority(voters.length),
+    isVoter: others.length < voters.length,
+    offline: offline.map(({ node, owner }) => owner?.member ?? (node.name || node.address)),
+  };
+}
+
+function isOwnerOf(node: RaftNode, { member, observation, row }: MemberContext): boolean {
+  const address = observation.facts?.clusterAddress ?? row?.address ?? null;
+  return address === null ? node.name === member : node.address === address;
+}
+
+/** If the clocks differ, a heartbeat's age is unknown and LXD's own verdict counts. `Evacuated` can hide `Offline`. */
+function isLive(context: DiagnosisContext, node: MemberContext): boolean {
+  if (node.phase !== 'serving') return false;
+  const ageMs = getHeartbeatAgeMs(context, node);
+  if (ageMs !== null) return ageMs <= getOfflineThresholdMs(context);
+  const listed = node.observation.facts?.clusterList?.find(({ name }) => name === node.member);
+  return listed?.status === 'Online';
+}
+
+function checkOperations(context: DiagnosisContext, input: StopGateInput): CheckResult {
+  if (context.members.some(({ member, phase }) => member === input.member && phase === 'stopped')) return {};
+  const reading = readOwn(input, ({ operations }) => operations);
+  if (!reading.ok) return { blockers: [{ kind: 'unknown', check: 'operations', text: reading.error }] };
+  const tasks = reading.value.filter((operation) => operation.class === 'task');
+  const sessions = reading.value.filter((operation) => operation.class === 'websocket');
+  return {
+    blockers: tasks.length === 0 ? [] : [{ kind: 'operations', operations: tasks }],
+    notes: sessions.length === 0 ? [] : [{ kind: 'sessions', operations: sessions }],
+  };
+}
+
+function checkInstances(context: DiagnosisContext, input: StopGateInput): CheckResult {
+  const reading = readOwn(input, ({ workload }) => workload);
+  if (!reading.ok) return { blockers: [{ kind: 'unknown', check: 'instances', text: reading.error }] };
+  const own = context.members.find(({ member }) => member === input.member);
+  const { instances } = reading.value;
+  const evacuation = {
+    workload: reading.value,
+    targets: context.members
+      .filter((one) => one !== own && one.row?.state === 'created' && isLive(context, one))
+      .map(({ member }) => member),
+    version: own?.observation.facts?.api?.version ?? own?.version ?? null,
+  };
+  // An evacuated member is not evacuated again, so whatever still runs there stops with the host.
+  const isEvacuated = own?.row?.state === 'evacuated';
+  const fates = instances.map((instance): InstanceFate => {
+    const fate = predictFate(isEvacuated ? { ...instance, evacuateMode: 'stop' } : instance, evacuation);
+    const staysRunning = isEvacuated && fate.kind === 'stopped';
+    return { ...toRef(instance), fate: staysRunning ? { kind: 'left-running' } : fate };
+  });
+  const deleted = instances.filter(({ isEphemeral, isRunning }, index) => {
+    return isEphemeral && isRunning && fates[index]?.fate.kind !== 'live-migrated';
+  });
+  const crashing = isEvacuated ? [] : instances.filter((instance) => crashesEvacuation(instance, evacuation));
+  const blockers: StopBlocker[] = [];
+  if (deleted.length > 0) blockers.push({ kind: 'ephemeral', instances: deleted.map(toRef) });
+  if (crashing.length > 0) blockers.push({ kind: 'evacuation-crash', instances: crashing.map(toRef) });
+  return { fates, blockers };
+}
+
+function toRef({ project, name }: InstanceRef): InstanceRef {
+  return { project, name };
+}
+
+function listReadFacts({ maintenance }: StopGateInput): readonly MaintenanceFacts[] {
+  return maintenance.flatMap(({ facts }) => (facts.ok ? [facts.value] : []));
+}
+
+function checkCeph(input: StopGateInput): CheckResult {
+  const reading = readOwn(input, ({ ceph }) => ceph);
+  if (!reading.ok) return { blockers: [{ kind: 'unknown', check: 'ceph', text: reading.error }] };
+  if (reading.value === null) {
+    const all = listReadFacts(input);
+    const isUsed = all.some(
+      ({ workload }) => workload.ok && workload.value.pools.some(({ driver }) => driver.startsWith('ceph')),
+    );
+    const isFound = all.some(({ ceph }) => !ceph.ok || ceph.value !== null);
+    return isUsed && !isFound ? { notes: [{ kind: 'not-covered', service: 'ceph' }] } : {};
+  }
+  const { osdVerdict, monitorVerdict, hasNoout } = reading.value;
+  const blockers: StopBlocker[] = [];
+  if (osdVerdict?.isOk === false) blockers.push({ kind: 'ceph', daemon: 'osd', text: osdVerdict.text });
+  if (monitorVerdict?.isOk === false) blockers.push({ kind: 'ceph', daemon: 'mon', text: monitorVerdict.text });
+  const notes: readonly StopNote[] = hasNoout ? [{ kind: 'noout-set' }] : [];
+  return { blockers, notes };
+}
+
+function checkOvn(input: StopGateInput): CheckResult {
+  const reading = readOwn(input, ({ ovn }) => ovn);
+  if (!reading.ok) return { blockers: [{ kind: 'unknown', check: 'ovn', text: reading.error }] };
+  const all = listReadFacts(input);
+  const isUsed = all.some(({ workload }) => workload.ok && workload.value.networks.some(({ type }) => type === 'ovn'));
+  if (isUsed && all.every(({ ovn }) => ovn.ok && ovn.value.length === 0)) {
+    return { notes: [{ kind: 'not-covered', service: 'ovn' }] };
+  }
+  const reports = all.flatMap(({ ovn }) => (ovn.ok ? ovn.value : []));
+  const blockers = reading.value.flatMap((database): readonly StopBlocker[] => {
+    const servers = database.kind === 'clustered' ? database.servers.length : 1;
+    const [remaining, needed] = [countOtherOvnServers(database, reports), countMajority(servers)];
+    return remaining >= needed ? [] : [{ kind: 'ovn', database: database.name, servers, remaining, needed }];
+  });
+  return { blockers };
+}
+
+/**
+ * Counts the other servers of the database that are known to work: those that report a leader themselves, the leader
+ * that they name, and those from which the leader has heard within the election timer.
+ */
+function countOtherOvnServers(own: OvnDatabase, reports: readonly OvnDatabase[]): number {
+  if (own.kind !== 'clustered') return 0;
+  const working = reports.flatMap((report) => {
+    if (report.kind !== 'clustered' || report.name !== own.name || report.clusterId !== own.clusterId) return [];
+    if (!report.isConnected || report.leader === null) return [];
+    const heard = report.servers.filter(({ lastMessageMs }) => (lastMessageMs ?? Infinity) <= report.electionTimerMs);
+    return [report.serverId, report.leader, ...(report.leader === report.serverId ? heard.map(({ id }) => id) : [])];
+  });
+  return own.servers.filter(({ id }) => id !== own.serverId && working.includes(id)).length;
+}

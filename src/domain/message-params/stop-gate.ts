@@ -1,0 +1,78 @@
+/** The results of the stop gate: why a member may not stop, and what an evacuation would do to each instance. */
+import type { MemberName } from '../common/ids.ts';
+import type { InstanceRef, OvnDatabaseName, RunningOperation } from '../observation/maintenance-facts.ts';
+
+export type StopCheck = 'quorum' | 'operations' | 'instances' | 'ceph' | 'ovn';
+
+export type StopBlocker =
+  /** The check could not be made. `text` is untrusted member output. */
+  | { readonly kind: 'unknown'; readonly check: StopCheck; readonly text: string | null }
+  /** `offline` names the other voters that are not online with a current heartbeat. */
+  | {
+      readonly kind: 'quorum';
+      readonly voters: number;
+      readonly remaining: number;
+      readonly needed: number;
+      readonly offline: readonly string[];
+    }
+  /** The member is the only voter, as in a cluster of one or two members. Waiting does not change that. */
+  | { readonly kind: 'only-voter' }
+  | { readonly kind: 'operations'; readonly operations: readonly RunningOperation[] }
+  /** An evacuation would stop these ephemeral instances, which deletes them. */
+  | { readonly kind: 'ephemeral'; readonly instances: readonly InstanceRef[] }
+  /** An evacuation would crash this version of LXD, because these instances have a disk without a pool. */
+  | { readonly kind: 'evacuation-crash'; readonly instances: readonly InstanceRef[] }
+  | { readonly kind: 'ceph'; readonly daemon: 'osd' | 'mon'; readonly text: string }
+  | {
+      readonly kind: 'ovn';
+      readonly database: OvnDatabaseName;
+      readonly servers: number;
+      readonly remaining: number;
+      readonly needed: number;
+    };
+
+/** Facts that do not block a stop, but that the approver should know. */
+export type StopNote =
+  /** `exec` and console sessions, which end. */
+  | { readonly kind: 'sessions'; readonly operations: readonly RunningOperation[] }
+  /** LXD uses Ceph or OVN, but no member runs its daemons, so the gate did not check it. */
+  | { readonly kind: 'not-covered'; readonly service: 'ceph' | 'ovn' }
+  | { readonly kind: 'noout-set' };
+
+export type Fate =
+  | { readonly kind: 'live-migrated' }
+  /** Stopped, moved and started, and the same again on restore. */
+  | { readonly kind: 'migrated'; readonly copiesDisk: boolean }
+  /** Stopped until the restore. `device` is set if `cause` is `device`. */
+  | { readonly kind: 'stopped'; readonly cause: 'policy' | 'device' | 'no-target'; readonly device: string | null }
+  /** It would move live, but no member can take it, so it keeps running on the evacuated member. */
+  | { readonly kind: 'left-running' }
+  /** An ephemeral instance that is stopped. */
+  | { readonly kind: 'deleted' }
+  /** The remaining fates are those of an instance that is not running. */
+  | { readonly kind: 'moved'; readonly isStarted: boolean }
+  | { readonly kind: 'unaffected' };
+
+export interface InstanceFate extends InstanceRef {
+  readonly fate: Fate;
+}
+
+/** The numbers behind the quorum check. */
+export interface QuorumMargin {
+  readonly voters: number;
+  /** The voters other than the member that are online with a current heartbeat. */
+  readonly remaining: number;
+  readonly needed: number;
+  readonly isVoter: boolean;
+}
+
+export interface StopAssessment {
+  readonly member: MemberName;
+  /** Empty if the member may stop. */
+  readonly blockers: readonly StopBlocker[];
+  readonly notes: readonly StopNote[];
+  /** Null if unknown. */
+  readonly quorum: QuorumMargin | null;
+  /** Null if unknown, and in scope `daemon`, where instances keep running. */
+  readonly fates: readonly InstanceFate[] | null;
+}

@@ -1,0 +1,140 @@
+/**
+ * What a member reports before maintenance, in addition to the probe: its running operations, its instances, and the
+ * Ceph and OVN daemons on its host. Each part is either read or has the reason why it could not be.
+ */
+import type { MemberName } from '../common/ids.ts';
+import type { Result } from '../common/result.ts';
+
+/** The error is at most 500 characters of untrusted member output. */
+export type Reading<T> = Result<T, string>;
+
+/** An LXD operation that has not ended. Its metadata holds secrets and never leaves the member. */
+export interface RunningOperation {
+  readonly id: string;
+  /** A `websocket` operation is a session, such as `lxc exec`. Tokens are left out, because they are no work. */
+  readonly class: 'task' | 'websocket';
+  readonly description: string;
+  /** On the member's clock. */
+  readonly createdAt: number | null;
+}
+
+export interface InstanceRef {
+  readonly project: string;
+  readonly name: string;
+}
+
+export interface InstanceDevice {
+  readonly name: string;
+  /** As in LXD's configuration, such as `disk`, `nic` or `proxy`. */
+  readonly type: string;
+  readonly isRootDisk: boolean;
+  readonly pool: string | null;
+  readonly network: string | null;
+  /** The `parent` of a NIC with `nictype: bridged`. */
+  readonly parentBridge: string | null;
+}
+
+/** An instance with the settings that decide its fate in an evacuation, after its profiles are applied. */
+export interface MemberInstance extends InstanceRef {
+  readonly type: 'container' | 'virtual-machine';
+  /** Whether the host has a process for the instance. */
+  readonly isRunning: boolean;
+  readonly isEphemeral: boolean;
+  /** LXD's numeric architecture ID. */
+  readonly architecture: number;
+  /** `cluster.evacuate`, which defaults to `auto`. */
+  readonly evacuateMode: string;
+  /** `migration.stateful` */
+  readonly isStateful: boolean;
+  /** Whether LXD starts the instance by itself: it has `boot.autostart`, or it was last recorded as running. */
+  readonly startsAutomatically: boolean;
+  /** `volatile.last_state.power` is `RUNNING`. An evacuation sets it for each instance that it stops. */
+  readonly wasRunning: boolean;
+  /** `boot.host_shutdown_timeout`, after which LXD forces the stop. */
+  readonly shutdownTimeoutS: number;
+  /** `volatile.evacuate.origin`: the member to which a restore returns the instance. */
+  readonly origin: string | null;
+  /** The cluster groups to which the instance's project is restricted, or null if it is not. */
+  readonly allowedGroups: readonly string[] | null;
+  readonly devices: readonly InstanceDevice[];
+}
+
+/** An instance that an evacuation moved from this member to another. */
+export interface DisplacedInstance extends InstanceRef {
+  readonly location: string;
+  /** `volatile.last_state.power` is `RUNNING`. */
+  readonly wasRunning: boolean;
+}
+
+/** What LXD's scheduler knows about a member of the cluster. */
+export interface SchedulerMember {
+  readonly name: string;
+  readonly architecture: number;
+  /** False if `scheduler.instance` is `manual` or `group`. */
+  readonly acceptsInstances: boolean;
+  readonly groups: readonly string[];
+}
+
+export interface Workload {
+  /** The instances on this member, running or not. */
+  readonly instances: readonly MemberInstance[];
+  readonly displaced: readonly DisplacedInstance[];
+  readonly members: readonly SchedulerMember[];
+  readonly pools: readonly { readonly name: string; readonly driver: string }[];
+  /** The managed networks of all projects. */
+  readonly networks: readonly { readonly name: string; readonly type: string }[];
+}
+
+/** The answer of `ceph osd ok-to-stop` or `ceph mon ok-to-stop`. */
+export type CephVerdict = { readonly isOk: true } | { readonly isOk: false; readonly text: string };
+
+export interface CephFacts {
+  /** The OSDs and monitors on this host. */
+  readonly osds: readonly number[];
+  readonly monitors: readonly string[];
+  /** Null if the host has no daemon of that kind. */
+  readonly osdVerdict: CephVerdict | null;
+  readonly monitorVerdict: CephVerdict | null;
+  readonly hasNoout: boolean;
+  readonly placementGroups: number;
+  /** How many placement groups are both `active` and `clean`. */
+  readonly cleanPlacementGroups: number;
+}
+
+export type OvnDatabaseName = 'northbound' | 'southbound';
+
+/** The output of `cluster/status` for one OVN database server on this host. */
+export type OvnDatabase =
+  | { readonly kind: 'standalone'; readonly name: OvnDatabaseName }
+  | {
+      readonly kind: 'clustered';
+      readonly name: OvnDatabaseName;
+      readonly clusterId: string;
+      readonly serverId: string;
+      /** False while the server is joining, leaving or disconnected. */
+      readonly isConnected: boolean;
+      /** The leader's server ID, or null if this server knows no leader. */
+      readonly leader: string | null;
+      readonly electionTimerMs: number;
+      /** All servers, with the age of the last message from each. Only the leader hears from all of them. */
+      readonly servers: readonly { readonly id: string; readonly lastMessageMs: number | null }[];
+    };
+
+export interface MaintenanceFacts {
+  readonly bootId: string | null;
+  /** Whether `/var/run/reboot-required` exists. */
+  readonly needsReboot: boolean;
+  /** The operations on this member, in all projects. */
+  readonly operations: Reading<readonly RunningOperation[]>;
+  readonly workload: Reading<Workload>;
+  /** The value is null if the host runs no OSD and no monitor. */
+  readonly ceph: Reading<CephFacts | null>;
+  /** The list is empty if the host runs no OVN database. */
+  readonly ovn: Reading<readonly OvnDatabase[]>;
+}
+
+/** The facts of each member that was asked. */
+export type MaintenanceObservation = readonly {
+  readonly member: MemberName;
+  readonly facts: Reading<MaintenanceFacts>;
+}[];

@@ -1,0 +1,64 @@
+# Reports what decides whether this member may stop: its running operations, its instances, and the Ceph and OVN daemons
+# on its host. It answers in the probe's output format and changes nothing.
+. lib/ceph.sh
+. lib/ovn.sh
+. probe/frame.sh
+. probe/processes.sh
+. probe/workload.sh
+
+define_maintenance_facts() {
+  describe none read
+  required nonce is_nonce; nonce=$value
+}
+
+run_maintenance_facts() {
+  create_parts_dir
+  record_probe_start
+  collect_workload &
+  collect_processes &
+  collect_ceph &
+  collect_ovn nb &
+  collect_ovn sb &
+  {
+    echo "boot-id $(first_line "$PROC/sys/kernel/random/boot_id")"
+    if [ -e "$ROOT/var/run/reboot-required" ]; then echo reboot-required; fi
+  } >"$parts_dir/boot"
+  add_part boot 0
+  wait
+  print_frame
+}
+
+# The part `ceph` is empty if the host runs no OSD and no monitor. Stopping it then cannot affect Ceph.
+collect_ceph() {
+  if ! has_ceph_process ceph-osd && ! has_ceph_process ceph-mon; then
+    add_part ceph 0
+    return 0
+  fi
+  read_ceph_daemons 2>"$parts_dir/ceph.err" || { add_part ceph $?; return 0; }
+  printf 'osds %s\nmonitors %s\n' "$ceph_osds" "$ceph_monitors" >"$parts_dir/ceph"
+  add_part ceph 0
+  # shellcheck disable=SC2086 # The lists are split on purpose.
+  {
+    [ -z "$ceph_osds" ] || capture_ceph_verdict ceph-osd osd ok-to-stop $ceph_osds &
+    [ -z "$ceph_monitors" ] || capture_ceph_verdict ceph-mon mon ok-to-stop $ceph_monitors &
+  }
+  { call_ceph pg stat >"$parts_dir/ceph-pgs" 2>"$parts_dir/ceph-pgs.err"; add_part ceph-pgs $?; } &
+  call_ceph osd dump >"$parts_dir/osd-dump" 2>"$parts_dir/ceph-flags.err"
+  add_part ceph-flags $?
+  grep -aE '^(flags |osd\.[0-9]+ .*noout)' "$parts_dir/osd-dump" >"$parts_dir/ceph-flags"
+  wait
+}
+
+# capture_ceph_verdict PART ARGUMENT...: the exit code is the verdict, and standard error has the reason.
+capture_ceph_verdict() {
+  part=$1
+  shift
+  call_ceph "$@" >/dev/null 2>"$parts_dir/$part.err"
+  add_part "$part" $?
+}
+
+# collect_ovn DATABASE: the part is empty if the host has no server for the database.
+collect_ovn() {
+  if find_ovn_socket "$1"; then print_ovn_status "$1" >"$parts_dir/ovn-$1" 2>"$parts_dir/ovn-$1.err"; fi
+  add_part "ovn-$1" $?
+}

@@ -1,0 +1,51 @@
+# The Ceph daemons on this host, read with Ceph's own client. MicroCeph ships that client as microceph.ceph.
+
+CEPH_TIMEOUT_S=15
+
+# has_ceph_process NAME: tests whether the host runs this daemon. A daemon in another PID namespace belongs to an
+# instance, unless the host has a data directory of cephadm, which runs each daemon in a container.
+has_ceph_process() {
+  found=$(grep -lsx "$1" "$PROC"/[0-9]*/comm)
+  for entry in $found; do
+    entry=${entry%/comm}
+    # shellcheck disable=SC3013 # dash and BusyBox have -ef, and POSIX has since 2024.
+    if [ "$entry/ns/pid" -ef "$PROC/self/ns/pid" ] || [ ! -e "$entry/ns/pid" ]; then return 0; fi
+    for ceph_dir in "$ROOT"/var/lib/ceph/*/"${1#ceph-}".*; do [ ! -d "$ceph_dir" ] || return 0; done
+  done
+  return 1
+}
+
+# call_ceph ARGUMENT...: without a quorum of monitors the client would wait for minutes.
+call_ceph() {
+  ceph_client=$(command -v microceph.ceph || echo ceph)
+  timeout -k 1 "$CEPH_TIMEOUT_S" "$ceph_client" "$@" </dev/null
+}
+
+# Sets $ceph_osds and $ceph_monitors to the IDs that Ceph lists for this host, running or not, separated by spaces.
+# Fails if a daemon runs here that Ceph does not list under this host's name, because it would escape every check.
+read_ceph_daemons() {
+  ceph_nodes=$(call_ceph node ls -f json) || return
+  ceph_host=$(uname -n)
+  ceph_osds=$(print_ceph_ids osd) ceph_monitors=$(print_ceph_ids mon)
+  case $ceph_osds in *[!0-9\ ]*) ceph_osds= ;; esac
+  case " $ceph_monitors" in *[!A-Za-z0-9._\ -]* | *' -'*) ceph_monitors= ;; esac
+  if { [ -z "$ceph_osds" ] && has_ceph_process ceph-osd; } || { [ -z "$ceph_monitors" ] && has_ceph_process ceph-mon; }
+  then
+    echo "ceph node ls does not list the daemons that run on $ceph_host" >&2
+    return 1
+  fi
+}
+
+# print_ceph_ids TYPE: reads $ceph_nodes, which has the form {"mon":{"HOST":["ID"]},"osd":{"HOST":[0,1]}}. Ceph records
+# either the full or the short host name.
+print_ceph_ids() {
+  case $ceph_nodes in *"\"$1\":{"*) ;; *) return 0 ;; esac
+  ceph_hosts=${ceph_nodes#*"\"$1\":{"}
+  ceph_hosts=${ceph_hosts%%\}*}
+  for ceph_name in "$ceph_host" "${ceph_host%%.*}"; do
+    case $ceph_hosts in *"\"$ceph_name\":["*) ;; *) continue ;; esac
+    ceph_ids=${ceph_hosts#*"\"$ceph_name\":["}
+    printf '%s' "${ceph_ids%%]*}" | tr -d '"' | tr , ' '
+    return 0
+  done
+}

@@ -1,0 +1,140 @@
+/** Parses the output of the member command `maintenance-facts`. A part that is missing or malformed is an error. */
+import { err, ok } from '../../domain/common/result.ts';
+import type {
+  CephFacts,
+  CephVerdict,
+  MaintenanceFacts,
+  OvnDatabase,
+  OvnDatabaseName,
+  Reading,
+} from '../../domain/observation/maintenance-facts.ts';
+import { MAINTENANCE_READ_ERRORS } from '../../messages/stop-gate.ts';
+import { clipText, findLineValue, splitLines } from './bytes.ts';
+import { getPartText, type ProbeParts } from './part.ts';
+import { parseProcesses } from './processes.ts';
+import { parseRunningOperations, parseWorkload } from './workload.ts';
+
+export function parseMaintenanceFacts(parts: ProbeParts): MaintenanceFacts {
+  const boot = readPart(parts, 'boot');
+  const lines = boot.ok ? splitLines(boot.value) : [];
+  return {
+    bootId: /^[0-9a-f-]{36}$/.exec(findLineValue(lines, 'boot-id') ?? '')?.[0] ?? null,
+    needsReboot: lines.includes('reboot-required'),
+    operations: readOperations(parts),
+    workload: readWorkload(parts),
+    ceph: readCeph(parts),
+    ovn: readOvn(parts),
+  };
+}
+
+function readPart(parts: ProbeParts, name: string, codes?: readonly number[]): Reading<string> {
+  const text = getPartText(parts, name, codes);
+  if (text.ok) return text;
+  return err(text.error.reason === 'timed-out' ? MAINTENANCE_READ_ERRORS.timedOut() : text.error.text);
+}
+
+function readOperations(parts: ProbeParts): MaintenanceFacts['operations'] {
+  const [server, operations] = [readPart(parts, 'server'), readPart(parts, 'operations')];
+  if (!server.ok) return server;
+  if (!operations.ok) return operations;
+  const fragments = new TextDecoder().decode(parts.get('operations')?.bytes).split('\0').slice(0, -1);
+  return parseRunningOperations(fragments, server.value);
+}
+
+function readWorkload(parts: ProbeParts): MaintenanceFacts['workload'] {
+  const [server, workload, processes] = [readPart(parts, 'server'), readPart(parts, 'workload'), parseProcesses(parts)];
+  if (!server.ok) return server;
+  if (!workload.ok) return workload;
+  if (!processes.ok) return err(processes.error.text);
+  return parseWorkload(
+    workload.value,
+    server.value,
+    new Set(processes.value.instances.running.map(({ name }) => name)),
+  );
+}
+
+function readCeph(parts: ProbeParts): Reading<CephFacts | null> {
+  const [daemons, flags, stat] = [readPart(parts, 'ceph'), readPart(parts, 'ceph-flags'), readPart(parts, 'ceph-pgs')];
+  if (!daemons.ok) return daemons;
+  if (daemons.value === '') return ok(null);
+  if (!flags.ok) return flags;
+  if (!stat.ok) return stat;
+  const listIds = (name: string): readonly string[] =>
+    findLineValue(splitLines(daemons.value), name)?.match(/\S+/g) ?? [];
+  const [osds, monitors] = [listIds('osds').map(Number), listIds('monitors')];
+  const osdVerdict = osds.length === 0 ? ok(null) : readCephVerdict(parts, 'ceph-osd');
+  const monitorVerdict = monitors.length === 0 ? ok(null) : readCephVerdict(parts, 'ceph-mon');
+  if (!osdVerdict.ok) return osdVerdict;
+  if (!monitorVerdict.ok) return monitorVerdict;
+  // For example `9 pgs: 1 active+clean, 8 active+undersized; 0 B data, …`.
+  const [, total, states = ''] = /^(\d+) pgs: ([^;]*);/m.exec(stat.value) ?? [];
+  if (total === undefined) return err(clipText(stat.value));
+  const clean = [...states.matchAll(/(\d+) (\S+?)(?:,|$)/g)].filter(([, , state = '']) => isCleanState(state));
+  return ok({
+    osds,
+    monitors,
+    osdVerdict: osdVerdict.value,
+    monitorVerdict: monitorVerdict.value,
+    hasNoout: /\bnoout\b/.test(flags.value),
+    placementGroups: Number(total),
+    cleanPlacementGroups: clean.reduce((sum, [, count]) => sum + Number(count), 0),
+  });
+}
+
+/** Scrubbing and snapshot trimming do not reduce redundancy. `await-ceph.sh` applies the same rule. */
+function isCleanState(state: string): boolean {
+  return /^active\+clean(?:\+(?:scrubbing|deep|snaptrim|snaptrim_wait))*$/.test(state);
+}
+
+/** Ceph exits with EBUSY if the daemons may not stop, and with EAGAIN while it cannot tell yet. */
+const CEPH_REFUSAL_CODES = [16, 11];
+
+function readCephVerdict(parts: ProbeParts, name: string): Reading<CephVerdict> {
+  const text = readPart(parts, name, [0, ...CEPH_REFUSAL_CODES]);
+  if (!text.ok) return text;
+  if (parts.get(name)?.code === 0) return ok({ isOk: true });
+  return ok({
+    isOk: false,
+    text: clipText(
+      splitLines(text.value)
+        .at(-1)
+        ?.replace(/^Error E[A-Z]+: /, '') ?? '',
+    ),
+  });
+}
+
+function readOvn(parts: ProbeParts): Reading<readonly OvnDatabase[]> {
+  const [north, south] = [
+    readOvnDatabase(parts, 'ovn-nb', 'northbound'),
+    readOvnDatabase(parts, 'ovn-sb', 'southbound'),
+  ];
+  if (!north.ok) return north;
+  if (!south.ok) return south;
+  return ok([north.value, south.value].filter((database) => database !== null));
+}
+
+function readOvnDatabase(parts: ProbeParts, part: string, name: OvnDatabaseName): Reading<OvnDatabase | null> {
+  const text = readPart(parts, part);
+  if (!text.ok) {
+    return /is not a valid command/.test(text.error) ? ok({ kind: 'standalone', name }) : text;
+  }
+  if (text.value === '') return ok(null);
+  const findField = (field: string): string | null => findLineValue(splitLines(text.value), `${field}:`);
+  const findId = (field: string): string | undefined => /^[0-9a-f]{4}\b/.exec(findField(field) ?? '')?.[0];
+  const [clusterId, serverId] = [findId('Cluster ID'), findId('Server ID')];
+  // For example `    5c1d (5c1d at tcp:10.0.0.2:6643) next_index=5 match_index=4 last msg 215 ms ago`.
+  const servers = [...text.value.matchAll(/^ +([0-9a-f]{4}) \(\1 at .*?(?:last msg (\d+) ms ago)?$/gm)].map(
+    ([, id = '', age]) => ({ id, lastMessageMs: age === undefined ? null : Number(age) }),
+  );
+  if (clusterId === undefined || serverId === undefined || servers.length === 0) return err(clipText(text.value));
+  return ok({
+    kind: 'clustered',
+    name,
+    clusterId,
+    serverId,
+    isConnected: findField('Status') === 'cluster member',
+    leader: findField('Leader') === 'self' ? serverId : (findId('Leader') ?? null),
+    electionTimerMs: Number(findField('Election timer')) || 0,
+    servers,
+  });
+}

@@ -1,0 +1,160 @@
+/** Parses the parts of `member/probe/workload.sh`: a member's running operations and its instances. */
+import { isRecord, parseJson } from '../../domain/common/json.ts';
+import { err, ok } from '../../domain/common/result.ts';
+import type {
+  InstanceDevice,
+  MemberInstance,
+  Reading,
+  RunningOperation,
+  Workload,
+} from '../../domain/observation/maintenance-facts.ts';
+import { MAINTENANCE_READ_ERRORS } from '../../messages/stop-gate.ts';
+import { clipText } from './bytes.ts';
+import { parseSqlJson, type ResultTable } from './tables.ts';
+
+/** LXD's status codes below this one mean that an operation has not ended. */
+const FIRST_FINAL_STATUS = 200;
+
+/**
+ * Parses pairs of JSON fragments, the fields before and after each operation's metadata. LXD lists the operations of
+ * the whole cluster, and `none` is the location on a standalone server.
+ */
+export function parseRunningOperations(
+  fragments: readonly string[],
+  server: string,
+): Reading<readonly RunningOperation[]> {
+  const operations = new Map<string, RunningOperation>();
+  for (let index = 0; index < fragments.length; index += 2) {
+    const fields = parseJson(`{${fragments[index]},${fragments[index + 1]}}`);
+    if (!isRecord(fields)) return err(MAINTENANCE_READ_ERRORS.operations());
+    const { id, description, location, status_code: status, created_at: createdAt } = fields;
+    if (typeof id !== 'string' || typeof location !== 'string' || typeof status !== 'number') {
+      return err(MAINTENANCE_READ_ERRORS.operations());
+    }
+    if (status >= FIRST_FINAL_STATUS || fields['class'] === 'token') continue;
+    if (![server, 'none', ''].includes(location)) continue;
+    operations.set(id, {
+      id: clipText(id),
+      class: fields['class'] === 'websocket' ? 'websocket' : 'task',
+      description: clipText(String(description)),
+      createdAt: Date.parse(String(createdAt)) || null,
+    });
+  }
+  return ok([...operations.values()]);
+}
+
+/** A row by column name. NULL and a missing column read as an empty string. */
+type Row = (column: string) => string;
+
+function listRows({ columns, rows }: ResultTable): readonly Row[] {
+  return rows.map((cells) => (column) => clipText(String(cells[columns.indexOf(column)] ?? '')));
+}
+
+/** The names of LXD's numeric types, by number (`lxd/db/cluster/devices.go` and `lxd/db/networks.go`). */
+const DEVICE_TYPES = [
+  'none',
+  'nic',
+  'disk',
+  'unix-char',
+  'unix-block',
+  'usb',
+  'gpu',
+  'infiniband',
+  'proxy',
+  'unix-hotplug',
+  'tpm',
+  'pci',
+];
+const NETWORK_TYPES = ['bridge', 'macvlan', 'sriov', 'ovn', 'physical'];
+const DEFAULT_SHUTDOWN_TIMEOUT_S = 30;
+
+/** `running` has the names in the host's process table: `PROJECT_NAME`, or `NAME` in the default project. */
+export function parseWorkload(text: string, server: string, running: ReadonlySet<string>): Reading<Workload> {
+  const [instances, ownDevices, profileDevices, members, pools, networks] = parseSqlJson(text)?.map(listRows) ?? [];
+  if (!instances || !ownDevices || !profileDevices || !members || !pools || !networks) {
+    return err(MAINTENANCE_READ_ERRORS.instances());
+  }
+  const [byInstance, byProfile] = [groupByOwner(ownDevices), groupByOwner(profileDevices)];
+  const expandDevices = (row: Row): readonly InstanceDevice[] => {
+    const layers = [...listProfiles(row).map((id) => byProfile.get(id)), byInstance.get(row('id'))];
+    return [...new Map(layers.flatMap((devices) => devices ?? []).map((device) => [device.name, device])).values()];
+  };
+  return ok({
+    instances: instances
+      .filter((row) => row('location') === server)
+      .map((row) => parseInstance(row, expandDevices(row), running)),
+    displaced: instances
+      .filter((row) => row('location') !== server)
+      .map((row) => ({
+        project: row('project'),
+        name: row('name'),
+        location: row('location'),
+        wasRunning: row('power') === 'RUNNING',
+      })),
+    members: members.map((row) => ({
+      name: row('name'),
+      architecture: Number(row('arch')),
+      acceptsInstances: !['manual', 'group'].includes(row('scheduler')),
+      groups: splitList(row('member_groups')),
+    })),
+    pools: pools.map((row) => ({ name: row('name'), driver: row('driver') })),
+    networks: networks.map((row) => ({ name: row('name'), type: NETWORK_TYPES[Number(row('type'))] ?? 'unknown' })),
+  });
+}
+
+function parseInstance(row: Row, devices: readonly InstanceDevice[], running: ReadonlySet<string>): MemberInstance {
+  const [project, name] = [row('project'), row('name')];
+  const wasRunning = row('power') === 'RUNNING';
+  const isRestricted = isTrue(row('restricted')) && row('allowed_groups') !== '';
+  return {
+    project,
+    name,
+    type: row('type') === '1' ? 'virtual-machine' : 'container',
+    isRunning: running.has(project === 'default' ? name : `${project}_${name}`),
+    isEphemeral: isTrue(row('ephemeral')),
+    architecture: Number(row('architecture')),
+    evacuateMode: row('evacuate') || 'auto',
+    isStateful: isTrue(row('stateful')),
+    startsAutomatically: !isTrue(row('protected')) && (row('autostart') === '' ? wasRunning : isTrue(row('autostart'))),
+    wasRunning,
+    shutdownTimeoutS: /^\d{1,9}$/.test(row('shutdown_timeout'))
+      ? Number(row('shutdown_timeout'))
+      : DEFAULT_SHUTDOWN_TIMEOUT_S,
+    origin: row('origin') || null,
+    allowedGroups: isRestricted ? splitList(row('allowed_groups')) : null,
+    devices,
+  };
+}
+
+function groupByOwner(rows: readonly Row[]): ReadonlyMap<string, readonly InstanceDevice[]> {
+  const devices = new Map<string, readonly InstanceDevice[]>();
+  for (const row of rows) {
+    const type = DEVICE_TYPES[Number(row('type'))] ?? 'unknown';
+    const device = {
+      name: row('name'),
+      type,
+      isRootDisk: type === 'disk' && isTrue(row('root')),
+      pool: row('pool') || null,
+      network: row('network') || null,
+      parentBridge: row('bridge') || null,
+    };
+    devices.set(row('owner'), [...(devices.get(row('owner')) ?? []), device]);
+  }
+  return devices;
+}
+
+/** Returns the profile IDs in the order in which they apply. The column has the form `ORDER:ID,…`. */
+function listProfiles(row: Row): readonly string[] {
+  return splitList(row('profiles'))
+    .map((entry) => entry.split(':'))
+    .toSorted(([a], [b]) => Number(a) - Number(b))
+    .map(([, id = '']) => id);
+}
+
+function splitList(text: string): readonly string[] {
+  return text.split(',').flatMap((item) => item.trim() || []);
+}
+
+function isTrue(value: string): boolean {
+  return ['true', '1', 'yes', 'on'].includes(value.toLowerCase());
+}

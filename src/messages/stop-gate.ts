@@ -1,0 +1,131 @@
+/** The text of the stop gate: why a member may not stop, and what an evacuation does to its instances. */
+import { assertNever } from '../domain/common/assert-never.ts';
+import type { Fate, InstanceFate, StopBlocker, StopCheck, StopNote } from '../domain/message-params/stop-gate.ts';
+import type { InstanceRef, RunningOperation } from '../domain/observation/maintenance-facts.ts';
+import { inflect, listTruncated, plural, quoteOutput } from './grammar.ts';
+
+export const MAINTENANCE_READ_ERRORS = {
+  operations: (): string => 'the list of operations has an unexpected format',
+  instances: (): string => 'the list of instances is malformed, or has more than 2000 instances or devices',
+  timedOut: (): string => 'the command timed out',
+  outdatedProgram: (cluster: string): string => `lockstep-member is outdated; run lockstep member-setup ${cluster}`,
+};
+
+const CHECK_SUBJECTS: Readonly<Record<StopCheck, string>> = {
+  quorum: 'The database voters',
+  operations: 'The running operations',
+  instances: 'The instances',
+  ceph: 'The state of Ceph',
+  ovn: 'The state of OVN',
+};
+
+export function formatStopBlocker(member: string, blocker: StopBlocker): string {
+  switch (blocker.kind) {
+    case 'unknown': {
+      const source = blocker.check === 'quorum' ? 'any online member' : member;
+      const cause = blocker.text === null ? '' : `: ${quoteOutput(blocker.text)}`;
+      return `${CHECK_SUBJECTS[blocker.check]} could not be read from ${source}${cause}.`;
+    }
+    case 'quorum': {
+      const { voters, remaining, needed, offline } = blocker;
+      const cause =
+        offline.length === 0 ? '' : ` ${listTruncated(offline)} ${inflect(offline.length, 'is', 'are')} offline.`;
+      return `Without ${member}, ${remaining} of ${voters} database voters would be online, and quorum needs ${needed}.${cause}`;
+    }
+    case 'only-voter':
+      return `${member} is the only database voter, so the LXD API is down on all members while it is stopped.`;
+    case 'operations':
+      return `Stopping ${member} would interrupt ${plural(blocker.operations.length, 'running operation')}: ${listOperations(blocker.operations)}.`;
+    case 'ephemeral':
+      return `${listInstances(blocker.instances)} ${inflect(blocker.instances.length, 'is', 'are')} ephemeral, and LXD deletes an ephemeral instance when it stops.`;
+    case 'evacuation-crash':
+      return (
+        `An evacuation would crash LXD on ${member} (a bug before LXD 6.8), because ${listInstances(blocker.instances)} ` +
+        `${inflect(blocker.instances.length, 'has', 'have')} a disk without a storage pool, such as a host path. ` +
+        `Set cluster.evacuate=stop on ${inflect(blocker.instances.length, 'that instance', 'those instances')} to avoid it.`
+      );
+    case 'ceph':
+      return `Ceph cannot spare the ${blocker.daemon === 'osd' ? 'OSDs' : 'monitor'} on ${member}: ${quoteOutput(blocker.text)}.`;
+    case 'ovn':
+      return blocker.servers === 1
+        ? `${member} runs the only server of the OVN ${blocker.database} database.`
+        : `Without ${member}, ${blocker.remaining} of ${blocker.servers} servers of the OVN ${blocker.database} database are known to be online, and quorum needs ${blocker.needed}.`;
+    default:
+      return assertNever(blocker);
+  }
+}
+
+export function formatStopNote(member: string, note: StopNote): string {
+  switch (note.kind) {
+    case 'sessions':
+      return `${plural(note.operations.length, 'open session')} on ${member} will end: ${listOperations(note.operations)}.`;
+    case 'not-covered':
+      return note.service === 'ceph'
+        ? 'Ceph was not checked: LXD has a Ceph pool, but no member runs an OSD or a monitor on its host.'
+        : 'OVN was not checked: LXD has an OVN network, but no member runs an OVN database on its host.';
+    case 'noout-set':
+      return 'The Ceph flag noout is set. Lockstep never clears a flag that it did not set.';
+    default:
+      return assertNever(note);
+  }
+}
+
+/** Returns one line for each outcome, with the most disruptive first. */
+export function formatFates(fates: readonly InstanceFate[]): readonly string[] {
+  const groups = new Map<string, InstanceRef[]>();
+  for (const instance of fates.toSorted((a, b) => FATE_ORDER.indexOf(a.fate.kind) - FATE_ORDER.indexOf(b.fate.kind))) {
+    const outcome = formatFate(instance.fate);
+    groups.set(outcome, [...(groups.get(outcome) ?? []), instance]);
+  }
+  return [...groups].map(([outcome, instances]) => `${listInstances(instances)}: ${outcome}.`);
+}
+
+const FATE_ORDER: readonly Fate['kind'][] = [
+  'deleted',
+  'stopped',
+  'left-running',
+  'migrated',
+  'live-migrated',
+  'moved',
+  'unaffected',
+];
+
+const STOP_CAUSES = {
+  policy: 'cluster.evacuate=stop',
+  device: 'a device cannot be moved',
+  'no-target': 'no other member can take it',
+};
+
+export function formatFate(fate: Fate): string {
+  switch (fate.kind) {
+    case 'deleted':
+      return 'deleted (ephemeral)';
+    case 'stopped':
+      return `stopped until the restore (${fate.device === null ? STOP_CAUSES[fate.cause] : `device ${fate.device} cannot be moved`})`;
+    case 'left-running':
+      return 'not moved, and running until the host stops';
+    case 'migrated':
+      return `stopped, ${fate.copiesDisk ? 'copied' : 'moved'} to another member and started`;
+    case 'live-migrated':
+      return 'moved live';
+    case 'moved':
+      return fate.isStarted ? 'not running, but moved and started (boot.autostart)' : 'not running, moved';
+    case 'unaffected':
+      return 'not running, not moved';
+    default:
+      return assertNever(fate);
+  }
+}
+
+/** Formats `web1`, or `shop/web1` outside the default project. */
+export function formatInstance({ project, name }: InstanceRef): string {
+  return project === 'default' ? name : `${project}/${name}`;
+}
+
+function listInstances(instances: readonly InstanceRef[]): string {
+  return listTruncated(instances.map(formatInstance));
+}
+
+function listOperations(operations: readonly RunningOperation[]): string {
+  return listTruncated([...new Set(operations.map(({ description }) => quoteOutput(description)))]);
+}

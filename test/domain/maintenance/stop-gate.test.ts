@@ -1,0 +1,234 @@
+/** Tests the stop gate's decisions. Those about Ceph and OVN are tested on real output in test/lxd/ceph-ovn.test.ts. */
+import { describe, expect, test } from 'vitest';
+import { err, ok } from '../../../src/domain/common/result.ts';
+import { canClear } from '../../../src/domain/maintenance/stop-gate.ts';
+import type { MemberInstance, RunningOperation, Workload } from '../../../src/domain/observation/maintenance-facts.ts';
+import {
+  assessM1,
+  buildDevice,
+  buildInstance,
+  buildMaintenance,
+  buildRaft,
+  buildWorkload,
+  THREE_VOTERS,
+} from '../../support/maintenance.ts';
+import { NOW, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
+
+const HEALTHY = threeMemberSpecs(THREE_VOTERS);
+
+test('lets a member of a healthy, idle cluster stop', () => {
+  expect(assessM1()).toEqual({
+    member: 'm1',
+    blockers: [],
+    notes: [],
+    quorum: { voters: 3, remaining: 2, needed: 2, isVoter: true },
+    fates: [],
+  });
+});
+
+describe('quorum', () => {
+  const WITHOUT_M3 = [{ kind: 'quorum', voters: 3, remaining: 1, needed: 2, offline: ['m3'] }];
+
+  test.each([
+    ['stopped', { daemon: 'stopped' }],
+    ['not ready', { daemon: 'waiting' }],
+    ['unreachable', { reach: UNREACHABLE }],
+  ] as const)('does not count a voter that is %s', (_, m3) => {
+    expect(assessM1({}, { members: threeMemberSpecs(THREE_VOTERS, { m3 }) }).blockers).toEqual(WITHOUT_M3);
+  });
+
+  test.each(['created', 'evacuated'] as const)('does not count a voter with an old heartbeat in state %s', (state) => {
+    const row = { m3: { state, heartbeatMs: NOW - 25_000 } };
+    expect(assessM1({}, { members: HEALTHY, row }).blockers).toEqual(WITHOUT_M3);
+  });
+
+  test('counts an evacuated voter with a current heartbeat', () => {
+    expect(assessM1({}, { members: HEALTHY, row: { m3: { state: 'evacuated' } } }).blockers).toEqual([]);
+  });
+
+  test('does not count a voter that is missing from the configuration', () => {
+    expect(assessM1({}, { members: HEALTHY.slice(0, 2) }).blockers).toEqual(WITHOUT_M3);
+  });
+
+  test('lets the member stop that is itself the one that is down', () => {
+    const members = threeMemberSpecs(THREE_VOTERS, { m1: { daemon: 'stopped' } });
+    const maintenance = buildMaintenance({ m1: { operations: err('LXD is not ready') } });
+    expect(assessM1({ scope: 'daemon', maintenance }, { members }).blockers).toEqual([]);
+  });
+
+  test('blocks the only voter of two members for good, but not the stand-by', () => {
+    const assess = (raft: ReturnType<typeof buildRaft>) =>
+      assessM1({}, { members: threeMemberSpecs({ facts: { raft } }).slice(0, 2) }).blockers;
+    expect(assess(buildRaft('voter', 'stand-by'))).toEqual([{ kind: 'only-voter' }]);
+    expect(canClear({ kind: 'only-voter' })).toBe(false);
+    expect(assess(buildRaft('stand-by', 'voter'))).toEqual([]);
+  });
+
+  test("uses the least favorable list of voters if members disagree, and the leader's if it is known", () => {
+    const raft = buildRaft('voter', 'voter', 'spare');
+    expect(assessM1({}, { members: threeMemberSpecs(THREE_VOTERS, { m2: { facts: { raft } } }) }).blockers).toEqual([
+      { kind: 'quorum', voters: 2, remaining: 1, needed: 2, offline: [] },
+    ]);
+    const clusterList = [{ name: 'm3', url: null, status: 'Online', message: '', isLeader: true as const }];
+    const members = threeMemberSpecs(THREE_VOTERS, {
+      m2: { facts: { raft } },
+      m3: { facts: { ...THREE_VOTERS.facts, clusterList } },
+    });
+    expect(assessM1({}, { members }).blockers).toEqual([]);
+  });
+
+  test('blocks if no online member lists the voters', () => {
+    expect(assessM1({}, { members: threeMemberSpecs({ facts: { raft: null } }) })).toMatchObject({
+      blockers: [{ kind: 'unknown', check: 'quorum' }],
+      quorum: null,
+    });
+  });
+});
+
+test('blocks on a task, and only notes a session', () => {
+  const task: RunningOperation = { id: 'a', class: 'task', description: 'Creating instance', createdAt: NOW };
+  const session: RunningOperation = { id: 'b', class: 'websocket', description: 'Executing command', createdAt: NOW };
+  expect(assessM1({ maintenance: buildMaintenance({ m1: { operations: ok([task, session]) } }) })).toMatchObject({
+    blockers: [{ kind: 'operations', operations: [task] }],
+    notes: [{ kind: 'sessions', operations: [session] }],
+  });
+  expect(assessM1({ maintenance: buildMaintenance({ m2: { operations: ok([task]) } }) }).blockers).toEqual([]);
+});
+
+describe('missing facts', () => {
+  test.each([
+    ['operations', 'operations'],
+    ['workload', 'instances'],
+    ['ceph', 'ceph'],
+    ['ovn', 'ovn'],
+  ])('blocks if %s could not be read', (part, check) => {
+    const maintenance = buildMaintenance({ m1: { [part]: err('broken') } });
+    expect(assessM1({ maintenance }).blockers).toEqual([{ kind: 'unknown', check, text: 'broken' }]);
+    expect(assessM1({ maintenance, scope: 'daemon' }).blockers).toHaveLength(part === 'operations' ? 1 : 0);
+  });
+
+  test('blocks if the member was not asked', () => {
+    expect(assessM1({ maintenance: [] }).blockers.map(({ kind }) => kind)).toEqual(Array(4).fill('unknown'));
+  });
+
+  test('notes a Ceph pool and an OVN network whose daemons run on no member', () => {
+    const workload = ok(
+      buildWorkload({ pools: [{ name: 'a', driver: 'cephfs' }], networks: [{ name: 'b', type: 'ovn' }] }),
+    );
+    expect(assessM1({ maintenance: buildMaintenance({ m1: { workload } }) })).toMatchObject({
+      blockers: [],
+      notes: [
+        { kind: 'not-covered', service: 'ceph' },
+        { kind: 'not-covered', service: 'ovn' },
+      ],
+    });
+  });
+});
+
+describe('instances', () => {
+  const WEB1 = { project: 'default', name: 'web1' };
+  const POOLS = [
+    { name: 'local', driver: 'zfs' },
+    { name: 'remote', driver: 'ceph' },
+  ];
+  const NETWORKS = [
+    { name: 'lxdbr0', type: 'bridge' },
+    { name: 'uplink', type: 'physical' },
+  ];
+  const withInstance = (instance: Partial<MemberInstance>, workload: Partial<Workload> = {}) => ({
+    maintenance: buildMaintenance({
+      m1: {
+        workload: ok(
+          buildWorkload({ instances: [buildInstance(instance)], pools: POOLS, networks: NETWORKS, ...workload }),
+        ),
+      },
+    }),
+  });
+  const withDevice = (device: Parameters<typeof buildDevice>[0]) => ({
+    devices: [...buildInstance().devices, buildDevice(device)],
+  });
+  const onVersion = (version: string) => {
+    const api = { version, extensions: [], serverName: 'm1', clustered: true, clusterAddress: null };
+    return { members: threeMemberSpecs({ facts: { ...THREE_VOTERS.facts, api } }) };
+  };
+  const COPIED = { kind: 'migrated', copiesDisk: true };
+  const PINNED = { kind: 'stopped', cause: 'device', device: 'extra' };
+
+  test.each<[string, Partial<MemberInstance>, object]>([
+    ['a container', {}, COPIED],
+    [
+      'a container on Ceph',
+      { devices: [buildDevice({ isRootDisk: true, pool: 'remote' })] },
+      { kind: 'migrated', copiesDisk: false },
+    ],
+    ['a stateful container', { isStateful: true }, COPIED],
+    ['a virtual machine', { type: 'virtual-machine' }, COPIED],
+    ['a stateful virtual machine', { type: 'virtual-machine', isStateful: true }, { kind: 'live-migrated' }],
+    [
+      'a stateful one with mode migrate',
+      { type: 'virtual-machine', isStateful: true, evacuateMode: 'migrate' },
+      COPIED,
+    ],
+    ['mode live-migrate', { evacuateMode: 'live-migrate' }, { kind: 'live-migrated' }],
+    ['mode stop', { evacuateMode: 'stop' }, { kind: 'stopped', cause: 'policy', device: null }],
+    ['mode migrate with a proxy', { evacuateMode: 'migrate', ...withDevice({ type: 'proxy' }) }, COPIED],
+    ['a proxy', withDevice({ type: 'proxy' }), PINNED],
+    ['a GPU', withDevice({ type: 'gpu' }), PINNED],
+    ['a TPM', withDevice({ type: 'tpm' }), COPIED],
+    ['a local volume', withDevice({ pool: 'local' }), PINNED],
+    ['a remote volume', withDevice({ pool: 'remote' }), COPIED],
+    ['a managed NIC', withDevice({ type: 'nic', network: 'lxdbr0' }), COPIED],
+    ['a NIC on a physical network', withDevice({ type: 'nic', network: 'uplink' }), PINNED],
+    ['a NIC with a managed parent', withDevice({ type: 'nic', parentBridge: 'lxdbr0' }), COPIED],
+    ['a NIC with an unmanaged parent', withDevice({ type: 'nic', parentBridge: 'br0' }), PINNED],
+    ['an i686 container', { architecture: 1 }, COPIED],
+    ['another architecture', { architecture: 4 }, { kind: 'stopped', cause: 'no-target', device: null }],
+    ['a restricted project', { allowedGroups: ['gpu'] }, { kind: 'stopped', cause: 'no-target', device: null }],
+    ['live migration without a target', { architecture: 4, evacuateMode: 'live-migrate' }, { kind: 'left-running' }],
+    ['a stopped container', { isRunning: false }, { kind: 'moved', isStarted: false }],
+    [
+      'a stopped one with autostart',
+      { isRunning: false, startsAutomatically: true },
+      { kind: 'moved', isStarted: true },
+    ],
+    ['a stopped one with mode stop', { isRunning: false, evacuateMode: 'stop' }, { kind: 'unaffected' }],
+  ])('predicts the fate of %s', (_, instance, fate) => {
+    const { fates, blockers } = assessM1(withInstance(instance), onVersion('5.21.3'));
+    expect({ fates, blockers }).toEqual({ fates: [{ ...WEB1, fate }], blockers: [] });
+  });
+
+  test('moves nothing to a member that is evacuated or scheduled manually', () => {
+    const members = buildWorkload().members.map((one) => ({ ...one, acceptsInstances: one.name !== 'm2' }));
+    const { fates } = assessM1(withInstance({}, { members }), {
+      members: HEALTHY,
+      row: { m3: { state: 'evacuated' } },
+    });
+    expect(fates?.[0]?.fate).toMatchObject({ kind: 'stopped', cause: 'no-target' });
+  });
+
+  test('blocks on an ephemeral instance unless it moves live', () => {
+    expect(assessM1(withInstance({ isEphemeral: true })).blockers).toEqual([{ kind: 'ephemeral', instances: [WEB1] }]);
+    expect(assessM1(withInstance({ isEphemeral: true, evacuateMode: 'live-migrate' })).blockers).toEqual([]);
+    expect(assessM1({ ...withInstance({ isEphemeral: true }), scope: 'daemon' }).blockers).toEqual([]);
+  });
+
+  test.each([
+    ['5.0.9', {}, true],
+    ['5.21.7', { isRunning: false }, true],
+    ['6.7', {}, true],
+    ['git-1a2b3c4', {}, true],
+    ['6.8', {}, false],
+    ['5.21.7', { evacuateMode: 'stop' }, false],
+  ])('on LXD %s, a host path on an instance with %o crashes the daemon: %s', (version, instance, crashes) => {
+    const { blockers } = assessM1(withInstance({ ...withDevice({}), ...instance }), onVersion(version));
+    expect(blockers).toEqual(crashes ? [{ kind: 'evacuation-crash', instances: [WEB1] }] : []);
+  });
+
+  test('expects no second evacuation of an evacuated member', () => {
+    const spec = { members: HEALTHY, row: { m1: { state: 'evacuated' as const } } };
+    expect(assessM1(withInstance(withDevice({})), spec)).toMatchObject({
+      blockers: [],
+      fates: [{ fate: { kind: 'left-running' } }],
+    });
+  });
+});

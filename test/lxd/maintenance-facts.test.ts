@@ -1,0 +1,229 @@
+/** Tests what `maintenance-facts` reads about LXD and the host. Its SQL runs in real SQLite. */
+import { afterEach, expect, test } from 'vitest';
+import { executeSql } from '../../src/simulator/model/sql.ts';
+import { buildWorkloadDatabase, type WorkloadRows } from '../../src/simulator/tools/workload.ts';
+import { MAINTENANCE_CALL, readMaintenanceFacts } from '../support/maintenance-member.ts';
+import type { FakeMemberRoot } from '../support/member-root.ts';
+import { createStepMembers } from '../support/step-members.ts';
+
+const members = createStepMembers();
+afterEach(() => members.dispose());
+
+/** Answers each request from the file that is named after its URL, and saves the body of a POST. */
+const FAKE_CURL = `#!/bin/sh
+for url in "$@"; do [ "$previous" = -d ] && printf %s "$url" >"$LOCKSTEP_ROOT/posted"; previous=$url; done
+echo "curl $url" >>"$LOCKSTEP_ROOT/calls"
+case $url in */ready) echo 200; exit ;; esac
+cat "$LOCKSTEP_ROOT/answers/$(printf %s "\${url#http://lxd/}" | tr '/?&' ___)"
+`;
+const ALL_OPERATIONS = '1.0_operations_recursion=1_all-projects=true';
+
+function createMember(extensions = ['operations_get_query_all_projects']): FakeMemberRoot {
+  const root = members.serving();
+  root.standIn('curl', FAKE_CURL);
+  respond(root, '1.0', {
+    config: { 'maas.api.key': 'SECRET' },
+    api_extensions: extensions,
+    environment: { server_name: 'm1' },
+  });
+  respond(root, ALL_OPERATIONS, {});
+  return root;
+}
+
+function respond(root: FakeMemberRoot, name: string, metadata: unknown): void {
+  root.answer(name, JSON.stringify({ type: 'sync', status_code: 200, metadata }));
+}
+
+function buildOperation(id: string, fields: object = {}): object {
+  const times = { created_at: '2026-11-23T04:00:00.123456789Z', updated_at: '2026-11-23T04:00:01Z' };
+  const head = { id, class: 'task', description: 'Creating instance', ...times, status: 'Running', status_code: 103 };
+  const metadata = {
+    secret: 'SECRET',
+    environment: { may_cancel: 'false', text: '"may_cancel":false,"err":"SECRET","location":"m2"' },
+  };
+  return { ...head, resources: null, metadata, may_cancel: false, err: '', location: 'm1', ...fields };
+}
+
+test('reads the boot ID and whether a reboot is required', () => {
+  const root = createMember();
+  expect(readMaintenanceFacts(root)).toMatchObject({
+    bootId: null,
+    needsReboot: false,
+    ceph: { value: null },
+    ovn: { value: [] },
+  });
+  const bootId = '0f8fad5b-d9cb-469f-a165-70867728950e';
+  root.put('proc/sys/kernel/random/boot_id', `${bootId}\n`);
+  root.put('var/run/reboot-required', '');
+  expect(readMaintenanceFacts(root)).toMatchObject({ bootId, needsReboot: true });
+});
+
+test('sends no request to a stopped LXD, which the socket would start', () => {
+  const root = members.stopped();
+  const unread = { ok: false, error: 'LXD is not ready' };
+  expect(readMaintenanceFacts(root)).toMatchObject({ operations: unread, workload: unread });
+  expect(root.calls().filter((call) => /^(?:curl|lx[cd]) /.test(call))).toEqual([]);
+});
+
+test("lists this member's unfinished tasks and sessions, and sends no secret", () => {
+  const root = createMember();
+  respond(root, ALL_OPERATIONS, {
+    running: [
+      buildOperation('task'),
+      buildOperation('session', { class: 'websocket', description: 'Executing "x"' }),
+      buildOperation('token', { class: 'token' }),
+      buildOperation('elsewhere', { location: 'm2' }),
+    ],
+    success: [buildOperation('ended', { status: 'Success', status_code: 200 })],
+  });
+  const createdAt = Date.parse('2026-11-23T04:00:00.123Z');
+  expect(readMaintenanceFacts(root).operations).toEqual({
+    ok: true,
+    value: [
+      { id: 'task', class: 'task', description: 'Creating instance', createdAt },
+      { id: 'session', class: 'websocket', description: 'Executing "x"', createdAt },
+    ],
+  });
+  expect(root.call(MAINTENANCE_CALL).stdout.toString()).not.toContain('SECRET');
+});
+
+test.each([
+  ['a new field before the metadata', { extra: 1 }, /"class"/],
+  ['a new field after the metadata', { extra: 1 }, /"location":"m1"/],
+])('does not take an operation with %s for no operation', (_, field, before) => {
+  const root = createMember();
+  respond(root, ALL_OPERATIONS, { running: [buildOperation('task')] });
+  const text = root.read(`answers/${ALL_OPERATIONS}`);
+  root.answer(
+    ALL_OPERATIONS,
+    text.replace(before, (match) => `${JSON.stringify(field).slice(1, -1)},${match}`),
+  );
+  expect(readMaintenanceFacts(root).operations.ok).toBe(false);
+});
+
+test('asks LXD before 5.0.3 for the operations of each project', () => {
+  const root = createMember([]);
+  respond(root, '1.0_projects', ['/1.0/projects/default', '/1.0/projects/shop']);
+  respond(root, '1.0_operations_recursion=1_project=default', { running: [buildOperation('server')] });
+  expect(readMaintenanceFacts(root).operations.ok).toBe(false);
+  respond(root, '1.0_operations_recursion=1_project=shop', {
+    running: [buildOperation('server'), buildOperation('shop')],
+  });
+  expect(readMaintenanceFacts(root).operations).toMatchObject({ value: [{ id: 'server' }, { id: 'shop' }] });
+});
+
+test('does not put a member name with a quote into SQL', () => {
+  const root = createMember();
+  respond(root, '1.0', { environment: { server_name: "m1' OR '" } });
+  expect(readMaintenanceFacts(root).workload.ok).toBe(false);
+  expect(root.has('posted')).toBe(false);
+});
+
+const settings = (owner: string, id: number, config: Record<string, string>) =>
+  Object.entries(config).map(([key, value]) => ({ [owner]: id, key, value }));
+const instance = (id: number, name: string, row = {}) => ({
+  id,
+  name,
+  node_id: 1,
+  project_id: 1,
+  type: 0,
+  architecture: 2,
+  ephemeral: 0,
+  ...row,
+});
+
+const DATABASE: WorkloadRows = {
+  nodes: [1, 2].map((id) => ({ id, name: `m${id}`, arch: 2 })),
+  nodes_config: settings('node_id', 2, { 'scheduler.instance': 'manual' }),
+  cluster_groups: [{ id: 1, name: 'gpu' }],
+  nodes_cluster_groups: [{ node_id: 2, group_id: 1 }],
+  projects: ['default', 'shop'].map((name, index) => ({ id: index + 1, name })),
+  projects_config: settings('project_id', 2, { restricted: 'true', 'restricted.cluster.groups': 'gpu, fast' }),
+  instances: [
+    instance(1, 'web1'),
+    instance(2, 'web1', { project_id: 2, type: 1, ephemeral: 1 }),
+    instance(3, 'away', { node_id: 2 }),
+    instance(4, 'other', { node_id: 2 }),
+  ],
+  instances_config: [
+    ...settings('instance_id', 1, { 'volatile.last_state.power': 'RUNNING', 'cloud-init.user-data': 'SECRET' }),
+    ...settings('instance_id', 2, { 'cluster.evacuate': 'auto', 'migration.stateful': 'True' }),
+    ...settings('instance_id', 3, { 'volatile.evacuate.origin': 'm1', 'volatile.last_state.power': 'RUNNING' }),
+  ],
+  instances_profiles: [
+    { instance_id: 1, profile_id: 1, apply_order: 10 },
+    { instance_id: 1, profile_id: 2, apply_order: 9 },
+    { instance_id: 2, profile_id: 1, apply_order: 1 },
+  ],
+  profiles_config: [
+    ...settings('profile_id', 1, { 'cluster.evacuate': 'stop' }),
+    ...settings('profile_id', 2, { 'cluster.evacuate': 'migrate', 'boot.host_shutdown_timeout': '90' }),
+  ],
+  profiles_devices: [
+    { id: 1, profile_id: 1, name: 'root', type: 2 },
+    { id: 2, profile_id: 2, name: 'root', type: 2 },
+    { id: 3, profile_id: 2, name: 'eth0', type: 1 },
+    { id: 4, profile_id: 2, name: 'gpu', type: 6 },
+  ],
+  profiles_devices_config: [
+    ...settings('profile_device_id', 1, { path: '/', pool: 'remote' }),
+    ...settings('profile_device_id', 2, { path: '/', pool: 'local' }),
+    ...settings('profile_device_id', 3, { nictype: 'bridged', parent: 'br0' }),
+  ],
+  instances_devices: [
+    { id: 1, instance_id: 1, name: 'gpu', type: 0 },
+    { id: 2, instance_id: 1, name: 'data', type: 2 },
+  ],
+  instances_devices_config: settings('instance_device_id', 2, { path: '/SECRET', source: '/srv/SECRET' }),
+  storage_pools: [{ name: 'remote', driver: 'ceph' }],
+  networks: [{ name: 'ovn0', type: 3 }],
+};
+
+test('reads the instances with their profiles applied, and only the settings that decide their fate', () => {
+  const root = createMember();
+  root.call(MAINTENANCE_CALL);
+  const { query } = JSON.parse(root.read('posted'));
+  respond(root, 'internal_sql', { Results: executeSql(buildWorkloadDatabase(DATABASE), query, 0).results });
+  expect(readMaintenanceFacts(root).workload).toMatchObject({
+    value: {
+      instances: [
+        {
+          project: 'default',
+          name: 'web1',
+          type: 'container',
+          isRunning: true,
+          isEphemeral: false,
+          evacuateMode: 'stop',
+          startsAutomatically: true,
+          shutdownTimeoutS: 90,
+          allowedGroups: null,
+          devices: [
+            { name: 'root', isRootDisk: true, pool: 'remote' },
+            { name: 'eth0', type: 'nic', network: null, parentBridge: 'br0' },
+            { name: 'gpu', type: 'none' },
+            { name: 'data', type: 'disk', isRootDisk: false, pool: null },
+          ],
+        },
+        {
+          project: 'shop',
+          type: 'virtual-machine',
+          isRunning: false,
+          isEphemeral: true,
+          evacuateMode: 'auto',
+          isStateful: true,
+          startsAutomatically: false,
+          shutdownTimeoutS: 30,
+          allowedGroups: ['gpu', 'fast'],
+        },
+      ],
+      displaced: [{ project: 'default', name: 'away', location: 'm2', wasRunning: true }],
+      members: [
+        { name: 'm1', acceptsInstances: true, groups: [] },
+        { name: 'm2', acceptsInstances: false, groups: ['gpu'] },
+      ],
+      pools: [{ name: 'remote', driver: 'ceph' }],
+      networks: [{ name: 'ovn0', type: 'ovn' }],
+    },
+  });
+  expect(root.call(MAINTENANCE_CALL).stdout.toString()).not.toContain('SECRET');
+});
