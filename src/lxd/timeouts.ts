@@ -11,6 +11,7 @@ const SLACK_MS = 15_000;
 const SHORT_TIMEOUT_MS = 25_000;
 /** Allows for three attempts to change a cluster setting. LXD notifies every member before it responds. */
 const SETTING_TIMEOUT_MS = 75_000;
+const POLLED_TIMEOUT_MS = 120_000;
 /** The assumed archiving and hashing throughput of a slow disk. */
 const BYTES_PER_MS = 5_000;
 
@@ -20,6 +21,11 @@ export function shortTimeoutMs(): number {
 
 export function settingTimeoutMs(): number {
   return SETTING_TIMEOUT_MS;
+}
+
+/** Returns the timeout for one call of a polled step, which waits briefly but may make many requests to LXD. */
+export function polledTimeoutMs(): number {
+  return POLLED_TIMEOUT_MS;
 }
 
 /** Returns the timeout for a script that waits up to `waitS` seconds. */

@@ -213,6 +213,7 @@ async function openServer(
     hostKey: ensureKey(layout, member.name).private,
     clientKey,
     onActivity,
+    isOff: () => member.power === 'off',
     start(command, input) {
       const path = findUnprefixedPath(`${command}\n${input ?? ''}`);
       if (path === null) {

@@ -3,6 +3,7 @@
  * it. The names and end states match those of the lab tests, which use real LXD daemons, so that the two can be
  * compared.
  */
+import { REBOOT_REQUIRED_FILE } from './model/reboot.ts';
 import type { ScenarioActions } from './scenario-actions.ts';
 
 export interface Scenario {
@@ -230,6 +231,28 @@ export const SCENARIOS: readonly Scenario[] = [
     play(actions) {
       actions.evacuate('m3');
       actions.advanceSeconds(5);
+    },
+  },
+  {
+    name: 'reboot-required',
+    summary: 'a healthy cluster in which m1 and m3 need a reboot; one instance on m3 cannot be moved',
+    play(actions) {
+      for (const name of ['m1', 'm3']) actions.world.disk(actions.member(name)).write(REBOOT_REQUIRED_FILE, '');
+      for (const instance of actions.member('m3').instances.slice(1)) instance.config = { 'cluster.evacuate': 'stop' };
+    },
+  },
+  {
+    name: 'evacuation-fails',
+    summary: 'a healthy cluster in which the first attempt to move the second instance of m2 fails',
+    play(actions) {
+      for (const instance of actions.member('m2').instances.slice(1)) instance.failedMoves = 1;
+    },
+  },
+  {
+    name: 'reboot-hangs',
+    summary: 'a healthy cluster in which m2 does not come back from a reboot',
+    play(actions) {
+      actions.member('m2').faults.failsToBoot = true;
     },
   },
   {

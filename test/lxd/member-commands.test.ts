@@ -23,7 +23,7 @@ const LISTED = MEMBER_COMMANDS.map(({ name }) => name);
 
 /** Shell keywords and builtins that appear in command position. `eval` is left out because no script may use it. */
 const SHELL_BUILTIN =
-  /^(?:case|esac|fi|for|done|break|continue|return|exit|echo|printf|read|set|unset|shift|trap|umask|export|wait|command|cd|in|true|false|kill|test)$/;
+  /^(?:case|esac|fi|for|done|break|continue|return|exit|exec|echo|printf|read|set|unset|shift|trap|umask|export|wait|command|cd|in|true|false|kill|test)$/;
 const KEYWORD = '(?:then|do|else|if|elif|while|until)';
 /** The words of a command or function that runs the rest of its arguments as a command. */
 const WRAPPER = String.raw`(?:(?:capture_part \S+ \S+|print_store_frame \S+|timeout (?:-k \S+ )?\S+|env|exec) +)`;

@@ -26,6 +26,7 @@ const YES = ['yes', /^yes$/] as const;
 const ARGUMENTS: Record<string, readonly [string, RegExp]> = {
   approver: ['ada', /^[\w@.:+,-]+$/],
   binaries: ['30131:1:2:3', /^(?:running|[0-9x:,])+$/],
+  boot: ['0f0e0d0c-0000-4000-8000-000000000001', /^[0-9a-f-]{36}$/],
   by: ['ada', /^[\w@.:+-]+$/],
   channel: ['5.21/edge', /^[a-z0-9][a-z0-9./-]*$/],
   code: [getCodeHash(), HASH],
@@ -49,6 +50,7 @@ const ARGUMENTS: Record<string, readonly [string, RegExp]> = {
   run: ['r123abc', RUN_IDS],
   runs: ['r123abc', RUN_IDS],
   schema: ['73', NUMBERS],
+  seconds: ['1', NUMBERS],
   settles: YES,
   sha256: ['a'.repeat(64), HASH],
   strategy: ['sql-live', /^[a-z][a-z-]*$/],

@@ -108,6 +108,13 @@ export function applyFakeStep(world: FakeLxd, member: FakeMember, step: StepPara
     case 'await-ready':
       runStartupRound(world, now);
       return member.daemon === 'serving' ? 0 : 7;
+    case 'evacuate':
+    case 'reboot':
+    case 'await-online':
+    case 'await-peer':
+    case 'restore':
+    case 'settle':
+      throw new Error(`${step.kind} is tested on the simulator, which has instances and hosts`);
     case 'healing-off':
     case 'healing-back':
       world.healingS = step.kind === 'healing-off' ? 0 : step.thresholdS;
@@ -166,6 +173,13 @@ export function isFakeStepDone(world: FakeLxd, member: FakeMember, step: StepPar
     case 'await-ready':
       runStartupRound(world, now);
       return member.daemon === 'serving';
+    case 'evacuate':
+    case 'reboot':
+    case 'await-online':
+    case 'await-peer':
+    case 'restore':
+    case 'settle':
+      throw new Error(`${step.kind} is tested on the simulator, which has instances and hosts`);
     case 'healing-off':
       return world.healingS === 0;
     case 'healing-back':

@@ -10,8 +10,8 @@ import type { InstallSettings } from './script.ts';
 /** Not `lockstep`: that is the service's own user, which can read the private key if the service runs on a member. */
 export const DEFAULT_USER = 'lockstep-member';
 
-/** Stopping instances is the only group that must be allowed explicitly. */
-const DEFAULT_GROUPS = STEP_GROUPS.filter((group) => group !== 'instances');
+/** The groups that interrupt instances or hosts must be allowed explicitly. */
+const DEFAULT_GROUPS = STEP_GROUPS.filter((group) => group !== 'instances' && group !== 'reboot');
 
 /** The name becomes part of a file name in sudoers.d, where sudo ignores names with a dot. */
 const USER_NAME = /^[a-z_][a-z0-9_-]{0,31}$/;

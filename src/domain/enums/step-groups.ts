@@ -4,7 +4,7 @@
  */
 import type { StepKind } from './step-kinds.ts';
 
-export const STEP_GROUPS = ['service', 'instances', 'database', 'snap'] as const;
+export const STEP_GROUPS = ['service', 'instances', 'database', 'snap', 'reboot'] as const;
 export type StepGroup = (typeof STEP_GROUPS)[number];
 
 /** `any` marks what every run needs, such as locks and backups. It is allowed as soon as one group is. */
@@ -19,6 +19,12 @@ export const GROUP_BY_STEP: Readonly<Record<StepKind, StepGroup | 'any'>> = {
   'unset-noout': 'service',
   'await-ceph': 'any',
   'await-ovn': 'any',
+  evacuate: 'instances',
+  restore: 'instances',
+  reboot: 'reboot',
+  'await-online': 'any',
+  'await-peer': 'any',
+  settle: 'any',
   'write-patch': 'database',
   'await-patch-consumed': 'database',
   'remove-patch': 'database',

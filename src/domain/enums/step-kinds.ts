@@ -115,6 +115,18 @@ export type StepParams =
   | { readonly kind: 'await-ceph'; readonly waitS: number }
   /** Wait up to `waitS` until these OVN databases on the host have a leader and have applied its log. */
   | { readonly kind: 'await-ovn'; readonly databases: readonly ('northbound' | 'southbound')[]; readonly waitS: number }
+  /** Evacuate the member. Done when no instance runs there and each moved one runs again, within `waitS`. */
+  | { readonly kind: 'evacuate'; readonly run: RunId; readonly waitS: number }
+  /** Restore the member. Done when its instances are back and those that ran before run again, within `waitS`. */
+  | { readonly kind: 'restore'; readonly run: RunId; readonly waitS: number }
+  /** Reboot the evacuated host if its boot ID is still `bootId`, and wait up to `waitS` for another one. */
+  | { readonly kind: 'reboot'; readonly run: RunId; readonly bootId: string; readonly waitS: number }
+  /** Wait up to `waitS` after a reboot until LXD is ready with this revision, its storage pools and its networks. */
+  | { readonly kind: 'await-online'; readonly run: RunId; readonly revision: string; readonly waitS: number }
+  /** Wait up to `waitS` until the member can forward requests to `peer`. */
+  | { readonly kind: 'await-peer'; readonly peer: MemberName; readonly waitS: number }
+  /** Wait until `settleS` have passed since the restore, then check that the member's instances still run. */
+  | { readonly kind: 'settle'; readonly run: RunId; readonly settleS: number }
   /** Run `systemctl start --no-block` on both LXD sockets and the service. */
   | { readonly kind: 'start' }
   /** Wait up to `waitS` for `/internal/ready` to return 200. With `timed`, also report when the API first responded. */

@@ -5,7 +5,9 @@
 import type { StepKind } from '../../domain/enums/step-kinds.ts';
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
 import { askSnapd } from './ask-snapd.ts';
+import { awaitOnline } from './await-online.ts';
 import { awaitPatchConsumed } from './await-patch-consumed.ts';
+import { awaitPeer } from './await-peer.ts';
 import { awaitReady } from './await-ready.ts';
 import { backUp } from './back-up.ts';
 import { awaitCeph, awaitOvn, setNoout, unsetNoout } from './ceph-ovn.ts';
@@ -14,15 +16,19 @@ import { checkResources } from './check-resources.ts';
 import { checkStaged } from './check-staged.ts';
 import { checkUpgraded } from './check-upgraded.ts';
 import { endChange } from './end-change.ts';
+import { evacuate } from './evacuate.ts';
 import { healingBack } from './healing-back.ts';
 import { healingOff } from './healing-off.ts';
 import { holdRefreshes } from './hold-refreshes.ts';
 import { installStaged } from './install-staged.ts';
 import { prepareUpgrade } from './prepare-upgrade.ts';
+import { reboot } from './reboot.ts';
 import { refresh } from './refresh.ts';
 import { releaseHold } from './release-hold.ts';
 import { removePatch } from './remove-patch.ts';
+import { restore } from './restore.ts';
 import { runSql } from './run-sql.ts';
+import { settle } from './settle.ts';
 import { start } from './start.ts';
 import type { StepType } from './step-definition.ts';
 import { stopNotReady } from './stop-not-ready.ts';
@@ -56,6 +62,12 @@ export const STEP_TYPES: { readonly [K in StepKind]: StepType<StepParamsOf<K>> }
   'unset-noout': unsetNoout,
   'await-ceph': awaitCeph,
   'await-ovn': awaitOvn,
+  evacuate,
+  reboot,
+  'await-online': awaitOnline,
+  'await-peer': awaitPeer,
+  restore,
+  settle,
   'remove-patch': removePatch,
   'release-hold': releaseHold,
   'healing-back': healingBack,

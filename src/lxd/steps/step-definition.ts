@@ -19,6 +19,13 @@ export interface StepType<Params extends StepParams = StepParams> extends StepTr
    * waiting for the timeout.
    */
   readonly joinsPreviousAttempt?: true;
+  /**
+   * Set if the step's work outlasts its call, which then reports `waiting`. The engine repeats the postcondition check
+   * for up to this many seconds, even while the member is unreachable. The check may also report that the step failed.
+   */
+  pollLimitS?(params: Params): number;
+  /** The host is down during the step, so its lock cannot be renewed until the step has ended. */
+  readonly interruptsHost?: true;
   /** The files that the step leaves on a member contain the run ID, so they prove that this run executed the step. */
   readonly leavesRunArtifacts?: true;
   /** The step is sent even if another installation has locked the member in the meantime. */

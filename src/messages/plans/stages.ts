@@ -70,6 +70,18 @@ export function formatStepTypeTitle(strategy: Strategy, call: StepParams): strin
       return 'Start all members together';
     case 'await-ready':
       return strategy === 'sql-live' ? 'Wait for LXD to be ready' : 'Wait for all members to be ready';
+    case 'evacuate':
+      return 'Evacuate the member';
+    case 'reboot':
+      return 'Reboot the host and wait for it to return';
+    case 'await-online':
+      return 'Wait for LXD, its storage pools and its networks';
+    case 'await-peer':
+      return `Wait for the other members to reconnect to ${call.peer}`;
+    case 'restore':
+      return 'Restore the member';
+    case 'settle':
+      return 'Wait for the settle time and check the instances';
     case 'healing-off':
       return 'Disable automatic healing';
     case 'healing-back':

@@ -13,6 +13,7 @@ import { advance } from '../model/advance.ts';
 import { initializeWorld, createClusterState } from '../model/create.ts';
 import { createMemoryDisk } from '../model/memory-disk.ts';
 import type { MemoryDisk } from '../model/memory-disk.ts';
+import { writeBootId } from '../model/reboot.ts';
 import { TIMING } from '../model/timing.ts';
 import type { SimulatedCluster, SimulatedMember } from '../model/types.ts';
 import { COMMON_DIR } from '../model/world.ts';
@@ -123,6 +124,7 @@ function createMemberDirs(layout: SimulatorLayout, member: SimulatedMember): voi
   const root = layout.rootOf(member.name);
   for (const folder of [
     'proc',
+    'bin',
     'snap/bin',
     'snap/core22/current',
     'snap/core24/current',
@@ -133,6 +135,8 @@ function createMemberDirs(layout: SimulatorLayout, member: SimulatedMember): voi
     mkdirSync(join(root, folder), { recursive: true });
   }
   for (const name of FORWARDED_TOOLS) symlinkSync(join(layout.bin, name), join(root, 'snap/bin', name));
+  // The reboot step calls systemctl by this path, so that it cannot find the one of this machine.
+  symlinkSync(join(layout.bin, 'systemctl'), join(root, 'bin/systemctl'));
 }
 
 /** Writes the injected faults that the fake tools read from files. */
@@ -161,6 +165,7 @@ export function attachProcesses(layout: SimulatorLayout, world: World, nowMs: nu
     if (member.unit.stop !== null) member.unit.stop.deadline += shift;
     rmSync(join(layout.rootOf(member.name), 'proc'), { recursive: true, force: true });
     mkdirSync(join(layout.rootOf(member.name), 'proc'), { recursive: true });
+    writeBootId(world, member);
     for (const instance of member.instances) {
       // The state was saved by a Lockstep version that tracked only one LXCFS per member.
       if (instance.kind === 'container' && instance.lxcfs === undefined) instance.lxcfs = member.lxcfsPid;

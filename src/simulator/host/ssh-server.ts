@@ -30,6 +30,8 @@ export interface MemberServerOptions {
    */
   readonly start: (command: string, input: string | null) => ChildProcess | { readonly refusal: string };
   readonly onActivity: () => void;
+  /** While the host is off, the server drops each connection on its next use. */
+  readonly isOff?: () => boolean;
 }
 
 /** The methods that `ssh2.Server` and `net.Server` have in common. */
@@ -70,10 +72,12 @@ export async function openMemberServer(options: MemberServerOptions): Promise<Me
     client.on('error', () => undefined);
     client.on('close', () => clients.delete(client));
     client.on('authentication', (context) => {
-      if (isAuthorized(context, options.clientKey)) context.accept();
+      if (options.isOff?.() === true) client.end();
+      else if (isAuthorized(context, options.clientKey)) context.accept();
       else context.reject(['publickey']);
     });
     client.on('session', (acceptSession) => {
+      if (options.isOff?.() === true) return void client.end();
       const session = acceptSession();
       session.on('exec', (accept, _reject, info) => {
         options.onActivity();

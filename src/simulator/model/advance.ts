@@ -4,7 +4,9 @@
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { onCommit, onConnect, onListen, onReady, signalDaemon } from './daemon.ts';
+import { onOperation } from './evacuation.ts';
 import { runHeartbeat, electLeader } from './raft.ts';
+import { onPower } from './reboot.ts';
 import { addChange, findChangeInProgress, onChange, buildRefreshSteps, formatRunningAppsError } from './snapd.ts';
 import type { Daemon, DaemonSignal, SimulationEvent, SimulatedMember } from './types.ts';
 import { onDaemonExit, onRestart, onStopDeadline } from './unit.ts';
@@ -55,6 +57,12 @@ function handleEvent(world: World, event: SimulationEvent): void {
       return;
     case 'timer':
       runTimer(world, requireMember(world.state, event.member), event.unit);
+      return;
+    case 'operation':
+      onOperation(world, event.id);
+      return;
+    case 'power':
+      onPower(world, requireMember(world.state, event.member));
       return;
     case 'elect':
       electLeader(world);

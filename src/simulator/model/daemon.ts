@@ -7,7 +7,7 @@ import { instanceCmdline } from '../processes.ts';
 import { changeLxcfs } from './lxcfs.ts';
 import { runHeartbeat, canWrite, updateLeader } from './raft.ts';
 import { runStartupCheck } from './startup-check.ts';
-import { getSchemaVersion } from './tables.ts';
+import { getSchemaVersion, isEvacuated } from './tables.ts';
 import type { Daemon, DaemonSignal, Instance, SimulatedMember } from './types.ts';
 import {
   nextRandomInt,
@@ -171,7 +171,7 @@ export function onReady(world: World, member: SimulatedMember, daemon: Daemon): 
   if (daemon.phase !== 'aligned') return;
   daemon.phase = 'serving';
   daemon.wasReady = true;
-  for (const instance of member.instances) {
+  for (const instance of isEvacuated(world.state.database, member.name) ? [] : member.instances) {
     if (!instance.autostart || instance.pid !== null) continue;
     startInstance(world, member, instance);
     recordImpact(world, member, `instance-started ${instance.name}`);
@@ -181,7 +181,7 @@ export function onReady(world: World, member: SimulatedMember, daemon: Daemon): 
   if (signal !== undefined) signalDaemon(world, member, signal);
 }
 
-function startInstance(world: World, member: SimulatedMember, instance: Instance): void {
+export function startInstance(world: World, member: SimulatedMember, instance: Instance): void {
   const pid = allocateRecordPid(world);
   instance.pid = pid;
   if (instance.kind === 'container') instance.lxcfs = member.lxcfsPid;
@@ -190,13 +190,19 @@ function startInstance(world: World, member: SimulatedMember, instance: Instance
 
 /** Stops the member's instances and prevents LXD from starting them on this member again. */
 export function evacuateInstances(world: World, member: SimulatedMember): void {
-  endInstances(world, member);
+  for (const instance of endInstances(world, member)) {
+    instance.config = { ...instance.config, 'volatile.last_state.power': 'RUNNING' };
+  }
   for (const instance of member.instances) instance.autostart = false;
 }
 
-/** Stops all instances and returns those that were running. */
-function endInstances(world: World, member: SimulatedMember): readonly Instance[] {
-  const running = member.instances.filter((instance) => instance.pid !== null);
+/** Stops the instances, by default all, and returns those that were running. */
+export function endInstances(
+  world: World,
+  member: SimulatedMember,
+  instances: readonly Instance[] = member.instances,
+): readonly Instance[] {
+  const running = instances.filter((instance) => instance.pid !== null);
   changeLxcfs(world, member, () => {
     for (const instance of running) {
       if (instance.pid !== null) world.processes.removeRecord(member, instance.pid);

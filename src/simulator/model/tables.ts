@@ -130,3 +130,7 @@ export function getConfigValue(database: SqlDatabase, key: string): string | nul
   const value = row?.['value'];
   return value === undefined || value === null ? null : String(value);
 }
+
+export function isEvacuated(database: SqlDatabase, member: string): boolean {
+  return listNodeRows(database).some(({ name, state }) => name === member && state === 2);
+}

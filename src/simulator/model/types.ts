@@ -90,6 +90,26 @@ export interface Instance {
    * while the container ran.
    */
   lxcfs?: number | null;
+  readonly ephemeral?: true;
+  /** LXD's settings, such as `cluster.evacuate`. `volatile.last_state.power` is stored only for a stopped instance. */
+  config?: Readonly<Record<string, string>>;
+  readonly devices?: Readonly<Record<string, Readonly<Record<string, string>>>>;
+  /** An injected fault: this many attempts to move the instance will fail. */
+  failedMoves?: number;
+}
+
+/** An LXD operation that evacuates or restores a member, or starts an instance. */
+export interface MemberOperation {
+  readonly id: string;
+  readonly action: 'evacuate' | 'restore' | 'start';
+  readonly member: string;
+  /** Identifies the daemon that runs the operation. */
+  readonly daemonStartedAt: number;
+  readonly createdAt: number;
+  endedAt: number | null;
+  error: string | null;
+  /** The names of the instances that it has not handled yet. */
+  readonly pending: string[];
 }
 
 export type ChangeStep =
@@ -179,6 +199,8 @@ interface InjectedFaults {
   store: 'answers' | 'refuses' | 'hangs';
   /** If false, systemd does not restart a failed daemon. */
   restartOnFailure: boolean;
+  /** The host stays off after a reboot. */
+  failsToBoot?: boolean;
 }
 
 export interface SimulatedMember {
@@ -211,6 +233,10 @@ export interface SimulatedMember {
   faults: InjectedFaults;
   lastOutOfDateAt: number;
   host: HostState;
+  /** Absent while the host runs normally. */
+  power?: 'reboot-requested' | 'stopping' | 'off';
+  /** How often the host has been rebooted. */
+  boots?: number;
 }
 
 export type SimulationEvent =
@@ -224,6 +250,8 @@ export type SimulationEvent =
   | { readonly kind: 'change'; readonly member: string; readonly id: string }
   | { readonly kind: 'auto-refresh'; readonly member: string }
   | { readonly kind: 'timer'; readonly member: string; readonly unit: string }
+  | { readonly kind: 'operation'; readonly id: string }
+  | { readonly kind: 'power'; readonly member: string }
   | { readonly kind: 'elect' }
   | { readonly kind: 'heartbeat' };
 
@@ -244,6 +272,7 @@ export interface SimulatedCluster {
   order: number;
   nextPid: number;
   readonly members: SimulatedMember[];
+  operations?: readonly MemberOperation[];
 }
 
 /** The outcome of the startup check. `database` is the state that a commit would make permanent. */

@@ -8,6 +8,7 @@ import type { Daemon } from '../model/types.ts';
 import { startUnit } from '../model/unit.ts';
 import { writeJournal, requireBuild } from '../model/world.ts';
 import { runAutostartQuery } from './autostart.ts';
+import { listOperationsByStatus, serveEvacuation } from './evacuation-api.ts';
 import type { ToolContext } from './tool.ts';
 import { listClusterMembers, buildServerInfo, setConfig } from './cluster-api.ts';
 import { runWorkloadQuery } from './workload.ts';
@@ -81,11 +82,16 @@ function serve(context: ToolContext, apiRequest: ApiRequest, daemon: Daemon, sta
 
 function servePublic(context: ToolContext, apiRequest: ApiRequest, path: string, startedAt: number): ApiResult | null {
   const { world, member } = context;
-  if (path === '/1.0' && apiRequest.method === 'GET') return success(buildServerInfo(context));
+  if (apiRequest.path === '/1.0' && apiRequest.method === 'GET') return success(buildServerInfo(context));
   if (!canWrite(world.state, member)) {
     if (world.state.now - startedAt < NO_LEADER_TIMEOUT_MS) return null;
     return failure(500, `Failed to begin transaction: context deadline exceeded`);
   }
+  const answer = serveEvacuation(world, apiRequest);
+  if (answer?.kind === 'pending') return null;
+  if (answer !== null) return answer.kind === 'error' ? failure(answer.status, answer.error) : success(answer.metadata);
+  if (path === '/1.0' && apiRequest.method === 'GET') return success(buildServerInfo(context));
+  if (path === '/1.0/operations') return success(listOperationsByStatus(world));
   if (path === '/1.0' && (apiRequest.method === 'PATCH' || apiRequest.method === 'PUT')) {
     const configError = setConfig(world, apiRequest.body);
     return configError === null ? success({}) : failure(400, configError);
@@ -94,7 +100,6 @@ function servePublic(context: ToolContext, apiRequest: ApiRequest, path: string,
     const found = listClusterMembers(world);
     return 'error' in found ? failure(500, found.error) : success(found.members);
   }
-  if (path === '/1.0/operations') return success({});
   if (path === '/1.0/cluster') return success({ server_name: member.name, enabled: true, member_config: [] });
   return serveResource(apiRequest.path) ?? failure(404, 'Not Found');
 }

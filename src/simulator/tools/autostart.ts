@@ -1,7 +1,8 @@
 /**
- * Answers the probe's query for instances that start automatically, and returns null for any other query. The model
- * keeps instances on the members, so LXD's instance tables are generated just for this query.
+ * Answers the queries that read the recorded state of instances, and returns null for any other query. The model keeps
+ * instances on the members, so LXD's instance tables are generated just for these queries.
  */
+import { POWER_KEY } from '../model/evacuation.ts';
 import { executeSql, type SqlDatabase, type SqlResult, type SqlTable } from '../model/sql.ts';
 import { listNodeRows } from '../model/tables.ts';
 import type { World } from '../model/world.ts';
@@ -20,11 +21,13 @@ function buildInstanceTables({ members, database }: World['state']): SqlDatabase
     name,
     project_id: 1,
   }));
-  const settings = all.map(({ autostart }, index) => ({
-    instance_id: index + 1,
-    key: 'boot.autostart',
-    value: String(autostart),
-  }));
+  const settings = all.flatMap(({ autostart, pid, config }, index) =>
+    Object.entries({
+      'boot.autostart': String(autostart),
+      ...(pid === null ? {} : { [POWER_KEY]: 'RUNNING' }),
+      ...config,
+    }).map(([key, value]) => ({ instance_id: index + 1, key, value })),
+  );
   return {
     projects: table(['id', 'name'], [{ id: 1, name: 'default' }]),
     instances: table(['id', 'node_id', 'name', 'project_id'], rows),

@@ -1,8 +1,8 @@
-/** A fake `lxc` that supports `version`, `query`, `cluster list` and setting one configuration key. */
+/** A fake `lxc` that supports `version`, `query`, `cluster list|evacuate|restore` and setting one configuration key. */
 import { hasKeys, parseJsonAs } from '../json.ts';
 import { requireBuild } from '../model/world.ts';
 import { mapReply, toolOutput, toolError } from './tool.ts';
-import type { ToolCall, ToolReply, ToolContext } from './tool.ts';
+import type { ToolCall, ToolReply, ToolContext, ToolResult } from './tool.ts';
 import { callApi, formatClientVersion } from './client.ts';
 import { formatSqlRows } from './format-rows.ts';
 
@@ -21,6 +21,9 @@ export function lxc(context: ToolContext, call: ToolCall): ToolReply {
   }
   if (subcommand === 'query') return query(context, call, rest);
   if (subcommand === 'cluster' && (rest[0] === 'list' || rest[0] === 'ls')) return clusterList(context, call, rest);
+  if (subcommand === 'cluster' && (rest[0] === 'evacuate' || rest[0] === 'restore')) {
+    return changeMemberState(context, call, rest[0], rest.slice(1));
+  }
   if (subcommand === 'config' && rest[0] === 'set') {
     const [key = '', value = ''] = rest.length === 2 ? (rest[1] ?? '').split('=') : rest.slice(1);
     return mapReply(
@@ -32,6 +35,22 @@ export function lxc(context: ToolContext, call: ToolCall): ToolReply {
     );
   }
   return toolError(`Error: unknown command "${subcommand}" for "lxc"`);
+}
+
+function changeMemberState(context: ToolContext, call: ToolCall, action: string, args: readonly string[]): ToolReply {
+  const name = args.find((arg) => !arg.startsWith('-')) ?? '';
+  const request = callApi(context, call, 'POST', `/1.0/cluster/members/${name}/state`, JSON.stringify({ action }));
+  const poll = (reply: ToolReply): ToolResult | null => (typeof reply === 'function' ? reply() : reply);
+  let wait: ToolReply | null = null;
+  return () => {
+    if (wait === null) {
+      const started = poll(request);
+      if (started?.code !== 0) return started;
+      const id = /"id":"([^"]+)"/.exec(started.out)?.[1] ?? '';
+      wait = mapReply(callApi(context, call, 'GET', `/1.0/operations/${id}/wait`), (ended) => ({ ...ended, out: '' }));
+    }
+    return poll(wait);
+  };
 }
 
 function query(context: ToolContext, call: ToolCall, args: readonly string[]): ToolReply {

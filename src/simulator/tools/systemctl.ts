@@ -3,6 +3,7 @@
  * in `../model/unit.ts`.
  */
 import { killDaemon } from '../model/advance.ts';
+import { requestReboot } from '../model/reboot.ts';
 import { findActivatingChange, stopActivation } from '../model/snapd.ts';
 import type { SimulatedMember } from '../model/types.ts';
 import { reloadUnit, startSockets, startUnit, stopUnit } from '../model/unit.ts';
@@ -71,6 +72,12 @@ export function systemctl(context: ToolContext, call: ToolCall): ToolReply {
       return checkState(args, (unit) => activeState(member, unit), ['failed'], 1);
     case 'is-enabled':
       return checkState(args, (unit) => fileState(member, unit), ['enabled', 'static'], 1);
+    case 'is-system-running':
+      return member.power === undefined ? toolOutput('running\n') : toolOutput('stopping\n', '', 1);
+    case 'reboot':
+      if (!call.root) return toolError('Call to Reboot failed: Access denied');
+      requestReboot(world, member);
+      return toolOutput();
     case 'show':
       return show(member, args);
     default:

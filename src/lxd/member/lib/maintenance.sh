@@ -1,0 +1,154 @@
+# What the steps of an evacuation, a restore and a reboot share: requests to the local LXD, this member's row in the
+# nodes table, and the instances that belong to it. The steps act only on the member on which they run, so none of them
+# takes a member's name for a change.
+#
+# The work of these steps outlasts one call. A call waits for at most $POLL_WAIT_SECONDS, and Lockstep then repeats the
+# postcondition check, which may also end with `failed`.
+. lib/daemon.sh
+. lib/sql.sh
+
+MAINTENANCE_DIR="$LOCKSTEP_DIR/maintenance"
+POLL_WAIT_SECONDS=10
+
+# still_pending [key=value...]: ends a step or its check while the awaited condition does not hold yet.
+still_pending() {
+  if [ "$MODE" = check ]; then cannot_tell "$@"; else waiting "$@"; fi
+}
+
+# call_lxd_api SECONDS METHOD PATH [BODY]: sets $lxd_response to LXD's JSON on one line. Returns 1 and sets $lxd_error if
+# the request or the operation that it describes has failed, and 2 after the time limit.
+call_lxd_api() {
+  if command -v curl >/dev/null; then
+    lxd_response=$(timeout -k 1 $(($1 + 2)) curl -q -sS -m "$1" --unix-socket "$LXD_SOCKET" -X "$2" ${4:+-d "$4"} \
+      "http://lxd$3" 2>&1)
+  else
+    lxd_response=$(timeout -k 1 "$1" lxc query --raw -X "$2" ${4:+-d "$4"} "local:$3" 2>&1)
+  fi
+  request_status=$? lxd_error=
+  lxd_response=$(printf '%s' "$lxd_response" | tr -d '\n\t')
+  case $request_status in
+    0) ;;
+    28 | 124 | 125 | 137) lxd_error='LXD did not respond in time'; return 2 ;;
+    *) lxd_error=${lxd_response#Error: }; return 1 ;;
+  esac
+  # A list of operations contains the errors of other requests.
+  case $3:$lxd_response in */wait*:* | *'"type":"error"'*) ;; *) return 0 ;; esac
+  lxd_error=$(printf '%s' "$lxd_response" | grep -oE '"err(or)?": ?"([^"\]|\\.)+"' | head -n 1 | cut -d '"' -f 4-)
+  lxd_error=${lxd_error%\"}
+  [ -z "$lxd_error" ]
+}
+
+# print_error_values TEXT: prints the text as the result values error and error-2, with `~` for each space. A value has
+# at most 200 characters, and LXD puts the cause at the end, so a longer text loses its middle.
+print_error_values() {
+  error_text=$(printf '%s' "$1" | tr -d '\134~' | tr -c '!-}' '~')
+  printf 'error=%.200s' "$error_text"
+  [ "${#error_text}" -le 200 ] || printf ' error-2=%s' "$(printf '%s' "$error_text" | tail -c +201 | tail -c 200)"
+}
+
+# percent_encode_hex HEX: sets $percent_encoded to the bytes in URL encoding.
+percent_encode_hex() {
+  percent_encoded='' hex_left=$1
+  while [ "${#hex_left}" -ge 2 ]; do
+    percent_encoded="$percent_encoded%${hex_left%"${hex_left#??}"}" hex_left=${hex_left#??}
+  done
+}
+
+# Sets $own_name_hex to this member's name in hexadecimal, which is safe in SQL and in a URL, and $is_evacuated to `yes`
+# or `no`. That state changes when an evacuation or a restore begins, so it does not show that either has finished.
+read_own_member() {
+  is_ready && call_lxd_api 10 GET /1.0 || return 1
+  own_name_hex=$(printf '%s' "$lxd_response" | grep -oE '"server_name": ?"[^"\]+"' | tail -n 1 | cut -d '"' -f 4 |
+    tr -d '\n' | od -An -v -tx1 | tr -d ' \n' | tr a-f A-F)
+  response=$(send_sql "SELECT 'state:' || state AS entry FROM nodes WHERE hex(name)='$own_name_hex'") || return 1
+  case $response in
+    *state:0*) is_evacuated=no ;;
+    *state:2*) is_evacuated=yes ;;
+    *) return 1 ;;
+  esac
+}
+
+# Sets $instance_entries to one word for each instance that is on this member or that an evacuation has moved:
+#
+#   PLACE:POWER:PROJECT:NAME:LABEL
+#
+# PLACE is `here`, `away` if it was moved from this member, or `other` if it was moved from another one. POWER is `on`
+# if LXD has recorded that it should run, `moving` if an evacuation has also begun to move it, and otherwise `off`.
+# PROJECT and NAME are hexadecimal, and LABEL is for people.
+list_instance_entries() {
+  response=$(send_sql "SELECT CASE WHEN hex(n.name)='$own_name_hex' THEN 'here' \
+WHEN hex(o.value)='$own_name_hex' THEN 'away' ELSE 'other' END || ':' || \
+CASE WHEN s.value IS NOT 'RUNNING' THEN 'off' WHEN o.value IS NULL THEN 'on' ELSE 'moving' END || ':' || \
+hex(p.name) || ':' || hex(i.name) || ':' || CASE p.name WHEN 'default' THEN '' ELSE p.name || '/' END || i.name \
+AS entry FROM instances i JOIN projects p ON p.id=i.project_id JOIN nodes n ON n.id=i.node_id \
+LEFT JOIN instances_config o ON o.instance_id=i.id AND o.key='volatile.evacuate.origin' \
+LEFT JOIN instances_config s ON s.instance_id=i.id AND s.key='volatile.last_state.power' \
+WHERE hex(n.name)='$own_name_hex' OR o.value IS NOT NULL ORDER BY p.name, i.name") || return 1
+  instance_entries=$(printf '%s' "$response" | grep -oE '(here|away|other):[a-z]+:[0-9A-F]+:[0-9A-F]+:[A-Za-z0-9./_-]*')
+  [ $? -le 1 ]
+}
+
+# select_instance ENTRY: sets $instance_place, $instance_power, $instance_key and $instance_label, and the two parts of
+# its URL, $instance_path and $instance_query.
+select_instance() {
+  instance_place=${1%%:*} instance_label=${1##*:} instance_key=${1#*:}
+  instance_power=${instance_key%%:*} instance_key=${instance_key#*:}
+  instance_key=${instance_key%:*}
+  percent_encode_hex "${instance_key#*:}"
+  instance_path="/1.0/instances/$percent_encoded"
+  percent_encode_hex "${instance_key%:*}"
+  instance_query="?project=$percent_encoded"
+}
+
+# Sets $instance_status to `running` or `stopped` for the selected instance, as reported by the member that has it. A
+# frozen instance counts as running. Fails if the status is unknown.
+read_instance_status() {
+  call_lxd_api 15 GET "$instance_path$instance_query" || return 1
+  case $lxd_response in
+    *'"status_code":102'* | *'"status_code": 102'*) instance_status=stopped ;;
+    *'"status_code":1'[01]3* | *'"status_code": 1'[01]3* | *'"status_code":110'* | *'"status_code": 110'*)
+      instance_status=running
+      ;;
+    *) lxd_error="the status of $instance_label is unknown"; return 1 ;;
+  esac
+}
+
+# Sets $running_here to the labels of the instances that run on this member, each preceded by a comma.
+list_running_here() {
+  running_here=
+  list_instance_entries || return 1
+  for instance_entry in $instance_entries; do
+    case $instance_entry in here:*) select_instance "$instance_entry" ;; *) continue ;; esac
+    read_instance_status || return 1
+    [ "$instance_status" = stopped ] || running_here="$running_here,$instance_label"
+  done
+}
+
+# list_stopped_instances FILE PLACES: sets $stopped_entries and $stopped_labels to the instances that are stopped
+# although their keys are in FILE. Only those whose place is among the words in PLACES count.
+list_stopped_instances() {
+  stopped_entries='' stopped_labels=''
+  expected_keys=" $(first_line "$1") "
+  list_instance_entries || return 1
+  for instance_entry in $instance_entries; do
+    select_instance "$instance_entry"
+    case " $2 " in *" $instance_place "*) ;; *) continue ;; esac
+    case $expected_keys in *" $instance_key "*) ;; *) continue ;; esac
+    read_instance_status || return 1
+    [ "$instance_status" = running ] ||
+      stopped_entries="$stopped_entries $instance_entry" stopped_labels="$stopped_labels,$instance_label"
+  done
+}
+
+# print_label_value KEY LABELS: prints a result value for labels that are each preceded by a comma.
+print_label_value() {
+  labels=${2#,}
+  if [ "${#labels}" -le 200 ]; then printf '%s=%s' "$1" "$labels"; else printf '%s=%.197s...' "$1" "$labels"; fi
+}
+
+# open_maintenance_dir: opens the directory as descriptor 9, which is locked while a step works.
+open_maintenance_dir() {
+  [ ! -L "$MAINTENANCE_DIR" ] || foreign reason=link
+  mkdir -p "$MAINTENANCE_DIR" && chmod 0700 "$MAINTENANCE_DIR" || failed reason=folder
+  exec 9<"$MAINTENANCE_DIR"
+}

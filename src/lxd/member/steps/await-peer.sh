@@ -1,0 +1,24 @@
+# Waits until this member can forward a request to another one. After a restart of that member, LXD needs a heartbeat to
+# reconnect. Until then, a restore would stop an instance and fail to move it ("Missing event connection").
+. lib/maintenance.sh
+. lib/resources.sh
+
+define_await_peer() {
+  describe any read
+  required member is_encoded_member_name; encoded_member=$value
+}
+
+run_await_peer() {
+  deadline=$(($(date +%s) + POLL_WAIT_SECONDS))
+  while :; do
+    set -- reason=not-serving
+    if is_ready; then
+      call_lxd_api 15 GET "/1.0?target=$encoded_member" && finish_done
+      set -- reason=peer-unreachable "$(print_error_values "$lxd_error")"
+    fi
+    [ "$(date +%s)" -lt "$deadline" ] || still_pending "$@"
+    sleep 0.5
+  done
+}
+
+check_await_peer() { run_await_peer; }

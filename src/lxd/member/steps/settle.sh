@@ -1,0 +1,35 @@
+# Waits until the given time has passed since this run restored the member, and checks that its instances still run. If
+# LXD restarts in the meantime, the time starts again.
+. lib/member-state.sh
+
+define_settle() {
+  describe any read
+  required run is_run_id; run_id=$value
+  required seconds is_integer 1 3600; settle_s=$value
+  state_action=restore
+}
+
+# Sets $settled_at. Both times are those of files, so that the step keeps no state of its own.
+compute_settle_end() {
+  settled_at=0
+  for time_file in "$state_result_file" "$COMMON_DIR/lxd.pid"; do
+    changed_at=$(stat -c %Y "$time_file" 2>/dev/null) || continue
+    [ $((changed_at + settle_s)) -le "$settled_at" ] || settled_at=$((changed_at + settle_s))
+  done
+}
+
+run_settle() {
+  select_state_files
+  deadline=$(($(date +%s) + POLL_WAIT_SECONDS))
+  while compute_settle_end && [ "$(date +%s)" -le "$settled_at" ]; do
+    [ "$(date +%s)" -lt "$deadline" ] || still_pending reason=settling
+    sleep 1
+  done
+  read_own_member || still_pending reason=not-serving
+  is_own_state_change || finish_done
+  list_stopped_instances "$state_instances_file" here || still_pending reason=no-answer
+  [ -z "$stopped_labels" ] || failed reason=not-running "$(print_label_value stopped "$stopped_labels")"
+  finish_done
+}
+
+check_settle() { run_settle; }

@@ -1,0 +1,192 @@
+/**
+ * Evacuation and restore of a simulated member, as LXD 5.21 performs them: the member's state changes first, the
+ * instances are handled one at a time, and a failure resets the state but undoes no move.
+ */
+import { endInstances, startInstance } from './daemon.ts';
+import { isEvacuated, mapNodes } from './tables.ts';
+import type { Instance, MemberOperation, SimulatedMember } from './types.ts';
+import { recordImpact, requireMember, schedule, type World } from './world.ts';
+
+const ORIGIN_KEY = 'volatile.evacuate.origin';
+export const POWER_KEY = 'volatile.last_state.power';
+
+/** The time that LXD needs for each instance, in ms. */
+const INSTANCE_MS = 400;
+/** LXD forgets an operation this long after its end. */
+const RETENTION_MS = 5_000;
+
+export function beginStateChange(
+  world: World,
+  member: SimulatedMember,
+  action: MemberOperation['action'],
+): MemberOperation {
+  const { state } = world;
+  const displaced = state.members
+    .filter((other) => other !== member)
+    .flatMap(({ instances }) => instances.filter(({ config }) => config?.[ORIGIN_KEY] === member.name));
+  const pending = [...member.instances, ...(action === 'restore' ? displaced : [])].map(({ name }) => name);
+  const operation = addOperation(world, member, action, pending);
+  if (isEvacuated(state.database, member.name) === (action === 'evacuate')) {
+    endOperation(world, operation, `Cluster member is already ${action === 'evacuate' ? 'evacuated' : 'restored'}`);
+    return operation;
+  }
+  setMemberState(world, member, action === 'evacuate' ? 'evacuated' : 'created');
+  schedule(world, INSTANCE_MS, { kind: 'operation', id: operation.id });
+  return operation;
+}
+
+/** Starts an instance on request. The operation has ended when this returns. */
+export function runInstanceStart(world: World, member: SimulatedMember, instance: Instance): MemberOperation {
+  const operation = addOperation(world, member, 'start', []);
+  const isRefused = isEvacuated(world.state.database, member.name);
+  if (!isRefused && instance.pid === null) start(world, member, instance);
+  endOperation(world, operation, isRefused ? 'Cluster member is evacuated' : null);
+  return operation;
+}
+
+/** Lists the operations that LXD still knows. Those of a daemon that has exited are gone. */
+export function listMemberOperations({ state }: World): readonly MemberOperation[] {
+  return (state.operations ?? []).filter(
+    ({ member, daemonStartedAt, endedAt }) =>
+      requireMember(state, member).daemon?.startedAt === daemonStartedAt &&
+      (endedAt === null || state.now - endedAt < RETENTION_MS),
+  );
+}
+
+export function findInstance(
+  { state }: World,
+  name: string,
+): { readonly member: SimulatedMember; readonly instance: Instance } | null {
+  for (const member of state.members) {
+    const instance = member.instances.find((one) => one.name === name);
+    if (instance !== undefined) return { member, instance };
+  }
+  return null;
+}
+
+/** Handles the next instance of an operation. */
+export function onOperation(world: World, id: string): void {
+  const operation = listMemberOperations(world).find((one) => one.id === id);
+  if (operation === undefined) return;
+  const member = requireMember(world.state, operation.member);
+  const found = findInstance(world, operation.pending.shift() ?? '');
+  const isEvacuation = operation.action === 'evacuate';
+  let error: string | null = null;
+  if (found !== null) {
+    error = isEvacuation ? evacuateInstance(world, member, found.instance) : restoreInstance(world, member, found);
+  }
+  if (error !== null) setMemberState(world, member, isEvacuation ? 'created' : 'evacuated');
+  if (error !== null || operation.pending.length === 0) endOperation(world, operation, error);
+  else schedule(world, INSTANCE_MS, { kind: 'operation', id });
+}
+
+/** Returns LXD's error, or null on success. */
+function evacuateInstance(world: World, member: SimulatedMember, instance: Instance): string | null {
+  const wasRunning = instance.pid !== null;
+  if (wasRunning) {
+    stop(world, member, instance);
+    instance.config = { ...instance.config, [POWER_KEY]: 'RUNNING' };
+  }
+  if (wasRunning && instance.ephemeral === true) {
+    member.instances = member.instances.filter((one) => one !== instance);
+    recordImpact(world, member, `instance-deleted ${instance.name}`);
+    return null;
+  }
+  const [target] = world.state.members
+    .filter((other) => isOnline(other) && !isEvacuated(world.state.database, other.name))
+    .sort((a, b) => a.instances.length - b.instances.length);
+  if (!canMigrate(instance) || target === undefined) return null;
+  instance.config = { [ORIGIN_KEY]: member.name, ...instance.config };
+  const error = move(member, target, instance);
+  if (error === null && wasRunning) start(world, target, instance);
+  return error;
+}
+
+function restoreInstance(
+  world: World,
+  origin: SimulatedMember,
+  { member, instance }: { readonly member: SimulatedMember; readonly instance: Instance },
+): string | null {
+  if (member === origin) {
+    if (instance.pid === null && instance.config?.[POWER_KEY] === 'RUNNING') start(world, origin, instance);
+    return null;
+  }
+  if (!isOnline(member)) return `Failed getting instance "${instance.name}": Unable to connect to: ${member.address}`;
+  const wasRunning = instance.pid !== null;
+  if (wasRunning) stop(world, member, instance);
+  const error = move(member, origin, instance);
+  if (error !== null) return error;
+  instance.config = withoutKey(instance, ORIGIN_KEY);
+  if (wasRunning) start(world, origin, instance);
+  return null;
+}
+
+function canMigrate({ config, devices = {} }: Instance): boolean {
+  const mode = config?.['cluster.evacuate'] ?? 'auto';
+  if (mode !== 'auto') return mode !== 'stop';
+  return Object.values(devices).every((device) => device['path'] === '/' || device['network'] !== undefined);
+}
+
+function move(from: SimulatedMember, to: SimulatedMember, instance: Instance): string | null {
+  if (instance.failedMoves !== undefined && instance.failedMoves > 0) {
+    instance.failedMoves -= 1;
+    return `Failed migrating instance "${instance.name}" in project "default": no space left on device`;
+  }
+  from.instances = from.instances.filter((one) => one !== instance);
+  to.instances.push(instance);
+  return null;
+}
+
+function start(world: World, member: SimulatedMember, instance: Instance): void {
+  startInstance(world, member, instance);
+  instance.autostart = true;
+  instance.config = withoutKey(instance, POWER_KEY);
+  recordImpact(world, member, `instance-started ${instance.name}`);
+}
+
+function stop(world: World, member: SimulatedMember, instance: Instance): void {
+  endInstances(world, member, [instance]);
+  instance.autostart = false;
+  recordImpact(world, member, `instances-stopped ${instance.name}`);
+}
+
+function withoutKey({ config = {} }: Instance, key: string): Readonly<Record<string, string>> {
+  return Object.fromEntries(Object.entries(config).filter(([name]) => name !== key));
+}
+
+function isOnline({ daemon, faults }: SimulatedMember): boolean {
+  return daemon?.phase === 'serving' && !faults.partitioned;
+}
+
+function setMemberState({ state }: World, { name }: SimulatedMember, to: 'evacuated' | 'created'): void {
+  state.database = mapNodes(state.database, (row) =>
+    row['name'] === name ? { ...row, state: to === 'evacuated' ? 2 : 0 } : row,
+  );
+}
+
+function addOperation(
+  world: World,
+  member: SimulatedMember,
+  action: MemberOperation['action'],
+  pending: string[],
+): MemberOperation {
+  const { state } = world;
+  state.order += 1;
+  const operation: MemberOperation = {
+    id: `00000000-0000-4000-8000-${String(state.order).padStart(12, '0')}`,
+    action,
+    member: member.name,
+    daemonStartedAt: member.daemon?.startedAt ?? 0,
+    createdAt: state.now,
+    endedAt: null,
+    error: null,
+    pending,
+  };
+  state.operations = [...listMemberOperations(world), operation];
+  return operation;
+}
+
+function endOperation({ state }: World, operation: MemberOperation, error: string | null): void {
+  operation.endedAt = state.now;
+  operation.error = error;
+}

@@ -1,0 +1,64 @@
+/** The reboot of a simulated host: it shuts down, is off for a moment, and starts with a new boot ID. */
+import { clearDaemon, endInstances } from './daemon.ts';
+import { killLxcfs } from './lxcfs.ts';
+import type { SimulatedMember } from './types.ts';
+import { startSockets, startUnit, stopSockets, stopUnit } from './unit.ts';
+import { recordImpact, schedule, type World } from './world.ts';
+
+export const REBOOT_REQUIRED_FILE = 'var/run/reboot-required';
+
+/** The durations of the phases in ms, much shorter than on a real host. */
+const REQUEST_MS = 300;
+const SHUTDOWN_MS = 1_500;
+const OFF_MS = 2_000;
+
+export function writeBootId(world: World, member: SimulatedMember): void {
+  const host = String(world.state.members.indexOf(member) + 1).padStart(8, '0');
+  const boot = String((member.boots ?? 0) + 1).padStart(12, '0');
+  world.disk(member).write('proc/sys/kernel/random/boot_id', `${host}-0000-4000-8000-${boot}\n`);
+}
+
+/** Simulates `systemctl --no-block reboot`. */
+export function requestReboot(world: World, member: SimulatedMember): void {
+  recordImpact(world, member, 'reboot-requested');
+  if (member.power !== undefined) return;
+  member.power = 'reboot-requested';
+  schedule(world, REQUEST_MS, { kind: 'power', member: member.name });
+}
+
+/** Moves the host to the next phase of its reboot. */
+export function onPower(world: World, member: SimulatedMember): void {
+  if (member.power === 'reboot-requested') {
+    member.power = 'stopping';
+    stopSockets(member, 'remove');
+    stopUnit(world, member, null);
+    schedule(world, SHUTDOWN_MS, { kind: 'power', member: member.name });
+  } else if (member.power === 'stopping') {
+    powerOff(world, member);
+    if (member.faults.failsToBoot !== true) schedule(world, OFF_MS, { kind: 'power', member: member.name });
+  } else {
+    powerOn(world, member);
+  }
+}
+
+export function powerOff(world: World, member: SimulatedMember): void {
+  member.power = 'off';
+  stopSockets(member, 'remove');
+  Object.assign(member.unit, { active: 'inactive', sub: 'dead', mainPid: 0, restarts: 0, stop: null });
+  if (member.daemon !== null) world.processes.endDaemon(member, member.daemon.pid, 137);
+  clearDaemon(world, member);
+  endInstances(world, member);
+  killLxcfs(world, member);
+  for (const { pid } of member.host.sessions.splice(0)) world.processes.removeRecord(member, pid);
+}
+
+export function powerOn(world: World, member: SimulatedMember): void {
+  if (member.power !== 'off') return;
+  delete member.power;
+  member.boots = (member.boots ?? 0) + 1;
+  writeBootId(world, member);
+  world.disk(member).remove(REBOOT_REQUIRED_FILE);
+  if (!member.socket.enabled) return;
+  startSockets(member);
+  startUnit(world, member);
+}

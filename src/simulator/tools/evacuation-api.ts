@@ -1,0 +1,106 @@
+/** The part of the simulated API that evacuates and restores a member, and reports on the instances that it moves. */
+import { beginStateChange, findInstance, listMemberOperations, runInstanceStart } from '../model/evacuation.ts';
+import type { MemberOperation, SimulatedMember } from '../model/types.ts';
+import type { World } from '../model/world.ts';
+
+type EvacuationAnswer =
+  | { readonly kind: 'metadata'; readonly metadata: unknown }
+  | { readonly kind: 'error'; readonly status: number; readonly error: string }
+  /** The request waits for an operation that is still running. */
+  | { readonly kind: 'pending' };
+
+const DESCRIPTIONS = {
+  evacuate: 'Evacuating cluster member',
+  restore: 'Restoring cluster member',
+  start: 'Starting instance',
+} as const;
+
+const NO_EVENT_CONNECTION = 'Missing event connection with target cluster member';
+
+/** Returns null for a request that belongs to another part of the API. */
+export function serveEvacuation(
+  world: World,
+  { method, path, body }: Readonly<Record<'method' | 'path' | 'body', string>>,
+): EvacuationAnswer | null {
+  const url = new URL(path, 'http://lxd');
+  const [collection, ...names] = url.pathname.split('/').slice(2).map(decodeURIComponent);
+  const [first = '', second = '', third] = names;
+  if (collection === 'cluster' && first === 'members' && third === 'state' && method === 'POST') {
+    return changeMemberState(world, second, body);
+  }
+  if (collection === 'operations' && second === 'wait') return awaitOperation(world, first);
+  if (collection === 'instances' && first !== '') return serveInstance(world, first, method);
+  const target = world.state.members.find(({ name }) => name === url.searchParams.get('target'));
+  return collection === undefined && target !== undefined && !isOnline(target)
+    ? refuse(500, NO_EVENT_CONNECTION)
+    : null;
+}
+
+/** Describes an operation as the API does. */
+function describeOperation({ id, action, member, createdAt, endedAt, error }: MemberOperation): {
+  readonly status: string;
+  readonly [field: string]: unknown;
+} {
+  const ended = error === null ? { status: 'Success', status_code: 200 } : { status: 'Failure', status_code: 400 };
+  return {
+    id,
+    class: 'task',
+    description: DESCRIPTIONS[action],
+    created_at: new Date(createdAt).toISOString(),
+    updated_at: new Date(endedAt ?? createdAt).toISOString(),
+    ...(endedAt === null ? { status: 'Running', status_code: 103 } : ended),
+    resources: null,
+    metadata: null,
+    may_cancel: false,
+    err: error ?? '',
+    location: member,
+  };
+}
+
+/** Groups the operations by status, as `GET /1.0/operations?recursion=1` does. */
+export function listOperationsByStatus(world: World): Readonly<Record<string, readonly unknown[]>> {
+  const groups: Record<string, unknown[]> = {};
+  for (const operation of listMemberOperations(world).map(describeOperation)) {
+    (groups[operation.status.toLowerCase()] ??= []).push(operation);
+  }
+  return groups;
+}
+
+function changeMemberState(world: World, name: string, body: string): EvacuationAnswer {
+  const member = world.state.members.find((one) => one.name === name);
+  const action = (['evacuate', 'restore'] as const).find((word) => body.includes(`"${word}"`));
+  if (member === undefined) return refuse(404, 'Cluster member not found');
+  if (action === undefined) return refuse(400, 'Unknown action');
+  if (!isOnline(member)) return refuse(500, NO_EVENT_CONNECTION);
+  return { kind: 'metadata', metadata: describeOperation(beginStateChange(world, member, action)) };
+}
+
+function awaitOperation(world: World, id: string): EvacuationAnswer {
+  const operation = listMemberOperations(world).find((one) => one.id === id);
+  if (operation === undefined) return refuse(404, 'Operation not found');
+  if (operation.endedAt === null) return { kind: 'pending' };
+  return operation.error === null
+    ? { kind: 'metadata', metadata: describeOperation(operation) }
+    : refuse(500, operation.error);
+}
+
+function serveInstance(world: World, name: string, method: string): EvacuationAnswer {
+  const found = findInstance(world, name);
+  if (found === null) return refuse(404, 'Instance not found');
+  const { member, instance } = found;
+  if (!isOnline(member)) return refuse(500, NO_EVENT_CONNECTION);
+  if (method === 'PUT') {
+    return { kind: 'metadata', metadata: describeOperation(runInstanceStart(world, member, instance)) };
+  }
+  const status =
+    instance.pid === null ? { status: 'Stopped', status_code: 102 } : { status: 'Running', status_code: 103 };
+  return { kind: 'metadata', metadata: { name, type: instance.kind, ...status, location: member.name } };
+}
+
+function isOnline({ daemon, faults }: SimulatedMember): boolean {
+  return daemon?.phase === 'serving' && !faults.partitioned;
+}
+
+function refuse(status: number, error: string): EvacuationAnswer {
+  return { kind: 'error', status, error };
+}

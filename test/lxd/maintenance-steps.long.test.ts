@@ -1,0 +1,108 @@
+/** Runs the steps of an evacuation, a restore and a reboot on simulated members, without the engine. */
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import type { StepParams } from '../../src/domain/enums/step-kinds.ts';
+import { buildCheckCall, buildStepCall } from '../../src/lxd/compile.ts';
+import { buildCallScript } from '../../src/lxd/program.ts';
+import { buildLayout } from '../../src/simulator/host/layout.ts';
+import { spawnScript } from '../../src/simulator/host/run-script.ts';
+import { requireMember } from '../../src/simulator/model/world.ts';
+import { runSimulator } from '../../src/simulator/run.ts';
+import { RUN } from '../support/step-members.ts';
+
+const EVACUATE: StepParams = { kind: 'evacuate', run: RUN, waitS: 60 };
+const RESTORE: StepParams = { kind: 'restore', run: RUN, waitS: 60 };
+const REBOOT: StepParams = { kind: 'reboot', run: RUN, bootId: '00000003-0000-4000-8000-000000000001', waitS: 60 };
+
+async function openCluster(scenario: string) {
+  const dir = mkdtempSync(join(tmpdir(), 'lockstep-steps-'));
+  const simulator = await runSimulator({ scenario, dir });
+  onTestFinished(async () => {
+    await simulator.close();
+    rmSync(dir, { recursive: true, force: true });
+  });
+  const { state } = simulator.world;
+  async function call(member: string, memberCall): Promise<string> {
+    const child = spawnScript(buildLayout(dir), member, `export REHEARSAL_ROOT=1\n${buildCallScript(memberCall)}`);
+    const [output, errors] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
+    expect(errors).toBe('');
+    return output.trim().replace(/^lockstep-result \S+ status=/, '');
+  }
+  const send = (member: string, step: StepParams) => call(member, buildStepCall({ call: step, timeoutMs: 120_000 }));
+  const check = (member: string, step: StepParams) => call(member, buildCheckCall({ call: step }));
+  return {
+    send,
+    check,
+    member: (name: string) => requireMember(state, name),
+    /** Sends a step and polls its check, as the engine does. */
+    async finish(member: string, step: StepParams): Promise<string> {
+      let result = await send(member, step);
+      while (/^(?:waiting|unknown)/.test(result)) result = await check(member, step);
+      return result;
+    },
+    running: (name: string) =>
+      requireMember(state, name)
+        .instances.flatMap((instance) => (instance.pid === null ? [] : instance.name))
+        .sort(),
+  };
+}
+
+describe.skipIf(process.platform !== 'linux')('on a simulated member', () => {
+  test('an evacuation, a reboot and a restore return every instance, and the reboot is requested once', async () => {
+    const cluster = await openCluster('reboot-required');
+    const m3 = cluster.member('m3');
+    expect(await cluster.send('m3', REBOOT)).toBe('refused reason=not-evacuated');
+    expect(await cluster.check('m3', EVACUATE)).toBe('not-done');
+    expect(await cluster.finish('m3', EVACUATE)).toBe('done stopped=db3');
+    expect([cluster.running('m1'), cluster.running('m3')]).toEqual([['db1', 'web1', 'web3'], []]);
+
+    expect(await cluster.check('m3', REBOOT)).toBe('not-done');
+    const twice = await Promise.all([cluster.send('m3', REBOOT), cluster.send('m3', REBOOT)]);
+    expect(twice).toEqual(['waiting reason=rebooting', 'waiting reason=rebooting']);
+    expect(await cluster.finish('m3', REBOOT)).toMatch(/^(?:done|already) boot=00000003-\S+2$/);
+    expect(await cluster.finish('m3', { kind: 'await-online', run: RUN, revision: m3.revision, waitS: 60 })).toBe(
+      'done',
+    );
+    expect(await cluster.send('m3', { kind: 'await-online', run: RUN, revision: '1', waitS: 60 })).toBe(
+      'failed reason=revision',
+    );
+    expect(await cluster.send('m3', REBOOT)).toMatch(/^already /);
+    expect(m3.impact.filter(({ event }) => event === 'reboot-requested')).toHaveLength(1);
+    expect(cluster.running('m3')).toEqual([]);
+
+    expect(await cluster.finish('m1', { kind: 'await-peer', peer: 'm3', waitS: 60 })).toBe('done');
+    expect(await cluster.finish('m3', RESTORE)).toBe('done');
+    expect(cluster.running('m3')).toEqual(['db3', 'web3']);
+    expect(await cluster.finish('m3', { kind: 'settle', run: RUN, settleS: 1 })).toBe('done');
+    m3.instances[0].pid = null;
+    expect(await cluster.finish('m3', { kind: 'settle', run: RUN, settleS: 1 })).toBe(
+      'failed reason=not-running stopped=db3',
+    );
+  });
+
+  test("a failed move reports LXD's error and the stopped instance, and the next attempt starts it", async () => {
+    const cluster = await openCluster('evacuation-fails');
+    const failure = 'error=Failed~migrating~instance~"db2"~in~project~"default":~no~space~left~on~device stopped=db2';
+    expect(await cluster.finish('m2', EVACUATE)).toBe(`failed reason=evacuate-failed ${failure}`);
+    expect(await cluster.check('m2', EVACUATE)).toBe(`failed reason=evacuate-failed ${failure}`);
+    expect(await cluster.finish('m2', EVACUATE)).toBe('done');
+    expect(cluster.running('m3')).toEqual(['db2', 'db3', 'web3']);
+
+    cluster.member('m3').instances.at(-1).failedMoves = 1;
+    expect(await cluster.finish('m2', RESTORE)).toBe(`failed reason=restore-failed ${failure}`);
+    expect(await cluster.finish('m2', RESTORE)).toBe('done');
+    expect(cluster.running('m2')).toEqual(['db2', 'web2']);
+  });
+
+  test('a member in the evacuated state that still runs an instance is neither evacuated nor rebooted', async () => {
+    const cluster = await openCluster('evacuated');
+    cluster.member('m3').instances[0].pid = 5_900_000;
+    expect(await cluster.finish('m3', EVACUATE)).toMatch(/^failed reason=still-running running=web3$/);
+    expect(await cluster.send('m3', REBOOT)).toBe('refused reason=still-running running=web3');
+    expect(cluster.member('m3').power).toBeUndefined();
+  });
+});

@@ -1,0 +1,83 @@
+/** The guards that keep the reboot step from rebooting the wrong host, or one host twice. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { afterEach, expect, test } from 'vitest';
+import type { StepParams } from '../../src/domain/enums/step-kinds.ts';
+import { SNAP_COMMON_DIR } from '../support/member-root.ts';
+import { createStepMembers, RUN, runPostconditionCheck, runStep } from '../support/step-members.ts';
+
+const members = createStepMembers();
+afterEach(() => members.dispose());
+
+const BOOT_FILE = 'proc/sys/kernel/random/boot_id';
+const BOOT = '0f0e0d0c-0000-4000-8000-000000000001';
+const REBOOT: StepParams = { kind: 'reboot', run: RUN, bootId: BOOT, waitS: 60 };
+const EVACUATED_LXD = `#!/bin/sh
+case $* in
+  *http_code*) printf 200 ;;
+  *'FROM nodes WHERE'*) echo '{"rows":[["state:2"]]}' ;;
+  *) echo '{"server_name":"m1"}' ;;
+esac
+`;
+
+function createEvacuatedMember() {
+  const root = members.serving();
+  root.put(BOOT_FILE, `${BOOT}\n`);
+  root.standIn('curl', EVACUATED_LXD);
+  return { root, countReboots: () => root.calls().filter((line) => line.endsWith(' reboot')).length };
+}
+
+test("the program's only reboot command is below the member's root, never found through PATH", () => {
+  const dir = new URL('../../src/lxd/member/', import.meta.url);
+  const lines = readdirSync(dir, { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.sh'))
+    .flatMap((name) => readFileSync(new URL(name, dir), 'utf8').split('\n'))
+    .filter((line) => !line.trim().startsWith('#'));
+  const commands = /systemctl"? .*\b(?:reboot|poweroff|halt|kexec)\b|(?:^|[;&|(])\s*(?:reboot|poweroff|halt|shutdown) /;
+  expect(lines.filter((line) => commands.test(line))).toEqual([
+    expect.stringContaining(' "$ROOT/bin/systemctl" --no-block reboot '),
+  ]);
+});
+
+test('requests the reboot once, and is done when the boot ID has changed', () => {
+  const { root, countReboots } = createEvacuatedMember();
+  expect(runPostconditionCheck(root, REBOOT)).toBe('not-done');
+  expect(runStep(root, REBOOT)).toMatchObject({ status: 'waiting' });
+  expect(runStep(root, REBOOT)).toMatchObject({ status: 'waiting' });
+  expect(runPostconditionCheck(root, REBOOT)).toBe('cannot-tell');
+  root.put(BOOT_FILE, `${BOOT.replace(/1$/, '2')}\n`);
+  expect(runPostconditionCheck(root, REBOOT)).toBe('done');
+  root.remove(`${SNAP_COMMON_DIR}/lockstep`);
+  expect(runStep(root, REBOOT)).toMatchObject({ status: 'already' });
+  expect(countReboots()).toBe(1);
+});
+
+test.each([
+  ['is missing', null],
+  ['is damaged', 'unknown\n'],
+])('refuses if the boot ID %s', (_, content) => {
+  const { root, countReboots } = createEvacuatedMember();
+  if (content === null) root.remove(BOOT_FILE);
+  else root.put(BOOT_FILE, content);
+  expect(runStep(root, REBOOT)).toMatchObject({ status: 'refused', values: { reason: 'boot-id' } });
+  expect(runPostconditionCheck(root, REBOOT)).toBe('cannot-tell');
+  expect(countReboots()).toBe(0);
+});
+
+test('does not send a request to a host that is already shutting down', () => {
+  const { root, countReboots } = createEvacuatedMember();
+  root.answer('systemctl.is-system-running', 'stopping\n');
+  expect(runStep(root, REBOOT)).toMatchObject({ status: 'waiting' });
+  expect(runPostconditionCheck(root, REBOOT)).toBe('cannot-tell');
+  expect(countReboots()).toBe(0);
+});
+
+test("reports systemd's refusal, after which the step can be sent again", () => {
+  const { root } = createEvacuatedMember();
+  root.answer('systemctl.--no-block', 'Operation inhibited by "backup"\n');
+  root.answer('systemctl.--no-block.code', '1');
+  expect(runStep(root, REBOOT)).toMatchObject({
+    status: 'failed',
+    values: { reason: 'systemctl-reboot', error: 'Operation~inhibited~by~"backup"' },
+  });
+  expect(runPostconditionCheck(root, REBOOT)).toBe('not-done');
+});
