@@ -114,6 +114,8 @@ export function formatShellCommand(command: ShellCommand): string {
       return 'sudo snap refresh --hold lxd';
     case 'unblock-store':
       return 'sudo snap unset system store.access';
+    case 'stop-activation':
+      return 'sudo systemctl stop snap.lxd.activate.service';
     case 'remount':
       return `sudo systemctl restart ${quote(`snap-lxd-${command.revision}.mount`)}`;
     case 'abort-change':
@@ -192,6 +194,11 @@ export function formatPrerequisites([first, ...rest]: readonly RemediationStepPa
   if (first === undefined) return '';
   const then = rest.map((step) => `Then ${lowercaseFirst(formatStepTitle(step))}. `).join('');
   return `First ${lowercaseFirst(formatStepWithCommands(first))}. ${then}Only after that: `;
+}
+
+/** Formats the order of the required steps as one sentence. */
+export function formatStepOrder(steps: readonly RemediationStepParams[]): string {
+  return `Do this in order: ${steps.map((step, index) => `(${index + 1}) ${lowercaseFirst(formatShortStepTitle(step))}`).join(', ')}.`;
 }
 
 const NEED_LABELS: Readonly<Record<Need, string>> = {

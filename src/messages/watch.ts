@@ -9,6 +9,7 @@ import type { StuckRefresh, WatchNotification } from '../domain/watch/decide.ts'
 import { quoteInput } from './answers/parse-errors.ts';
 import { formatFindingCause, formatRemediationText, formatFindingTitle } from './findings/index.ts';
 import { listAll } from './grammar.ts';
+import { formatStepOrder } from './remediation-steps.ts';
 import { formatDuration, formatTimeError } from './time.ts';
 
 type NotificationOfKind<K extends WatchNotification['kind']> = Extract<WatchNotification, { readonly kind: K }>;
@@ -26,9 +27,10 @@ function formatStalledUpgrade({ waiting, waitingFor, forMs }: StuckRefresh): str
   return `${listAll(waiting)} ${waiting.length === 1 ? 'has' : 'have'} been waiting for ${others} for ${minutes}`;
 }
 
-export function formatAlert({ kind, finding }: Alert, stuck: StuckRefresh | null): string {
+export function formatAlert({ kind, finding, steps }: Alert, stuck: StuckRefresh | null): string {
   const first = stuck === null || kind !== 'upgrade-waiting' ? '' : `${formatStalledUpgrade(stuck)}. `;
-  return `${first}${formatFindingTitle(finding)}. ${formatFindingCause(finding)} ${formatRemediationText(finding)}`;
+  const order = steps === undefined ? '' : `${formatStepOrder(steps)} `;
+  return `${first}${formatFindingTitle(finding)}. ${order}${formatFindingCause(finding)} ${formatRemediationText(finding)}`;
 }
 
 /**

@@ -1,5 +1,5 @@
 /** The remediation list on cards and in JSON data. Status, explanation and refusal cards all show it through here. */
-import { richTextToString } from '../../domain/common/rich-text.ts';
+import { lxdCommand, richTextToString } from '../../domain/common/rich-text.ts';
 import type { RemediationStep } from '../../domain/finding/remediation-step.ts';
 import { formatNextCommand } from '../../domain/finding/remediation.ts';
 import type { RemediationStepData } from '../../domain/json-output.ts';
@@ -13,7 +13,8 @@ import {
   groupCommands,
   REMEDIATION_CARD,
 } from '../../messages/remediation-steps.ts';
-import { code, mono, note, type Part, strong, text } from '../build.ts';
+import { countPhoneLines } from '../budget.ts';
+import { code, mono, note, type Part, richTextParts, strong, text } from '../build.ts';
 import type { Block } from '../message.ts';
 
 export function remediationData(steps: readonly RemediationStep[]): readonly RemediationStepData[] {
@@ -34,7 +35,8 @@ export function remediationData(steps: readonly RemediationStep[]): readonly Rem
 
 /** A summary names this many later steps, and shows the first step's commands if they have at most this many lines. */
 const MAX_SUMMARY_STEPS = 2;
-const MAX_SUMMARY_COMMANDS = 3;
+const MAX_SUMMARY_COMMANDS = 4;
+const MAX_INSTRUCTION_LINES = 4;
 /** A full list stays within the platforms' limits on blocks per message. */
 const MAX_LISTED_STEPS = 6;
 const MAX_COMMAND_GROUPS = 4;
@@ -42,14 +44,22 @@ const MAX_COMMAND_GROUPS = 4;
 /** Builds the short form for a status card: the step to do now with its commands, and one line for the rest. */
 export function remediationSummaryBlocks(steps: readonly RemediationStep[]): readonly Block[] {
   const [first] = steps;
-  if (first === undefined || first.isOptional) return [];
-  const groups = first.lockstep === null ? groupCommands(first.commands) : [];
-  const isShort = groups.flatMap(({ lines }) => lines).length <= MAX_SUMMARY_COMMANDS;
+  if (first === undefined) return [];
+  const label = strong(first.isOptional ? REMEDIATION_CARD.optional() : REMEDIATION_CARD.now());
+  const lines = first.lockstep === null ? groupCommands(first.commands).flatMap((group) => group.lines) : [];
+  const later = laterStepsBlocks(steps);
   return [
-    text(strong(REMEDIATION_CARD.now()), ...titleParts(first)),
-    ...(isShort && groups.length > 0 ? commandBlocks(first) : []),
-    ...laterStepsBlocks(steps),
+    text(label, ...((later.length === 0 ? findShortInstructions(first) : null) ?? titleParts(first))),
+    ...(lines.length > 0 && lines.length <= MAX_SUMMARY_COMMANDS ? commandBlocks(first) : []),
+    ...later,
   ];
+}
+
+/** The title of a manual step without commands says too little, so its instructions replace it if they fit. */
+function findShortInstructions(step: RemediationStep): readonly Part[] | null {
+  if (!step.isManual || step.commands.length > 0) return null;
+  const instructions = formatRemediation(step, lxdCommand);
+  return countPhoneLines(richTextToString(instructions)) <= MAX_INSTRUCTION_LINES ? richTextParts(instructions) : null;
 }
 
 /** Builds the line that names the required steps after the first. */

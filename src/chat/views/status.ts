@@ -9,7 +9,7 @@ import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
 import type { Triage } from '../../domain/planner/triage.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
-import { formatPlainFindingTitle, formatFindingTitle, formatRemediation } from '../../messages/findings/index.ts';
+import { formatPlainFindingTitle, formatFindingTitle } from '../../messages/findings/index.ts';
 import { formatMissingMembersYaml } from '../../messages/findings/membership.ts';
 import { takeFitting, countPhoneLines, PHONE_WIDTH } from '../budget.ts';
 import { truncateSentences } from '../../messages/grammar.ts';
@@ -191,9 +191,8 @@ function adviceBlocks({ findings, remediation }: Triage): readonly Block[] {
 /** Maximum number of missing members whose YAML is shown on the card. The explanation always has all of them. */
 const MAX_YAML_LINES = 5;
 
-/** Shows the fix for the two mistakes in a first configuration that still let the probe succeed. */
+/** Shows the entries for members that are missing from the configuration. */
 function configurationFixBlocks(finding: Finding): readonly Block[] {
-  if (finding.kind === 'not-root') return [text(...richTextParts(formatRemediation(finding)))];
   const yaml = formatMissingMembersYaml(finding);
   return yaml === null || yaml.split('\n').length > MAX_YAML_LINES ? [] : [code(yaml, STATUS_CARD.membersYaml())];
 }

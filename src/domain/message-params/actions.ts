@@ -70,7 +70,7 @@ export type ShellCommand =
   /** `kill` replaces a daemon that is not ready, which would defer a reload. `stop` is only for such a daemon too. */
   | { readonly of: 'reload' | 'kill' | 'stop' }
   | { readonly of: 'enable-sockets' | 'disable-sockets' | 'enable-snap' | 'rewrite-units' }
-  | { readonly of: 'hold-refreshes' | 'unblock-store' }
+  | { readonly of: 'hold-refreshes' | 'unblock-store' | 'stop-activation' }
   | { readonly of: 'remount'; readonly revision: string }
   | { readonly of: 'abort-change'; readonly change: string }
   | { readonly of: 'switch-channel'; readonly channel: string }

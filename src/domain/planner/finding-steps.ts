@@ -244,10 +244,11 @@ function draftDeadRow(
 ): readonly StepDraft[] {
   const bringBack = { ...draftManual('reach-host', members), isPreferred: true } as const;
   if (!suggestsRecovery(finding)) return [withManualFix(context, bringBack, buildManualMemberRemoval(context))];
-  const drafts = draftRecovery(context, finding);
-  return drafts.every(({ action, blockedBy }) => action === 'recover' && blockedBy === undefined)
-    ? [bringBack]
-    : drafts;
+  const [recovery] = draftRecovery(context, finding);
+  const isAvailable = recovery?.action === 'recover' && recovery.blockedBy === undefined && recovery.way === undefined;
+  return [
+    isAvailable ? bringBack : { ...withOwnInstructions(context, draftManual('reach-host', members)), isSymptom: true },
+  ];
 }
 
 function draftQuorumRepair(

@@ -38,12 +38,12 @@ export function buildRemediationList(context: PlannerContext): RemediationList {
   const drafted = findings.flatMap((finding) => draftEntries(context, finding));
   const entries = mergeEntries(dropSymptoms(drafted)).toSorted((a, b) => getPriority(a) - getPriority(b));
   const placed = startWithReadyStep(context, placeEntries(context, entries));
-  const withSteps = new Set(drafted.flatMap(({ sources }) => [...sources.keys()]));
   return {
     steps: placed.map(({ step }) => step),
-    findings: findings.map((finding) =>
-      withSteps.has(finding) ? { ...finding, way: selectFindingRemediation(finding, placed) } : finding,
-    ),
+    findings: findings.map((finding) => {
+      const draft = drafted.find(({ sources }) => sources.has(finding));
+      return draft === undefined ? finding : { ...finding, way: selectFindingRemediation(finding, draft, placed) };
+    }),
   };
 }
 
@@ -54,13 +54,13 @@ function draftEntries(context: PlannerContext, finding: Finding): readonly Entry
   });
 }
 
-/** A symptom needs no step of its own while there is a cause to act on. */
+/** While there is a cause to act on, neither a symptom nor waiting needs a step of its own. */
 function dropSymptoms(entries: readonly Entry[]): readonly Entry[] {
   const hasCause = entries.some(
     ({ isSymptom, isOptional, blockedBy, action }) =>
       isSymptom !== true && !isOptional && blockedBy === undefined && action !== 'wait',
   );
-  return hasCause ? entries.filter(({ isSymptom }) => isSymptom !== true) : entries;
+  return hasCause ? entries.filter(({ isSymptom, action }) => isSymptom !== true && action !== 'wait') : entries;
 }
 
 /** Two steps with one of these actions can be different work, even on the same member. */
@@ -193,10 +193,11 @@ function startWithReadyStep(context: PlannerContext, placed: readonly PlacedEntr
 }
 
 /** A step that is not ready is named only after the steps that it waits for. A symptom gets the list's first step. */
-function selectFindingRemediation(finding: Finding, placed: readonly PlacedEntry[]): FindingRemediation {
+function selectFindingRemediation(finding: Finding, draft: Entry, placed: readonly PlacedEntry[]): FindingRemediation {
   const own = placed.find(({ entry }) => entry.sources.has(finding));
   const way = own?.entry.sources.get(finding);
-  if (own === undefined || way === undefined) return placed[0]?.step.way ?? finding.way;
+  if (own === undefined || way === undefined)
+    return (draft.isSymptom === true ? placed[0]?.step.way : undefined) ?? draft.way;
   if (own.step.isReady) return way;
   const first = own.after[0]?.step.isReady === true ? own.after : placed.slice(0, 1);
   // A recovery that would be refused is not named at all.

@@ -44,9 +44,12 @@ export function draftRecovery(context: PlannerContext, finding: Finding): readon
       other.way === instead || (getFindingTraits(other.kind).refusal !== undefined && !suggestsRecovery(other)),
   );
   const later = { ...draft(way.command), blockedBy };
-  if ('kind' in instead.act) return [later];
+  const isFix = 'of' in instead.act && instead.act.of === 'by-hand';
+  // A finding says more precisely what is wrong than the guard that it trips.
+  if ('kind' in instead.act || (blockedBy.length > 0 && !isFix)) return [later];
   const first = { ...draftAction(context, instead.act, members), way: instead };
-  return REPLACES_RECOVERY.has(first.action) ? [first] : [first, later];
+  const isSufficient = REPLACES_RECOVERY.has(first.action) || finding.kind === 'unit-failed-or-disabled';
+  return isSufficient ? [first] : [first, later];
 }
 
 const REPLACES_RECOVERY: ReadonlySet<RemediationAction> = new Set(['change-version', 'correct-counts', 'wait']);

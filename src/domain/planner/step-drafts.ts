@@ -97,14 +97,19 @@ export function draftRestart(context: PlannerContext, members: readonly MemberNa
   return draftFix(isReload ? 'reload-daemon' : 'restart-daemon', members, commands);
 }
 
-/** Drafts the abort of the snapd changes in progress. A change id is member output, so only a number is used. */
+/**
+ * Drafts the end of the snapd changes in progress. `snap abort` has no effect on a change that waits for LXD to become
+ * ready, which ends only if its activation service is stopped.
+ */
 export function draftAbortChanges(context: PlannerContext, members: readonly MemberName[]): StepDraft {
   const commands = context.reached
     .filter(({ member }) => members.includes(member))
-    .flatMap(({ member, facts }) =>
-      listActiveChanges(facts)
-        .filter(({ id, status }) => /^\d+$/.test(id) && ABORTABLE.has(status))
-        .flatMap(({ id }) => runOn([member], { of: 'abort-change', change: id })),
+    .flatMap(({ member, phase, facts }) =>
+      phase === 'waiting' || phase === 'crash-looping'
+        ? runOn([member], { of: 'stop-activation' })
+        : listActiveChanges(facts)
+            .filter(({ id, status }) => /^\d+$/.test(id) && ABORTABLE.has(status))
+            .flatMap(({ id }) => runOn([member], { of: 'abort-change', change: id })),
     );
   return commands.length === 0
     ? draftManual('wait-for-snapd', members, 'snap-changes')

@@ -2,9 +2,11 @@
  * Assesses one probe for monitoring: which findings warrant an incident, which warrant only a warning, and whether a
  * rolling refresh is in progress. The assessment is stateless and depends only on the diagnosis.
  */
-import type { Diagnosis, MemberAssessment } from '../diagnosis/types.ts';
+import type { MemberAssessment } from '../diagnosis/types.ts';
 import { getFindingTraits, type FindingKind } from '../finding/finding-kinds.ts';
 import type { Finding, Severity } from '../finding/finding.ts';
+import type { RemediationStep } from '../finding/remediation-step.ts';
+import type { Triage } from '../planner/triage.ts';
 import type { MemberName } from '../common/ids.ts';
 
 export interface Alert {
@@ -17,6 +19,8 @@ export interface Alert {
   readonly severity: Severity;
   readonly members: readonly MemberName[];
   readonly finding: Finding;
+  /** The cluster's required steps, in order. Set on the first alert of a notification if there are several steps. */
+  readonly steps?: readonly RemediationStep[];
 }
 
 /**
@@ -36,6 +40,7 @@ export interface Assessment {
   /** Findings that warrant a warning, because they can lead to an outage. */
   readonly warnings: readonly Alert[];
   readonly rolling: RollingRefresh | null;
+  readonly remediation: readonly RemediationStep[];
   /** Whether every member responded. Only then does the absence of a finding prove anything. */
   readonly complete: boolean;
   readonly anyServes: boolean;
@@ -46,7 +51,7 @@ export function isAdvisory(kind: FindingKind): boolean {
   return getFindingTraits(kind).role === 'advisory';
 }
 
-export function assessDiagnosis({ findings, members }: Diagnosis, at: number): Assessment {
+export function assessDiagnosis({ findings, members, remediation }: Triage, at: number): Assessment {
   const down = new Set(members.filter(isDown).map(({ member }) => member));
   const serious = findings.filter(
     ({ kind, severity }) => severity !== 'info' && getFindingTraits(kind).watch !== 'never',
@@ -63,6 +68,7 @@ export function assessDiagnosis({ findings, members }: Diagnosis, at: number): A
     out: alerts.map(toAlert),
     warnings: [...serious.filter((finding) => !warrantsIncident(finding)), ...advisories].map(toAlert),
     rolling: detectRollingRefresh(findings, alerts, members),
+    remediation,
     complete: members.every(({ reachable }) => reachable),
     anyServes: members.some(({ phase }) => phase === 'serving'),
   };

@@ -93,7 +93,7 @@ function handleAlerts(before: WatchState, assessment: Assessment, { quiet }: Wat
     const notified = [...new Set([...before.told, ...assessment.out.map(({ key }) => key)])];
     const notification: WatchNotification = {
       kind: 'trouble',
-      alerts: fresh,
+      alerts: withSteps(fresh, assessment),
       lastGood: before.lastGood,
       badSince,
       stuck,
@@ -106,6 +106,12 @@ function handleAlerts(before: WatchState, assessment: Assessment, { quiet }: Wat
     notifications: [],
     again: !isConfirmed,
   };
+}
+
+/** A single step is already the next step of every alert. */
+function withSteps(alerts: readonly Alert[], { remediation }: Assessment): readonly Alert[] {
+  const steps = remediation.filter(({ isOptional }) => !isOptional);
+  return alerts.map((alert, index) => (index === 0 && steps.length > 1 ? { ...alert, steps } : alert));
 }
 
 /**

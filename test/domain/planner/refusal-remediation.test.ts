@@ -73,12 +73,12 @@ test.each<[string, ClusterObservation, string]>([
   [
     'a running daemon is older than the installed binary',
     buildObservation({ members: threeMemberSpecs({ build: '5.21.3' }, { m2: { runs: '5.21.2' } }), ...LATENT }),
-    'Decide which of the two versions',
+    'Compare the running and installed versions',
   ],
   [
     'the API extension count is artificially bumped',
     buildObservation({ members: threeMemberSpecs({ build: '5.21.3', facts: { extensionBump: 5 } }), ...LATENT }),
-    'Remove LXD_ARTIFICIALLY_BUMP_API_EXTENSIONS',
+    'Remove the variable',
   ],
 ])('suggests no SQL statement while %s', (_why, observation, next) => {
   for (const strategy of [null, 'sql-live', 'align-revision', 'stop-patch-start'] as const) {

@@ -3,7 +3,7 @@
  * as a rolling refresh.
  */
 import { describe, expect, test } from 'vitest';
-import type { Diagnosis, MemberAssessment } from '../../../src/domain/diagnosis/types.ts';
+import type { MemberAssessment } from '../../../src/domain/diagnosis/types.ts';
 import { FINDING_KINDS, type FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
 import type { Finding } from '../../../src/domain/finding/finding.ts';
 import { requireMemberName } from '../../../src/domain/common/ids.ts';
@@ -37,8 +37,7 @@ function member(name: string, options: MemberOptions = {}): MemberAssessment {
 }
 
 function assess(findings: readonly Finding[], members: readonly MemberAssessment[]): Assessment {
-  const diagnosis: Diagnosis = { findings, members, rows: null };
-  return assessDiagnosis(diagnosis, 7);
+  return assessDiagnosis({ findings, members, rows: null, checks: [], remediation: [] }, 7);
 }
 
 const STOPPED_ONE = (): readonly MemberAssessment[] => [member('m1'), member('m2', { phase: 'stopped' })];

@@ -34,7 +34,16 @@ function buildAlert(kind: FindingKind, ...names: readonly string[]): Alert {
 }
 
 function assessment(at: number, parts: Partial<Assessment> = {}): Assessment {
-  return { at: T0 + at, out: [], warnings: [], rolling: null, complete: true, anyServes: true, ...parts };
+  return {
+    at: T0 + at,
+    out: [],
+    warnings: [],
+    rolling: null,
+    remediation: [],
+    complete: true,
+    anyServes: true,
+    ...parts,
+  };
 }
 
 type ProbeInput = readonly [Assessment, WatchConditions?];

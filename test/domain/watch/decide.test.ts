@@ -35,7 +35,7 @@ function buildAlert(kind: FindingKind, ...names: readonly string[]): Alert {
 }
 
 function assessment(at: number, parts: Partial<Assessment> = {}): Assessment {
-  return { at, out: [], warnings: [], rolling: null, complete: true, anyServes: true, ...parts };
+  return { at, out: [], warnings: [], rolling: null, remediation: [], complete: true, anyServes: true, ...parts };
 }
 
 interface ReplayResult {
