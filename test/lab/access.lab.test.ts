@@ -31,7 +31,7 @@ describe.each(['GNU coreutils and sudo', 'uutils and sudo-rs'])('with %s', (tool
     expect(send('lockstep-member version')).toMatchObject({ status: 0, stderr: '' });
     expect(send('id')).toMatchObject({ status: 64, stdout: '' });
     expect(send('lockstep-member version; id')).toMatchObject({ status: 64, stdout: '' });
-    expect(send('lockstep-member reboot').stdout).toContain('reason=unknown-command');
+    expect(send('lockstep-member no-such-step').stdout).toContain('reason=unknown-command');
     expect(send('lockstep-member version timeout=soon').stdout).toContain('reason=bad-argument');
   });
 

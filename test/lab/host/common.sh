@@ -7,7 +7,7 @@ BRIDGE=lk-$TAG
 # The bridge's MAC address is derived from $LAB, so creating the bridge claims the name and records its owner atomically.
 BRIDGE_ADDRESS=02$(realpath -m "$LAB" | sha256sum | cut -c1-10 | sed 's/../:&/g')
 SSH_PORT=22
-PACKAGES='lxd lxd-client openssh-server iproute2 python3 sqlite3 curl sudo procps util-linux'
+PACKAGES='lxd lxd-client openssh-server iproute2 python3 sqlite3 curl sudo procps util-linux rsync'
 
 fail() {
   echo "lab: $*" >&2
@@ -63,7 +63,7 @@ require_host() {
 on() {
   local member=$1 pid
   shift
-  pid=$(live_pid "$LAB/$member/init.pid") || fail "$member is switched off"
+  pid=$(init_of "$member") || fail "$member is switched off"
   nsenter -t "$pid" -m -n -p -u -W/root -- /usr/bin/env -i HOME=/root LANG=C.UTF-8 TERM=dumb \
     PATH=/snap/bin:/usr/local/bin:/usr/bin:/opt/host/usr/sbin:/opt/host/usr/bin "$@"
 }

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Simulates one member's hardware: holds its mount, network and UTS namespaces, boots it, and reboots it after a power cut.
+# Simulates one member's hardware: holds its mount, network and UTS namespaces, boots it, and boots it again after a reboot or a power cut.
 # up.sh starts it inside these namespaces but outside the member's PID namespace, so it survives when the member's init is killed.
 # That preserves the disk (a bind-mounted directory), /var/snap (a tmpfs, so that tests can fill it) and the network interface.
 # usage: hardware.sh MEMBER-DIRECTORY CODE-DIRECTORY SIZE-OF-VAR-SNAP
@@ -41,7 +41,9 @@ until [ -n "$(ip -o -4 addr show dev eth0 2> /dev/null)" ]; do sleep 0.05; done
 while :; do
   ip link set eth0 up 2> /dev/null || true
   unshare --pid --fork --kill-child --mount --propagation private --mount-proc \
-    sh -c 'mount -t tmpfs -o mode=755 run /run && exec /opt/host/usr/bin/python3 -B /lab/member/init.py' || true
+    sh -c 'mount -t tmpfs -o mode=755 run /run && cat /proc/sys/kernel/random/uuid > /run/boot_id &&
+      mount --bind /run/boot_id /proc/sys/kernel/random/boot_id && exec /opt/host/usr/bin/python3 -B /lab/member/init.py' || true
   ip link set eth0 down 2> /dev/null || true
-  read -r _ < /lab/power
+  # The member's init leaves this file when it exits for a reboot.
+  if rm /lab/state/boot-again 2> /dev/null; then sleep 2; else read -r _ < /lab/power; fi
 done

@@ -128,15 +128,18 @@ boot_seen() {
     [ -n "$init" ] && [ -S "/proc/$init/root/run/lab-init.sock" ] && note_process "$init" "$LAB/$1/init.pid"
 }
 
+# Prints the host PID of the member's init, which changes when the member reboots itself.
+init_of() { live_pid "$LAB/$1/init.pid" || { boot_seen "$1" && live_pid "$LAB/$1/init.pid"; }; }
+
 power_off() {
   local pid
-  pid=$(live_pid "$LAB/$1/init.pid") || return 0
+  pid=$(init_of "$1") || return 0
   kill -KILL "$pid"
   wait_for 60 "$1 to lose power" test ! -e "/proc/$pid"
 }
 
 power_on() {
-  [ -z "$(live_pid "$LAB/$1/init.pid")" ] || return 0
+  [ -z "$(init_of "$1")" ] || return 0
   timeout 5 sh -c 'echo on > "$1"' sh "$LAB/$1/power" || fail "cannot power on $1"
   wait_for 60 "$1 to boot" boot_seen "$1"
 }

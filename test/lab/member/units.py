@@ -4,10 +4,12 @@ Formats and exit codes follow systemd 252. Services and sockets are implemented 
 
 Every call that changes state is logged to /lab/state/calls: time, verb and unit, separated by tabs.
 """
+import asyncio
+import os
 import signal
 import time
 
-from answer import Answer, append, fail
+from answer import Answer, append, background, fail, write
 from service import Daemon
 from sockets import Activation, Socket, UserDaemon
 
@@ -27,6 +29,7 @@ class Units:
         self.all = {unit.name: unit for unit in (self.daemon, self.socket, self.user_daemon, self.user_socket, self.activation)}
         self.sockets = (self.socket, self.user_socket)
         self.services = (self.daemon, self.user_daemon)
+        self.is_stopping = False
 
     def boot(self):
         self.init.fakes.start_lxcfs()
@@ -54,6 +57,14 @@ class Units:
             return self.is_state(verb, names, options)
         if verb == "show":
             return self.show(names, options)
+        if verb == "is-system-running":
+            return Answer(1, "stopping\n") if self.is_stopping else Answer(out="running\n")
+        if verb == "reboot" and root:
+            append("/lab/state/calls", f"{time.time():.6f}\treboot\t-")
+            if not self.is_stopping:
+                self.is_stopping = True
+                background(self.reboot())
+            return Answer()
         if verb == "daemon-reload" and root:
             return Answer()
         if verb not in ("start", "stop", "restart", "reload", "reset-failed", "kill", "enable", "disable"):
@@ -61,6 +72,16 @@ class Units:
         if not root:
             return fail(f"Failed to {verb} {' '.join(names)}: Access denied")
         return await self.change(verb, names, options)
+
+    async def reboot(self):
+        """Stop LXD and exit, which ends only this member's PID namespace. The reboot system call is never used."""
+        await asyncio.sleep(0.2)
+        for unit in self.sockets:
+            unit.stop()
+        await self.daemon.stop()
+        if not os.path.exists("/lab/state/fails-to-boot"):
+            write("/lab/state/boot-again", "")
+        os._exit(0)
 
     def is_state(self, verb, names, options):
         words, good = [], False
