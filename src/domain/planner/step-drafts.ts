@@ -103,7 +103,7 @@ export function draftRestart(context: PlannerContext, members: readonly MemberNa
  */
 export function draftAbortChanges(context: PlannerContext, members: readonly MemberName[]): StepDraft {
   const commands = context.reached
-    .filter(({ member }) => members.includes(member))
+    .filter(({ member, facts }) => members.includes(member) && listActiveChanges(facts).length > 0)
     .flatMap(({ member, phase, facts }) =>
       phase === 'waiting' || phase === 'crash-looping'
         ? runOn([member], { of: 'stop-activation' })

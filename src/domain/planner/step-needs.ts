@@ -36,7 +36,7 @@ const NEEDS_BY_ACTION: Readonly<Record<RemediationAction, readonly Need[]>> = {
   'open-cluster-port': ['address'],
   'resolve-split': [],
   recover: ['recovery-checks'],
-  'change-version': ['ssh', 'free-disk', 'idle-snapd', 'no-leftovers'],
+  'change-version': ['ssh', 'free-disk', 'idle-snapd', 'service', 'no-leftovers'],
   'correct-counts': ['daemon', 'leader'],
   'fix-storage-pool': ['ssh'],
   'fix-network': ['ssh'],
@@ -78,7 +78,7 @@ const NEED_RULES: Readonly<Record<Exclude<Need, 'recovery-checks'>, NeedRule>> =
   'no-refresh': { kind: 'on-member', establishedBy: ['wait-for-snapd', 'abort-snap-change'] },
   'idle-snapd': {
     kind: 'member-fact',
-    holds: ({ facts }) => listActiveChanges(facts).length === 0,
+    holds: ({ facts }) => facts !== null && facts.changes !== null && listActiveChanges(facts).length === 0,
     establishedBy: ['wait-for-snapd', 'abort-snap-change'],
   },
   service: { kind: 'on-member', establishedBy: ['repair-snap', 'enable-service'] },

@@ -6,7 +6,7 @@ import { listInstalledSeries, findTrack } from '../../observation/release.ts';
 import { findClusterTrack, isOffTrack } from './builds.ts';
 import { guardFindings, guardHealth } from './guard-health.ts';
 import { guardRunning } from './guard-versions.ts';
-import type { VersionChange } from './version-change.ts';
+import { listStuckMembers, type VersionChange } from './version-change.ts';
 import { refuseMembersIf, refuseIf, type Reason } from './reasons.ts';
 import { inPhase, type PlannerContext } from './planner-context.ts';
 
@@ -28,7 +28,32 @@ export function guardVersionChange(context: PlannerContext, change: VersionChang
     ...guardTargetSchema(context, change),
     ...guardSeries(context, change),
     ...guardHealth(context),
+    ...guardSnapd(context, change),
     ...guardFindings(context, ['mixed-binaries', 'same-count-different-version']),
+  ];
+}
+
+/**
+ * snapd refuses to refresh a snap that is broken, disabled or in the middle of a change. The plan ends such a change
+ * only on a waiting member.
+ */
+export function guardSnapd({ input }: PlannerContext, { changing }: VersionChange): readonly Reason[] {
+  const ended = listStuckMembers(changing);
+  const members = changing.map(({ member }) => member);
+  const { findings } = input.diagnosis;
+  const blocked = findings.flatMap((finding) => (finding.kind === 'refresh-blocked-by-lxd' ? finding.members : []));
+  const unusable = members.filter(({ facts }) => facts.snap?.broken === true || facts.snap?.disabled === true);
+  return [
+    ...refuseMembersIf(
+      members,
+      (one) => blocked.includes(one.member) && !ended.includes(one),
+      'refresh-in-progress',
+      (names) => ({ of: 'snapd-at-work', members: names }),
+    ),
+    ...findings
+      .filter(({ kind }) => kind === 'unit-failed-or-disabled')
+      .filter((finding) => unusable.some(({ member }) => finding.members.includes(member)))
+      .map((finding): Reason => ({ code: 'lxd-missing', says: { of: 'finding', finding, as: 'title' } })),
   ];
 }
 

@@ -7,7 +7,7 @@ import type { RefusalCode } from '../../enums/refusal-codes.ts';
 import { compareVersions, listLtsSeriesBetween, findTrack } from '../../observation/release.ts';
 import { guardFindings, guardHealth } from '../shared/guard-health.ts';
 import { guardMembers } from '../shared/guard-members.ts';
-import { guardTargetSchema } from '../shared/guard-version-change.ts';
+import { guardSnapd, guardTargetSchema } from '../shared/guard-version-change.ts';
 import { guardCounts, guardLatentSkew, guardRunning } from '../shared/guard-versions.ts';
 import { inPhase, type PlannerContext, type ReachedMember } from '../shared/planner-context.ts';
 import { refuseMembersIf, refuseIf, dedupeReasons, type Reason } from '../shared/reasons.ts';
@@ -42,6 +42,7 @@ export function findUpgradeBlockers(context: PlannerContext): readonly Reason[] 
     ...(change.changing.length === 0 ? ALREADY_ON_TARGET : []),
     ...guardStaged(context),
     ...guardZfs(context),
+    ...guardSnapd(context, change),
     ...guardTargetSchema(context, change),
     ...guardTracks(context, change),
     ...guardBuckets(context, change),

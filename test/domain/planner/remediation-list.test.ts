@@ -1,0 +1,120 @@
+/** The order of the remediation list where several faults meet, and the commands of its steps. */
+import { describe, expect, test } from 'vitest';
+import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
+import { diagnose } from '../../../src/domain/planner/triage.ts';
+import { formatRemediationText } from '../../../src/messages/findings/index.ts';
+import { formatShellCommand } from '../../../src/messages/remediation-steps.ts';
+import {
+  BUSY_SNAPD,
+  combineFaults,
+  FULL_DISK,
+  LEFTOVER_PATCH,
+  SILENT_DATABASE,
+} from '../../support/faulty-observation.ts';
+import type { MemberSpec, ObservationSpec } from '../../support/observation-spec.ts';
+import { buildObservation, threeMemberSpecs } from '../../support/observation.ts';
+import { downgradedAll, downgradedOne, getPlannedRefusalCodes, planAndFormat } from '../../support/planning.ts';
+import { RELEASES } from '../../support/releases.ts';
+
+type Faults = Readonly<Record<string, Omit<MemberSpec, 'name'>>>;
+
+const STOPPED = { daemon: 'stopped' } as const;
+
+function observe(faults: Faults, spec: Partial<ObservationSpec> = {}): ClusterObservation {
+  return buildObservation({ members: threeMemberSpecs({}, faults), ...spec });
+}
+
+/** One line per step, such as `start-daemon m2 (needs free-disk)`. */
+function listSteps(observation: ClusterObservation): readonly string[] {
+  return diagnose(observation, RELEASES).remediation.map(({ action, members, needs }) => {
+    const unmet = needs.filter(({ isMet }) => !isMet).map(({ need }) => need);
+    return `${action} ${members.join()}${unmet.length === 0 ? '' : ` (needs ${unmet.join()})`}`;
+  });
+}
+
+function listFirstCommands(observation: ClusterObservation): readonly string[] {
+  const commands = diagnose(observation, RELEASES).remediation[0]?.commands ?? [];
+  return commands.map(({ member, run }) => `${member}$ ${formatShellCommand(run)}`);
+}
+
+test('a healthy cluster has no steps', () => {
+  expect(listSteps(observe({}))).toEqual([]);
+});
+
+describe('a step follows the steps that establish its needs', () => {
+  const silentAndFull = observe({
+    m1: SILENT_DATABASE,
+    m2: combineFaults(SILENT_DATABASE, FULL_DISK),
+    m3: SILENT_DATABASE,
+  });
+
+  test.each<[string, ClusterObservation, readonly string[]]>([
+    ['a reload needs free disk', silentAndFull, ['free-disk-space m2', 'reload-daemon m1,m2,m3 (needs free-disk)']],
+    [
+      'a start needs free disk',
+      observe({ m2: combineFaults(STOPPED, FULL_DISK) }),
+      ['free-disk-space m2', 'start-daemon m2 (needs free-disk)'],
+    ],
+    [
+      'a start would apply a leftover patch',
+      observe({ m2: combineFaults(STOPPED, LEFTOVER_PATCH) }),
+      ['remove-leftover m2', 'start-daemon m2 (needs no-leftovers)'],
+    ],
+    [
+      'a restore needs the daemon',
+      observe({ m2: STOPPED }, { row: { m2: { state: 'evacuated' } } }),
+      ['start-daemon m2', 'restore-member m2 (needs daemon)'],
+    ],
+    [
+      'a recovery needs its guards to pass',
+      downgradedAll({ m2: FULL_DISK }),
+      ['free-disk-space m2', 'recover m1,m2,m3 (needs recovery-checks)'],
+    ],
+  ])('%s', (_name, observation, expected) => {
+    expect(listSteps(observation)).toEqual(expected);
+  });
+
+  test('no finding and no refusal starts with the reload while a disk is full', () => {
+    const planned = planAndFormat(silentAndFull);
+    const texts = [
+      ...diagnose(silentAndFull, RELEASES).findings.map(formatRemediationText),
+      planned.kind === 'refusal' ? planned.refusal.next : '',
+    ];
+    for (const text of texts) expect(text).toMatch(/^(?:First free|Free) up disk space/);
+  });
+});
+
+test('a fault on another member does not hold a step back', () => {
+  expect(listSteps(observe({ m2: STOPPED, m3: FULL_DISK }))).toEqual(['free-disk-space m3', 'start-daemon m2']);
+});
+
+test('two findings that call for the same start share one step', () => {
+  const [step, ...rest] = diagnose(observe({ m2: STOPPED, m3: STOPPED }, { source: 'disk' }), RELEASES).remediation;
+  expect(step).toMatchObject({
+    action: 'start-daemon',
+    members: ['m2', 'm3'],
+    findings: ['quorum-lost', 'daemon-down'],
+  });
+  expect(rest).toEqual([]);
+});
+
+test('a failed unit is reset before it is started', () => {
+  expect(listFirstCommands(observe({ m2: { daemon: 'failed' } }))).toEqual([
+    expect.stringMatching(/^m2\$ sudo systemctl reset-failed .* && sudo systemctl start /),
+  ]);
+});
+
+test('no refresh is planned or advised on a member whose snap change the plan would not end', () => {
+  const observation = downgradedOne({ m3: BUSY_SNAPD });
+  expect(getPlannedRefusalCodes(planAndFormat(observation, { strategy: 'align-revision' }))).toContain(
+    'refresh-in-progress',
+  );
+  expect(listSteps(observation)).toEqual(['abort-snap-change m3', 'change-version m3 (needs idle-snapd)']);
+  expect(listFirstCommands(observation)).toEqual(['m3$ sudo systemctl stop snap.lxd.activate.service']);
+});
+
+test('output from a member cannot add to a shell command', () => {
+  expect(formatShellCommand({ of: 'remove-raft-node', address: "a'; reboot #" })).toBe(
+    String.raw`echo yes | sudo lxd cluster remove-raft-node 'a'\''; reboot #'`,
+  );
+});
