@@ -4,20 +4,24 @@ import { argument, defineCommand, option } from '../src/app/parser/command-defin
 import { abort as abortRun } from '../src/app/run/control.ts';
 import { chooseRun } from '../src/app/run/choose-run.ts';
 import { abortOnlyPreparation, abortPreparation, listPreparing } from '../src/app/upgrade/preparations.ts';
+import { validateAbort } from '../src/app/run/unused-options.ts';
 
 export const abort = defineCommand({
   name: 'abort',
   summary: 'Stop a run after its current step. Completed steps are not rolled back.',
   params: {
-    run: argument({ kind: 'run' }, 'Run ID. Optional if only one run is active.'),
+    run: argument({ kind: 'run', or: ['cluster'] }, 'Run ID or cluster. Optional if only one run is active.'),
     staging: option({ kind: 'cluster' }, 'Cancel the upgrade download on this cluster instead of a run.'),
   },
   role: 'operate',
   examples: ['abort', 'abort r4k2x9a', 'abort --staging prod'],
-  suggestFor: ['stop', 'cancel'],
+  synonyms: ['stop', 'cancel', 'halt'],
   isDecision: () => true,
+  validate: validateAbort,
   handle: async (ctx, { run, staging }) => {
     if (staging !== null) return abortPreparation(ctx, requireCluster(ctx.deps, staging));
+    const preparing = listPreparing(ctx).find(({ name }) => name === run);
+    if (preparing !== undefined) return abortPreparation(ctx, preparing);
     if (run === null && listPreparing(ctx).length > 0) return abortOnlyPreparation(ctx);
     const fits = ['awaiting-approval', 'approved', 'running', 'paused'] as const;
     const chosen = await chooseRun(ctx, { id: run, acceptedStates: fits, command: 'abort' });

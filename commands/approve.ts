@@ -7,7 +7,10 @@ export const approve = defineCommand({
   name: 'approve',
   summary: 'Approve a pending run. It starts or resumes once it has enough approvals.',
   params: {
-    run: argument({ kind: 'run' }, 'Run ID. Optional if only one run is awaiting approval.'),
+    run: argument(
+      { kind: 'run', or: ['cluster'] },
+      'Run ID or cluster. Optional if only one run is awaiting approval.',
+    ),
     'confirm-stop': option(
       { kind: 'int', min: 0, max: 100_000 },
       'Confirm the number of instances that the plan stops. Required if it stops any.',
@@ -25,7 +28,24 @@ export const approve = defineCommand({
     'approve r4k2x9a --confirm-stop 4',
     'approve r4k2x9a --break-glass "m3 hardware failure"',
   ],
-  suggestFor: ['yes', 'ok', 'lgtm'],
+  synonyms: [
+    'yes',
+    'y',
+    'ok',
+    'lgtm',
+    'apply',
+    'confirm',
+    'accept',
+    'approved',
+    'go',
+    'go ahead',
+    'proceed',
+    'do it',
+    'ship it',
+    ':+1:',
+    ':thumbsup:',
+    '\u{1f44d}',
+  ],
   isDecision: () => true,
   handle: async (ctx, values) => {
     const chosen = await chooseRun(ctx, { id: values.run, acceptedStates: ['awaiting-approval'], command: 'approve' });

@@ -8,12 +8,12 @@ export const check = defineCommand({
   params: {
     cluster: requiredArgument({ kind: 'cluster' }, 'The cluster to check.'),
     to: requiredOption(
-      { kind: 'text', placeholder: '<version|revision>' },
-      'The target version or snap revision, such as 5.21.2.',
+      { kind: 'text', placeholder: '<version|revision|channel>' },
+      'Target version, revision or channel, such as 5.21.2.',
     ),
   },
   role: 'view',
-  examples: ['check prod --to 5.21.2', 'check prod --to 30131'],
-  suggestFor: ['downgrade'],
+  examples: ['check prod --to 5.21.2', 'check prod --to 30131', 'check prod --to 5.21/stable'],
+  synonyms: ['precheck', 'preflight'],
   handle: (ctx, { cluster, to }) => handleCheck(ctx, cluster, to),
 });

@@ -1,13 +1,14 @@
 /** `doctor`: checks Lockstep's own prerequisites, locally and on the members. */
+import { selectClusters } from '../src/app/context/cluster-lookup.ts';
 import { doctor as examineAll } from '../src/app/status/doctor-checks.ts';
-import { defineCommand } from '../src/app/parser/command-definition.ts';
+import { argument, defineCommand } from '../src/app/parser/command-definition.ts';
 
 export const doctor = defineCommand({
   name: 'doctor',
   summary: "Check SSH, host keys, sudo, clocks, disk space and Lockstep's database, and suggest fixes.",
-  params: {},
+  params: { cluster: argument({ kind: 'cluster' }, 'Cluster name. Default: all clusters.') },
   role: 'view',
-  examples: ['doctor'],
-  suggestFor: ['diagnose', 'debug'],
-  handle: (ctx) => examineAll(ctx),
+  examples: ['doctor', 'doctor prod'],
+  synonyms: ['debug', 'selftest', 'self-test'],
+  handle: (ctx, { cluster }) => examineAll({ ...ctx, deps: { ...ctx.deps, clusters: selectClusters(ctx, cluster) } }),
 });

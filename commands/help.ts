@@ -8,5 +8,6 @@ export const help = defineCommand({
   params: { command: argument({ kind: 'command' }, 'Command name. Omit to list all commands.') },
   role: null,
   examples: ['help', 'help recover'],
+  synonyms: ['commands', 'usage', 'man', 'h', 'docs'],
   handle: (ctx, { command }) => showHelp(ctx, command),
 });

@@ -1,41 +1,126 @@
-/** `incident`: opens, updates, annotates and lists incidents. */
+/** `incident`: opens, updates, annotates, shows and lists incidents. */
 import { requireCluster } from '../src/app/context/cluster-lookup.ts';
-import { handleIncident } from '../src/app/incident/incident-command.ts';
+import { handleIncident, INCIDENT_ACTIONS, validateIncident } from '../src/app/incident/incident-command.ts';
 import { argument, defineCommand, option, requiredArgument, restOfLine } from '../src/app/parser/command-definition.ts';
 import { INCIDENT_SEVERITIES } from '../src/domain/incident/incident.ts';
+
+const ACTION_ALIASES = {
+  new: 'open',
+  create: 'open',
+  declare: 'open',
+  start: 'open',
+  acknowledge: 'ack',
+  acknowledged: 'ack',
+  mitigated: 'mitigate',
+  close: 'resolve',
+  closed: 'resolve',
+  resolved: 'resolve',
+  end: 'resolve',
+  're-open': 'reopen',
+  assign: 'lead',
+  owner: 'lead',
+  take: 'lead',
+  comment: 'note',
+  update: 'note',
+  sev: 'severity',
+  priority: 'severity',
+  escalate: 'severity',
+  status: 'show',
+  info: 'show',
+  get: 'show',
+  ls: 'list',
+};
+
+const SEVERITY_ALIASES = {
+  crit: 'critical',
+  sev1: 'critical',
+  p1: 'critical',
+  high: 'major',
+  sev2: 'major',
+  p2: 'major',
+  low: 'minor',
+  sev3: 'minor',
+  p3: 'minor',
+};
 
 export const incident = defineCommand({
   name: 'incident',
   summary: 'Open, update, resolve or list incidents. Changes require the operator role.',
   params: {
     act: requiredArgument(
-      { kind: 'enum', values: ['open', 'ack', 'mitigate', 'resolve', 'reopen', 'lead', 'note', 'list'] },
+      { kind: 'enum', values: INCIDENT_ACTIONS, aliases: ACTION_ALIASES, fallback: 'show' },
       'The action to perform.',
     ),
     incident: argument(
       { kind: 'incident' },
       'Incident ID. Default: the incident of this thread, or the only one that matches.',
-      { with: 'act', of: ['ack', 'mitigate', 'resolve', 'reopen', 'lead', 'note'] },
+      { with: 'act', of: INCIDENT_ACTIONS.filter((action) => action !== 'open' && action !== 'list') },
     ),
-    cluster: argument({ kind: 'cluster' }, 'Cluster name (open and list only).', {
+    cluster: argument({ kind: 'cluster' }, 'Cluster name (open, severity, show and list).', {
       with: 'act',
-      of: ['open', 'list'],
+      of: ['open', 'severity', 'show', 'list'],
     }),
-    text: restOfLine('text', 'The title, incident lead, note or summary, depending on the action.'),
-    severity: option({ kind: 'enum', values: INCIDENT_SEVERITIES }, 'Incident severity (open only). Default: major.'),
-    ago: option({ kind: 'duration' }, 'How long ago the event happened, such as 20m (note only).'),
-    corrects: option({ kind: 'int', min: 1, max: 999_999_999 }, 'Number of the timeline entry to correct (note only).'),
+    severity: {
+      ...option(
+        { kind: 'enum', values: INCIDENT_SEVERITIES, aliases: SEVERITY_ALIASES },
+        'The severity (open and severity). Default for open: major.',
+        { with: 'act', of: ['open', 'severity'] },
+      ),
+      asArgument: { with: 'act', of: ['severity'] },
+    },
+    text: restOfLine('text', 'The title, incident lead, note, reason or summary, depending on the action.'),
+    ago: option({ kind: 'duration' }, 'How long ago the event happened, such as 20m (note only).', {
+      with: 'act',
+      of: ['note'],
+    }),
+    corrects: option(
+      { kind: 'int', min: 1, max: 999_999_999 },
+      'Number of the timeline entry to correct (note only).',
+      {
+        with: 'act',
+        of: ['note'],
+      },
+    ),
   },
   role: 'view',
   examples: [
     'incident open prod "no member responds" --severity critical',
     'incident ack',
+    'incident severity critical "instances are affected too"',
     'incident note "the rack was moved" --ago 20m',
     'incident resolve i4k2x9a "refresh was reverted"',
     'incident list',
   ],
-  suggestFor: ['note', 'ack', 'resolve'],
-  isDecision: ({ act }) => act !== 'list' && act !== 'note',
+  synonyms: [
+    ['incidents', 'incident list'],
+    ['oncall', 'incident list'],
+    ['on-call', 'incident list'],
+    ['who is on call', 'incident list'],
+    ['whos on call', 'incident list'],
+    ...['open', 'declare', 'create', 'new', 'start'].flatMap((verb) =>
+      [`${verb} incident`, `${verb} an incident`].map((phrase) => [phrase, 'incident open'] as const),
+    ),
+    ...[
+      'ack',
+      'acknowledge',
+      'mitigate',
+      'mitigated',
+      'resolve',
+      'resolved',
+      'close',
+      'reopen',
+      'assign',
+      'lead',
+    ].flatMap((verb) =>
+      [verb, `${verb} incident`, `${verb} the incident`].map((phrase) => [phrase, `incident ${verb}`] as const),
+    ),
+    ...['note', 'comment', 'severity', 'escalate'].map((verb) => [verb, `incident ${verb}`] as const),
+    ['set severity', 'incident severity'],
+    ['add note', 'incident note'],
+  ],
+  isReadOnly: ({ act }) => act === 'list' || act === 'show',
+  isDecision: ({ act }) => act !== 'list' && act !== 'show' && act !== 'note',
+  validate: validateIncident,
   handle: (ctx, { cluster, ...values }) =>
     handleIncident(ctx, { ...values, cluster: cluster === null ? null : requireCluster(ctx.deps, cluster) }),
 });

@@ -14,8 +14,10 @@ import { runs } from './runs.ts';
 import { status } from './status.ts';
 import { timeline } from './timeline.ts';
 import { upgrade } from './upgrade.ts';
+import { version } from './version.ts';
 import { wait } from './wait.ts';
 import { watch } from './watch.ts';
+import { whoami } from './whoami.ts';
 
 export const COMMANDS: readonly Command[] = [
   status,
@@ -33,5 +35,7 @@ export const COMMANDS: readonly Command[] = [
   timeline,
   watch,
   doctor,
+  whoami,
+  version,
   help,
 ];

@@ -5,6 +5,7 @@ import { recover as draftRecovery } from '../src/app/run/recover.ts';
 import { WINDOW_KEYWORD } from '../src/app/run/start-time.ts';
 import { upgrade } from '../src/app/upgrade/upgrade-command.ts';
 import { STRATEGIES } from '../src/domain/enums/strategy-names.ts';
+import { validateRecover } from '../src/app/run/unused-options.ts';
 
 export const recover = defineCommand({
   name: 'recover',
@@ -26,7 +27,7 @@ export const recover = defineCommand({
     ),
     at: option(
       { kind: 'moment', or: [WINDOW_KEYWORD] },
-      'Approve now and start later: a time in UTC, or "window" for the next maintenance window.',
+      'Approve now and start later: a time, or "window" for the next maintenance window.',
     ),
     reason: option(
       { kind: 'text', placeholder: '"text"' },
@@ -47,7 +48,19 @@ export const recover = defineCommand({
     'recover prod --strategy planned-downgrade --to 5.21.2 --at "tue 02:00"',
     'recover prod --strategy unblock-dead-row --reason "m3 will not return"',
   ],
-  suggestFor: ['fix', 'repair', 'heal', 'rollback', 'undo', 'draft'],
+  synonyms: [
+    'fix',
+    'repair',
+    'heal',
+    'recovery',
+    'draft',
+    'plan recovery',
+    ['plan', 'recover --dry-run'],
+    ['downgrade', 'recover --strategy planned-downgrade'],
+    ...['rollback', 'roll back', 'undo', 'revert'].map((word) => [word, 'recover --strategy rollback'] as const),
+  ],
+  isReadOnly: (values) => values['dry-run'] === true,
+  validate: validateRecover,
   handle: (ctx, values) => {
     const cluster = requireCluster(ctx.deps, values.cluster);
     // An upgrade has to stage the snap first, which the recovery flow does not do.

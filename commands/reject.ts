@@ -12,7 +12,7 @@ export const reject = defineCommand({
   },
   role: 'approve',
   examples: ['reject', 'reject r4k2x9a wait until tonight'],
-  suggestFor: ['no', 'deny'],
+  synonyms: ['no$', 'deny', 'decline', 'rejected', 'veto', 'discard'],
   isDecision: () => true,
   handle: async (ctx, { run, why }) => {
     const selector = { id: run, acceptedStates: ['awaiting-approval'], command: 'reject' } as const;

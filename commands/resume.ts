@@ -7,7 +7,7 @@ export const resume = defineCommand({
   name: 'resume',
   summary: 'Resume a paused run by retrying a step or marking it as done.',
   params: {
-    run: argument({ kind: 'run' }, 'Run ID. Optional if only one run is paused.'),
+    run: argument({ kind: 'run', or: ['cluster'] }, 'Run ID or cluster. Optional if only one run is paused.'),
     step: argument(
       { kind: 'text', placeholder: 'step' },
       'The step, as step or step@member. Default: all steps that failed or have an unknown result.',
@@ -19,7 +19,11 @@ export const resume = defineCommand({
   },
   role: 'operate',
   examples: ['resume retry', 'resume r4k2x9a 2-write-patch@m2 done'],
-  suggestFor: ['continue', 'retry'],
+  synonyms: [
+    ['continue', 'resume retry'],
+    ['retry', 'resume retry'],
+    ['try again', 'resume retry'],
+  ],
   isDecision: () => true,
   handle: async (ctx, { run, step, verdict }) => {
     const chosen = await chooseRun(ctx, { id: run, acceptedStates: ['paused'], command: 'resume' });

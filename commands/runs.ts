@@ -6,10 +6,24 @@ export const runs = defineCommand({
   name: 'runs',
   summary: 'List recent runs, or show one run with its steps and their last lines of output.',
   params: {
-    run: argument({ kind: 'run' }, 'Run ID. Omit to list recent runs.'),
+    run: argument({ kind: 'run', or: ['cluster', 'last'] }, 'Run ID, cluster or "last". Omit to list recent runs.'),
     text: option({ kind: 'flag' }, 'Show the exact command of every step.'),
   },
   role: 'view',
-  examples: ['runs', 'runs r4k2x9a', 'runs r4k2x9a --text'],
-  handle: (ctx, { run, text }) => (text ? showRunScripts(ctx, run) : showRuns(ctx, run)),
+  examples: ['runs', 'runs prod', 'runs last', 'runs r4k2x9a --text'],
+  synonyms: [
+    'plans',
+    'jobs',
+    'pending',
+    'approvals',
+    'progress',
+    'run',
+    ['last run', 'runs last'],
+    ['latest run', 'runs last'],
+  ],
+  handle: (ctx, { run, text }) => {
+    const show = text ? showRunScripts : showRuns;
+    const clusters = ctx.deps.clusters.filter(({ name }) => name === run);
+    return clusters.length === 0 ? show(ctx, run) : show({ ...ctx, deps: { ...ctx.deps, clusters } }, null);
+  },
 });

@@ -8,15 +8,33 @@ export const timeline = defineCommand({
   params: {
     about: argument(
       { kind: 'text', placeholder: 'about' },
-      'Cluster name, run ID or incident ID. Default: the incident of this thread, or the full timeline.',
+      'Cluster, member, run ID or incident ID. Default: the incident of this thread, or everything.',
     ),
+    since: option({ kind: 'duration', orSince: true }, 'Show only a duration, such as 1h, or since a given time.'),
     format: option(
-      { kind: 'enum', values: ['md', 'json', 'csv', 'html', 'svg', 'png'] },
+      { kind: 'enum', values: ['md', 'json', 'csv', 'html', 'svg', 'png'], aliases: { markdown: 'md' } },
       'Export the timeline as a file in this format.',
     ),
   },
   role: 'view',
-  examples: ['timeline prod', 'timeline r4k2x9a', 'timeline i4k2x9a', 'timeline i4k2x9a --format md'],
-  suggestFor: ['log', 'logs', 'history', 'report'],
-  handle: (ctx, { about, format }) => showTimeline(ctx, about, format),
+  examples: [
+    'timeline prod',
+    'timeline prod --since 1h',
+    'timeline r4k2x9a',
+    'timeline i4k2x9a',
+    'timeline i4k2x9a --format md',
+  ],
+  synonyms: [
+    'history',
+    'audit',
+    'audit log',
+    'events',
+    'activity',
+    'changes',
+    ['report', 'timeline --format md'],
+    ['export', 'timeline --format md'],
+    ['postmortem', 'timeline incident --format md'],
+    ['post-mortem', 'timeline incident --format md'],
+  ],
+  handle: (ctx, { about, since, format }) => showTimeline(ctx, about, format, since),
 });

@@ -15,7 +15,7 @@ export const upgrade = defineCommand({
     ),
     at: option(
       { kind: 'moment', or: [WINDOW_KEYWORD] },
-      'Approve now and start later: a time in UTC, or "window" for the next maintenance window.',
+      'Approve now and start later: a time, or "window" for the next maintenance window.',
     ),
     reason: option(
       { kind: 'text', placeholder: '"text"' },
@@ -31,9 +31,17 @@ export const upgrade = defineCommand({
     'upgrade prod --to 6/stable --dry-run',
     'upgrade prod --at "tue 02:00" --reason "monthly update"',
   ],
-  suggestFor: ['update', 'refresh'],
+  synonyms: [
+    'update',
+    'refresh',
+    'snap refresh',
+    'snap refresh lxd',
+    ['updates', 'upgrade --dry-run'],
+    ['snap refresh --list', 'upgrade --dry-run'],
+  ],
+  isReadOnly: (values) => values['dry-run'] === true,
   handle: (ctx, { cluster: name, 'dry-run': isDryRun, ...request }) => {
     const cluster = requireCluster(ctx.deps, name);
-    return isDryRun ? previewUpgrade(ctx, cluster, request.to) : upgradeCluster(ctx, cluster, request);
+    return isDryRun ? previewUpgrade(ctx, cluster, request) : upgradeCluster(ctx, cluster, request);
   },
 });

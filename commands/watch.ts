@@ -1,13 +1,30 @@
 /** `watch`: lists, enables, disables or temporarily mutes background monitoring. */
 import { requireCluster } from '../src/app/context/cluster-lookup.ts';
 import { argument, defineCommand, requiredArgument, restOfLine } from '../src/app/parser/command-definition.ts';
-import { handleWatch } from '../src/app/watch/watch-command.ts';
+import { handleWatch, validateWatch, WATCH_ACTIONS } from '../src/app/watch/watch-command.ts';
+
+const ACTION_ALIASES = {
+  enable: 'on',
+  start: 'on',
+  disable: 'off',
+  stop: 'off',
+  status: 'list',
+  show: 'list',
+  ls: 'list',
+  silence: 'mute',
+  snooze: 'mute',
+  pause: 'mute',
+  resume: 'unmute',
+};
 
 export const watch = defineCommand({
   name: 'watch',
   summary: 'Monitor clusters and open an incident when one is unhealthy. Changes require the operator role.',
   params: {
-    act: requiredArgument({ kind: 'enum', values: ['on', 'off', 'list', 'mute'] }, 'The action to perform.'),
+    act: requiredArgument(
+      { kind: 'enum', values: WATCH_ACTIONS, aliases: ACTION_ALIASES, fallback: 'list' },
+      'The action to perform.',
+    ),
     cluster: argument(
       { kind: 'cluster' },
       'Cluster name. Default: the cluster of this channel, or all clusters for list.',
@@ -15,7 +32,24 @@ export const watch = defineCommand({
     until: restOfLine('until', 'When to unmute, such as 2h, 18:00 (UTC) or 2026-11-23T18:00Z (mute only).'),
   },
   role: 'view',
-  examples: ['watch list', 'watch on prod', 'watch mute prod 2h', 'watch off prod'],
+  examples: ['watch list', 'watch on prod', 'watch mute prod 2h', 'watch unmute prod', 'watch off prod'],
+  synonyms: [
+    ['mute', 'watch mute'],
+    ['silence', 'watch mute'],
+    ['snooze', 'watch mute'],
+    ['mute alerts', 'watch mute'],
+    ['unmute', 'watch unmute'],
+    ['unsilence', 'watch unmute'],
+    ['unwatch', 'watch off'],
+    ['stop watching', 'watch off'],
+    ['start watching', 'watch on'],
+    'monitor',
+    'monitoring',
+    'watches',
+    'alerts',
+  ],
+  isReadOnly: ({ act }) => act === 'list',
+  validate: validateWatch,
   handle: (ctx, { cluster, ...values }) =>
     handleWatch(ctx, { ...values, cluster: cluster === null ? null : requireCluster(ctx.deps, cluster) }),
 });

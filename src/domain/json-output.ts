@@ -318,6 +318,21 @@ export interface WatchData {
   }[];
 }
 
+export interface IdentityData {
+  readonly kind: 'whoami';
+  /** The ID to use in `roles`, such as `slack:U01ALICE`. */
+  readonly principal: string;
+  readonly name: string;
+  readonly groups: readonly string[];
+  /** The clusters that the user may view. A role is `viewer`, `operator`, `approver` or `break-glass`. */
+  readonly clusters: readonly { readonly cluster: string; readonly roles: readonly string[] }[];
+}
+
+export interface VersionData {
+  readonly kind: 'version';
+  readonly version: string;
+}
+
 export type JsonOutput =
   | StatusData
   | ExplanationData
@@ -330,6 +345,8 @@ export type JsonOutput =
   | DoctorData
   | ProblemData
   | HelpData
+  | IdentityData
+  | VersionData
   | IncidentData
   | IncidentsData
   | TimelineData

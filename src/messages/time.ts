@@ -53,12 +53,14 @@ export function formatTimeError(error: TimeError): string {
       return 'is not a valid duration or time';
     case 'dotted-time':
       return 'could be a time of day: use a colon, as in 18:00';
-    case 'twelve-hours':
-      return 'is in 12-hour format: use 24-hour time in UTC, as in 18:00';
+    case 'clock-change':
+      return 'is skipped or repeated by a daylight saving change: use UTC or an offset, as in 02:30+01:00';
+    case 'other-season':
+      return `names a time zone that is not in effect on that day: use ${error.zone} or an offset`;
     case 'zone-name':
-      return 'has a time zone name: use UTC or an offset, as in 18:00+01:00';
+      return 'has an unknown or ambiguous time zone: use a name such as Europe/Berlin, or an offset as in 18:00+01:00';
     case 'no-time':
-      return 'has no time of day: add one after the date, as in 04:00';
+      return 'has no time of day: add one, as in 22:00';
     case 'no-such-day':
       return 'is not a valid date';
     case 'in-the-past':

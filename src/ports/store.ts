@@ -180,6 +180,10 @@ export interface TimelineQuery {
   readonly run?: RunId;
   readonly incident?: IncidentId;
   readonly kind?: TimelineEntry['kind'];
+  /** Selects entries about this member, alone or among others. */
+  readonly member?: string;
+  /** Selects entries that happened at or after this time, in ms since the epoch. */
+  readonly from?: number;
   /** Selects entries with a higher sequence number. */
   readonly after?: number;
   /** Selects entries up to and including this sequence number. */

@@ -215,8 +215,6 @@ test('watch mute accepts informal durations and times, and reports when the mute
   const [line] = await world.type('alice', 'watch mute prod 3h');
   const [printed = ''] = /(?<=until )[\d-]+ [\d:]+Z/.exec(line?.message.summary ?? '') ?? [];
   expect(await until(printed)).toBe(now + 180 * MINUTE);
-  const [problem] = listData(await world.type('alice', 'watch unmute prod'));
-  expect(problem).toMatchObject({ kind: 'problem', text: expect.not.stringContaining('Did you mean mute') as string });
 });
 
 describe('an id or cluster name that follows other words', () => {

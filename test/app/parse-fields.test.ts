@@ -6,12 +6,12 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
 import { parseFields, type Fields } from '../../src/app/parser/parse-fields.ts';
-import type { Command, Param } from '../../src/app/parser/command-definition.ts';
+import { isVersionParam, type Command, type Param } from '../../src/app/parser/command-definition.ts';
 import { isMemberParam } from '../../src/app/parser/member-arguments.ts';
 import { assertNever } from '../../src/domain/common/assert-never.ts';
 
-function read(command: string, fields: Fields) {
-  return parseFields(command, fields, COMMANDS, ['prod', 'lab'], {
+function read(command: string, fields: Fields, commands = COMMANDS) {
+  return parseFields(command, fields, commands, ['prod', 'lab'], {
     listMembers: (name) => (name === 'prod' ? ['m1'] : []),
   });
 }
@@ -40,6 +40,7 @@ function arbitraryValue({ type }: Param): fc.Arbitrary<string | number | boolean
     case 'incident':
       return fc.constant('i4k2x9a');
     case 'text':
+      if (isVersionParam(type)) return fc.constant('5.21.2');
       return fc.string({ unit: 'grapheme', minLength: 1 }).filter((text) => text.trim() !== '');
     default:
       return assertNever(type);
@@ -72,7 +73,10 @@ describe('command fields', () => {
               ]
             : [],
         );
-        expect(read(command.name, Object.fromEntries(asWritten) as Fields)).toMatchObject({
+        // Combinations of values, such as an option without effect, are tested with their commands.
+        const params = Object.entries(command.params).map(([name, { only: _, ...param }]) => [name, param] as const);
+        const unchecked = { ...command, params: Object.fromEntries(params), validate: () => null };
+        expect(read(command.name, Object.fromEntries(asWritten) as Fields, [unchecked, ...COMMANDS])).toMatchObject({
           ok: true,
           value: {
             values: {
@@ -102,6 +106,10 @@ describe('command fields', () => {
     ['incident', { act: 'open', cluster: 'prdo' }, 'unknown-cluster'],
     ['status', { cluster: 'prod; reboot' }, 'unknown-cluster'],
     ['recover', { reason: 'late' }, 'missing-argument'],
+    ['incident', { act: 'ack', severity: 'critical' }, 'bad-argument'],
+    ['incident', { act: 'severity' }, 'missing-argument'],
+    ['watch', { act: 'off', until: '2h' }, 'bad-argument'],
+    ['upgrade', { cluster: 'm1' }, 'unknown-cluster'],
     ['gone', {}, 'unknown-command'],
   ])('refuse an invalid value instead of reading it as free text: %s %j', (command, fields, code) => {
     expect(read(command, fields)).toMatchObject({ ok: false, error: { code } });

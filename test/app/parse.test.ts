@@ -165,7 +165,7 @@ describe('an invalid line', () => {
     ['status --since 0d', 'bad-argument'],
     ['status --since 1d --since 2d', 'bad-argument'],
     ['recover', 'missing-argument'],
-    ['check prod', 'missing-argument'],
+    ['resume', 'missing-argument'],
     ['recover prod --dry-run=yes', 'bad-argument'],
     ['recover prod --strategy ptach-in-place', 'bad-argument'],
     ['recover prod --reason ""', 'bad-argument'],
@@ -204,16 +204,16 @@ describe('an invalid line', () => {
       return parsed.ok ? null : richTextToString(parsed.error.next);
     };
     expect(missing('recover')).toBe('recover lab-2');
-    expect(missing('check lab-3')).toBe('check lab-3 --to 5.21.2');
+    expect(missing('upgrade --to 5.21.2')).toBe('upgrade lab-2 --to 5.21.2');
   });
 
   test('lists the choices for a missing argument', () => {
-    expect(refuse('watch').text).toContain('one of on, off, list, mute.');
+    expect(refuse('resume').text).toContain('one of retry, done.');
   });
 
   test('shows an example that can be typed as is for an invalid choice', () => {
     expect(refuse('recover prod --strategy sideways').next).toMatch(/^Try --strategy [a-z-]+$/);
-    expect(refuse('resume sideways').next).toBe('Try retry');
+    expect(refuse('resume rety').next).toEqual(unprefixedCommand('resume retry'));
   });
 
   test('explains that shell operators are not supported', () => {

@@ -31,10 +31,7 @@ describe('edit distance', () => {
 
 describe('an unknown command', () => {
   test.each([
-    ['why', 'explain'],
-    ['Why?', 'explain'],
-    ['fix', 'recover'],
-    ['stop', 'abort'],
+    ['Explian?', 'explain'],
     ['statsu', 'status'],
     ['thanks', 'help'],
   ])('%j leads to the suggestion %s', (word, next) => {
@@ -45,7 +42,9 @@ describe('an unknown command', () => {
   });
 
   test('is a synonym for at most one command, and no synonym is a command name', () => {
-    const synonyms = COMMANDS.flatMap(({ suggestFor }) => suggestFor ?? []);
+    const synonyms = COMMANDS.flatMap((command) => command.synonyms ?? []).map((each) =>
+      typeof each === 'string' ? each : each[0],
+    );
     expect(new Set(synonyms).size).toBe(synonyms.length);
     expect(synonyms.filter((word) => COMMANDS.some(({ name }) => name === word))).toEqual([]);
   });

@@ -211,6 +211,16 @@ const help = z.strictObject({
   commands: z.array(z.strictObject({ name: text, usage: text, summary: text })).min(1),
 });
 
+const whoami = z.strictObject({
+  kind: z.literal('whoami'),
+  principal: text,
+  name: text,
+  groups: z.array(text),
+  clusters: z.array(z.strictObject({ cluster: text, roles: z.array(text) })),
+});
+
+const version = z.strictObject({ kind: z.literal('version'), version: text });
+
 const incidentId = z.string().regex(/^i[0-9a-z]{6}$/);
 const incidentFields = {
   incident: incidentId,
@@ -296,6 +306,8 @@ export const DATA_SCHEMA = z.discriminatedUnion('kind', [
   doctor,
   problem,
   help,
+  whoami,
+  version,
   incident,
   incidents,
   timeline,

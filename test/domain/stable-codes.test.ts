@@ -32,7 +32,7 @@ test.each<[string, readonly string[], string]>([
      approval-refused rejected expired run-started run-stale step-started step-done step-failed
      step-unknown verified verify-failed run-paused run-resumed run-ended abort-asked lockstep-started
      incident-opened incident-acknowledged incident-mitigated incident-resolved incident-reopened
-     incident-lead incident-worsened member-state revision-changed not-seen watch-said note`,
+     incident-lead incident-worsened incident-deescalated member-state revision-changed not-seen watch-said note`,
   ],
   ['MEMBER_STATES', MEMBER_STATES, 'serving waiting crash-looping stopped patched unreachable unknown'],
   [

@@ -231,6 +231,14 @@ async function help(platform: ChatPlatform): Promise<readonly CardSample[]> {
       { ...base, id: 'help-recover', title: 'Help for one command', views: ['commandHelpMessage'] },
       await stage.say('ada', 'help recover'),
     ),
+    pickSample(
+      { ...base, id: 'whoami', title: 'Your roles', views: ['identityMessage'] },
+      await stage.say('ada', 'whoami'),
+    ),
+    pickSample(
+      { ...base, id: 'version', title: 'Version', views: ['versionMessage'] },
+      await stage.say('ada', 'version'),
+    ),
   ];
 }
 

@@ -122,7 +122,8 @@ export function storeIncidentChange(
   const changed = transitionIncident(before, input.change, input.attribution);
   if (!changed.ok) return { kind: 'refused', incident: before };
   const holder = findOpenIncidentRow(connection, before.cluster);
-  if (holder !== null && holder.id !== before.id) return { kind: 'held', incident: before, holder };
+  if (holder !== null && holder.id !== before.id && changed.value.incident.state !== 'resolved')
+    return { kind: 'held', incident: before, holder };
   const { incident, entry } = changed.value;
   connection.run(
     `UPDATE incident SET title = ?, severity = ?, state = ?, lead = ?, acknowledged_at = ?, acknowledged_by = ?, mitigated_at = ?, mitigated_by = ?,

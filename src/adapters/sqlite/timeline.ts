@@ -146,7 +146,7 @@ function insertEntry(connection: Connection, entry: TimelineEntry): void {
     entry.corrects ?? null,
     entry.state ?? null,
     entry.finding ?? null,
-    entry.members?.map((name) => name.replace(/[%,]/g, encodeURIComponent)).join(',') ?? null,
+    entry.members?.map(encodeMemberName).join(',') ?? null,
     entry.author ?? null,
     entry.link ?? null,
     entry.includes?.join(',') ?? null,
@@ -219,12 +219,17 @@ export function countEntries(connection: Connection, query: Omit<TimelineQuery, 
   return connection.select<{ readonly entries: number }>(sql).get(...values)?.entries ?? 0;
 }
 
+function encodeMemberName(name: string): string {
+  return name.replace(/[%,]/g, encodeURIComponent);
+}
+
 interface Filter {
   readonly where: string;
   readonly values: readonly (string | number | null)[];
 }
 
-function buildFilter(connection: Connection, { cluster, run, incident, kind, after, until }: TimelineQuery): Filter {
+function buildFilter(connection: Connection, query: TimelineQuery): Filter {
+  const { cluster, run, incident, kind, member, from, after, until } = query;
   const leadUpSequences = incident === undefined ? [] : listLeadUpSequences(connection, incident);
   const parts: readonly (readonly [string, ...Filter['values']])[] = [
     ...(cluster === undefined ? [] : [['cluster IS ?', cluster] as const]),
@@ -239,6 +244,10 @@ function buildFilter(connection: Connection, { cluster, run, incident, kind, aft
           ] as const,
         ]),
     ...(kind === undefined ? [] : [['kind = ?', kind] as const]),
+    ...(member === undefined
+      ? []
+      : [[`(member = ? OR instr(',' || members || ',', ?) > 0)`, member, `,${encodeMemberName(member)},`] as const]),
+    ...(from === undefined ? [] : [['happened_at >= ?', from] as const]),
     ...(after === undefined ? [] : [['sequence > ?', after] as const]),
     ...(until === undefined ? [] : [['sequence <= ?', until] as const]),
   ];

@@ -42,6 +42,8 @@ export interface IncidentSelector {
   readonly acceptedStates: readonly IncidentState[];
   /** The command to name in error replies, such as `incident ack`. */
   readonly command: string;
+  /** What must follow the ID in a suggested command, such as the new severity. */
+  readonly rest?: string | null;
 }
 
 export async function listVisibleIncidents(ctx: {
@@ -173,11 +175,11 @@ function mentionedIncidentError(
   });
 }
 
-function ambiguousIncidentError(candidates: readonly Incident[], { command }: IncidentSelector): RenderedMessage {
+function ambiguousIncidentError(candidates: readonly Incident[], { command, rest }: IncidentSelector): RenderedMessage {
   return renderRefusal(formatWhichIncidentTitle(), {
     cluster: null,
     reasons: [{ code: 'ambiguous-incident', text: formatAmbiguousIncident(candidates) }],
-    next: unprefixedCommand(`${command} ${candidates[0]?.id ?? ''}`.trim()),
+    next: unprefixedCommand(`${command} ${candidates[0]?.id ?? ''} ${rest ?? ''}`.trim()),
   });
 }
 

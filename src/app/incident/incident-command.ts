@@ -1,33 +1,96 @@
 /** Dispatches the parsed arguments of the `incident` command to its use cases. */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { unprefixedCommand } from '../../domain/common/rich-text.ts';
+import type { Problem } from '../../domain/common/problem.ts';
+import { unprefixedCommand, type RichText } from '../../domain/common/rich-text.ts';
 import { INCIDENT_TRANSITIONS, type IncidentChange } from '../../domain/incident/incident-machine.ts';
-import type { IncidentSeverity, IncidentState } from '../../domain/incident/incident.ts';
+import { INCIDENT_SEVERITIES, type IncidentSeverity, type IncidentState } from '../../domain/incident/incident.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { formatPerson } from '../../domain/common/person.ts';
 import {
+  formatIncidentActionMissing,
+  formatSeverityNotChanged,
   formatNoteExample,
   formatNoteRequiresText,
   formatOpenRequiresCluster,
   formatIncidentExpectsCluster,
 } from '../../messages/answers/incidents.ts';
 import { formatDefaultIncidentTitle } from '../../messages/incidents/lifecycle.ts';
+import { formatMissingArgument } from '../../messages/answers/parse-errors.ts';
+import { SELF_WORDS } from '../../messages/input-words.ts';
 import { replyWithProblem } from '../context/error-replies.ts';
 import { visibleClusters } from '../context/role-checks.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { stripFillerWords, isIdPrefix, matchName, trimPunctuation, getTextAfterName } from '../parser/match-name.ts';
+import type { ConfiguredNames } from '../parser/command-definition.ts';
+import { findClustersOf } from '../parser/member-arguments.ts';
 import { isLoneDash } from '../parser/option-token.ts';
-import { chooseIncidentWithText, findChannelCluster, type IncidentAndText } from './choose-incident.ts';
-import { changeIncident, listIncidents, addIncidentNote, openIncident } from './incidents.ts';
+import { chooseIncident, chooseIncidentWithText, findChannelCluster, type IncidentAndText } from './choose-incident.ts';
+import {
+  changeIncident,
+  changeSeverity,
+  showIncident,
+  listIncidents,
+  addIncidentNote,
+  openIncident,
+} from './incidents.ts';
+
+export const INCIDENT_ACTIONS = [
+  'open',
+  'ack',
+  'mitigate',
+  'resolve',
+  'reopen',
+  'lead',
+  'severity',
+  'note',
+  'show',
+  'list',
+] as const;
 
 export interface IncidentArgs {
-  readonly act: 'open' | 'ack' | 'mitigate' | 'resolve' | 'reopen' | 'lead' | 'note' | 'list';
+  readonly act: (typeof INCIDENT_ACTIONS)[number];
   readonly incident: string | null;
   readonly cluster: ClusterConfig | null;
   readonly text: string | null;
   readonly severity: IncidentSeverity | null;
   readonly ago: number | null;
   readonly corrects: number | null;
+}
+
+const UNRESOLVED: readonly IncidentState[] = ['open', 'acknowledged', 'mitigated'];
+
+/** Refuses a missing or misplaced severity, and a title without `open`, as in `incident prod is down`. */
+export function validateIncident(
+  args: Omit<IncidentArgs, 'cluster'> & { readonly cluster: string | null },
+  names: ConfiguredNames,
+): Problem | null {
+  const { act, incident, cluster, severity, text } = args;
+  const buildLine = (...words: readonly (string | null)[]): RichText =>
+    unprefixedCommand(['incident', ...words.filter((word) => word !== null)].join(' '));
+  if (act === 'severity' && severity === null) {
+    const next = buildLine('severity', incident ?? cluster, `<${INCIDENT_SEVERITIES.join('|')}>`);
+    return {
+      code: 'missing-argument',
+      text: formatMissingArgument('incident severity', { values: INCIDENT_SEVERITIES }),
+      next,
+    };
+  }
+  if (act === 'show' && text !== null && parseLoneId(args).text !== null) {
+    const [owner = null] = findClustersOf(text.split(/\s/, 1)[0] ?? '', names);
+    const isSentence = cluster !== null && /^(?:is|was|has|does|keeps)/i.test(text);
+    const open = buildLine(
+      'open',
+      cluster ?? owner,
+      isSentence ? cluster : null,
+      text,
+      severity && `--severity ${severity}`,
+    );
+    const next = incident === null ? open : buildLine('note', incident, text);
+    return { code: 'bad-argument', text: formatIncidentActionMissing(), next };
+  }
+  if (severity === null || act === 'open' || act === 'severity' || act === 'list') return null;
+  const next = buildLine('severity', incident ?? cluster, severity);
+  return { code: 'bad-argument', text: formatSeverityNotChanged(act), next };
 }
 
 export async function handleIncident(ctx: CommandContext, args: IncidentArgs): Promise<void> {
@@ -44,6 +107,10 @@ export async function handleIncident(ctx: CommandContext, args: IncidentArgs): P
       return handleOpen(ctx, args);
     case 'list':
       return listIncidents(ctx, args.cluster?.name ?? null);
+    case 'show':
+      return handleShow(ctx, args);
+    case 'severity':
+      return handleSeverity(ctx, args);
     case 'note':
       return handleNote(ctx, args);
     case 'ack':
@@ -55,10 +122,31 @@ export async function handleIncident(ctx: CommandContext, args: IncidentArgs): P
     case 'reopen':
       return handleChange(ctx, args, (why) => ({ kind: 'reopen', why }));
     case 'lead':
-      return handleChange(ctx, args, (who) => ({ kind: 'lead', who: who ?? formatPerson(ctx.person) }));
+      return handleChange(ctx, args, (who) => ({ kind: 'lead', who: parseLead(ctx, who) }));
     default:
       return assertNever(args.act);
   }
+}
+
+/** `me`, or no name, is the user who typed the command. */
+function parseLead({ person }: CommandContext, text: string | null): string {
+  const name = text?.replace(/^to\s+/i, '') ?? null;
+  return name === null || SELF_WORDS.has(trimPunctuation(name).toLowerCase()) ? formatPerson(person) : name;
+}
+
+/** Shows the incident that is named or implied. If there is no such incident, or several, lists them. */
+async function handleShow(ctx: CommandContext, args: IncidentArgs): Promise<void> {
+  const { id } = parseLoneId(args);
+  const cluster = args.cluster?.name ?? null;
+  const chosen = await chooseIncident(ctx, { id, cluster, acceptedStates: UNRESOLVED, command: 'incident show' });
+  if (chosen.ok) await showIncident(ctx, chosen.value);
+  else await (id === null ? listIncidents(ctx, cluster) : ctx.replyPrivately(chosen.error));
+}
+
+async function handleSeverity(ctx: CommandContext, args: IncidentArgs): Promise<void> {
+  const found = await resolveIncident(ctx, args, UNRESOLVED);
+  if (found !== null && args.severity !== null)
+    await changeSeverity(ctx, found.incident, args.severity, found.freeText);
 }
 
 async function handleOpen(ctx: CommandContext, args: IncidentArgs): Promise<void> {
@@ -67,6 +155,7 @@ async function handleOpen(ctx: CommandContext, args: IncidentArgs): Promise<void
   const cluster =
     args.cluster ??
     named?.cluster ??
+    findClusterOfMember(visible, args.text ?? '') ??
     findChannelCluster(ctx, visible) ??
     (visible.length === 1 ? visible[0] : undefined);
   if (cluster === undefined) {
@@ -77,7 +166,20 @@ async function handleOpen(ctx: CommandContext, args: IncidentArgs): Promise<void
     });
   }
   const title = (named === null ? args.text : named.title) ?? formatDefaultIncidentTitle(cluster.name);
-  await openIncident(ctx, cluster, { title, severity: args.severity ?? 'major', origin: 'person' });
+  await openIncident(ctx, cluster, { title, severity: args.severity });
+}
+
+/** Finds the cluster of a member whose name starts the title, as in `m2 is down`, if only one cluster has it. */
+function findClusterOfMember(clusters: readonly ClusterConfig[], text: string): ClusterConfig | undefined {
+  const [first = ''] = text.split(/\s/, 1);
+  const owners = clusters.filter(
+    ({ members }) =>
+      matchName(
+        members.map(({ name }) => name),
+        first,
+      ) !== null,
+  );
+  return owners.length === 1 ? owners[0] : undefined;
 }
 
 /**
@@ -112,7 +214,7 @@ async function handleChange(
 }
 
 async function handleNote(ctx: CommandContext, args: IncidentArgs): Promise<void> {
-  const found = await resolveIncident(ctx, args, ['open', 'acknowledged', 'mitigated']);
+  const found = await resolveIncident(ctx, args, UNRESOLVED);
   if (found === null) return;
   if (found.freeText === null) {
     return replyWithProblem(ctx, {
@@ -131,7 +233,13 @@ async function resolveIncident(
   acceptedStates: readonly IncidentState[],
 ): Promise<IncidentAndText | null> {
   const { id, text } = args.act === 'ack' ? parseLoneId(args) : { id: args.incident, text: args.text };
-  const selector = { id, cluster: args.cluster?.name ?? null, acceptedStates, command: `incident ${args.act}` };
+  const selector = {
+    id,
+    cluster: args.cluster?.name ?? null,
+    acceptedStates,
+    command: `incident ${args.act}`,
+    rest: args.severity,
+  };
   const chosen = await chooseIncidentWithText(ctx, selector, text);
   if (chosen.ok) return chosen.value;
   await ctx.replyPrivately(chosen.error);
@@ -139,7 +247,10 @@ async function resolveIncident(
 }
 
 /** For actions that need no text, treats a single word as an ID prefix even if it has no digit. */
-function parseLoneId({ incident, text }: IncidentArgs): { readonly id: string | null; readonly text: string | null } {
+function parseLoneId({ incident, text }: Pick<IncidentArgs, 'incident' | 'text'>): {
+  readonly id: string | null;
+  readonly text: string | null;
+} {
   const word = trimPunctuation(text ?? '').toLowerCase();
   return incident === null && isIdPrefix('incident', word) ? { id: word, text: null } : { id: incident, text };
 }

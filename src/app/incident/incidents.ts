@@ -11,6 +11,8 @@ import { truncate } from '../../domain/common/truncate.ts';
 import type { Diagnosis } from '../../domain/diagnosis/types.ts';
 import type { IncidentChange } from '../../domain/incident/incident-machine.ts';
 import {
+  isIncidentResolved,
+  isMoreSevere,
   REOPEN_GRACE_MS,
   type Incident,
   type IncidentOrigin,
@@ -21,6 +23,10 @@ import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import {
   formatIncidentChanged,
+  formatIncidentState,
+  formatSeverityAfterOpen,
+  formatSeverityChanged,
+  formatSeverityUnchanged,
   formatEntryNotFound,
   formatNoteAdded,
   formatNoteNotAddedTitle,
@@ -78,11 +84,16 @@ export function buildOpenIncidentRequest(
   };
 }
 
+/**
+ * A requested severity also applies to an incident that is reopened. It can raise that of an open incident, but does not
+ * lower it, because the user may not know about that incident.
+ */
 export async function openIncident(
   ctx: CommandContext,
   cluster: ClusterConfig,
-  details: IncidentDetails,
+  { title, severity }: { readonly title: string; readonly severity: IncidentSeverity | null },
 ): Promise<void> {
+  const details = { title, severity: severity ?? 'major', origin: 'person' } as const;
   const refusal = findRoleRefusal(ctx.person, 'operate', cluster);
   if (refusal !== null) return refuse(ctx, formatRefusedActionTitle('open-incident', cluster.name), refusal);
   const opened = await ctx.deps.store.openIncident(buildOpenIncidentRequest(ctx, cluster, details));
@@ -93,7 +104,60 @@ export async function openIncident(
     await addIncidentNote(ctx, opened.incident, { text: details.title, agoMs: null, corrects: null });
   }
   const location = await findCardLink(ctx, { kind: 'incident', incident: id });
-  await replyWithIncident(ctx, formatIncidentOpened(opened.kind, opened.incident), opened.incident, location ?? []);
+  const differs = severity !== null && severity !== opened.incident.severity;
+  const applies = differs && (opened.kind === 'reopened' || isMoreSevere(severity, opened.incident.severity));
+  const incident = applies ? await storeSeverity(ctx, opened.incident, severity, null) : opened.incident;
+  const summary = formatIncidentOpened(opened.kind, incident);
+  await replyWithIncident(
+    ctx,
+    differs ? `${summary} ${formatSeverityAfterOpen(incident, severity)}` : summary,
+    incident,
+    location ?? [],
+  );
+}
+
+export async function changeSeverity(
+  ctx: CommandContext,
+  incident: Incident,
+  severity: IncidentSeverity,
+  why: string | null,
+): Promise<void> {
+  const title = formatRefusedActionTitle('change', incident.id);
+  const refusal = findRoleRefusal(ctx.person, 'operate', requireCluster(ctx.deps, incident.cluster));
+  if (refusal !== null) return refuse(ctx, title, refusal);
+  if (severity === incident.severity) {
+    const reasons = [{ code: 'already-decided', text: formatSeverityUnchanged(incident) }] as const;
+    return refuse(ctx, title, { cluster: incident.cluster, reasons, next: lxdCommand(`timeline ${incident.id}`) });
+  }
+  const changed = await storeSeverity(ctx, incident, severity, why);
+  await replyWithIncident(ctx, formatSeverityChanged(changed, incident.severity), changed);
+}
+
+/** Stores the severity and posts its entry in the incident's thread. An escalation there mentions `notify` again. */
+async function storeSeverity(
+  { deps, person }: CommandContext,
+  before: Incident,
+  severity: IncidentSeverity,
+  why: string | null,
+): Promise<Incident> {
+  const { id } = before;
+  const attribution = { at: deps.clock.nowMs(), by: formatPerson(person) };
+  const { incident } = await deps.store.changeIncident({
+    incident: id,
+    change: { kind: 'severity', severity, why },
+    attribution,
+  });
+  const kind = isMoreSevere(severity, before.severity) ? 'incident-worsened' : 'incident-deescalated';
+  const [entry] = await deps.store.listTimeline({ incident: id, kind, limit: 1 });
+  if (entry !== undefined && !isIncidentResolved(incident))
+    await announceEntry(deps, { kind: 'incident', incident: id }, entry);
+  deps.outbox.kick();
+  return incident;
+}
+
+export async function showIncident(ctx: CommandContext, incident: Incident): Promise<void> {
+  const location = await findCardLink(ctx, { kind: 'incident', incident: incident.id });
+  await replyWithIncident(ctx, formatIncidentState(incident), incident, location ?? []);
 }
 
 export async function changeIncident(ctx: CommandContext, incident: Incident, change: IncidentChange): Promise<void> {

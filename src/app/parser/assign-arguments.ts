@@ -6,20 +6,29 @@
 import type { Problem } from '../../domain/common/problem.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import { unprefixedCommand } from '../../domain/common/rich-text.ts';
-import { formatMissingArgument, formatUnexpectedArgument } from '../../messages/answers/parse-errors.ts';
+import {
+  formatMissingArgument,
+  formatOptionWithoutEffect,
+  formatUnexpectedArgument,
+} from '../../messages/answers/parse-errors.ts';
 import {
   adaptExample,
+  formatCommandLine,
   formatCommandUsage,
+  holds,
+  isReadOnlyCommand,
   type Command,
+  type ConfiguredNames,
   type Param,
   type ParamType,
   type Value,
 } from './command-definition.ts';
 import { extractFreeText } from './free-text.ts';
-import { isIdPrefix, matchId, matchName, type NameMatch } from './match-name.ts';
-import { isMemberParam, resolveMembers, separateCluster, splitNames } from './member-arguments.ts';
+import { isCompleteId, isIdPrefix, matchId, matchName, trimPunctuation, type NameMatch } from './match-name.ts';
+import { isMemberParam, isName, resolveMembers, separateCluster, splitNames } from './member-arguments.ts';
 import { isLoneDash } from './option-token.ts';
-import { badArgument, parseValue, type Vocabulary } from './parse-value.ts';
+import { badArgument, findEnumValue, parseValue, type Vocabulary } from './parse-value.ts';
+import { suggest } from './suggest.ts';
 import type { Token } from './tokenize.ts';
 
 export interface ParsedLine {
@@ -45,10 +54,17 @@ export function assignArguments(
   values: Record<string, Value>,
   vocabulary: Vocabulary,
 ): Result<ParsedLine, Problem> {
-  let rest = input.tokens;
-  const positionalParams = Object.entries(command.params).filter(([, param]) => param.place !== 'option');
+  const positionalParams = Object.entries(command.params).filter(
+    ([name, param]) => param.place !== 'option' || (param.asArgument !== undefined && !(name in values)),
+  );
+  let rest = moveChoiceToEnd(input.tokens, positionalParams.at(-1)?.[1]);
   for (const [index, [name, param]] of positionalParams.entries()) {
     if (!appliesTo(param, values)) continue;
+    const fallback = findFallback(param.type, rest[0], vocabulary);
+    if (fallback !== null) {
+      values[name] = fallback;
+      continue;
+    }
     if (param.place === 'rest') {
       values[name] = extractFreeText(input.text, dropOptionTerminator(rest));
       rest = [];
@@ -69,7 +85,7 @@ export function assignArguments(
     const match = matchFirstToken(param.type, tokens, vocabulary);
     if (shouldSkipArgument(param, later, tokens, match)) continue;
     const value = parseValue(name, param.type, match?.name ?? token.text, vocabulary);
-    if (!value.ok) return value;
+    if (!value.ok) return err(withCorrectedChoice(value.error, command, param, input, token));
     values[name] = value.value;
     rest = match === null ? tokens.slice(1) : getTokensAfterName(tokens, match);
   }
@@ -78,8 +94,39 @@ export function assignArguments(
   return applyDefaults(command, values, vocabulary);
 }
 
-function appliesTo({ only }: Param, values: Readonly<Record<string, Value>>): boolean {
-  return only === undefined || only.of.includes(String(values[only.with] ?? ''));
+function appliesTo({ only, asArgument = only }: Param, values: Readonly<Record<string, Value>>): boolean {
+  return asArgument === undefined || holds(asArgument, values);
+}
+
+/** Accepts a choice before the other arguments where it belongs after them, as in `resume retry r4k2x9a`. */
+function moveChoiceToEnd(tokens: readonly PositionalToken[], last: Param | undefined): readonly PositionalToken[] {
+  const type = last?.type;
+  const [first, ...others] = tokens;
+  if (type?.kind !== 'enum' || first === undefined) return tokens;
+  const isChoice = ({ text }: Token): boolean => findEnumValue(type, text) !== null;
+  return isChoice(first) && !others.some(isChoice) ? [...others, first] : tokens;
+}
+
+/** Returns the fallback of a choice that is omitted: nothing follows, or a name or ID does. */
+function findFallback(type: ParamType, token: Token | undefined, vocabulary: Vocabulary): string | null {
+  if (type.kind !== 'enum' || type.fallback === undefined) return null;
+  if (token === undefined) return type.fallback;
+  const isSubject = isName(token.text, vocabulary) || isCompleteId('incident', trimPunctuation(token.text));
+  return isSubject && findEnumValue(type, token.text) === null ? type.fallback : null;
+}
+
+/** For an invalid choice, suggests the whole line with the closest value, or else the command's help. */
+function withCorrectedChoice(
+  problem: Problem,
+  command: Command,
+  { type }: Param,
+  { text }: PositionalInput,
+  token: Token,
+): Problem {
+  if (type.kind !== 'enum' || problem.code !== 'bad-argument') return problem;
+  const value = suggest(trimPunctuation(token.text), type.values);
+  const corrected = `${text.slice(0, token.start)}${value ?? ''}${text.slice(token.end)}`;
+  return { ...problem, next: unprefixedCommand(value === null ? `help ${command.name}` : corrected) };
 }
 
 /** Nouns that may precede a single-token text argument, as in `timeline run r4k2x9a`. */
@@ -98,6 +145,7 @@ function dropNoun(
   const [first, second] = tokens;
   const noun = first === undefined || first.quoted ? '' : first.text.toLowerCase();
   if (type.kind === 'text' && second !== undefined) return NOUNS.has(noun) ? tokens.slice(1) : tokens;
+  if (type.kind === 'enum') return noun === 'to' && second !== undefined ? tokens.slice(1) : tokens;
   const isNoun = noun === type.kind;
   return isNoun && matchFirstToken(type, tokens.slice(1), vocabulary) !== null ? tokens.slice(1) : tokens;
 }
@@ -117,7 +165,10 @@ function matchFirstToken(
   return isNameAlone && (type.kind === 'cluster' ? tokens.length > 1 : match.name.length === 7) ? match : null;
 }
 
-function matchByType({ kind }: ParamType, token: string, clusters: readonly string[]): NameMatch | null {
+function matchByType(type: ParamType, token: string, clusters: readonly string[]): NameMatch | null {
+  const { kind } = type;
+  if (kind === 'run' && type.or?.includes('cluster') === true)
+    return matchName(clusters, token) ?? matchId(kind, token);
   if (kind === 'run' || kind === 'incident') return matchId(kind, token);
   return kind === 'cluster' ? matchName(clusters, token) : null;
 }
@@ -138,7 +189,7 @@ function shouldSkipArgument(
   const { kind } = param.type;
   if (later.length === 0 || match !== null || !(kind === 'run' || kind === 'incident' || kind === 'cluster'))
     return false;
-  const beforeText = later.some(({ place }) => place === 'rest');
+  const beforeText = later.some(({ place }) => place === 'rest') && !later.some(({ type }) => type.kind === 'enum');
   return beforeText || kind === 'cluster' || !isIdPrefix(kind, tokens[0]?.text.toLowerCase() ?? '');
 }
 
@@ -182,9 +233,7 @@ export function applyDefaults(
       return err({
         code: 'missing-argument',
         text: formatMissingArgument(command.name, missing),
-        next: unprefixedCommand(
-          suggestExample(command, typeof values['cluster'] === 'string' ? values['cluster'] : (clusters[0] ?? null)),
-        ),
+        next: unprefixedCommand(suggestCompleteLine(command, values, vocabulary)),
       });
     }
     values[name] = param.type.kind === 'flag' ? false : null;
@@ -192,7 +241,34 @@ export function applyDefaults(
   return ok({ command, values });
 }
 
-function suggestExample(command: Command, cluster: string | null): string {
+/** Returns the first problem with a combination of values, such as an option that would have no effect. */
+export function validateLine({ command, values }: ParsedLine, names: ConfiguredNames): Problem | null {
+  const problem = command.validate?.(values, names) ?? null;
+  if (problem !== null) return problem;
+  for (const [name, { place, only }] of Object.entries(command.params)) {
+    const isGiven = values[name] !== null && values[name] !== false;
+    if (place !== 'option' || only === undefined || !isGiven || holds(only, values)) continue;
+    return badArgument({
+      text: formatOptionWithoutEffect(name, only.of),
+      next: unprefixedCommand(formatCommandLine(command, { ...values, [name]: null })),
+    });
+  }
+  return null;
+}
+
+/** Keeps the typed values if only names are missing. A member is never guessed for a command that changes it. */
+function suggestCompleteLine(
+  command: Command,
+  values: Readonly<Record<string, Value>>,
+  { clusters, listMembers }: Vocabulary,
+): string {
+  const cluster = typeof values['cluster'] === 'string' ? values['cluster'] : (clusters[0] ?? null);
+  const missing = Object.entries(command.params).filter(([name, { required }]) => required && values[name] == null);
+  if (cluster !== null && missing.every(([, param]) => param.type.kind === 'cluster' || isMemberParam(param))) {
+    const member = (isReadOnlyCommand(command, values) ? listMembers(cluster)[0] : undefined) ?? '<member>';
+    const filled = missing.map(([name, param]): [string, Value] => [name, isMemberParam(param) ? member : cluster]);
+    return formatCommandLine(command, { ...values, ...Object.fromEntries(filled) });
+  }
   const [example] = command.examples;
   return example === undefined ? `help ${command.name}` : adaptExample(example, cluster);
 }

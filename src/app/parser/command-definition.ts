@@ -4,6 +4,7 @@
  * `adaptExample` replaces with a configured name.
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
+import type { Problem } from '../../domain/common/problem.ts';
 import type { PolicyAction } from '../../domain/policy/policy.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../domain/time/units.ts';
 import type { CommandContext } from '../context/command-context.ts';
@@ -20,11 +21,15 @@ export type ParamType =
    */
   | { readonly kind: 'member' }
   | { readonly kind: 'members' }
-  /** A run ID or ID prefix. */
-  | { readonly kind: 'run' }
+  /** A run ID or ID prefix. With `or`, also a cluster name or the word `last`. */
+  | { readonly kind: 'run'; readonly or?: readonly ('cluster' | 'last')[] }
   /** An incident ID or ID prefix. */
   | { readonly kind: 'incident' }
   | { readonly kind: 'command' }
+  /**
+   * The placeholder also says what the text is. One in quotes (`"reason"`) is a sentence, which can be typed without
+   * quotes. One that starts with `<version` is a target version, revision or channel.
+   */
   | { readonly kind: 'text'; readonly placeholder: string }
   | { readonly kind: 'int'; readonly min: number; readonly max: number }
   /**
@@ -37,7 +42,16 @@ export type ParamType =
    * validated text, not a timestamp.
    */
   | { readonly kind: 'moment'; readonly or: readonly string[] }
-  | { readonly kind: 'enum'; readonly values: readonly string[] }
+  /**
+   * `aliases` maps other words to values. `fallback` is the value of an argument that is omitted from a typed line, as in
+   * `watch prod`.
+   */
+  | {
+      readonly kind: 'enum';
+      readonly values: readonly string[];
+      readonly aliases?: Readonly<Record<string, string>>;
+      readonly fallback?: string;
+    }
   | { readonly kind: 'flag' };
 
 export interface Param<T extends ParamType = ParamType, R extends boolean = boolean> {
@@ -46,10 +60,30 @@ export interface Param<T extends ParamType = ParamType, R extends boolean = bool
   readonly required: R;
   readonly help: string;
   /**
-   * In a typed command, the parameter applies only if parameter `with` has one of the values in `of`. For example,
-   * `incident list` takes a cluster, but `incident note` does not.
+   * When the parameter applies. For example, `incident list` takes a cluster, but `incident note` does not. In other
+   * cases an argument is skipped, and an option is refused.
    */
-  readonly only?: { readonly with: string; readonly of: readonly string[] };
+  readonly only?: Condition;
+  /** When an option can also be typed as an argument, as in `incident severity critical`. */
+  readonly asArgument?: Condition;
+}
+
+/** Holds if parameter `with` has one of the values in `of`. */
+interface Condition {
+  readonly with: string;
+  readonly of: readonly string[];
+}
+
+export function holds(condition: Condition, values: Readonly<Record<string, Value>>): boolean {
+  return condition.of.includes(String(values[condition.with] ?? ''));
+}
+
+export function isSentenceParam(type: ParamType): boolean {
+  return type.kind === 'text' && type.placeholder.startsWith('"');
+}
+
+export function isVersionParam(type: ParamType): boolean {
+  return type.kind === 'text' && type.placeholder.startsWith('<version');
 }
 
 export type Params = Readonly<Record<string, Param>>;
@@ -77,6 +111,12 @@ type Values<P extends Params> = {
 
 export type Value = string | number | boolean | readonly string[] | null;
 
+/** The clusters that the user may view, and their members. */
+export interface ConfiguredNames {
+  readonly clusters: readonly string[];
+  readonly listMembers: (cluster: string) => readonly string[];
+}
+
 export interface Definition<P extends Params> {
   readonly name: string;
   readonly summary: string;
@@ -86,12 +126,8 @@ export interface Definition<P extends Params> {
   readonly role: Exclude<PolicyAction, 'break-glass'> | null;
   readonly examples: readonly string[];
   /**
-   * Words that users may type instead of the command's name, including some button labels. They only trigger a
-   * suggestion and never run the command.
-   */
-  readonly suggestFor?: readonly string[];
-  /**
-   * Words or phrases that stand for the command, such as `why` or `lxc cluster list`. A pair also implies arguments:
+   * Words or phrases that stand for the command, such as `why` or `lxc cluster list`. A trailing `$` means
+   * that nothing may follow. A pair also implies arguments:
    * `['plan', 'recover --dry-run']`. A synonym runs the command only if it is read-only. Otherwise the reply is the line
    * to type.
    */
@@ -99,24 +135,32 @@ export interface Definition<P extends Params> {
   /** Whether the command changes nothing with these values. Default: true if it needs no more than the viewer role. */
   readonly isReadOnly?: (values: Readonly<Record<string, Value>>) => boolean;
   /**
-   * Whether the command makes a decision, such as an approval, with these values. If so, it is rejected when typed as a
-   * question.
+   * Whether the command makes a decision, such as an approval, with these values. A decision is rejected when typed as a
+   * question. Without this field, so is every command that is not read-only.
    */
   readonly isDecision?: (values: Readonly<Record<string, Value>>) => boolean;
   /** Parameters that a platform requests in a form when the command is typed without arguments. */
   readonly form?: readonly (keyof P & string)[];
+  /** Refuses values that are valid one by one, but not together. */
+  readonly validate?: (values: Values<P>, names: ConfiguredNames) => Problem | null;
   readonly handle: (ctx: CommandContext, values: Values<P>) => Promise<void>;
 }
 
 /** A command definition with its parameter types erased, as stored in the command registry. */
-export interface Command extends Omit<Definition<Params>, 'handle'> {
+export interface Command extends Omit<Definition<Params>, 'handle' | 'validate'> {
+  readonly validate?: (values: Readonly<Record<string, Value>>, names: ConfiguredNames) => Problem | null;
   readonly run: (ctx: CommandContext, values: Readonly<Record<string, Value>>) => Promise<void>;
 }
 
 export function defineCommand<const P extends Params>(definition: Definition<P>): Command {
-  const { handle, ...rest } = definition;
+  const { handle, validate, ...rest } = definition;
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the parser produced the values from the same definitions
-  return { ...rest, run: (ctx, values) => handle(ctx, values as Values<P>) };
+  const narrow = (values: Readonly<Record<string, Value>>): Values<P> => values as Values<P>;
+  return {
+    ...rest,
+    validate: (values, names) => validate?.(narrow(values), names) ?? null,
+    run: (ctx, values) => handle(ctx, narrow(values)),
+  };
 }
 
 export function argument<const T extends ParamType>(type: T, help: string, only?: Param['only']): Param<T, false> {
@@ -132,8 +176,8 @@ export function restOfLine(placeholder: string, help: string): Param<{ kind: 'te
   return { place: 'rest', type: { kind: 'text', placeholder }, required: false, help };
 }
 
-export function option<const T extends ParamType>(type: T, help: string): Param<T, false> {
-  return { place: 'option', type, required: false, help };
+export function option<const T extends ParamType>(type: T, help: string, only?: Param['only']): Param<T, false> {
+  return { place: 'option', type, required: false, help, ...(only === undefined ? {} : { only }) };
 }
 
 export function requiredOption<const T extends ParamType>(type: T, help: string): Param<T, true> {
@@ -150,12 +194,14 @@ export function isReadOnlyCommand(command: Command, values: Readonly<Record<stri
 
 /** Formats the line that parses to these values, such as `restart prod m1 m2 --reason "disk replaced"`. */
 export function formatCommandLine(command: Command, values: Readonly<Record<string, Value>>): string {
-  const words = Object.entries(command.params).flatMap(([name, { place, type }]) => {
+  const words = Object.entries(command.params).flatMap(([name, { place, type, asArgument }]) => {
     const value = values[name] ?? null;
     if (value === null || value === false) return [];
     if (value === true) return [`--${name}`];
     const parts = typeof value === 'object' ? value : [formatValue(type, value)];
-    return [...(place === 'option' ? [`--${name}`] : []), ...parts.map(quoteIfNeeded)];
+    if (place === 'rest' && !/(?:^|\s)-|^["']|\n/.test(String(value))) return parts;
+    const isNamed = place === 'option' && !(asArgument !== undefined && holds(asArgument, values));
+    return [...(isNamed ? [`--${name}`] : []), ...parts.map(quoteIfNeeded)];
   });
   return [command.name, ...words].join(' ');
 }
@@ -172,7 +218,7 @@ function formatValue({ kind }: ParamType, value: string | number): string {
   return `${Math.ceil(value / ms)}${unit}`;
 }
 
-function quoteIfNeeded(text: string): string {
+export function quoteIfNeeded(text: string): string {
   if (!/^[-"']|\s/.test(text)) return text;
   return text.includes('"') ? `'${text}'` : `"${text}"`;
 }

@@ -11,9 +11,8 @@ import {
   formatUnknownMember,
 } from '../../messages/answers/parse-errors.ts';
 import { NAME_FILLERS } from '../../messages/input-words.ts';
-import { formatCommandLine, type Command, type Param, type Value } from './command-definition.ts';
+import { formatCommandLine, type Command, type ConfiguredNames, type Param, type Value } from './command-definition.ts';
 import { matchName, trimPunctuation } from './match-name.ts';
-import type { Vocabulary } from './parse-value.ts';
 import { suggest } from './suggest.ts';
 
 export function isMemberParam({ type }: Param): boolean {
@@ -28,19 +27,19 @@ export function findName(names: readonly string[], word: string): string | null 
 }
 
 /** Returns the clusters that have a member with this name. */
-export function findClustersOf(word: string, { clusters, listMembers }: Vocabulary): readonly string[] {
+export function findClustersOf(word: string, { clusters, listMembers }: ConfiguredNames): readonly string[] {
   return clusters.filter((cluster) => findName(listMembers(cluster), word) !== null);
 }
 
-function isName(word: string, vocabulary: Vocabulary): boolean {
-  return findName(vocabulary.clusters, word) !== null || findClustersOf(word, vocabulary).length > 0;
+export function isName(word: string, configured: ConfiguredNames): boolean {
+  return findName(configured.clusters, word) !== null || findClustersOf(word, configured).length > 0;
 }
 
 /** Splits lists such as `m1,m2` and `prod/m2` into names, and drops filler words. */
-export function splitNames(words: readonly string[], vocabulary: Vocabulary): readonly string[] {
+export function splitNames(words: readonly string[], configured: ConfiguredNames): readonly string[] {
   return words
-    .flatMap((word) => (findClustersOf(word, vocabulary).length > 0 ? [word] : word.split(/[\s,/:]+/)))
-    .filter((word) => word !== '' && (isName(word, vocabulary) || !NAME_FILLERS.has(word.toLowerCase())));
+    .flatMap((word) => (findClustersOf(word, configured).length > 0 ? [word] : word.split(/[\s,/:]+/)))
+    .filter((word) => word !== '' && (isName(word, configured) || !NAME_FILLERS.has(word.toLowerCase())));
 }
 
 /**
@@ -50,18 +49,18 @@ export function splitNames(words: readonly string[], vocabulary: Vocabulary): re
 export function separateCluster(
   names: readonly string[],
   member: Param,
-  vocabulary: Vocabulary,
+  configured: ConfiguredNames,
 ): { readonly cluster: string | null; readonly members: readonly string[] } {
   const [first = ''] = names;
-  if (names.length === 1 && member.required && findClustersOf(first, vocabulary).length > 0)
+  if (names.length === 1 && member.required && findClustersOf(first, configured).length > 0)
     return { cluster: null, members: names };
-  const at = names.findIndex((name) => findName(vocabulary.clusters, name) !== null);
+  const at = names.findIndex((name) => findName(configured.clusters, name) !== null);
   if (at !== -1) return { cluster: names[at] ?? null, members: names.toSpliced(at, 1) };
   // An unknown first name is reported as a cluster if it resembles one, or if a member must follow it.
   const isCluster =
     names.length > 0 &&
-    !isName(first, vocabulary) &&
-    (suggest(trimPunctuation(first), vocabulary.clusters) !== null ||
+    !isName(first, configured) &&
+    (suggest(trimPunctuation(first), configured.clusters) !== null ||
       (names.length > 1 && member.type.kind === 'member'));
   return isCluster ? { cluster: first, members: names.slice(1) } : { cluster: null, members: names };
 }
@@ -70,23 +69,23 @@ export function separateCluster(
 export function resolveMembers(
   command: Command,
   values: Readonly<Record<string, Value>>,
-  vocabulary: Vocabulary,
+  configured: ConfiguredNames,
 ): Result<Readonly<Record<string, Value>>, Problem> {
   const [key, param] = Object.entries(command.params).find(([, each]) => isMemberParam(each)) ?? [];
   const value = key === undefined ? null : (values[key] ?? null);
   if (key === undefined || param === undefined || value === null) return ok(values);
-  const typed = splitNames(typeof value === 'object' ? value : [String(value)], vocabulary);
+  const typed = splitNames(typeof value === 'object' ? value : [String(value)], configured);
   if (typed.length === 0) return ok({ ...values, [key]: null });
-  const candidates = typeof values['cluster'] === 'string' ? [values['cluster']] : vocabulary.clusters;
+  const candidates = typeof values['cluster'] === 'string' ? [values['cluster']] : configured.clusters;
   const hasMember = (cluster: string, word: string): boolean =>
-    findName(vocabulary.listMembers(cluster), word) !== null;
+    findName(configured.listMembers(cluster), word) !== null;
   const owners = candidates.filter((cluster) => typed.every((word) => hasMember(cluster, word)));
   const [cluster] = owners;
   if (cluster === undefined) {
     const partial = candidates.filter((each) => typed.some((word) => hasMember(each, word))).slice(0, 1);
-    return err(unknownMemberProblem(typed, partial.length > 0 ? partial : candidates, vocabulary));
+    return err(unknownMemberProblem(typed, partial.length > 0 ? partial : candidates, configured));
   }
-  const members = [...new Set(typed.map((word) => findName(vocabulary.listMembers(cluster), word) ?? word))];
+  const members = [...new Set(typed.map((word) => findName(configured.listMembers(cluster), word) ?? word))];
   const resolved = { ...values, cluster, [key]: param.type.kind === 'members' ? members : (members[0] ?? null) };
   const next = unprefixedCommand(formatCommandLine(command, resolved));
   if (owners.length > 1) return err({ code: 'bad-argument', text: formatAmbiguousMember(members, owners), next });
@@ -95,12 +94,16 @@ export function resolveMembers(
   return ok(resolved);
 }
 
-function unknownMemberProblem(typed: readonly string[], clusters: readonly string[], vocabulary: Vocabulary): Problem {
-  const members = [...new Set(clusters.flatMap(vocabulary.listMembers))];
+function unknownMemberProblem(
+  typed: readonly string[],
+  clusters: readonly string[],
+  configured: ConfiguredNames,
+): Problem {
+  const members = [...new Set(clusters.flatMap(configured.listMembers))];
   const word = typed.find((each) => findName(members, each) === null) ?? '';
   const cluster = clusters.length === 1 ? (clusters[0] ?? null) : null;
   return {
-    code: 'bad-argument',
+    code: 'unknown-member',
     text: formatUnknownMember(word, cluster, members),
     next: unprefixedCommand(cluster === null ? 'status' : `status ${cluster}`),
   };

@@ -5,11 +5,28 @@
  */
 import type { Problem } from '../../domain/common/problem.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
-import { formatOptionMisuse, formatUnknownOption, formatUnclosedQuote } from '../../messages/answers/parse-errors.ts';
-import { findOption, parseOptionToken } from './option-token.ts';
-import { badArgument, parseValue, type Vocabulary } from './parse-value.ts';
+import { OPTION_ALIASES, TEXT_OPTIONS } from '../../messages/input-words.ts';
+import {
+  findOptionAlternative,
+  formatOptionMisuse,
+  formatUnknownOption,
+  formatUnclosedQuote,
+} from '../../messages/answers/parse-errors.ts';
+import { extractFreeText } from './free-text.ts';
+import { takeImpliedOptions } from './implied-options.ts';
+import { isCompleteId, matchId, matchName, trimPunctuation } from './match-name.ts';
+import { isName } from './member-arguments.ts';
+import { hasQuestionMark } from './question.ts';
+import { findOption, parseOptionToken, type OptionToken } from './option-token.ts';
+import { badArgument, findEnumValue, parseValue, type Vocabulary } from './parse-value.ts';
 import { assignArguments, type ParsedLine, type PositionalToken } from './assign-arguments.ts';
-import { formatCommandUsage, type Command, type Value } from './command-definition.ts';
+import {
+  formatCommandUsage,
+  isReadOnlyCommand,
+  isSentenceParam,
+  type Command,
+  type Value,
+} from './command-definition.ts';
 import { suggest } from './suggest.ts';
 import type { Token } from './tokenize.ts';
 import { editDistance } from '../../domain/common/edit-distance.ts';
@@ -22,6 +39,33 @@ export function parseArguments(
   tokens: readonly Token[],
   vocabulary: Vocabulary,
 ): Result<ParsedLine, Problem> {
+  const input = { command, line, vocabulary };
+  const parsed = parseTokens({ ...input, sentences: 'after-arguments' }, tokens);
+  // A decision must not fall back to the only pending run because its subject was read as part of the sentence.
+  const namesSubject = tokens.some(
+    ({ text }) =>
+      matchName(vocabulary.clusters, text) !== null ||
+      matchId('run', text) !== null ||
+      isCompleteId('run', trimPunctuation(text).toLowerCase()),
+  );
+  if (parsed.ok || (command.isDecision !== undefined && namesSubject)) return parsed;
+  const withSentences = parseTokens({ ...input, sentences: 'anywhere' }, tokens);
+  return withSentences.ok ? withSentences : parsed;
+}
+
+interface ArgumentsInput {
+  readonly command: Command;
+  readonly line: string;
+  readonly vocabulary: Vocabulary;
+  /**
+   * Where an unquoted sentence extends to the next option, as in `recover prod --reason API is down`. Before the
+   * arguments it is first read as one word, because they may follow it.
+   */
+  readonly sentences: 'after-arguments' | 'anywhere';
+}
+
+function parseTokens(input: ArgumentsInput, tokens: readonly Token[]): Result<ParsedLine, Problem> {
+  const { command, line, vocabulary } = input;
   const values: Record<string, Value> = {};
   const positionals: PositionalToken[] = [];
   const list = consumeAmpersand(command, tokens, values);
@@ -32,47 +76,67 @@ export function parseArguments(
       positionals.push(...list.slice(at).map((later) => ({ ...later, literal: true, endsOptions: later === token })));
       break;
     }
-    if (findOption(listOptionNames(command), token) === null) {
-      const problem = findUnknownOption(command, token);
-      if (problem !== null) return err(problem);
-      positionals.push({ ...token, literal: false, endsOptions: false });
+    const option = findCommandOption(command, token, list[at + 1]);
+    if (option === null) {
+      const argument = readAsArgument(input, token, positionals);
+      if (!argument.ok) return argument;
+      positionals.push(...argument.value.map((each) => ({ ...each, literal: false, endsOptions: false })));
       continue;
     }
-    const consumedCount = parseOption(command, token, list.slice(at + 1), values, vocabulary);
-    if (!consumedCount.ok) return consumedCount;
-    at += consumedCount.value;
+    const allowsSentence = positionals.length > 0 || input.sentences === 'anywhere';
+    const parsed = parseOption(input, { ...option, token, allowsSentence }, list.slice(at + 1));
+    if (option.name in values) return err(usageProblem(command, formatOptionMisuse(option.name, 'twice')));
+    if (!parsed.ok) return parsed;
+    values[option.name] = parsed.value.value;
+    at += parsed.value.taken;
   }
-  return assignArguments(command, { text: line, tokens: positionals }, values, vocabulary);
+  const rest = takeImpliedOptions(command, positionals, values, vocabulary);
+  return assignArguments(command, { text: line, tokens: rest }, values, vocabulary);
 }
 
-/** Parses one option into `values`. Returns the number of following tokens that it consumed. */
+/** Finds an option by its name or an alias. In free text, an alias counts only if a valid choice follows it. */
+function findCommandOption(command: Command, token: Token, next: Token | undefined): OptionToken | null {
+  const names = listOptionNames(command);
+  const option = token.quoted ? null : parseOptionToken(token.text);
+  if (option === null || names.includes(option.name)) return option;
+  const name = names.find((each) => Object.hasOwn(OPTION_ALIASES, each) && OPTION_ALIASES[each]?.has(option.name));
+  const type = name === undefined ? undefined : command.params[name]?.type;
+  if (name === undefined || type === undefined) return null;
+  const isChoice = type.kind === 'enum' && findEnumValue(type, option.value ?? next?.text ?? '') !== null;
+  return isChoice || !takesText(command) ? { ...option, name } : null;
+}
+
+interface OptionValue {
+  readonly value: Value;
+  /** The number of tokens after the option that the value consumed. */
+  readonly taken: number;
+}
+
 function parseOption(
-  command: Command,
-  token: Token,
+  { command, line, vocabulary }: ArgumentsInput,
+  option: OptionToken & { readonly token: Token; readonly allowsSentence: boolean },
   tokens: readonly Token[],
-  values: Record<string, Value>,
-  vocabulary: Vocabulary,
-): Result<number, Problem> {
-  const { name, value: inline } = findOption(listOptionNames(command), token) ?? { name: '', value: null };
-  const param = command.params[name];
-  if (param === undefined) return ok(0);
-  if (name in values) return err(usageProblem(command, formatOptionMisuse(name, 'twice')));
-  if (param.type.kind === 'flag') {
-    if (inline !== null) return err(usageProblem(command, formatOptionMisuse(name, 'with-value')));
-    values[name] = true;
-    return ok(0);
-  }
+): Result<OptionValue, Problem> {
+  const { name, value: inline } = option;
+  const type = command.params[name]?.type ?? { kind: 'flag' };
+  if (type.kind === 'flag')
+    return inline === null
+      ? ok({ value: true, taken: 0 })
+      : err(usageProblem(command, formatOptionMisuse(name, 'with-value')));
   const following = takeUntilOption(command, tokens);
-  const valueToken = inline === null ? following[0] : token;
+  const valueToken = inline === null ? following[0] : option.token;
   if (valueToken === undefined) return err(usageProblem(command, formatOptionMisuse(name, 'without-value')));
   if (valueToken.unclosed !== null) return err(badArgument(formatUnclosedQuote(valueToken.unclosed)));
-  const parse = (text: string): Result<Value, Problem> => parseValue(`--${name}`, param.type, text, vocabulary);
-  const allowsSpaces = param.type.kind === 'duration' || param.type.kind === 'moment';
-  const multiToken = allowsSpaces && inline === null ? parseMultiTokenValue(following, parse) : null;
-  const value = multiToken?.value ?? parse(inline ?? valueToken.text);
-  if (!value.ok) return value;
-  values[name] = value.value;
-  return ok(multiToken?.taken ?? (inline === null ? 1 : 0));
+  const parse = (text: string, taken: number): Result<OptionValue, Problem> => {
+    const value = parseValue(`--${name}`, type, text, vocabulary);
+    return value.ok ? ok({ value: value.value, taken }) : value;
+  };
+  if (inline !== null) return parse(inline, 0);
+  if (type.kind === 'duration' || type.kind === 'moment') return parseMultiTokenValue(following, parse, vocabulary);
+  const sentence = isSentenceParam(type) && option.allowsSentence ? takeSentence(command, following) : [];
+  return sentence.length > 1
+    ? parse(extractFreeText(line, sentence) ?? '', sentence.length)
+    : parse(valueToken.text, 1);
 }
 
 /** Returns the tokens before the next option. */
@@ -82,23 +146,34 @@ function takeUntilOption(command: Command, tokens: readonly Token[]): readonly T
   return next === -1 ? tokens : tokens.slice(0, next);
 }
 
+/**
+ * Returns the tokens of an unquoted sentence. It ends before a mistyped option, so that the option is reported. A
+ * question is never the reason for a decision.
+ */
+function takeSentence(command: Command, tokens: readonly Token[]): readonly Token[] {
+  const end = tokens.findIndex(({ text, quoted }) => !quoted && parseOptionToken(text) !== null);
+  const sentence = end === -1 ? tokens : tokens.slice(0, end);
+  const isQuestion = command.isDecision !== undefined && sentence.some(({ text }) => hasQuestionMark(text));
+  return sentence[0]?.quoted === true || isQuestion ? [] : sentence;
+}
+
 /** Maximum number of tokens in a duration, as in `1 d 2 h 30 min`. */
 const MAX_VALUE_TOKENS = 6;
 
 /**
- * Parses a duration or time that contains spaces, such as `2 h 30 min`. The longest sequence of tokens that parses is
- * used.
+ * Parses a duration or time that may contain spaces, such as `2 h 30 min`. The longest sequence of tokens that parses is
+ * used. If none does, the error is about all tokens before the next name.
  */
 function parseMultiTokenValue(
   tokens: readonly Token[],
-  parse: (text: string) => Result<Value, Problem>,
-): { readonly value: Result<Value, Problem>; readonly taken: number } | null {
-  for (let taken = Math.min(tokens.length, MAX_VALUE_TOKENS); taken > 1; taken -= 1) {
-    const multiToken = tokens.slice(0, taken);
-    const value = parse(multiToken.map(({ text }) => text).join(' '));
-    if (value.ok) return { value, taken };
-  }
-  return null;
+  parse: (text: string, taken: number) => Result<OptionValue, Problem>,
+  vocabulary: Vocabulary,
+): Result<OptionValue, Problem> {
+  const words = tokens.slice(0, MAX_VALUE_TOKENS).map(({ text }) => text);
+  const results = words.map((_, at) => parse(words.slice(0, at + 1).join(' '), at + 1));
+  const name = words.findIndex((word, at) => at > 0 && (isName(word, vocabulary) || parseOptionToken(word) !== null));
+  const whole = (name === -1 ? results : results.slice(0, name)).at(-1) ?? parse('', 0);
+  return results.findLast((result) => result.ok) ?? whole;
 }
 
 function consumeAmpersand(command: Command, tokens: readonly Token[], values: Record<string, Value>): readonly Token[] {
@@ -112,22 +187,74 @@ function listOptionNames(command: Command): readonly string[] {
   return Object.entries(command.params).flatMap(([name, { place }]) => (place === 'option' ? [name] : []));
 }
 
+function takesText(command: Command): boolean {
+  return Object.values(command.params).some(({ place }) => place === 'rest');
+}
+
 /**
- * Returns a problem if the token looks like an unknown option. Free text may contain leading dashes, so in commands
- * that take it only a near miss of a real option is reported.
+ * Returns what a token that is not one of the command's options adds to the arguments, or a problem if it is an unknown
+ * option. `--cluster prod` and `reject --reason late` only label an argument.
  */
-function findUnknownOption(command: Command, token: Token): Problem | null {
+function readAsArgument(
+  input: ArgumentsInput,
+  token: Token,
+  earlier: readonly Token[],
+): Result<readonly Token[], Problem> {
+  const { command, line } = input;
   const option = token.quoted ? null : parseOptionToken(token.text);
-  if (option === null) return null;
-  const names = listOptionNames(command);
-  const takesText = Object.values(command.params).some(({ place }) => place === 'rest');
-  const suggestion = suggest(option.name, names);
-  if (takesText && !(token.text.startsWith('--') && names.some((name) => isTypo(option.name, name)))) return null;
+  if (option === null) return ok([token]);
+  const hasText = takesText(command);
+  const isLong = token.text.startsWith('--');
+  const isOutsideSentence = earlier.every((each) => each.quoted || isArgumentWord(input, each));
+  const isLabel = hasText
+    ? isLong && isOutsideSentence && TEXT_OPTIONS.has(option.name)
+    : Object.hasOwn(command.params, option.name);
+  if (isLabel) {
+    const start = line.indexOf(token.text.includes('=') ? '=' : ':', token.start) + 1;
+    const quoted = token.end - start > (option.value ?? '').length;
+    return ok(option.value === null ? [] : [{ ...token, text: option.value, start, quoted }]);
+  }
+  // Free text may contain options of other programs. There, an option is reported only if it is a near miss of a real
+  // one, or stands outside the sentence. A note may also start with one.
+  const isNearMiss = listOptionNames(command).some((name) => isTypo(option.name, name));
+  const isStray = isOutsideSentence && (earlier.some(({ quoted }) => quoted) || !isNote(command, earlier));
+  return hasText && !(isLong && (isNearMiss || isStray))
+    ? ok([token])
+    : err(unknownOptionProblem(input, token, option));
+}
+
+/** Whether the token fills an argument before the free text. */
+function isArgumentWord({ command, vocabulary }: ArgumentsInput, { text }: Token): boolean {
+  return (
+    isName(text, vocabulary) ||
+    (matchId('run', text) ?? matchId('incident', text)) !== null ||
+    Object.values(command.params).some(({ type }) => type.kind === 'enum' && findEnumValue(type, text) !== null)
+  );
+}
+
+/** Whether the line only records its text: the command makes decisions, but not with this action. */
+function isNote(command: Command, [action]: readonly Token[]): boolean {
+  const [name = '', param] = Object.entries(command.params)[0] ?? [];
+  const value = param?.type.kind === 'enum' ? findEnumValue(param.type, action?.text ?? '') : null;
+  return command.isDecision?.({ [name]: value }) === false && !isReadOnlyCommand(command, { [name]: value });
+}
+
+function unknownOptionProblem({ command, line }: ArgumentsInput, token: Token, { name, value }: OptionToken): Problem {
+  const suggestion = suggest(name, listOptionNames(command));
   const shown = /^[^=]*/.exec(token.text)?.[0] ?? token.text;
+  const text = formatUnknownOption(
+    command.name,
+    shown,
+    suggestion,
+    takesText(command) && command.isDecision !== undefined,
+  );
+  const alternative = findOptionAlternative(command.name, name);
+  const corrected = `${line.slice(0, token.start)}--${suggestion}${line.slice(token.start + shown.length)}`;
+  const isCorrectable = suggestion !== null && (value === null || token.text.includes('='));
   return {
     code: 'unknown-option',
-    text: formatUnknownOption(command.name, shown, suggestion, takesText),
-    next: unprefixedCommand(formatCommandUsage(command)),
+    text: alternative === null ? text : `${text} ${alternative.text}`,
+    next: alternative?.next ?? unprefixedCommand(isCorrectable ? corrected : `help ${command.name}`),
   };
 }
 

@@ -21,19 +21,18 @@ import {
   formatInvalidDuration,
 } from '../../messages/answers/parse-errors.ts';
 import { isIdPrefix, matchName, trimPunctuation, type IdKind } from './match-name.ts';
+import { findClustersOf } from './member-arguments.ts';
 import { normalizeDashes } from './option-token.ts';
-import type { ParamType, Value } from './command-definition.ts';
+import { isVersionParam, type ConfiguredNames, type ParamType, type Value } from './command-definition.ts';
 import { suggest } from './suggest.ts';
 import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 
-export interface Vocabulary {
-  readonly clusters: readonly string[];
+export interface Vocabulary extends ConfiguredNames {
   /**
    * Returns the clusters that have a member with this name. Used when a user types a member name instead of a cluster
    * name.
    */
   readonly findClustersWithMember: (member: string) => readonly string[];
-  readonly listMembers: (cluster: string) => readonly string[];
   readonly commands: readonly string[];
   /** Current time in ms since the epoch, used to resolve past timestamps. Null if it is unknown. */
   readonly now: number | null;
@@ -59,10 +58,12 @@ export function parseValue(
     case 'command':
       return parseCommandName(text, vocabulary.commands);
     case 'run':
+      return parseRun(text, type.or ?? [], vocabulary);
     case 'incident':
       return parseId(type.kind, text);
     case 'text':
-      return text.trim() === '' ? err(badArgument(formatEmptyText(name))) : ok(text);
+      if (text.trim() === '') return err(badArgument(formatEmptyText(name)));
+      return ok(isVersionParam(type) && isVersion(text) ? normalizeVersion(text) : text);
     case 'int':
       return parseInteger(name, text, type);
     case 'duration':
@@ -70,7 +71,7 @@ export function parseValue(
     case 'moment':
       return parseTimeValue(name, text, type.or, vocabulary.now ?? 0);
     case 'enum':
-      return parseEnum(name, trimPunctuation(text), type.values);
+      return parseEnum(name, trimPunctuation(text), type);
     case 'flag':
       return ok(true);
     default:
@@ -78,10 +79,11 @@ export function parseValue(
   }
 }
 
-function parseCluster(text: string, { clusters, findClustersWithMember }: Vocabulary): Result<Value, Problem> {
+function parseCluster(text: string, vocabulary: Vocabulary): Result<Value, Problem> {
+  const { clusters } = vocabulary;
   const match = matchName(clusters, text);
   if (match?.consumed === text.length) return ok(match.name);
-  const owners = [text, trimPunctuation(text)].map(findClustersWithMember).find((names) => names.length > 0) ?? [];
+  const owners = findClustersOf(text, vocabulary);
   if (owners.length > 0) {
     return err({
       code: 'unknown-cluster',
@@ -106,6 +108,34 @@ function parseCommandName(text: string, commands: readonly string[]): Result<Val
     text: formatUnknownCommand(text, suggestion),
     next: unprefixedCommand(suggestion === null ? 'help' : `help ${suggestion}`),
   });
+}
+
+/** The `run` value that stands for the newest run. */
+export const LAST_RUN = 'last';
+
+function parseRun(text: string, others: readonly string[], { clusters }: Vocabulary): Result<Value, Problem> {
+  const cluster = others.includes('cluster') ? matchName(clusters, text) : null;
+  if (cluster?.consumed === text.length) return ok(cluster.name);
+  return others.includes('last') && /^(?:last|latest)$/i.test(trimPunctuation(text))
+    ? ok(LAST_RUN)
+    : parseId('run', text);
+}
+
+const RISK = '(?:stable|candidate|beta|edge)';
+const VERSION = new RegExp(String.raw`^(?:\d+(?:\.\d+){0,2}(?:-[0-9a-f]+)?|x\d+|latest|(?:[\w.]+/)?${RISK})$`);
+
+/** Whether the text has the form of a version, a snap revision or a snap channel. */
+export function isVersion(text: string): boolean {
+  return VERSION.test(normalizeVersion(text));
+}
+
+/** Reduces `v5.21.2`, `lxd-5.21.2` and `5.21.2 LTS` to `5.21.2`. */
+function normalizeVersion(text: string): string {
+  return text
+    .trim()
+    .toLowerCase()
+    .replace(/^(?:lxd[-\s]?)?v?(?=\d+[./])/, '')
+    .replace(/(?:\slts)?[.,?]?$/, '');
 }
 
 function parseId(kind: IdKind, text: string): Result<Value, Problem> {
@@ -138,15 +168,26 @@ function parseDurationValue(name: string, text: string, now: number | null): Res
 function parseTimeValue(name: string, text: string, keywords: readonly string[], now: number): Result<Value, Problem> {
   const word = trimPunctuation(text.trim()).toLowerCase();
   if (keywords.includes(word)) return ok(word);
+  if (word === 'now') return ok(null);
   const timestamp = parseTimeOrDuration(text, now, 'next');
-  if (timestamp.ok) return ok(text.trim());
+  if (timestamp.ok) return ok(text.trim().replace(/^at\s+/i, ''));
   return err(badArgument(formatInvalidTime(name, text, timestamp.error)));
 }
 
-function parseEnum(name: string, text: string, values: readonly string[]): Result<Value, Problem> {
-  const value = normalizeDashes(text.trim().replace(/\s+/g, '-')).toLowerCase();
-  if (values.includes(value)) return ok(value);
-  const suggestion = isOpposite(value, values) ? null : suggest(text, values);
+type EnumType = Extract<ParamType, { kind: 'enum' }>;
+
+/** Returns the value that the text spells or is an alias of. */
+export function findEnumValue({ values, aliases = {} }: EnumType, text: string): string | null {
+  const word = normalizeDashes(trimPunctuation(text).replace(/\s+/g, '-')).toLowerCase();
+  if (values.includes(word)) return word;
+  return Object.hasOwn(aliases, word) ? (aliases[word] ?? null) : null;
+}
+
+function parseEnum(name: string, text: string, type: EnumType): Result<Value, Problem> {
+  const { values } = type;
+  const value = findEnumValue(type, text);
+  if (value !== null) return ok(value);
+  const suggestion = isOpposite(text.toLowerCase(), values) ? null : suggest(text, values);
   return err(badArgument(formatInvalidChoice(name, text, values, suggestion)));
 }
 

@@ -1,28 +1,39 @@
 /**
  * Parses a command line into a command with typed values, or into a problem with a suggested next step. It uses only
- * the command definitions and the configured names. This file identifies the command or suggests one, and
- * `parse-arguments.ts` parses the rest.
+ * the command definitions and the configured names.
+ *
+ * A valid command is taken as typed. Any other line is read as a synonym, a name or a question. Such a reading runs only
+ * if it is read-only; otherwise the reply is the command to type.
  */
 import type { Problem } from '../../domain/common/problem.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import { unprefixedCommand } from '../../domain/common/rich-text.ts';
-import { formatEmptyCommand, formatTypeToRun, formatUnknownCommand } from '../../messages/answers/parse-errors.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import {
+  formatEmptyCommand,
+  formatNotAShell,
+  formatTypeToRun,
+  formatUnknownCommand,
+} from '../../messages/answers/parse-errors.ts';
+import { SHELL_PROGRAMS } from '../../messages/input-words.ts';
+import { validateLine, type ParsedLine } from './assign-arguments.ts';
 import { findCommand, formatCommandLine, isReadOnlyCommand, type Command } from './command-definition.ts';
 import { extractCommandText } from './command-text.ts';
 import { trimPunctuation } from './match-name.ts';
 import { findOption } from './option-token.ts';
-import type { Vocabulary } from './parse-value.ts';
 import { parseArguments } from './parse-arguments.ts';
-import type { ParsedLine } from './assign-arguments.ts';
+import type { Vocabulary } from './parse-value.ts';
 import { findQuestion } from './question.ts';
+import { listReadings, listVariants } from './readings.ts';
 import { suggest } from './suggest.ts';
-import { findSynonym } from './synonyms.ts';
 import { tokenize, type Token } from './tokenize.ts';
+import { listTopicLines } from './topic.ts';
 
 export type { ParsedLine } from './assign-arguments.ts';
 
-/** Optional context for the parser: the member lookup and the current time. */
+type ParseResult = Result<ParsedLine, Problem>;
+
+/** Optional context for the parser: the members of each cluster and the current time. */
 type ParserHints = Partial<Pick<Vocabulary, 'findClustersWithMember' | 'listMembers' | 'now'>>;
 
 export function buildParserHints(
@@ -34,33 +45,6 @@ export function buildParserHints(
   const findClustersWithMember = (member: string): readonly string[] =>
     clusters.map(({ name }) => name).filter((name) => listMembers(name).includes(member));
   return { listMembers, findClustersWithMember, now };
-}
-
-export function parseLine(
-  line: string,
-  commands: readonly Command[],
-  clusters: readonly string[],
-  hints: ParserHints = {},
-): Result<ParsedLine, Problem> {
-  if (line.trim() === '') return err(emptyLineProblem());
-  const text = extractCommandText(line);
-  const tokens = tokenize(text);
-  if (!tokens.ok) return tokens;
-  const synonym = findSynonym(tokens.value, commands);
-  if (synonym !== null) {
-    const expanded = `${synonym.replacement} ${text.slice(tokens.value[synonym.length - 1]?.end).trim()}`.trim();
-    const parsed = parseLine(expanded, commands, clusters, hints);
-    if (!parsed.ok || isReadOnlyCommand(parsed.value.command, parsed.value.values)) return parsed;
-    const next = unprefixedCommand(formatCommandLine(parsed.value.command, parsed.value.values));
-    return err({ code: 'unknown-command', text: formatTypeToRun(synonym.command.name), next });
-  }
-  const split = splitCommand(tokens.value, commands);
-  if (!split.ok) return split;
-  const { command, rest } = split.value;
-  if (asksForHelp(command, rest)) return parseLine(`help ${command.name}`, commands, clusters, hints);
-  const parsed = parseArguments(command, text, rest, buildVocabulary(commands, clusters, hints));
-  const question = parsed.ok ? findQuestion(text, parsed.value) : null;
-  return question === null ? parsed : err(question);
 }
 
 export function buildVocabulary(
@@ -78,6 +62,69 @@ export function buildVocabulary(
   };
 }
 
+export function parseLine(
+  line: string,
+  commands: readonly Command[],
+  clusters: readonly string[],
+  hints: ParserHints = {},
+): ParseResult {
+  if (line.trim() === '') return err({ code: 'empty', text: formatEmptyCommand(), next: unprefixedCommand('help') });
+  const text = extractCommandText(line);
+  const tokens = tokenize(text);
+  if (!tokens.ok) return tokens;
+  const vocabulary = buildVocabulary(commands, clusters, hints);
+  const words = tokens.value.map(({ start, end }) => text.slice(start, end));
+  const typed = parseCommand(text, commands, vocabulary);
+  if (typed?.ok !== true) return interpretLine(words, typed?.error ?? null, commands, vocabulary);
+  const problem = validateLine(typed.value, vocabulary) ?? findQuestion(text, typed.value);
+  if (problem === null) return typed;
+  return problem.code === 'unknown-cluster' ? interpretLine(words, problem, commands, vocabulary) : err(problem);
+}
+
+/** Tries each reading of the line. `typedError` is the problem with the line as typed, if it starts with a command. */
+function interpretLine(
+  words: readonly string[],
+  typedError: Problem | null,
+  commands: readonly Command[],
+  vocabulary: Vocabulary,
+): ParseResult {
+  const topics = listTopicLines(words, commands, vocabulary).flatMap((line) =>
+    listVariants(line.split(' '), commands, vocabulary),
+  );
+  const errors: Problem[] = [];
+  for (const reading of new Set([...listReadings(words, commands, vocabulary), ...topics])) {
+    const parsed = parseCommand(reading, commands, vocabulary);
+    if (parsed === null) continue;
+    const problem = parsed.ok ? validateLine(parsed.value, vocabulary) : parsed.error;
+    if (problem !== null) errors.push(problem);
+    else if (parsed.ok) return runIfReadOnly(parsed.value, typedError);
+  }
+  const firstError = typedError ?? errors[0];
+  // Later readings have dropped the filler words, so they report the mistyped name instead of `of` or `is`.
+  const nameError = errors.findLast(({ code }) => code === 'unknown-cluster');
+  if (firstError?.code === 'unknown-cluster' && nameError !== undefined) return err(nameError);
+  return err(firstError ?? unknownLineProblem(words, commands, vocabulary));
+}
+
+function runIfReadOnly(parsed: ParsedLine, typedError: Problem | null): ParseResult {
+  const { command, values } = parsed;
+  if (isReadOnlyCommand(command, values)) return ok(parsed);
+  const next = unprefixedCommand(formatCommandLine(command, values));
+  if (typedError?.code === 'unknown-cluster') return err({ ...typedError, next });
+  return err({ code: typedError?.code ?? 'unknown-command', text: formatTypeToRun(), next });
+}
+
+/** Returns null if the line has no command name. */
+function parseCommand(text: string, commands: readonly Command[], vocabulary: Vocabulary): ParseResult | null {
+  const tokens = tokenize(text);
+  if (!tokens.ok) return tokens;
+  const split = splitCommand(tokens.value, commands);
+  if (split === null) return null;
+  const { command, rest } = split;
+  if (asksForHelp(command, rest)) return parseCommand(`help ${command.name}`, commands, vocabulary);
+  return parseArguments(command, text, rest, vocabulary);
+}
+
 /**
  * Takes the first token as the command. If the line starts with an option, takes the first token that names a command.
  * An empty line means `help`.
@@ -85,19 +132,18 @@ export function buildVocabulary(
 function splitCommand(
   tokens: readonly Token[],
   commands: readonly Command[],
-): Result<{ readonly command: Command; readonly rest: readonly Token[] }, Problem> {
+): { readonly command: Command; readonly rest: readonly Token[] } | null {
   const help = findCommand(commands, 'help');
   const first = tokens[0];
   if ((first === undefined || isHelp(first) || first.text === '?') && help !== undefined) {
-    return ok({ command: help, rest: [] });
+    return { command: help, rest: [] };
   }
   const toCommand = (token: Token): Command | undefined =>
     findCommand(commands, trimPunctuation(token.text).toLowerCase());
   const at = first?.text.startsWith('-') ? Math.max(tokens.findIndex(toCommand), 0) : 0;
   const token = tokens[at];
   const command = token === undefined ? undefined : toCommand(token);
-  if (command === undefined) return err(unknownCommandProblem(token?.text ?? '', commands));
-  return ok({ command, rest: tokens.toSpliced(at, 1) });
+  return command === undefined ? null : { command, rest: tokens.toSpliced(at, 1) };
 }
 
 function isHelp(token: Token): boolean {
@@ -113,15 +159,31 @@ function asksForHelp(command: Command, tokens: readonly Token[]): boolean {
   return (hasText ? tokens.slice(0, 2) : tokens).some(isHelp);
 }
 
-function emptyLineProblem(): Problem {
-  return { code: 'empty', text: formatEmptyCommand(), next: unprefixedCommand('help') };
+/** Suggests the line with its first word corrected to a command or a cluster, keeping the arguments if they are valid. */
+function unknownLineProblem(
+  [first = '', ...rest]: readonly string[],
+  commands: readonly Command[],
+  vocabulary: Vocabulary,
+): Problem {
+  const word = trimPunctuation(first).toLowerCase();
+  const problem = unknownCommandProblem(first, commands);
+  if (SHELL_PROGRAMS.has(word)) return { ...problem, text: formatNotAShell(word), next: unprefixedCommand('help') };
+  const command = suggest(word, vocabulary.commands);
+  const cluster = command === null && rest.length === 0 ? suggest(word, vocabulary.clusters) : null;
+  if (cluster !== null)
+    return { ...problem, text: formatUnknownCommand(first, cluster), next: unprefixedCommand(`status ${cluster}`) };
+  const corrected = (command === null ? [] : listVariants([command, ...rest], commands, vocabulary))
+    .map((line) => parseCommand(line, commands, vocabulary))
+    .find((parsed) => parsed?.ok === true);
+  if (corrected?.ok !== true) return problem;
+  return { ...problem, next: unprefixedCommand(formatCommandLine(corrected.value.command, corrected.value.values)) };
 }
 
 export function unknownCommandProblem(name: string, commands: readonly Command[]): Problem {
-  const word = trimPunctuation(name);
-  const synonymMatch = commands.find(({ suggestFor }) => suggestFor?.includes(word.toLowerCase()));
-  const names = commands.map((command) => command.name);
-  const suggestion = synonymMatch?.name ?? suggest(word, names);
+  const suggestion = suggest(
+    trimPunctuation(name),
+    commands.map((command) => command.name),
+  );
   return {
     code: 'unknown-command',
     text: formatUnknownCommand(name, suggestion),

@@ -1,22 +1,25 @@
 /**
- * Rejects a decision that is typed as a question, so that `approve?` does not approve. Question marks inside a
+ * Rejects a decision or change that is typed as a question, so that `approve?` does not approve. Question marks inside a
  * free-text reason or summary are allowed.
  */
 import type { Problem } from '../../domain/common/problem.ts';
 import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 import { formatQuestionNotRun } from '../../messages/answers/parse-errors.ts';
 import type { ParsedLine } from './assign-arguments.ts';
+import { isReadOnlyCommand } from './command-definition.ts';
 
 const QUESTION_MARK = /[?\u00bf\u061f\u203d\u2047-\u2049\u2753\u2754\ufe56\uff1f]|:(?:grey_)?question:/gu;
 
 /** Returns a problem if `line`, the text that was parsed, is a decision typed as a question. Otherwise returns null. */
 export function findQuestion(line: string, { command, values }: ParsedLine): Problem | null {
-  if (command.isDecision?.(values) !== true) return null;
+  if (!(command.isDecision?.(values) ?? !isReadOnlyCommand(command, values))) return null;
   const sentences = Object.entries(command.params).flatMap(([name, { place, type }]) => {
     const value = values[name];
     // Question marks are allowed inside a sentence of free text. A single word is not a sentence, because it may be an
     // ID or cluster name, as in `reject prod?`.
     const isSentence = typeof value === 'string' && (place === 'option' || countWords(value) > 1);
+    // Only decisions have sentences as free text. In `watch mute prod for 2 hours?` it is a duration.
+    if (place === 'rest' && command.isDecision === undefined) return [];
     return type.kind === 'text' && place !== 'argument' && isSentence ? [value] : [];
   });
   if (countQuestionMarks(line) <= countQuestionMarks(sentences.join(' '))) return null;
@@ -29,6 +32,10 @@ export function findQuestion(line: string, { command, values }: ParsedLine): Pro
     .replace(/\s+/g, ' ')
     .trim();
   return { code: 'bad-argument', text: formatQuestionNotRun(command.name), next: unprefixedCommand(plain) };
+}
+
+export function hasQuestionMark(text: string): boolean {
+  return countQuestionMarks(text) > 0;
 }
 
 function countQuestionMarks(text: string): number {

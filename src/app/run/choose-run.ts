@@ -29,6 +29,7 @@ import {
   matchName,
   trimPunctuation,
 } from '../parser/match-name.ts';
+import { LAST_RUN } from '../parser/parse-value.ts';
 import { suggest } from '../parser/suggest.ts';
 import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 import { expireOverdueRuns, findVisibleRun, listRecentRuns, listAllVisibleRuns } from './visible-runs.ts';
@@ -40,7 +41,7 @@ export interface RunAndText {
 }
 
 export interface RunSelector {
-  /** The run ID or ID prefix, as typed. */
+  /** The run ID or ID prefix as typed, a cluster name, or `LAST_RUN`. */
   readonly id: string | null;
   /** The run states that the command accepts when no run ID is given. */
   readonly acceptedStates: readonly RunState[];
@@ -51,7 +52,15 @@ export interface RunSelector {
 export async function chooseRun(ctx: CommandContext, selector: RunSelector): Promise<Result<Run, RenderedMessage>> {
   await expireOverdueRuns(ctx);
   if (selector.id === null) return chooseOnlyMatch(ctx, await listRecentRuns(ctx), selector, null);
-  return chooseRunById(ctx, selector.id, selector.command);
+  const scope = findClusterScope(ctx, selector.id);
+  if (scope === null && selector.id !== LAST_RUN) return chooseRunById(ctx, selector.id, selector.command);
+  const runs = await listRecentRuns(ctx);
+  return scope === null && runs[0] !== undefined ? ok(runs[0]) : chooseOnlyMatch(ctx, runs, selector, scope);
+}
+
+function findClusterScope(ctx: CommandContext, name: string | null): RunScope | null {
+  const cluster = visibleClusters(ctx.person, ctx.deps.clusters).find((each) => each.name === name);
+  return cluster === undefined ? null : { name: cluster.name, includes: (run) => run.cluster === cluster.name };
 }
 
 /** `id` is a complete ID or a prefix. */
@@ -131,8 +140,9 @@ export async function chooseRunToWaitFor(
 ): Promise<Result<Run, RenderedMessage>> {
   const fits = ['approved', 'running', 'paused', 'awaiting-approval'] as const;
   const chosen = await chooseRun(ctx, { id, acceptedStates: fits, command: 'wait' });
-  if (chosen.ok || id !== null) return chosen;
-  const runs = await listRecentRuns(ctx);
+  const scope = findClusterScope(ctx, id);
+  if (chosen.ok || (id !== null && scope === null)) return chosen;
+  const runs = (await listRecentRuns(ctx)).filter((run) => scope?.includes(run) ?? true);
   const newest = runs[0];
   return newest !== undefined && runs.every((run) => isEnded(run.state)) ? ok(newest) : chosen;
 }

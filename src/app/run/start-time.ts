@@ -1,4 +1,4 @@
-/** Resolves `--at` to the start time of a run: a time in UTC, or the cluster's next maintenance window. */
+/** Resolves `--at` to the start time of a run: a time, or the cluster's next maintenance window. */
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { parseTimeOrDuration } from '../../domain/time/parse-time.ts';

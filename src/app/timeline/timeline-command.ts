@@ -7,8 +7,13 @@ import type { RunId } from '../../domain/common/ids.ts';
 import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { formatTimelineSubject } from '../../messages/cards/timeline.ts';
-import { formatUnknownTimelineSubject } from '../../messages/answers/parse-errors.ts';
-import { formatImageRenderError, buildNoteCommand, formatMaybeArchivedHint } from '../../messages/answers/timelines.ts';
+import { formatAmbiguousMember, formatUnknownTimelineSubject } from '../../messages/answers/parse-errors.ts';
+import {
+  formatFilteredTimeline,
+  formatImageRenderError,
+  buildNoteCommand,
+  formatMaybeArchivedHint,
+} from '../../messages/answers/timelines.ts';
 import type { FileAttachment, RenderedMessage } from '../../ports/chat.ts';
 import type { TimelineQuery } from '../../ports/store.ts';
 import { REPORT_FORMAT_INFO, type ReportFormat } from '../../report/formats.ts';
@@ -17,7 +22,7 @@ import { visibleClusters } from '../context/role-checks.ts';
 import { findCluster } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { isStandaloneConsole } from '../routing/card-addresses.ts';
-import { chooseIncident, findThreadCard } from '../incident/choose-incident.ts';
+import { chooseIncident, findThreadCard, listVisibleIncidents } from '../incident/choose-incident.ts';
 import { isIdPrefix, matchName, trimPunctuation } from '../parser/match-name.ts';
 import { suggest } from '../parser/suggest.ts';
 import { chooseRun } from '../run/choose-run.ts';
@@ -35,6 +40,10 @@ interface TimelineTarget extends Omit<ExportScope, 'entries'> {
   /** An entry is included if it matches any of these queries. */
   readonly queries: readonly TimelineQuery[];
   readonly next: string;
+  /** Set if the timeline is limited to one member of the cluster. */
+  readonly member?: string;
+  /** Set if the timeline is limited to what happened from this time on. */
+  readonly from?: number;
 }
 
 /** The newest entries of the requested timeline, and its total number of entries. */
@@ -54,16 +63,20 @@ async function loadEntries({ deps }: CommandContext, target: TimelineTarget, lim
 }
 
 /**
- * `about` is a cluster name, run ID or incident ID. Null selects the incident of the current thread, or otherwise
+ * `about` is a cluster, a member, a run ID, an incident ID, or `incident` for the latest one. Null selects the incident of the current thread, or otherwise
  * everything. Without a format, the reply is a card, with a chart if one can be rendered.
  */
 export async function showTimeline(
   ctx: CommandContext,
   about: string | null,
   format: ReportFormat | null,
+  sinceMs: number | null = null,
 ): Promise<void> {
-  const target = await resolveTarget(ctx, about);
-  if (target === null) return;
+  const whole = await resolveTarget(ctx, about);
+  if (whole === null) return;
+  const from = sinceMs === null ? null : ctx.deps.clock.nowMs() - sinceMs;
+  const target =
+    from === null ? whole : { ...whole, from, queries: whole.queries.map((query) => ({ ...query, from })) };
   await (format === null ? postCard(ctx, target) : postFile(ctx, target, format));
 }
 
@@ -83,7 +96,19 @@ async function resolveTarget(ctx: CommandContext, about: string | null): Promise
     const queries = [{ cluster: name }];
     return { kind: 'cluster', name, cluster: name, incident: null, queries, next: `status ${name}` };
   }
+  const members = listMemberTargets(ctx, about);
+  if (members.length === 1) return members[0] ?? null;
+  if (members[0]?.member !== undefined) {
+    const text = formatAmbiguousMember(
+      [members[0].member],
+      members.map(({ name }) => name),
+    );
+    const next = unprefixedCommand(`timeline ${members[0].name}/${members[0].member}`);
+    await replyWithProblem(ctx, { code: 'bad-argument', text, next });
+    return null;
+  }
   const id = trimPunctuation(about).toLowerCase();
+  if (id === 'incident') return resolveLatestIncident(ctx);
   if (isIdPrefix('run', id)) return resolveRunTarget(ctx, id);
   if (isIdPrefix('incident', id)) return resolveIncidentTarget(ctx, id);
   const suggestion = suggest(trimPunctuation(about), names);
@@ -93,6 +118,27 @@ async function resolveTarget(ctx: CommandContext, about: string | null): Promise
     next: unprefixedCommand(`timeline ${suggestion ?? names[0] ?? ''}`.trim()),
   });
   return null;
+}
+
+/** Returns a target for each member that `about` names, as `m2` or `prod/m2`. */
+function listMemberTargets(ctx: CommandContext, about: string): readonly TimelineTarget[] {
+  return visibleClusters(ctx.person, ctx.deps.clusters).flatMap(({ name, members }): TimelineTarget[] => {
+    const typed = about.startsWith(`${name}/`) ? about.slice(name.length + 1) : about;
+    const member = matchName(
+      members.map((each) => each.name),
+      typed,
+    )?.name;
+    if (member === undefined) return [];
+    const queries = [{ cluster: name, member }];
+    return [{ kind: 'cluster', name, cluster: name, incident: null, member, queries, next: `timeline ${name}` }];
+  });
+}
+
+/** Selects the incident of the current thread, or else the newest one. */
+async function resolveLatestIncident(ctx: CommandContext): Promise<TimelineTarget | null> {
+  const card = await findThreadCard(ctx);
+  const id = card?.subject.kind === 'incident' ? card.subject.incident : (await listVisibleIncidents(ctx))[0]?.id;
+  return resolveIncidentTarget(ctx, id ?? null);
 }
 
 async function resolveRunTarget(ctx: CommandContext, id: string): Promise<TimelineTarget | null> {
@@ -105,10 +151,10 @@ async function resolveRunTarget(ctx: CommandContext, id: string): Promise<Timeli
   return { kind: 'run', name: run, cluster, incident: null, queries: [{ run }], next: `runs ${run}` };
 }
 
-async function resolveIncidentTarget(ctx: CommandContext, id: string): Promise<TimelineTarget | null> {
+async function resolveIncidentTarget(ctx: CommandContext, id: string | null): Promise<TimelineTarget | null> {
   const chosen = await chooseIncident(ctx, { id, cluster: null, acceptedStates: [], command: 'timeline' });
   if (!chosen.ok) {
-    await replyNotFound(ctx, id, chosen.error);
+    await replyNotFound(ctx, id ?? '', chosen.error);
     return null;
   }
   const incident = chosen.value;
@@ -137,8 +183,9 @@ function buildEverythingTarget(ctx: CommandContext): TimelineTarget {
   return { kind: 'everything', name: 'everything', cluster: null, incident: null, queries, next: 'status' };
 }
 
-function formatSubject({ kind, name }: TimelineTarget): string | null {
-  return kind === 'everything' ? null : formatTimelineSubject(kind, name);
+function formatSubject({ kind, name, member, from }: TimelineTarget): string | null {
+  const subject = kind === 'everything' ? null : formatTimelineSubject(kind, name);
+  return member === undefined && from === undefined ? subject : formatFilteredTimeline(subject, member, from);
 }
 
 async function postCard(ctx: CommandContext, target: TimelineTarget): Promise<void> {

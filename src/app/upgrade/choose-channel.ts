@@ -5,9 +5,10 @@
  */
 import type { MemberName } from '../../domain/common/ids.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
+import { findChannelHead, RISKS } from '../../domain/observation/channel.ts';
 import { matchesChannel, type ReleaseTable, findSnapTrack } from '../../domain/observation/release.ts';
 import type { UpgradeTargetError } from '../../messages/answers/upgrade.ts';
-import { findChannelHead, type UpgradeCandidates, RISKS, type UpgradeTarget } from './choose-revision.ts';
+import type { UpgradeCandidates, UpgradeTarget } from './choose-revision.ts';
 
 export interface Tracking {
   /** The channel that all members switch to, or null if each keeps its current one. */

@@ -6,6 +6,7 @@
 import type { MemberName } from '../../domain/common/ids.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import type { MemberAssessment } from '../../domain/diagnosis/types.ts';
+import { findChannelHead, parseChannel, RISKS } from '../../domain/observation/channel.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
 import type { UpdateCheckResult, ChannelHead } from '../../domain/observation/snap-updates.ts';
 import type { UpgradeTargetError } from '../../messages/answers/upgrade.ts';
@@ -43,11 +44,8 @@ export interface UpgradeCandidates {
 
 const REVISION = /^x?[1-9]\d{0,8}$/;
 
-/** Snap risk levels, from the lowest risk to the highest. */
-export const RISKS = ['stable', 'candidate', 'beta', 'edge'] as const;
-
 export function chooseTarget(candidates: UpgradeCandidates): Result<UpgradeTarget, UpgradeTargetError> {
-  const requestedChannel = parseRequestedChannel(candidates);
+  const requestedChannel = parseChannel(candidates.to ?? '', candidates.members[0]?.tracking ?? null);
   const architectures = [...new Set(candidates.members.map(({ architecture }) => architecture ?? ''))];
   const builds = new Map<string, Build>();
   for (const architecture of architectures) {
@@ -81,28 +79,6 @@ export function chooseTarget(candidates: UpgradeCandidates): Result<UpgradeTarge
     version: first.version,
     to: builds.size === 1 ? first.revision : (first.version ?? ''),
   });
-}
-
-/**
- * Returns the requested channel, resolved as `snap` does: a bare risk level uses the tracked track, and `latest` means
- * `latest/stable`.
- */
-function parseRequestedChannel({ to, members }: UpgradeCandidates): string | null {
-  const text = to?.trim() ?? '';
-  if (text === 'latest') return 'latest/stable';
-  if (!RISKS.some((risk) => risk === text)) return text.includes('/') ? text : null;
-  const track = members[0]?.tracking?.split('/')[0];
-  return track === undefined ? text : `${track}/${text}`;
-}
-
-/**
- * Returns the channel's current release. A channel without one follows the next safer channel of its track. Branches
- * are not listed, so a branch resolves to its channel.
- */
-export function findChannelHead(heads: readonly ChannelHead[], channel: string): ChannelHead | null {
-  const [track, risk] = channel.split('/');
-  const followed = RISKS.slice(0, RISKS.findIndex((one) => one === risk) + 1).toReversed();
-  return followed.flatMap((one) => heads.filter((head) => head.channel === `${track}/${one}`))[0] ?? null;
 }
 
 function findBuild(candidates: UpgradeCandidates, architecture: string, channel: string | null): Build | null {

@@ -29,6 +29,7 @@ import { STAGING_CARD } from '../../messages/cards/staging.ts';
 import { shortVersion } from '../../messages/cards/values.ts';
 import { formatPlannerResult } from '../../messages/planner-result.ts';
 import { formatStagingFailure } from '../../messages/staging.ts';
+import { formatScheduledTime } from '../../messages/time.ts';
 import { raceWithAbort } from '../../ports/abortable.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
 import { requireCluster } from '../context/cluster-lookup.ts';
@@ -36,6 +37,7 @@ import type { CommandContext } from '../context/command-context.ts';
 import { refuse, renderRefusal } from '../context/error-replies.ts';
 import { buildClusterRefusal, findRoleRefusal } from '../context/role-checks.ts';
 import { buildUserEntry } from '../context/user-entry.ts';
+import { quoteIfNeeded } from '../parser/command-definition.ts';
 import { submitForApproval, activeRunRefusal } from '../run/draft.ts';
 import { resolveStartTime } from '../run/start-time.ts';
 import { expireOverdueRuns } from '../run/visible-runs.ts';
@@ -103,9 +105,16 @@ async function prepareAndCleanUp(
 }
 
 /** Implements `--dry-run`: shows what can be determined without downloading the snap. */
-export async function previewUpgrade(ctx: CommandContext, cluster: ClusterConfig, to: string | null): Promise<void> {
+export async function previewUpgrade(
+  ctx: CommandContext,
+  cluster: ClusterConfig,
+  request: UpgradeRequest,
+): Promise<void> {
+  const { to, at, reason } = request;
   const roleRefusal = findRoleRefusal(ctx.person, 'operate', cluster);
   if (roleRefusal !== null) return refuse(ctx, formatRefusalTitle(cluster), roleRefusal);
+  const startsAt = resolveStartTime({ cluster, at, now: ctx.deps.clock.nowMs() });
+  if (!startsAt.ok) return ctx.replyPrivately(startsAt.error);
   const chosen = await chooseUpgrade(ctx, cluster, to);
   if (chosen === null) return;
   const { inspection, candidates, target } = chosen;
@@ -124,7 +133,12 @@ export async function previewUpgrade(ctx: CommandContext, cluster: ClusterConfig
       return { name: member, revision, download: !facts?.binaries.some((binary) => binary.revision === revision) };
     }),
   };
-  const line = `upgrade ${cluster.name}${to === null ? '' : ` --to ${target.requestedChannel ?? target.to}`}`;
+  const line = [
+    `upgrade ${cluster.name}`,
+    ...(to === null ? [] : [`--to ${target.requestedChannel ?? target.to}`]),
+    ...(startsAt.value === null ? [] : [`--at "${formatScheduledTime(startsAt.value)}"`]),
+    ...(reason === null ? [] : [`--reason ${quoteIfNeeded(reason)}`]),
+  ].join(' ');
   await inspection.answer({ message: previewMessage(data, formatTarget(target), line), data });
 }
 

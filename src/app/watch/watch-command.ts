@@ -1,16 +1,18 @@
 /**
- * Implements `watch on|off|list|mute`, which persists users' monitoring settings and shows the current ones. A mute
+ * Implements `watch on|off|list|mute|unmute`, which persists users' monitoring settings and shows the current ones. A mute
  * ends after a duration (`2h`), at a time of day in UTC (`18:00`) or at a timestamp (`2026-11-23 18:00Z`).
  */
 import { watchData, watchMessage, type WatchedCluster } from '../../chat/views/watch.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { err, type Result } from '../../domain/common/result.ts';
-import { unprefixedCommand } from '../../domain/common/rich-text.ts';
+import type { Problem } from '../../domain/common/problem.ts';
+import { unprefixedCommand, type RichText } from '../../domain/common/rich-text.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { formatPerson } from '../../domain/common/person.ts';
 import { parseTimeOrDuration } from '../../domain/time/parse-time.ts';
 import { DAY_MS } from '../../domain/time/units.ts';
-import { formatUnknownClusterBrief } from '../../messages/answers/parse-errors.ts';
+import { formatOnlyMuteEnds, formatUnmuted, formatWatchActionFirst } from '../../messages/answers/watch-input.ts';
+import { formatMemberIsNotCluster, formatUnknownClusterBrief } from '../../messages/answers/parse-errors.ts';
 import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
 import { shortTime } from '../../messages/cards/values.ts';
 import {
@@ -24,6 +26,8 @@ import { replyWithProblem, refuse } from '../context/error-replies.ts';
 import { findRoleRefusal, visibleClusters } from '../context/role-checks.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { findChannelCluster } from '../incident/choose-incident.ts';
+import type { ConfiguredNames } from '../parser/command-definition.ts';
+import { findClustersOf } from '../parser/member-arguments.ts';
 import { loadMemberStates } from '../status/member-states.ts';
 import {
   findWatchSetting,
@@ -35,23 +39,40 @@ import {
 } from './watch-settings.ts';
 import { findWatchState } from './watch-once.ts';
 
+export const WATCH_ACTIONS = ['on', 'off', 'list', 'mute', 'unmute'] as const;
+
 export interface WatchArgs {
-  readonly act: 'on' | 'off' | 'list' | 'mute';
+  readonly act: (typeof WATCH_ACTIONS)[number];
   readonly cluster: ClusterConfig | null;
   readonly until: string | null;
 }
 
+/**
+ * Refuses text that is not the end of a mute. An unrecognized cluster name is parsed as `until`, and must not turn
+ * monitoring on or off for the default cluster.
+ */
+export function validateWatch(
+  { act, cluster, until }: Omit<WatchArgs, 'cluster'> & { readonly cluster: string | null },
+  names: ConfiguredNames,
+): Problem | null {
+  if (until === null) return null;
+  const [first = '', ...others] = until.split(/\s+/);
+  const buildNext = (action: string, rest: readonly string[]): RichText =>
+    unprefixedCommand(['watch', action, ...(cluster === null ? [] : [cluster]), ...rest].join(' '));
+  const owners = findClustersOf(first, names);
+  if (owners.length > 0)
+    return { code: 'unknown-cluster', text: formatMemberIsNotCluster(first, owners), next: buildNext('list', []) };
+  if (act === 'mute') return null;
+  const action = WATCH_ACTIONS.find((each) => each === first.toLowerCase());
+  if (act === 'list' && action !== undefined)
+    return { code: 'bad-argument', text: formatWatchActionFirst(), next: buildNext(action, others) };
+  if (act !== 'list' && parseTimeOrDuration(until, 0, 'next').ok)
+    return { code: 'bad-argument', text: formatOnlyMuteEnds(), next: buildNext('mute', [until]) };
+  return { code: 'unknown-cluster', text: formatUnknownClusterBrief(until), next: unprefixedCommand('watch list') };
+}
+
 export async function handleWatch(ctx: CommandContext, args: WatchArgs): Promise<void> {
   const visible = visibleClusters(ctx.person, ctx.deps.clusters);
-  // An unrecognized cluster name is parsed as `until`. Reject it, or the command would turn monitoring on or off for
-  // the default cluster.
-  if (args.act !== 'mute' && args.until !== null) {
-    return replyWithProblem(ctx, {
-      code: 'unknown-cluster',
-      text: formatUnknownClusterBrief(args.until),
-      next: unprefixedCommand('watch list'),
-    });
-  }
   if (args.act === 'list') return showSettings(ctx, args.cluster === null ? visible : [args.cluster]);
   const cluster = args.cluster ?? findChannelCluster(ctx, visible) ?? (visible.length === 1 ? visible[0] : undefined);
   if (cluster === undefined) {
@@ -70,9 +91,17 @@ export async function handleWatch(ctx: CommandContext, args: WatchArgs): Promise
       return updateSetting(ctx, cluster, { on: false }, formatMonitoringState(cluster.name, false));
     case 'mute':
       return mute(ctx, cluster, args.until);
+    case 'unmute':
+      return unmute(ctx, cluster);
     default:
       return assertNever(args.act);
   }
+}
+
+async function unmute(ctx: CommandContext, cluster: ClusterConfig): Promise<void> {
+  const wasMuted = isMuted(await findWatchSetting(ctx.deps.store, cluster.name), ctx.deps.clock.nowMs());
+  const summary = formatUnmuted(cluster.name, { wasMuted });
+  await (wasMuted ? updateSetting(ctx, cluster, {}, summary) : postSettings(ctx, summary, [cluster]));
 }
 
 async function mute(ctx: CommandContext, cluster: ClusterConfig, text: string | null): Promise<void> {

@@ -11,6 +11,7 @@ import type { IncidentEvent } from '../message-params/event-payloads.ts';
 import type { UnrenderedEntry } from '../timeline/timeline.ts';
 import {
   buildIncidentEntry,
+  isMoreSevere,
   type Incident,
   type IncidentSeverity,
   type IncidentState,
@@ -26,7 +27,9 @@ export type IncidentChange =
   | { readonly kind: 'reopen'; readonly why: string | null; readonly title?: string }
   | { readonly kind: 'lead'; readonly who: string }
   /** Raises the severity. Users who are notified of incidents are mentioned again. */
-  | { readonly kind: 'worsen'; readonly severity: IncidentSeverity; readonly why: string };
+  | { readonly kind: 'worsen'; readonly severity: IncidentSeverity; readonly why: string }
+  /** A user raises or lowers the severity. It can also be corrected after the incident was resolved. */
+  | { readonly kind: 'severity'; readonly severity: IncidentSeverity; readonly why: string | null };
 
 /** The states in which each change is allowed. */
 export const INCIDENT_TRANSITIONS: Readonly<Record<IncidentChange['kind'], readonly IncidentState[]>> = {
@@ -36,6 +39,7 @@ export const INCIDENT_TRANSITIONS: Readonly<Record<IncidentChange['kind'], reado
   reopen: ['mitigated', 'resolved'],
   lead: ['open', 'acknowledged', 'mitigated'],
   worsen: ['open', 'acknowledged'],
+  severity: ['open', 'acknowledged', 'mitigated', 'resolved'],
 };
 
 export interface IncidentTransition {
@@ -101,10 +105,11 @@ function buildTransition(incident: Incident, change: IncidentChange, attribution
         entry: entry({ code: 'incident-lead', incident: id, who: change.who }),
       };
     case 'worsen':
-      return {
-        incident: { ...incident, severity: change.severity },
-        entry: entry({ code: 'incident-worsened', incident: id, severity: change.severity, why: change.why }),
-      };
+    case 'severity': {
+      const { severity, why } = change;
+      const code = isMoreSevere(incident.severity, severity) ? 'incident-deescalated' : 'incident-worsened';
+      return { incident: { ...incident, severity }, entry: entry({ code, incident: id, severity, why }) };
+    }
     default:
       return assertNever(change);
   }

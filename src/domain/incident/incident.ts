@@ -15,6 +15,10 @@ export type IncidentState = (typeof INCIDENT_STATES)[number];
 export const INCIDENT_SEVERITIES = ['critical', 'major', 'minor'] as const;
 export type IncidentSeverity = (typeof INCIDENT_SEVERITIES)[number];
 
+export function isMoreSevere(one: IncidentSeverity, other: IncidentSeverity): boolean {
+  return INCIDENT_SEVERITIES.indexOf(one) < INCIDENT_SEVERITIES.indexOf(other);
+}
+
 export const INCIDENT_ORIGINS = ['person', 'recover', 'watch'] as const;
 export type IncidentOrigin = (typeof INCIDENT_ORIGINS)[number];
 

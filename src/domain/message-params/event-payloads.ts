@@ -326,5 +326,9 @@ export type IncidentEvent = { readonly incident: IncidentId } & (
       readonly why: string | null;
     }
   | { readonly code: 'incident-lead'; readonly who: string }
-  | { readonly code: 'incident-worsened'; readonly severity: IncidentEventSeverity; readonly why: string }
+  | {
+      readonly code: 'incident-worsened' | 'incident-deescalated';
+      readonly severity: IncidentEventSeverity;
+      readonly why: string | null;
+    }
 );

@@ -30,8 +30,10 @@ export type DurationError =
 
 export type TimeError =
   | DurationError
-  | { readonly of: 'no-moment' | 'neither' | 'dotted-time' | 'twelve-hours' | 'zone-name' | 'no-time' | 'no-such-day' }
+  | { readonly of: 'no-moment' | 'neither' | 'dotted-time' | 'clock-change' | 'zone-name' | 'no-time' | 'no-such-day' }
   | { readonly of: 'in-the-past' | 'no-such-offset' | 'remark' | 'other-weekday' | 'not-at-night' }
+  /** The abbreviation, such as `CET`, is not the one that `zone` uses on that day. */
+  | { readonly of: 'other-season'; readonly zone: string }
   /** The date, such as `12/11/2026`, is ambiguous. `one` and `other` are the two readings as ISO dates. */
   | { readonly of: 'two-days'; readonly one: string; readonly other: string };
 

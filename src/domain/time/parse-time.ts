@@ -1,10 +1,11 @@
 /**
  * Parses times that users type or paste into epoch ms: `18:00`, `tomorrow 04:00`, `2026-12-17 20:00:00Z`, `18 Dec 2026
- * 04:00`, `18.12.2026 04:00`. Times are UTC unless an offset is given. Omitted date parts resolve to the next or the
+ * 04:00`, `18.12.2026 04:00`. Times are UTC unless a zone or an offset is given. Omitted date parts resolve to the next or the
  * last occurrence. Ambiguous input is rejected with its possible meanings.
  */
 import { err, ok, type Result } from '../common/result.ts';
 import { parseDuration, type TimeError } from './duration.ts';
+import { getUtcOffset, splitTimeZone, toUtc } from './time-zone.ts';
 import { DAY_MS } from './units.ts';
 
 const MONTHS = [
@@ -22,16 +23,10 @@ const MONTHS = [
   'december',
 ];
 const WEEKDAYS = ['sunday', 'monday montag', 'tuesday', 'wednesday weds', 'thursday', 'friday', 'saturday'];
-/**
- * Time zone abbreviations, which are rejected: several are ambiguous, and about half apply only during daylight saving
- * time.
- */
-const ZONE_NAMES =
-  'cest|cet|eest|eet|west|wet|bst|msk|est|edt|cst|cdt|mst|mdt|pst|pdt|ist|jst|kst|hkt|sgt|aest|aedt|acst|awst|nzst|nzdt';
-/** Captures hours, minutes, seconds, the sign, hours and minutes of the UTC offset, and a time zone abbreviation. */
+/** Captures hours, minutes, seconds, and the sign, hours and minutes of the UTC offset. */
 const TIME = new RegExp(
   String.raw`(?:^|[\s,]|(?<=\d)t)([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d)(?:[.,]\d{1,9})?)?\s*` +
-    String.raw`(?:(?:utc|gmt)?\s*([+-])(\d\d?)(?::?(\d\d))?(?:\s(?:utc|gmt))?|z|utc|gmt|h|uhr|(${ZONE_NAMES}))?(?=$|[\s,])`,
+    String.raw`(?:(?:utc|gmt)?\s*([+-])(\d\d?)(?::?(\d\d))?(?:\s(?:utc|gmt))?|z|utc|gmt|h|uhr)?(?=$|[\s,])`,
 );
 
 /** The largest UTC offset in use, in minutes. */
@@ -68,30 +63,44 @@ export function parseTimeOrDuration(text: string, now: number, direction: TimeDi
 function parseAbsoluteTime(text: string, now: number, direction: TimeDirection): Result<number, TimeError> {
   const lower = text.normalize('NFKC').toLowerCase();
   const remark = /\(([^)]*)\)\s*$/.exec(lower)?.[1]?.trim();
-  const normalized = lower
+  const cleaned = lower
     .replace(/\([^)]*\)\s*$|[\s,;!?]+$|(?<=:\d\d|[a-z])\.$/, '')
     .replace(/^\s*(?:(?:until|till|til|since|from)\s)?/, '')
     .replace(/\b(?:at|on|this)\s/g, '')
     .replace(/\btonight\b/, '')
     .replace('midnight', '00:00')
-    .replace('noon', '12:00')
+    .replace(/\bnoon\b/, '12:00')
+    .replace(TWELVE_HOUR_TIME, toTwentyFourHours)
     .trim();
-  if (/\d\s*[ap]\.?m\b/.test(normalized)) return err({ of: 'twelve-hours' });
-  const [time, hours = 0, minutes = 0, seconds = 0, sign, offsetHours = 0, offsetMinutes = 0, zone] =
+  const zoned = splitTimeZone(cleaned);
+  if (!zoned.ok) return zoned;
+  const { rest: normalized, zone } = zoned.value;
+  const [time, hours = 0, minutes = 0, seconds = 0, sign, offsetHours = 0, offsetMinutes = 0] =
     TIME.exec(normalized) ?? [];
-  if (zone !== undefined) return err({ of: 'zone-name' });
+  if (zone !== null && (sign !== undefined || /utc|gmt|\dz/.test(normalized))) return err({ of: 'zone-name' });
   if (Number(offsetMinutes) > 59 || Number(offsetHours) * 60 + Number(offsetMinutes) > MAX_OFFSET_MINUTES)
     return err({ of: 'no-such-offset' });
-  if (time !== undefined && remark !== undefined && !isRedundant(remark, { hasOffset: sign !== undefined }))
+  if (
+    time !== undefined &&
+    remark !== undefined &&
+    !isRedundant(remark, { hasOffset: sign !== undefined || zone !== null })
+  )
     return err({ of: 'remark' });
   if (/\btonight\b/.test(lower) && Number(hours) >= 7 && Number(hours) < 17) return err({ of: 'not-at-night' });
   const timeOfDayMs = ((Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1000;
-  const offset = Number(`${sign ?? ''}1`) * (Number(offsetHours) * 60 + Number(offsetMinutes)) * 60_000;
+  const typedOffset = Number(`${sign ?? ''}1`) * (Number(offsetHours) * 60 + Number(offsetMinutes)) * 60_000;
+  const offset = zone === null ? typedOffset : getUtcOffset(zone, now);
   const date = normalized.replace(time ?? '', ' ').replace(/^[\s,]+|[\s,]+$/g, '');
   const day = parseDay(date, { now: now + offset, timeOfDayMs, direction });
   if (!day.ok) return day;
   if (time === undefined && direction === 'next') return err({ of: 'no-time' });
-  return ok(day.value + timeOfDayMs - offset);
+  return zone === null ? ok(day.value + timeOfDayMs - offset) : toUtc(day.value + timeOfDayMs, zone);
+}
+
+const TWELVE_HOUR_TIME = /(?<![\d:.])(1[0-2]|0?[1-9])(:[0-5]\d(?::[0-5]\d)?)?\s*([ap])\.?m\b\.?/;
+
+function toTwentyFourHours(_: string, hours: string, minutes: string | undefined, half: string): string {
+  return `${(Number(hours) % 12) + (half === 'p' ? 12 : 0)}${minutes ?? ':00'}`;
 }
 
 /**
@@ -127,6 +136,13 @@ function parseDay(text: string, context: DateContext): Result<number, TimeError>
     return ok(pickNearestDay(context, (step) => sameWeek + step * 7 * DAY_MS));
   }
   const [prefix = '', word = ''] = /^([a-z]+)\.?,?\s+/.exec(text) ?? [];
+  const relative = indexOfName(WEEKDAYS, text.slice(prefix.length));
+  if (relative !== -1 && (word === 'next' || word === 'last')) {
+    // `next tuesday` is the first Tuesday after today, and `last tuesday` the last one before today.
+    const step = word === 'next' ? 1 : -1;
+    const days = (step * (relative - new Date(today).getUTCDay()) + 7) % 7 || 7;
+    return ok(today + step * days * DAY_MS);
+  }
   const named = indexOfName(WEEKDAYS, word);
   if (named === -1) return parseDate(text, context);
   const date = parseDate(text.slice(prefix.length), context);
@@ -149,8 +165,8 @@ function pickNearestDay({ now, timeOfDayMs, direction }: DateContext, dayAt: (st
 function parseDate(text: string, context: DateContext): Result<number, TimeError> {
   const iso = /^(\d{4})([-/.]?)(\d\d)\2(\d\d)$/.exec(text);
   if (iso !== null) return toMidnight(iso[1], iso[3], iso[4]);
-  const slashed = /^(\d\d?)[/-](\d\d?)[/-](\d{4})$/.exec(text);
-  if (slashed !== null) return parseSlashedDate(slashed);
+  const slashed = /^(\d\d?)(?:\/|-(?=\d+-))(\d\d?)(?:[/-](\d{4}))?$/.exec(text);
+  if (slashed !== null) return parseSlashedDate(slashed, context);
   const dotted = /^(\d\d?)\.\s?(\d\d?)\.(?:\s?(\d{4}))?$/.exec(text);
   if (dotted !== null) return resolveYear(dotted[3], dotted[2], dotted[1], context);
   const day = String.raw`(?:(\d\d?)(?:st|nd|rd|th)?\.?)`;
@@ -164,15 +180,16 @@ function parseDate(text: string, context: DateContext): Result<number, TimeError
  * Parses a date such as `18/12/2026`. A number above 12 identifies the day; otherwise the date is ambiguous unless both
  * numbers are equal.
  */
-function parseSlashedDate([, first, second, year]: RegExpExecArray): Result<number, TimeError> {
-  if (Number(first) > 12) return toMidnight(year, second, first);
-  if (Number(second) > 12 || first === second) return toMidnight(year, first, second);
-  const [one, other] = [`${year}-${pad(first)}-${pad(second)}`, `${year}-${pad(second)}-${pad(first)}`];
-  return err({ of: 'two-days', one, other });
+function parseSlashedDate([, first, second, year]: RegExpExecArray, context: DateContext): Result<number, TimeError> {
+  if (Number(first) > 12) return resolveYear(year, second, first, context);
+  if (Number(second) > 12 || first === second) return resolveYear(year, first, second, context);
+  const [one, other] = [resolveYear(year, first, second, context), resolveYear(year, second, first, context)];
+  if (!one.ok || !other.ok) return err({ of: 'no-such-day' });
+  return err({ of: 'two-days', one: toIsoDate(one.value), other: toIsoDate(other.value) });
 }
 
-function pad(digits: string | undefined): string {
-  return (digits ?? '').padStart(2, '0');
+function toIsoDate(at: number): string {
+  return new Date(at).toISOString().slice(0, 10);
 }
 
 type Digits = string | number | undefined;

@@ -37,6 +37,7 @@ export const TIMELINE_KINDS = [
   'incident-reopened',
   'incident-lead',
   'incident-worsened',
+  'incident-deescalated',
   'member-state',
   'revision-changed',
   'not-seen',

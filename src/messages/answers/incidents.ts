@@ -3,7 +3,7 @@ import type { ClusterName, IncidentId } from '../../domain/common/ids.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 import type { IncidentChange } from '../../domain/incident/incident-machine.ts';
-import type { Incident, IncidentState } from '../../domain/incident/incident.ts';
+import type { Incident, IncidentSeverity, IncidentState } from '../../domain/incident/incident.ts';
 import { didYouMean, quoteInput } from './parse-errors.ts';
 
 type IncidentRef = Pick<Incident, 'id' | 'cluster' | 'state'>;
@@ -24,10 +24,38 @@ const CHANGE_MESSAGES: Readonly<Record<IncidentChange['kind'], string>> = {
   reopen: 'is reopened',
   lead: 'has a new lead',
   worsen: 'now has a higher severity',
+  severity: 'has a new severity',
 };
 
 export function formatIncidentChanged(incident: IncidentId, change: IncidentChange['kind']): string {
   return `Incident ${incident} ${CHANGE_MESSAGES[change]}.`;
+}
+
+export function formatIncidentState({ id, cluster, state, severity, lead, title }: Incident): string {
+  return `Incident ${id} on ${cluster} is ${state} (severity ${severity}, ${lead === null ? 'unassigned' : `led by ${lead}`}): ${title}`;
+}
+
+export function formatSeverityChanged({ id, severity }: Incident, before: IncidentSeverity): string {
+  return `Changed the severity of incident ${id} from ${before} to ${severity}.`;
+}
+
+export function formatSeverityUnchanged({ id, severity }: Incident): string {
+  return `Incident ${id} already has severity ${severity}.`;
+}
+
+/** Says whether the severity that `incident open` requested was applied to the existing incident. */
+export function formatSeverityAfterOpen({ id, severity }: Incident, requested: IncidentSeverity): string {
+  return severity === requested
+    ? `Its severity is now ${severity}.`
+    : `Its severity stays ${severity}. To lower it, type "incident severity ${id} ${requested}".`;
+}
+
+export function formatSeverityNotChanged(action: string): string {
+  return `Nothing was run, because --severity has no effect on "incident ${action}". Change the severity with its own command.`;
+}
+
+export function formatIncidentActionMissing(): string {
+  return 'Nothing was run. "incident" takes an action, such as open or note, before the text.';
 }
 
 export function formatInvalidIncidentTransition({ id, state }: IncidentRef): string {

@@ -1,5 +1,6 @@
 /** Errors for a chat or console command that cannot be parsed. Each states the problem and the expected input. */
 import type { Problem } from '../../domain/common/problem.ts';
+import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 import type { TimeError } from '../../domain/time/duration.ts';
 import { formatTimeError } from '../time.ts';
 
@@ -62,7 +63,7 @@ export function formatUnknownClusterBrief(typed: string): string {
 }
 
 export function formatUnknownTimelineSubject(typed: string, suggestion: string | null): string {
-  return `No cluster, run or incident matches ${quoteInput(typed)}.${didYouMean(suggestion)}`;
+  return `No cluster, member, run or incident matches ${quoteInput(typed)}.${didYouMean(suggestion)}`;
 }
 
 export function formatEmptyText(name: string): ProblemText {
@@ -111,7 +112,7 @@ export function formatInvalidDuration(
 export function formatInvalidTime(name: string, typed: string, error: TimeError): ProblemText {
   return {
     text: `${name}: ${quoteInput(typed)} ${formatTimeError(error)}.`,
-    next: `Try ${name} "tue 02:00" (times are in UTC)`,
+    next: `Try ${name} "tue 02:00" (times without a time zone are UTC)`,
   };
 }
 
@@ -122,7 +123,9 @@ export function formatInvalidChoice(
   suggestion: string | null,
 ): ProblemText {
   return {
-    text: `Invalid value ${quoteInput(typed)} for ${name}. Valid values: ${formatNameList(values)}.${didYouMean(suggestion)}`,
+    text: name.startsWith('-')
+      ? `Invalid value ${quoteInput(typed)} for ${name}. Valid values: ${values.join(', ')}.${didYouMean(suggestion)}`
+      : `Expected one of ${values.join(', ')}, but got ${quoteInput(typed)}.${didYouMean(suggestion)}`,
     // Include the name only for an option, because a positional argument is typed without its name.
     next: `Try ${name.startsWith('-') ? `${name} ` : ''}${suggestion ?? values[0] ?? ''}`,
   };
@@ -183,8 +186,8 @@ export function formatQuestionNotRun(command: string): string {
   return `This looks like a question, so the command was not run. To run "${command}", type it without the question mark.`;
 }
 
-export function formatTypeToRun(command: string): string {
-  return `Nothing was run: "${command}" changes something, so it runs only when you type it in full.`;
+export function formatTypeToRun(): string {
+  return 'Nothing was run. A command that changes something must be typed exactly.';
 }
 
 /** `cluster` is null if the name was looked up in several clusters. */
@@ -200,4 +203,35 @@ export function formatAmbiguousMember(members: readonly string[], clusters: read
 
 export function formatTooManyMembers(command: string, members: readonly string[]): string {
   return `"${command}" takes one member at a time, but got ${formatNameList(members)}.`;
+}
+
+export function formatNotAShell(program: string): string {
+  return `Lockstep is not a shell and has no equivalent of this ${program} command. Nothing was run.`;
+}
+
+/** `cases` are the actions or strategies that use the option. */
+export function formatOptionWithoutEffect(option: string, cases: readonly string[]): string {
+  return `Nothing was run, because --${option} would have no effect. It applies only to: ${cases.join(', ')}.`;
+}
+
+/** Says where to find what an unknown option usually does. */
+export function findOptionAlternative(command: string, option: string): ProblemText | null {
+  if (option === 'json')
+    return { text: 'JSON is available on the Lockstep host.', next: 'Run there, for example: lockstep status --json' };
+  if (command === 'watch' && ['every', 'interval'].includes(option))
+    return { text: 'The interval is a setting.', next: 'Set watch.every in clusters.yaml, then run: lockstep reload' };
+  if (command !== 'status') return null;
+  if (['all', 'a'].includes(option))
+    return { text: 'Without a cluster name, it shows all clusters.', next: unprefixedCommand('status') };
+  return ['v', 'verbose', 'details'].includes(option)
+    ? { text: 'The details have their own command.', next: unprefixedCommand('explain') }
+    : null;
+}
+
+export function formatAbortsOne(): string {
+  return 'Nothing was run. "abort" takes a run or --staging, but not both.';
+}
+
+export function formatOptionUnusedByStrategy(option: string, strategy: string): string {
+  return `Nothing was run, because --${option} would have no effect with the strategy ${strategy}.`;
 }

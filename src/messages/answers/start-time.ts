@@ -35,7 +35,7 @@ export function formatStartTimeError(error: StartTimeError): string {
 export function formatStartTimeHint(isOutside: boolean): string {
   return isOutside
     ? 'Choose a time within the window, or use --at window for the next one.'
-    : 'Specify a time in UTC, for example --at "tue 02:00".';
+    : 'Specify a time, for example --at "tue 02:00" (UTC) or --at "tue 02:00 Europe/Berlin".';
 }
 
 export function formatLaterStartHint(): string {

@@ -11,10 +11,21 @@ export function formatImageRenderError(error: string | null): string {
 export function buildNoteCommand(incident: IncidentId): string {
   return `incident note ${incident} <text>`;
 }
+import { shortTime } from '../cards/values.ts';
 
 export function formatMaybeArchivedHint(id: string): Hint {
   return {
     text: 'It may have been archived with older timeline entries.',
     next: `On the Lockstep host, pick a file from archive/ in the data directory and run: lockstep archive FILE ${id}`,
   };
+}
+
+/** Names a part of a timeline, such as `m2 in prod since 2026-11-23 03:40Z`. A null subject stands for all clusters. */
+export function formatFilteredTimeline(
+  subject: string | null,
+  member: string | undefined,
+  from: number | undefined,
+): string {
+  const since = from === undefined ? '' : ` since ${shortTime(from)}`;
+  return `${member === undefined ? '' : `${member} in `}${subject ?? 'all clusters'}${since}`;
 }

@@ -1,6 +1,7 @@
 /** Errors and next steps for an upgrade that has no valid target or whose staged snap cannot be used. */
 import type { ClusterName, MemberName } from '../../domain/common/ids.ts';
 import { type RichText, lxdCommand, richText } from '../../domain/common/rich-text.ts';
+import type { ChannelHead } from '../../domain/observation/snap-updates.ts';
 
 export type UpgradeTargetError =
   | { readonly of: 'several-architectures' }
@@ -82,4 +83,8 @@ export function formatSnapFileMismatch(member: MemberName): string {
 /** The next step after a refusal whose reason already names the missing prerequisite and the command that fixes it. */
 export function formatFixAndRetryHint(cluster: ClusterName): RichText {
   return richText`Fix this, then retry: ${lxdCommand(`upgrade ${cluster}`)}`;
+}
+
+export function formatChannelRelease(channel: string, { version, revision }: ChannelHead): string {
+  return `Channel ${channel} currently has LXD ${version} (revision ${revision}).`;
 }

@@ -23,6 +23,8 @@ export function formatIncidentEvent(event: IncidentEvent): string {
       return `${event.who} is now the lead of incident ${incident}.`;
     case 'incident-worsened':
       return `Incident ${incident} was escalated to severity ${event.severity}${formatReasonSuffix(event.why)}`;
+    case 'incident-deescalated':
+      return `Incident ${incident} was de-escalated to severity ${event.severity}${formatReasonSuffix(event.why)}`;
     default:
       return assertNever(event);
   }

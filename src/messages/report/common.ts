@@ -60,6 +60,7 @@ const GROUP_BY_KIND: Readonly<Record<TimelineKind, KindGroup>> = {
   'incident-reopened': 'incident',
   'incident-lead': 'incident',
   'incident-worsened': 'incident',
+  'incident-deescalated': 'incident',
   'member-state': 'member',
   'not-seen': 'other',
   'revision-changed': 'member',

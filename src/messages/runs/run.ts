@@ -113,6 +113,7 @@ const NON_RUN_CODES: Readonly<Record<Exclude<EntryPayload, RunEvent>['code'], tr
   'incident-reopened': true,
   'incident-lead': true,
   'incident-worsened': true,
+  'incident-deescalated': true,
   trouble: true,
   warning: true,
   offer: true,

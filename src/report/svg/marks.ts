@@ -59,6 +59,7 @@ const SYMBOLS: Readonly<Record<TimelineKind, MarkSymbol>> = {
   'incident-reopened': FLAG,
   'incident-lead': FLAG,
   'incident-worsened': FLAG,
+  'incident-deescalated': FLAG,
   'finding-appeared': { shape: 'up', label: 'finding appeared' },
   'finding-cleared': { shape: 'down', label: 'finding cleared' },
   'watch-said': { shape: 'eye', label: CHART_MESSAGES.monitoringAlert() },

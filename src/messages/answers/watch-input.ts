@@ -1,0 +1,13 @@
+/** Replies to `watch unmute`, and to `watch` commands whose words do not fit together. */
+
+export function formatUnmuted(cluster: string, { wasMuted }: { readonly wasMuted: boolean }): string {
+  return `Alerts for ${cluster} are ${wasMuted ? 'no longer' : 'not'} muted.`;
+}
+
+export function formatWatchActionFirst(): string {
+  return 'Nothing was run. "watch" takes the action before the cluster.';
+}
+
+export function formatOnlyMuteEnds(): string {
+  return 'Nothing was run, because the time would have no effect. Only "watch mute" ends at a given time.';
+}
