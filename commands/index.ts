@@ -6,6 +6,7 @@ import { check } from './check.ts';
 import { doctor } from './doctor.ts';
 import { explain } from './explain.ts';
 import { help } from './help.ts';
+import { hold } from './hold.ts';
 import { incident } from './incident.ts';
 import { recover } from './recover.ts';
 import { resume } from './resume.ts';
@@ -13,6 +14,7 @@ import { reject } from './reject.ts';
 import { runs } from './runs.ts';
 import { status } from './status.ts';
 import { timeline } from './timeline.ts';
+import { unhold } from './unhold.ts';
 import { upgrade } from './upgrade.ts';
 import { version } from './version.ts';
 import { wait } from './wait.ts';
@@ -30,6 +32,8 @@ export const COMMANDS: readonly Command[] = [
   resume,
   wait,
   upgrade,
+  hold,
+  unhold,
   runs,
   incident,
   timeline,

@@ -114,10 +114,12 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
     minEditMs: options.minEditMs,
   });
   const orphanedRuns = new AbortController();
+  const maintenance = createMaintenanceReader({ transport, ids });
   const runner = createRunner({
     store,
     transport,
     prober,
+    maintenance,
     catalog: LXD_STEP_CATALOG,
     leaseClient,
     releases: releaseTable,
@@ -142,7 +144,7 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
     ids,
     log,
     prober: createSharedProber({ prober, clock, loadRunStartTime: (name) => findRunStartTime(store, name) }),
-    maintenance: createMaintenanceReader({ transport, ids }),
+    maintenance,
     offers: createUpdateReader({ connect, ids }),
     stager,
     lockHolders: leaseClient,

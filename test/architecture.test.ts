@@ -112,6 +112,7 @@ const DOMAIN_LAYERS = [
   'verification',
   'policy',
   'strategies',
+  'operations',
   'planner',
   'watch',
   'incident',

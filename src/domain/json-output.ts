@@ -7,6 +7,7 @@ import type { CheckId } from './enums/check-ids.ts';
 import type { Need, RemediationAction } from './enums/remediation-actions.ts';
 import type { RefusalCode } from './enums/refusal-codes.ts';
 import type { Strategy } from './enums/strategy-names.ts';
+import type { RunType } from './enums/operation-names.ts';
 import type { ProblemCode } from './common/problem.ts';
 import type { FindingKind } from './finding/finding-kinds.ts';
 import type { Severity } from './finding/finding.ts';
@@ -127,7 +128,7 @@ export interface PlanData {
   /** Null with `--dry-run`. */
   readonly run: string | null;
   readonly cluster: string;
-  readonly strategy: Strategy;
+  readonly strategy: RunType;
   readonly digest: string;
   readonly expiresAt: string | null;
   /** The scheduled start time, or null if the run starts on approval. */
@@ -186,7 +187,7 @@ export interface RunData {
   readonly kind: 'run';
   readonly run: string;
   readonly cluster: string;
-  readonly strategy: Strategy;
+  readonly strategy: RunType;
   readonly state: RunState;
   /** The run's scheduled start time, which may be in the past. Null if the run starts on approval. */
   readonly startsAt: string | null;
@@ -201,7 +202,7 @@ export interface RunsData {
   readonly runs: readonly {
     readonly run: string;
     readonly cluster: string;
-    readonly strategy: Strategy;
+    readonly strategy: RunType;
     readonly state: RunState;
     readonly at: string;
   }[];

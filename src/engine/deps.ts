@@ -12,6 +12,7 @@ import type { Clock, Log, Timers } from '../ports/system.ts';
 import type { Transport } from '../ports/transport.ts';
 import type { Failpoints } from './failpoints.ts';
 import type { LeaseClient } from './lease/client.ts';
+import type { MaintenanceReader } from '../probe/maintenance-reader.ts';
 
 /** The interpreted result of a step. */
 export interface StepVerdict {
@@ -37,6 +38,8 @@ export interface RunnerDeps {
   readonly prober: {
     probe(cluster: ClusterConfig, options?: { readonly timeoutMs?: number }): Promise<ClusterObservation>;
   };
+  /** Without it, every stop gate is closed. */
+  readonly maintenance?: MaintenanceReader;
   readonly catalog: StepCatalog;
   readonly leaseClient: LeaseClient;
   readonly releases: ReleaseTable;

@@ -61,9 +61,10 @@ async function executeStages(context: RunContext): Promise<RunOutcome> {
     if (stage === undefined) return verifyRun(context, run);
 
     const steps = remaining.filter((step) => step.stage === stage);
-    const isDone = await runSteps(context, run, steps);
+    const result = await runSteps(context, run, steps);
     if (context.draining.aborted) continue;
-    if (isDone) {
+    if (result.kind === 'closed') return { kind: 'paused', why: [result.why] };
+    if (result.kind === 'done') {
       await recordStageDone(context, run, stage);
       continue;
     }

@@ -13,6 +13,7 @@ import type { Baseline } from '../domain/plan/baseline.ts';
 import type { RunSnapshot } from './reprobe.ts';
 import { hasSentChange } from '../domain/run/admission.ts';
 import type { LeaseLost, LeaseRefused } from './lease/client.ts';
+import { formatVerificationFailure } from '../messages/runs/verification.ts';
 
 /** The run may not enter or remain in `running`. */
 export interface AdmissionDenial {
@@ -86,8 +87,15 @@ export function buildVerifyFailureOutcome(unmet: readonly UnmetCondition[]): Run
   const more = relevant.length - shown.length;
   const why: readonly RunEvent[] = [
     { code: 'end-missed' },
-    ...shown.map((one): RunEvent => ({ code: 'unmet', unmet: one })),
+    ...shown.map(toUnmetEvent),
     ...(more > 0 ? [{ code: 'more', count: more } as const] : []),
   ];
   return { kind: 'end-missed', why };
+}
+
+/** An operation's condition is stored as text, so that its params may change between Lockstep versions. */
+function toUnmetEvent(unmet: UnmetCondition): RunEvent {
+  return unmet.code === 'operation'
+    ? { code: 'text', text: formatVerificationFailure(unmet) }
+    : { code: 'unmet', unmet };
 }

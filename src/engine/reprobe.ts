@@ -5,6 +5,10 @@ import type { PlanInput } from '../domain/planner/index.ts';
 import { diagnose } from '../domain/planner/triage.ts';
 import type { Run } from '../domain/run/run.ts';
 import type { RunContext } from './run-context.ts';
+import { isStrategy } from '../domain/enums/strategy-names.ts';
+import type { MaintenanceObservation } from '../domain/observation/maintenance-facts.ts';
+import { needsMaintenanceFacts } from '../domain/operations/index.ts';
+import { listSkippedMembers } from '../domain/plan/plan.ts';
 
 /**
  * Probe timeout per member. A process's first probe measures every installed LXD binary, which took 37 s on a two-core
@@ -15,11 +19,23 @@ export const RUN_PROBE_TIMEOUT_MS = 120_000;
 export interface RunSnapshot {
   readonly observation: ClusterObservation;
   readonly diagnosis: Diagnosis;
+  readonly maintenance?: MaintenanceObservation;
 }
 
 export async function reprobeCluster({ deps, cluster }: RunContext): Promise<RunSnapshot> {
   const observation = await deps.prober.probe(cluster, { timeoutMs: RUN_PROBE_TIMEOUT_MS });
   return { observation, diagnosis: diagnose(observation, deps.releases) };
+}
+
+/** Probes for a decision about the run's plan, which for some operations needs the facts of the stop gate too. */
+export async function reprobeForPlan(context: RunContext, { plan }: Run): Promise<RunSnapshot> {
+  const { deps, cluster } = context;
+  const members = cluster.members.map(({ name }) => name).filter((name) => !listSkippedMembers(plan).includes(name));
+  const [snapshot, maintenance] = await Promise.all([
+    reprobeCluster(context),
+    needsMaintenanceFacts(plan.operation) ? deps.maintenance?.read(cluster, members) : undefined,
+  ]);
+  return maintenance === undefined ? snapshot : { ...snapshot, maintenance };
 }
 
 /** Combines the run's original planning request with a fresh snapshot. */
@@ -28,7 +44,7 @@ export function buildPlanInput({ deps, cluster }: RunContext, run: Run, snapshot
     ...snapshot,
     cluster,
     releases: deps.releases,
-    strategy: run.strategy,
+    strategy: isStrategy(run.strategy) ? run.strategy : null,
     to: run.plan.to ?? null,
     channel: run.plan.upgrade?.channel ?? null,
     ...(run.plan.upgrade?.hold === undefined ? {} : { hold: run.plan.upgrade.hold }),

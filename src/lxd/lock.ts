@@ -1,6 +1,6 @@
 /** Builds the calls that acquire, release and read the lock on a member (`member/lib/lock-file.sh`). */
 import { RUN_ID_PATTERN, type RunId } from '../domain/common/ids.ts';
-import { STRATEGIES, type Strategy } from '../domain/enums/strategy-names.ts';
+import { RUN_TYPES, type RunType } from '../domain/enums/operation-names.ts';
 import type { MemberCall } from '../domain/plan/member-call.ts';
 import { buildCall, type CallArguments, formatBoundedInt, formatPersonWord } from './call.ts';
 
@@ -24,7 +24,7 @@ export interface LockClaim extends LockOwner {
    */
   readonly preempts?: readonly LockOwner[];
   /** A summary of the plan, saved on the member for anyone who has to take over from this run. */
-  readonly planned?: { readonly strategy: Strategy; readonly healingS: number | null };
+  readonly planned?: { readonly strategy: RunType; readonly healingS: number | null };
 }
 
 export const MAX_LOCK_TTL_S = 21_600;
@@ -67,6 +67,6 @@ function requireOwner({ installation, run }: LockOwner): LockOwner {
 }
 
 function buildPlanArguments({ strategy, healingS }: NonNullable<LockClaim['planned']>): CallArguments {
-  if (!STRATEGIES.includes(strategy)) throw new Error('unknown strategy');
+  if (!RUN_TYPES.includes(strategy)) throw new Error('unknown strategy');
   return { strategy, healing: healingS === null ? undefined : formatBoundedInt(healingS, 1, 999_999_999) };
 }

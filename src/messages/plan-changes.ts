@@ -41,6 +41,8 @@ export function formatPlanMismatch(mismatch: StepMismatchParams): string {
       return `LXD on ${mismatch.member} is online, and the patch is only for a cluster that is down.`;
     case 'rows-changed':
       return 'The cluster database no longer has the API extension counts that the patch would correct.';
+    case 'refused':
+      return formatRefusalReason(mismatch.says);
     default:
       return assertNever(mismatch);
   }

@@ -1,5 +1,7 @@
 /** Plain-language descriptions of the strategies, for readers who do not know them by name. */
 import { type Strategy, isStrategy } from '../domain/enums/strategy-names.ts';
+import { isOperation, type RunType } from '../domain/enums/operation-names.ts';
+import { getOperationMessages } from './operations/index.ts';
 
 interface StrategyText {
   /** What the strategy does. Shown after its name on plan and run cards. */
@@ -41,7 +43,8 @@ export const STRATEGY_MESSAGES: Readonly<Record<Strategy, StrategyText>> = {
   },
 };
 
-export function formatStrategySummary(strategy: Strategy): string {
+export function formatStrategySummary(strategy: RunType): string {
+  if (isOperation(strategy)) return getOperationMessages({ name: strategy }).summary;
   return isStrategy(strategy) ? STRATEGY_MESSAGES[strategy].summary : 'a strategy from a newer Lockstep version';
 }
 

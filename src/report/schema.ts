@@ -2,7 +2,7 @@
  * The JSON Schema (2020-12) of the JSON export, which is the contract for other programs. A test validates every export
  * against it. Removing a field or changing its meaning requires a new `version`.
  */
-import { STRATEGIES } from '../domain/enums/strategy-names.ts';
+import { RUN_TYPES } from '../domain/enums/operation-names.ts';
 import { FINDING_KINDS } from '../domain/finding/finding-kinds.ts';
 import { INCIDENT_ORIGINS, INCIDENT_SEVERITIES, INCIDENT_STATES } from '../domain/incident/incident.ts';
 import { RUN_STATES, STEP_STATES } from '../domain/run/run.ts';
@@ -110,7 +110,7 @@ const STEP = strictObject({
 const RUN = strictObject({
   id: RUN_ID,
   cluster: TEXT,
-  strategy: oneOf(STRATEGIES),
+  strategy: oneOf(RUN_TYPES),
   state: oneOf(RUN_STATES),
   digest: withDescription(HASH, 'SHA-256 of the plan and its commands. Approvals are bound to this digest.'),
   reason: nullable(TEXT),

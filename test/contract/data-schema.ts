@@ -7,6 +7,7 @@ import { z } from 'zod';
 import { CHECK_IDS } from '../../src/domain/enums/check-ids.ts';
 import { NEEDS, REMEDIATION_ACTIONS } from '../../src/domain/enums/remediation-actions.ts';
 import { REFUSAL_CODES } from '../../src/domain/enums/refusal-codes.ts';
+import { RUN_TYPES } from '../../src/domain/enums/operation-names.ts';
 import { STRATEGIES } from '../../src/domain/enums/strategy-names.ts';
 import { PROBLEM_CODES } from '../../src/domain/common/problem.ts';
 import { FINDING_KINDS } from '../../src/domain/finding/finding-kinds.ts';
@@ -19,7 +20,7 @@ const timestamp = z.string().regex(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/);
 const count = z.int().min(0);
 const runId = z.string().regex(/^r[0-9a-z]{6}$/);
 const severity = z.enum(['info', 'warning', 'critical']);
-const strategy = z.enum(STRATEGIES);
+const strategy = z.enum(RUN_TYPES);
 const names = z.array(text);
 const findingFields = { kind: z.enum(FINDING_KINDS), severity, members: names, title: text };
 
@@ -135,7 +136,7 @@ const plan = z.strictObject({
   expiresAt: timestamp.nullable(),
   startsAt: timestamp.nullable(),
   recommended: z.boolean(),
-  alternatives: z.array(z.strictObject({ strategy, possible: z.boolean(), why: text })),
+  alternatives: z.array(z.strictObject({ strategy: z.enum(STRATEGIES), possible: z.boolean(), why: text })),
   steps: z
     .array(z.strictObject({ id: text, member: text, text, effect: z.enum(['read', 'idempotent', 'once']) }))
     .min(1),

@@ -22,6 +22,7 @@ const STEP_PARAMS: readonly StepParams[] = [
   WRITE_PATCH_STEP,
   { kind: 'hold-refreshes' },
   { kind: 'release-hold' },
+  { kind: 'set-hold', isHeld: true },
   { kind: 'stop-serving', waitS: 60 },
   { kind: 'stop-not-ready' },
   { kind: 'stop-plain', waitS: 600 },

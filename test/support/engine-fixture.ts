@@ -5,10 +5,12 @@
 import { checkApprovals } from '../../src/app/run/approvers.ts';
 import type { Strategy } from '../../src/domain/enums/strategy-names.ts';
 import type { RunId } from '../../src/domain/common/ids.ts';
+import type { OperationRequest } from '../../src/domain/message-params/operations.ts';
 import type { BackupPolicy } from '../../src/domain/observation/cluster-config.ts';
 import type { RollbackTarget } from '../../src/domain/plan/effects.ts';
 import type { Plan } from '../../src/domain/plan/plan.ts';
 import { planRecovery } from '../../src/domain/planner/index.ts';
+import { planOperation } from '../../src/domain/planner/plan-operation.ts';
 import { diagnose } from '../../src/domain/planner/triage.ts';
 import { createRun } from '../../src/domain/run/new-run.ts';
 import type { ApprovalRecord, Run } from '../../src/domain/run/run.ts';
@@ -150,6 +152,7 @@ export async function createEngineFixture(options: EngineFixtureOptions = {}): P
 interface DraftOptions {
   readonly run?: RunId;
   readonly strategy?: Strategy;
+  readonly operation?: OperationRequest;
   readonly to?: string;
   readonly undo?: RollbackTarget;
   /** Modifies the generated plan before it is approved. */
@@ -166,6 +169,7 @@ async function draftApproved(
   {
     run: id = RUN,
     strategy,
+    operation,
     to,
     undo,
     altered,
@@ -175,22 +179,20 @@ async function draftApproved(
 ): Promise<void> {
   const observation = world.observe();
   const cluster = aCluster();
+  const input = {
+    observation,
+    diagnosis: diagnose(observation, RELEASES),
+    cluster,
+    releases: RELEASES,
+    instances: 'keep',
+    strategy: strategy ?? null,
+    to: to ?? null,
+    undo: undo ?? null,
+    confirmStop: null,
+    run: id,
+  } as const;
   const planned = requirePlan(
-    planRecovery(
-      {
-        observation,
-        diagnosis: diagnose(observation, RELEASES),
-        cluster,
-        releases: RELEASES,
-        instances: 'keep',
-        strategy: strategy ?? null,
-        to: to ?? null,
-        undo: undo ?? null,
-        confirmStop: null,
-        run: id,
-      },
-      STEP_TYPES,
-    ),
+    operation === undefined ? planRecovery(input, STEP_TYPES) : planOperation(input, operation, STEP_TYPES),
   );
   const plan = altered === undefined ? planned : altered(planned);
   const compiled = compilePlan(plan).map((step) => ({ ...step, text: stored(step.text) }));

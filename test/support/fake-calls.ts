@@ -40,6 +40,7 @@ function decodeParams({ command: kind, args }: MemberCall): StepParams {
     lifetimeS: Number(lifetime),
     ...(healing === undefined ? {} : { healingS: Number(healing) }),
   });
+  if (kind === 'set-hold') return { kind, isHeld: args['held'] === 'yes' };
   if (kind === 'write-patch') return { kind, run, patch: decodePatch([target, schema, rows, old]) };
   if (kind === 'run-sql')
     return { kind, run, statements: updates.split('/').map((one) => decodePatch(one.split(':'))) };

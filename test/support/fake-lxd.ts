@@ -50,6 +50,9 @@ export function applyFakeStep(world: FakeLxd, member: FakeMember, step: StepPara
     case 'release-hold':
       member.held = step.kind === 'hold-refreshes';
       return 0;
+    case 'set-hold':
+      member.held = step.isHeld;
+      return 0;
     case 'stop-serving':
     case 'stop-not-ready':
     case 'stop-plain':
@@ -131,6 +134,8 @@ export function isFakeStepDone(world: FakeLxd, member: FakeMember, step: StepPar
       return member.held;
     case 'release-hold':
       return !member.held;
+    case 'set-hold':
+      return member.held === step.isHeld;
     case 'stop-serving':
     case 'stop-not-ready':
     case 'stop-plain':

@@ -10,6 +10,7 @@ import { usageText } from '../../src/cli/usage.ts';
 import { CHECK_IDS } from '../../src/domain/enums/check-ids.ts';
 import { NEEDS, REMEDIATION_ACTIONS } from '../../src/domain/enums/remediation-actions.ts';
 import { REFUSAL_CODES } from '../../src/domain/enums/refusal-codes.ts';
+import { OPERATIONS } from '../../src/domain/enums/operation-names.ts';
 import { STRATEGIES } from '../../src/domain/enums/strategy-names.ts';
 import { PROBLEM_CODES } from '../../src/domain/common/problem.ts';
 import { FINDING_KINDS } from '../../src/domain/finding/finding-kinds.ts';
@@ -124,7 +125,8 @@ export const GENERATED_PARTS: Readonly<Record<string, string>> = {
   unions: table(
     ['Type', 'Description', 'Values'],
     [
-      ['`Strategy`', 'Strategy of a run', formatCodeList(STRATEGIES)],
+      ['`Strategy`', 'Strategy of a recovery or an upgrade', formatCodeList(STRATEGIES)],
+      ['`RunType`', 'What a run does: a `Strategy`, or one of these operations', formatCodeList(OPERATIONS)],
       ['`RunState`', 'State of a run', formatCodeList(RUN_STATES)],
       ['`StepState`', 'State of a step', formatCodeList(STEP_STATES)],
       ['`FindingKind`', 'Type of a finding', formatCodeList(FINDING_KINDS)],

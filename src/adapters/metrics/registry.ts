@@ -3,7 +3,7 @@
  * are collected on each scrape. Clusters and members that are no longer configured are not reported.
  */
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
-import { STRATEGIES, type Strategy } from '../../domain/enums/strategy-names.ts';
+import { RUN_TYPES, type RunType } from '../../domain/enums/operation-names.ts';
 import type { Platform } from '../../domain/common/person.ts';
 import { isRunInProgress, isEnded, RUN_STATES, type RunState } from '../../domain/run/run.ts';
 import { MEMBER_STATES } from '../../domain/timeline/timeline.ts';
@@ -17,7 +17,7 @@ export interface ScrapeData {
     /** Monitoring interval, or null if the cluster is not monitored. */
     readonly watchEveryMs: number | null;
   }[];
-  readonly runs: readonly { readonly strategy: Strategy; readonly state: RunState; readonly count: number }[];
+  readonly runs: readonly { readonly strategy: RunType; readonly state: RunState; readonly count: number }[];
   /** Undelivered messages per platform. `oldestMs` is the age of the oldest one. */
   readonly cards: readonly { readonly platform: Platform; readonly waiting: number; readonly oldestMs: number }[];
   readonly chats: readonly { readonly platform: Platform; readonly isUp: boolean }[];
@@ -133,15 +133,15 @@ export function createRegistry(version: string): MetricsRegistry {
       if (probe !== undefined) setProbeGauges(probe, members);
       if (watchEveryMs !== null) period.set({ cluster }, watchEveryMs / 1000);
     }
-    const countRuns = (strategy: Strategy, state: RunState): number =>
+    const countRuns = (strategy: RunType, state: RunState): number =>
       data.runs.find((each) => each.strategy === strategy && each.state === state)?.count ?? 0;
     endedRuns.reset();
-    for (const strategy of STRATEGIES) {
+    for (const strategy of RUN_TYPES) {
       for (const state of ACTIVE_STATES) openRuns.set({ strategy, state }, countRuns(strategy, state));
       for (const outcome of RUN_STATES.filter(isEnded))
         endedRuns.inc({ strategy, outcome }, countRuns(strategy, outcome));
     }
-    const pending = STRATEGIES.map((strategy) => countRuns(strategy, 'awaiting-approval'));
+    const pending = RUN_TYPES.map((strategy) => countRuns(strategy, 'awaiting-approval'));
     approvals.set(pending.reduce((sum, count) => sum + count, 0));
     for (const { platform, waiting, oldestMs } of data.cards) {
       cards.set({ platform }, waiting);

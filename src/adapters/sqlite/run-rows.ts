@@ -2,7 +2,7 @@
  * Maps runs to and from database rows. Queried fields are columns, the plan and compiled scripts are JSON, and steps
  * and approvals have their own tables. Callers are responsible for validating state transitions.
  */
-import type { Strategy } from '../../domain/enums/strategy-names.ts';
+import type { RunType } from '../../domain/enums/operation-names.ts';
 import type { ClusterName, IncidentId, MemberName, RunId } from '../../domain/common/ids.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import type { StepNote } from '../../domain/message-params/run-details.ts';
@@ -15,7 +15,7 @@ import type { Connection } from './connection.ts';
 interface RunRow {
   readonly id: RunId;
   readonly cluster: ClusterName;
-  readonly strategy: Strategy;
+  readonly strategy: RunType;
   readonly state: RunState;
   readonly plan: string;
   readonly compiled: string;

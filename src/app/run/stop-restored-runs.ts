@@ -4,7 +4,7 @@
  * without its lease.
  */
 import { hasSentChange, listPauseReasons } from '../../domain/run/admission.ts';
-import type { Run } from '../../domain/run/run.ts';
+import { buildReplanAdvice, type Run } from '../../domain/run/run.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { STEP_TYPES } from '../../lxd/steps/index.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
@@ -32,7 +32,7 @@ function buildStateChange(run: Run, restored: RunEvent<'restored'>, now: number)
   const to = hasSentChange(STEP_TYPES, run) ? 'paused' : 'stale';
   const explanation: readonly RunEvent[] =
     to === 'stale'
-      ? [restored, { code: 'draft-again', cluster: run.cluster, strategy: run.strategy }]
+      ? [restored, buildReplanAdvice(run)]
       : [
           { code: 'needs-approval' },
           restored,

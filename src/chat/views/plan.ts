@@ -42,6 +42,7 @@ import {
   type Part,
 } from '../build.ts';
 import type { Action, Block, Message } from '../message.ts';
+import { formatOperationCommand } from '../../domain/message-params/operations.ts';
 
 export interface PlanView {
   /** The run ID, or null for a dry run. */
@@ -126,7 +127,7 @@ export function planDetailMessage(view: PlanView, listSql: ListStepSql): Message
   const blocks = [
     heading(title),
     text(
-      PLAN_CARD.strategyLabel(),
+      PLAN_CARD.strategyLabel(plan.strategy),
       strong(plan.strategy),
       PLAN_CARD.strategy(formatStrategySummary(plan.strategy), view.recommended),
     ),
@@ -303,13 +304,19 @@ function approverParts({ approvers, approvals, plan, allowRequester, requestedBy
  * Builds the command that requests this exact plan. It includes `--to`, because without a target the same strategy may
  * choose a different version.
  */
-function buildRequestCommand({ cluster, strategy, to, undoes, instancesPolicy, startsAt, takesOver }: Plan): string {
+function buildRequestCommand(plan: Plan): string {
+  const { to, undoes, instancesPolicy, startsAt, takesOver } = plan;
   return [
-    strategy === 'upgrade' ? `upgrade ${cluster}` : `recover ${cluster} --strategy ${strategy}`,
+    buildBaseCommand(plan),
     ...(to === undefined ? [] : [`--to ${to}`]),
     ...(undoes === undefined ? [] : [`--of ${undoes.run}`]),
     ...(instancesPolicy === 'keep' ? [] : [`--instances ${instancesPolicy}`]),
     ...(startsAt === undefined ? [] : [`--at "${formatScheduledTime(startsAt)}"`]),
     ...(takesOver === undefined ? [] : ['--take-over']),
   ].join(' ');
+}
+
+function buildBaseCommand({ cluster, strategy, operation }: Plan): string {
+  if (operation !== undefined) return formatOperationCommand(cluster, operation);
+  return strategy === 'upgrade' ? `upgrade ${cluster}` : `recover ${cluster} --strategy ${strategy}`;
 }

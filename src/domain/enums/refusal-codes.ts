@@ -72,5 +72,7 @@ export const REFUSAL_CODES = [
   'program-outdated',
   'read-only',
   'group-not-allowed',
+  'nothing-to-do',
+  'not-ok-to-stop',
 ] as const;
 export type RefusalCode = (typeof REFUSAL_CODES)[number];

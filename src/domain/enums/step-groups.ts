@@ -33,6 +33,7 @@ export const GROUP_BY_STEP: Readonly<Record<StepKind, StepGroup | 'any'>> = {
   'healing-back': 'database',
   'hold-refreshes': 'snap',
   'release-hold': 'snap',
+  'set-hold': 'snap',
   'end-change': 'snap',
   'ask-snapd': 'snap',
   refresh: 'snap',

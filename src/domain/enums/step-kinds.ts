@@ -32,6 +32,11 @@ export type StepParams =
   /** Release the refresh hold that this run set. */
   | { readonly kind: 'release-hold' }
   /**
+   * Hold refreshes of the LXD snap indefinitely, or release the hold, whoever placed it. With `replaces`, the member has
+   * a hold that would expire.
+   */
+  | { readonly kind: 'set-hold'; readonly isHeld: boolean; readonly replaces?: true }
+  /**
    * Archive the database directory into the run's backup directory, and verify its size and hash. If `consistent` is
    * false, the daemon may be running and the backup is for diagnosis only.
    */

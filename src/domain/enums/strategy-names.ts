@@ -20,6 +20,6 @@ export function isStrategy(name: string): name is Strategy {
 }
 
 /** Whether the strategy requires break-glass approval: one user from the break-glass list, with a reason. */
-export function isBreakGlass(strategy: Strategy): boolean {
+export function isBreakGlass(strategy: string): boolean {
   return strategy === 'unblock-dead-row';
 }

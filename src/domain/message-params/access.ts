@@ -1,5 +1,5 @@
 /** Message params for denied actions and invalidated approvals. The messages are in `src/messages`. */
-import type { Strategy } from '../enums/strategy-names.ts';
+import type { RunType } from '../enums/operation-names.ts';
 import type { ClusterName } from '../common/ids.ts';
 import type { ChangeWindow } from '../observation/cluster-config.ts';
 
@@ -18,7 +18,7 @@ export type AccessDenialParams =
    */
   | { readonly of: 'own'; readonly what: 'plan' | 'word'; readonly nobody: boolean }
   | { readonly of: 'console'; readonly cluster: ClusterName }
-  | { readonly of: 'takes-glass'; readonly what: Strategy | 'take-over' }
+  | { readonly of: 'takes-glass'; readonly what: RunType | 'take-over' }
   | { readonly of: 'window'; readonly cluster: ClusterName; readonly window: ChangeWindow };
 
 /** Why an earlier approval is no longer valid. */

@@ -4,7 +4,7 @@
  * timeline entries, so a code must keep its meaning and fields may only be added.
  */
 import type { RefusalCode } from '../enums/refusal-codes.ts';
-import type { Strategy } from '../enums/strategy-names.ts';
+import type { RunType } from '../enums/operation-names.ts';
 import type { ClusterName, MemberName, RunId, IncidentId } from '../common/ids.ts';
 import type { AccessMode, ChangeWindow } from '../observation/cluster-config.ts';
 import type { ApprovalCountParams } from './access.ts';
@@ -17,6 +17,7 @@ import type {
   StepMismatchParams,
   StepNote,
 } from './run-details.ts';
+import type { OperationRequest } from './operations.ts';
 
 /** An event that has no fields besides its code. */
 type NoFields = unknown;
@@ -65,8 +66,8 @@ interface LifecycleEvents {
   rejected: { readonly run: RunId; readonly why: string | null };
   expired: { readonly run: RunId };
   /** Planning was refused, and no run was created. If `strategy` is absent, the request was for a recovery. */
-  'plan-refused': { readonly reasons: readonly RefusalCode[]; readonly strategy?: Strategy };
-  drafted: { readonly run: RunId; readonly strategy: Strategy; readonly digest: string };
+  'plan-refused': { readonly reasons: readonly RefusalCode[]; readonly strategy?: RunType };
+  drafted: { readonly run: RunId; readonly strategy: RunType; readonly digest: string };
   /**
    * `needs` is the number of required approvals, or `glass` for one break-glass approval. `why` is the requester's
    * reason.
@@ -78,7 +79,7 @@ interface LifecycleEvents {
     readonly version: string;
     readonly run: { readonly id: RunId; readonly state: string } | null;
   };
-  starts: { readonly run: RunId; readonly strategy: Strategy; readonly stages: number };
+  starts: { readonly run: RunId; readonly strategy: RunType; readonly stages: number };
   'taken-up': { readonly run: RunId; readonly open: number };
   /**
    * A user resumed a paused run. `steps` lists the failed or unknown steps that the decision covers, and may be empty.
@@ -171,6 +172,11 @@ interface ReasonEvents {
     readonly note: StepNote | null;
   };
   /** The patch file disappeared without taking effect, and the run will not write it again. */
+  'gate-closed': {
+    /** The title of the stage that was not started. */
+    readonly title: string;
+    readonly reasons: readonly { readonly code: RefusalCode; readonly text: string }[];
+  };
   'patch-spent': { readonly run: RunId; readonly cluster: ClusterName };
   'end-missed': NoFields;
   unmet: { readonly unmet: UnmetCheckParams };
@@ -284,7 +290,7 @@ interface RemediationEvents {
 
 interface TextEvents {
   /** `strategy` is absent in payloads from versions that did not support upgrades. */
-  'draft-again': { readonly cluster: ClusterName; readonly strategy?: Strategy };
+  'draft-again': { readonly cluster: ClusterName; readonly strategy?: RunType; readonly request?: OperationRequest };
   /** The reason that a user gave for a rejection. */
   reason: { readonly text: string };
   /** Preformatted text, from another module or from an older Lockstep version. */

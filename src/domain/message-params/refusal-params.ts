@@ -4,6 +4,8 @@ import type { FindingTitleData } from './finding-params.ts';
 import type { NodeRow, LockFacts } from '../observation/observation.ts';
 import type { ManualCommandParams } from './actions.ts';
 import type { AccessRefusals } from './member-access.ts';
+import type { HoldRefusals } from './hold.ts';
+import type { StopBlocker } from './stop-gate.ts';
 
 interface FindingRefusals {
   /**
@@ -13,7 +15,12 @@ interface FindingRefusals {
   finding: { readonly finding: FindingTitleData; readonly as: 'title' | 'sentence' | 'what-is-wrong' };
 }
 
+interface StopGateRefusals {
+  'stop-blocked': { readonly member: MemberName; readonly blocker: StopBlocker };
+}
+
 type RefusalParamsByKind = FindingRefusals &
+  StopGateRefusals &
   MemberRefusals &
   AccessRefusals &
   HealthRefusals &
@@ -22,6 +29,7 @@ type RefusalParamsByKind = FindingRefusals &
   StrategyRefusals &
   DeadRowRefusals &
   RollbackRefusals &
+  HoldRefusals &
   UpgradeRefusals;
 
 export type RefusalParams<K extends keyof RefusalParamsByKind = keyof RefusalParamsByKind> = {

@@ -3,7 +3,7 @@
  * why a plan no longer matches the cluster.
  */
 import type { StepParams } from '../enums/step-kinds.ts';
-import type { Strategy } from '../enums/strategy-names.ts';
+import type { RunType } from '../enums/operation-names.ts';
 import type { ClusterName, MemberName } from '../common/ids.ts';
 import type { DaemonPhase, Reachability } from '../observation/observation.ts';
 import type { ChangedFact } from './plan.ts';
@@ -56,7 +56,14 @@ type UnmetMemberCheck = { readonly member: MemberName } & (
   | { readonly code: 'lxcfs-ended'; readonly containers: number | null }
 );
 
-export type UnmetCheckParams = UnmetClusterCheck | UnmetMemberCheck;
+/** A condition of an operation. Like a refusal, it is formatted before it is stored. */
+interface UnmetOperationCheck {
+  readonly code: 'operation';
+  readonly member: MemberName | null;
+  readonly says: RefusalParams;
+}
+
+export type UnmetCheckParams = UnmetClusterCheck | UnmetMemberCheck | UnmetOperationCheck;
 
 /** The instances started on one member: the first few names and the total count. */
 export interface StartedInstances {
@@ -73,7 +80,7 @@ export type PlanChangeParams =
   /** A step that a new plan would add (`added`) or drop (`gone`). */
   | {
       readonly of: 'added' | 'gone';
-      readonly strategy: Strategy;
+      readonly strategy: RunType;
       readonly call: StepParams;
       readonly member: MemberName;
     };
@@ -84,7 +91,9 @@ export type StepMismatchParams =
   | { readonly of: 'revision'; readonly member: MemberName; readonly expected: string; readonly found: string }
   | { readonly of: 'extensions'; readonly member: MemberName; readonly expected: number; readonly found: number }
   | { readonly of: 'serving'; readonly member: MemberName }
-  | { readonly of: 'rows-changed' | 'rows-unknown' };
+  | { readonly of: 'rows-changed' | 'rows-unknown' }
+  /** An operation's own reason. It is formatted before it is stored. */
+  | { readonly of: 'refused'; readonly says: RefusalParams };
 
 /** Why a member refused a request before running any of it. `group` and `key` are untrusted member output. */
 export type Rejection =

@@ -4,18 +4,22 @@
  * digest also covers.
  */
 import { type Strategy, isBreakGlass } from '../enums/strategy-names.ts';
-import type { ClusterName, RunId } from '../common/ids.ts';
+import type { ClusterName, MemberName, RunId } from '../common/ids.ts';
 import type { Baseline } from './baseline.ts';
 import type { PlanEffects, ExcludedMember, MemberAutostart, UpgradeFacts, RollbackTarget } from './effects.ts';
 import type { StoredFacts } from './plan-facts.ts';
 import type { Refusal } from './refusal.ts';
 import type { PlanStage } from './step.ts';
 import type { PreemptedRun } from './take-over.ts';
+import type { RunType } from '../enums/operation-names.ts';
+import type { PlannedOperation } from '../message-params/operations.ts';
 
 export interface Plan extends PlanEffects {
   readonly run: RunId | null;
   readonly cluster: ClusterName;
-  readonly strategy: Strategy;
+  readonly strategy: RunType;
+  /** Set if the plan is an operation, whose name is then also in `strategy`. */
+  readonly operation?: PlannedOperation;
   /** The requested version or revision, if any. */
   readonly to?: string;
   /**
@@ -79,4 +83,9 @@ export function requiresBreakGlass({ strategy, takesOver }: Pick<Plan, 'strategy
  */
 export function restoresHealing({ stages }: Pick<Plan, 'stages'>): boolean {
   return stages.some(({ steps }) => steps.some(({ call }) => call.kind === 'healing-back'));
+}
+
+/** Lists the members that the run neither locks nor expects to respond. */
+export function listSkippedMembers({ givenUp, operation }: Plan): readonly MemberName[] {
+  return [...(givenUp === undefined ? [] : [givenUp.member]), ...(operation?.skipped ?? [])];
 }

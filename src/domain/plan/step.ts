@@ -23,6 +23,18 @@ export interface PlanStep {
   readonly timeoutMs: number;
 }
 
+/**
+ * A condition that must hold on a fresh probe each time before a step of the stage is sent. The plan's operation
+ * evaluates it.
+ */
+export interface StageGate {
+  /** Which of the operation's conditions to evaluate, such as `ok-to-stop`. */
+  readonly check: string;
+  readonly member: MemberName;
+  /** How long the condition may keep failing before the run pauses, in seconds. */
+  readonly waitS: number;
+}
+
 export interface PlanStage {
   /** Legacy field. New plans derive the title from their steps. */
   readonly title?: string;
@@ -32,6 +44,7 @@ export interface PlanStage {
    * stage's effect too.
    */
   readonly after?: 'verify';
+  readonly gate?: StageGate;
 }
 
 /** A plan step as it is approved and sent. */

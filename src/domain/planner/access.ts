@@ -61,7 +61,7 @@ function listUnstagedUpgradeSteps(context: PlannerContext): readonly MemberStep[
   ];
 }
 
-function listSteps(stages: readonly StageDraft[]): readonly MemberStep[] {
+export function listSteps(stages: readonly StageDraft[]): readonly MemberStep[] {
   return stages.flatMap(({ members, paramsFor }) =>
     members.map((one) => ({ member: one.member, call: paramsFor(one) })),
   );

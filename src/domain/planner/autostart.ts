@@ -11,8 +11,10 @@ import type { PlannerContext, ReachedMember } from '../strategies/shared/planner
 const MAX_NAMES = 20;
 
 /** Returns null if the instances could not be read. Members with nothing to start are omitted. */
-export function predictAutostarts(context: PlannerContext, rules: StrategyRules): readonly MemberAutostart[] | null {
-  const affected = listMembersBecomingReady(context, rules);
+export function predictAutostarts(
+  context: PlannerContext,
+  affected: readonly ReachedMember[],
+): readonly MemberAutostart[] | null {
   const table = findAutostartTable(context);
   if (affected.length === 0) return [];
   if (table === null || affected.some(({ facts }) => facts.instances === null)) return null;
@@ -36,7 +38,7 @@ export function predictAutostarts(context: PlannerContext, rules: StrategyRules)
  * Lists the members whose daemon becomes ready during the run. A daemon that stays online starts no instances.
  * Strategies without `keepsMembersOnline` are assumed to leave no daemon online.
  */
-function listMembersBecomingReady(
+export function listMembersBecomingReady(
   context: PlannerContext,
   { keepsMembersOnline }: StrategyRules,
 ): readonly ReachedMember[] {

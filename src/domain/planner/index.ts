@@ -4,7 +4,6 @@
  * by another.
  */
 import type { RefusalCode } from '../enums/refusal-codes.ts';
-import type { StepParams } from '../enums/step-kinds.ts';
 import type { Strategy } from '../enums/strategy-names.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
 import type { NextCommand } from '../message-params/actions.ts';
@@ -12,22 +11,15 @@ import type { AccessProblem } from '../message-params/member-access.ts';
 import type { Baseline } from '../plan/baseline.ts';
 import { collectPlanFacts } from '../plan/plan-facts.ts';
 import type { Plan } from '../plan/plan.ts';
-import type { StepTraitsByKind, StepTraits } from '../plan/step-type.ts';
-import type { PlanStage, PlanStep } from '../plan/step.ts';
+import type { StepTraitsByKind } from '../plan/step-type.ts';
 import type { ClusterAccess } from '../policy/member-access.ts';
 import { STRATEGY_RULES } from '../strategies/index.ts';
-import {
-  buildPlannerContext,
-  type PlannerContext,
-  type StrategyInput,
-  type ReachedMember,
-} from '../strategies/shared/planner-context.ts';
+import { buildPlannerContext, type PlannerContext, type StrategyInput } from '../strategies/shared/planner-context.ts';
 import { notApplicable, type Reason } from '../strategies/shared/reasons.ts';
-import type { StageDraft } from '../strategies/shared/stage-drafts.ts';
 import { buildCommonBinaryTargets } from '../strategies/shared/targets.ts';
-import { captureLxcfs } from '../verification/lxcfs.ts';
 import { findStrategyAccessProblems, toAccessReason } from './access.ts';
-import { predictAutostarts } from './autostart.ts';
+import { buildBaseline, findHealingChange, numberStages } from './assemble.ts';
+import { listMembersBecomingReady, predictAutostarts } from './autostart.ts';
 import type { PlannerResult, StrategyOption } from './planner-result.ts';
 import { withFindingMessages } from './refusal-findings.ts';
 import { selectRefusalRemediation } from './refusal-remediation.ts';
@@ -118,7 +110,7 @@ function repeatRequest({ cluster, strategy, to, undo, instances }: PlanInput): N
  */
 export function captureBaseline(input: PlanInput): Baseline {
   const context = buildPlannerContext(input);
-  return buildBaseline(context, input.strategy ?? findRecommendedStrategy(context));
+  return buildStrategyBaseline(context, input.strategy ?? findRecommendedStrategy(context));
 }
 
 function refuse(context: PlannerContext, reasons: readonly Reason[], instead: Strategy | null): PlannerResult {
@@ -145,11 +137,6 @@ function buildPlan(context: PlannerContext, strategy: Strategy, stepTypes: StepT
   const { keep, olderThanMs } = input.cluster.backups;
   const excluded = rules.excludedMember?.(context) ?? null;
   const stages = numberStages(stepTypes, rules.stages(context));
-  const healing = stages
-    .flatMap(({ steps }) =>
-      steps.map(({ call }) => (call.kind === 'healing-back' || call.kind === 'healing-off' ? call.thresholdS : null)),
-    )
-    .find((threshold) => threshold !== null);
   return {
     run: input.run,
     cluster: input.cluster.name,
@@ -158,49 +145,18 @@ function buildPlan(context: PlannerContext, strategy: Strategy, stepTypes: StepT
     ...(input.undo === undefined || input.undo === null ? {} : { undoes: input.undo }),
     ...(excluded === null ? {} : { givenUp: excluded }),
     ...(rules.upgrade === undefined ? {} : { upgrade: rules.upgrade(context) }),
-    ...(healing === undefined ? {} : { healingS: healing }),
+    ...findHealingChange(stages),
     instancesPolicy: rules.canStopInstances ? input.instances : 'keep',
     stages,
-    baseline: buildBaseline(context, strategy),
-    starts: predictAutostarts(context, rules),
+    baseline: buildStrategyBaseline(context, strategy),
+    starts: predictAutostarts(context, listMembersBecomingReady(context, rules)),
     ...rules.effects(context),
     around: { keep, olderThanMs },
     facts: collectPlanFacts(input.observation, input.diagnosis),
   };
 }
 
-function buildBaseline(context: PlannerContext, strategy: Strategy | null): Baseline {
-  return {
-    ...(strategy === null ? buildCommonBinaryTargets(context) : STRATEGY_RULES[strategy].targets(context)),
-    instances: context.reached.map(({ member, facts }) => ({
-      member,
-      pids: facts.instances?.running.map(({ pid }) => pid) ?? [],
-    })),
-    lxcfs: context.reached.flatMap(({ member, facts }) => captureLxcfs(member, facts)),
-    changes: context.reached.map(({ member, facts }) => ({ member, ids: facts.changes?.map(({ id }) => id) ?? [] })),
-  };
-}
-
-/**
- * Converts stage drafts to numbered stages, dropping empty stages first. Each step gets its retry semantics and timeout
- * from its step type.
- */
-function numberStages(stepTypes: StepTraitsByKind, drafts: readonly StageDraft[]): readonly PlanStage[] {
-  return drafts
-    .filter(({ members }) => members.length > 0)
-    .map(({ members, paramsFor, after }, index) => ({
-      steps: members.map((member) => buildStep(stepTypes, index + 1, member, paramsFor(member))),
-      ...(after === undefined ? {} : { after }),
-    }));
-}
-
-function buildStep(stepTypes: StepTraitsByKind, stage: number, member: ReachedMember, params: StepParams): PlanStep {
-  const stepType: StepTraits = stepTypes[params.kind];
-  return {
-    id: `${stage}-${params.kind}`,
-    member: member.member,
-    call: params,
-    effect: stepType.effect,
-    timeoutMs: stepType.timeoutMs(params, member),
-  };
+function buildStrategyBaseline(context: PlannerContext, strategy: Strategy | null): Baseline {
+  const targets = strategy === null ? buildCommonBinaryTargets(context) : STRATEGY_RULES[strategy].targets(context);
+  return buildBaseline(context, targets);
 }

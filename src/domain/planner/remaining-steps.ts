@@ -11,11 +11,14 @@ import { listChangedFacts, getStoredFacts, collectPlanFacts } from '../plan/plan
 import type { Run } from '../run/run.ts';
 import { type RunStep, listRunSteps } from '../run/steps.ts';
 import type { ProbeResult } from './inconclusive.ts';
+import { getOperationRules } from '../operations/index.ts';
+import { listSkippedMembers } from '../plan/plan.ts';
+import { buildPlannerContext, type StrategyInput } from '../strategies/shared/planner-context.ts';
 
 interface RemainingStepsContext extends ProbeResult {
   readonly run: Run;
   readonly steps: readonly RunStep[];
-  /** The cluster's members, except a dead member that the plan excludes. */
+  /** The cluster's members, except those that the plan skips. */
   readonly members: readonly MemberAssessment[];
   readonly isLeaseLost: boolean;
 }
@@ -45,9 +48,18 @@ export function findPlanMismatch(
   probe: ProbeResult,
   { isLeaseLost }: { readonly isLeaseLost: boolean },
 ): StepMismatchParams | null {
-  const members = probe.diagnosis.members.filter(({ member }) => member !== run.plan.givenUp?.member);
+  const skipped = listSkippedMembers(run.plan);
+  const members = probe.diagnosis.members.filter(({ member }) => !skipped.includes(member));
   const context = { ...probe, run, steps: listRunSteps(run), members, isLeaseLost };
   return checkMembers(context) ?? checkFacts(context) ?? checkRevisions(context) ?? checkPatch(context);
+}
+
+/** Returns an operation's own reason against the remaining steps. It is checked in addition to `findPlanMismatch`. */
+export function findOperationMismatch(run: Run, input: StrategyInput): StepMismatchParams | null {
+  const { operation } = run.plan;
+  if (operation === undefined) return null;
+  const reason = getOperationRules(operation).findMismatch?.(buildPlannerContext(input), run, operation) ?? null;
+  return reason === null ? null : { of: 'refused', says: reason.says };
 }
 
 /**

@@ -11,6 +11,7 @@ import type { StepTraitsByKind } from '../plan/step-type.ts';
 import type { PlanStep } from '../plan/step.ts';
 import type { PlannerResult } from './planner-result.ts';
 import { planRecovery, type PlanInput } from './index.ts';
+import { planOperation } from './plan-operation.ts';
 
 export type RevalidationResult =
   | { readonly kind: 'holds' }
@@ -42,7 +43,11 @@ export function revalidatePlan(approved: Plan, input: PlanInput, stepTypes: Step
     const mayBeTransient = FROM_DATABASE.has(changed.was.of) && mayRowsBeStale(diagnosis);
     return { kind: 'changed', what: { of: 'other-fact', ...changed }, mayBeTransient };
   }
-  const what = findPlanDifference(approved, planRecovery({ ...input, approved }, stepTypes));
+  const replanned =
+    approved.operation === undefined
+      ? planRecovery({ ...input, approved }, stepTypes)
+      : planOperation({ ...input, approved }, approved.operation, stepTypes);
+  const what = findPlanDifference(approved, replanned);
   return what === null ? { kind: 'holds' } : { kind: 'changed', what, mayBeTransient: hasUnstableMember(diagnosis) };
 }
 

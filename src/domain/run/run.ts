@@ -2,7 +2,7 @@
  * A run is the execution of a plan. This module defines its states and stored records. `run-machine.ts` defines the
  * transitions.
  */
-import type { Strategy } from '../enums/strategy-names.ts';
+import type { RunType } from '../enums/operation-names.ts';
 import type { ClusterName, IncidentId, MemberName, RunId } from '../common/ids.ts';
 import type { RunEvent } from '../message-params/event-payloads.ts';
 import type { StepNote } from '../message-params/run-details.ts';
@@ -60,7 +60,7 @@ export interface ApprovalRecord {
 export interface Run {
   readonly id: RunId;
   readonly cluster: ClusterName;
-  readonly strategy: Strategy;
+  readonly strategy: RunType;
   readonly state: RunState;
   readonly plan: Plan;
   readonly compiled: readonly CompiledStep[];
@@ -155,4 +155,11 @@ export function buildDecisionPrompt(run: Run): RunEvent<'decide'> {
     run: run.id,
     canBeDone: acceptsDecision(run, { verdict: 'done', step: null, member: null }),
   };
+}
+
+/** Builds the advice to plan the run again. */
+export function buildReplanAdvice({ cluster, strategy, plan }: Run): RunEvent<'draft-again'> {
+  if (plan.operation === undefined) return { code: 'draft-again', cluster, strategy };
+  const { name, members, options } = plan.operation;
+  return { code: 'draft-again', cluster, strategy, request: { name, members, options } };
 }

@@ -12,6 +12,7 @@
 import type { MemberName } from '../../domain/common/ids.ts';
 import { findStepType } from '../../domain/plan/step-type.ts';
 import { captureBaseline } from '../../domain/planner/index.ts';
+import { captureOperationBaseline } from '../../domain/planner/plan-operation.ts';
 import { hasSentChange } from '../../domain/run/admission.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { listRunSteps } from '../../domain/run/steps.ts';
@@ -22,7 +23,7 @@ import { STEP_TYPES } from '../../lxd/steps/index.ts';
 import type { RunContext } from '../run-context.ts';
 import type { AdmissionDenial } from '../outcome.ts';
 import { acquireLease, confirmLease, grantLease, releaseUnlessRunning, revokeLease } from '../lease/run-lease.ts';
-import { reprobeCluster, buildPlanInput, type RunSnapshot } from '../reprobe.ts';
+import { reprobeForPlan, buildPlanInput, type RunSnapshot } from '../reprobe.ts';
 import type { LeaseHeld } from '../lease/client.ts';
 import { checkMemberAccess } from './member-access.ts';
 import { checkDigest, checkPermission, checkStart } from './permission.ts';
@@ -62,7 +63,9 @@ export async function admit(context: RunContext, run: Run, { entry, onPassed }: 
   if (check.kind === 'denied') return check;
   if (check.kind === 'draining') return { kind: 'interrupted', run };
   if (isFirst) {
-    const baseline = captureBaseline(buildPlanInput(context, run, check.snapshot));
+    const input = { ...buildPlanInput(context, run, check.snapshot), approved: run.plan };
+    const { operation } = run.plan;
+    const baseline = operation === undefined ? captureBaseline(input) : captureOperationBaseline(input, operation);
     await saveRunStart(deps.store, run, {
       ...buildStartRecord(check.snapshot.observation, check.snapshot.diagnosis),
       baseline,
@@ -150,7 +153,7 @@ async function checkNewLease(
       if (result.kind === 'refused') return deny('retry', ...result.reasons);
       lease = result;
     }
-    const snapshot = await reprobeCluster(context);
+    const snapshot = await reprobeForPlan(context, run);
     const difference =
       findDifference(context, run, snapshot, { isLeaseLost: true }) ?? toUnresponsiveDifference(lease.silent);
     const blocker = await findBlocker();

@@ -6,13 +6,13 @@ import { canonicalJson } from '../../domain/common/canonical-json.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
 import type { PlanChangeParams } from '../../domain/message-params/run-details.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
-import { findPlanMismatch } from '../../domain/planner/remaining-steps.ts';
+import { findOperationMismatch, findPlanMismatch } from '../../domain/planner/remaining-steps.ts';
 import { mayRowsBeStale, revalidatePlan } from '../../domain/planner/revalidate.ts';
 import { hasSentChange } from '../../domain/run/admission.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { STEP_TYPES } from '../../lxd/steps/index.ts';
 import { formatPlanChange, formatStillChecking } from '../../messages/plan-changes.ts';
-import { reprobeCluster, buildPlanInput, type RunSnapshot } from '../reprobe.ts';
+import { reprobeForPlan, buildPlanInput, type RunSnapshot } from '../reprobe.ts';
 import type { RunContext } from '../run-context.ts';
 
 const PROBE_INTERVAL_MS = 2_000;
@@ -61,7 +61,7 @@ export async function checkPlan(
 ): Promise<PlanCheck> {
   const isConfirmed = createDifferenceFilter(context);
   for (let probes = 1; !context.draining.aborted; probes += 1) {
-    const snapshot = await reprobeCluster(context);
+    const snapshot = await reprobeForPlan(context, run);
     const difference = findDifference(context, run, snapshot, lease);
     if (difference === null) return { kind: 'fits', snapshot };
     if (isConfirmed(difference)) return { kind: 'differs', what: difference.what };
@@ -82,8 +82,12 @@ export function findDifference(
   lease: { readonly isLeaseLost: boolean },
 ): PlanDifference | null {
   if (hasSentChange(STEP_TYPES, run)) {
-    const mismatch = findPlanMismatch(run, snapshot, lease);
+    const mismatch =
+      findPlanMismatch(run, snapshot, lease) ?? findOperationMismatch(run, buildPlanInput(context, run, snapshot));
     if (mismatch === null) return null;
+    if (mismatch.of === 'refused') {
+      return { what: toChangeEvent(mismatch), topic: getDifferenceKey(mismatch), mayBeTransient: false };
+    }
     const mayBeTransient =
       mismatch.of === 'rows-unknown' ||
       mismatch.of === 'unknown-build' ||

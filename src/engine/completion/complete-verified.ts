@@ -1,7 +1,7 @@
 /** Completes a verified run: prunes old backups, cleans up on the members, and records the result in one commit. */
 import { richTextToString } from '../../domain/common/rich-text.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
-import { type Plan, restoresHealing } from '../../domain/plan/plan.ts';
+import { listSkippedMembers, type Plan, restoresHealing } from '../../domain/plan/plan.ts';
 import { listUnrevertedChanges } from '../../domain/run/unreverted-changes.ts';
 import { listManualOverrides } from '../../domain/run/manual-override.ts';
 import type { Run } from '../../domain/run/run.ts';
@@ -19,6 +19,7 @@ import type { RunContext } from '../run-context.ts';
 import { releaseMembers } from './clean-up.ts';
 import { pruneBackups } from './prune-backups.ts';
 import { summarizeFindings } from './remaining-findings.ts';
+import { getOperationMessages } from '../../messages/operations/index.ts';
 
 /**
  * The run ends as `accepted` instead of `succeeded` if a significant step was marked as done manually. The final state
@@ -45,7 +46,7 @@ export async function completeVerifiedRun(
   ];
   // Skip backup pruning if a member was excluded or a step was marked as done manually. The next fully observed run on
   // all members prunes them.
-  if (run.plan.givenUp === undefined && state === 'succeeded') await pruneBackups(context);
+  if (listSkippedMembers(run.plan).length === 0 && state === 'succeeded') await pruneBackups(context);
   const leftovers = await releaseMembers(context, run);
   const undone = run.plan.undoes === undefined ? null : await deps.store.findRun(run.plan.undoes.run);
   const transition = await journal.transition({
@@ -70,6 +71,8 @@ export async function completeVerifiedRun(
  * about it.
  */
 function buildVerifiedSummary({ cluster }: RunContext, { plan }: Run, holdsRefreshes: boolean): readonly RunEvent[] {
+  const { operation } = plan;
+  if (operation !== undefined) return [{ code: 'text', text: getOperationMessages(operation).verified(operation) }];
   const ready = plan.baseline.targets.length;
   if (ready === 0) return [{ code: 'only-file-gone' }];
   const { givenUp } = plan;

@@ -6,7 +6,7 @@ import { assertNever } from '../../domain/common/assert-never.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { hasSentChange } from '../../domain/run/admission.ts';
 import { listUnrevertedChanges } from '../../domain/run/unreverted-changes.ts';
-import { buildDecisionPrompt, type Run } from '../../domain/run/run.ts';
+import { buildReplanAdvice, buildDecisionPrompt, type Run } from '../../domain/run/run.ts';
 import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
 import { STEP_TYPES } from '../../lxd/steps/index.ts';
 import { readLeaseNotice } from '../lease/run-lease.ts';
@@ -32,7 +32,7 @@ export async function finishRun(context: RunContext, outcome: RunOutcome): Promi
         from: 'running',
         to: 'failed',
         why: [...outcome.why, { code: 'nothing-changed' }],
-        next: 'recover',
+        next: outcome.run.plan.operation === undefined ? 'recover' : 'look',
       });
     case 'verified':
       return completeVerifiedRun(context, outcome);
@@ -107,7 +107,7 @@ export async function endAsStale(context: RunContext, run: Run, why: readonly Ru
     ...why,
     ...(hasStarted && !isCopy ? await releaseMembers(context, run) : []),
     { code: hasStarted || isCopy ? 'no-change-recorded' : 'nothing-changed' },
-    { code: 'draft-again', cluster: run.cluster, strategy: run.strategy },
+    buildReplanAdvice(run),
   ];
   const entries = [journal.entry('run-stale', [{ code: 'stands', run: run.id, as: 'stale' }, ...explanation])];
   return (await journal.transition({ from: [run.state], to: 'stale', explanation, entries })).run;

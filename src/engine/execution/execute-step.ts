@@ -9,6 +9,7 @@ import type { RunContext } from '../run-context.ts';
 import { listRunSteps, type RunStep, type Step, requireStepRecord } from '../../domain/run/steps.ts';
 import { recordIntent, recordSent, recordOutcome } from './step-record.ts';
 import { reconcileStep } from './reconcile-step.ts';
+import { awaitGate, type ClosedGate } from './gate.ts';
 
 /**
  * Maximum number of times a step is sent. For a read-only step, the limit applies to consecutive attempts by one
@@ -22,17 +23,22 @@ export function listRemainingSteps({ stepsToRepeat }: RunContext, run: Run): rea
   return listRunSteps(run).filter((step) => step.record.state !== 'done' || stepsToRepeat.has(step.key));
 }
 
-/** Runs the steps in parallel and returns true if all of them are done. */
-export async function runSteps(context: RunContext, run: Run, steps: readonly RunStep[]): Promise<boolean> {
-  const states = await Promise.all(steps.map((step) => runStep(context, run, step)));
-  return states.every((state) => state === 'done');
+/** Runs the steps in parallel. */
+export async function runSteps(
+  context: RunContext,
+  run: Run,
+  steps: readonly RunStep[],
+): Promise<{ readonly kind: 'done' | 'incomplete' } | ClosedGate> {
+  const results = await Promise.all(steps.map((step) => runStep(context, run, step)));
+  const closed = results.find((result) => typeof result !== 'string');
+  return closed ?? { kind: results.every((result) => result === 'done') ? 'done' : 'incomplete' };
 }
 
 /**
  * Runs a step and returns its recorded state. The state is `started` or `pending` only if execution was interrupted, as
  * during shutdown.
  */
-async function runStep(context: RunContext, run: Run, { record, ...step }: RunStep): Promise<StepState> {
+async function runStep(context: RunContext, run: Run, { record, ...step }: RunStep): Promise<StepState | ClosedGate> {
   const { state } = record;
   const isForced = context.stepsToRepeat.delete(step.key);
   if ((state === 'done' || state === 'failed') && !isForced) return state;
@@ -48,7 +54,12 @@ async function runStep(context: RunContext, run: Run, { record, ...step }: RunSt
  * `isForced` means that an operator or an automatic retry rule requested the step, so it is sent at least once more
  * regardless of the attempt limit.
  */
-async function attemptStep(context: RunContext, initialRun: Run, step: Step, isForced: boolean): Promise<StepState> {
+async function attemptStep(
+  context: RunContext,
+  initialRun: Run,
+  step: Step,
+  isForced: boolean,
+): Promise<StepState | ClosedGate> {
   // Loaded first, because nothing may delay a step between its intent and its sending.
   const approvers = await loadApprovers(context, initialRun);
   let run = initialRun;
@@ -57,7 +68,9 @@ async function attemptStep(context: RunContext, initialRun: Run, step: Step, isF
     if (context.draining.aborted || (tries > 0 && run.abortRequestedBy !== null)) return state;
     const used = step.effect === 'read' ? tries : attempts;
     if (used >= MAX_ATTEMPTS && !(isForced && tries === 0)) return failAfterMaxAttempts(context, run, step);
-    const intended = await recordIntent(context, step);
+    const gate = await awaitGate(context, run, step);
+    if (gate.kind === 'closed') return gate;
+    const intended = gate.kind === 'open' ? await recordIntent(context, step) : null;
     if (intended === null) {
       if (isForced && tries === 0) context.stepsToRepeat.add(step.key);
       return state;

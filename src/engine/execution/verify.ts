@@ -2,13 +2,9 @@
  * The final verification of a run. It probes repeatedly until the cluster is in the planned state, a condition fails
  * permanently, or the timeout expires. Successful steps alone never count as a successful run.
  */
+import { listUnmetConditions } from '../../domain/operations/index.ts';
 import type { Run } from '../../domain/run/run.ts';
-import {
-  createVerifyHistory,
-  updateVerifyHistory,
-  verifyFinalState,
-  computeVerifyTimeoutMs,
-} from '../../domain/verification/index.ts';
+import { createVerifyHistory, updateVerifyHistory, computeVerifyTimeoutMs } from '../../domain/verification/index.ts';
 import { STEP_TYPES } from '../../lxd/steps/index.ts';
 import type { RunContext } from '../run-context.ts';
 import { extendLease, hasLease, renewLease, VERIFY_LEASE_MS } from '../lease/run-lease.ts';
@@ -50,13 +46,14 @@ export async function verifyRun(context: RunContext, run: Run): Promise<RunOutco
     // Steps that must wait for verification, such as restoring automatic healing, which is safe only once every member
     // is online.
     const due = listRemainingSteps(context, current).filter(({ stage }) => stage.after === 'verify');
-    const { met, unmet } = verifyFinalState({
+    const unmet = listUnmetConditions({
       stepTypes: STEP_TYPES,
       plan,
       ...snapshot,
       history,
       areSettingsRestored: due.length === 0,
     });
+    const met = unmet.length === 0;
     if (met && due.length === 0) {
       // Confirm the lease, because the run must not claim a result that was reached while it did not hold the locks.
       const failure = await renewLease(context, current);
@@ -68,7 +65,9 @@ export async function verifyRun(context: RunContext, run: Run): Promise<RunOutco
       if (failure !== null) return buildLeaseFailureOutcome(current, failure);
       // All conditions so far are met, so run the steps that waited for verification. The next probe also verifies the
       // settings that they restore.
-      if (await runSteps(context, current, due)) continue;
+      const result = await runSteps(context, current, due);
+      if (result.kind === 'done') continue;
+      if (result.kind === 'closed') return { kind: 'paused', why: [result.why] };
       const after = await context.journal.read();
       if (draining.aborted || after.abortRequestedBy !== null || !hasLease(context)) continue;
       return buildStepFailureOutcome(after, due);

@@ -5,7 +5,7 @@
  */
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { hasSentChange } from '../../domain/run/admission.ts';
-import type { Run } from '../../domain/run/run.ts';
+import { buildReplanAdvice, type Run } from '../../domain/run/run.ts';
 import { STEP_TYPES } from '../../lxd/steps/index.ts';
 import { formatStageTitle } from '../../messages/plans/stages.ts';
 import { admit } from '../admission/admit.ts';
@@ -73,7 +73,7 @@ async function expireRun({ journal }: RunContext, run: Run): Promise<Run> {
   const explanation: readonly RunEvent[] = [
     { code: 'approval-expired' },
     { code: 'nothing-changed' },
-    { code: 'draft-again', cluster: run.cluster, strategy: run.strategy },
+    buildReplanAdvice(run),
   ];
   const entries = [journal.entry('expired', [{ code: 'stands', run: run.id, as: 'never-started' }, ...explanation])];
   return (await journal.transition({ from: ['approved'], to: 'expired', explanation, entries })).run;

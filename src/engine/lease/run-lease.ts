@@ -7,6 +7,7 @@
  * paused run keeps its lease until it expires.
  */
 import { requireRunId, type MemberName, type RunId } from '../../domain/common/ids.ts';
+import { listSkippedMembers } from '../../domain/plan/plan.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
 import { isEnded, type Run } from '../../domain/run/run.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
@@ -25,8 +26,9 @@ export const VERIFY_LEASE_MS = 600_000;
 const ADMISSION_LEASE_MS = 300_000;
 
 /** Returns the lease duration that the stage needs, in ms. */
-export function computeStageLeaseMs(context: RunContext, { steps }: PlanStage): number {
-  return ATTEMPTS * Math.max(...steps.map((step) => computeExecTimeoutMs(context, step))) + MARGIN_MS;
+export function computeStageLeaseMs(context: RunContext, { steps, gate }: PlanStage): number {
+  const gateMs = (gate?.waitS ?? 0) * 1000;
+  return ATTEMPTS * Math.max(...steps.map((step) => computeExecTimeoutMs(context, step))) + gateMs + MARGIN_MS;
 }
 
 /**
@@ -165,7 +167,8 @@ function buildRenewal(context: RunContext, run: Run, needMs: number): LeaseRenew
 }
 
 function listLockedMembers({ cluster }: RunContext, run: Run): readonly MemberName[] {
-  return cluster.members.map(({ name }) => name).filter((name) => name !== run.plan.givenUp?.member);
+  const skipped = listSkippedMembers(run.plan);
+  return cluster.members.map(({ name }) => name).filter((name) => !skipped.includes(name));
 }
 
 async function findEndedRunId({ deps }: RunContext, text: string): Promise<RunId | null> {

@@ -29,6 +29,7 @@ import { removePatch } from './remove-patch.ts';
 import { restore } from './restore.ts';
 import { runSql } from './run-sql.ts';
 import { settle } from './settle.ts';
+import { setHold } from './set-hold.ts';
 import { start } from './start.ts';
 import type { StepType } from './step-definition.ts';
 import { stopNotReady } from './stop-not-ready.ts';
@@ -70,6 +71,7 @@ export const STEP_TYPES: { readonly [K in StepKind]: StepType<StepParamsOf<K>> }
   settle,
   'remove-patch': removePatch,
   'release-hold': releaseHold,
+  'set-hold': setHold,
   'healing-back': healingBack,
   'tidy-upgrade': tidyUpgrade,
 };

@@ -2,6 +2,7 @@
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { Run, StepRecord } from '../../domain/run/run.ts';
 import { formatScheduledTime } from '../time.ts';
+import { formatOperationCommand } from '../../domain/message-params/operations.ts';
 
 interface ConfirmDialog {
   readonly title: string;
@@ -13,14 +14,17 @@ export function planAgainLabel(): string {
 }
 
 export function approveConfirm({ id, strategy, cluster, plan, state }: Run): ConfirmDialog {
+  const what =
+    plan.operation === undefined ? `strategy ${strategy}` : `"${formatOperationCommand(cluster, plan.operation)}"`;
+  const where = plan.operation === undefined ? ` on ${cluster}` : '';
   if (state === 'paused') {
     return {
       title: `Approve run ${id} again?`,
-      text: `This allows the remaining steps of strategy ${strategy} to run on ${cluster}.`,
+      text: `This allows the remaining steps of ${what} to run${where}.`,
     };
   }
   const when = plan.startsAt === undefined ? 'immediately' : `at ${formatScheduledTime(plan.startsAt)}`;
-  return { title: `Approve run ${id}?`, text: `This runs strategy ${strategy} on ${cluster} ${when}.` };
+  return { title: `Approve run ${id}?`, text: `This runs ${what}${where} ${when}.` };
 }
 
 /** Returns the text of the form in which an approver enters the break-glass reason. */

@@ -1,3 +1,7 @@
+/** Titles of refusals. */
+import { isOperation } from '../../domain/enums/operation-names.ts';
+import { getOperationMessages } from '../operations/index.ts';
+
 /** An action that can be refused. The title of a refusal names the action and its target. */
 export type RefusedAction =
   | 'abort'
@@ -36,6 +40,7 @@ export function formatRefusedActionTitle(action: RefusedAction, target: string):
 
 /** Returns the title for a command that was refused before it started. */
 export function formatRefusedCommandTitle(command: string, cluster: string | null): string {
+  if (cluster !== null && isOperation(command)) return getOperationMessages({ name: command }).refusalTitle(cluster);
   if (cluster !== null && (command === 'recover' || command === 'upgrade'))
     return formatRefusedActionTitle(command, cluster);
   return cluster === null ? `Cannot run "${command}"` : `Cannot run "${command}" on ${cluster}`;

@@ -14,6 +14,8 @@ import { PATCHED_DOWNTIME, USUAL_DOWNTIME } from '../plans/downtime.ts';
 import { formatPlan } from '../plans/index.ts';
 import { formatStageTitle } from '../plans/stages.ts';
 import { formatDowntime, shortVersion } from './values.ts';
+import { getOperationMessages } from '../operations/index.ts';
+import type { PlannedOperation } from '../../domain/message-params/operations.ts';
 
 /** Context for an upgrade card. It is not part of the approved plan and may change before the run starts. */
 export interface UpgradeCardContext {
@@ -26,6 +28,7 @@ export interface UpgradeCardContext {
 type SummaryLine = readonly [string, string];
 
 export function summarizePlan(plan: Plan, context?: UpgradeCardContext): readonly SummaryLine[] {
+  if (plan.operation !== undefined) return summarizeOperation(plan, plan.operation);
   if (plan.upgrade !== undefined) return summarizeUpgrade(plan, plan.upgrade, context);
   const steps = plan.stages.flatMap((stage) => stage.steps);
   return [
@@ -33,6 +36,23 @@ export function summarizePlan(plan: Plan, context?: UpgradeCardContext): readonl
     ['Downtime', formatRecoveryDowntime(steps)],
     ['Instances', formatInstanceImpact(plan)],
     ['Rollback', formatRecoveryRollback(plan, steps)],
+  ];
+}
+
+function summarizeOperation(plan: Plan, operation: PlannedOperation): readonly SummaryLine[] {
+  const {
+    action,
+    downtime,
+    instances,
+    rollback,
+    warnings = [],
+  } = getOperationMessages(operation).describe(plan, operation);
+  return [
+    ['Action', action],
+    ...(warnings.length === 0 ? [] : [['Warning', warnings.join(' ')] as const]),
+    ['Downtime', downtime],
+    ['Instances', instances],
+    ['Rollback', rollback],
   ];
 }
 

@@ -3,17 +3,24 @@ import type { PatchParams } from '../../domain/enums/step-kinds.ts';
 import { requiresBreakGlass, type Plan } from '../../domain/plan/plan.ts';
 import { formatStrategyName } from '../strategies.ts';
 import { shortVersion } from './values.ts';
+import { getOperationMessages } from '../operations/index.ts';
+import { isOperation } from '../../domain/enums/operation-names.ts';
 
 /**
  * Returns the headline of a plan that needs approval. A break-glass plan is flagged here, so that the notification
  * shows it.
  */
 export function formatApprovalHeadline(
-  plan: Pick<Plan, 'strategy' | 'takesOver' | 'upgrade'>,
+  plan: Pick<Plan, 'strategy' | 'takesOver' | 'upgrade' | 'operation'>,
   isPartlyApproved: boolean,
 ): string {
-  const subject = plan.upgrade === undefined ? 'recovery' : `upgrade to LXD ${shortVersion(plan.upgrade.version)}`;
+  const subject = formatSubject(plan);
   return `${requiresBreakGlass(plan) ? 'BREAK-GLASS: ' : ''}${subject} needs ${isPartlyApproved ? 'one more approval' : 'approval'}`;
+}
+
+function formatSubject({ upgrade, operation }: Pick<Plan, 'upgrade' | 'operation'>): string {
+  if (operation !== undefined) return getOperationMessages(operation).noun(operation);
+  return upgrade === undefined ? 'recovery' : `upgrade to LXD ${shortVersion(upgrade.version)}`;
 }
 
 /**
@@ -47,7 +54,7 @@ export const PLAN_CARD = {
   dryRunDetailsTitle: (cluster: string) => `${cluster}: plan details (dry run)`,
   detailsTitle: (run: string) => `Run ${run}: plan details`,
   strategy: (description: string, isRecommended: boolean) => `: ${description}.${isRecommended ? ' Recommended.' : ''}`,
-  strategyLabel: () => 'Strategy ',
+  strategyLabel: (strategy: string) => (isOperation(strategy) ? 'Operation ' : 'Strategy '),
   footnote: (run: string, strategy: string) => `Run ${run} · ${formatStrategyName(strategy)}`,
   fullScripts: () => 'Long scripts are not shown in full here. To read them, run ',
   starts: () => 'Starts',

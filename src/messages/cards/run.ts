@@ -12,6 +12,8 @@ import { formatStrategyName } from '../strategies.ts';
 import { formatScheduledTime, formatDuration } from '../time.ts';
 import { formatApprovalHeadline } from './plan.ts';
 import { runNoun, formatDowntime, shortVersion } from './values.ts';
+import { getOperationMessages } from '../operations/index.ts';
+import { isOperation } from '../../domain/enums/operation-names.ts';
 
 /** Returns the headline of a run card: the state of the run, without its ID. */
 export function formatRunHeadline(run: Run): string {
@@ -23,7 +25,7 @@ export function formatRunHeadline(run: Run): string {
     case 'approved':
       return `${noun} approved, ${formatStart(run)}`;
     case 'running':
-      return `${noun === 'upgrade' ? 'upgrading' : 'recovering'}, ${formatProgress(run, 'with-title')}`;
+      return `${formatActivity(run.plan)}, ${formatProgress(run, 'with-title')}`;
     case 'paused':
       return `${noun} paused at ${formatProgress(run, 'number-only')}`;
     case 'succeeded':
@@ -75,7 +77,13 @@ function formatStaleReason({ explanation }: Run): string {
   return (code === undefined ? undefined : STALE_REASONS[code]) ?? 'the cluster changed after the approval';
 }
 
-function formatSuccess({ upgrade, givenUp }: Plan): string {
+function formatActivity({ strategy, operation }: Plan): string {
+  if (operation !== undefined) return getOperationMessages(operation).progress(operation);
+  return strategy === 'upgrade' ? 'upgrading' : 'recovering';
+}
+
+function formatSuccess({ upgrade, givenUp, operation }: Plan): string {
+  if (operation !== undefined) return getOperationMessages(operation).success(operation);
   if (upgrade !== undefined) return `upgraded to LXD ${shortVersion(upgrade.version)}`;
   return givenUp === undefined ? 'recovered' : `recovered without ${givenUp.member}`;
 }
@@ -182,7 +190,8 @@ export const RUN_CARD = {
     `Run ${run} on ${cluster}: ${state}${took === null ? '' : ` after ${took}`}`,
   output: (step: string, member: string) => `Last output lines of step ${step} on ${member}`,
   stepNote: (step: string, member: string, note: string) => `Step ${step} on ${member}: ${note}`,
-  strategy: (name: string, description: string) => `Strategy ${name}: ${description}.`,
+  strategy: (name: string, description: string) =>
+    `${isOperation(name) ? 'Operation' : 'Strategy'} ${name}: ${description}.`,
   requestedBy: () => 'Requested by',
   decision: () => 'Decision',
   duration: () => 'Duration',

@@ -1,10 +1,11 @@
 /** Formats the values that all cards share: times, durations, daemon phases, and run and step states. */
-import type { Strategy } from '../../domain/enums/strategy-names.ts';
 import type { Severity } from '../../domain/finding/finding.ts';
 import type { DaemonStateData } from '../../domain/json-output.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
 import { isScheduled, type Run, type RunState, type StepState } from '../../domain/run/run.ts';
 import { formatDuration, formatScheduledTime } from '../time.ts';
+import { getOperationMessages } from '../operations/index.ts';
+import { formatOperationCommand } from '../../domain/message-params/operations.ts';
 
 /** Formats the elapsed time of something in progress. Shows at least 1 s, never milliseconds. */
 export function formatElapsed(ms: number): string {
@@ -73,18 +74,14 @@ export function shortVersion(version: string): string {
 }
 
 /** Returns the user-facing noun for a run. Every strategy except `upgrade` is a recovery. */
-export function runNoun({ strategy }: { readonly strategy: Strategy }): 'recovery' | 'upgrade' {
+export function runNoun({ strategy, plan: { operation } }: Pick<Run, 'strategy' | 'plan'>): string {
+  if (operation !== undefined) return getOperationMessages(operation).noun(operation);
   return strategy === 'upgrade' ? 'upgrade' : 'recovery';
 }
 
 /** Returns the command that creates a new plan of the same kind as this run. */
-export function buildReplanCommand({
-  strategy,
-  cluster,
-}: {
-  readonly strategy: Strategy;
-  readonly cluster: string;
-}): string {
+export function buildReplanCommand({ strategy, cluster, plan }: Pick<Run, 'strategy' | 'cluster' | 'plan'>): string {
+  if (plan.operation !== undefined) return formatOperationCommand(cluster, plan.operation);
   return `${strategy === 'upgrade' ? 'upgrade' : 'recover'} ${cluster}`;
 }
 

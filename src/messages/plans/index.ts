@@ -10,6 +10,7 @@ import { formatTargetBuild } from './target-build.ts';
 import { formatPlanInstances } from './instances.ts';
 import { formatPlanDowntime } from './downtime.ts';
 import { formatPlanWarning } from './warnings.ts';
+import { getOperationMessages } from '../operations/index.ts';
 
 export interface PlanText {
   readonly outage: string;
@@ -25,13 +26,25 @@ export interface PlanText {
  * Formats the effects of a plan. Plans from older Lockstep versions store finished text, which is returned unchanged.
  */
 export function formatPlan(plan: Plan): PlanText {
-  const { outage, instances, irreversible, rollback, warnings } = plan;
+  const { outage, instances, irreversible, rollback, warnings, operation } = plan;
+  const planWarnings = warnings.map((one) => (typeof one === 'string' ? one : formatPlanWarning(plan, one)));
+  if (operation !== undefined) {
+    const impact = getOperationMessages(operation).describe(plan, operation);
+    return {
+      outage: impact.downtime,
+      instances: impact.instances,
+      irreversible: [],
+      rollback: impact.rollback,
+      warnings: [...(impact.warnings ?? []), ...(impact.details ?? []), ...planWarnings],
+      around: formatLockAndBackupNotes(plan),
+    };
+  }
   return {
     outage: typeof outage === 'string' ? outage : formatPlanDowntime(outage),
     instances: typeof instances === 'string' ? instances : formatPlanInstances(instances),
     irreversible: irreversible.map((one) => (typeof one === 'string' ? one : formatIrreversible(plan, one))),
     rollback: typeof rollback === 'string' ? rollback : formatRollback(plan, rollback),
-    warnings: warnings.map((one) => (typeof one === 'string' ? one : formatPlanWarning(plan, one))),
+    warnings: planWarnings,
     around: formatLockAndBackupNotes(plan),
   };
 }

@@ -1,27 +1,34 @@
 /** Titles of the stages of a plan. Cards present each stage as a numbered step. */
 import type { StepParams } from '../../domain/enums/step-kinds.ts';
-import type { Strategy } from '../../domain/enums/strategy-names.ts';
+import type { RunType } from '../../domain/enums/operation-names.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
 import { formatUnknownCode } from '../unknown-code.ts';
+import { getOperationMessages } from '../operations/index.ts';
 
-export function formatStageTitle({ strategy }: Pick<Plan, 'strategy'>, { title, steps }: PlanStage): string {
-  const [first] = steps;
+export function formatStageTitle(
+  { strategy, operation }: Pick<Plan, 'strategy' | 'operation'>,
+  stage: PlanStage,
+): string {
+  const [first] = stage.steps;
+  const title = operation === undefined ? stage.title : getOperationMessages(operation).stageTitle?.(operation, stage);
   return title ?? (first === undefined ? 'No action' : formatStepTypeTitle(strategy, first.call));
 }
 
 /** Returns the title of the stage that contains the step, or the step ID if the plan has no such step. */
-export function formatStepTitle(plan: Pick<Plan, 'strategy' | 'stages'>, id: string): string {
+export function formatStepTitle(plan: Pick<Plan, 'strategy' | 'operation' | 'stages'>, id: string): string {
   const stage = plan.stages.find(({ steps }) => steps.some((step) => step.id === id));
   return stage === undefined ? id : formatStageTitle(plan, stage);
 }
 
-export function formatStepTypeTitle(strategy: Strategy, call: StepParams): string {
+export function formatStepTypeTitle(strategy: RunType, call: StepParams): string {
   switch (call.kind) {
     case 'hold-refreshes':
       return 'Hold snap refreshes';
     case 'release-hold':
       return 'Release the snap refresh hold';
+    case 'set-hold':
+      return call.isHeld ? 'Hold snap refreshes' : 'Release the snap refresh hold';
     case 'back-up':
       return call.consistent
         ? 'Check that LXD is stopped, and back up the database directory'

@@ -1,4 +1,4 @@
-/** Formats the reason why the planner refused a recovery or an upgrade. */
+/** Formats the reason why the planner refused a recovery, an upgrade or an operation. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { RefusalParams } from '../../domain/message-params/refusal-params.ts';
 import { formatFindingTitle } from '../findings/index.ts';
@@ -9,6 +9,8 @@ import { VERSION_CHANGE_REFUSALS, UPGRADE_REFUSALS } from './version-changes.ts'
 import { DEAD_ROW_REFUSALS, STRATEGY_REFUSALS, ROLLBACK_REFUSALS } from './strategies.ts';
 import type { RefusalMessages } from './types.ts';
 import { VERSION_REFUSALS } from './versions.ts';
+import { HOLD_REFUSALS } from '../operations/hold.ts';
+import { formatStopBlocker } from '../stop-gate.ts';
 
 const REFUSAL_MESSAGES: RefusalMessages<RefusalParams['of']> = {
   finding: ({ finding, as }) => {
@@ -24,6 +26,7 @@ const REFUSAL_MESSAGES: RefusalMessages<RefusalParams['of']> = {
         return assertNever(as);
     }
   },
+  'stop-blocked': ({ member, blocker }) => formatStopBlocker(member, blocker),
   'read-only': formatAccessProblem,
   'program-outdated': formatAccessProblem,
   'program-unreported': formatAccessProblem,
@@ -37,6 +40,7 @@ const REFUSAL_MESSAGES: RefusalMessages<RefusalParams['of']> = {
   ...DEAD_ROW_REFUSALS,
   ...ROLLBACK_REFUSALS,
   ...UPGRADE_REFUSALS,
+  ...HOLD_REFUSALS,
 };
 
 export function formatRefusalReason<K extends RefusalParams['of']>(params: RefusalParams<K>): string {

@@ -101,6 +101,7 @@ const REASON_MESSAGES: Readonly<Record<string, string>> = {
   'still-active': 'the LXD service is still active',
   'still-behind': 'LXD keeps restarting because the cluster database still expects a newer version',
   'still-ending': 'LXD has not exited yet',
+  'still-held': 'snapd accepted the release of the refresh hold, but the hold is still in effect',
   'still-there': 'the patch file was still there, and LXD had not applied it',
   'stop-script': 'this LXD version cannot be stopped during a crash loop without harming instances',
   store: 'the snap store is not responding, and snapd needs it for every revision change',

@@ -28,6 +28,8 @@ import { formatUnknownCode } from '../unknown-code.ts';
 import { formatDuration, formatScheduledTime } from '../time.ts';
 import { formatAutoStarted, formatVerificationFailure } from './verification.ts';
 import { formatRejection, formatStepSummary, formatStepNote } from './step.ts';
+import { isOperation } from '../../domain/enums/operation-names.ts';
+import { formatOperationCommand } from '../../domain/message-params/operations.ts';
 
 export function formatRunEvents(payload: readonly RunEvent[]): string {
   return payload
@@ -215,8 +217,7 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
   'ended-at-rest': ({ run, was }) => `Run ${run} was aborted (previous state: ${was}).`,
   rejected: ({ run, why }) => `Rejected run ${run}${formatReasonSuffix(why)}.`,
   expired: ({ run }) => `Run ${run} expired without approval. Nothing was changed.`,
-  'plan-refused': ({ reasons, strategy }) =>
-    `${strategy === 'upgrade' ? 'An upgrade' : 'A recovery'} request was refused: ${reasons.join(', ')}.`,
+  'plan-refused': ({ reasons, strategy }) => `${formatRequestSubject(strategy)} was refused: ${reasons.join(', ')}.`,
   drafted: ({ run, strategy, digest }) => `Planned run ${run}: ${formatStrategyName(strategy)}, plan digest ${digest}.`,
   'approval-asked': ({ run, needs, why }) =>
     `Requested ${formatRequiredApprovals(needs)} for run ${run}${why === null ? '' : `. Reason${formatReasonSuffix(why)}`}.`,
@@ -282,6 +283,7 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
   },
   // The title comes first for the reader. The step ID follows because commands refer to a step by its ID.
   'step-open': (step) => `${formatStepOutcome(step, step.member)} (step ${step.id}): ${formatNote(step)}.`,
+  'gate-closed': ({ title, reasons }) => `"${title}" was not started. ${reasons.map(({ text }) => text).join(' ')}`,
   'patch-spent': ({ run, cluster }) =>
     richText`The patch file is gone, but the cluster database is still unchanged. This run will not write the patch again, so a retry only repeats the wait. For a new plan, run ${lxdCommand(`abort ${run}`)} and then ${lxdCommand(`recover ${cluster}`)}.`,
   'end-missed': () => 'All steps completed, but the final verification failed.',
@@ -356,11 +358,20 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
     return `Current findings: ${titles}${more === 0 ? '' : `; and ${more} more`}.`;
   },
 
-  'draft-again': ({ cluster, strategy }) =>
-    richText`Create a new plan: ${lxdCommand(`${strategy === 'upgrade' ? 'upgrade' : 'recover'} ${cluster}`)}`,
+  'draft-again': (advice) => richText`Create a new plan: ${lxdCommand(formatReplanCommand(advice))}`,
   reason: ({ text }) => text,
   text: ({ text }) => text,
 };
+
+function formatRequestSubject(strategy: string = ''): string {
+  if (isOperation(strategy)) return `The request "${strategy}"`;
+  return strategy === 'upgrade' ? 'An upgrade request' : 'A recovery request';
+}
+
+function formatReplanCommand({ cluster, strategy, request }: RunEventFields['draft-again']): string {
+  if (request !== undefined) return formatOperationCommand(cluster, request);
+  return `${strategy === 'upgrade' ? 'upgrade' : 'recover'} ${cluster}`;
+}
 
 function formatPartialUpgrade({
   cluster,

@@ -3,6 +3,7 @@ import { assertNever } from '../../domain/common/assert-never.ts';
 import type { RunId } from '../../domain/common/ids.ts';
 import type { UnmetCheckParams, StartedInstances } from '../../domain/message-params/run-details.ts';
 import { inflect } from '../grammar.ts';
+import { formatRefusalReason } from '../refusals/index.ts';
 
 /** Describes one failed verification check in one sentence. */
 export function formatVerificationFailure(unmet: UnmetCheckParams): string {
@@ -56,6 +57,8 @@ export function formatVerificationFailure(unmet: UnmetCheckParams): string {
       return `The LXD process on ${member} could not be identified.`;
     case 'restarted':
       return `LXD on ${member} restarted after it had become ready.`;
+    case 'operation':
+      return formatRefusalReason(unmet.says);
     default:
       return assertNever(unmet);
   }

@@ -12,6 +12,17 @@ import type { PlannerContext, ReachedMember } from './planner-context.ts';
 
 export function guardMembers(context: PlannerContext): readonly Reason[] {
   return [
+    ...guardHosts(context),
+    ...guardRows(context),
+    ...guardRaft(context),
+    ...guardAddresses(context),
+    ...guardCertificates(context),
+  ];
+}
+
+/** The guards that need no answer from LXD or its database. */
+export function guardHosts(context: PlannerContext): readonly Reason[] {
+  return [
     ...guardForeignLocks(context),
     ...guardReach(context),
     ...refuseMembersIf(context.reached, isUnprivileged, 'not-root', (members) => ({ of: 'not-root', members })),
@@ -33,10 +44,6 @@ export function guardMembers(context: PlannerContext): readonly Reason[] {
       'not-clustered',
       (members) => ({ of: 'no-cluster', members }),
     ),
-    ...guardRows(context),
-    ...guardRaft(context),
-    ...guardAddresses(context),
-    ...guardCertificates(context),
   ];
 }
 

@@ -12,12 +12,15 @@ import type { DaemonPhase, ClusterObservation, MemberFacts, NodeRow } from '../.
 import type { ReleaseTable } from '../../observation/release.ts';
 import type { RollbackTarget } from '../../plan/effects.ts';
 import type { PlanStage } from '../../plan/step.ts';
+import type { MaintenanceObservation } from '../../observation/maintenance-facts.ts';
 
 export interface StrategyInput {
   readonly observation: ClusterObservation;
   readonly diagnosis: Diagnosis;
   readonly cluster: Pick<ClusterConfig, 'name' | 'backups'>;
   readonly releases: ReleaseTable;
+  /** The facts for the stop gate. They are read only for an operation that needs them. */
+  readonly maintenance?: MaintenanceObservation;
   /** The target version or revision, for strategies that accept one. */
   readonly to?: string | null;
   /** For `upgrade`: the snap channel to track afterward, or null to keep the current one. */

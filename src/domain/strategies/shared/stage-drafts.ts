@@ -5,11 +5,13 @@
 import type { PatchParams, StepParams } from '../../enums/step-kinds.ts';
 import { requireRunId, type RunId } from '../../common/ids.ts';
 import type { PlannerContext, ReachedMember } from './planner-context.ts';
+import type { StageGate } from '../../plan/step.ts';
 
 export interface StageDraft {
   readonly members: readonly ReachedMember[];
   readonly paramsFor: (member: ReachedMember) => StepParams;
   readonly after?: 'verify';
+  readonly gate?: StageGate;
 }
 
 /** Placeholder run ID for a dry-run plan. */

@@ -2,7 +2,7 @@
  * Verification targets: the expected API extension count and schema of each member, and the expected database schema.
  */
 import type { Baseline, MemberTarget } from '../../plan/baseline.ts';
-import type { PlannerContext } from './planner-context.ts';
+import type { PlannerContext, ReachedMember } from './planner-context.ts';
 
 export type PlannedTargets = Pick<Baseline, 'targets' | 'databaseSchema'>;
 
@@ -22,4 +22,14 @@ function listMemberTargets(context: PlannerContext): readonly MemberTarget[] {
       ? []
       : [{ member, rowId: row.id, extensions: context.binary.extensions, schema: context.binary.schema }],
   );
+}
+
+/** Builds verification targets in which each of these members keeps the LXD binary that it has installed. */
+export function buildInstalledTargets(context: PlannerContext, members: readonly ReachedMember[]): PlannedTargets {
+  const targets = members.flatMap(({ member, row, installed }) =>
+    row === null || installed === null
+      ? []
+      : [{ member, rowId: row.id, extensions: installed.extensions, schema: installed.schema ?? row.schema }],
+  );
+  return withCurrentSchema(context, targets);
 }

@@ -1,0 +1,53 @@
+/** Implements the commands that request an operation, such as `hold` and `restart`. */
+import type { Operation } from '../../domain/enums/operation-names.ts';
+import type { OperationRequest } from '../../domain/message-params/operations.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import { planOperation } from '../../domain/planner/plan-operation.ts';
+import { STEP_TYPES } from '../../lxd/steps/index.ts';
+import { formatRefusedCommandTitle } from '../../messages/answers/refusal-titles.ts';
+import type { CommandContext } from '../context/command-context.ts';
+import { refuse } from '../context/error-replies.ts';
+import { checkBeforeProbe, requestPlan } from './request-plan.ts';
+import type { RunId } from '../../domain/common/ids.ts';
+import { needsMaintenanceFacts } from '../../domain/operations/index.ts';
+import type { ProbeResult } from '../../domain/planner/inconclusive.ts';
+import type { PlannerResult } from '../../domain/planner/planner-result.ts';
+
+/** The values of the options that every operation has. */
+interface OperationValues {
+  readonly at: string | null;
+  readonly reason: string | null;
+  readonly 'dry-run': boolean;
+}
+
+export async function requestOperation<N extends Operation>(
+  ctx: CommandContext,
+  cluster: ClusterConfig,
+  request: OperationRequest<N>,
+  { at, reason, 'dry-run': dryRun }: OperationValues,
+): Promise<void> {
+  const options = { at, reason, dryRun };
+  const refusalTitle = formatRefusedCommandTitle(request.name, cluster.name);
+  const refusal = await checkBeforeProbe(ctx, cluster, options);
+  if (refusal !== null) return refuse(ctx, refusalTitle, refusal);
+  await requestPlan(ctx, cluster, options, {
+    operation: request.name,
+    refusalTitle,
+    findIncident: () => null,
+    plan: (probed, run) => planRequestedOperation(ctx, cluster, request, probed, run),
+  });
+}
+
+/** Reads what the operation needs beyond the probe, and plans it. */
+export async function planRequestedOperation(
+  { deps }: CommandContext,
+  cluster: ClusterConfig,
+  request: OperationRequest,
+  { observation, diagnosis }: ProbeResult,
+  run: RunId | null,
+): Promise<PlannerResult> {
+  const reached = observation.members.filter(({ facts }) => facts !== null).map(({ member }) => member);
+  const maintenance = (needsMaintenanceFacts(request) ? await deps.maintenance?.read(cluster, reached) : null) ?? [];
+  const settings = { cluster, releases: deps.releases, instances: 'keep', confirmStop: 'at-approval', run } as const;
+  return planOperation({ ...settings, observation, diagnosis, maintenance }, request, STEP_TYPES);
+}

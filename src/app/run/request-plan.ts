@@ -1,0 +1,135 @@
+/**
+ * The flow that `recover` and the operations share: probe the cluster, plan, and then refuse, show a dry run or request
+ * approval.
+ */
+import { planData, planDetailMessage, planMessage } from '../../chat/views/plan.ts';
+import { requireRunId, type RunId } from '../../domain/common/ids.ts';
+import { formatPerson } from '../../domain/common/person.ts';
+import type { Diagnosis } from '../../domain/diagnosis/types.ts';
+import type { Operation } from '../../domain/enums/operation-names.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import { computePlanDigest } from '../../domain/plan/digest.ts';
+import type { Refusal } from '../../domain/plan/refusal.ts';
+import type { CompiledStep } from '../../domain/plan/step.ts';
+import type { ProbeResult } from '../../domain/planner/inconclusive.ts';
+import { type PlannerResult, listRefusalCodes } from '../../domain/planner/planner-result.ts';
+import { compilePlan } from '../../lxd/compile.ts';
+import { listStepSql } from '../../lxd/step-sql.ts';
+import { formatPlannerResult } from '../../messages/planner-result.ts';
+import type { CommandContext } from '../context/command-context.ts';
+import { renderRefusal } from '../context/error-replies.ts';
+import { findRoleRefusal } from '../context/role-checks.ts';
+import { buildUserEntry } from '../context/user-entry.ts';
+import type { IncidentDetails } from '../incident/incidents.ts';
+import { inspectCluster, type ClusterInspection } from '../status/inspect-cluster.ts';
+import { planningPolicy } from '../status/probe-cluster.ts';
+import { getApprovalTerms } from './approvers.ts';
+import { submitForApproval, activeRunRefusal, type AcceptedPlan } from './draft.ts';
+import { resolveStartTime } from './start-time.ts';
+import { expireOverdueRuns } from './visible-runs.ts';
+import type { ClusterObservation } from '../../domain/observation/observation.ts';
+
+export interface PlanOptions {
+  /** The start time as typed, or null to start on approval. */
+  readonly at: string | null;
+  readonly reason: string | null;
+  readonly dryRun: boolean;
+}
+
+interface Planning {
+  /** The requested operation. Absent for `recover`. */
+  readonly operation?: Operation;
+  readonly refusalTitle: string;
+  /** Called for each probe until the result is conclusive. `run` is null for a dry run. */
+  readonly plan: (probed: ProbeResult, run: RunId | null) => PlannerResult | Promise<PlannerResult>;
+  /** Returns the incident that the run opens or joins, or null if the run gets its own card. */
+  readonly findIncident: (diagnosis: Diagnosis) => IncidentDetails | null | Promise<IncidentDetails | null>;
+}
+
+/** Returns a refusal if the request can be rejected without probing any member. */
+export async function checkBeforeProbe(
+  ctx: CommandContext,
+  cluster: ClusterConfig,
+  { dryRun }: PlanOptions,
+): Promise<Refusal | null> {
+  const roleRefusal = findRoleRefusal(ctx.person, 'operate', cluster);
+  if (roleRefusal !== null) return roleRefusal;
+  await expireOverdueRuns(ctx);
+  const activeRun = dryRun ? null : await ctx.deps.store.findActiveRun(cluster.name);
+  return activeRun === null ? null : activeRunRefusal(cluster, activeRun);
+}
+
+/** Call `checkBeforeProbe` first. */
+export async function requestPlan(
+  ctx: CommandContext,
+  cluster: ClusterConfig,
+  { at, reason, dryRun }: PlanOptions,
+  planning: Planning,
+): Promise<void> {
+  const { deps } = ctx;
+  const startsAt = resolveStartTime({ cluster, at, now: deps.clock.nowMs() });
+  if (!startsAt.ok) {
+    await ctx.replyPrivately(startsAt.error);
+    return;
+  }
+  const run = requireRunId(deps.ids.runId());
+  const results = new Map<ClusterObservation, PlannerResult>();
+  const planFrom = async (probed: ProbeResult): Promise<PlannerResult> => {
+    const result = results.get(probed.observation) ?? (await planning.plan(probed, dryRun ? null : run));
+    results.set(probed.observation, result);
+    return result;
+  };
+  const policy = planningPolicy(async (probed) => listRefusalCodes(await planFrom(probed)));
+  const inspection = await inspectCluster(ctx, cluster, policy);
+  const answer = formatPlannerResult(await planFrom(inspection));
+  if (answer.kind === 'refusal') return refusePlan(ctx, inspection, planning, answer.refusal);
+  const planned = startsAt.value === null ? answer : { ...answer, plan: { ...answer.plan, startsAt: startsAt.value } };
+  const compiled = compilePlan(planned.plan);
+  if (dryRun) return showDryRun(ctx, cluster, planned, compiled, reason, inspection.answer);
+  await inspection.closeProgress();
+  const incident = await planning.findIncident(inspection.diagnosis);
+  const { refusalTitle } = planning;
+  await submitForApproval(ctx, cluster, { run, planned, compiled, reason, incident, refusalTitle });
+}
+
+async function refusePlan(
+  ctx: CommandContext,
+  { cluster, answer }: ClusterInspection,
+  { operation, refusalTitle }: Planning,
+  refusal: Refusal,
+): Promise<void> {
+  const reasons = refusal.reasons.map(({ code }) => code);
+  const event = { code: 'plan-refused', reasons, ...(operation === undefined ? {} : { strategy: operation }) } as const;
+  await ctx.deps.store.appendTimeline(
+    [buildUserEntry(ctx, 'plan-refused', { cluster: cluster.name, run: null }, event)],
+    ctx.deps.clock.nowMs(),
+  );
+  await answer(renderRefusal(refusalTitle, refusal));
+}
+
+async function showDryRun(
+  ctx: CommandContext,
+  cluster: ClusterConfig,
+  planned: AcceptedPlan,
+  compiled: readonly CompiledStep[],
+  reason: string | null,
+  answer: ClusterInspection['answer'],
+): Promise<void> {
+  const view = {
+    run: null,
+    plan: planned.plan,
+    compiled,
+    digest: computePlanDigest(planned.plan, compiled),
+    expiresAt: null,
+    recommended: planned.recommended,
+    alternatives: planned.alternatives,
+    requestedBy: formatPerson(ctx.person),
+    reason,
+    approvals: [],
+    ...getApprovalTerms(cluster, planned.plan),
+    now: ctx.deps.clock.nowMs(),
+    actions: [],
+  };
+  const root = await answer({ message: planMessage(view), data: planData(view) });
+  await ctx.post({ message: planDetailMessage(view, listStepSql), data: null }, ctx.address.thread ?? root);
+}

@@ -1,0 +1,19 @@
+/**
+ * The names of the operations, which are also their commands. They are public and stored with each run. The rules are in
+ * `domain/operations`.
+ */
+import { STRATEGIES, type Strategy } from './strategy-names.ts';
+
+export const OPERATIONS = ['hold', 'unhold'] as const;
+
+export type Operation = (typeof OPERATIONS)[number];
+
+/** What a run does. Stored data, the JSON output and the metrics have it in the field `strategy`. */
+export type RunType = Strategy | Operation;
+
+export const RUN_TYPES = [...STRATEGIES, ...OPERATIONS] as const;
+
+/** Whether this version knows the operation. A stored run may have one from a newer Lockstep. */
+export function isOperation(name: string): name is Operation {
+  return OPERATIONS.some((operation) => operation === name);
+}

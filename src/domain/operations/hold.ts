@@ -1,0 +1,88 @@
+/**
+ * The operations `hold` and `unhold` set the refresh hold of the LXD snap on all members. They need only snapd, so they
+ * also work while LXD is down. Every member must respond, because a member that refreshes alone causes version skew.
+ */
+import { memberNames } from '../diagnosis/rule-helpers.ts';
+import type { MemberObservation, SnapFacts } from '../observation/observation.ts';
+import { guardHosts } from '../strategies/shared/guard-members.ts';
+import type { PlannerContext, ReachedMember } from '../strategies/shared/planner-context.ts';
+import { type Reason, refuseIf, refuseMembersIf } from '../strategies/shared/reasons.ts';
+import { DAY_MS } from '../time/units.ts';
+import type { UnmetCondition } from '../verification/index.ts';
+import type { OperationRules } from './operation.ts';
+
+type HoldOperation = 'hold' | 'unhold';
+
+/** snapd reports an indefinite hold as one that ends in about 290 years. */
+const INDEFINITE_MS = 100 * 365 * DAY_MS;
+
+export const hold: OperationRules<'hold'> = buildRules('hold');
+export const unhold: OperationRules<'unhold'> = buildRules('unhold');
+
+function buildRules<N extends HoldOperation>(name: N): OperationRules<N> {
+  const isHeld = name === 'hold';
+  return {
+    findBlockers: (context) => findHoldBlockers(context, name),
+    stages: (context) => [
+      {
+        members: listMembersToChange(context, name),
+        paramsFor: ({ facts }) => ({
+          kind: 'set-hold',
+          isHeld,
+          ...(isHeld && hasOwnHold(facts.snap) ? { replaces: true } : {}),
+        }),
+      },
+    ],
+    details(context) {
+      const changed = memberNames(listMembersToChange(context, name));
+      return { changed, unchanged: memberNames(context.reached).filter((member) => !changed.includes(member)) };
+    },
+    verify: ({ observation }) => observation.members.flatMap((member) => checkHold(member, name)),
+  };
+}
+
+function findHoldBlockers(context: PlannerContext, name: HoldOperation): readonly Reason[] {
+  const inaccessible = guardHosts(context);
+  if (inaccessible.length > 0) return inaccessible;
+  const unread = refuseMembersIf(
+    context.reached,
+    ({ facts }) => facts.snap === null,
+    'probe-incomplete',
+    (members) => ({ of: 'hold-unread', members }),
+  );
+  if (unread.length > 0) return unread;
+  // Releasing only some members would let them refresh without the others.
+  const systemWide = refuseMembersIf(
+    context.reached,
+    ({ facts }) => name === 'unhold' && facts.snap?.isHeldWithAll === true,
+    'strategy-not-available',
+    (members) => ({ of: 'hold-system-wide', members }),
+  );
+  if (systemWide.length > 0) return systemWide;
+  const isDone = listMembersToChange(context, name).length === 0;
+  return refuseIf(isDone, 'nothing-to-do', { of: 'hold-as-requested', isHeld: name === 'hold' });
+}
+
+function listMembersToChange({ reached, input }: PlannerContext, name: HoldOperation): readonly ReachedMember[] {
+  return reached.filter(({ facts }) => !isAsRequested(facts.snap, name, input.observation.endedAt));
+}
+
+function hasOwnHold(snap: SnapFacts | null): boolean {
+  return snap?.held === true && snap.isHeldWithAll !== true;
+}
+
+function isAsRequested(snap: SnapFacts | null, name: HoldOperation, now: number): boolean {
+  if (name === 'unhold') return snap?.held === false;
+  return hasOwnHold(snap) && (snap?.heldUntil ?? Infinity) - now > INDEFINITE_MS;
+}
+
+function checkHold({ member, facts, at }: MemberObservation, name: HoldOperation): readonly UnmetCondition[] {
+  if (facts === null) return [{ code: 'unreachable', member, lasting: false }];
+  if (facts.snap === null) {
+    return [{ code: 'operation', member, says: { of: 'hold-unread', members: [member] }, lasting: false }];
+  }
+  if (isAsRequested(facts.snap, name, at)) return [];
+  return [
+    { code: 'operation', member, says: { of: 'hold-differs', member, isHeld: name === 'unhold' }, lasting: true },
+  ];
+}

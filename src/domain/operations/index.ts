@@ -1,0 +1,27 @@
+/** Registry of the rules of every operation. */
+import type { Operation } from '../enums/operation-names.ts';
+import { type UnmetCondition, type VerificationInput, verifyFinalState } from '../verification/index.ts';
+import { hold, unhold } from './hold.ts';
+import type { OperationRules } from './operation.ts';
+import type { OperationRequest } from '../message-params/operations.ts';
+
+const OPERATION_RULES: { readonly [N in Operation]: OperationRules<N> } = {
+  hold,
+  unhold,
+};
+
+export function getOperationRules<N extends Operation>({ name }: { readonly name: N }): OperationRules<N> {
+  return OPERATION_RULES[name];
+}
+
+/** Returns the unmet conditions of any plan's final state. */
+export function listUnmetConditions(input: VerificationInput): readonly UnmetCondition[] {
+  const { operation } = input.plan;
+  return operation === undefined
+    ? verifyFinalState(input).unmet
+    : getOperationRules(operation).verify(input, operation);
+}
+
+export function needsMaintenanceFacts(request: OperationRequest | undefined): boolean {
+  return request !== undefined && getOperationRules(request).needsMaintenanceFacts?.(request) === true;
+}

@@ -1,0 +1,44 @@
+/**
+ * Evaluates the gate of a stage on fresh probes, immediately before a step is sent. A postcondition check never waits
+ * for the gate, because the step itself may have closed it.
+ */
+import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
+import { checkStageGate } from '../../domain/planner/plan-operation.ts';
+import type { Run } from '../../domain/run/run.ts';
+import type { Step } from '../../domain/run/steps.ts';
+import { formatStageTitle } from '../../messages/plans/stages.ts';
+import { formatRefusalReason } from '../../messages/refusals/index.ts';
+import { buildPlanInput, reprobeForPlan } from '../reprobe.ts';
+import type { RunContext } from '../run-context.ts';
+
+const PROBE_INTERVAL_MS = 1_000;
+
+export interface ClosedGate {
+  readonly kind: 'closed';
+  readonly why: RunEvent<'gate-closed'>;
+}
+
+/** `interrupted` means that an abort was requested or the process is shutting down. */
+type GateResult = { readonly kind: 'open' | 'interrupted' } | ClosedGate;
+
+/** Probes until the gate of the step's stage is open, or its time is up. */
+export async function awaitGate(context: RunContext, run: Run, { stage, member }: Step): Promise<GateResult> {
+  const { gate } = stage;
+  if (gate === undefined) return { kind: 'open' };
+  const { operation } = run.plan;
+  if (operation === undefined) throw new Error(`run ${run.id} has a gate but is not an operation`);
+  const { deps, draining, journal } = context;
+  const deadline = deps.clock.monotonicMs() + gate.waitS * 1000;
+  for (;;) {
+    const input = { ...buildPlanInput(context, run, await reprobeForPlan(context, run)), approved: run.plan };
+    if (draining.aborted || (await journal.read()).abortRequestedBy !== null) return { kind: 'interrupted' };
+    const blockers = checkStageGate(input, operation, gate, member);
+    if (blockers.length === 0) return { kind: 'open' };
+    if (deps.clock.monotonicMs() >= deadline) {
+      // Like a planner refusal, the reasons are stored as text, so that their params may change between versions.
+      const reasons = blockers.map(({ code, says }) => ({ code, text: formatRefusalReason(says) }));
+      return { kind: 'closed', why: { code: 'gate-closed', title: formatStageTitle(run.plan, stage), reasons } };
+    }
+    if ((await deps.timers.sleep(PROBE_INTERVAL_MS, draining)) === 'aborted') return { kind: 'interrupted' };
+  }
+}

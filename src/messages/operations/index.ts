@@ -1,0 +1,26 @@
+/** Registry of the text of every operation. */
+import { isOperation, type Operation } from '../../domain/enums/operation-names.ts';
+import { HOLD_MESSAGES, UNHOLD_MESSAGES } from './hold.ts';
+import type { OperationMessages } from './types.ts';
+
+const OPERATION_MESSAGES: { readonly [N in Operation]: OperationMessages<N> } = {
+  hold: HOLD_MESSAGES,
+  unhold: UNHOLD_MESSAGES,
+};
+
+const UNKNOWN = 'Unknown to this Lockstep version.';
+
+/** A run from a newer Lockstep must still be readable. */
+const NEWER_OPERATION: OperationMessages<Operation> = {
+  summary: 'an operation from a newer Lockstep version',
+  refusalTitle: (cluster) => `Cannot change ${cluster}`,
+  noun: ({ name }) => name,
+  progress: ({ name }) => `running ${name}`,
+  success: ({ name }) => `${name} succeeded`,
+  describe: () => ({ action: UNKNOWN, downtime: UNKNOWN, instances: UNKNOWN, rollback: UNKNOWN }),
+  verified: () => 'The result was verified.',
+};
+
+export function getOperationMessages<N extends Operation>({ name }: { readonly name: N }): OperationMessages<N> {
+  return isOperation(name) ? OPERATION_MESSAGES[name] : NEWER_OPERATION;
+}

@@ -1,0 +1,34 @@
+/** The text that every operation provides for its cards. */
+import type { Operation } from '../../domain/enums/operation-names.ts';
+import type { PlannedOperation } from '../../domain/message-params/operations.ts';
+import type { Plan } from '../../domain/plan/plan.ts';
+import type { PlanStage } from '../../domain/plan/step.ts';
+
+/** The lines of the approval card, each as full sentences. */
+export interface OperationImpact {
+  readonly action: string;
+  readonly downtime: string;
+  readonly instances: string;
+  readonly rollback: string;
+  readonly warnings?: readonly string[];
+  /** Paragraphs that only the Details view shows. */
+  readonly details?: readonly string[];
+}
+
+export interface OperationMessages<N extends Operation> {
+  /** What the operation does, such as `hold automatic snap refreshes on all members`. */
+  readonly summary: string;
+  /** Such as `Cannot hold refreshes on prod`. */
+  readonly refusalTitle: (cluster: string) => string;
+  /** The subject of a headline such as `refresh hold needs approval`. */
+  readonly noun: (operation: PlannedOperation<N>) => string;
+  /** The headline while the run is in progress, such as `holding refreshes`. */
+  readonly progress: (operation: PlannedOperation<N>) => string;
+  /** The headline of a successful run, such as `refreshes held`. */
+  readonly success: (operation: PlannedOperation<N>) => string;
+  readonly describe: (plan: Plan, operation: PlannedOperation<N>) => OperationImpact;
+  /** States for the timeline what the verification has confirmed. */
+  readonly verified: (operation: PlannedOperation<N>) => string;
+  /** Returns the title of a stage, or null for the title of its step type. */
+  readonly stageTitle?: (operation: PlannedOperation<N>, stage: PlanStage) => string | null;
+}
