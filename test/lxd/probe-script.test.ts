@@ -188,7 +188,7 @@ describe('probe safety', () => {
       const { facts } = probe(root);
       expect(facts).toMatchObject({ ready: 'not-ready', raft: [{ id: 1 }], clusterAddress: '10.0.0.1:8443' });
       expect(facts.nodes?.source).not.toBe('live');
-      const curlCalls = root.calls().filter((call) => call.startsWith('curl'));
+      const curlCalls = root.calls().filter((call) => call.startsWith('curl') && call.includes('--unix-socket'));
       expect(curlCalls).toHaveLength(2);
       expect(curlCalls[1]).not.toContain('"database":"global"');
       expect(root.calls().filter((call) => call.startsWith('journalctl'))).toHaveLength(1);

@@ -265,6 +265,15 @@ export function createOnlineMember(binaries: { readonly current: Binary; readonl
     ]),
   );
   root.answer(
+    'curl.resources',
+    sql([
+      {
+        columns: ['kind', 'member', 'project', 'name', 'state', 'type', 'count', 'seen', 'message', 'source'],
+        rows: [['pool', '', '', 'local', 1, 'dir', 0, '', '', '']],
+      },
+    ]),
+  );
+  root.answer(
     'curl.members',
     JSON.stringify({
       metadata: [{ server_name: 'm1', url: 'https://10.0.0.1:8443', status: 'Online', message: 'Fully operational' }],

@@ -407,7 +407,7 @@ export interface ResourceFacts {
   readonly error: string | null;
   /** The driver of a storage pool, such as `dir` or `zfs`. */
   readonly driver?: string;
-  /** The `source` of a storage pool on this member, such as a directory or a ZFS dataset. */
+  /** The `source` of an unavailable storage pool on this member, such as a directory or a ZFS dataset. */
   readonly source?: string;
 }
 
@@ -450,7 +450,10 @@ export interface ConnectivityFacts {
    * name that does not resolve.
    */
   readonly ownAddress: 'present' | 'missing' | 'unresolved' | 'unknown';
-  /** One entry per other member in this member's `raft_nodes`. Null if they could not be tested, as without curl. */
+  /**
+   * One entry per other member among the first 16 in this member's `raft_nodes`. Null if they could not be tested, as
+   * without curl.
+   */
   readonly peers: readonly PeerConnection[] | null;
 }
 
@@ -463,6 +466,10 @@ export interface MemberFacts {
   readonly program?: ProgramFacts;
   readonly hostname: string | null;
   readonly architecture: string | null;
+  /** The kernel's ID of the current boot. Absent if it could not be read. */
+  readonly bootId?: string;
+  /** Whether `/var/run/reboot-required` exists. Absent if it was not checked. */
+  readonly isRebootRequired?: boolean;
   /** The member's clock minus Lockstep's clock, corrected by half the round-trip time. */
   readonly clockOffsetMs: number | null;
   /** `absent` means that the `snap` command or the LXD snap is missing. */

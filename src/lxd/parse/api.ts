@@ -2,7 +2,12 @@
  * Parses the LXD API responses in a probe's output: readiness, `/1.0` and the cluster member list. A response comes
  * either in LXD's JSON envelope (from curl) or without it (from `lxc query`).
  */
-import type { ApiFacts, ClusterListEntry, ReadinessStatus } from '../../domain/observation/observation.ts';
+import type {
+  ApiFacts,
+  ClusterListEntry,
+  NotReadyReason,
+  ReadinessStatus,
+} from '../../domain/observation/observation.ts';
 import { err, ok } from '../../domain/common/result.ts';
 import { clipText, decodeText, splitLines } from './bytes.ts';
 import { failedPart, getPartText, unparsable, type Parsed, type ProbeParts } from './part.ts';
@@ -25,6 +30,24 @@ export function parseReady(parts: ProbeParts): ReadinessStatus {
     .find(([name]) => name === 'ready')?.[1];
   if (code === '200') return 'ready';
   return code === '503' ? 'not-ready' : 'no-answer';
+}
+
+/** What curl's exit code says about a request without a response. */
+const CURL_FAILURES: ReadonlyMap<number, NotReadyReason> = new Map([
+  [7, 'refused'],
+  [28, 'timed-out'],
+  [52, 'closed'],
+  [55, 'closed'],
+  [56, 'closed'],
+]);
+
+export function parseNotReadyReason(parts: ProbeParts): NotReadyReason | null {
+  const ready = parseReady(parts);
+  if (ready === 'no-answer') return CURL_FAILURES.get(parts.get('http')?.code ?? 0) ?? null;
+  const response = getPartText(parts, 'not-ready');
+  if (ready !== 'not-ready' || !response.ok) return null;
+  if (response.value.includes('shutting down')) return 'shutting-down';
+  return /not ready yet|setup in progress/.test(response.value) ? 'starting' : null;
 }
 
 /**
@@ -70,12 +93,14 @@ export function parseApi(parts: ProbeParts): Parsed<ApiFacts> {
   if (!extensions.every((name) => typeof name === 'string')) return unparsable('api', text.value);
   const environment = server['environment'];
   const clustered = isRecord(environment) ? environment['server_clustered'] : undefined;
+  const certificate = getString(environment, 'certificate_fingerprint');
   return ok({
     version: getString(environment, 'server_version'),
     extensions,
     serverName: getString(environment, 'server_name'),
     clustered: typeof clustered === 'boolean' ? clustered : null,
     clusterAddress: getString(server['config'], 'cluster.https_address'),
+    ...(certificate === null ? {} : { certificate }),
   });
 }
 

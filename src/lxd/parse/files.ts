@@ -1,7 +1,8 @@
 /** Parses what the probe found on the member's disk: leftover files, LXD's state file, and sizes. */
-import type { DiskFacts, Leftovers } from '../../domain/observation/observation.ts';
+import type { DiskFacts, Leftovers, MemberFacts } from '../../domain/observation/observation.ts';
 import { err, ok } from '../../domain/common/result.ts';
 import { MEMBER_COMMANDS } from '../member-commands.ts';
+import { parseClusterFingerprint } from './certificates.ts';
 import { decodeText, findLineValue, parseCount, splitLines } from './bytes.ts';
 import { parseLockLine, type LockLine } from './lease.ts';
 import { failedPart, getPartText, unparsable, type Parsed, type ProbeParts } from './part.ts';
@@ -23,6 +24,7 @@ export interface FileFacts {
   /** The contents of Lockstep's lock file, or null if there is no lock file. */
   readonly marker: LockLine | null;
   readonly leftovers: Parsed<Leftovers>;
+  readonly boot: Pick<MemberFacts, 'bootId' | 'isRebootRequired'>;
 }
 
 const MAX_PATCH_LENGTH = 4096;
@@ -39,7 +41,7 @@ function parseLeftovers(parts: ProbeParts, lines: readonly string[]): Parsed<Lef
   });
 }
 
-/** The SHA-256 of empty input, which the probe reports if `cluster.crt` contains no certificate. */
+/** The SHA-256 of empty input, which Lockstep 0.1's probe reports if `cluster.crt` contains no certificate. */
 const EMPTY_SHA256 = 'e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855';
 
 function parseFingerprint(text: string | null): string | null {
@@ -51,6 +53,15 @@ function parseMissingCommands(text: string | null): readonly string[] | null {
   if (text === null) return null;
   const missing = new Set(text.split(' '));
   return MEMBER_COMMANDS.flatMap(({ name }) => (missing.has(name) ? [name] : []));
+}
+
+function parseBoot(lines: readonly string[]): FileFacts['boot'] {
+  const bootId = findLineValue(lines, 'boot-id') ?? '';
+  const rebootRequired = findLineValue(lines, 'reboot-required');
+  return {
+    ...(/^[0-9a-f-]{36}$/.test(bootId) ? { bootId } : {}),
+    ...(rebootRequired === null ? {} : { isRebootRequired: rebootRequired === 'yes' }),
+  };
 }
 
 export function parseFiles(parts: ProbeParts): Parsed<FileFacts> {
@@ -65,24 +76,26 @@ export function parseFiles(parts: ProbeParts): Parsed<FileFacts> {
     command: command === '' ? null : command,
     lacks: parseMissingCommands(findLineValue(lines, 'lacks')),
     directory: lines.includes('readable') || lines.includes('unreadable'),
-    clusterCertificate: parseFingerprint(findLineValue(lines, 'certificate')),
+    clusterCertificate: parseClusterFingerprint(parts) ?? parseFingerprint(findLineValue(lines, 'certificate')),
     marker: parseLockLine(findLineValue(lines, 'marker')),
     leftovers: parseLeftovers(parts, lines),
+    boot: parseBoot(lines),
   });
 }
 
-/** Parses the database size (`du -sb`) and the free space (free blocks times block size). */
+/** Parses the database size (`du -sb`) and the file system's free blocks, block size, free inodes and total inodes. */
 export function parseDisk(parts: ProbeParts): Parsed<DiskFacts> {
   const size = getPartText(parts, 'size');
   const free = getPartText(parts, 'free');
   if (!size.ok) return size;
   if (!free.ok) return free;
   const databaseBytes = parseCount(size.value.trim().split(/\s/)[0]);
-  const [blocks, blockSize] = free.value.trim().split(/\s+/).map(parseCount);
+  const [blocks, blockSize, freeInodes, inodes] = free.value.trim().split(/\s+/).map(parseCount);
   if (databaseBytes === null || typeof blocks !== 'number' || typeof blockSize !== 'number') {
     return unparsable('size', `${size.value} ${free.value}`);
   }
-  return ok({ databaseBytes, freeBytes: blocks * blockSize });
+  const hasInodeLimit = typeof freeInodes === 'number' && (inodes ?? 0) > 0;
+  return ok({ databaseBytes, freeBytes: blocks * blockSize, ...(hasInodeLimit ? { freeInodes } : {}) });
 }
 
 /**

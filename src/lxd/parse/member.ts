@@ -5,21 +5,24 @@
  */
 import type { FailedPart, MemberFacts, ProcessFacts } from '../../domain/observation/observation.ts';
 import type { ReleaseTable } from '../../domain/observation/release.ts';
-import { parseApi, parseClusterList, parseReady } from './api.ts';
+import { parseApi, parseClusterList, parseNotReadyReason, parseReady } from './api.ts';
 import { parseBinaries, parseMachine, type BinariesFacts, type MeasuredBinary } from './binary.ts';
 import { parseAutostart } from './autostart.ts';
 import { decodeText } from './bytes.ts';
+import { parseCertificates } from './certificates.ts';
+import { parseConnectivity } from './connectivity.ts';
 import { parseDatabases } from './database.ts';
 import { parseDisk, parseFiles, parseStopScript, type FileFacts } from './files.ts';
 import type { ProbeFrame } from './frame.ts';
 import { toLockFacts } from './lease.ts';
 import { mergeLogs, parseLog, type LogMatcher } from './log.ts';
 import type { Parsed, ProbeParts } from './part.ts';
-import { parseProcesses, type ProcessTable } from './processes.ts';
+import { parseProcesses, parseProcessStatus, type ProcessTable } from './processes.ts';
 import { parseProgram } from './program.ts';
+import { parseResources } from './resources.ts';
 import { parseKeptVersions, parseSnapChanges, parseSnapList, parseStoreBlock, withHolds } from './snap.ts';
 import { parseStaged } from './staged.ts';
-import { parseUnit } from './unit.ts';
+import { parseUnit, parseUnitLoad } from './unit.ts';
 
 export interface ParseContext {
   /** When the probe's output was received, in ms on Lockstep's clock. */
@@ -77,13 +80,19 @@ function detectInstall(parts: ProbeParts, snapListed: boolean | null, files: Fil
  * Returns the process in LXD's PID file if it is an LXD daemon. Otherwise returns any daemon that the PID file does not
  * name; the binary of such a daemon was not measured.
  */
-function findDaemonProcess(binaries: BinariesFacts, table: ProcessTable | null): ProcessFacts | null {
+function findDaemonProcess(
+  parts: ProbeParts,
+  binaries: BinariesFacts,
+  table: ProcessTable | null,
+): ProcessFacts | null {
   const { pid, exe, runningExtensions } = binaries;
   if (pid !== null && (table === null ? exe !== null : table.daemons.includes(pid))) {
-    return { pid, exe, extensions: runningExtensions };
+    return { pid, exe, extensions: runningExtensions, ...parseProcessStatus(parts, pid) };
   }
   const orphan = table?.daemons[0];
-  return orphan === undefined ? null : { pid: orphan, exe: null, extensions: null };
+  return orphan === undefined
+    ? null
+    : { pid: orphan, exe: null, extensions: null, ...parseProcessStatus(parts, orphan) };
 }
 
 /**
@@ -104,6 +113,32 @@ function parseLogs(parts: ProbeParts, patterns: readonly LogMatcher[]): MemberFa
     log === undefined ? [] : parseLog(decodeText(log.bytes), 'lxd.log', patterns),
     journal?.code !== 0 ? [] : parseLog(decodeText(journal.bytes), 'journal', patterns),
   );
+}
+
+/** Returns the name of the member's own row in the nodes table. A standalone server has a single row, `none`. */
+function findOwnName({ api, nodes, clusterAddress, clustered }: MemberFacts): string | null {
+  if (clustered === false) return nodes?.rows[0]?.name ?? null;
+  return nodes?.rows.find(({ address }) => address === clusterAddress)?.name ?? api?.serverName ?? null;
+}
+
+/** Adds the facts that an older member program does not report. */
+function addOptionalFacts(facts: MemberFacts, parts: ProbeParts): MemberFacts {
+  const unitLoad = parseUnitLoad(parts);
+  const notReadyReason = parseNotReadyReason(parts);
+  const certificates = parseCertificates(parts);
+  const connectivity = parseConnectivity(parts, facts.raft, facts.clusterAddress);
+  const resources = facts.nodes?.source === 'live' ? parseResources(parts, findOwnName(facts)) : null;
+  return {
+    ...facts,
+    ...(unitLoad === null ? {} : { unitLoad }),
+    ...(notReadyReason === null ? {} : { notReadyReason }),
+    ...(certificates === null ? {} : { certificates }),
+    ...(connectivity === null ? {} : { connectivity }),
+    ...(resources?.ok === true ? resources.value : {}),
+    ...(resources?.ok === false
+      ? { warnings: null, pools: null, networks: null, failedParts: [...facts.failedParts, resources.error] }
+      : {}),
+  };
 }
 
 export function parseMember(frame: ProbeFrame, context: ParseContext): ParsedMember {
@@ -130,6 +165,7 @@ export function parseMember(frame: ProbeFrame, context: ParseContext): ParsedMem
   const facts: MemberFacts = {
     ...(program === null ? {} : { program }),
     ...parseMachine(parts),
+    ...files?.boot,
     clockOffsetMs: computeClockOffset(frame, context.sentAt, context.receivedAt),
     install,
     snap,
@@ -141,7 +177,7 @@ export function parseMember(frame: ProbeFrame, context: ParseContext): ParsedMem
     ...(storeClosed === null ? {} : { storeClosed }),
     ...(parts.has('cohort-due') ? { isCohortDue: true } : {}),
     staged: parts.has('staged') ? take(parseStaged(parts)) : null,
-    process: findDaemonProcess(binaries, table),
+    process: findDaemonProcess(parts, binaries, table),
     ready,
     api,
     clusterList: ready === 'ready' && clustered === true ? take(parseClusterList(parts)) : null,
@@ -163,5 +199,5 @@ export function parseMember(frame: ProbeFrame, context: ParseContext): ParsedMem
     extensionBump: table?.extensionBump ?? null,
     failedParts: failed,
   };
-  return { facts, measured: binaries.measured };
+  return { facts: addOptionalFacts(facts, parts), measured: binaries.measured };
 }

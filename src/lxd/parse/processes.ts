@@ -4,9 +4,10 @@
  * container uses: the newest one that existed when the container started.
  */
 import { ok } from '../../domain/common/result.ts';
-import type { RunningInstance, InstanceFacts } from '../../domain/observation/observation.ts';
+import type { RunningInstance, InstanceFacts, ProcessFacts } from '../../domain/observation/observation.ts';
 import { decodeLatin1, parseCount } from './bytes.ts';
 import { getPartText, type Parsed, type ProbeParts } from './part.ts';
+import { computeAgeMs } from './times.ts';
 
 export interface ProcessTable {
   readonly instances: InstanceFacts;
@@ -73,20 +74,46 @@ function findContainerLxcfs(
   return { lxcfs: newest };
 }
 
+interface ProcessStat {
+  readonly state: string;
+  readonly startTicks: number;
+}
+
 /**
- * Parses process start times. Per proc_pid_stat(5), the start time is the 20th field after the process name, which may
- * contain any character.
+ * Parses `stat` files by PID. Per proc_pid_stat(5), the state is the first field and the start time the 20th after the
+ * process name, which may contain any character.
  */
-function parseStartTimes(parts: ProbeParts): StartTimes {
+function parseStats(parts: ProbeParts): ReadonlyMap<number, ProcessStat> {
   const text = getPartText(parts, 'started', [0, 1]);
   const lines = text.ok ? text.value.split('\n') : [];
   return new Map(
-    lines.flatMap((line): readonly (readonly [number, number])[] => {
+    lines.flatMap((line): readonly (readonly [number, ProcessStat])[] => {
       const pid = parseCount(/^(\d+) \(/.exec(line)?.[1]);
-      const at = parseCount(line.slice(line.lastIndexOf(')') + 2).split(' ')[19]);
-      return pid === null || at === null ? [] : [[pid, at]];
+      const fields = line.slice(line.lastIndexOf(')') + 2).split(' ');
+      const startTicks = parseCount(fields[19]);
+      return pid === null || startTicks === null ? [] : [[pid, { state: fields[0] ?? '', startTicks }]];
     }),
   );
+}
+
+function parseStartTimes(parts: ProbeParts): StartTimes {
+  return new Map([...parseStats(parts)].map(([pid, { startTicks }]) => [pid, startTicks]));
+}
+
+const PROCESS_STATES: ReadonlyMap<string, NonNullable<ProcessFacts['state']>> = new Map([
+  ['T', 'suspended'],
+  ['t', 'suspended'],
+  ['D', 'uninterruptible'],
+  ['Z', 'zombie'],
+]);
+/** USER_HZ is 100 on every architecture that LXD supports. */
+const MS_PER_TICK = 10;
+
+export function parseProcessStatus(parts: ProbeParts, pid: number): Pick<ProcessFacts, 'state' | 'ageMs'> {
+  const stat = parseStats(parts).get(pid);
+  if (stat === undefined) return {};
+  const ageMs = computeAgeMs(parts, stat.startTicks * MS_PER_TICK);
+  return { state: PROCESS_STATES.get(stat.state) ?? 'running', ...(ageMs === null ? {} : { ageMs }) };
 }
 
 export function parseProcesses(parts: ProbeParts): Parsed<ProcessTable> {

@@ -2,6 +2,7 @@
  * Parses timestamps written by LXD, SQLite, systemd and log15 into ms since the epoch. A timestamp without a time zone
  * is UTC.
  */
+import { getPartText, type ProbeParts } from './part.ts';
 
 const TIMESTAMP =
   /^(\d{4})-(\d{2})-(\d{2})[T ](\d{2}):(\d{2}):(\d{2})(?:[.,](\d{1,9}))?\s?(Z|[+-]\d{2}:?\d{2})?(?:\s.*)?$/;
@@ -32,4 +33,16 @@ export function parseTime(text: string): number | null {
     Number(second),
   );
   return wholeSecondsMs + Number(fraction.padEnd(3, '0').slice(0, 3)) - parseZoneOffsetMs(zone);
+}
+
+/** The probe reads the uptime once, so something that began during the probe is this much newer at most. */
+const MAX_PROBE_MS = 20_000;
+
+/** Converts a time since the member's boot into an age. Returns null if the uptime is unknown or contradicts it. */
+export function computeAgeMs(parts: ProbeParts, sinceBootMs: number): number | null {
+  const text = getPartText(parts, 'uptime');
+  const uptime = text.ok ? /^\d{1,12}\.\d+/.exec(text.value)?.[0] : undefined;
+  if (uptime === undefined) return null;
+  const ageMs = Math.round(Number(uptime) * 1000 - sinceBootMs);
+  return ageMs < -MAX_PROBE_MS ? null : Math.max(0, ageMs);
 }

@@ -3,10 +3,11 @@
  * no install section and is always `static`, so the enabled state is read from the socket, which `snap stop --disable`
  * disables.
  */
-import type { UnitFacts } from '../../domain/observation/observation.ts';
+import type { UnitFacts, UnitLoadStates } from '../../domain/observation/observation.ts';
 import { ok } from '../../domain/common/result.ts';
 import { clipText, parseCount, splitLines } from './bytes.ts';
 import { getPartText, unparsable, type Parsed, type ProbeParts } from './part.ts';
+import { computeAgeMs } from './times.ts';
 
 function parseProperties(text: string): ReadonlyMap<string, string> {
   const pairs = splitLines(text).map((line): readonly [string, string] => {
@@ -32,6 +33,8 @@ export function parseUnit(parts: ProbeParts): Parsed<UnitFacts | null> {
   const later = getPartText(parts, 'unit-later');
   const second = later.ok ? parseProperties(later.value.split(/\r?\n\s*\n/)[0] ?? '') : new Map<string, string>();
   const pid = parseCount(first.get('MainPID'));
+  const changedUs = parseCount(first.get('StateChangeTimestampMonotonic')) ?? 0;
+  const stateAgeMs = changedUs === 0 ? null : computeAgeMs(parts, changedUs / 1000);
   return ok({
     activeState,
     subState: clipText(first.get('SubState') ?? ''),
@@ -40,5 +43,14 @@ export function parseUnit(parts: ProbeParts): Parsed<UnitFacts | null> {
     mainPid: pid === 0 ? null : pid,
     restarts: parseCount(first.get('NRestarts')),
     restartsLater: parseCount(second.get('NRestarts')),
+    ...(stateAgeMs === null ? {} : { stateAgeMs }),
   });
+}
+
+/** Returns null if systemd did not answer. */
+export function parseUnitLoad(parts: ProbeParts): UnitLoadStates | null {
+  const text = getPartText(parts, 'unit');
+  const blocks = text.ok ? text.value.split(/\r?\n\s*\n/) : [];
+  const [service = null, socket = null] = blocks.map((block) => orNull(parseProperties(block).get('LoadState')));
+  return service === null ? null : { service, socket };
 }

@@ -46,6 +46,15 @@ export function createProcesses(layout: SimulatorLayout, events: ProcessEvents):
   const running = new Map<number, ChildProcess>();
   const procDir = (member: SimulatedMember): string => join(layout.rootOf(member.name), 'proc');
 
+  /**
+   * Only the state and the start time in `stat` matter. The PID serves as the start time, because simulated PIDs are
+   * assigned in start order.
+   */
+  function writeStat(member: SimulatedMember, pid: number, comm: string, state: 'S' | 'T'): void {
+    const text = `${String(pid)} (${comm}) ${state} 1${' 0'.repeat(17)} ${String(pid)} 0\n`;
+    writeFileSync(join(procDir(member), String(pid), 'stat'), text);
+  }
+
   function writeProcEntry(member: SimulatedMember, pid: number, cmdline: readonly string[]): string {
     const entry = join(procDir(member), String(pid));
     mkdirSync(entry, { recursive: true });
@@ -54,9 +63,7 @@ export function createProcesses(layout: SimulatorLayout, events: ProcessEvents):
     const [program = ''] = cmdline;
     const comm = ['lxc', 'lxcfs'].includes(program) ? program : 'lxd';
     writeFileSync(join(entry, 'comm'), `${comm}\n`);
-    // Only the start time in `stat` matters. The PID serves as the start time, because simulated PIDs are assigned in
-    // start order.
-    writeFileSync(join(entry, 'stat'), `${String(pid)} (${comm}) S 1${' 0'.repeat(17)} ${String(pid)} 0\n`);
+    writeStat(member, pid, comm, cmdline === DAEMON_CMDLINE && member.daemon?.frozen === true ? 'T' : 'S');
     if (comm === 'lxc') writeFileSync(join(entry, 'cgroup'), `0::${SESSION_SCOPE}-${String(pid)}.scope\n`);
     return entry;
   }
@@ -90,6 +97,7 @@ export function createProcesses(layout: SimulatorLayout, events: ProcessEvents):
       if (code === 137) child?.kill('SIGKILL');
       else child?.stdin?.write(`${String(code)}\n`);
     },
+    showDaemonState: (member, { pid, frozen }) => writeStat(member, pid, 'lxd', frozen === true ? 'T' : 'S'),
     addRecord: (member, pid, cmdline) => void writeProcEntry(member, pid, cmdline),
     removeRecord: removeProcEntry,
     run(member, argv) {

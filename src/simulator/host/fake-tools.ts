@@ -79,6 +79,7 @@ const STAT = `#!/bin/sh
 if [ "\${1-}" = -f ]; then
   read -r blocks <"$LOCKSTEP_ROOT.io/free-blocks"
   case "\${2-} \${3-}" in
+    "-c %a %S %d %c") echo "$blocks 4096 6000000 6553600"; exit 0 ;;
     "-c %a %S") echo "$blocks 4096"; exit 0 ;;
     "-c %a") echo "$blocks"; exit 0 ;;
     "-c %S") echo 4096; exit 0 ;;

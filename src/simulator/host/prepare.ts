@@ -10,6 +10,7 @@ import { buildLxdBinary } from '../binary.ts';
 import { allBuilds, getSeriesBuilds } from '../builds.ts';
 import type { Series, SeriesBuilds } from '../builds.ts';
 import { advance } from '../model/advance.ts';
+import { installCertificates } from '../model/certificates.ts';
 import { initializeWorld, createClusterState } from '../model/create.ts';
 import { createMemoryDisk } from '../model/memory-disk.ts';
 import type { MemoryDisk } from '../model/memory-disk.ts';
@@ -175,6 +176,7 @@ export function attachProcesses(layout: SimulatorLayout, world: World, nowMs: nu
     for (const instance of member.instances) {
       if (instance.pid !== null) world.processes.addRecord(member, instance.pid, instanceCmdline(instance));
     }
+    installCertificates(world, member);
     attachDaemon(world, member);
   }
 }

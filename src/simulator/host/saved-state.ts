@@ -6,6 +6,7 @@ import { rmSync } from 'node:fs';
 import type { Series } from '../builds.ts';
 import { hasKeys, parseJsonAs } from '../json.ts';
 import { createHostState } from '../model/create.ts';
+import { createResourceTables, listNodeRows } from '../model/tables.ts';
 import type { SimulatedCluster } from '../model/types.ts';
 import type { MemberEndpoint } from './config-files.ts';
 import { readText, writeAtomic } from './files.ts';
@@ -41,6 +42,11 @@ export function loadSimulation(layout: SimulatorLayout): SavedSimulation | null 
   const saved = parseJsonAs(readText(layout.stateFile), isSaved);
   // A state saved by Lockstep 0.1 has no `host` property on its members.
   for (const member of saved?.state.members ?? []) Object.assign(member, { ...{ host: createHostState() }, ...member });
+  // Nor does it have the tables of warnings, pools and networks.
+  if (saved !== null && saved.state.database['warnings'] === undefined) {
+    const nodeIds = listNodeRows(saved.state.database).map(({ id }) => id);
+    saved.state.database = { ...saved.state.database, ...createResourceTables(nodeIds) };
+  }
   return saved;
 }
 

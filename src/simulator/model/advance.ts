@@ -3,9 +3,9 @@
  * signal to a daemon's process, and the exit of that process.
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { onCommit, onConnect, onListen, onReady, signalDaemon } from './daemon.ts';
+import { onCommit, onConnect, onListen, onReady, runPeriodicTasks, signalDaemon } from './daemon.ts';
 import { onOperation } from './evacuation.ts';
-import { runHeartbeat, electLeader } from './raft.ts';
+import { runHeartbeat, electLeader, updateLeader } from './raft.ts';
 import { onPower } from './reboot.ts';
 import { addChange, findChangeInProgress, onChange, buildRefreshSteps, formatRunningAppsError } from './snapd.ts';
 import type { Daemon, DaemonSignal, SimulationEvent, SimulatedMember } from './types.ts';
@@ -68,7 +68,9 @@ function handleEvent(world: World, event: SimulationEvent): void {
       electLeader(world);
       return;
     case 'heartbeat':
+      updateLeader(world);
       runHeartbeat(world);
+      for (const member of world.state.members) runPeriodicTasks(world, member);
       schedule(world, world.timing.heartbeatMs, event);
       return;
     default:
@@ -139,7 +141,13 @@ export function killDaemon(world: World, member: SimulatedMember, signal: string
     onDaemonExit(world, member, 137);
     return;
   }
+  if (signal !== 'STOP' && signal !== 'CONT') {
+    signalDaemon(world, member, signal === 'PWR' || signal === '30' ? 'PWR' : 'TERM');
+    return;
+  }
   if (signal === 'STOP') daemon.frozen = true;
-  else if (signal === 'CONT') resumeDaemon(world, member, daemon);
-  else signalDaemon(world, member, signal === 'PWR' || signal === '30' ? 'PWR' : 'TERM');
+  else resumeDaemon(world, member, daemon);
+  world.processes.showDaemonState?.(member, daemon);
+  // The other members take a few seconds to notice a frozen leader, so the next heartbeat round replaces it.
+  if (signal === 'CONT') updateLeader(world);
 }

@@ -2,6 +2,7 @@
  * Creates the initial state of a simulated cluster: the members with their snaps and databases, all on the same build
  * and not yet started. Scenarios then change it with the same actions that an operator has.
  */
+import { installCertificates } from './certificates.ts';
 import { createGlobalDatabase, createLocalDatabase } from './tables.ts';
 import type { Build, SimulatedCluster, HostState, SimulatedMember } from './types.ts';
 import { COMMON_DIR, schedule } from './world.ts';
@@ -25,8 +26,6 @@ export interface ClusterOptions {
  * Linux, which is 2^22.
  */
 const FIRST_RECORD_PID = 5_000_000;
-/** A placeholder cluster certificate. It only has to be the same on every member. */
-const CERTIFICATE = `-----BEGIN CERTIFICATE-----\n${btoa('the certificate of a rehearsed cluster')}\n-----END CERTIFICATE-----\n`;
 const VOTERS = 3;
 const STAND_BYS = 2;
 const GIB = 1024 ** 3;
@@ -132,7 +131,7 @@ export function initializeWorld(world: World): void {
     const disk = world.disk(member);
     linkRevision(world, member, member.revision);
     disk.write(`${COMMON_DIR}/state`, '');
-    disk.write(`${COMMON_DIR}/lxd/cluster.crt`, CERTIFICATE);
+    installCertificates(world, member);
     disk.write(`${COMMON_DIR}/lxd/database/local.db`, JSON.stringify(member.local));
     disk.write(`${COMMON_DIR}/lxd/logs/lxd.log`, '');
   }

@@ -4,13 +4,17 @@
  * How systemd reacts to an exit is modeled in `unit.ts`.
  */
 import { instanceCmdline } from '../processes.ts';
+import { hasOtherCertificate } from './certificates.ts';
 import { changeLxcfs } from './lxcfs.ts';
+import { findConnectionError, isConnected } from './network.ts';
 import { runHeartbeat, canWrite, updateLeader } from './raft.ts';
 import { runStartupCheck } from './startup-check.ts';
 import { getSchemaVersion, isEvacuated } from './tables.ts';
 import type { Daemon, DaemonSignal, Instance, SimulatedMember } from './types.ts';
+import { mountPool, retryPool } from './warnings.ts';
 import {
   nextRandomInt,
+  DAMAGED_SEGMENT_FILE,
   COMMON_DIR,
   DATABASE_DIR,
   writeJournal,
@@ -22,7 +26,14 @@ import {
   schedule,
 } from './world.ts';
 import type { World } from './world.ts';
-import { formatGlobalDatabaseError, formatStartFailedError, formatWaitWarning } from './log-messages.ts';
+import {
+  DAMAGED_SEGMENT_ERROR,
+  formatBindError,
+  formatDialWarning,
+  formatGlobalDatabaseError,
+  formatStartFailedError,
+  formatWaitWarning,
+} from './log-messages.ts';
 
 export function startDaemon(world: World, member: SimulatedMember): void {
   const { state, timing } = world;
@@ -37,14 +48,24 @@ export function startDaemon(world: World, member: SimulatedMember): void {
     attempts: 0,
     queued: [],
     wasReady: false,
+    hasOtherCertificate: hasOtherCertificate(world, member),
   };
   world.disk(member).write(`${COMMON_DIR}/lxd.pid`, `${String(pid)}\n`);
   schedule(world, timing.listenMs, { kind: 'listen', member: member.name, pid });
 }
 
+/** How long LXD tries to bind its cluster address. It does not answer on its socket in the meantime. */
+const BIND_TIMEOUT_MS = 60_000;
+
+/** Returns why the member's files or host keep LXD from starting, or null if they do not. */
+function findHostError(world: World, member: SimulatedMember): string | null {
+  if (world.disk(member).read(DAMAGED_SEGMENT_FILE) !== null) return DAMAGED_SEGMENT_ERROR;
+  return member.faults.addressLost === true ? formatBindError(member.address) : null;
+}
+
 /**
  * Starts answering on the socket and brings up the dqlite node. Startup fails instead if the local database is too new
- * for this binary.
+ * for this binary, or if the host has a fault.
  */
 export function onListen(world: World, member: SimulatedMember, daemon: Daemon): void {
   const build = requireBuild(world.state, daemon.revision);
@@ -52,6 +73,15 @@ export function onListen(world: World, member: SimulatedMember, daemon: Daemon):
   if (local > build.localSchema) {
     const cause = `schema version '${String(local)}' is more recent than expected '${String(build.localSchema)}'`;
     failStart(world, member, daemon, `Failed to open local database: ${cause}`);
+    return;
+  }
+  const error = findHostError(world, member);
+  if (error === formatBindError(member.address) && world.state.now - daemon.startedAt < BIND_TIMEOUT_MS) {
+    schedule(world, world.timing.retryMs, { kind: 'listen', member: member.name, pid: daemon.pid });
+    return;
+  }
+  if (error !== null) {
+    failStart(world, member, daemon, error);
     return;
   }
   daemon.listening = true;
@@ -89,6 +119,26 @@ export function onConnect(world: World, member: SimulatedMember, daemon: Daemon)
   if (checked.patchConsumed) world.disk(member).remove(PATCH_FILE);
   state.transaction = { member: member.name, pid: daemon.pid, outcome: checked.outcome };
   schedule(world, timing.transactionMs, { kind: 'commit', member: member.name, pid: daemon.pid });
+}
+
+/** Logs one failed attempt to reach each voter, as a member does that is cut off or that the others reject. */
+function logFailedDials(world: World, member: SimulatedMember): void {
+  for (const peer of world.state.members.filter((other) => other.role === 'voter' && other !== member)) {
+    const error = findConnectionError(member, peer);
+    if (error !== null) logFromLxd(world, member, 'warning', formatDialWarning(peer.address, error));
+  }
+}
+
+/** What a running daemon does and logs on its own between two heartbeats. */
+export function runPeriodicTasks(world: World, member: SimulatedMember): void {
+  const { daemon, faults } = member;
+  if (daemon?.listening !== true || daemon.frozen === true || faults.partitioned) return;
+  if (!isConnected(member)) logFailedDials(world, member);
+  if (daemon.phase !== 'serving' || !canWrite(world.state, member)) return;
+  retryPool(world, member);
+  if (faults.freeBytes === 0) {
+    logFromLxd(world, member, 'error', 'Error updating raft members', { err: 'database or disk is full' });
+  }
 }
 
 function logNoLeader(world: World, member: SimulatedMember, daemon: Daemon): void {
@@ -163,7 +213,10 @@ function dumpDatabase(world: World, member: SimulatedMember): void {
   if (member.role !== 'voter') return;
   const { state } = world;
   const file = `${DATABASE_DIR}/global/db.bin`;
-  const rows = state.leader === null ? '' : JSON.stringify(state.database);
+  // A daemon that has not reached the other members has nothing newer than its last dump.
+  if (member.daemon?.hasOtherCertificate === true || member.faults.removed === true) return;
+  if (member.daemon?.dqliteUp === false && findHostError(world, member) !== null) return;
+  const rows = state.leader === null || member.faults.freeBytes === 0 ? '' : JSON.stringify(state.database);
   world.disk(member).write(file, rows);
 }
 
@@ -171,6 +224,7 @@ export function onReady(world: World, member: SimulatedMember, daemon: Daemon): 
   if (daemon.phase !== 'aligned') return;
   daemon.phase = 'serving';
   daemon.wasReady = true;
+  mountPool(world, member);
   for (const instance of isEvacuated(world.state.database, member.name) ? [] : member.instances) {
     if (!instance.autostart || instance.pid !== null) continue;
     startInstance(world, member, instance);

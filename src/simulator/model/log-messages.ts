@@ -46,6 +46,20 @@ export function formatStartFailedError(build: Build): string {
   return build.hasFix ? 'Failed starting daemon' : 'Failed to start the daemon';
 }
 
+export const DAMAGED_SEGMENT_ERROR =
+  'Failed to start dqlite server: raft_start(): io: load closed segment 0000000000000001-0000000000000057: entries batch 1 starting at byte 8: header checksum mismatch';
+
+export function formatBindError(address: string): string {
+  return `Bind network address: listen tcp ${address}: bind: cannot assign requested address`;
+}
+
+export function formatDialWarning(address: string, error: string): string {
+  const cause = error.startsWith('Dialing failed')
+    ? error
+    : `Failed connecting to HTTP endpoint "${address}": ${error}`;
+  return `Dqlite: attempt 1: server ${address}: dial: ${cause}`;
+}
+
 /** Formats a timestamp as in lxd.log, such as `2026-11-23T04:35:37Z`. */
 function formatLogTime(atMs: number): string {
   return new Date(atMs).toISOString().replace(/\.\d{3}Z$/, 'Z');

@@ -3,24 +3,26 @@
  * voters to be up, whatever the phase of their daemons. A lost leader is replaced by an election. Heartbeats require a
  * leader whose daemon has completed its startup check.
  */
-import { mapNodes, listNodeRows } from './tables.ts';
+import { findConnectionError, isConnected } from './network.ts';
+import { mapNodes, listNodeRows, type SimulatedNodeRow } from './tables.ts';
 import type { SimulatedCluster, SimulatedMember } from './types.ts';
+import { OFFLINE_MEMBER, raiseWarning, resolveWarning } from './warnings.ts';
 import { nextRandomInt, logFromLxd, requireBuild, schedule } from './world.ts';
 import type { World } from './world.ts';
 import { formatHeartbeatTime, formatOutOfDateWarning } from './log-messages.ts';
 
 function nodeIsUp(member: SimulatedMember): boolean {
-  return member.daemon?.dqliteUp === true && !member.faults.partitioned;
+  return member.daemon?.dqliteUp === true && member.daemon.frozen !== true && isConnected(member);
 }
 
 function hasQuorum(state: SimulatedCluster): boolean {
-  const voters = state.members.filter((member) => member.role === 'voter');
+  const voters = state.members.filter((member) => member.role === 'voter' && member.faults.removed !== true);
   return voters.filter(nodeIsUp).length * 2 > voters.length;
 }
 
 /** Returns whether the member can currently read and write the global database. */
 export function canWrite(state: SimulatedCluster, member: SimulatedMember): boolean {
-  return state.leader !== null && !member.faults.partitioned && hasQuorum(state);
+  return state.leader !== null && isConnected(member) && hasQuorum(state);
 }
 
 /**
@@ -46,9 +48,25 @@ export function electLeader(world: World): void {
   state.leader = first?.name ?? null;
 }
 
+/** A member saves the list of Raft nodes from each heartbeat, so it cannot answer while its disk is full. */
 function answersHeartbeats(member: SimulatedMember): boolean {
   const phase = member.daemon?.phase;
-  return !member.faults.partitioned && (phase === 'serving' || phase === 'waiting' || phase === 'aligned');
+  const isUp = nodeIsUp(member) && (phase === 'serving' || phase === 'waiting' || phase === 'aligned');
+  return isUp && member.faults.freeBytes > 0;
+}
+
+function reportHeartbeat(world: World, leader: SimulatedMember, row: SimulatedNodeRow): void {
+  const member = world.state.members.find(({ address }) => address === row.address);
+  if (member === undefined) return;
+  const warning = { type_code: OFFLINE_MEMBER, entity_id: row.id };
+  if (answersHeartbeats(member)) {
+    for (const one of world.state.members) resolveWarning(world.state, one, warning);
+    return;
+  }
+  const error = findConnectionError(leader, member);
+  if (error === null) return;
+  const message = `Failed to send heartbeat request: Put "https://${row.address}/internal/database": ${error}`;
+  raiseWarning(world.state, leader, warning, message);
 }
 
 /**
@@ -64,6 +82,7 @@ export function runHeartbeat(world: World): void {
   state.database = mapNodes(state.database, (row) =>
     answering.has(String(row['address'])) ? { ...row, heartbeat: at } : row,
   );
+  for (const row of listNodeRows(state.database)) reportHeartbeat(world, leader, row);
   for (const member of state.members) {
     if (member.daemon?.phase === 'serving' && answersHeartbeats(member)) checkOutOfDate(world, member);
   }

@@ -56,11 +56,53 @@ export function createGlobalDatabase(nodes: readonly SimulatedNodeRow[], schema:
     config: table(['id', 'key', 'value'], [], 'key'),
     schema: table(['id', 'version', 'updated_at'], [{ id: 1, version: schema, updated_at: at }], 'version'),
     nodes_config: table(['id', 'node_id', 'key', 'value'], []),
-    storage_pools: table(['id', 'name', 'driver'], [{ id: 1, name: 'local', driver: 'dir' }], 'name'),
+    ...createResourceTables(nodes.map(({ id }) => id)),
     storage_buckets: table(['id', 'name', 'storage_pool_id'], []),
     instances_config: table(['id', 'key', 'value'], []),
     profiles_config: table(['id', 'key', 'value'], []),
     nodes_roles: table(['node_id', 'role'], []),
+  };
+}
+
+export const POOL_SOURCE = '/srv/lxd';
+
+const WARNINGS_COLUMNS = [
+  'id',
+  'node_id',
+  'project_id',
+  'entity_type_code',
+  'entity_id',
+  'uuid',
+  'type_code',
+  'status',
+  'first_seen_date',
+  'last_seen_date',
+  'updated_date',
+  'last_message',
+  'count',
+] as const;
+
+/** Creates the tables of one storage pool, one network and no warnings. State 1 means created. */
+export function createResourceTables(nodeIds: readonly number[]): SqlDatabase {
+  const perNode = (row: SqlRow): readonly SqlRow[] => nodeIds.map((id) => ({ id, node_id: id, ...row }));
+  return {
+    projects: table(['id', 'name'], [{ id: 1, name: 'default' }]),
+    storage_pools: table(
+      ['id', 'name', 'driver', 'state'],
+      [{ id: 1, name: 'local', driver: 'dir', state: 1 }],
+      'name',
+    ),
+    storage_pools_nodes: table(
+      ['id', 'storage_pool_id', 'node_id', 'state'],
+      perNode({ storage_pool_id: 1, state: 1 }),
+    ),
+    storage_pools_config: table(
+      ['id', 'storage_pool_id', 'node_id', 'key', 'value'],
+      perNode({ storage_pool_id: 1, key: 'source', value: POOL_SOURCE }),
+    ),
+    networks: table(['id', 'project_id', 'name', 'state'], [{ id: 1, project_id: 1, name: 'lxdbr0', state: 1 }]),
+    networks_nodes: table(['id', 'network_id', 'node_id', 'state'], perNode({ network_id: 1, state: 1 })),
+    warnings: table(WARNINGS_COLUMNS, []),
   };
 }
 

@@ -46,6 +46,8 @@ export interface Daemon {
   queued: DaemonSignal[];
   /** Set by SIGSTOP. The daemon's events are postponed until SIGCONT. */
   frozen?: boolean;
+  /** Whether the cluster certificate that the daemon loaded at its start differs from that of the other members. */
+  hasOtherCertificate?: boolean;
   /** Whether this process has been ready at some point. */
   wasReady: boolean;
 }
@@ -199,6 +201,14 @@ interface InjectedFaults {
   store: 'answers' | 'refuses' | 'hangs';
   /** If false, systemd does not restart a failed daemon. */
   restartOnFailure: boolean;
+  /** A firewall drops the member's cluster traffic. SSH still works. */
+  firewalled?: boolean;
+  /** The cluster address is no longer assigned to an interface. SSH uses another address and still works. */
+  addressLost?: boolean;
+  /** The source directory of the storage pool is missing. LXD notices this only when it starts. */
+  poolMissing?: boolean;
+  /** The member was removed from the cluster while it was down, so the other members no longer trust it. */
+  removed?: boolean;
   /** The host stays off after a reboot. */
   failsToBoot?: boolean;
 }
@@ -206,7 +216,7 @@ interface InjectedFaults {
 export interface SimulatedMember {
   readonly name: string;
   readonly address: string;
-  readonly role: 'voter' | 'stand-by' | 'spare';
+  role: 'voter' | 'stand-by' | 'spare';
   revision: string;
   /** All installed snap revisions. */
   installed: string[];

@@ -195,7 +195,8 @@ function finishStop(world: World, member: SimulatedMember, stop: StopJob, code: 
 
 /** Simulates `systemctl reload`: the daemon exits, instances keep running, and systemd starts the daemon again. */
 export function reloadUnit(world: World, member: SimulatedMember): void {
-  world.disk(member).write(STATE_FILE, 'reload\n');
+  // On a full disk the script cannot record the reason, so the daemon exits and stays down.
+  if (member.faults.freeBytes > 0) world.disk(member).write(STATE_FILE, 'reload\n');
   signalDaemon(world, member, 'TERM');
 }
 

@@ -29,6 +29,8 @@ export interface Processes {
   /** Starts the process that represents an LXD daemon and returns its PID. */
   startDaemon(member: SimulatedMember, build: Build): number;
   endDaemon(member: SimulatedMember, pid: number, code: number): void;
+  /** Updates the process table after the daemon was frozen or resumed. */
+  showDaemonState?(member: SimulatedMember, daemon: Daemon): void;
   /** Adds a process table entry that cannot be signaled, such as LXCFS or an instance's monitor. */
   addRecord(member: SimulatedMember, pid: number, cmdline: readonly string[]): void;
   removeRecord(member: SimulatedMember, pid: number): void;
@@ -46,6 +48,8 @@ export interface World {
 export const COMMON_DIR = 'var/snap/lxd/common';
 export const DATABASE_DIR = `${COMMON_DIR}/lxd/database`;
 export const PATCH_FILE = `${DATABASE_DIR}/patch.global.sql`;
+/** The oldest segment of the member's Raft log. The simulator writes it only to mark it as damaged. */
+export const DAMAGED_SEGMENT_FILE = `${DATABASE_DIR}/global/0000000000000001-0000000000000057`;
 export const DAEMON_UNIT = 'snap.lxd.daemon.service';
 
 export function schedule(world: World, afterMs: number, what: SimulationEvent): void {

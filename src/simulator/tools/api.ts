@@ -64,7 +64,7 @@ export function sendApiRequest(context: ToolContext, apiRequest: ApiRequest): Pe
     if (pid === null) pid = daemon?.pid ?? null;
     if (pid === null) return null;
     if (daemon?.pid !== pid || daemon.phase === 'stopping') return { kind: 'eof' };
-    if (!daemon.listening) return null;
+    if (!daemon.listening || daemon.frozen === true) return null;
     return serve(context, apiRequest, daemon, startedAt);
   };
 }

@@ -1,5 +1,5 @@
 /**
- * Answers the queries that read the recorded state of instances, and returns null for any other query. The model keeps
+ * Answers the queries that read LXD's tables of instances, and returns null for any other query. The model keeps
  * instances on the members, so LXD's instance tables are generated just for these queries.
  */
 import { POWER_KEY } from '../model/evacuation.ts';
@@ -8,7 +8,7 @@ import { listNodeRows } from '../model/tables.ts';
 import type { World } from '../model/world.ts';
 
 export function runAutostartQuery({ state }: World, sql: string): SqlResult | null {
-  if (!sql.includes("'volatile.last_state.power'")) return null;
+  if (!sql.includes("'volatile.last_state.power'") && !sql.includes('FROM warnings')) return null;
   return executeSql({ ...state.database, ...buildInstanceTables(state) }, sql, state.now).results[0] ?? null;
 }
 

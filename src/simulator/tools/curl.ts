@@ -1,10 +1,11 @@
 /**
  * A fake `curl` with the features that Lockstep uses: sequential transfers over a Unix socket, timeouts, `--fail-early`
- * and curl's exit codes. Connections to anything other than LXD's socket fail.
+ * and curl's exit codes. `curl-peer.ts` handles connections to a cluster address, and all other connections fail.
  */
 import { COMMON_DIR } from '../model/world.ts';
 import { sendApiRequest } from './api.ts';
 import type { ApiResult, PendingApiResult } from './api.ts';
+import { connectToPeer } from './curl-peer.ts';
 import { toolOutput, toolError } from './tool.ts';
 import type { ToolResult, ToolCall, ToolReply, ToolContext } from './tool.ts';
 
@@ -19,6 +20,7 @@ interface Transfer {
   silent: boolean;
   showError: boolean;
   fail: boolean;
+  isBound: boolean;
 }
 
 const VALUE_OPTIONS: ReadonlySet<string> = new Set([
@@ -37,6 +39,8 @@ const VALUE_OPTIONS: ReadonlySet<string> = new Set([
   '-H',
   '--header',
   '--connect-timeout',
+  '--noproxy',
+  '--interface',
 ]);
 
 function emptyTransfer(): Transfer {
@@ -51,6 +55,7 @@ function emptyTransfer(): Transfer {
     silent: false,
     showError: false,
     fail: false,
+    isBound: false,
   };
 }
 
@@ -73,7 +78,7 @@ function parseCurlArgs(call: ToolCall): CurlArgs | string {
     else if (VALUE_OPTIONS.has(arg)) {
       index += 1;
       setValue(current, arg, call.argv[index] ?? '', call.stdin);
-    } else if (/^-[sSfLgG]+$/.test(arg)) {
+    } else if (/^-[sSfLgGvk]+$/.test(arg)) {
       current.silent ||= arg.includes('s');
       current.showError ||= arg.includes('S');
       current.fail ||= arg.includes('f');
@@ -86,6 +91,7 @@ function parseCurlArgs(call: ToolCall): CurlArgs | string {
 function setValue(transfer: Transfer, option: string, value: string, stdin: string): void {
   if (option === '-m' || option === '--max-time') transfer.limitMs = Number(value) * 1000;
   else if (option === '--unix-socket') transfer.socket = value;
+  else if (option === '--interface') transfer.isBound = true;
   else if (option === '-o' || option === '--output') transfer.output = value;
   else if (option === '-w' || option === '--write-out') transfer.format = value;
   else if (option === '-X' || option === '--request') transfer.method = value;
@@ -96,6 +102,10 @@ export function curl(context: ToolContext, call: ToolCall): ToolReply {
   if (call.argv[0] === '--version') return toolOutput('curl 7.88.1 (x86_64-pc-linux-gnu)\n');
   const parsed = parseCurlArgs(call);
   if (typeof parsed === 'string') return toolError(parsed, 2);
+  const [first] = parsed.transfers;
+  if (first?.socket === null && first.url?.startsWith('https://') === true) {
+    return connectToPeer(context, { ...first, url: first.url });
+  }
   const queue = [...parsed.transfers];
   let total: ToolResult = toolOutput();
   let running: { transfer: Transfer; pending: PendingApiResult; since: number } | null = null;

@@ -10,24 +10,27 @@
 . probe/queries.sh
 . probe/logs.sh
 . probe/database-files.sh
+. probe/connectivity.sh
 
 LOCAL_TABLES_BODY="{\"database\":\"local\",\"query\":\"$LOCAL_TABLES_SQL\"}"
 GLOBAL_TABLES_BODY="{\"database\":\"global\",\"query\":\"$GLOBAL_TABLES_SQL\"}"
 AUTOSTART_BODY="{\"database\":\"global\",\"query\":\"$AUTOSTART_SQL\"}"
+RESOURCES_BODY="{\"database\":\"global\",\"query\":\"$RESOURCES_SQL\"}"
 
 # The only fields of /1.0 that leave the member. The rest includes the server configuration, which can hold credentials
 # such as maas.api.key.
-API_TEXT_FIELDS='"(server_version|server_name|cluster\.https_address)": *"([^"\\]|\\.)*"'
+API_TEXT_FIELDS='"(server_version|server_name|certificate_fingerprint|cluster\.https_address)": *"([^"\\]|\\.)*"'
 API_OTHER_FIELDS='"server_clustered": *(true|false)|"api_extensions": *\[[^]]*\]'
 
 # A snap command starts in about 0.25 s, and takes ten times as long on a busy host.
 PROBE_CLI_TIMEOUT_S=5
 
 # Returns as soon as a healthy member has answered. Otherwise it also samples systemd's restart counter again, reads the
-# journal, and reads the tables from disk.
+# journal, reads the tables from disk, and tests the connections to the other members.
 collect_daemon() {
   active_state='' ready_code=000
   collect_units unit
+  collect_uptime
   # The first ActiveState is that of the service.
   while IFS='=' read -r key value; do
     case $key:$active_state in ActiveState:) active_state=$value ;; esac
@@ -36,13 +39,24 @@ collect_daemon() {
     if command -v curl >/dev/null; then collect_api_with_curl; else collect_api_with_cli; fi
     filter_api_response
   fi
-  if [ "$ready_code" = 200 ] && has_live_tables global; then return 0; fi
+  if [ "$ready_code" = 200 ] && has_live_tables global; then
+    if lists_offline_member; then collect_connectivity; fi
+    return 0
+  fi
   if [ "$ready_code" != 200 ]; then
     { sleep 1; collect_units unit-later; } &
   fi
   collect_journal &
   has_live_tables global || collect_database_files
+  collect_connectivity
   wait
+}
+
+# systemd and the process table report times as the time since boot.
+collect_uptime() {
+  [ -r "$PROC/uptime" ] || return 0
+  first_line "$PROC/uptime" >"$parts_dir/uptime"
+  add_part uptime 0
 }
 
 # Empties the part `api`, which keeps its exit code and errors, and adds the selected fields, each followed by NUL.
@@ -56,7 +70,7 @@ filter_api_response() {
 # collect_units PART: the service has no install section, so only the socket unit shows whether LXD is disabled.
 collect_units() {
   capture_part "$1" 3 systemctl show "$SERVICE_UNIT" "$SOCKET_UNIT" \
-    --property=LoadState,ActiveState,SubState,UnitFileState,Result,MainPID,NRestarts
+    --property=LoadState,ActiveState,SubState,UnitFileState,Result,MainPID,NRestarts,StateChangeTimestampMonotonic
 }
 
 # Tests whether a daemon that is not ready has opened the global database anyway. That is the case while a release
@@ -72,7 +86,7 @@ has_opened_global_database() {
 
 # Sends all requests with one curl process over one connection, and stops at the first failure. -q must come first and
 # disables root's .curlrc, in which an `ipv4` line would make curl refuse a Unix socket. The part `http` gets one line
-# with the HTTP status of each request. Sets $ready_code.
+# with the HTTP status of each request. The last request has no -f, so that LXD's error is kept. Sets $ready_code.
 collect_api_with_curl() {
   set -- -sS -f -m 3 --unix-socket "$LXD_SOCKET"
   timeout -k 1 7 curl -q --fail-early \
@@ -82,27 +96,30 @@ collect_api_with_curl() {
     --next "$@" -o "$parts_dir/global" -w 'global %{http_code}\n' -d "$GLOBAL_TABLES_BODY" http://lxd/internal/sql \
     --next "$@" -o "$parts_dir/members" -w 'members %{http_code}\n' 'http://lxd/1.0/cluster/members?recursion=1' \
     --next "$@" -o "$parts_dir/autostart" -w 'autostart %{http_code}\n' -d "$AUTOSTART_BODY" http://lxd/internal/sql \
-    >"$parts_dir/http" 2>"$parts_dir/http.err" </dev/null
+    --next -sS -m 3 --unix-socket "$LXD_SOCKET" -o "$parts_dir/resources" -w 'resources %{http_code}\n' \
+    -d "$RESOURCES_BODY" http://lxd/internal/sql >"$parts_dir/http" 2>"$parts_dir/http.err" </dev/null
   add_part http $?
   while read -r name http_code; do
     [ "$name" = ready ] && ready_code=$http_code
   done <"$parts_dir/http"
   if [ "$ready_code" = 503 ]; then collect_tables_before_ready "$@"; fi
-  for part in api local global members autostart; do
+  for part in api local global members autostart not-ready; do
     [ -s "$parts_dir/$part" ] && add_part "$part" 0
   done
+  if [ "$ready_code" = 200 ] && has_live_tables global; then add_part resources 0; fi
 }
 
-# collect_tables_before_ready CURL_OPTION...: queries the databases that a daemon that is not ready has opened.
+# collect_tables_before_ready CURL_OPTION...: queries the databases that a daemon that is not ready has opened. It also
+# repeats the readiness request without -f, because only the response says whether LXD is starting or shutting down.
 collect_tables_before_ready() {
   if has_opened_global_database; then
-    timeout -k 1 4 curl -q \
-      "$@" -o "$parts_dir/local" -w 'local %{http_code}\n' -d "$LOCAL_TABLES_BODY" http://lxd/internal/sql \
+    timeout -k 1 4 curl -q -s -m 1 --unix-socket "$LXD_SOCKET" -o "$parts_dir/not-ready" http://lxd/internal/ready \
+      --next "$@" -o "$parts_dir/local" -w 'local %{http_code}\n' -d "$LOCAL_TABLES_BODY" http://lxd/internal/sql \
       --next "$@" -o "$parts_dir/global" -w 'global %{http_code}\n' -d "$GLOBAL_TABLES_BODY" http://lxd/internal/sql \
       --next "$@" -o "$parts_dir/autostart" -w 'autostart %{http_code}\n' -d "$AUTOSTART_BODY" http://lxd/internal/sql
   else
-    timeout -k 1 4 curl -q \
-      "$@" -o "$parts_dir/local" -w 'local %{http_code}\n' -d "$LOCAL_TABLES_BODY" http://lxd/internal/sql
+    timeout -k 1 4 curl -q -s -m 1 --unix-socket "$LXD_SOCKET" -o "$parts_dir/not-ready" http://lxd/internal/ready \
+      --next "$@" -o "$parts_dir/local" -w 'local %{http_code}\n' -d "$LOCAL_TABLES_BODY" http://lxd/internal/sql
   fi >>"$parts_dir/http" 2>>"$parts_dir/http.err" </dev/null
 }
 
@@ -127,6 +144,7 @@ collect_api_with_cli() {
   if [ "$ready_code" = 200 ]; then
     capture_part api "$PROBE_CLI_TIMEOUT_S" lxc query local:/1.0 &
     capture_part members "$PROBE_CLI_TIMEOUT_S" lxc query 'local:/1.0/cluster/members?recursion=1' &
+    capture_part resources-text "$PROBE_CLI_TIMEOUT_S" lxd sql global "$RESOURCES_SQL" &
   fi
   wait
 }

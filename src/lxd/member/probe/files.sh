@@ -1,5 +1,5 @@
-# What is on the member's disk: leftover files, LXD's state file, the lock file, sizes and missing commands. Shell
-# builtins are used where possible, to avoid starting processes.
+# What is on the member's disk: leftover files, LXD's state file, certificates, the lock file, sizes and missing
+# commands. Shell builtins are used where possible, to avoid starting processes.
 . probe/frame.sh
 . probe/database-files.sh
 
@@ -10,12 +10,14 @@ stat sync tail timeout tr uname wc sh grep journalctl systemctl tar flock curl s
 collect_files() {
   print_file_facts >"$parts_dir/files" 2>/dev/null
   add_part files 0
+  collect_certificate cluster.crt
+  collect_certificate server.crt
   if [ -e "$DATABASE_DIR/patch.global.sql" ]; then
     capture_part patch 2 head -c 4096 "$DATABASE_DIR/patch.global.sql"
   fi
   if [ -d "$DATABASE_DIR" ]; then
     capture_part size 3 du -sb "$DATABASE_DIR" &
-    capture_part free 2 stat -f -c '%a %S' "$DATABASE_DIR" &
+    capture_part free 2 stat -f -c '%a %S %d %c' "$DATABASE_DIR" &
   fi
   if [ -e "$SNAP_DIR/current" ]; then
     capture_part versions 2 grep -sHm1 '^version:' "$SNAP_DIR"/[0-9x]*/meta/snap.yaml &
@@ -45,24 +47,29 @@ print_file_facts() {
     first_line "$COMMON_DIR/$file"
     echo
   done
-  if [ -f "$DATA_DIR/cluster.crt" ]; then
-    printf 'certificate %s\n' "$(print_certificate_hash "$DATA_DIR/cluster.crt")"
-  fi
+  printf 'boot-id '
+  first_line "$PROC/sys/kernel/random/boot_id"
+  echo
+  if [ -e "$ROOT/var/run/reboot-required" ]; then echo 'reboot-required yes'; else echo 'reboot-required no'; fi
   print_lock_fact
   find_lxd_command
   printf 'lxd %s\n' "$lxd_command"
   print_missing_commands
 }
 
-# print_certificate_hash FILE: prints the SHA-256 of the first certificate in a PEM file.
-print_certificate_hash() {
+# collect_certificate NAME: adds the first certificate in LXD's PEM file of that name, as Base64. Anything else in the
+# file, such as a private key that was appended to it, is skipped.
+collect_certificate() {
+  add_part "$1" 0
+  [ -f "$DATA_DIR/$1" ] && [ -r "$DATA_DIR/$1" ] || return 0
+  is_certificate=no
   while IFS= read -r line; do
-    case $line in
-      -----END*) break ;;
-      -----*) ;;
-      *) printf '%s\n' "$line" ;;
+    case $is_certificate:$line in
+      'no:-----BEGIN CERTIFICATE-----'*) is_certificate=yes ;;
+      yes:-----*) break ;;
+      yes:*) printf '%s' "$line" ;;
     esac
-  done <"$1" | base64 -d | sha256sum
+  done <"$DATA_DIR/$1" >"$parts_dir/$1"
 }
 
 # The lock's expiry time is on the member's clock, so the current time is printed with it.

@@ -1,0 +1,64 @@
+# Tests whether this member can connect to the cluster addresses in its local database, and whether it still has its own
+# address. The addresses never come from the caller. Each test is one unauthenticated request for `/`, whose response is
+# discarded, so the peer's certificate is not verified.
+#
+# The part `connectivity` has one line per test: `peer|own ADDRESS EXIT_CODE TCP_SECONDS TLS_SECONDS ERROR`.
+. probe/frame.sh
+
+CLUSTER_ADDRESS_PATTERN='(\[[0-9A-Fa-f:.]{2,45}\]|[A-Za-z0-9][A-Za-z0-9.-]{0,252}):[0-9]{1,5}'
+MAX_TESTED_PEERS=16
+# Long enough for one lost SYN packet, which is sent again after one second.
+CONNECT_TIMEOUT_S=2
+
+# lists_offline_member: tests whether the daemon's list of cluster members has one that is offline.
+lists_offline_member() {
+  grep -qsE '"status": *"Offline"' "$parts_dir/members"
+}
+
+# The local tables must have been collected, either live or from disk.
+collect_connectivity() {
+  grep -ahosE "(cluster\\.https_address[\", |]+)?$CLUSTER_ADDRESS_PATTERN" \
+    "$parts_dir/local" "$parts_dir/local-text" "$parts_dir/disk-raft" "$parts_dir/disk-address" >"$parts_dir/addresses"
+  [ -s "$parts_dir/addresses" ] || return 0
+  if ! command -v curl >/dev/null; then
+    add_part connectivity 127
+    return 0
+  fi
+  test_count=0
+  while read -r address; do
+    test_count=$((test_count + 1))
+    case $address in
+      cluster.https_address*)
+        address=${address##*[\", |]}
+        own_host=${address%:*}
+        own_host=${own_host#\[}
+        # curl exits with 45 if it cannot bind to the address.
+        test_connection own "$address" --interface "host!${own_host%\]}" &
+        ;;
+      *) [ "$test_count" -gt "$MAX_TESTED_PEERS" ] || test_connection peer "$address" & ;;
+    esac
+  done <"$parts_dir/addresses" >>"$parts_dir/connectivity"
+  wait
+  add_part connectivity 0
+}
+
+# test_connection peer|own ADDRESS CURL_OPTION...
+test_connection() {
+  test_kind=$1 address=$2 trace_file=$parts_dir/connection-$test_count
+  shift 2
+  timings=$(timeout -k 1 $((CONNECT_TIMEOUT_S + 1)) curl -q -s -v -k -g --noproxy '*' -m "$CONNECT_TIMEOUT_S" "$@" \
+    -o /dev/null -w '%{time_connect} %{time_appconnect}' "https://$address/" 2>"$trace_file" </dev/null)
+  curl_code=$? connect_error=-
+  # Only the verbose output says why a connection failed.
+  if [ "$curl_code" = 7 ] || [ "$curl_code" = 28 ]; then
+    while read -r line; do
+      case $line in
+        *'Connection refused'*) connect_error=refused ;;
+        *'No route to host'* | *'is unreachable'*) connect_error=no-route ;;
+        *'Resolving timed out'*) connect_error=unresolved ;;
+        *'Connected to '* | *'TLS handshake'*) connect_error=no-handshake ;;
+      esac
+    done <"$trace_file"
+  fi
+  echo "$test_kind $address $curl_code ${timings:-0 0} $connect_error"
+}

@@ -1,0 +1,58 @@
+/**
+ * Parses the probe's connection tests, which have one line each:
+ * `peer|own ADDRESS CURL_EXIT_CODE TCP_SECONDS TLS_SECONDS ERROR`.
+ */
+import type { ConnectionResult, ConnectivityFacts, RaftNode } from '../../domain/observation/observation.ts';
+import { decodeText, splitLines } from './bytes.ts';
+import type { ProbeParts } from './part.ts';
+
+interface ConnectionTest {
+  readonly kind: string;
+  readonly address: string;
+  readonly exitCode: string;
+  readonly result: ConnectionResult;
+}
+
+/** Exit codes from curl(1). */
+const CURL_UNRESOLVED = '6';
+const CURL_TIMED_OUT = '28';
+const CURL_CANNOT_BIND = '45';
+const CONNECT_ERRORS = ['refused', 'no-route', 'unresolved', 'no-handshake'] as const;
+
+function parseTest(line: string): ConnectionTest {
+  const [kind = '', address = '', exitCode = '', tcpSeconds, tlsSeconds, error] = line.split(' ');
+  const test = { kind, address, exitCode };
+  if (exitCode === '0' || Number(tlsSeconds) > 0) return { ...test, result: 'connected' };
+  if (Number(tcpSeconds) > 0) return { ...test, result: 'no-handshake' };
+  if (exitCode === CURL_UNRESOLVED) return { ...test, result: 'unresolved' };
+  const known = CONNECT_ERRORS.find((name) => name === error);
+  return { ...test, result: known ?? (exitCode === CURL_TIMED_OUT ? 'timed-out' : 'unknown') };
+}
+
+/** curl reports a host name that does not resolve as a failure to bind, so the unbound test of that address decides. */
+function classifyOwnAddress(tests: readonly ConnectionTest[]): ConnectivityFacts['ownAddress'] {
+  const own = tests.find(({ kind }) => kind === 'own');
+  if (own === undefined) return 'unknown';
+  if (tests.some(({ address, result }) => address === own.address && result === 'unresolved')) return 'unresolved';
+  if (own.exitCode === CURL_CANNOT_BIND) return 'missing';
+  // Without the address there may be no route either, but curl binds before it connects.
+  return own.result === 'unknown' ? 'unknown' : 'present';
+}
+
+/** Returns null if the probe did not test any connection. */
+export function parseConnectivity(
+  parts: ProbeParts,
+  raft: readonly RaftNode[] | null,
+  ownAddress: string | null,
+): ConnectivityFacts | null {
+  const part = parts.get('connectivity');
+  if (part === undefined) return null;
+  if (part.code !== 0) return { ownAddress: 'unknown', peers: null };
+  const tests = splitLines(decodeText(part.bytes)).map(parseTest);
+  const results = new Map(tests.filter(({ kind }) => kind === 'peer').map(({ address, result }) => [address, result]));
+  const peers = raft?.flatMap(({ address, name }) => {
+    const result = results.get(address);
+    return result === undefined || address === ownAddress ? [] : [{ address, name, result }];
+  });
+  return { ownAddress: classifyOwnAddress(tests), peers: peers ?? null };
+}

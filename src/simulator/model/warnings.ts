@@ -1,0 +1,90 @@
+/** LXD's `warnings` table, and the storage pool that raises a warning while its directory is missing. */
+import { formatHeartbeatTime } from './log-messages.ts';
+import type { SqlRow } from './sql.ts';
+import { listNodeRows, POOL_SOURCE } from './tables.ts';
+import type { SimulatedCluster, SimulatedMember } from './types.ts';
+import { COMMON_DIR, logFromLxd, type World } from './world.ts';
+
+/** Identifies a warning: LXD's type code, and the id of the member or pool that it is about. */
+interface WarningKey {
+  readonly type_code: number;
+  readonly entity_id: number;
+}
+
+export const OFFLINE_MEMBER = 21;
+const POOL_UNAVAILABLE: WarningKey = { type_code: 24, entity_id: 1 };
+const NEW = 1;
+const RESOLVED = 3;
+const POOL_RETRY_MS = 60_000;
+
+function listRows(state: SimulatedCluster): readonly SqlRow[] {
+  return state.database['warnings']?.rows ?? [];
+}
+
+function saveRows(state: SimulatedCluster, rows: readonly SqlRow[]): void {
+  const table = state.database['warnings'];
+  if (table !== undefined) state.database = { ...state.database, warnings: { ...table, rows } };
+}
+
+function findNodeId(state: SimulatedCluster, member: SimulatedMember): number | null {
+  return listNodeRows(state.database).find(({ name }) => name === member.name)?.id ?? null;
+}
+
+function isAbout(row: SqlRow, key: WarningKey): boolean {
+  return row['type_code'] === key.type_code && row['entity_id'] === key.entity_id;
+}
+
+function findWarning(state: SimulatedCluster, member: SimulatedMember, key: WarningKey): SqlRow | undefined {
+  const nodeId = findNodeId(state, member);
+  return listRows(state).find((row) => row['node_id'] === nodeId && isAbout(row, key));
+}
+
+export function raiseWarning(state: SimulatedCluster, member: SimulatedMember, key: WarningKey, message: string): void {
+  const rows = listRows(state);
+  const previous = findWarning(state, member, key);
+  const at = formatHeartbeatTime(state.now);
+  const id = Math.max(0, ...rows.map((row) => Number(row['id']))) + 1;
+  const row = {
+    id,
+    uuid: `00000000-0000-4000-8000-${String(id).padStart(12, '0')}`,
+    node_id: findNodeId(state, member),
+    first_seen_date: at,
+    ...key,
+    ...previous,
+    status: NEW,
+    last_seen_date: at,
+    updated_date: at,
+    last_message: message,
+    count: Number(previous?.['count'] ?? 0) + 1,
+  };
+  saveRows(state, [...rows.filter((one) => one !== previous), row]);
+}
+
+/** Resolves a warning that this member has raised. */
+export function resolveWarning(state: SimulatedCluster, member: SimulatedMember, key: WarningKey): void {
+  const warning = findWarning(state, member, key);
+  if (warning === undefined || warning['status'] === RESOLVED) return;
+  saveRows(
+    state,
+    listRows(state).map((row) => (row === warning ? { ...row, status: RESOLVED } : row)),
+  );
+}
+
+/** Mounts the storage pool, as LXD does when it starts. */
+export function mountPool(world: World, member: SimulatedMember): void {
+  if (member.faults.poolMissing !== true) {
+    resolveWarning(world.state, member, POOL_UNAVAILABLE);
+    return;
+  }
+  const target = `/${COMMON_DIR}/lxd/storage-pools/local`;
+  const err = `Failed to mount "${POOL_SOURCE}" on "${target}" using "none": no such file or directory`;
+  logFromLxd(world, member, 'error', 'Failed mounting storage pool', { err, pool: 'local' });
+  raiseWarning(world.state, member, POOL_UNAVAILABLE, err);
+}
+
+/** Mounts an unavailable pool again if the last attempt was at least `afterMs` ago. */
+export function retryPool(world: World, member: SimulatedMember, afterMs = POOL_RETRY_MS): void {
+  const warning = findWarning(world.state, member, POOL_UNAVAILABLE);
+  if (warning === undefined || warning['status'] === RESOLVED) return;
+  if (world.state.now - Date.parse(String(warning['last_seen_date'])) >= afterMs) mountPool(world, member);
+}

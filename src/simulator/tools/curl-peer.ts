@@ -1,0 +1,31 @@
+/** The part of the fake `curl` that connects to a cluster address, with the output of `curl -s -v` 7.88. */
+import { connect } from '../model/network.ts';
+import { toolOutput, type ToolContext, type ToolReply } from './tool.ts';
+
+export interface PeerTransfer {
+  readonly url: string;
+  /** The argument of `-w`. */
+  readonly format: string;
+  readonly limitMs: number | null;
+  /** Whether `--interface` binds the connection to the member's own address. */
+  readonly isBound: boolean;
+}
+
+export function connectToPeer({ world, member }: ToolContext, transfer: PeerTransfer): ToolReply {
+  const address = transfer.url.replace(/^https:\/\/([^/]*).*$/, '$1');
+  const peer = world.state.members.find((one) => one.address === address);
+  const result = peer === undefined ? 'no-route' : connect(member, peer);
+  const out = transfer.format
+    .replace('%{time_connect}', result === 'connected' || result === 'no-handshake' ? '0.000200' : '0.000000')
+    .replace('%{time_appconnect}', result === 'connected' ? '0.010000' : '0.000000');
+  if (transfer.isBound && member.faults.addressLost === true) {
+    return toolOutput(out, '* bind failed with errno 99: Cannot assign requested address\n', 45);
+  }
+  if (result === 'connected') return toolOutput(out);
+  if (result === 'refused' || result === 'no-route') {
+    const reason = result === 'refused' ? 'Connection refused' : 'No route to host';
+    return toolOutput(out, `* connect to ${address.replace(':', ' port ')} failed: ${reason}\n`, 7);
+  }
+  const deadline = world.state.now + (transfer.limitMs ?? Number.POSITIVE_INFINITY);
+  return () => (world.state.now < deadline ? null : toolOutput(out, '* Connection timed out\n', 28));
+}

@@ -1,0 +1,192 @@
+/** Tests the probe's measurements for the health checks: warnings, pools, networks, certificates and connectivity. */
+import { afterEach, describe, expect, test } from 'vitest';
+import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
+import { SERVER_CERTIFICATE } from '../../src/simulator/model/certificates.ts';
+import { createOnlineMember, type FakeMemberRoot, SNAP_COMMON_DIR } from '../support/member-root.ts';
+import { PROBE_CALL, parseProbeOutput, probe, readShellConstant } from '../support/probe.ts';
+
+const roots: FakeMemberRoot[] = [];
+
+function createMember(): FakeMemberRoot {
+  const root = createOnlineMember({ current: new TextEncoder().encode('lxd'), kept: new Uint8Array() });
+  roots.push(root);
+  return root;
+}
+
+afterEach(() => {
+  for (const root of roots.splice(0)) root.dispose();
+});
+
+function formatSqlResponse(...results: readonly unknown[]): string {
+  return JSON.stringify({ metadata: { Results: results } });
+}
+
+describe('warnings, pools and networks', () => {
+  /** The columns that the query uses, as defined in LXD 5.0 to 6.9. The probed member is m1. */
+  const DATABASE = `
+CREATE TABLE nodes (id, name);
+CREATE TABLE projects (id, name);
+CREATE TABLE instances (id, name);
+CREATE TABLE storage_pools (id, name, driver, state);
+CREATE TABLE storage_pools_nodes (storage_pool_id, node_id, state);
+CREATE TABLE storage_pools_config (storage_pool_id, node_id, key, value);
+CREATE TABLE networks (id, project_id, name, state);
+CREATE TABLE networks_nodes (network_id, node_id, state);
+CREATE TABLE warnings (node_id, project_id, entity_id, type_code, status, count, last_seen_date, last_message);
+INSERT INTO nodes VALUES (1, 'm1'), (2, 'm2');
+INSERT INTO projects VALUES (1, 'default'), (2, 'shop');
+INSERT INTO storage_pools VALUES (1, 'data', 'dir', 1), (2, 'fast', 'zfs', 1), (3, 'new', 'dir', 1);
+INSERT INTO storage_pools_nodes VALUES (1, 1, 1), (2, 1, 1), (2, 2, 0), (3, 1, 0);
+INSERT INTO storage_pools_config VALUES (1, 2, 'source', '/other'), (1, 1, 'source', '/srv/data'), (1, 1, 'key', 'SECRET');
+INSERT INTO networks VALUES (1, 1, 'ovn', 1), (2, 2, 'ovn', 1);
+INSERT INTO warnings VALUES
+  (1, NULL, 1, 24, 2, 7, '2026-11-23 04:01:25.570283361+00:00', 'no such' || CHAR(10) || 'directory'),
+  (2, NULL, 2, 24, 1, 1, '2026-11-23 04:01:25', 'on another member'),
+  (1, NULL, 2, 24, 3, 1, '2026-11-23 04:01:25', 'resolved'),
+  (1, NULL, NULL, 2, 1, 1, '2026-11-23 04:01:25', 'a missing cgroup controller'),
+  (1, 2, 2, 20, 1, 3, '2026-11-23 04:01:25', 'ovn-nbctl timed out');`;
+
+  test("reports this member's unresolved warnings and what they make unavailable", () => {
+    const statement = openDatabase(':memory:').exec(DATABASE).prepare(readShellConstant('RESOURCES_SQL'));
+    const root = createMember();
+    const columns = statement.columns().map(({ name }) => name);
+    root.answer('curl.resources', formatSqlResponse({ columns, rows: statement.raw().all() }));
+    const { stdout } = root.call(PROBE_CALL);
+    expect(stdout.toString()).not.toContain('SECRET');
+    const { warnings, pools, networks } = parseProbeOutput(stdout);
+    const lastSeenAt = Date.UTC(2026, 10, 23, 4, 1, 25);
+    expect(warnings).toMatchObject([
+      { type: 'pool-unavailable', entity: 'data', project: null, isAcknowledged: true, count: 7, lastSeenAt },
+      { type: 'network-unavailable', entity: 'ovn', project: 'shop', isAcknowledged: false, count: 3, lastSeenAt },
+    ]);
+    expect(pools).toEqual([
+      {
+        name: 'data',
+        project: null,
+        state: 'unavailable',
+        error: 'no such directory',
+        driver: 'dir',
+        source: '/srv/data',
+      },
+      { name: 'fast', project: null, state: 'created', error: null, driver: 'zfs' },
+      { name: 'new', project: null, state: 'pending', error: null, driver: 'dir' },
+    ]);
+    expect(networks).toEqual([
+      { name: 'ovn', project: 'default', state: 'created', error: null },
+      { name: 'ovn', project: 'shop', state: 'unavailable', error: 'ovn-nbctl timed out' },
+    ]);
+  });
+
+  test("reports them as unknown, with LXD's error, if the query fails", () => {
+    const root = createMember();
+    root.answer('curl.resources', '{"type":"error","error":"database is locked"}');
+    const facts = probe(root);
+    expect(facts).toMatchObject({ warnings: null, pools: null, networks: null });
+    expect(facts.failedParts).toContainEqual({ part: 'resources', reason: 'unparsable', text: 'database is locked' });
+  });
+
+  test('leaves them out on a release without warnings', () => {
+    const root = createMember();
+    root.answer('curl.resources', '{"type":"error","error":"Failed to execute query: no such table: warnings"}');
+    const facts = probe(root);
+    expect(facts).not.toHaveProperty('pools');
+    expect(facts.failedParts.map(({ part }) => part)).not.toContain('resources');
+  });
+});
+
+test('reads the dates of a certificate, and not a private key in the same file', () => {
+  const root = createMember();
+  const key = '-----BEGIN EC PRIVATE KEY-----\nSECRET\n-----END EC PRIVATE KEY-----\n';
+  root.put(`${SNAP_COMMON_DIR}/lxd/cluster.crt`, key + SERVER_CERTIFICATE + key);
+  root.put(`${SNAP_COMMON_DIR}/lxd/server.crt`, key);
+  const { stdout } = root.call(PROBE_CALL);
+  expect(stdout.toString()).not.toContain('SECRET');
+  expect(parseProbeOutput(stdout).certificates).toEqual({
+    cluster: { notBefore: Date.UTC(2020, 0, 1), notAfter: Date.UTC(2099, 11, 31) },
+    server: null,
+  });
+});
+
+describe('the daemon', () => {
+  test('is reported as suspended, with its age and the age of its unit state', () => {
+    const root = createMember();
+    root.put('proc/uptime', '100.50 7.00\n');
+    root.put('proc/4242/stat', `4242 (lxd) T 1${' 0'.repeat(17)} 900 0\n`);
+    root.answer('systemctl.show', 'LoadState=loaded\nActiveState=active\nStateChangeTimestampMonotonic=8000000\n');
+    root.answer('curl.ready.code', '000');
+    expect(probe(root)).toMatchObject({
+      notReadyReason: 'timed-out',
+      process: { state: 'suspended', ageMs: 91_500 },
+      unit: { stateAgeMs: 92_500 },
+    });
+  });
+
+  test('is reported as shutting down if it says so', () => {
+    const root = createMember();
+    root.answer('curl.ready.code', '503');
+    root.answer('curl.not-ready', '{"type":"error","error":"LXD daemon is shutting down"}');
+    expect(probe(root)).toMatchObject({ ready: 'not-ready', notReadyReason: 'shutting-down' });
+  });
+
+  test('has the load state of both units reported even if systemd does not know the service', () => {
+    const root = createMember();
+    root.answer('systemctl.show', 'LoadState=not-found\nActiveState=inactive\n\nLoadState=masked\n');
+    expect(probe(root)).toMatchObject({ unit: null, unitLoad: { service: 'not-found', socket: 'masked' } });
+  });
+});
+
+describe('connectivity', () => {
+  const OWN = 'own.test:8443';
+
+  /** `cases` are the branches of a shell `case` on curl's arguments, which stand for the connection tests. */
+  function probeWithPeers(peers: readonly string[], cases: string, status = 'Offline') {
+    const root = createMember();
+    const rows = [OWN, ...peers].map((address, index) => [index + 1, address, 0, `m${index + 1}`]);
+    root.answer(
+      'curl.local',
+      formatSqlResponse(
+        { columns: ['id', 'address', 'role', 'name'], rows },
+        { columns: ['version'], rows: [[43]] },
+        { columns: ['key', 'value'], rows: [['cluster.https_address', OWN]] },
+      ),
+    );
+    root.answer('curl.members', JSON.stringify({ metadata: [{ server_name: 'm2', status }] }));
+    root.standIn('curl-api', root.read('bin/curl'));
+    root.standIn('curl', `#!/bin/sh\ncase $* in\n*--unix-socket*) exec curl-api "$@" ;;\n${cases}\nesac\n`);
+    return probe(root).connectivity;
+  }
+
+  test('tells apart the ways in which a connection fails', () => {
+    const peers = ['a.test:8443', 'b.test:8443', 'c.test:8443', 'd.test:8443', 'e.test:8443', '[2001:db8::1]:8443'];
+    const connectivity = probeWithPeers(
+      peers,
+      `*//a.test*) echo 0.0 0.0; echo '* connect to a port 8443 failed: Connection refused' >&2; exit 7 ;;
+*//b.test*) echo 0.0 0.0; echo '* Immediate connect fail for b: Network is unreachable' >&2; exit 7 ;;
+*//c.test*) echo 0.0 0.0; exit 28 ;;
+*//d.test*) echo 0.001 0.0; exit 28 ;;
+*//e.test*) echo 0.0 0.0; exit 6 ;;
+*) echo 0.001 0.02; exit 28 ;;`,
+    );
+    const results = ['refused', 'no-route', 'timed-out', 'no-handshake', 'unresolved', 'connected'];
+    expect(connectivity).toEqual({
+      ownAddress: 'present',
+      peers: peers.map((address, index) => ({ address, name: `m${index + 2}`, result: results[index] })),
+    });
+  });
+
+  test.each([
+    ['missing', '*--interface*) exit 45 ;;'],
+    ['unresolved', '*--interface*) exit 45 ;;\n*) exit 6 ;;'],
+  ])('finds that the own address is %s', (ownAddress, cases) => {
+    expect(probeWithPeers([], cases)).toEqual({ ownAddress, peers: [] });
+  });
+
+  test('tests at most 16 addresses', () => {
+    const peers = Array.from({ length: 30 }, (_, index) => `p${index}.test:8443`);
+    expect(probeWithPeers(peers, '')?.peers?.map(({ address }) => address)).toEqual(peers.slice(0, 15));
+  });
+
+  test('is not tested while all members are online', () => {
+    expect(probeWithPeers(['a.test:8443'], '', 'Online')).toBeUndefined();
+  });
+});
