@@ -81,7 +81,7 @@ async function runAttachedSession(service: AttachedService, { json, as }: Consol
   const stop = AbortSignal.any([interrupted, service.gone]);
   if (interactive) {
     const { stdin: input, stdout } = process;
-    const completion = { commands: COMMANDS, clusters: service.clusters };
+    const completion = { commands: COMMANDS, clusters: service.clusters, members: service.members };
     await runInteractive({
       input,
       stdout,

@@ -3,6 +3,7 @@
  * that are not connected and runs the periodic tasks. An outage of one platform affects neither the other platform nor
  * any run.
  */
+import { listMemberNames } from '../adapters/console/complete.ts';
 import { COMMANDS } from '../../commands/index.ts';
 import { createConsoleServer } from '../adapters/console/server.ts';
 import type { SqliteStore } from '../adapters/sqlite/open-store.ts';
@@ -106,7 +107,7 @@ export async function startService(options: ServiceOptions): Promise<Result<Serv
     settled: (run) => lockstep.deps.runs.settled(run),
     findRun: (run) => lockstep.store.findRun(run),
     outboxIdle: () => lockstep.outboxIdle('console'),
-    clusterNames: () => config.clusters.map(({ name }) => name),
+    memberNames: () => listMemberNames(config.clusters),
   });
   const chatsStarted = startChats(chats, api, options);
   const watch = startWatch(lockstep.deps);

@@ -20,6 +20,7 @@ import {
   type CommandOutcome,
   type ConsoleInput,
 } from './protocol.ts';
+import type { MemberNames } from './complete.ts';
 
 export interface AttachedService {
   readonly backend: ConsoleBackend;
@@ -27,6 +28,7 @@ export interface AttachedService {
   readonly osUser: string;
   readonly pid: number;
   readonly clusters: readonly string[];
+  readonly members: MemberNames | undefined;
   /** Fires when the service exits or disconnects this console. */
   readonly gone: AbortSignal;
   /** Forwards all further posts and edits from the service to `chat`. */
@@ -79,8 +81,11 @@ export async function connectToService({
   sendFrame(socket, { kind: 'here' });
   const welcome = await reader.next('welcome', handshakeTimeoutMs);
   if (welcome !== null) {
-    const { osUser, clusters } = welcome;
-    return { kind: 'attached', service: createAttachedService(socket, reader, { osUser, clusters, pid: hello.pid }) };
+    const { osUser, clusters, members } = welcome;
+    return {
+      kind: 'attached',
+      service: createAttachedService(socket, reader, { osUser, clusters, members, pid: hello.pid }),
+    };
   }
   socket.destroy();
   return { kind: 'problem', problem: ATTACH_ERRORS.refused(dataDir) };
@@ -165,7 +170,7 @@ interface SettleRequest {
 
 const CONNECTION_LOST: CommandOutcome = { kind: 'threw', runs: [], background: false };
 
-type ServiceInfo = Pick<AttachedService, 'osUser' | 'pid' | 'clusters'>;
+type ServiceInfo = Pick<AttachedService, 'osUser' | 'pid' | 'clusters' | 'members'>;
 
 function createAttachedService(socket: Socket, reader: FrameReader, info: ServiceInfo): AttachedService {
   const pending = new Map<number, (answer: ResponseFrame | null) => void>();

@@ -4,14 +4,17 @@ import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { Command, ParamType } from '../../app/parser/command-definition.ts';
 import { isMemberParam } from '../../app/parser/member-arguments.ts';
 
+/** Member names by cluster. */
+export type MemberNames = Readonly<Record<string, readonly string[]>>;
+
 export interface CompletionSource {
   readonly commands: readonly Command[];
   readonly clusters: readonly string[];
-  /** Member names by cluster. Absent when the console is attached to a service that does not send them. */
-  readonly members?: Readonly<Record<string, readonly string[]>> | undefined;
+  /** Absent when the console is attached to a service that does not send them. */
+  readonly members?: MemberNames | undefined;
 }
 
-export function listMemberNames(clusters: readonly ClusterConfig[]): Readonly<Record<string, readonly string[]>> {
+export function listMemberNames(clusters: readonly ClusterConfig[]): MemberNames {
   return Object.fromEntries(clusters.map(({ name, members }) => [name, members.map((member) => member.name)]));
 }
 

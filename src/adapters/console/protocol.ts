@@ -12,6 +12,7 @@ import type { RunId } from '../../domain/common/ids.ts';
 import type { RunState } from '../../domain/run/run.ts';
 import { isPersonName } from './session.ts';
 import { parseJson } from '../../domain/common/json.ts';
+import type { MemberNames } from './complete.ts';
 
 /**
  * Returns the path of the service's console socket and of its directory. Only the directory's owner can enter it, so a
@@ -40,7 +41,12 @@ export type ServiceFrame =
    * console's user.
    */
   | { readonly kind: 'hello'; readonly lockstep: string; readonly pid: number; readonly proof: string }
-  | { readonly kind: 'welcome'; readonly osUser: string; readonly clusters: readonly string[] }
+  | {
+      readonly kind: 'welcome';
+      readonly osUser: string;
+      readonly clusters: readonly string[];
+      readonly members?: MemberNames | undefined;
+    }
   | {
       readonly kind: 'post' | 'edit';
       readonly id: string;

@@ -24,6 +24,7 @@ import {
   type CommandOutcome,
   CONSOLE_FRAME,
 } from './protocol.ts';
+import type { MemberNames } from './complete.ts';
 
 /** The parts of the running service that attached consoles use. */
 export interface ConsoleHost {
@@ -33,7 +34,7 @@ export interface ConsoleHost {
   findRun(run: RunId): Promise<Run | null>;
   /** Resolves when all pending console cards have been delivered. */
   outboxIdle(): Promise<void>;
-  clusterNames(): readonly string[];
+  memberNames(): MemberNames;
 }
 
 export interface ConsoleServerOptions {
@@ -127,7 +128,8 @@ export function createConsoleServer(options: ConsoleServerOptions): ConsoleServe
     const client = { socket, channel: `console-${proof}`, osUser, runs: new Set<RunId>(), waiting: new Map() };
     clients.set(client.channel, client);
     log.info('console attached', { osUser });
-    sendFrame(socket, { kind: 'welcome', osUser, clusters: host.clusterNames() });
+    const members = host.memberNames();
+    sendFrame(socket, { kind: 'welcome', osUser, clusters: Object.keys(members), members });
     return client;
   }
 

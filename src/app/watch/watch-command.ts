@@ -11,7 +11,12 @@ import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { formatPerson } from '../../domain/common/person.ts';
 import { parseTimeOrDuration } from '../../domain/time/parse-time.ts';
 import { DAY_MS } from '../../domain/time/units.ts';
-import { formatOnlyMuteEnds, formatUnmuted, formatWatchActionFirst } from '../../messages/answers/watch-input.ts';
+import {
+  formatNotMonitored,
+  formatOnlyMuteEnds,
+  formatUnmuted,
+  formatWatchActionFirst,
+} from '../../messages/answers/watch-input.ts';
 import { formatMemberIsNotCluster, formatUnknownClusterBrief } from '../../messages/answers/parse-errors.ts';
 import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
 import { shortTime } from '../../messages/cards/values.ts';
@@ -73,7 +78,8 @@ export function validateWatch(
 
 export async function handleWatch(ctx: CommandContext, args: WatchArgs): Promise<void> {
   const visible = visibleClusters(ctx.person, ctx.deps.clusters);
-  if (args.act === 'list') return showSettings(ctx, args.cluster === null ? visible : [args.cluster]);
+  if (args.act === 'list')
+    return args.cluster === null ? postSettings(ctx, null, visible) : showSetting(ctx, args.cluster);
   const cluster = args.cluster ?? findChannelCluster(ctx, visible) ?? (visible.length === 1 ? visible[0] : undefined);
   if (cluster === undefined) {
     return replyWithProblem(ctx, {
@@ -128,8 +134,10 @@ async function updateSetting(
   await postSettings(ctx, summary, [cluster]);
 }
 
-async function showSettings(ctx: CommandContext, clusters: readonly ClusterConfig[]): Promise<void> {
-  await postSettings(ctx, null, clusters);
+/** `watch prod` may have been meant to turn monitoring on, so the reply says how. */
+async function showSetting(ctx: CommandContext, cluster: ClusterConfig): Promise<void> {
+  const { periodMs } = await loadWatchStatus(ctx, cluster);
+  await postSettings(ctx, periodMs === null ? formatNotMonitored(cluster.name) : null, [cluster]);
 }
 
 async function postSettings(

@@ -187,7 +187,7 @@ export function formatQuestionNotRun(command: string): string {
 }
 
 export function formatTypeToRun(): string {
-  return 'Nothing was run. A command that changes something must be typed exactly.';
+  return 'Nothing was run, because this would change something. To go ahead, type the command itself.';
 }
 
 /** `cluster` is null if the name was looked up in several clusters. */

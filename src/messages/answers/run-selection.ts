@@ -21,6 +21,7 @@ export function formatWhichPlanTitle(command: string): string {
 }
 
 function toVerbPhrase(command: string): string {
+  if (command === 'runs') return 'show';
   return command === 'wait' ? 'wait for' : command;
 }
 

@@ -1,4 +1,4 @@
-/** Replies to `watch unmute`, and to `watch` commands whose words do not fit together. */
+/** Replies to `watch CLUSTER` and `watch unmute`, and to `watch` commands whose words do not fit together. */
 
 export function formatUnmuted(cluster: string, { wasMuted }: { readonly wasMuted: boolean }): string {
   return `Alerts for ${cluster} are ${wasMuted ? 'no longer' : 'not'} muted.`;
@@ -10,4 +10,8 @@ export function formatWatchActionFirst(): string {
 
 export function formatOnlyMuteEnds(): string {
   return 'Nothing was run, because the time would have no effect. Only "watch mute" ends at a given time.';
+}
+
+export function formatNotMonitored(cluster: string): string {
+  return `Monitoring is off for ${cluster}. To turn it on, type "watch on ${cluster}".`;
 }

@@ -51,7 +51,7 @@ async function startConsoleServer(
     settled: () => Promise.resolve(null),
     findRun: () => Promise.resolve(null),
     outboxIdle: () => Promise.resolve(),
-    clusterNames: () => ['prod'],
+    memberNames: () => ({ prod: ['m1'] }),
   };
   consoleServer.open(host);
   onTestFinished(() => {

@@ -66,7 +66,7 @@ describe('watch list', () => {
     expect(second).toContain('Monitoring is on for 1 of 2 clusters');
     expect(second).toMatch(/prod every 1 min console:alice .*2026-11-23 04:40:15Z none 0/);
     expect(second).toContain('edge off config file never none 0');
-    expect(await runCommand('watch list edge')).toContain('Monitoring is on for 0 of 1 cluster');
+    expect(await runCommand('watch list edge')).toContain('Monitoring is off for edge');
     expect(await runCommand('watch off prod')).toContain('● Monitoring is off for prod');
   });
 
