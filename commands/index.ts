@@ -9,6 +9,7 @@ import { help } from './help.ts';
 import { hold } from './hold.ts';
 import { incident } from './incident.ts';
 import { recover } from './recover.ts';
+import { restart } from './restart.ts';
 import { resume } from './resume.ts';
 import { reject } from './reject.ts';
 import { runs } from './runs.ts';
@@ -32,6 +33,7 @@ export const COMMANDS: readonly Command[] = [
   resume,
   wait,
   upgrade,
+  restart,
   hold,
   unhold,
   runs,

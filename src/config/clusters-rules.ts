@@ -155,7 +155,13 @@ function warnAboutExcessMentions(context: ParseContext, notify: Field | undefine
  * role, whose size is unknown.
  */
 function checkApprovers(context: ParseContext, cluster: Field, people: People): void {
-  const field = findField(cluster, 'approvals', 'required');
+  const rules = [...(findField(cluster, 'approvals', 'operations')?.keys.values() ?? [])];
+  for (const section of [findField(cluster, 'approvals'), ...rules]) {
+    checkRequiredApprovals(context, findField(section, 'required'), cluster, people);
+  }
+}
+
+function checkRequiredApprovals(context: ParseContext, field: Field | undefined, cluster: Field, people: People): void {
   const required = tryParseField(field, REQUIRED_APPROVALS);
   // A name from `people` is one approver, however many identities it has.
   const approvers = parseValidItems(findField(cluster, 'roles', 'approvers'), roleEntrySchema(people)).flatMap(

@@ -7,7 +7,9 @@ import { z } from 'zod';
 import { err } from '../domain/common/result.ts';
 import {
   ACCESS_MODES,
+  APPROVAL_SUBJECTS,
   type ApprovalPolicy,
+  type ApprovalRule,
   type BackupPolicy,
   type ChangeWindow,
   type ClusterConfig,
@@ -87,6 +89,15 @@ function rolesSchema(principals: z.ZodType<readonly string[]>): z.ZodType<Roles>
   });
 }
 
+const APPROVAL_RULE: z.ZodType<ApprovalRule> = section({
+  required: integer(1, 10).exactOptional(),
+  allowRequester: FLAG.exactOptional(),
+});
+
+const APPROVAL_RULES: z.ZodType<NonNullable<ApprovalPolicy['operations']>> = section(
+  Object.fromEntries(APPROVAL_SUBJECTS.map((subject) => [subject, APPROVAL_RULE.exactOptional()])),
+);
+
 function approvalsSchema(principals: z.ZodType<readonly string[]>): z.ZodType<ApprovalPolicy> {
   return section({
     required: REQUIRED_APPROVALS,
@@ -94,6 +105,7 @@ function approvalsSchema(principals: z.ZodType<readonly string[]>): z.ZodType<Ap
     expires: durationSchema('1m', '7d').default(15 * 60_000),
     console: CONSOLE_APPROVALS,
     breakGlass: principals.default([]),
+    operations: APPROVAL_RULES.exactOptional(),
   }).transform(({ expires, ...rest }) => ({ ...rest, expiresMs: expires }));
 }
 

@@ -40,6 +40,8 @@ const STEP_PARAMS: readonly StepParams[] = [
   { kind: 'await-peer', peer: 'm2', waitS: 120 },
   { kind: 'restore', run: RUN, waitS: 3600 },
   { kind: 'settle', run: RUN, settleS: 60 },
+  { kind: 'reload', run: RUN, waitS: 30, kills: true },
+  { kind: 'restart-snapd', run: RUN, waitS: 150 },
   { kind: 'await-ready', waitS: 120 },
   { kind: 'healing-off', thresholdS: 60 },
   { kind: 'healing-back', thresholdS: 60 },

@@ -25,6 +25,7 @@ import { createFakeTime, type FakeTime } from './fake-clock.ts';
 import { createFakeCluster, type FakeCluster } from './fake-cluster.ts';
 import { createFakeLocks, type FakeLocks } from './fake-locks.ts';
 import { makeKillable, NEVER } from './killable-port.ts';
+import { buildMaintenance } from './maintenance.ts';
 import { createMemoryStore } from './memory-store.ts';
 import type { DaemonState } from './observation-spec.ts';
 import { requirePlan, RUN } from './planning.ts';
@@ -102,6 +103,7 @@ export async function createEngineFixture(options: EngineFixtureOptions = {}): P
     store,
     transport: world.transport,
     prober: world.prober,
+    maintenance: { read: async () => buildMaintenance() },
     catalog: world.catalogue,
     leaseClient: locks.of('here'),
     releases: RELEASES,
@@ -189,6 +191,7 @@ async function draftApproved(
     to: to ?? null,
     undo: undo ?? null,
     confirmStop: null,
+    maintenance: buildMaintenance(),
     run: id,
   } as const;
   const planned = requirePlan(

@@ -20,6 +20,7 @@ export interface FakeMember {
   /** The last patch file that a step wrote on this member, even if it has since been removed. */
   wrote: WrittenPatch | null;
   held: boolean;
+  reloads?: number;
   writes: number;
   /** The member is powered off and does not respond. */
   dead: boolean;
@@ -108,6 +109,12 @@ export function applyFakeStep(world: FakeLxd, member: FakeMember, step: StepPara
     case 'start':
       startDaemon(member);
       return 0;
+    case 'reload':
+      member.reloads = (member.reloads ?? 0) + 1;
+      member.pid += 100;
+      return 0;
+    case 'restart-snapd':
+      return 0;
     case 'await-ready':
       runStartupRound(world, now);
       return member.daemon === 'serving' ? 0 : 7;
@@ -136,6 +143,10 @@ export function isFakeStepDone(world: FakeLxd, member: FakeMember, step: StepPar
       return !member.held;
     case 'set-hold':
       return member.held === step.isHeld;
+    case 'reload':
+      return member.reloads !== undefined;
+    case 'restart-snapd':
+      return false;
     case 'stop-serving':
     case 'stop-not-ready':
     case 'stop-plain':

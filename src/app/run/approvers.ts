@@ -15,7 +15,7 @@ import {
   type ApprovalValidity,
 } from '../../domain/policy/approval-validity.ts';
 import { type Person, toPrincipal } from '../../domain/common/person.ts';
-import { getCanonicalPrincipal } from '../../domain/policy/policy.ts';
+import { getCanonicalPrincipal, withApprovalRule } from '../../domain/policy/policy.ts';
 import type { ApprovalScope, ApprovalStatus } from '../../domain/run/admission.ts';
 import type { ApprovalRecord, Run } from '../../domain/run/run.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
@@ -39,6 +39,12 @@ interface StoredApproval {
   readonly record: ApprovalRecord;
   /** The key in the database's `meta` table under which the approver's account and groups are stored. */
   readonly key: string;
+}
+
+/** Returns the run's cluster as it is configured now, with the approval rule for the run in effect. */
+export function findClusterOfRun(deps: Pick<AppDeps, 'clusters'>, run: Run): ClusterConfig | undefined {
+  const cluster = findCluster(deps, run.cluster);
+  return cluster === undefined ? undefined : withApprovalRule(cluster, run.plan);
 }
 
 /** Builds the approver's `meta` record, which must be stored in the same transaction as the approval. */
@@ -72,7 +78,7 @@ export async function loadApprovalValidity(
   run: Run,
   scope: ApprovalScope = 'all',
 ): Promise<ApprovalValidity> {
-  const cluster = findCluster(deps, run.cluster);
+  const cluster = findClusterOfRun(deps, run);
   if (cluster === undefined) return { counting: [], lapsed: [] };
   const now = deps.clock.nowMs();
   const isRecent = ({ at }: ApprovalRecord): boolean => at <= now && now - at < cluster.approvals.expiresMs;
@@ -84,7 +90,7 @@ export async function loadApprovalValidity(
 }
 
 export async function checkApprovals(deps: ApproverDeps, run: Run, scope: ApprovalScope): Promise<ApprovalStatus> {
-  const cluster = findCluster(deps, run.cluster);
+  const cluster = findClusterOfRun(deps, run);
   if (cluster === undefined) return { shortfall: { lapsed: [], counting: 0, required: 1 }, isBreakGlass: false };
   return toApprovalStatus(cluster, await loadApprovalValidity(deps, run, scope));
 }
@@ -161,7 +167,7 @@ type ApprovalTerms = Pick<PlanView, 'required' | 'approvers' | 'allowRequester'>
  */
 export function getApprovalTerms(cluster: ClusterConfig | undefined, plan: Plan): ApprovalTerms {
   if (cluster === undefined) return { required: 1, approvers: [], allowRequester: false };
-  const { approvals, roles } = cluster;
+  const { approvals, roles } = withApprovalRule(cluster, plan);
   if (requiresBreakGlass(plan)) return { required: 1, approvers: approvals.breakGlass, allowRequester: true };
   return { required: approvals.required, approvers: roles.approvers, allowRequester: approvals.allowRequester };
 }

@@ -14,12 +14,11 @@ import {
 } from '../../messages/answers/decisions.ts';
 import type { DecisionResult } from '../../ports/store.ts';
 import { confirmDecision, ensureConsoleCard } from '../routing/card-link.ts';
-import { findCluster } from '../context/cluster-lookup.ts';
 import { type CommandContext, waitForRun } from '../context/command-context.ts';
 import { buildUserEntry } from '../context/user-entry.ts';
 import { announceLatestEntry } from '../routing/announce.ts';
 import { cleanUpStagedFiles } from '../staged-snaps/cleanup.ts';
-import { loadApprovalValidity, buildApproverMeta, getApproverIdentity } from './approvers.ts';
+import { loadApprovalValidity, buildApproverMeta, findClusterOfRun, getApproverIdentity } from './approvers.ts';
 import { type ApprovalOptions, findApprovalBlockers, findRejectionBlocker } from './decision-checks.ts';
 import { reapprove } from './reapprove.ts';
 import { refuseDecision, refuseLateDecision, refuseUnconfigured } from './refuse-decision.ts';
@@ -31,7 +30,7 @@ export interface ApproveRequest extends ApprovalOptions {
 }
 
 export async function approve(ctx: CommandContext, run: Run, request: ApproveRequest): Promise<void> {
-  const cluster = findCluster(ctx.deps, run.cluster);
+  const cluster = findClusterOfRun(ctx.deps, run);
   if (cluster === undefined) return refuseUnconfigured(ctx, run, 'approve');
   const reasons = findApprovalBlockers(ctx, cluster, run, request);
   if (reasons.length > 0) return refuseDecision(ctx, cluster, run, reasons, 'approve');
@@ -89,7 +88,7 @@ export async function reject(
   why: string | null,
   tokenHash: string | null,
 ): Promise<void> {
-  const cluster = findCluster(ctx.deps, run.cluster);
+  const cluster = findClusterOfRun(ctx.deps, run);
   if (cluster === undefined) return refuseUnconfigured(ctx, run, 'reject');
   const reason = findRejectionBlocker(ctx, cluster, run);
   if (reason !== null) return refuseDecision(ctx, cluster, run, [reason], 'reject');

@@ -26,6 +26,7 @@ import { listCardAddresses } from '../routing/card-addresses.ts';
 import { replyWithCardLink } from '../routing/card-link.ts';
 import { buildActionRecord } from '../button-tokens/action-token.ts';
 import { saveRecommendation } from './recommendation.ts';
+import { getApprovalTerms } from './approvers.ts';
 
 export type AcceptedPlan = Extract<PlanResult, { kind: 'plan' }>;
 
@@ -89,7 +90,7 @@ export async function submitForApproval(
       buildUserEntry(ctx, 'approval-asked', about, {
         code: 'approval-asked',
         run: id,
-        needs: requiresBreakGlass(run.plan) ? 'glass' : cluster.approvals.required,
+        needs: requiresBreakGlass(run.plan) ? 'glass' : getApprovalTerms(cluster, run.plan).required,
         why: reason,
       }),
     ],

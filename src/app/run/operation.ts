@@ -12,6 +12,7 @@ import type { RunId } from '../../domain/common/ids.ts';
 import { needsMaintenanceFacts } from '../../domain/operations/index.ts';
 import type { ProbeResult } from '../../domain/planner/inconclusive.ts';
 import type { PlannerResult } from '../../domain/planner/planner-result.ts';
+import { buildIncidentDetails } from '../incident/incidents.ts';
 
 /** The values of the options that every operation has. */
 interface OperationValues {
@@ -33,7 +34,9 @@ export async function requestOperation<N extends Operation>(
   await requestPlan(ctx, cluster, options, {
     operation: request.name,
     refusalTitle,
-    findIncident: () => null,
+    // Routine work opens no incident, but belongs to one that is open.
+    findIncident: async (diagnosis) =>
+      (await ctx.deps.store.findOpenIncident(cluster.name)) === null ? null : buildIncidentDetails(diagnosis),
     plan: (probed, run) => planRequestedOperation(ctx, cluster, request, probed, run),
   });
 }

@@ -2,14 +2,17 @@
  * Implements `recover`: probes the cluster and produces a plan or a refusal. The plan is stored with its approval card,
  * or only shown with `--dry-run`. Nothing is executed until it is approved.
  */
+import type { RunId } from '../../domain/common/ids.ts';
 import { ok } from '../../domain/common/result.ts';
 import { lxdCommand } from '../../domain/common/rich-text.ts';
 import { isStrategy, type Strategy } from '../../domain/enums/strategy-names.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { Refusal } from '../../domain/plan/refusal.ts';
 import { listLockOwners, withoutPreemptedLocks, type PreemptedRun } from '../../domain/plan/take-over.ts';
+import { findFirstStepOperation } from '../../domain/planner/first-step.ts';
 import type { ProbeResult } from '../../domain/planner/inconclusive.ts';
 import { planRecovery, type PlanInput } from '../../domain/planner/index.ts';
+import type { PlannerResult } from '../../domain/planner/planner-result.ts';
 import { diagnose } from '../../domain/planner/triage.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { STEP_TYPES } from '../../lxd/steps/index.ts';
@@ -20,7 +23,7 @@ import type { CommandContext } from '../context/command-context.ts';
 import { refuse } from '../context/error-replies.ts';
 import { buildClusterRefusal } from '../context/role-checks.ts';
 import { buildIncidentDetails } from '../incident/incidents.ts';
-import { requestOperation } from './operation.ts';
+import { planRequestedOperation, requestOperation } from './operation.ts';
 import { findRecommendation } from './recommendation.ts';
 import { checkBeforeProbe, type PlanOptions, requestPlan } from './request-plan.ts';
 import { findRollbackTarget } from './rollback-target.ts';
@@ -85,6 +88,8 @@ export async function recover(ctx: CommandContext, cluster: ClusterConfig, reque
     refusalTitle: title,
     findIncident: buildIncidentDetails,
     async plan(probed, run) {
+      const firstStep = isPlainRequest(request) ? await planFirstStep(ctx, cluster, probed, run) : null;
+      if (firstStep !== null) return firstStep;
       const { holders, ...snapshot } = await loadPlanningSnapshot(ctx, cluster, probed, request);
       const input: PlanInput = {
         ...snapshot,
@@ -102,6 +107,21 @@ export async function recover(ctx: CommandContext, cluster: ClusterConfig, reque
       return { ...decided, plan: { ...decided.plan, takesOver: holders } };
     },
   });
+}
+
+function isPlainRequest({ strategy, to, instances, takeOver }: RecoverRequest): boolean {
+  return strategy === null && to === null && instances === 'keep' && !takeOver;
+}
+
+/** Plans the operation that performs the first step of the cluster's remediation list. Null if there is none. */
+async function planFirstStep(
+  ctx: CommandContext,
+  cluster: ClusterConfig,
+  probed: ProbeResult,
+  run: RunId | null,
+): Promise<PlannerResult | null> {
+  const operation = findFirstStepOperation(diagnose(probed.observation, ctx.deps.releases).remediation);
+  return operation === null ? null : planRequestedOperation(ctx, cluster, operation, probed, run);
 }
 
 /**

@@ -4,7 +4,7 @@
  */
 import { STRATEGIES, type Strategy } from './strategy-names.ts';
 
-export const OPERATIONS = ['hold', 'unhold'] as const;
+export const OPERATIONS = ['restart', 'hold', 'unhold'] as const;
 
 export type Operation = (typeof OPERATIONS)[number];
 

@@ -14,6 +14,8 @@ export const GROUP_BY_STEP: Readonly<Record<StepKind, StepGroup | 'any'>> = {
   'stop-serving': 'service',
   'stop-not-ready': 'service',
   start: 'service',
+  reload: 'service',
+  'restart-snapd': 'service',
   'stop-plain': 'instances',
   'set-noout': 'service',
   'unset-noout': 'service',

@@ -132,6 +132,13 @@ export type StepParams =
   | { readonly kind: 'await-peer'; readonly peer: MemberName; readonly waitS: number }
   /** Wait until `settleS` have passed since the restore, then check that the member's instances still run. */
   | { readonly kind: 'settle'; readonly run: RunId; readonly settleS: number }
+  /**
+   * Run `systemctl reload`, which replaces the daemon while instances keep running, and wait up to `waitS` for the old
+   * daemon to exit. With `kills`, it need not be online, and gets SIGKILL after that time.
+   */
+  | { readonly kind: 'reload'; readonly run: RunId; readonly waitS: number; readonly kills?: true }
+  /** Restart snapd, and wait up to `waitS` for it to respond. */
+  | { readonly kind: 'restart-snapd'; readonly run: RunId; readonly waitS: number }
   /** Run `systemctl start --no-block` on both LXD sockets and the service. */
   | { readonly kind: 'start' }
   /** Wait up to `waitS` for `/internal/ready` to return 200. With `timed`, also report when the API first responded. */

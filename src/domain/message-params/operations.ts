@@ -5,9 +5,11 @@
 import type { MemberName } from '../common/ids.ts';
 import type { Operation } from '../enums/operation-names.ts';
 import type { HoldTypes } from './hold.ts';
+import type { RestartTypes } from './restart.ts';
 
 /** For each operation, `options` are the options of its command, and `details` is what the planner worked out. */
 export interface OperationTypes {
+  restart: RestartTypes;
   hold: HoldTypes;
   unhold: HoldTypes;
 }

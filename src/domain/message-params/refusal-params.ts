@@ -6,6 +6,7 @@ import type { ManualCommandParams } from './actions.ts';
 import type { AccessRefusals } from './member-access.ts';
 import type { HoldRefusals } from './hold.ts';
 import type { StopBlocker } from './stop-gate.ts';
+import type { RestartRefusals } from './restart.ts';
 
 interface FindingRefusals {
   /**
@@ -30,6 +31,7 @@ type RefusalParamsByKind = FindingRefusals &
   DeadRowRefusals &
   RollbackRefusals &
   HoldRefusals &
+  RestartRefusals &
   UpgradeRefusals;
 
 export type RefusalParams<K extends keyof RefusalParamsByKind = keyof RefusalParamsByKind> = {

@@ -3,6 +3,7 @@
  */
 import type { ClusterName, MemberName } from '../common/ids.ts';
 import type { CHATS } from '../common/person.ts';
+import { OPERATIONS } from '../enums/operation-names.ts';
 
 export interface Member {
   /** The name as shown by `lxc cluster list`. */
@@ -75,7 +76,15 @@ export interface ApprovalPolicy {
   readonly console: boolean;
   /** Principals who may approve alone if they give a reason. */
   readonly breakGlass: readonly string[];
+  /** Rules that replace `required` and `allowRequester` for one kind of run. Absent if there are none. */
+  readonly operations?: { readonly [Subject in ApprovalSubject]?: ApprovalRule };
 }
+
+/** The kinds of runs that can have their own approval rule, named after their commands. */
+export const APPROVAL_SUBJECTS = ['recover', 'upgrade', ...OPERATIONS] as const;
+export type ApprovalSubject = (typeof APPROVAL_SUBJECTS)[number];
+
+export type ApprovalRule = Partial<Pick<ApprovalPolicy, 'required' | 'allowRequester'>>;
 
 export type Weekday = 'mon' | 'tue' | 'wed' | 'thu' | 'fri' | 'sat' | 'sun';
 

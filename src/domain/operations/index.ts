@@ -4,8 +4,10 @@ import { type UnmetCondition, type VerificationInput, verifyFinalState } from '.
 import { hold, unhold } from './hold.ts';
 import type { OperationRules } from './operation.ts';
 import type { OperationRequest } from '../message-params/operations.ts';
+import { restart } from './restart/index.ts';
 
 const OPERATION_RULES: { readonly [N in Operation]: OperationRules<N> } = {
+  restart,
   hold,
   unhold,
 };

@@ -14,6 +14,7 @@ import type { ClusterConfig } from '../observation/cluster-config.ts';
 import { requiresBreakGlass, type Plan } from '../plan/plan.ts';
 import type { Run } from '../run/run.ts';
 import { isWithinWindow } from './change-window.ts';
+import { isStrategy } from '../enums/strategy-names.ts';
 
 export type PolicyAction = 'view' | 'operate' | 'approve' | 'break-glass';
 
@@ -72,6 +73,16 @@ export function authorize(request: AuthorizationRequest): AuthorizationResult {
     default:
       return assertNever(action);
   }
+}
+
+/**
+ * Returns the cluster with the approval rule for this plan in effect. The rule follows from what the plan does, so a
+ * restart that `recover` has planned is approved as a restart.
+ */
+export function withApprovalRule(cluster: ClusterConfig, { strategy }: Pick<Plan, 'strategy'>): ClusterConfig {
+  const subject = isStrategy(strategy) && strategy !== 'upgrade' ? 'recover' : strategy;
+  const rule = cluster.approvals.operations?.[subject];
+  return rule === undefined ? cluster : { ...cluster, approvals: { ...cluster.approvals, ...rule } };
 }
 
 type BreakGlassFields = Pick<Plan, 'strategy' | 'takesOver'>;

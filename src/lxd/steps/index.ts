@@ -25,8 +25,10 @@ import { prepareUpgrade } from './prepare-upgrade.ts';
 import { reboot } from './reboot.ts';
 import { refresh } from './refresh.ts';
 import { releaseHold } from './release-hold.ts';
+import { reload } from './reload.ts';
 import { removePatch } from './remove-patch.ts';
 import { restore } from './restore.ts';
+import { restartSnapd } from './restart-snapd.ts';
 import { runSql } from './run-sql.ts';
 import { settle } from './settle.ts';
 import { setHold } from './set-hold.ts';
@@ -56,6 +58,8 @@ export const STEP_TYPES: { readonly [K in StepKind]: StepType<StepParamsOf<K>> }
   'run-sql': runSql,
   'write-patch': writePatch,
   start,
+  reload,
+  'restart-snapd': restartSnapd,
   'await-patch-consumed': awaitPatchConsumed,
   'await-ready': awaitReady,
   'check-resources': checkResources,

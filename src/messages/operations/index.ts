@@ -1,9 +1,11 @@
 /** Registry of the text of every operation. */
 import { isOperation, type Operation } from '../../domain/enums/operation-names.ts';
 import { HOLD_MESSAGES, UNHOLD_MESSAGES } from './hold.ts';
+import { RESTART_MESSAGES } from './restart.ts';
 import type { OperationMessages } from './types.ts';
 
 const OPERATION_MESSAGES: { readonly [N in Operation]: OperationMessages<N> } = {
+  restart: RESTART_MESSAGES,
   hold: HOLD_MESSAGES,
   unhold: UNHOLD_MESSAGES,
 };

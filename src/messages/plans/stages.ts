@@ -75,6 +75,10 @@ export function formatStepTypeTitle(strategy: RunType, call: StepParams): string
       return 'Unblock snap store access and clean up (after verification)';
     case 'start':
       return 'Start all members together';
+    case 'reload':
+      return call.kills ? 'Replace the unresponsive LXD' : 'Reload LXD';
+    case 'restart-snapd':
+      return 'Restart snapd';
     case 'await-ready':
       return strategy === 'sql-live' ? 'Wait for LXD to be ready' : 'Wait for all members to be ready';
     case 'evacuate':

@@ -11,6 +11,7 @@ import type { RefusalMessages } from './types.ts';
 import { VERSION_REFUSALS } from './versions.ts';
 import { HOLD_REFUSALS } from '../operations/hold.ts';
 import { formatStopBlocker } from '../stop-gate.ts';
+import { RESTART_REFUSALS } from '../operations/restart.ts';
 
 const REFUSAL_MESSAGES: RefusalMessages<RefusalParams['of']> = {
   finding: ({ finding, as }) => {
@@ -41,6 +42,7 @@ const REFUSAL_MESSAGES: RefusalMessages<RefusalParams['of']> = {
   ...ROLLBACK_REFUSALS,
   ...UPGRADE_REFUSALS,
   ...HOLD_REFUSALS,
+  ...RESTART_REFUSALS,
 };
 
 export function formatRefusalReason<K extends RefusalParams['of']>(params: RefusalParams<K>): string {

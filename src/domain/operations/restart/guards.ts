@@ -1,0 +1,236 @@
+/** The reasons against a restart, at planning and again before each daemon. */
+import type { MemberName } from '../../common/ids.ts';
+import { getHeartbeatAgeMs } from '../../diagnosis/connectivity.ts';
+import { buildDiagnosisContext } from '../../diagnosis/diagnosis-context.ts';
+import { memberNames } from '../../diagnosis/rule-helpers.ts';
+import type { RefusalCode } from '../../enums/refusal-codes.ts';
+import type { FindingKind } from '../../finding/finding-kinds.ts';
+import type { OperationRequest, PlannedOperation } from '../../message-params/operations.ts';
+import type { StopBlocker } from '../../message-params/stop-gate.ts';
+import type { StageGate } from '../../plan/step.ts';
+import { guardLeftovers } from '../../strategies/shared/guard-health.ts';
+import { guardHosts } from '../../strategies/shared/guard-members.ts';
+import { guardHealing } from '../../strategies/shared/healing.ts';
+import { inPhase, type PlannerContext } from '../../strategies/shared/planner-context.ts';
+import { dedupeReasons, type Reason, refuseIf, refuseMembersIf } from '../../strategies/shared/reasons.ts';
+import { assessMemberStop, toStopReason } from '../stop-reasons.ts';
+import {
+  hasDatabase,
+  hasFinding,
+  isDeadlocked,
+  listRevived,
+  readsDatabase,
+  type RestartSelection,
+  selectDaemons,
+} from './selection.ts';
+
+/** Findings with which a starting LXD would fail, wait for other members, refresh itself or change the database. */
+const START_HAZARDS: Readonly<Partial<Record<FindingKind, RefusalCode>>> = {
+  'stale-counter': 'recover-first',
+  'stale-counter-while-serving': 'recover-first',
+  'dead-row-blocks': 'recover-first',
+  'latent-skew': 'latent-skew',
+  'mixed-binaries': 'mixed-binaries',
+  'upgrade-waiting': 'upgrade-waiting',
+  'self-healing-version': 'self-healing-version',
+  'running-differs-from-installed': 'running-differs-from-installed',
+  'unknown-version': 'unknown-version',
+  'schema-newer': 'schema-newer',
+  'schema-inconsistent': 'schema-inconsistent',
+  'local-schema-newer': 'local-schema-newer',
+  'lxd-debug': 'lxd-debug',
+  'extension-bump-env': 'extension-bump-env',
+  'refresh-in-progress': 'refresh-in-progress',
+  'inventory-mismatch': 'inventory-mismatch',
+  'name-outdated': 'inventory-mismatch',
+};
+
+/** The same, but only for a start of the members that the finding names. */
+const OWN_START_HAZARDS: Readonly<Partial<Record<FindingKind, RefusalCode>>> = {
+  'raft-damaged': 'raft-damaged',
+  'own-row-missing': 'own-row-missing',
+  'member-pending': 'member-pending',
+};
+
+/** A request that names its members does not need the others to be reachable, so that it can restore the quorum. */
+export function listSkippedMembers(context: PlannerContext, { members }: OperationRequest): readonly MemberName[] {
+  const isSkipped = (member: MemberName): boolean =>
+    members.length > 0 && !members.includes(member) && hasFinding(context, 'member-unreachable', member);
+  return memberNames(context.members.filter(({ member, facts }) => facts === null && isSkipped(member)));
+}
+
+export function guardRequestedHosts(context: PlannerContext, request: OperationRequest): readonly Reason[] {
+  const skipped = listSkippedMembers(context, request);
+  return guardHosts({ ...context, members: context.members.filter(({ member }) => !skipped.includes(member)) });
+}
+
+export function findRestartBlockers(context: PlannerContext, request: OperationRequest): readonly Reason[] {
+  const inaccessible = guardRequestedHosts(context, request);
+  if (inaccessible.length > 0) return inaccessible;
+  const selection = selectDaemons(context, request);
+  const hazards = guardStart(context, memberNames(Object.values(selection).flat()));
+  if (hazards.length > 0) return hazards;
+  const unfit = guardDaemons(context, selection);
+  if (unfit.length > 0) return unfit;
+  return hasDatabase(context) ? guardReloads(context, selection) : guardMajority(context, selection);
+}
+
+/** Refuses if starting LXD on these members would set off a problem. */
+export function guardStart(context: PlannerContext, members: readonly MemberName[]): readonly Reason[] {
+  const findings = context.input.diagnosis.findings.flatMap((finding): readonly Reason[] => {
+    const isOwn = finding.members.some((member) => members.includes(member));
+    const code = START_HAZARDS[finding.kind] ?? (isOwn ? OWN_START_HAZARDS[finding.kind] : undefined);
+    return code === undefined ? [] : [{ code, says: { of: 'finding', finding, as: 'sentence' } }];
+  });
+  const now = context.input.observation.endedAt;
+  return dedupeReasons([
+    ...findings,
+    ...guardLeftovers(context),
+    ...refuseMembersIf(
+      context.reached,
+      ({ facts: { certificates } }) =>
+        [certificates?.cluster, certificates?.server].some((one) => (one?.notAfter ?? Infinity) < now),
+      'certificate-expired',
+      (expired) => ({ of: 'restart-certificate-expired', members: expired }),
+    ),
+  ]);
+}
+
+function guardDaemons(context: PlannerContext, selection: RestartSelection): readonly Reason[] {
+  const always = (): boolean => true;
+  return [
+    ...refuseMembersIf(selection['crash-looping'], always, 'crash-loop-other-cause', (members) => ({
+      of: 'restart-crash-looping',
+      members,
+    })),
+    ...refuseMembersIf(
+      Object.values(selection).flat(),
+      ({ facts }) => (facts.unitLoad?.service ?? 'loaded') !== 'loaded' || facts.unitLoad?.socket === 'masked',
+      'strategy-not-available',
+      (members) => ({ of: 'restart-unit-unusable', members }),
+    ),
+    ...refuseMembersIf(selection.starting, always, 'probe-incomplete', (members) => ({
+      of: 'restart-starting',
+      members,
+    })),
+    ...refuseMembersIf(selection.stopping, always, 'probe-incomplete', (members) => ({
+      of: 'restart-stopping',
+      members,
+    })),
+    ...refuseMembersIf(selection.unclear, always, 'probe-incomplete', (members) => ({ of: 'daemon-unclear', members })),
+    ...refuseMembersIf(
+      context.reached,
+      ({ facts }) => facts.instances === null,
+      'probe-incomplete',
+      (members) => ({ of: 'processes-unread', members }),
+    ),
+  ];
+}
+
+/** Without a database, a restarted daemon becomes ready only if a majority of the voters is running. */
+function guardMajority(context: PlannerContext, selection: RestartSelection): readonly Reason[] {
+  const revived = listRevived(selection);
+  const left = context.reached.filter((member) => !revived.includes(member));
+  const raft = context.reached.find(({ facts }) => (facts.raft?.length ?? 0) > 0)?.facts.raft;
+  const voters = raft?.filter(({ role }) => role === 'voter').map(({ address }) => address);
+  const down = left.filter(
+    ({ member, phase, facts }) =>
+      phase === 'stopped' ||
+      facts.process?.state === 'suspended' ||
+      hasFinding(context, 'crash-loop-other-cause', member),
+  );
+  const running = context.reached.filter(
+    (member) => !down.includes(member) && (voters?.includes(member.facts.clusterAddress ?? '') ?? true),
+  ).length;
+  const needed = Math.floor((voters?.length ?? context.members.length) / 2) + 1;
+  if (running < needed) {
+    const stopped = memberNames(down.filter(({ phase }) => phase === 'stopped'));
+    return [{ code: 'quorum-lost', says: { of: 'restart-no-majority', running, needed, stopped } }];
+  }
+  if (isDeadlocked(context)) {
+    return refuseIf(left.length > 0, 'not-ok-to-stop', { of: 'restart-all-together', members: memberNames(left) });
+  }
+  // The reloads wait for the database, which only a restart of the other members brings back.
+  return revived.length > 0 ? [] : selection.online.flatMap(({ member }) => listStopReasons(context, member));
+}
+
+/** Predicts the gate of each reload, on the assumption that the members that are restarted first are online by then. */
+function guardReloads(context: PlannerContext, selection: RestartSelection): readonly Reason[] {
+  const revived = memberNames(listRevived(selection));
+  const reasons = selection.online.flatMap(({ member }) =>
+    listStopReasons(context, member, (blocker) => blocker.kind === 'only-voter' || endsWith(blocker, revived)),
+  );
+  return [...reasons, ...(selection.online.length > 0 && revived.length === 0 ? guardHealing(context) : [])];
+}
+
+/** Whether the blocker is a lack of voters that ends once these members are online. */
+function endsWith(blocker: StopBlocker, online: readonly string[]): boolean {
+  if (blocker.kind !== 'quorum') return false;
+  return blocker.remaining + blocker.offline.filter((name) => online.includes(name)).length >= blocker.needed;
+}
+
+function listBlockers(context: PlannerContext, member: MemberName): readonly StopBlocker[] {
+  return assessMemberStop(context, member, 'daemon').blockers;
+}
+
+function listStopReasons(
+  context: PlannerContext,
+  member: MemberName,
+  isAccepted: (blocker: StopBlocker) => boolean = () => false,
+): readonly Reason[] {
+  return listBlockers(context, member)
+    .filter((blocker) => !isAccepted(blocker))
+    .map((blocker) => toStopReason(member, blocker));
+}
+
+/**
+ * Whether the cluster loses its quorum for a moment, which the card announces. A daemon that is not online can still be
+ * a voter that the quorum depends on, and cannot be fixed without a restart.
+ */
+export function causesOutage(context: PlannerContext, selection: RestartSelection): boolean {
+  const started = memberNames(selection.stopped);
+  const isNeeded = (blocker: StopBlocker): boolean => blocker.kind === 'quorum' && !endsWith(blocker, started);
+  const replaced = [...selection.hung, ...selection['not-ready']];
+  return (
+    replaced.some(({ member }) => listBlockers(context, member).some(isNeeded)) ||
+    [...replaced, ...selection.online].some(({ member }) =>
+      listBlockers(context, member).some(({ kind }) => kind === 'only-voter'),
+    )
+  );
+}
+
+/** The gates are `ok-to-start`, `ok-to-replace` for a daemon that is not online, and `ok-to-stop` for one that is. */
+export function checkRestartGate(
+  context: PlannerContext,
+  { check }: StageGate,
+  { details }: PlannedOperation<'restart'>,
+  member: MemberName,
+): readonly Reason[] {
+  const hazards = guardStart(context, [member]);
+  if (hazards.length > 0 || check === 'ok-to-start') return hazards;
+  const isAnnounced = details.outage === 'brief';
+  if (check === 'ok-to-stop') {
+    const reasons = listStopReasons(context, member, ({ kind }) => isAnnounced && kind === 'only-voter');
+    return reasons.length > 0 ? reasons : guardHeartbeats(context, member);
+  }
+  if (context.reached.some((one) => one.member === member && readsDatabase(one))) {
+    return [{ code: 'not-ok-to-stop', says: { of: 'restart-recovered', member } }];
+  }
+  if (isAnnounced || !hasDatabase(context)) return [];
+  return listStopReasons(context, member, ({ kind }) => kind !== 'quorum' && kind !== 'only-voter');
+}
+
+/** A recent heartbeat does not show that a restarted daemon is back in the cluster, unless it is newer than the daemon. */
+function guardHeartbeats(context: PlannerContext, except: MemberName): readonly Reason[] {
+  const diagnosis = buildDiagnosisContext(context.input.observation, context.input.releases);
+  return refuseMembersIf(
+    inPhase(context, 'serving').filter(({ member }) => member !== except),
+    ({ member, facts }) => {
+      const node = diagnosis.members.find((one) => one.member === member);
+      const heartbeatAgeMs = node === undefined ? null : getHeartbeatAgeMs(diagnosis, node);
+      return (heartbeatAgeMs ?? 0) > (facts.process?.ageMs ?? Infinity);
+    },
+    'not-ok-to-stop',
+    (members) => ({ of: 'restart-no-heartbeat', members }),
+  );
+}

@@ -1,0 +1,17 @@
+/** Finds the operation that `recover` plans when the first thing to do is not a version recovery. */
+import type { RemediationAction } from '../enums/remediation-actions.ts';
+import { findRequiredStep, type RemediationStep } from '../finding/remediation-step.ts';
+import type { OperationRequest } from '../message-params/operations.ts';
+
+const RESTART_ACTIONS: ReadonlySet<RemediationAction> = new Set(['start-daemon', 'reload-daemon', 'restart-daemon']);
+
+/** Returns null if no operation performs the first step of the remediation list. */
+export function findFirstStepOperation(remediation: readonly RemediationStep[]): OperationRequest | null {
+  const first = findRequiredStep(remediation);
+  if (first === null || first.members.length === 0 || !RESTART_ACTIONS.has(first.action)) return null;
+  // One run covers all daemons that can be restarted now, because the quorum may need more than one of them.
+  const steps = remediation.filter(
+    ({ action, isReady, isOptional }) => RESTART_ACTIONS.has(action) && isReady && !isOptional,
+  );
+  return { name: 'restart', members: [...new Set(steps.flatMap(({ members }) => members))], options: {} };
+}
