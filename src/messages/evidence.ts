@@ -4,6 +4,8 @@ import { formatLockHolders } from './lock-holders.ts';
 import { toSingleLine } from '../domain/diagnosis/rule-helpers.ts';
 import type { Evidence } from '../domain/finding/finding.ts';
 import type { EvidenceParams, EvidenceParamsByKind } from '../domain/message-params/evidence.ts';
+import { formatClockDistance } from './findings/host.ts';
+import { formatSeconds } from './time.ts';
 import { formatMebibytes, inflect } from './grammar.ts';
 
 export function formatEvidence({ says }: Pick<Evidence, 'says'>): string {
@@ -49,11 +51,17 @@ const EVIDENCE_MESSAGES: { readonly [K in keyof EvidenceParamsByKind]: (params: 
   'database-schema': ({ schema }) => `database schema ${schema}`,
   heartbeat: ({ of, agoS, reader, thresholdS }) =>
     thresholdS === null
-      ? `last heartbeat ${agoS} s old when read through ${reader}`
-      : `${of}: heartbeat ${agoS} s old when read through ${reader}, threshold ${thresholdS} s`,
+      ? `last heartbeat ${formatSeconds(agoS)} old when read through ${reader}`
+      : `${of}: heartbeat ${formatSeconds(agoS)} old when read through ${reader}, threshold ${thresholdS} s`,
   'raft-node': ({ id, address, role }) => `raft node ${id}: ${address}, ${role}`,
   'not-clustered': () => 'not clustered',
   certificate: ({ hash }) => `cluster certificate ${hash.slice(0, 16)}…`,
+  'loaded-certificate': ({ hash }) => `the daemon uses cluster certificate ${hash.slice(0, 16)}…`,
+  'certificate-expiry': ({ certificate, notAfter }) =>
+    `${certificate}.crt is valid until ${new Date(notAfter).toISOString()}`,
+  'cluster-view': ({ leader, members }) => `leader ${leader ?? 'unknown'}, members ${members.join(', ')}`,
+  connection: ({ address, result }) => `connection to ${address}: ${result}`,
+  resource: ({ name, state, text }) => `${name}: ${state}${text === null ? '' : `: ${text}`}`,
   'own-address': ({ address }) => `local cluster address ${address}`,
   'own-name': ({ name }) => `daemon reports member name ${name}`,
   'other-name': ({ configured, name }) => `configured as ${configured}, but reports member name ${name}`,
@@ -68,10 +76,14 @@ const EVIDENCE_MESSAGES: { readonly [K in keyof EvidenceParamsByKind]: (params: 
       `state file ${stateFile === null ? 'unknown' : JSON.stringify(stateFile)}`,
       `ready: ${ready}`,
     ].join(', '),
+  'no-unit': () => 'systemd has no unit for LXD (LoadState=not-found)',
+  process: ({ pid, state }) => `process ${pid} is ${state}`,
+  'address-state': ({ address, state }) =>
+    `cluster address ${address} ${state === 'missing' ? 'is not on any interface' : 'does not resolve'}`,
   orphan: ({ active, pid, exe }) => `unit ${active}, process ${pid} ${exe ?? ''}`,
   'stopped-voter': ({ active }) => `unit ${active ?? 'unknown'}, database voter`,
   clock: ({ offsetMs }) =>
-    `clock ${(Math.abs(offsetMs) / 1000).toFixed(1)} s ${offsetMs < 0 ? 'behind' : 'ahead of'} the Lockstep host`,
+    `clock ${formatClockDistance(offsetMs)} ${offsetMs < 0 ? 'behind' : 'ahead of'} the Lockstep host`,
   disk: ({ databaseBytes, freeBytes, neededBytes }) =>
     `database ${formatMebibytes(databaseBytes)}, free ${formatMebibytes(freeBytes)}, required ${formatMebibytes(neededBytes)}`,
   'no-lxcfs': ({ instances }) =>

@@ -35,7 +35,7 @@ export function replay(name, bytes) {
 }
 
 function replayLine(line) {
-  const parsed = parseLine(line, COMMANDS, ['prod'], () => []);
+  const parsed = parseLine(line, COMMANDS, ['prod'], { listMembers: () => ['m1', 'm2', 'm3'], now: Date.now() });
   if (!parsed.ok) return { typed: line, problem: parsed.error };
   return { typed: line, command: parsed.value.command.name, values: parsed.value.values };
 }

@@ -33,6 +33,9 @@ export const LOG_SAMPLES: Readonly<Record<string, string>> = {
   dqlite_start_failed: 'err="Failed to start dqlite server: raft_start(): io: load closed segment"',
   closed_segment: 'err="closed segment 0000000000000001-0000000000000002 is past last snapshot"',
   auto_update: 'level=info msg="Triggering cluster auto-update now"',
+  pool_unavailable: 'level=error msg="Failed mounting storage pool" err="no such pool" pool=data',
+  network_unavailable:
+    'level=error msg="Failed initializing network" err="Failed starting" network=br1 project=default',
   heartbeat_failed: 'level=warning msg="Failed heartbeat" remote="10.0.0.2:8443"',
   heartbeat_rejected: 'level=warning msg="Rejecting heartbeat request as shutting down"',
   notify_failed: 'level=warning msg="Could not notify all nodes of database upgrade"',

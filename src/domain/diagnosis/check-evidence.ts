@@ -3,11 +3,11 @@
  * nothing. Why a check fails is decided by the rules in the other files of this folder.
  */
 import type { CheckId } from '../enums/check-ids.ts';
+import type { ResourceFacts } from '../observation/observation.ts';
 import { getHeartbeatAgeMs, getOfflineThresholdMs } from './connectivity.ts';
 import type { DiagnosisContext, ReachableMember } from './diagnosis-context.ts';
-import { getWaitReason } from './log-analysis.ts';
 import { isUnprivileged } from './member-program.ts';
-import { getEffectiveCount, isMemberOnline } from './version-skew.ts';
+import { getEffectiveCount, hasLiveDatabase, hasReachedLeader, isMemberOnline } from './version-skew.ts';
 
 interface CheckDefinition {
   /** The member's own earlier checks without which this one may be impossible to decide. */
@@ -30,13 +30,13 @@ export const CHECK_DEFINITIONS: Readonly<Record<CheckId, CheckDefinition>> = {
     isProven: ({ facts }) => facts.snap !== null && facts.unit !== null && facts.changes !== null,
   },
   // A waiting daemon runs and responds. What it waits for fails a later check.
-  daemon: { needs: ['ssh', 'snap'], isProven: ({ phase }) => phase === 'serving' || phase === 'waiting' },
+  daemon: { needs: ['ssh', 'host', 'snap'], isProven: ({ phase }) => phase === 'serving' || phase === 'waiting' },
   membership: { needs: RUNNING, isProven: isJoined },
   certificates: {
     needs: JOINED,
-    isProven: (node) => node.facts.clusterCertificate !== null || hasReachedLeader(node),
+    isProven: areCertificatesRead,
   },
-  peers: { needs: [...JOINED, 'host', 'certificates'], needsOfOthers: [...JOINED, 'host'], isProven: hasReachedLeader },
+  peers: { needs: [...JOINED, 'host', 'certificates'], needsOfOthers: [...JOINED, 'host'], isProven: isConnected },
   quorum: {
     needs: [...JOINED, 'certificates', 'peers'],
     needsOfOthers: [...JOINED, 'certificates', 'peers'],
@@ -46,10 +46,10 @@ export const CHECK_DEFINITIONS: Readonly<Record<CheckId, CheckDefinition>> = {
   database: {
     needs: [...CONNECTED, 'versions'],
     needsOfOthers: [...CONNECTED, 'versions'],
-    isProven: (node) => isMemberOnline(node) && node.facts.nodes?.source === 'live' && !hasFailedPart(node, ['api', 'members']),
+    isProven: doesDatabaseAnswer,
   },
-  storage: { needs: ONLINE, isProven: isMemberOnline },
-  networks: { needs: ONLINE, isProven: isMemberOnline },
+  storage: { needs: ONLINE, isProven: (node) => areStarted(node, node.facts.pools) },
+  networks: { needs: ONLINE, isProven: (node) => areStarted(node, node.facts.networks) },
   heartbeat: { needs: [...ONLINE, 'host'], needsOfOthers: ['host'], isProven: hasFreshHeartbeat },
 };
 
@@ -71,12 +71,35 @@ function isJoined({ facts, row }: ReachableMember, { rows }: DiagnosisContext): 
   return facts.raft?.some(({ address }) => address === facts.clusterAddress) ?? false;
 }
 
+/** The periods of validity are checked by a rule. An older member program does not report them. */
+function areCertificatesRead(node: ReachableMember): boolean {
+  const { certificates, clusterCertificate } = node.facts;
+  if (certificates !== undefined) return certificates.cluster !== null && certificates.server !== null;
+  return clusterCertificate !== null || hasReachedLeader(node);
+}
+
+function isConnected(node: ReachableMember): boolean {
+  const { ownAddress, peers } = node.facts.connectivity ?? {};
+  const areAllConnected = ownAddress === 'present' && peers?.every(({ result }) => result === 'connected') === true;
+  return hasReachedLeader(node) || areAllConnected;
+}
+
+function doesDatabaseAnswer(node: ReachableMember): boolean {
+  return (
+    isMemberOnline(node) &&
+    hasLiveDatabase(node) &&
+    !hasFailedPart(node, ['api', 'members']) &&
+    node.facts.warnings !== null
+  );
+}
+
 /**
- * Every query of the global database goes through the leader. A daemon that waits for the other members' versions has
- * read them there.
+ * An older member program does not measure pools and networks. LXD logs every minute that one is unavailable, so for an
+ * online member its log is then the evidence.
  */
-function hasReachedLeader({ facts, phase }: ReachableMember): boolean {
-  return facts.nodes?.source === 'live' || (phase === 'waiting' && getWaitReason(facts) === 'versions');
+function areStarted(node: ReachableMember, resources: readonly ResourceFacts[] | null | undefined): boolean {
+  if (resources === undefined) return isMemberOnline(node) && hasLiveDatabase(node);
+  return resources?.every(({ state }) => state === 'created' || state === 'pending') ?? false;
 }
 
 function matchesOwnRow(node: ReachableMember): boolean {

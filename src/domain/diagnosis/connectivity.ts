@@ -7,8 +7,9 @@ import { type Evidence, type Finding, createFinding, type Severity } from '../fi
 import type { Reachability } from '../observation/observation.ts';
 import type { FindingData } from '../message-params/finding-params.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
+import { HOUR_MS } from '../time/units.ts';
 import type { MemberContext, DiagnosisContext } from './diagnosis-context.ts';
-import { isClusterOperational } from './version-skew.ts';
+import { getOutageSeverity, hasLiveDatabase, isMemberOnline } from './version-skew.ts';
 import { memberNames, sshEvidence } from './rule-helpers.ts';
 
 /**
@@ -38,10 +39,8 @@ function filterByReachability(
   return context.members.filter((node) => kinds.includes(node.observation.reach.kind));
 }
 
-/** A connectivity problem is a warning while the cluster still works, and critical otherwise. */
-function getSeverity(context: DiagnosisContext): Severity {
-  return isClusterOperational(context) ? 'warning' : 'critical';
-}
+/** A host that has been silent for this long is not merely rebooting. */
+const LONG_GONE_MS = HOUR_MS;
 
 function checkUnreachable(context: DiagnosisContext): readonly Finding[] {
   const affected = filterByReachability(context, 'unreachable', 'timed-out', 'lost');
@@ -50,15 +49,21 @@ function checkUnreachable(context: DiagnosisContext): readonly Finding[] {
   const heartbeats = areAllUnreachable
     ? []
     : affected.map((node) => findLastHeartbeat(context, node)).filter((one) => one !== null);
+  const gone = affected.filter((node) => (findSilenceMs(context, node) ?? 0) >= LONG_GONE_MS);
+  const target = context.reached.find(
+    (node) => isMemberOnline(node) && hasLiveDatabase(node) && node.row?.state === 'created',
+  );
+  const longGone =
+    gone.length === 0 || target === undefined ? null : { members: memberNames(gone), target: target.member };
   return [
     createFinding(
       {
         kind: 'member-unreachable',
         members: memberNames(affected),
-        says: { isEverybody: areAllUnreachable, heard: heartbeats.map(({ says }) => says) },
+        says: { isEverybody: areAllUnreachable, heard: heartbeats.map(({ says }) => says), longGone },
       },
       {
-        severity: getSeverity(context),
+        severity: getOutageSeverity(context),
         evidence: [...affected.map(sshEvidence), ...heartbeats.map(({ evidence }) => evidence)],
         command: buildNextCommand('status', context.cluster),
       },
@@ -103,6 +108,12 @@ export function getHeartbeatAgeMs(context: DiagnosisContext, node: MemberContext
   return rows.at + (offsets[Math.floor(offsets.length / 2)] ?? 0) - heartbeat;
 }
 
+/** Returns the age of the member's last heartbeat if the cluster considers the member offline, and otherwise null. */
+export function findSilenceMs(context: DiagnosisContext, node: MemberContext): number | null {
+  const ageMs = getHeartbeatAgeMs(context, node);
+  return ageMs !== null && ageMs > getOfflineThresholdMs(context) ? ageMs : null;
+}
+
 export function getOfflineThresholdMs(context: DiagnosisContext): number {
   const configured = context.reached
     .map((node) => node.facts.settings?.offlineThresholdS ?? null)
@@ -115,7 +126,7 @@ function checkAuthFailed(context: DiagnosisContext): readonly Finding[] {
   return reportAccessDenied(
     affected,
     { kind: 'auth-failed', members: memberNames(affected), says: {} },
-    getSeverity(context),
+    getOutageSeverity(context),
   );
 }
 
@@ -124,7 +135,7 @@ function checkSudoRefused(context: DiagnosisContext): readonly Finding[] {
   return reportAccessDenied(
     affected,
     { kind: 'sudo-refused', members: memberNames(affected), says: {} },
-    getSeverity(context),
+    getOutageSeverity(context),
   );
 }
 
@@ -133,7 +144,7 @@ function checkProgramMissing(context: DiagnosisContext): readonly Finding[] {
   return reportAccessDenied(
     affected,
     { kind: 'program-missing', members: memberNames(affected), says: { cluster: context.cluster } },
-    getSeverity(context),
+    getOutageSeverity(context),
   );
 }
 
@@ -142,7 +153,7 @@ function checkProgramRefused(context: DiagnosisContext): readonly Finding[] {
   return reportAccessDenied(
     affected,
     { kind: 'program-refused', members: memberNames(affected), says: {} },
-    getSeverity(context),
+    getOutageSeverity(context),
   );
 }
 
@@ -154,7 +165,7 @@ function checkHostKeys(context: DiagnosisContext): readonly Finding[] {
     });
     const isCritical = reason === 'changed' || reason === 'revoked';
     const findingData = { kind: 'host-key-changed', members: memberNames(affected), says: { reason } } as const;
-    return reportAccessDenied(affected, findingData, isCritical ? 'critical' : getSeverity(context));
+    return reportAccessDenied(affected, findingData, isCritical ? 'critical' : getOutageSeverity(context));
   });
 }
 

@@ -7,6 +7,7 @@ import { type Finding, createFinding } from '../finding/finding.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
 import type { LogFact } from '../observation/observation.ts';
 import { isRecentLine, pickNewestLine } from './log-analysis.ts';
+import { isDiskFull } from './host.ts';
 import { lacksQuorum } from './quorum.ts';
 import { getMemberTime, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
 import { isMemberOnline } from './version-skew.ts';
@@ -16,7 +17,7 @@ export function contradictionRules(context: DiagnosisContext): readonly Finding[
   return [...checkDatabaseUnresponsive(context), ...checkOutdatedName(context)];
 }
 
-/** Returns whether all reachable clustered members are online but none of them could query the global database. */
+/** Returns whether all clustered members that run are online but none of them could query the global database. */
 export function isDatabaseUnresponsive(context: DiagnosisContext): boolean {
   return listMembersWithoutDatabase(context).length > 0;
 }
@@ -25,7 +26,7 @@ function listMembersWithoutDatabase(context: DiagnosisContext): readonly Reachab
   const { rows, reached } = context;
   // Without quorum no query can succeed, and `quorum-lost` already reports that.
   if (rows?.source === 'live' || lacksQuorum(context)) return [];
-  const clustered = reached.filter(({ facts }) => facts.clustered !== false);
+  const clustered = reached.filter(({ facts, phase }) => facts.clustered !== false && phase !== 'stopped');
   // While some members are starting or failing to start, a single timed-out database query proves nothing. A later
   // probe will decide.
   const failing = clustered.filter(
@@ -55,6 +56,7 @@ function checkDatabaseUnresponsive(context: DiagnosisContext): readonly Finding[
           said: lines[0] === undefined ? null : getErrorText(lines[0].line),
           isDisk: lines.some(({ line }) => DISK_ERROR.test(line.text)),
           spares: listSpareMembers(context),
+          full: memberNames(context.reached.filter(isDiskFull)),
         },
       },
       {

@@ -23,6 +23,7 @@ const CRASH_LOOP_ITERATION_MS = 60_000;
 /** `now` is the time of the probe response on the member's clock. If it is null, the age of log lines is ignored. */
 export function getDaemonPhase(facts: MemberFacts, now: number | null = null): DaemonPhase {
   if (facts.ready === 'ready') return 'serving';
+  if (facts.process?.state === 'suspended') return 'unknown';
   const unit = facts.unit;
   if (unit === null) return facts.ready === 'not-ready' ? getNotReadyPhase(facts, null, now) : 'unknown';
   if (isRestarting(unit)) return 'crash-looping';
@@ -58,7 +59,7 @@ function getNotReadyPhase(facts: MemberFacts, unit: UnitFacts | null, now: numbe
   if (facts.stateFile === 'crashed') return 'crash-looping';
   if (fatal !== null && restarts !== null && restarts > 0 && !isFailureSuperseded(facts, fatal, now))
     return 'crash-looping';
-  if (facts.ready !== 'not-ready') return 'unknown';
+  if (facts.ready !== 'not-ready' || facts.notReadyReason === 'shutting-down') return 'unknown';
   // The daemon is not ready, has restarted before, and has logged no reason to wait. It could be waiting or about to
   // fail.
   if (wait === null && restarts !== null && restarts > 0) return 'unknown';
@@ -66,10 +67,11 @@ function getNotReadyPhase(facts: MemberFacts, unit: UnitFacts | null, now: numbe
 }
 
 /**
- * Returns whether the daemon has got past a fatal error. A later line about waiting for other members' versions proves
+ * Returns whether the daemon has got past a fatal error. A process that has outlived a crash loop's iteration has. A later line about waiting for other members' versions proves
  * this immediately. A later line about looking for a leader proves it only after `CRASH_LOOP_ITERATION_MS`.
  */
 function isFailureSuperseded(facts: MemberFacts, fatal: LogFact, now: number | null): boolean {
+  if ((facts.process?.ageMs ?? 0) > CRASH_LOOP_ITERATION_MS) return true;
   const versions = findNewestLine(facts, WAITING_FOR_VERSIONS);
   if (versions !== null && isLoggedAfter(facts, versions, fatal)) return true;
   const leader = findNewestLine(facts, WAITING_FOR_LEADER);

@@ -1,20 +1,22 @@
 /**
- * Rules for daemons that are offline for a reason other than version skew: stopped, failed in systemd, unresponsive, or
+ * Rules for daemons that are offline for a reason other than version skew: stopped, failed in systemd, without units, or
  * crash-looping with another cause. A crash loop whose newest fatal line is "version is behind" is left to the version
  * skew rules.
  */
 import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
-import { isUnprivileged } from './member-program.ts';
+import type { FailureLine, UnavailableResource } from '../message-params/finding-params.ts';
 import type { LogFact } from '../observation/observation.ts';
-import { isStoppedByRefresh } from './snap-changes.ts';
+import { findFailedRefresh, hasActiveChange, isStoppedByRefresh } from './snap-changes.ts';
 import { isWrapperError, pickNewestLine } from './log-analysis.ts';
-import { getHeartbeatAgeMs, getOfflineThresholdMs } from './connectivity.ts';
+import { findSilenceMs, getHeartbeatAgeMs, getOfflineThresholdMs } from './connectivity.ts';
+import { countRunningVoters } from './quorum.ts';
 import { findCurrentFatal, getMemberTime, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
-import { isClusterOperational, isMemberOnline } from './version-skew.ts';
+import { getOutageSeverity, hasLiveDatabase, isClusterOperational, isMemberOnline } from './version-skew.ts';
 import {
   getErrorKey,
-  toFailureLine,
+  toSingleLine,
+  unitEvidence,
   getErrorText,
   groupBy,
   logEvidence,
@@ -27,23 +29,9 @@ export function daemonRules(context: DiagnosisContext): readonly Finding[] {
   return [
     ...checkStoppedDaemons(context),
     ...checkUnitState(context),
-    ...checkUnresponsiveSocket(context),
+    ...checkUnitsMissing(context),
     ...checkOtherFailures(context),
   ];
-}
-
-export function unitEvidence(node: ReachableMember): Evidence {
-  const { unit, stateFile, ready } = node.facts;
-  return snapEvidence(node, {
-    shows: 'unit',
-    active: unit?.activeState ?? null,
-    sub: unit?.subState ?? null,
-    result: unit?.result ?? null,
-    restarts: unit?.restarts ?? null,
-    restartsLater: unit?.restartsLater ?? null,
-    stateFile: stateFile?.trim() ?? null,
-    ready,
-  });
 }
 
 function hasUnitFailed(node: ReachableMember): boolean {
@@ -119,16 +107,22 @@ function checkStoppedDaemons(context: DiagnosisContext): readonly Finding[] {
 
 function reportStopped(context: DiagnosisContext, affected: readonly ReachableMember[]): readonly Finding[] {
   if (affected.length === 0) return [];
+  const silences = affected.flatMap((node) => findSilenceMs(context, node) ?? []);
   const withHeartbeat = affected.filter((node) => hasRecentHeartbeat(context, node));
   return [
     createFinding(
       {
         kind: 'daemon-down',
         members: memberNames(affected),
-        says: { of: 'stopped', heard: memberNames(withHeartbeat) },
+        says: {
+          of: 'stopped',
+          heard: memberNames(withHeartbeat),
+          silentMs: silences.length === affected.length ? Math.min(...silences) : null,
+          quorum: countRunningVoters(context),
+        },
       },
       {
-        severity: isClusterOperational(context) ? 'warning' : 'critical',
+        severity: getOutageSeverity(context),
         evidence: affected.map(unitEvidence),
         command: buildNextCommand('recover', context.cluster, { 'dry-run': true }),
       },
@@ -141,7 +135,7 @@ function checkUnitState(context: DiagnosisContext): readonly Finding[] {
   const disabled = context.reached.filter(
     (node) => !isMemberOnline(node) && !hasUnitFailed(node) && isDisabled(node) && !isStoppedByRefresh(node),
   );
-  const severity = isClusterOperational(context) ? 'warning' : 'critical';
+  const severity = getOutageSeverity(context);
   const findings: Finding[] = [];
   for (const group of groupBy(failed, getFailureKey)) findings.push(reportFailedUnit(context, group));
   findings.push(...checkDisabledAtBoot(context));
@@ -189,6 +183,75 @@ function checkDisabledAtBoot(context: DiagnosisContext): readonly Finding[] {
   ];
 }
 
+/**
+ * Returns whether systemd does not know LXD's service or socket. A failed `systemctl` call leaves a failed part, so a
+ * unit that is missing without one was not found.
+ */
+export function lacksUnits({ facts }: ReachableMember): boolean {
+  if (facts.install !== 'snap') return false;
+  if (facts.unitLoad !== undefined) return [facts.unitLoad.service, facts.unitLoad.socket].includes('not-found');
+  return facts.unit === null && !facts.failedParts.some(({ part }) => part === 'unit');
+}
+
+/** snapd removes the units of a disabled snap, and briefly those of a snap that it refreshes. */
+function checkUnitsMissing(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.filter(
+    (node) =>
+      lacksUnits(node) && node.facts.snap?.disabled === false && !node.facts.snap.broken && !hasActiveChange(node),
+  );
+  if (affected.length === 0) return [];
+  const [failed] = affected.flatMap((node) => {
+    const change = findFailedRefresh(node.facts);
+    return change?.error != null && /snap\.lxd\./.test(change.error)
+      ? [{ node, id: change.id, text: change.error }]
+      : [];
+  });
+  // snapd wraps the error of systemctl, which comes last, in a list of tasks.
+  const said =
+    failed === undefined ? null : toSingleLine(failed.text).replace(/^.*exit status \d+: (.*?)\s*\)?$/, '$1');
+  return [
+    createFinding(
+      { kind: 'units-missing', members: memberNames(affected), says: { change: failed?.id ?? null, said } },
+      {
+        severity: getOutageSeverity(context),
+        evidence: [
+          ...affected.map((node) => snapEvidence(node, { shows: 'no-unit' })),
+          ...(failed === undefined ? [] : [snapEvidence(failed.node, { shows: 'quote', text: failed.text })]),
+        ],
+        command: buildNextCommand('status', context.cluster),
+      },
+    ),
+  ];
+}
+
+function toFailureLine(node: ReachableMember, line: LogFact): FailureLine {
+  const tool = line.pattern === 'tool_missing' ? line.captures.find((name) => name !== '') : undefined;
+  const pools = listRequiredPools(line).map((name): UnavailableResource => {
+    const cause = findPoolError(node, name);
+    const said = cause === null ? null : getErrorText(cause);
+    return { name, project: null, isErrored: false, said, driver: null, source: null };
+  });
+  return {
+    pattern: line.pattern,
+    said: getErrorText(line),
+    tool: tool ?? null,
+    ...(pools.length === 0 ? {} : { pools }),
+  };
+}
+
+/** Some built-in patches need every pool, and LXD before 5.0 always does. "Unvailable" is LXD's own spelling. */
+function listRequiredPools(line: LogFact): readonly string[] {
+  const match =
+    /Una?vailable storage pools: \[([^\]]+)\]|Failed (?:initializing|to initialize|mounting|to mount) storage pool "([^"]+)"/.exec(
+      getErrorText(line),
+    );
+  return (match?.[1] ?? match?.[2])?.split(' ') ?? [];
+}
+
+function findPoolError({ facts }: ReachableMember, name: string): LogFact | null {
+  return pickNewestLine(facts.log.filter((line) => line.pattern === 'pool_unavailable' && line.captures[0] === name));
+}
+
 function getFailureKey(node: ReachableMember): string {
   const line = findCurrentFatal(node);
   return line === null ? '' : getErrorKey(line);
@@ -196,16 +259,21 @@ function getFailureKey(node: ReachableMember): string {
 
 /** Reports units that systemd has stopped restarting. The log of the last failed start still gives the cause. */
 function reportFailedUnit(context: DiagnosisContext, group: readonly ReachableMember[]): Finding {
-  const line = group[0] === undefined ? null : findCurrentFatal(group[0]);
+  const [first] = group;
+  const line = first === undefined ? null : findCurrentFatal(first);
   const why = classifyUnitFailure(line);
   return createFinding(
     {
       kind: 'unit-failed-or-disabled',
       members: memberNames(group),
-      says: { of: 'given-up', why, line: line === null || why === 'unread' ? null : toFailureLine(line) },
+      says: {
+        of: 'given-up',
+        why,
+        line: first === undefined || line === null || why === 'unread' ? null : toFailureLine(first, line),
+      },
     },
     {
-      severity: isClusterOperational(context) ? 'warning' : 'critical',
+      severity: getOutageSeverity(context),
       evidence: group.flatMap((node) => [unitEvidence(node), ...fatalEvidence(node)]),
       // If version skew is the cause, a recovery corrects the recorded API extension counts and starts the service
       // again.
@@ -219,32 +287,9 @@ function reportFailedUnit(context: DiagnosisContext, group: readonly ReachableMe
 
 function classifyUnitFailure(line: LogFact | null): 'line' | 'versions' | 'elsewhere' | 'unread' {
   if (line === null || isWrapperError(line)) return 'unread';
+  if (RAFT_ERROR_PATTERNS.has(line.pattern)) return 'elsewhere';
   if (!PATTERNS_WITH_OWN_FINDING.has(line.pattern)) return 'line';
   return line.pattern === 'behind_fatal' ? 'versions' : 'elsewhere';
-}
-
-/** Reports daemons that are running and not restarting, but do not respond on their socket. */
-function checkUnresponsiveSocket(context: DiagnosisContext): readonly Finding[] {
-  const affected = context.reached.filter(({ facts, phase }) => {
-    const steady = facts.unit?.activeState === 'active' && facts.unit.restarts === facts.unit.restartsLater;
-    // A user other than root may simply lack the permission to connect to the socket.
-    const isSilent = facts.ready === 'no-answer' && !isUnprivileged({ facts });
-    return phase === 'unknown' && steady && facts.process !== null && isSilent;
-  });
-  if (affected.length === 0) return [];
-  return [
-    createFinding(
-      { kind: 'socket-missing', members: memberNames(affected), says: {} },
-      {
-        severity: isClusterOperational(context) ? 'warning' : 'critical',
-        evidence: affected.flatMap((node) => [
-          unitEvidence(node),
-          ...node.facts.failedParts.map((part) => snapEvidence(node, { shows: 'part', ...part })),
-        ]),
-        command: buildNextCommand('status', context.cluster),
-      },
-    ),
-  ];
 }
 
 /** Fatal log patterns that have a dedicated finding in another rule. */
@@ -257,20 +302,37 @@ const PATTERNS_WITH_OWN_FINDING: ReadonlySet<string> = new Set([
 ]);
 const RAFT_ERROR_PATTERNS: ReadonlySet<string> = new Set(['dqlite_start_failed', 'closed_segment']);
 
+/** An abort in the C sources of dqlite or raft, or SQLite's verdict on the global database. */
+const ENGINE_DAMAGE = /\bsrc\/[\w/]+\.c:\d+: .*Assertion|(?:global|cluster) database.*disk image is malformed/;
+
+/** Errors that keep dqlite from starting although its files are intact. */
+const NOT_DAMAGE =
+  /no space left|address already in use|permission denied|read-only file system|too many open files|input\/output error|LZ4/i;
+
+/** The engine's errors point to a member's files only if the same release works on the other members. */
+function hasDamagedFiles(
+  context: DiagnosisContext,
+  { line, version }: ReachableMember & { readonly line: LogFact },
+): boolean {
+  if (RAFT_ERROR_PATTERNS.has(line.pattern)) return true;
+  const worksElsewhere = context.reached.some(
+    (other) => isMemberOnline(other) && hasLiveDatabase(other) && other.version === version,
+  );
+  return worksElsewhere && ENGINE_DAMAGE.test(line.text) && !NOT_DAMAGE.test(line.text);
+}
+
 function checkOtherFailures(context: DiagnosisContext): readonly Finding[] {
   const failed = context.reached.flatMap((node) => {
     const line = findCurrentFatal(node);
     return line === null ? [] : [{ ...node, line }];
   });
-  const raft = failed.filter(({ line }) => RAFT_ERROR_PATTERNS.has(line.pattern));
+  const raft = failed.filter((node) => hasDamagedFiles(context, node));
   const other = failed.filter((node) => {
     const { line } = node;
     if (node.phase !== 'crash-looping') return false;
     // "LXD failed to start" without a cause is not useful, so such a member is left to the fallback rule in
     // `unexplained.ts`.
-    return (
-      !isWrapperError(line) && !PATTERNS_WITH_OWN_FINDING.has(line.pattern) && !RAFT_ERROR_PATTERNS.has(line.pattern)
-    );
+    return !isWrapperError(line) && !PATTERNS_WITH_OWN_FINDING.has(line.pattern) && !raft.includes(node);
   });
   return [
     ...reportRaftDamage(context, raft),
@@ -281,12 +343,18 @@ function checkOtherFailures(context: DiagnosisContext): readonly Finding[] {
 function reportRaftDamage(context: DiagnosisContext, affected: readonly ReachableMember[]): readonly Finding[] {
   if (affected.length === 0) return [];
   const errors = new Set(affected.flatMap((node) => findCurrentFatal(node) ?? []).map(getErrorText));
+  const isDamage = ![...errors].some((said) => NOT_DAMAGE.test(said));
+  const online = context.reached.filter((node) => isMemberOnline(node) && hasLiveDatabase(node));
   return [
     createFinding(
       {
         kind: 'raft-damaged',
         members: memberNames(affected),
-        says: { said: errors.size === 1 ? [...errors].join('') : null },
+        says: {
+          said: errors.size === 1 ? [...errors].join('') : null,
+          majority: isDamage && isClusterOperational(context) ? memberNames(online) : [],
+          isFirstNode: affected.some((node) => mayBeFirstNode(context, node)),
+        },
       },
       {
         severity: 'critical',
@@ -297,15 +365,21 @@ function reportRaftDamage(context: DiagnosisContext, affected: readonly Reachabl
   ];
 }
 
+function mayBeFirstNode({ reached }: DiagnosisContext, { facts, row }: ReachableMember): boolean {
+  const address = facts.clusterAddress ?? row?.address;
+  const own = reached.flatMap((node) => node.facts.raft ?? []).find((raftNode) => raftNode.address === address);
+  return own === undefined || own.id === 1;
+}
+
 function reportOtherFailure(
   context: DiagnosisContext,
   group: readonly (ReachableMember & { readonly line: LogFact })[],
 ): readonly Finding[] {
-  const line = group[0]?.line;
-  if (line === undefined) return [];
+  const [first] = group;
+  if (first === undefined) return [];
   return [
     createFinding(
-      { kind: 'crash-loop-other-cause', members: memberNames(group), says: { line: toFailureLine(line) } },
+      { kind: 'crash-loop-other-cause', members: memberNames(group), says: { line: toFailureLine(first, first.line) } },
       {
         severity: 'critical',
         evidence: group.flatMap((node) => [...fatalEvidence(node), unitEvidence(node)]),
@@ -317,5 +391,7 @@ function reportOtherFailure(
 
 export function fatalEvidence(node: ReachableMember): readonly Evidence[] {
   const line = findCurrentFatal(node);
-  return line === null ? [] : [logEvidence(node.member, line)];
+  if (line === null) return [];
+  const causes = listRequiredPools(line).flatMap((name) => findPoolError(node, name) ?? []);
+  return [line, ...causes].map((one) => logEvidence(node.member, one));
 }

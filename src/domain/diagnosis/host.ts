@@ -1,23 +1,32 @@
 /**
- * Rules for host conditions that affect whether a recovery is safe: clock skew, disk space, LXCFS and LXD's cluster
- * healing.
+ * Rules for host conditions: clock skew, disk space, the cluster address, LXCFS and LXD's cluster healing.
  */
 import { type Finding, createFinding } from '../finding/finding.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
-import { findNewestLine } from './log-analysis.ts';
-import { MAX_CLOCK_SKEW_MS } from './connectivity.ts';
-import type { ReachableMember, DiagnosisContext } from './diagnosis-context.ts';
-import { isMemberOnline } from './version-skew.ts';
-import { apiEvidence, logEvidence, memberNames } from './rule-helpers.ts';
+import type { DiskFacts, LogFact } from '../observation/observation.ts';
+import { listFailedDials } from './dial-errors.ts';
+import { findDaemonStartTime, findNewestLine, isRecentLine, pickNewestLine } from './log-analysis.ts';
+import { findSilenceMs, MAX_CLOCK_SKEW_MS } from './connectivity.ts';
+import { getMemberTime, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
+import { getOutageSeverity, hasLiveDatabase, isMemberOnline } from './version-skew.ts';
+import { apiEvidence, logEvidence, memberNames, toSingleLine } from './rule-helpers.ts';
 
 /** Required free space as a multiple of the database size: room for the backup, the database and one more copy. */
 const DISK_FACTOR = 3;
 /** Minimum free space. A raft segment is 8 MiB, and LXD stops writing when there is no room for a few segments. */
 const MIN_FREE_BYTES = 64 * 1024 * 1024;
 const DISK_CRITICAL_BYTES = 8 * 1024 * 1024;
+/** dqlite creates a few files for every segment and snapshot. */
+const MIN_FREE_INODES = 16;
 
 export function hostRules(context: DiagnosisContext): readonly Finding[] {
-  return [...checkClockSkew(context), ...checkDiskSpace(context), ...checkLxcfs(context), ...checkHealing(context)];
+  return [
+    ...checkClockSkew(context),
+    ...checkDiskSpace(context),
+    ...checkOwnAddress(context),
+    ...checkLxcfs(context),
+    ...checkHealing(context),
+  ];
 }
 
 interface MemberWithOffset extends ReachableMember {
@@ -93,23 +102,33 @@ function checkLoggedClockSkew(context: DiagnosisContext): readonly Finding[] {
   ];
 }
 
+function lacksInodes({ freeInodes = MIN_FREE_INODES }: DiskFacts): boolean {
+  return freeInodes < MIN_FREE_INODES;
+}
+
+export function isDiskFull({ facts: { disk } }: ReachableMember): boolean {
+  return disk !== null && (disk.freeBytes < DISK_CRITICAL_BYTES || lacksInodes(disk));
+}
+
 function checkDiskSpace(context: DiagnosisContext): readonly Finding[] {
   const affected = context.reached.flatMap((node) => {
     const { disk } = node.facts;
     if (disk === null) return [];
     const needed = Math.max(DISK_FACTOR * disk.databaseBytes, MIN_FREE_BYTES);
-    return disk.freeBytes < needed ? [{ ...node, disk, needed }] : [];
+    return disk.freeBytes < needed || lacksInodes(disk) ? [{ ...node, disk, needed }] : [];
   });
   if (affected.length === 0) return [];
+  const free = affected.map(({ member, disk }) => ({
+    member,
+    bytes: disk.freeBytes,
+    ...(lacksInodes(disk) ? { inodes: disk.freeInodes ?? 0 } : {}),
+  }));
+  const isFull = affected.some(isDiskFull);
   return [
     createFinding(
+      { kind: 'disk-low', members: memberNames(affected), says: { free, factor: DISK_FACTOR, isFull } },
       {
-        kind: 'disk-low',
-        members: memberNames(affected),
-        says: { free: affected.map(({ member, disk }) => ({ member, bytes: disk.freeBytes })), factor: DISK_FACTOR },
-      },
-      {
-        severity: affected.some((node) => node.disk.freeBytes < DISK_CRITICAL_BYTES) ? 'critical' : 'warning',
+        severity: isFull ? 'critical' : 'warning',
         evidence: affected.map((node) => ({
           member: node.member,
           source: 'ssh',
@@ -125,6 +144,52 @@ function checkDiskSpace(context: DiagnosisContext): readonly Finding[] {
       },
     ),
   ];
+}
+
+/** A member whose address is translated by NAT does not have it either, but its heartbeats show that it works. */
+function checkOwnAddress(context: DiagnosisContext): readonly Finding[] {
+  const suspects = context.reached.filter((node) => !hasLiveDatabase(node) || findSilenceMs(context, node) !== null);
+  return suspects.flatMap((node) => {
+    const address = toSingleLine(node.facts.clusterAddress ?? '');
+    const measured = node.facts.connectivity?.ownAddress ?? 'unknown';
+    const line = measured === 'unknown' ? findAddressError(node) : null;
+    const state = line === null ? measured : line.text.includes('lookup ') ? 'unresolved' : 'missing';
+    if (state !== 'missing' && state !== 'unresolved') return [];
+    return createFinding(
+      { kind: 'address-missing', members: [node.member], says: { of: state, address } },
+      {
+        severity: getOutageSeverity(context),
+        evidence: [
+          line === null
+            ? apiEvidence(node, { shows: 'address-state', address, state })
+            : logEvidence(node.member, line),
+        ],
+        command: buildNextCommand('status', context.cluster),
+      },
+    );
+  });
+}
+
+/** Returns a current log line in which a running daemon fails to listen on or connect to its own cluster address. */
+function findAddressError(node: ReachableMember): LogFact | null {
+  const { facts, phase, observation } = node;
+  if (facts.clusterAddress === null || (phase !== 'waiting' && phase !== 'serving')) return null;
+  const since = (findDaemonStartTime(facts) ?? 0) - 999;
+  const bind = facts.log.filter(
+    (line) =>
+      line.pattern === 'bind_failed' &&
+      line.captures[0] === facts.clusterAddress &&
+      /cannot assign requested address/.test(line.text) &&
+      (line.at ?? since) >= since &&
+      isRecentLine(line, getMemberTime(observation)),
+  );
+  const dials = listFailedDials(node).filter(
+    ({ server, line }) =>
+      server === facts.clusterAddress && /no route to host|network is unreachable|lookup /.test(line.text),
+  );
+  // If no name resolves, the fault is in name resolution as such, which the connection errors report.
+  const isOnlyOwnName = listFailedDials(node).filter(({ line }) => line.text.includes('lookup ')).length <= 1;
+  return pickNewestLine(bind) ?? (isOnlyOwnName ? (dials[0]?.line ?? null) : null);
 }
 
 /** Reports members that have running instances but no LXCFS process, which running containers need. */

@@ -6,7 +6,7 @@ import { type Evidence, type Finding, createFinding, type Severity } from '../fi
 import { buildNextCommand } from '../finding/remediation.ts';
 import type { EssentialPart, FindingData } from '../message-params/finding-params.ts';
 import { isDatabaseUnresponsive } from './contradictions.ts';
-import { fatalEvidence } from './daemon.ts';
+import { fatalEvidence, lacksUnits } from './daemon.ts';
 import { isUnprivileged } from './member-program.ts';
 import { isStandalone } from './membership.ts';
 import { lacksQuorum } from './quorum.ts';
@@ -43,7 +43,7 @@ function checkBusyMembers(context: DiagnosisContext): readonly Finding[] {
 /** The essential parts of a probe, each with a test for whether it was read. */
 const ESSENTIALS: readonly (readonly [EssentialPart, (node: ReachableMember) => boolean])[] = [
   ['snap', (node) => node.facts.snap !== null],
-  ['service', (node) => node.facts.unit !== null],
+  ['service', (node) => node.facts.unit !== null || lacksUnits(node)],
   ['database', (node) => node.facts.leftovers !== null],
 ];
 

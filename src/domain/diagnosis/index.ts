@@ -3,7 +3,8 @@
  * Each group of rules has its own file in this folder. This module runs them and evaluates the ladder of checks.
  * It reports `in-step` (healthy) only if every check passed on every member and there is nothing else to report.
  */
-import { sortByCause } from '../finding/checks.ts';
+import type { CheckId } from '../enums/check-ids.ts';
+import { getFindingCheck, sortByCause } from '../finding/checks.ts';
 import { getFindingTraits } from '../finding/finding-kinds.ts';
 import { type Finding, createFinding } from '../finding/finding.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
@@ -28,7 +29,13 @@ import { isSkewFailure } from './log-analysis.ts';
 import { programRules } from './member-program.ts';
 import { membershipRules } from './membership.ts';
 import { mixedVersionRules } from './mixed-versions.ts';
-import { quorumRules } from './quorum.ts';
+import { certificateRules } from './certificates.ts';
+import { identityRules } from './cluster-identity.ts';
+import { failingReleaseRules } from './failing-release.ts';
+import { isolationRules } from './isolation.ts';
+import { resourceRules } from './resources.ts';
+import { stuckDaemonRules } from './stuck-daemon.ts';
+import { heartbeatRules, quorumRules } from './quorum.ts';
 import { memberNames, binaryEvidence, getInstalledBuild, rowEvidence } from './rule-helpers.ts';
 import { schemaRules } from './schema.ts';
 import { snapChangeRules } from './snap-changes.ts';
@@ -50,13 +57,18 @@ const RULES: readonly Rule[] = [
   latentSkewRules,
   schemaRules,
   deadRowRules,
+  identityRules,
   inventoryRules,
+  certificateRules,
   membershipRules,
   connectivityRules,
   programRules,
   quorumRules,
   contradictionRules,
   daemonRules,
+  stuckDaemonRules,
+  failingReleaseRules,
+  resourceRules,
   leftoverRules,
   lockRules,
   snapChangeRules,
@@ -68,8 +80,7 @@ const RULES: readonly Rule[] = [
 /** Applies every rule to the observation. Deterministic, and never throws. */
 export function runDiagnosisRules(observation: ClusterObservation, releases: ReleaseTable): Diagnosis {
   const context = buildDiagnosisContext(observation, releases);
-  const ruleFindings = RULES.flatMap((rule) => rule(context));
-  const found = [...ruleFindings, ...checkUnexplainedOffline(context, getExplainedMembers(context, ruleFindings))];
+  const found = collectFindings(context);
   const { checks, incomplete } = evaluateChecks(context, found);
   // Every check that did not pass leads to a finding, so an empty list means that all of them passed.
   const all = [...found, ...incomplete];
@@ -79,6 +90,33 @@ export function runDiagnosisRules(observation: ClusterObservation, releases: Rel
     rows: context.rows,
     members: context.members.map(toAssessment),
   };
+}
+
+/** The rules for symptoms run last, and only for the members whose state no earlier finding explains. */
+function collectFindings(context: DiagnosisContext): readonly Finding[] {
+  const findings = RULES.flatMap((rule) => rule(context));
+  findings.push(...isolationRules(context, getCutOffMembers(findings)));
+  findings.push(...heartbeatRules(context, getCutOffMembers(findings)));
+  findings.push(...checkUnexplainedOffline(context, getExplainedMembers(context, findings)));
+  // After a split there is no single nodes table to compare the members with.
+  const isSplit = findings.some(({ kind }) => kind === 'cluster-split');
+  return isSplit
+    ? findings.filter((finding) => !belongsTo(finding, ['membership', 'versions', 'database', 'heartbeat']))
+    : findings;
+}
+
+function belongsTo(finding: Finding, checks: readonly CheckId[]): boolean {
+  return checks.some((check) => check === getFindingCheck(finding));
+}
+
+/** Returns the members for which a finding explains why they are out of contact with the others. */
+function getCutOffMembers(findings: readonly Finding[]): ReadonlySet<string> {
+  const causes = findings.filter((finding) => {
+    const { role, inconclusive } = getFindingTraits(finding.kind);
+    const isCause = inconclusive !== true && (role === 'root-cause' || finding.severity === 'critical');
+    return isCause && belongsTo(finding, ['host', 'membership', 'certificates', 'peers', 'quorum', 'database']);
+  });
+  return new Set(causes.flatMap(({ members }) => members));
 }
 
 /**

@@ -2,12 +2,15 @@
  * Rules that check whether the configuration, the nodes table and each host's own identity describe the same members
  * (`inventory-mismatch`, `raft-node-left-over`, `own-row-missing`). A row holds the member's cluster address, which may
  * differ from its SSH host, so names are compared only with names and cluster addresses only with cluster addresses.
- * Comparisons with the table are skipped if it could not be read.
+ * The configuration is compared with the table only if the cluster agrees with itself about that table.
  */
 import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
 import type { InventoryMismatch, UnconfiguredMember } from '../message-params/finding-params.ts';
 import type { NodeRow } from '../observation/observation.ts';
+import { listForeignMembers, listRemovedMembers } from './cluster-identity.ts';
+import { hasNotJoined } from './membership.ts';
+import { listConflictingReads } from './nodes-table.ts';
 import { usesOldName } from './contradictions.ts';
 import {
   findCurrentFatal,
@@ -15,7 +18,15 @@ import {
   type ReachableMember,
   type DiagnosisContext,
 } from './diagnosis-context.ts';
-import { apiEvidence, logEvidence, memberNames, rowEvidence, sshEvidence, toSingleLine } from './rule-helpers.ts';
+import {
+  apiEvidence,
+  logEvidence,
+  memberNames,
+  normalizeAddress,
+  rowEvidence,
+  sshEvidence,
+  toSingleLine,
+} from './rule-helpers.ts';
 
 export function inventoryRules(context: DiagnosisContext): readonly Finding[] {
   return [...checkInventory(context), ...checkOrphanedRaftNodes(context), ...checkOwnRow(context)];
@@ -32,10 +43,10 @@ function checkInventory(context: DiagnosisContext): readonly Finding[] {
     ...findDuplicateHosts(context),
     ...findDuplicateAddresses(context),
     ...findNameMismatches(context),
-    ...findAddressMismatches(context),
-    ...findMissingRows(context),
-    ...findUnknownRows(context),
-    ...findCertificateMismatches(context),
+    ...(isTableUndisputed(context)
+      ? [...findAddressMismatches(context), ...findMissingRows(context), ...findUnknownRows(context)]
+      : []),
+    ...findForeignHosts(context),
   ];
   if (mismatches.length === 0) return [];
   const mismatched = mismatches.flatMap(({ mismatch }) => (mismatch.of === 'unknown-rows' ? [] : mismatch.members));
@@ -54,6 +65,26 @@ function checkInventory(context: DiagnosisContext): readonly Finding[] {
       },
     ),
   ];
+}
+
+/**
+ * Returns whether the cluster agrees on its members: no live read lists others than the chosen table, and no member's
+ * raft configuration shows that a dump on disk is outdated.
+ */
+function isTableUndisputed(context: DiagnosisContext): boolean {
+  const { rows, observation, reached } = context;
+  if (rows === null) return false;
+  const toKey = (nodes: readonly { readonly address: string }[]): string =>
+    nodes
+      .map(({ address }) => normalizeAddress(address) ?? '')
+      .toSorted()
+      .join(' ');
+  if (rows.source === 'disk') {
+    const joined = rows.rows.filter(({ state }) => state !== 'pending');
+    const lists = reached.flatMap(({ facts }) => (facts.raft === null || facts.raft.length === 0 ? [] : [facts.raft]));
+    return lists.length === 0 || lists.some((raft) => toKey(raft) === toKey(joined));
+  }
+  return listConflictingReads(observation, rows).every((other) => toKey(other.rows) === toKey(rows.rows));
 }
 
 function findDuplicateHosts(context: DiagnosisContext): readonly MismatchWithEvidence[] {
@@ -144,10 +175,20 @@ function findAddressMismatches(context: DiagnosisContext): readonly MismatchWith
   });
 }
 
+/** Returns the hosts whose own state shows why the cluster does not list them. Each has a finding of its own. */
+function listOutsiders(context: DiagnosisContext): readonly ReachableMember[] {
+  return [
+    ...listRemovedMembers(context),
+    ...listForeignMembers(context),
+    ...context.reached.filter((node) => hasNotJoined(context, node) || node.facts.install === 'absent'),
+  ];
+}
+
 function findMissingRows(context: DiagnosisContext): readonly MismatchWithEvidence[] {
   const rows = context.rows;
   if (rows === null) return [];
-  const affected = context.members.filter((memberContext) => memberContext.row === null);
+  const outsiders = memberNames(listOutsiders(context));
+  const affected = context.members.filter(({ member, row }) => row === null && !outsiders.includes(member));
   if (affected.length === 0) return [];
   return [
     {
@@ -225,28 +266,20 @@ function checkOrphanedRaftNodes(context: DiagnosisContext): readonly Finding[] {
   ];
 }
 
-/**
- * All members of a cluster share the cluster certificate. A member with a different certificate belongs to another
- * cluster, even if its name and address match.
- */
-function findCertificateMismatches(context: DiagnosisContext): readonly MismatchWithEvidence[] {
-  const withCertificate = context.reached.filter((memberContext) => memberContext.facts.clusterCertificate !== null);
-  const groups = [...new Set(withCertificate.map((memberContext) => memberContext.facts.clusterCertificate))].map(
-    (one) => withCertificate.filter((memberContext) => memberContext.facts.clusterCertificate === one),
-  );
-  if (groups.length < 2) return [];
-  const largestSize = Math.max(...groups.map((group) => group.length));
-  const largest = groups.filter((group) => group.length === largestSize);
-  const mismatched = largest.length > 1 ? withCertificate : groups.filter((group) => group !== largest[0]).flat();
+function findForeignHosts(context: DiagnosisContext): readonly MismatchWithEvidence[] {
+  const foreign = listForeignMembers(context);
+  if (foreign.length === 0) return [];
+  const clustered = context.reached.filter(({ facts }) => facts.clustered !== false);
   return [
     {
       mismatch: {
-        of: mismatched.length === withCertificate.length ? 'certificates' : 'other-certificate',
-        members: memberNames(mismatched),
+        of: foreign.length === clustered.length ? 'separate-clusters' : 'other-cluster',
+        members: memberNames(foreign),
       },
-      evidence: withCertificate.map((memberContext) =>
-        apiEvidence(memberContext, { shows: 'certificate', hash: memberContext.facts.clusterCertificate ?? '' }),
-      ),
+      evidence: clustered.flatMap((node) => {
+        const hash = node.facts.clusterCertificate;
+        return hash === null ? ownAddressEvidence(node) : [apiEvidence(node, { shows: 'certificate', hash })];
+      }),
     },
   ];
 }
@@ -256,8 +289,9 @@ function findCertificateMismatches(context: DiagnosisContext): readonly Mismatch
  * nothing, and the daemon cannot start regardless of its version.
  */
 function checkOwnRow(context: DiagnosisContext): readonly Finding[] {
+  const outsiders = listOutsiders(context);
   const affected = context.reached.filter(
-    (memberContext) => failsOnAddress(memberContext) || isAddressUnrecorded(context, memberContext),
+    (node) => !outsiders.includes(node) && (failsOnAddress(node) || isAddressUnrecorded(context, node)),
   );
   if (affected.length === 0) return [];
   return [
@@ -289,22 +323,12 @@ function isAddressUnrecorded(context: DiagnosisContext, memberContext: Reachable
   const { rows } = context;
   if (reported === null || rows === null || rows.source !== 'live' || memberContext.facts.clustered === false)
     return false;
-  return rows.rows.every((row) => normalizeAddress(row.address) !== reported);
+  return isTableUndisputed(context) && rows.rows.every((row) => normalizeAddress(row.address) !== reported);
 }
 
 function ownAddressEvidence(memberContext: ReachableMember): readonly Evidence[] {
   const address = memberContext.facts.clusterAddress;
   return address === null ? [] : [apiEvidence(memberContext, { shows: 'own-address', address })];
-}
-
-/**
- * Normalizes an address for comparison: lowercase, with LXD's default port if it has none. Returns null for a missing
- * or empty address.
- */
-function normalizeAddress(address: string | null): string | null {
-  if (address === null || address === '') return null;
-  const text = address.toLowerCase();
-  return /(?:^[^:]+|\]):\d+$/.test(text) ? text : `${text}:8443`;
 }
 
 function findDuplicates<T extends MemberContext>(

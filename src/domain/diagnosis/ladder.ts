@@ -5,7 +5,7 @@
  */
 import type { MemberName } from '../common/ids.ts';
 import { CHECK_IDS, type CheckId } from '../enums/check-ids.ts';
-import { type CheckResult, type MemberChecks, getFindingCheck } from '../finding/checks.ts';
+import { type CheckResult, type MemberChecks, getFindingCheck, listAffectedChecks } from '../finding/checks.ts';
 import { getFindingTraits } from '../finding/finding-kinds.ts';
 import { type Finding, createFinding } from '../finding/finding.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
@@ -51,7 +51,7 @@ interface CheckInput {
 function evaluateCheck(input: CheckInput): CheckResult {
   const { context, findings, member, check } = input;
   const node = context.reached.find((one) => one.member === member);
-  const ofCheck = findings.filter((finding) => getFindingCheck(finding) === check);
+  const ofCheck = findings.filter((finding) => listAffectedChecks(finding).includes(check));
   const own = ofCheck.filter((finding) => concerns(finding, member) && finding.severity !== 'info');
   const failures = own.filter(isConclusive);
   if (failures.length > 0) return toResult(check, 'failed', failures);

@@ -43,6 +43,9 @@ const START_BOUNDARIES = new Set(['start_begins', 'systemd_restart']);
  */
 const ATTEMPT_WINDOW_MS = 5_000;
 
+/** The lines that describe one failure are logged within this time. */
+const ONE_FAILURE_MS = 500;
+
 /** A failed start older than this is not considered current. */
 const RECENT_MS = 15 * 60_000;
 
@@ -95,33 +98,65 @@ export function isSkewFailure(line: LogFact | null): boolean {
 }
 
 /**
- * Picks the line that gives the cause of one start attempt. A local schema error takes precedence because its text also
- * resembles a global schema error.
+ * Picks the line that gives the cause of one start attempt. The error with which LXD exits takes precedence over
+ * anything that it logged on the way. A local schema error comes first because its text also resembles a global schema
+ * error, and so does a full disk, whatever it made fail.
  */
 function findAttemptCause(attempt: readonly LogFact[]): LogFact | null {
   const fatal = attempt.filter(isFatal);
   const causes = fatal.filter((line) => !WRAPPER_PATTERNS.has(line.pattern));
   const wrapperTexts = new Set(fatal.filter((line) => WRAPPER_PATTERNS.has(line.pattern)).map((line) => line.text));
+  const exitErrors = causes.filter((line) => wrapperTexts.has(line.text) || isExitError(line));
+  const unrecognized = attempt.filter((line) => line.severity === UNRECOGNIZED_ERROR);
   return (
     causes.find((line) => line.pattern === 'schema_too_new_local') ??
-    pickNewestLine(causes.filter((line) => wrapperTexts.has(line.text) || line.text.includes('Error: '))) ??
-    findFirstOfNewestPattern(causes) ??
-    pickNewestLine(fatal.filter((line) => !isWrapperError(line))) ??
-    attempt.find((line) => line.severity === UNRECOGNIZED_ERROR) ??
-    null
+    pickNewestLine(exitErrors.filter((line) => line.pattern === 'no_space')) ??
+    pickNewestLine(exitErrors) ??
+    pickNewestLine(fatal.filter((line) => WRAPPER_PATTERNS.has(line.pattern) && !isWrapperError(line))) ??
+    pickNewestLine(unrecognized.filter(isExitError)) ??
+    findFirstOfNewestPattern(causes.filter((line) => !isWarning(line))) ??
+    selectUnrecognized(unrecognized) ??
+    findFirstOfNewestPattern(causes)
   );
 }
 
+/** Matches the line that the `lxd` command prints when it exits with an error. */
+function isExitError({ text }: LogFact): boolean {
+  return /(?:^|\]: )Error: /.test(text);
+}
+
+function isWarning({ text }: LogFact): boolean {
+  return /\b(?:level|lvl)=(?:warn|info)/.test(text);
+}
+
 /**
- * Returns the first unrecognized error of the newest start attempt. This is the fallback for a failing member whose log
- * has no known fatal line.
+ * LXD survives most errors that it logs, whereas a plain line comes from a script or a library that then gives up. A
+ * failure often takes several lines, of which the first says what happened.
+ */
+function selectUnrecognized(lines: readonly LogFact[]): LogFact | null {
+  const plain = lines.filter(({ text }) => !/\b(?:level=error|lvl=eror)\b/.test(text));
+  const candidates = plain.length > 0 ? plain : lines;
+  const end = pickNewestLine(candidates)?.at ?? null;
+  return candidates.find(({ at }) => at === null || end === null || end - at < ONE_FAILURE_MS) ?? null;
+}
+
+/**
+ * Returns the unrecognized error that ended the newest start attempt. This is the fallback for a failing member whose
+ * log has no known fatal line.
  */
 export function findUnrecognizedError(facts: MemberFacts): LogFact | null {
   const log = getCurrentLog(facts);
   const last = pickNewestLine(log.filter((line) => line.severity === UNRECOGNIZED_ERROR));
-  return last === null
-    ? null
-    : (getAttemptLines(log, last).find((line) => line.severity === UNRECOGNIZED_ERROR) ?? last);
+  if (last === null) return null;
+  const lines = getAttemptLines(log, last).filter((line) => line.severity === UNRECOGNIZED_ERROR);
+  return pickNewestLine(lines.filter(isExitError)) ?? selectUnrecognized(lines) ?? last;
+}
+
+/** Returns the line with which the snap began to stop the current daemon on request, or null if there is none. */
+export function findStopRequest(facts: MemberFacts): LogFact | null {
+  const line = pickNewestLine(facts.log.filter(({ pattern }) => pattern === 'snap_stop_reason'));
+  if (line === null || line.captures[0] === 'crashed') return null;
+  return (line.at ?? 0) < (findDaemonStartTime(facts) ?? 0) ? null : line;
 }
 
 /**

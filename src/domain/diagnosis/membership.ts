@@ -4,8 +4,9 @@
  */
 import { type Finding, createFinding } from '../finding/finding.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
+import { findSilenceMs } from './connectivity.ts';
 import type { ReachableMember, DiagnosisContext } from './diagnosis-context.ts';
-import { isClusterOperational, isMemberOnline } from './version-skew.ts';
+import { getOutageSeverity, isMemberOnline } from './version-skew.ts';
 import { apiEvidence, memberNames, rowEvidence, snapEvidence } from './rule-helpers.ts';
 
 export function membershipRules(context: DiagnosisContext): readonly Finding[] {
@@ -23,7 +24,11 @@ function checkLxdMissing(context: DiagnosisContext): readonly Finding[] {
   if (affected.length === 0) return [];
   return [
     createFinding(
-      { kind: 'lxd-missing', members: memberNames(affected), says: {} },
+      {
+        kind: 'lxd-missing',
+        members: memberNames(affected),
+        says: { isListed: affected.every(({ row }) => row !== null) },
+      },
       {
         severity: 'critical',
         evidence: affected.map((node) => snapEvidence(node, { shows: 'no-lxd' })),
@@ -40,7 +45,7 @@ function checkNotSnap(context: DiagnosisContext): readonly Finding[] {
     createFinding(
       { kind: 'not-a-snap', members: memberNames(affected), says: {} },
       {
-        severity: isClusterOperational(context) ? 'warning' : 'critical',
+        severity: getOutageSeverity(context),
         evidence: affected.map((node) => snapEvidence(node, { shows: 'not-the-snap' })),
         command: buildNextCommand('explain', context.cluster),
       },
@@ -49,19 +54,27 @@ function checkNotSnap(context: DiagnosisContext): readonly Finding[] {
 }
 
 function checkNotClustered(context: DiagnosisContext): readonly Finding[] {
-  const standalone = context.reached.filter(isStandalone);
-  const reinstalled = standalone.filter((node) => node.row !== null);
-  const affected = standalone.filter((node) => node.row === null);
-  return [...reinstalled.map((node) => reportReinstalled(context, node)), ...reportNeverJoined(context, affected)];
+  const reinstalled = context.reached.filter((node) => isStandalone(node) && node.row !== null);
+  const outside = context.reached.filter((node) => hasNotJoined(context, node));
+  return [...reinstalled.map((node) => reportReinstalled(context, node)), ...reportNotJoined(context, outside)];
+}
+
+/** A join that fails early leaves the cluster address set, but no raft configuration. */
+export function hasNotJoined({ rows }: DiagnosisContext, node: ReachableMember): boolean {
+  return node.row === null && (isStandalone(node) || (rows?.source === 'live' && node.facts.raft?.length === 0));
+}
+
+function listServing(context: DiagnosisContext): readonly ReachableMember[] {
+  return context.reached.filter((node) => isMemberOnline(node) && !isStandalone(node) && node.row !== null);
 }
 
 /** Reports a member that still has a row in the nodes table but runs a standalone LXD, as after a reinstall. */
 function reportReinstalled(context: DiagnosisContext, node: ReachableMember): Finding {
-  const online = context.reached.filter((one) => isMemberOnline(one) && !isStandalone(one));
+  const online = listServing(context);
   return createFinding(
     { kind: 'not-clustered', members: [node.member], says: { of: 'empty', serving: memberNames(online) } },
     {
-      severity: isClusterOperational(context) ? 'warning' : 'critical',
+      severity: getOutageSeverity(context),
       evidence: [
         apiEvidence(node, { shows: 'not-clustered' }),
         ...rowEvidence(context, node.row === null ? [] : [node.row]),
@@ -71,13 +84,18 @@ function reportReinstalled(context: DiagnosisContext, node: ReachableMember): Fi
   );
 }
 
-function reportNeverJoined(context: DiagnosisContext, affected: readonly ReachableMember[]): readonly Finding[] {
+function reportNotJoined(context: DiagnosisContext, affected: readonly ReachableMember[]): readonly Finding[] {
   if (affected.length === 0) return [];
+  const serving = memberNames(listServing(context));
   return [
     createFinding(
-      { kind: 'not-clustered', members: memberNames(affected), says: { of: 'alone' } },
       {
-        severity: 'critical',
+        kind: 'not-clustered',
+        members: memberNames(affected),
+        says: context.rows === null ? { of: 'alone' } : { of: 'not-joined', serving },
+      },
+      {
+        severity: getOutageSeverity(context),
         evidence: affected.map((node) => apiEvidence(node, { shows: 'not-clustered' })),
         command: buildNextCommand('status', context.cluster),
       },
@@ -96,11 +114,15 @@ export function isStandalone(node: ReachableMember): boolean {
 function checkEvacuated(context: DiagnosisContext): readonly Finding[] {
   const affected = context.members.filter((node) => node.row?.state === 'evacuated');
   const rows = affected.flatMap((node) => node.row ?? []);
-  const stuck = context.reached.filter((node) => node.row?.state === 'evacuated' && !isMemberOnline(node));
+  const stuck = affected.filter((node) =>
+    node.reachable ? !isMemberOnline(node) : findSilenceMs(context, node) !== null,
+  );
+  const silences = stuck.flatMap((node) => findSilenceMs(context, node) ?? []);
+  const silentMs = silences.length === 0 ? null : Math.max(...silences);
   if (affected.length === 0) return [];
   return [
     createFinding(
-      { kind: 'member-evacuated', members: memberNames(affected), says: { stuck: memberNames(stuck) } },
+      { kind: 'member-evacuated', members: memberNames(affected), says: { stuck: memberNames(stuck), silentMs } },
       {
         severity: stuck.length > 0 ? 'warning' : 'info',
         evidence: rowEvidence(context, rows),

@@ -1,33 +1,31 @@
 /**
  * Rules for database quorum (`quorum-lost`) and heartbeats (`heartbeat-stale`). A live read of the nodes table proves
  * that there is quorum, but a failed read proves nothing. Loss of quorum is therefore reported only if too many voters
- * are stopped or a daemon reports that it cannot find a leader.
+ * are stopped, a daemon reports that it cannot find a leader, or queries fail while too few voters are known to run.
  */
 import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
 import type { RaftNode } from '../observation/observation.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
 import { isRecentLine, findNewestLine, WAITING_FOR_LEADER, getWaitReason } from './log-analysis.ts';
 import { getHeartbeatAgeMs, getOfflineThresholdMs } from './connectivity.ts';
-import { listFailedDials, classifyDialErrors } from './dial-errors.ts';
-import { getMemberTime, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
+import { type BrokenLink, listBrokenLinks, selectTellingLink } from './dial-errors.ts';
+import { getMemberTime, type MemberContext, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
 import { isStandalone } from './membership.ts';
 import { isMemberOnline } from './version-skew.ts';
 import { logEvidence, memberNames, snapEvidence } from './rule-helpers.ts';
 
-export function quorumRules(context: DiagnosisContext): readonly Finding[] {
-  return [...checkQuorum(context), ...checkHeartbeats(context)];
-}
-
 /** Returns whether quorum is lost, which already explains why the nodes table cannot be read live. */
 export function lacksQuorum(context: DiagnosisContext): boolean {
-  return checkQuorum(context).length > 0;
+  return quorumRules(context).length > 0;
 }
 
 interface Voters {
   readonly total: number;
-  readonly nodes: readonly RaftNode[];
-  /** Voters that are reachable but whose LXD is stopped. */
-  readonly stopped: readonly ReachableMember[];
+  /** The configured members that are voters. */
+  readonly members: readonly MemberContext[];
+  /** The configured members that hold a copy of the database without being voters. */
+  readonly standBys: readonly MemberContext[];
+  readonly isKnown: boolean;
 }
 
 /** How long a "no leader" log line from an online daemon counts as evidence. */
@@ -35,55 +33,60 @@ const NO_LEADER_MAX_AGE_MS = 120_000;
 
 const NO_LEADER_TEXT = /no available dqlite leader|no known leader|Failed to begin transaction/i;
 
-function checkQuorum(context: DiagnosisContext): readonly Finding[] {
+export function quorumRules(context: DiagnosisContext): readonly Finding[] {
   if (context.rows?.source === 'live') return [];
-  const alive = context.reached.filter(
-    (memberContext) => memberContext.phase === 'serving' || memberContext.phase === 'waiting',
-  );
+  const alive = context.reached.filter((node) => isRunning(node) && !isStandalone(node));
   if (alive.length === 0) return [];
   const voters = findVoters(context);
-  const needed = Math.floor((voters?.total ?? context.members.length) / 2) + 1;
-  const stopped = voters?.stopped ?? [];
+  const needed = Math.floor(voters.total / 2) + 1;
+  const reachedVoters = context.reached.filter(({ member }) => memberNames(voters.members).includes(member));
+  const running = reachedVoters.filter(isRunning);
+  const stopped = reachedVoters.filter(({ phase }) => phase === 'stopped');
   const noLeaderEvidence = alive.flatMap(findNoLeaderEvidence);
-  const isMinority = voters !== null && voters.total - stopped.length < needed;
-  if (!isMinority && noLeaderEvidence.length === 0) return [];
-  const running = alive.filter(
-    (memberContext) => voters === null || voters.nodes.some((raftNode) => isRaftNodeOf(raftNode, memberContext)),
-  );
+  const state = { context, alive, voters, needed, running, stopped, noLeaderEvidence };
+  if (running.length >= needed) {
+    const links = listBrokenLinks(context).filter(({ from, to }) => running.includes(from) && running.includes(to));
+    const isMeasuredApart = links.some(({ from, to }) => from !== to && from.facts.connectivity !== undefined);
+    return noLeaderEvidence.length > 0 || isMeasuredApart ? [reportPartitioned(state, links)] : [];
+  }
+  if (voters.isKnown && voters.total - stopped.length < needed) return [reportMissingVoters(state)];
   // Crash-looping members are up intermittently and can elect a leader if there are enough of them. The root cause is
   // then whatever makes them crash.
-  const looping = context.reached.filter(({ phase }) => phase === 'crash-looping');
-  if (!isMinority && running.length < needed && running.length + looping.length >= needed) return [];
-  const quorumState = {
-    context,
-    alive,
-    stopped,
-    running,
-    noLeaderEvidence,
-    needed,
-    total: voters?.total ?? context.members.length,
-  };
-  if (stopped.length === 0 && running.length >= needed) return [reportPartitioned(quorumState)];
-  return [reportMissingVoters(quorumState)];
+  const looping = reachedVoters.filter(({ phase }) => phase === 'crash-looping');
+  if (running.length + looping.length >= needed) return [];
+  const doQueriesFail = alive.every(({ facts }) => facts.failedParts.some(({ part }) => part === 'global'));
+  return noLeaderEvidence.length > 0 || (voters.isKnown && doQueriesFail) ? [reportMissingVoters(state)] : [];
+}
+
+/** Returns null unless a live read proves a quorum and the voters that are known to run account for it. */
+export function countRunningVoters(context: DiagnosisContext): { running: number; voters: number } | null {
+  const { members, total, isKnown } = findVoters(context);
+  const running = members.filter(isRunning).length;
+  return context.rows?.source === 'live' && isKnown && running > total / 2 ? { running, voters: total } : null;
+}
+
+function isRunning({ phase }: MemberContext): boolean {
+  return phase === 'serving' || phase === 'waiting';
 }
 
 interface QuorumState {
   readonly context: DiagnosisContext;
+  /** Members whose daemon is online or waiting. */
   readonly alive: readonly ReachableMember[];
-  readonly stopped: readonly ReachableMember[];
+  readonly voters: Voters;
+  readonly needed: number;
   /** Voters whose daemon is online or waiting. */
   readonly running: readonly ReachableMember[];
+  readonly stopped: readonly ReachableMember[];
   readonly noLeaderEvidence: readonly Evidence[];
-  readonly needed: number;
-  readonly total: number;
 }
 
-/** Reports that enough voters are running but they cannot connect to each other. */
-function reportPartitioned({ context, alive, running, noLeaderEvidence }: QuorumState): Finding {
-  const dials = running.flatMap((memberContext) =>
-    listFailedDials(memberContext).map((dial) => ({ ...dial, member: memberContext.member })),
-  );
-  const dialError = classifyDialErrors(dials);
+/** Reports that enough voters are running but they cannot elect a leader. */
+function reportPartitioned(
+  { context, alive, running, noLeaderEvidence }: QuorumState,
+  links: readonly BrokenLink[],
+): Finding {
+  const telling = selectTellingLink(links);
   return createFinding(
     {
       kind: 'quorum-lost',
@@ -91,34 +94,33 @@ function reportPartitioned({ context, alive, running, noLeaderEvidence }: Quorum
       says: {
         of: 'apart',
         running: memberNames(running),
-        trouble: dialError?.trouble ?? null,
-        said: dialError?.said ?? null,
+        trouble: telling?.trouble ?? null,
+        said: telling?.said ?? null,
       },
     },
     {
       severity: 'critical',
-      evidence: [...dials.map(({ member, line }) => logEvidence(member, line)), ...noLeaderEvidence],
+      evidence: [...links.map(({ evidence }) => evidence), ...noLeaderEvidence],
       command: buildNextCommand('status', context.cluster),
     },
   );
 }
 
 /**
- * Reports that too few voters are running. Stopped voters can be started, but only an operator knows whether
- * unreachable voters will return.
+ * Reports that too few voters are running. Voters on reachable hosts can be started or repaired, but only an operator
+ * knows whether unreachable voters will return. A spare has no current copy of the database, so it cannot be the survivor.
  */
 function reportMissingVoters({
   context,
   alive,
-  stopped,
-  running,
-  noLeaderEvidence,
+  voters,
   needed,
-  total,
+  running,
+  stopped,
+  noLeaderEvidence,
 }: QuorumState): Finding {
-  const unreachable = context.members.filter((memberContext) => !memberContext.reachable);
-  const startable = stopped.length > 0 && running.length + stopped.length >= needed;
-  const [survivor] = running.length > 0 ? running : alive;
+  const reachable = voters.members.filter((node) => node.reachable);
+  const [survivor] = [...running, ...voters.standBys.filter(isRunning), ...stopped];
   return createFinding(
     {
       kind: 'quorum-lost',
@@ -126,21 +128,19 @@ function reportMissingVoters({
       says: {
         of: 'missing',
         stopped: memberNames(stopped),
-        unseen: memberNames(unreachable),
+        unseen: memberNames(voters.members.filter((node) => !node.reachable)),
+        failing: memberNames(reachable.filter((node) => !isRunning(node) && node.phase !== 'stopped')),
         running: running.length,
         needed,
-        voters: total,
-        survivor: startable ? null : (survivor?.member ?? null),
+        voters: voters.total,
+        survivor: reachable.length >= needed ? null : (survivor?.member ?? null),
       },
     },
     {
       severity: 'critical',
       evidence: [
-        ...stopped.map((memberContext) =>
-          snapEvidence(memberContext, {
-            shows: 'stopped-voter',
-            active: memberContext.facts.unit?.activeState ?? null,
-          }),
+        ...stopped.map((node) =>
+          snapEvidence(node, { shows: 'stopped-voter', active: node.facts.unit?.activeState ?? null }),
         ),
         ...noLeaderEvidence,
       ],
@@ -167,32 +167,32 @@ function findNoLeaderEvidence(memberContext: ReachableMember): readonly Evidence
   return [...fromParts, logEvidence(memberContext.member, line)];
 }
 
-/** Returns the voters as listed in a member's local database, or null if no such list could be read. */
-function findVoters(context: DiagnosisContext): Voters | null {
-  const lists = context.reached.flatMap((memberContext) =>
-    memberContext.facts.raft === null ? [] : [{ view: memberContext, raft: memberContext.facts.raft }],
-  );
-  const best = lists.find(({ view }) => isMemberOnline(view)) ?? lists[0];
-  const voters = best?.raft.filter((raftNode) => raftNode.role === 'voter') ?? [];
-  if (voters.length === 0) return null;
-  const stopped = context.reached.filter(
-    (memberContext) =>
-      memberContext.phase === 'stopped' && voters.some((raftNode) => isRaftNodeOf(raftNode, memberContext)),
-  );
-  return { total: voters.length, nodes: voters, stopped };
+/**
+ * Returns the voters as listed in a member's local database. A cluster of two has one voter, and a larger one has three
+ * by default. If no such list could be read, all members are assumed to be voters.
+ */
+function findVoters(context: DiagnosisContext): Voters {
+  const informed = context.reached.filter(({ facts }) => facts.raft?.some(({ role }) => role === 'voter') === true);
+  const raft = (informed.find(isMemberOnline) ?? informed.find(isRunning) ?? informed[0])?.facts.raft ?? null;
+  if (raft === null) return { total: context.members.length, members: context.members, standBys: [], isKnown: false };
+  const withRole = (role: RaftNode['role']): readonly MemberContext[] =>
+    context.members.filter((node) => raft.some((raftNode) => raftNode.role === role && isRaftNodeOf(raftNode, node)));
+  const total = raft.filter(({ role }) => role === 'voter').length;
+  return { total, members: withRole('voter'), standBys: withRole('stand-by'), isKnown: true };
 }
 
-function isRaftNodeOf(raftNode: RaftNode, memberContext: ReachableMember): boolean {
-  const address = memberContext.facts.clusterAddress ?? memberContext.row?.address ?? null;
-  return address === null ? raftNode.name === memberContext.member : raftNode.address === address;
+function isRaftNodeOf(raftNode: RaftNode, { member, row, observation }: MemberContext): boolean {
+  const address = observation.facts?.clusterAddress ?? row?.address ?? null;
+  if (address !== null) return raftNode.address === address;
+  return raftNode.name === member || raftNode.address.startsWith(`${observation.host}:`);
 }
 
 /**
  * Reports online members whose last heartbeat is older than `cluster.offline_threshold`. Offline members are covered by
- * other rules. LXD shows members as OFFLINE just after a start, so the finding is only informational after a recent
+ * other rules, and so are those in `explained`. LXD shows members as OFFLINE just after a start, so the finding is only informational after a recent
  * start, or while all heartbeats are stale.
  */
-function checkHeartbeats(context: DiagnosisContext): readonly Finding[] {
+export function heartbeatRules(context: DiagnosisContext, explained: ReadonlySet<string>): readonly Finding[] {
   const threshold = getOfflineThresholdMs(context);
   const withHeartbeat = context.reached.flatMap((memberContext) => {
     const ageMs = getHeartbeatAgeMs(context, memberContext);
@@ -200,9 +200,11 @@ function checkHeartbeats(context: DiagnosisContext): readonly Finding[] {
       ? [{ ...memberContext, ageMs }]
       : [];
   });
-  const stale = withHeartbeat.filter((memberContext) => memberContext.ageMs > threshold);
+  const stale = withHeartbeat.filter(
+    (memberContext) => memberContext.ageMs > threshold && !explained.has(memberContext.member),
+  );
   if (stale.length === 0) return [];
-  const fresh = stale.length < withHeartbeat.length;
+  const fresh = withHeartbeat.some(({ ageMs }) => ageMs <= threshold);
   // A recent LXD start explains missing heartbeats, but only for a limited time.
   const isExplainedByStart = stale.every(
     (memberContext) => hasStartedRecently(memberContext) || (!fresh && memberContext.ageMs < HEARTBEAT_STARTUP_MS),

@@ -5,7 +5,6 @@
 import type { MemberName } from '../common/ids.ts';
 import type { Evidence } from '../finding/finding.ts';
 import type { EvidenceParams } from '../message-params/evidence.ts';
-import type { FailureLine } from '../message-params/finding-params.ts';
 import type { InstalledBuild } from '../message-params/version-findings.ts';
 import type { LogFact, NodeRow } from '../observation/observation.ts';
 import { parseReleaseVersion } from '../observation/release.ts';
@@ -107,11 +106,6 @@ export function groupBy<T>(items: readonly T[], key: (item: T) => string): reado
   return [...groups.values()];
 }
 
-export function toFailureLine(line: LogFact): FailureLine {
-  const tool = line.pattern === 'tool_missing' ? line.captures.find((name) => name !== '') : undefined;
-  return { pattern: line.pattern, said: getErrorText(line), tool: tool ?? null };
-}
-
 /**
  * Returns the log line's innermost error, or else its full text, on a single line. The result is untrusted member
  * output.
@@ -123,4 +117,28 @@ export function getErrorText(line: LogFact): string {
 /** Returns a key for grouping the same error across members, ignoring numbers and addresses. */
 export function getErrorKey(line: LogFact): string {
   return `${line.pattern} ${(line.said ?? '').replace(/[\d.:]+/g, '#')}`;
+}
+
+/**
+ * Normalizes an address for comparison: lowercase, with LXD's default port if it has none. Returns null for a missing
+ * or empty address.
+ */
+export function normalizeAddress(address: string | null): string | null {
+  if (address === null || address === '') return null;
+  const text = address.toLowerCase();
+  return /(?:^[^:]+|\]):\d+$/.test(text) ? text : `${text}:8443`;
+}
+
+export function unitEvidence(node: ReachableMember): Evidence {
+  const { unit, stateFile, ready } = node.facts;
+  return snapEvidence(node, {
+    shows: 'unit',
+    active: unit?.activeState ?? null,
+    sub: unit?.subState ?? null,
+    result: unit?.result ?? null,
+    restarts: unit?.restarts ?? null,
+    restartsLater: unit?.restartsLater ?? null,
+    stateFile: stateFile?.trim() ?? null,
+    ready,
+  });
 }

@@ -31,9 +31,13 @@ function listActiveChanges(node: ReachableMember): readonly SnapChange[] {
   return (node.facts.changes ?? []).filter((change) => IN_PROGRESS.has(change.status) && affectsLxd(change));
 }
 
+export function hasActiveChange(node: ReachableMember): boolean {
+  return listActiveChanges(node).length > 0;
+}
+
 /** Returns whether LXD was stopped by a snapd change that is in progress, rather than by an operator. */
 export function isStoppedByRefresh(node: ReachableMember): boolean {
-  return node.phase === 'stopped' && listActiveChanges(node).length > 0;
+  return node.phase === 'stopped' && hasActiveChange(node);
 }
 
 function isUndoing(node: ReachableMember): boolean {
@@ -58,15 +62,18 @@ function findPrintedStartTime(affected: readonly ReachableMember[]): string | nu
  * Returns the last refresh or install of LXD if it failed. snapd has then restored the previous revision, and the next
  * attempt may fail too.
  */
-export function findFailedRefresh({ changes }: Pick<MemberFacts, 'changes'>): SnapChange | null {
-  const last = (changes ?? []).findLast(
-    (change) => /^(?:auto-)?refresh\b|^install\b/i.test(change.summary) && affectsLxd(change),
-  );
-  return last !== undefined && (last.status === 'Error' || last.status === 'Undone') ? last : null;
+export function findFailedRefresh(facts: Pick<MemberFacts, 'changes'>): SnapChange | null {
+  const last = findLastRefresh(facts);
+  return last?.status === 'Error' || last?.status === 'Undone' ? last : null;
+}
+
+export function findLastRefresh({ changes }: Pick<MemberFacts, 'changes'>): SnapChange | null {
+  const isRefresh = ({ summary }: SnapChange): boolean => /^(?:auto-)?refresh\b|^install\b/i.test(summary);
+  return (changes ?? []).findLast((change) => isRefresh(change) && affectsLxd(change)) ?? null;
 }
 
 export function snapChangeRules(context: DiagnosisContext): readonly Finding[] {
-  const busy = context.reached.filter((node) => listActiveChanges(node).length > 0);
+  const busy = context.reached.filter(hasActiveChange);
   // snapd's "Start snap services" task blocks until LXD is ready. If the daemon is not ready, the pending change is
   // only a symptom.
   const blocked = busy.filter((node) => node.phase === 'waiting' || node.phase === 'crash-looping');

@@ -2,11 +2,11 @@
 import { type Finding, createFinding } from '../finding/finding.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
 import type { FindingData } from '../message-params/finding-params.ts';
-import { fatalEvidence, unitEvidence } from './daemon.ts';
+import { fatalEvidence } from './daemon.ts';
 import { isSkewFailure, findDaemonStartTime, getWaitReason } from './log-analysis.ts';
 import { findCurrentFatal, getMemberTime, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
-import { isClusterOperational, isMemberOnline } from './version-skew.ts';
-import { getErrorText, logEvidence, memberNames } from './rule-helpers.ts';
+import { getOutageSeverity, isMemberOnline } from './version-skew.ts';
+import { getErrorText, logEvidence, memberNames, unitEvidence } from './rule-helpers.ts';
 
 /**
  * Reports reachable members that are offline and that no other finding explains. Without this rule, a member could be
@@ -62,11 +62,11 @@ export function checkUnexplainedOffline(context: DiagnosisContext, explained: Re
 const MAX_START_MS = 10 * 60_000;
 
 /**
- * Returns how long the member has been starting according to its log, or null if the log does not go back to the start.
+ * Returns how long the member has been starting, or null if neither its log nor its process shows that.
  */
 function getStartDurationMs(node: ReachableMember): number | null {
   const at = findDaemonStartTime(node.facts);
-  return at === null ? null : getMemberTime(node.observation) - at;
+  return at === null ? (node.facts.process?.ageMs ?? null) : getMemberTime(node.observation) - at;
 }
 
 function isStartHung(node: ReachableMember): boolean {
@@ -90,7 +90,7 @@ function reportHungStart(context: DiagnosisContext, node: ReachableMember): Find
       },
     },
     {
-      severity: isClusterOperational(context) ? 'warning' : 'critical',
+      severity: getOutageSeverity(context),
       evidence: [...(last === null ? [] : [logEvidence(member, last)]), unitEvidence(node)],
       command: buildNextCommand('status', context.cluster),
     },
@@ -105,7 +105,7 @@ function reportOffline(
   if (nodes.length === 0) return [];
   return [
     createFinding(findingData, {
-      severity: isClusterOperational(context) ? 'warning' : 'critical',
+      severity: getOutageSeverity(context),
       evidence: nodes.flatMap((node) => [...fatalEvidence(node), unitEvidence(node)]),
       command: buildNextCommand('status', context.cluster),
     }),

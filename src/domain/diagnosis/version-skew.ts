@@ -2,9 +2,11 @@
  * Queries about API extension counts, schema versions and member state that several rules share. LXD's startup check
  * compares only rows of the nodes table with `state=0`, while its out-of-date check also reads evacuated rows.
  */
+import type { Severity } from '../finding/finding.ts';
 import type { NodeRow } from '../observation/observation.ts';
 import { findTrack } from '../observation/release.ts';
 import type { ReachableMember, DiagnosisContext } from './diagnosis-context.ts';
+import { getWaitReason } from './log-analysis.ts';
 import type { InstalledCount } from './types.ts';
 
 export interface MeasuredMember extends ReachableMember {
@@ -93,6 +95,24 @@ export function isAnyMemberOnline(context: DiagnosisContext): boolean {
 /** Returns whether the cluster works at least partially: a member is online and the nodes table was read live. */
 export function isClusterOperational(context: DiagnosisContext): boolean {
   return isAnyMemberOnline(context) && context.rows?.source === 'live';
+}
+
+/** A problem on some members is a warning while the cluster still works, and critical otherwise. */
+export function getOutageSeverity(context: DiagnosisContext): Severity {
+  return isClusterOperational(context) ? 'warning' : 'critical';
+}
+
+/** Returns whether the member itself could query the global database. */
+export function hasLiveDatabase({ facts }: ReachableMember): boolean {
+  return facts.nodes?.source === 'live';
+}
+
+/**
+ * Every query of the global database goes through the leader. A daemon that waits for the other members' versions has
+ * read them there.
+ */
+export function hasReachedLeader(node: ReachableMember): boolean {
+  return hasLiveDatabase(node) || (node.phase === 'waiting' && getWaitReason(node.facts) === 'versions');
 }
 
 /** Returns whether a reachable member is known to be offline. */

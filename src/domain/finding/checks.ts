@@ -40,6 +40,18 @@ export function getFindingCheck(finding: FindingData): CheckId | null {
   return getFindingTraits(finding.kind).check;
 }
 
+/** Returns the checks that a finding fails: its own, and the one of the cause that it names. */
+export function listAffectedChecks(finding: FindingData): readonly CheckId[] {
+  return [getFindingCheck(finding), findNamedCause(finding)].filter((check) => check !== null);
+}
+
+function findNamedCause(finding: FindingData): CheckId | null {
+  if (finding.kind === 'cluster-split') return 'membership';
+  if (finding.kind === 'crash-loop-other-cause') return finding.says.line?.pools === undefined ? null : 'storage';
+  const isApart = finding.kind === 'quorum-lost' && finding.says.of === 'apart' && finding.says.trouble !== null;
+  return isApart ? 'peers' : null;
+}
+
 const SEVERITY_RANK: Readonly<Record<Severity, number>> = { critical: 0, warning: 1, info: 2 };
 
 /** Stable sort by severity, then causes before their consequences, then by the order of `FINDING_KINDS`. */
@@ -53,6 +65,8 @@ export function sortByCause(findings: readonly Finding[]): readonly Finding[] {
 }
 
 function getCauseRank(finding: Finding): number {
+  // Two leaders accept conflicting writes, so nothing else is as urgent.
+  if (finding.kind === 'cluster-split') return -1;
   const check = findCauseCheck(finding);
   return check === null ? CHECK_IDS.length : CHECK_IDS.indexOf(check);
 }

@@ -38,6 +38,15 @@ interface FindingTraits {
 
 const FINDING_TRAITS = {
   'in-step': { check: null, role: 'root-cause' },
+  'cluster-split': {
+    check: 'quorum',
+    role: 'root-cause',
+    refusal: 'inventory-mismatch',
+    blocksVersionChange: true,
+    unhealthy: true,
+    recoverable: false,
+  },
+  'release-fails': { check: 'daemon', role: 'root-cause', refusal: 'crash-loop-other-cause' },
   'not-root': {
     check: 'ssh',
     inconclusive: true,
@@ -190,6 +199,35 @@ const FINDING_TRAITS = {
   'store-closed': { check: 'snap', role: 'advisory' },
   'program-outdated': { check: 'ssh', role: 'advisory', watch: 'always' },
   'check-incomplete': { check: null, inconclusive: true, role: 'advisory', rolling: true, recoverable: false },
+  'address-missing': { check: 'host', role: 'root-cause', blocksVersionChange: true, unhealthy: true },
+  'units-missing': { check: 'snap', role: 'root-cause', blocksVersionChange: true },
+  'daemon-stopping': { check: 'daemon', role: 'root-cause', blocksVersionChange: true, rolling: true },
+  'daemon-hung': { check: 'daemon', role: 'root-cause', blocksVersionChange: true },
+  'member-removed': {
+    check: 'membership',
+    role: 'root-cause',
+    refusal: 'inventory-mismatch',
+    blocksVersionChange: true,
+  },
+  'certificate-mismatch': {
+    check: 'certificates',
+    role: 'root-cause',
+    refusal: 'inventory-mismatch',
+    blocksVersionChange: true,
+  },
+  'certificate-expired': { check: 'certificates', role: 'root-cause', blocksVersionChange: true, unhealthy: true },
+  'certificate-expiring': { check: 'certificates', role: 'advisory' },
+  'peer-unreachable': { check: 'peers', role: 'root-cause', blocksVersionChange: true, unhealthy: true },
+  'member-unresponsive': {
+    check: 'database',
+    role: 'root-cause',
+    blocksVersionChange: true,
+    rolling: true,
+    unhealthy: true,
+  },
+  'pool-unavailable': { check: 'storage', role: 'trouble', blocksVersionChange: true },
+  'network-unavailable': { check: 'networks', role: 'trouble' },
+  'lxd-warning': { check: null, role: 'advisory' },
 } as const satisfies Record<string, FindingTraits>;
 
 export type FindingKind = keyof typeof FINDING_TRAITS;

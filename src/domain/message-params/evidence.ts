@@ -3,7 +3,7 @@
  * `src/messages`.
  */
 import type { MemberName } from '../common/ids.ts';
-import type { FailedPart, LockFacts, Reachability } from '../observation/observation.ts';
+import type { ConnectionResult, FailedPart, LockFacts, Reachability } from '../observation/observation.ts';
 
 /** The source of an API extension count. */
 type CountSource = 'binary' | 'api' | 'peer' | 'table';
@@ -59,6 +59,13 @@ interface DatabaseEvidence {
   'raft-node': { readonly id: number | string; readonly address: string; readonly role: string };
   'not-clustered': unknown;
   certificate: { readonly hash: string };
+  'loaded-certificate': { readonly hash: string };
+  'certificate-expiry': { readonly certificate: 'cluster' | 'server'; readonly notAfter: number };
+  /** The leader and the members according to one member's live database. */
+  'cluster-view': { readonly leader: string | null; readonly members: readonly string[] };
+  connection: { readonly address: string; readonly result: ConnectionResult };
+  /** A storage pool or network. */
+  resource: { readonly name: string; readonly state: string; readonly text: string | null };
   'own-address': { readonly address: string };
   'own-name': { readonly name: string };
   'other-name': { readonly configured: MemberName; readonly name: string };
@@ -76,6 +83,9 @@ interface HostEvidence {
     readonly stateFile: string | null;
     readonly ready: string;
   };
+  'no-unit': unknown;
+  process: { readonly pid: number; readonly state: string };
+  'address-state': { readonly address: string; readonly state: 'missing' | 'unresolved' };
   orphan: { readonly active: string; readonly pid: number; readonly exe: string | null };
   'stopped-voter': { readonly active: string | null };
   /** Positive if the member's clock is ahead. */

@@ -18,6 +18,8 @@ type FindingParamsByKind = VersionFindingParams &
   LeftoverFindingParams &
   SnapFindingParams &
   HostFindingParams &
+  CertificateFindingParams &
+  ResourceFindingParams &
   IncompleteProbeParams &
   UpdateFindingParams;
 
@@ -40,6 +42,16 @@ export interface FailureLine {
   readonly said: string;
   /** The missing program, if the error is about a missing program. */
   readonly tool: string | null;
+  /** Set if the start failed because it needs these storage pools. */
+  readonly pools?: readonly UnavailableResource[];
+}
+
+/** The revision that the members ran before their last refresh. */
+export interface PreviousRevision {
+  readonly revision: string;
+  readonly release: string | null;
+  /** Whether its schema versions still match the databases. Null if unknown. */
+  readonly canOpenDatabase: boolean | null;
 }
 
 interface DaemonFindingParams {
@@ -48,6 +60,10 @@ interface DaemonFindingParams {
         readonly of: 'stopped';
         /** Stopped members for which the cluster still has a recent heartbeat. */
         readonly heard: readonly MemberName[];
+        /** The age of the newest heartbeat of these members, if the cluster considers all of them offline. */
+        readonly silentMs: number | null;
+        /** How many of the voters are running, if the cluster is known to have a quorum. */
+        readonly quorum: { readonly running: number; readonly voters: number } | null;
       }
     | { readonly of: 'starting'; readonly forMs: number | null; readonly isLeaderless: boolean }
     | {
@@ -73,8 +89,77 @@ interface DaemonFindingParams {
     | { readonly of: 'broken'; readonly revision: string };
   'socket-missing': NoParams;
   'crash-loop-other-cause': { readonly line: FailureLine | null };
-  /** `said`: the error text if it is the same on all members. Untrusted member output. */
-  'raft-damaged': { readonly said: string | null };
+  'raft-damaged': {
+    /** The error text if it is the same on all members. Untrusted member output. */
+    readonly said: string | null;
+    /** The online members, if they have a quorum without the affected ones and the error shows damaged files. */
+    readonly majority: readonly MemberName[];
+    /** Whether an affected member may have raft ID 1, which founds a new database if it starts without one. */
+    readonly isFirstNode: boolean;
+  };
+  'release-fails': {
+    readonly release: string | null;
+    /** The error on one line. Untrusted member output. */
+    readonly said: string;
+    readonly previous: PreviousRevision | null;
+  };
+  /** `change` is the snapd change that failed on the missing units, and `said` its error. Untrusted member output. */
+  'units-missing': { readonly change: string | null; readonly said: string | null };
+  'daemon-stopping': { readonly forMs: number | null; readonly isStuck: boolean };
+  'daemon-hung': {
+    /** `suspended`: stopped by a signal. `uninterruptible`: blocked in the kernel. */
+    readonly of: 'suspended' | 'uninterruptible' | 'unresponsive';
+    readonly pid: number;
+    /** The age of its last heartbeat, if the cluster considers it offline. */
+    readonly silentMs: number | null;
+  };
+}
+
+export type CertificateName = 'cluster' | 'server';
+
+interface CertificateExpiry {
+  readonly certificate: CertificateName;
+  readonly notAfter: number;
+  /** Negative after the expiry. */
+  readonly remainingMs: number;
+}
+
+interface CertificateFindingParams {
+  'certificate-mismatch':
+    | {
+        readonly of: 'file';
+        /** The members that have the right certificate, and the one to copy it from. Empty and null if unknown. */
+        readonly others: readonly MemberName[];
+        readonly source: MemberName | null;
+        /** The affected members whose daemon runs but is not ready. */
+        readonly notReady: readonly MemberName[];
+      }
+    /** The file is right, but the daemon still uses the certificate that it replaced. */
+    | { readonly of: 'not-loaded' };
+  'certificate-expiring': CertificateExpiry;
+  'certificate-expired': CertificateExpiry;
+}
+
+/** A storage pool or network. The strings are untrusted member output. */
+export interface UnavailableResource {
+  readonly name: string;
+  readonly project: string | null;
+  /** Whether its creation failed, as opposed to its start. */
+  readonly isErrored: boolean;
+  readonly said: string | null;
+  readonly driver: string | null;
+  readonly source: string | null;
+}
+
+interface ResourceFindingParams {
+  'pool-unavailable': { readonly resources: readonly UnavailableResource[] };
+  'network-unavailable': { readonly resources: readonly UnavailableResource[] };
+  /** `entities` and `said` are untrusted member output. */
+  'lxd-warning': {
+    readonly type: 'autostart-failed' | 'certificate-update-failed';
+    readonly entities: readonly string[];
+    readonly said: string;
+  };
 }
 
 /**
@@ -98,13 +183,17 @@ interface DatabaseFindingParams {
         readonly of: 'missing';
         /** Voters that are stopped. */
         readonly stopped: readonly MemberName[];
+        /** Voters that Lockstep cannot reach. */
         readonly unseen: readonly MemberName[];
+        /** Voters whose daemon is crash-looping or hung. */
+        readonly failing: readonly MemberName[];
         /** The number of voters known to be running. `needed` is the quorum size, and `voters` is the total. */
         readonly running: number;
         readonly needed: number;
         readonly voters: number;
         /**
-         * A member that could continue without the lost voters. Null if starting the stopped voters restores quorum.
+         * A member with a copy of the database that could continue without the lost voters. Null if there is none, or if
+         * the reachable voters are enough for a quorum.
          */
         readonly survivor: MemberName | null;
       };
@@ -121,6 +210,31 @@ interface DatabaseFindingParams {
     readonly isDisk: boolean;
     /** Members with the spare database role, whose copy of the database is not needed. */
     readonly spares: readonly MemberName[];
+    /** The members whose disk is full. */
+    readonly full: readonly MemberName[];
+  };
+  'peer-unreachable': {
+    /** Whether the affected members cannot connect to `peers`, or `peers` cannot connect to them. */
+    readonly direction: 'outbound' | 'inbound';
+    readonly peers: readonly MemberName[];
+    readonly trouble: DialErrorKind;
+    /** The connection error on one line. Untrusted member output. */
+    readonly said: string | null;
+  };
+  'member-unresponsive': {
+    /** Whether a query of the global database got no response, or only an API request. */
+    readonly request: 'database' | 'api';
+    readonly responsive: readonly MemberName[];
+  };
+  'cluster-split': {
+    /** `leader` is untrusted member output. `instances` is the number of running instances. */
+    readonly groups: readonly {
+      readonly members: readonly MemberName[];
+      readonly leader: string | null;
+      readonly instances: number;
+    }[];
+    /** The members that another group has removed from its nodes table. */
+    readonly removed: readonly MemberName[];
   };
 }
 
@@ -133,10 +247,15 @@ interface HostFindingParams {
       }
     | { readonly of: 'logged' };
   'disk-low': {
-    readonly free: readonly { readonly member: MemberName; readonly bytes: number }[];
+    /** `inodes` is set if it is the inodes that have run out. */
+    readonly free: readonly { readonly member: MemberName; readonly bytes: number; readonly inodes?: number }[];
+    /** Whether LXD can no longer write its database. */
+    readonly isFull: boolean;
     /** The required free space as a multiple of the database size. */
     readonly factor: number;
   };
+  /** `address` is the member's cluster address. Untrusted member output. */
+  'address-missing': { readonly of: 'missing' | 'unresolved'; readonly address: string };
   'lxcfs-dead': NoParams;
   'healing-on': { readonly thresholdS: number };
 }
@@ -174,7 +293,7 @@ interface LeftoverFindingParams {
 /** A mismatch between the configuration, the nodes table and the hosts. */
 export type InventoryMismatch =
   | {
-      readonly of: 'same-host' | 'same-address' | 'other-address' | 'no-row' | 'certificates' | 'other-certificate';
+      readonly of: 'same-host' | 'same-address' | 'other-address' | 'no-row' | 'separate-clusters' | 'other-cluster';
       readonly members: readonly MemberName[];
     }
   /** `name` is what the member calls itself. Untrusted member output. */
@@ -193,14 +312,19 @@ export interface UnconfiguredMember {
 }
 
 interface MembershipFindingParams {
-  'lxd-missing': NoParams;
+  /** `isListed`: the cluster still has these members in its nodes table. */
+  'lxd-missing': { readonly isListed: boolean };
   'not-a-snap': NoParams;
   'not-clustered':
     | { readonly of: 'alone' }
+    /** The other configured members form a cluster, which has no row for this one. */
+    | { readonly of: 'not-joined'; readonly serving: readonly MemberName[] }
     /** LXD was reinstalled on the member, and the cluster still has its row in the nodes table. */
     | { readonly of: 'empty'; readonly serving: readonly MemberName[] };
-  /** `stuck`: the evacuated members that are offline. */
-  'member-evacuated': { readonly stuck: readonly MemberName[] };
+  /** `running`: the removed members whose daemon is not stopped. */
+  'member-removed': { readonly running: readonly MemberName[]; readonly serving: readonly MemberName[] };
+  /** `stuck`: the evacuated members that are offline. `silentMs`: the age of the oldest of their heartbeats. */
+  'member-evacuated': { readonly stuck: readonly MemberName[]; readonly silentMs: number | null };
   'member-pending': NoParams;
   'inventory-mismatch': { readonly misfits: readonly InventoryMismatch[]; readonly isOldCopy: boolean };
   'own-row-missing': NoParams;
@@ -227,6 +351,8 @@ interface ConnectivityFindingParams {
      * Each member's last heartbeat, in seconds before the probe. `isLost`: the cluster considers the member offline.
      */
     readonly heard: readonly { readonly member: MemberName; readonly agoS: number; readonly isLost: boolean }[];
+    /** Set if the cluster works, and has had no heartbeat from `members` either for an hour or more. */
+    readonly longGone: { readonly members: readonly MemberName[]; readonly target: MemberName } | null;
   };
   'auth-failed': NoParams;
   'sudo-refused': NoParams;

@@ -71,6 +71,11 @@ const STEP_RULES: { readonly [K in FindingKind]: StepRule<K> } = {
 
   'disk-low': manual('free-disk-space', 'disk'),
   'clock-skew': manual('sync-clocks', 'clock'),
+  'address-missing': ({ members, says }) => [
+    says.of === 'missing'
+      ? draftManual('restore-address', members, 'addresses')
+      : draftManual('fix-name-resolution', members),
+  ],
   'lxcfs-dead': manual('restart-containers'),
 
   'lxd-missing': manual('edit-configuration'),
@@ -129,6 +134,22 @@ const STEP_RULES: { readonly [K in FindingKind]: StepRule<K> } = {
       members.flatMap((member) => runOn([member], { of: 'restore', member })),
     ),
   ],
+
+  'units-missing': fix('repair-snap', { of: 'rewrite-units' }),
+  'daemon-stopping': (data, context, finding) => (data.says.isStuck ? restart : wait)(data, context, finding),
+  'daemon-hung': restart,
+  'release-fails': manual('change-version'),
+  'member-removed': manual('retire-member'),
+  'certificate-mismatch': (data, context, finding) =>
+    (data.says.of === 'file' ? manual('copy-certificate') : restart)(data, context, finding),
+  'certificate-expiring': manual('renew-certificate'),
+  'certificate-expired': manual('replace-certificate'),
+  'peer-unreachable': manual('open-cluster-port', 'firewall'),
+  'cluster-split': manual('resolve-split'),
+  'member-unresponsive': restart,
+  'pool-unavailable': manual('fix-storage-pool', 'storage'),
+  'network-unavailable': manual('fix-network', 'networks'),
+  'lxd-warning': manual('investigate'),
 
   'quorum-lost': draftQuorumRepair,
   'database-silent': restart,

@@ -45,6 +45,9 @@ function parseLineTime(line: string, source: LogFact['source']): number | null {
 const UNKNOWN_ERROR = { id: 'trouble', severity: 'trouble' };
 const LAST_LINE = { id: 'last_line', severity: 'info' };
 
+/** The severity of an error that LXD survives. Its text can quote a cause that would be fatal elsewhere. */
+const SURVIVED = 'degraded';
+
 function parseLogLine(
   line: string,
   source: LogFact['source'],
@@ -53,11 +56,13 @@ function parseLogLine(
 ): readonly LogFact[] {
   const text = line.slice(0, MAX_LINE_LENGTH);
   const common = { at: parseLineTime(text, source), text: clipText(text), said: extractLogMessage(text), source };
-  const facts = patterns.flatMap(({ id, severity, pattern }) => {
+  const matches = patterns.flatMap(({ id, severity, pattern }) => {
     const match = pattern.exec(text);
     if (match === null) return [];
     return [{ pattern: id, severity, ...common, captures: match.slice(1).map((capture) => clipText(capture ?? '')) }];
   });
+  const survived = matches.filter(({ severity }) => severity === SURVIVED);
+  const facts = survived.length > 0 ? survived : matches;
   const others = [
     ...(facts.length === 0 && looksLikeError(text, source) ? [UNKNOWN_ERROR] : []),
     ...(isLast && source === 'lxd.log' ? [LAST_LINE] : []),

@@ -1,29 +1,40 @@
 /** Messages for findings about members that Lockstep cannot reach or log in to. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { listTruncated, joinSentences, inflect } from '../grammar.ts';
+import { formatSeconds } from '../time.ts';
+import { formatRemoval } from './membership.ts';
 import type { FindingMessages } from './types.ts';
 
 export const CONNECTIVITY_FINDING_MESSAGES: FindingMessages<
   'member-unreachable' | 'auth-failed' | 'sudo-refused' | 'host-key-changed'
 > = {
-  'member-unreachable': ({ members, says: { isEverybody, heard } }) => {
+  'member-unreachable': ({ members, says: { isEverybody, heard, longGone } }) => {
     const names = listTruncated(members);
     const unreachableTitle = `${names} ${inflect(members.length, 'is', 'are')} unreachable over SSH`;
+    const silentS = Math.min(...heard.map(({ agoS }) => agoS));
+    const areAllGone = longGone?.members.length === members.length;
     return {
-      title: isEverybody ? `No member is reachable over SSH (${names})` : unreachableTitle,
+      title: isEverybody
+        ? `No member is reachable over SSH (${names})`
+        : `${unreachableTitle}${areAllGone ? ` and ${inflect(members.length, 'has', 'have')} sent no heartbeat for ${formatSeconds(silentS)}` : ''}`,
       cause: joinSentences(
-        `Lockstep could not probe ${names}, so LXD there may or may not be running.`,
-        `The problem may be the host, the network or the SSH settings.`,
+        areAllGone
+          ? `Neither Lockstep nor the cluster can reach ${names}, so the host is probably off or disconnected.`
+          : `Lockstep could not probe ${names}, so LXD there may or may not be running. The problem may be the host, the network or the SSH settings.`,
         ...heard.map(({ member, agoS, isLost }) =>
           isLost
-            ? `The cluster has had no heartbeat from ${member} for ${agoS} s either.`
-            : `The cluster had a heartbeat from ${member} ${agoS} s before this check, so LXD is running there and only the route from the Lockstep host is broken.`,
+            ? `The cluster has had no heartbeat from ${member} for ${formatSeconds(agoS)} either.`
+            : `The cluster had a heartbeat from ${member} ${formatSeconds(agoS)} before this check, so LXD is running there and only the route from the Lockstep host is broken.`,
         ),
         isEverybody
           ? null
           : `The other findings cover only the reachable members, and Lockstep makes no changes while a member is unreachable.`,
       ),
-      act: 'Check the SSH error in the evidence, the hosts and the network. Then run',
+      act:
+        longGone === null
+          ? 'Check the SSH error in the evidence, the hosts and the network. Then run'
+          : `Check the power and network of ${names}. Once ${listTruncated(longGone.members)} ${inflect(longGone.members.length, 'is', 'are')} known to be off, instances on shared storage can be moved: lxc move NAME --target ${longGone.target}. ` +
+            `If a host will never return, remove it before the next upgrade, which would wait for it: ${formatRemoval(longGone.members)}. This deletes the records of the instances that are still there. Then run`,
     };
   },
 

@@ -1,11 +1,15 @@
 /** Messages for findings about one member's LXD daemon: stopped, disabled, hung or crash-looping. */
 import { assertNever } from '../../domain/common/assert-never.ts';
+import { formatShellCommand } from '../remediation-steps.ts';
 import { formatDuration } from '../time.ts';
 import { listTruncated, quoteOutput, joinSentences, inflect } from '../grammar.ts';
 import { explainStartupError } from './startup-errors.ts';
 import {
   ENABLE_SOCKETS_COMMAND,
   FIND_OTHER_LXD_COMMAND,
+  KILL_LXD_COMMAND,
+  LXD_DIRECTORY,
+  RELOAD_LXD_COMMAND,
   START_LXD_COMMAND,
   RESET_AND_START_LXD_COMMAND,
 } from './shell-commands.ts';
@@ -17,7 +21,11 @@ type DaemonFindingKind =
   | 'unit-failed-or-disabled'
   | 'socket-missing'
   | 'crash-loop-other-cause'
-  | 'raft-damaged';
+  | 'raft-damaged'
+  | 'release-fails'
+  | 'units-missing'
+  | 'daemon-stopping'
+  | 'daemon-hung';
 
 export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
   'daemon-down': ({ members, says }) => {
@@ -28,6 +36,8 @@ export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
           title: `LXD is stopped on ${names}`,
           cause: joinSentences(
             `The LXD service is inactive on ${names} and will not start on its own.`,
+            says.silentMs === null ? null : `It has been offline for ${formatDuration(says.silentMs)}.`,
+            says.quorum === null ? null : formatRemainingQuorum(says.quorum),
             `LXD compares the versions of all members at startup, so resolve any version findings before you start it.`,
             `Even a read-only "lxc" command can start a stopped daemon, and with it all autostart instances.`,
             says.heard.length === 0
@@ -106,7 +116,7 @@ export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
       `The service is active and the process is running, but the unix socket is missing, refuses connections or does not respond. ` +
       `The socket unit may be stopped, the socket file may have been deleted, or the daemon may be hung. ` +
       `Without the socket, neither local tools nor Lockstep can query this daemon.`,
-    act: 'Check the socket unit on the host. Then run',
+    act: `Check the socket unit on ${listTruncated(members)} (systemctl status snap.lxd.daemon.unix.socket), and reload LXD there (instances keep running): ${RELOAD_LXD_COMMAND}. Then run`,
   }),
 
   'crash-loop-other-cause': ({ members, says: { line } }) => {
@@ -131,15 +141,130 @@ export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
     };
   },
 
-  'raft-damaged': ({ members, says: { said } }) => ({
-    title: `LXD cannot open its database files on ${listTruncated(members)}${said === null ? '' : `: ${quoteOutput(said)}`}`,
-    cause:
-      `The database engine on ${listTruncated(members)} cannot start from the files on disk, so LXD fails before it compares versions. ` +
-      `Possible causes are corrupt files, a full disk or a port that is already in use. ` +
-      `Every restart will fail the same way, and editing the nodes table cannot help. Do not modify the files, and back them up before you do anything else.`,
-    act: `First back up /var/snap/lxd/common/lxd/database on ${listTruncated(members)}, and check the disk there (df -h, dmesg). Then run`,
-  }),
+  'raft-damaged': formatDamagedDatabase,
+
+  'release-fails': formatFailingRelease,
+
+  'units-missing': ({ members, says: { change, said } }) => {
+    const names = listTruncated(members);
+    return {
+      title: `The LXD snap is installed on ${names}, but its systemd units are missing`,
+      cause: joinSentences(
+        `systemd has no unit to run LXD with on ${names}, so LXD cannot be started there.`,
+        said === null ? null : `snapd failed on this in change ${change}: ${quoteOutput(said)}.`,
+        `snapd writes these units, and an interrupted refresh can leave them deleted. LXD's data is not affected.`,
+      ),
+      act:
+        `Have snapd write the units again on ${names}, which can shut down the instances there: sudo snap disable lxd && sudo snap enable lxd. ` +
+        `If snapd fails because a unit is missing, create a placeholder with that name (sudo systemctl edit --force --full UNIT) and repeat. Then run`,
+    };
+  },
+
+  'daemon-stopping': ({ members, says: { forMs, isStuck } }) => {
+    const names = listTruncated(members);
+    return {
+      title: `LXD ${forMs === null ? 'is' : 'has been'} shutting down on ${names}${forMs === null ? '' : ` for ${formatDuration(forMs)}`}`,
+      cause:
+        `LXD on ${names} was asked to stop and takes no new requests, but its process has not exited. ` +
+        `It waits for running operations such as "lxc exec" sessions, by default for 5 min, and at a host shutdown also for its instances.`,
+      act: isStuck
+        ? `This takes too long. On ${names}, look for blocked processes (ps axo stat,pid,args | grep ^D), and end the daemon: ${KILL_LXD_COMMAND}. Then run`
+        : `Close any "lxc exec" or console session on ${names}, and wait for LXD to stop. Then run`,
+    };
+  },
+
+  'daemon-hung': ({ members, says: { of, pid, silentMs } }) => {
+    const names = listTruncated(members);
+    const silence =
+      silentMs === null ? null : `The cluster has had no heartbeat from it for ${formatDuration(silentMs)}.`;
+    const impact = `All LXD commands on ${names} hang, but instances keep running.`;
+    if (of === 'suspended') {
+      return {
+        title: `LXD is frozen on ${names}: its process is suspended`,
+        cause: joinSentences(`A signal or a debugger has stopped process ${pid}.`, silence, impact),
+        act: `Resume the process on ${names}: sudo kill -CONT ${pid}. Then run`,
+      };
+    }
+    const restart = `daemon, which systemd then restarts (instances keep running): ${KILL_LXD_COMMAND}. Then run`;
+    return {
+      title: `LXD is hung on ${names}: it is running but does not respond`,
+      cause: joinSentences(
+        of === 'uninterruptible'
+          ? `Process ${pid} is blocked in the kernel, usually on unresponsive storage, and cannot be ended until that responds.`
+          : `The service is active and process ${pid} exists, but it does not answer on its socket, so it would not react to a reload either.`,
+        silence,
+        impact,
+      ),
+      act:
+        of === 'uninterruptible'
+          ? `On ${names}, check dmesg and ${HANG_HINTS.storage.whatToCheck}. If LXD stays hung, end the ${restart}`
+          : `On ${names}, end the ${restart}`,
+    };
+  },
 };
+
+function formatRemainingQuorum({ running, voters }: { readonly running: number; readonly voters: number }): string {
+  const isLast = running - 1 <= voters / 2;
+  return voters === 1
+    ? 'The cluster keeps working, because its only database voter is running.'
+    : `The cluster keeps its quorum with ${running} of ${voters} voters${isLast ? ', but loses it if one more stops' : ''}.`;
+}
+
+function formatDamagedDatabase({
+  members,
+  says: { said, majority, isFirstNode },
+}: FindingData<'raft-damaged'>): FindingText {
+  const names = listTruncated(members);
+  const title = `LXD cannot open its database files on ${names}${said === null ? '' : `: ${quoteOutput(said)}`}`;
+  if (majority.length === 0) {
+    return {
+      title,
+      cause:
+        `The database engine on ${names} cannot start from the files on disk, so LXD fails before it compares versions. ` +
+        `Possible causes are corrupt files, a failing disk or a port that is already in use. ` +
+        `Every restart will fail the same way, and editing the nodes table cannot help. Do not modify the files, and back them up before you do anything else.`,
+      act: `First back up ${LXD_DIRECTORY}/database on ${names}, and check the disk there (df -h, dmesg). Then run`,
+    };
+  }
+  const moveAside = `On ${names}, stop LXD without stopping its instances (${formatShellCommand({ of: 'stop' })}), and move database/global aside, leaving local.db in place: sudo mv -T ${LXD_DIRECTORY}/database/global ${LXD_DIRECTORY}/database/global.damaged.`;
+  return {
+    title,
+    cause:
+      `The database files on ${names} are damaged, but ${listTruncated(majority)} ${inflect(majority.length, 'is', 'are')} online with a quorum and a complete copy, so nothing is lost. ` +
+      (isFirstNode
+        ? `The member that founded the cluster (raft ID 1) must not start without a database, because it would create a new, empty one.`
+        : `A member that starts without its copy gets a new one from the leader. This is safe only while the others keep their quorum.`),
+    act: isFirstNode
+      ? `${moveAside} Do not start it empty: stop LXD on ${majority[0]} in the same way, which can interrupt the API, and copy database/global from there to ${names}. Start LXD on both: ${RESET_AND_START_LXD_COMMAND}. Then run`
+      : `${moveAside} Start LXD, which gets the database from the leader: ${RESET_AND_START_LXD_COMMAND}. Then run`,
+  };
+}
+
+function formatFailingRelease({
+  members,
+  says: { release, said, previous },
+}: FindingData<'release-fails'>): FindingText {
+  const everywhere = members.length === 1 ? listTruncated(members) : `all ${members.length} reachable members`;
+  const target = previous?.release ?? 'the previous release';
+  const goBack = `go back to ${target} on all members at the same time: sudo snap refresh lxd --revision=${previous?.revision ?? 'REVISION'} && sudo snap refresh --hold lxd`;
+  const backUp = `Back up ${LXD_DIRECTORY}/database on every member`;
+  const isMigrated = previous?.canOpenDatabase === false;
+  return {
+    title: `LXD ${release === null ? '' : `${release} `}fails to start on ${everywhere} since the refresh: ${quoteOutput(said)}`,
+    cause: joinSentences(
+      `The same error appeared on ${everywhere} after a refresh, so the cause is the new release rather than one host.`,
+      isMigrated
+        ? `It has already migrated the database, so ${target} can no longer open it.`
+        : previous?.canOpenDatabase === true
+          ? `The database schema is unchanged, so ${target} can still open it.`
+          : `Going back works only if the new release has not migrated the database schema.`,
+      `Instances keep running. Do not use "snap revert", which shuts them down.`,
+    ),
+    act: isMigrated
+      ? `${backUp}. Search LXD's issue tracker for the error, and refresh all members at the same time to a release with the fix (snap info lxd lists the channels). Then run`
+      : `${backUp}, and ${goBack}. Then run`,
+  };
+}
 
 /**
  * The likely cause of a hung startup and what to check, by the subsystem that LXD's log says it was about to

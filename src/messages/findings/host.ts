@@ -1,8 +1,13 @@
-/** Messages for findings about the hosts (clocks, disk space, LXCFS) and LXD's automatic cluster healing. */
+/** Messages for findings about the hosts (clocks, disk space, addresses, LXCFS) and LXD's automatic cluster healing. */
 import { listTruncated, formatMebibytes } from '../grammar.ts';
+import { formatDuration } from '../time.ts';
+import { formatReported } from './member-output.ts';
+import { LXD_DIRECTORY } from './shell-commands.ts';
 import type { FindingMessages } from './types.ts';
 
-export const HOST_FINDING_MESSAGES: FindingMessages<'clock-skew' | 'disk-low' | 'lxcfs-dead' | 'healing-on'> = {
+export const HOST_FINDING_MESSAGES: FindingMessages<
+  'clock-skew' | 'disk-low' | 'address-missing' | 'lxcfs-dead' | 'healing-on'
+> = {
   'clock-skew': ({ members, says }) => {
     if (says.of === 'logged') {
       return {
@@ -25,13 +30,43 @@ export const HOST_FINDING_MESSAGES: FindingMessages<'clock-skew' | 'disk-low' | 
     };
   },
 
-  'disk-low': ({ says: { free, factor } }) => ({
-    title: `Low disk space for the LXD database on ${listTruncated(free.map(({ member, bytes }) => `${member} (${formatMebibytes(bytes)} free)`))}`,
-    cause:
-      `Free space must be ${factor} times the database size and at least 64 MiB, because Lockstep backs up the database directory before any change and LXD writes 8 MiB segments. ` +
-      `If the disk fills up, LXD cannot start its database and will fail on its next restart.`,
-    act: 'Free up disk space. Then run',
-  }),
+  'disk-low': ({ members, says: { free, factor, isFull } }) => {
+    const amounts = listTruncated(
+      free.map(
+        ({ member, bytes, inodes }) =>
+          `${member} (${inodes === undefined ? formatMebibytes(bytes) : `${inodes} inodes`} free)`,
+      ),
+    );
+    const required = `Free space must be ${factor} times the database size and at least 64 MiB, because Lockstep backs up the database directory before any change and LXD writes 8 MiB segments.`;
+    return {
+      title: isFull
+        ? `The disk of the LXD database is full on ${amounts}`
+        : `Low disk space for the LXD database on ${amounts}`,
+      cause: isFull
+        ? `LXD cannot write its database on a full disk, which makes queries hang or fail. An LXD that restarts on a full disk does not come back. ${required}`
+        : `${required} If the disk fills up, LXD cannot start its database and will fail on its next restart.`,
+      act: `Free up disk space on ${listTruncated(members)}, but delete nothing in ${LXD_DIRECTORY}/database. Then run`,
+    };
+  },
+
+  'address-missing': ({ members, says: { of, address } }) => {
+    const names = listTruncated(members);
+    return {
+      title:
+        of === 'missing'
+          ? `${names} no longer has its cluster address ${formatReported(address)}`
+          : `The cluster address of ${names}, ${formatReported(address)}, does not resolve there`,
+      cause:
+        `The other members know ${names} only by this address, and LXD cannot listen on it. ` +
+        (of === 'missing'
+          ? `The interface may be down, or DHCP may have assigned another address.`
+          : `Its name is neither in DNS nor in /etc/hosts.`),
+      act:
+        of === 'missing'
+          ? `Give ${names} that address back, and make it static (ip -br address shows the current ones). Then run`
+          : `Fix DNS on ${names}, or add the name to /etc/hosts. Then run`,
+    };
+  },
 
   'lxcfs-dead': ({ members }) => ({
     title: `LXCFS is down on ${listTruncated(members)} while instances are running`,
@@ -53,6 +88,11 @@ export const HOST_FINDING_MESSAGES: FindingMessages<'clock-skew' | 'disk-low' | 
 };
 
 function formatClockOffset(offsetMs: number): string {
-  const seconds = (Math.abs(offsetMs) / 1000).toFixed(1);
-  return offsetMs < 0 ? `${seconds} s behind` : `${seconds} s ahead`;
+  return `${formatClockDistance(offsetMs)} ${offsetMs < 0 ? 'behind' : 'ahead'}`;
+}
+
+/** Tenths of a second matter only near the limit of 5 s. */
+export function formatClockDistance(offsetMs: number): string {
+  const distanceMs = Math.abs(offsetMs);
+  return distanceMs < 60_000 ? `${(distanceMs / 1000).toFixed(1)} s` : formatDuration(distanceMs);
 }

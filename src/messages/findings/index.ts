@@ -8,6 +8,8 @@ import { formatAction } from '../actions.ts';
 import { formatManualFix } from '../manual-fixes.ts';
 import { formatAccessFixes } from '../member-access.ts';
 import { formatPrerequisites } from '../remediation-steps.ts';
+import { CERTIFICATE_FINDING_MESSAGES } from './certificates.ts';
+import { RESOURCE_FINDING_MESSAGES } from './resources.ts';
 import { DAEMON_FINDING_MESSAGES } from './daemon.ts';
 import { HOST_FINDING_MESSAGES } from './host.ts';
 import { INCOMPLETE_FINDING_MESSAGES } from './incomplete.ts';
@@ -37,6 +39,8 @@ const FINDING_MESSAGES: FindingMessages<FindingData['kind']> = {
   ...LEFTOVER_FINDING_MESSAGES,
   ...SNAP_FINDING_MESSAGES,
   ...HOST_FINDING_MESSAGES,
+  ...CERTIFICATE_FINDING_MESSAGES,
+  ...RESOURCE_FINDING_MESSAGES,
   ...INCOMPLETE_FINDING_MESSAGES,
   ...UPDATE_FINDING_MESSAGES,
 };

@@ -4,14 +4,17 @@
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { FindingData, InventoryMismatch, UnconfiguredMember } from '../../domain/message-params/finding-params.ts';
-import { formatCounts, listTruncated, joinSentences, inflect, quoteOutput } from '../grammar.ts';
-import { RELOAD_LXD_COMMAND } from './shell-commands.ts';
+import { formatCounts, listTruncated, joinSentences, inflect } from '../grammar.ts';
+import { formatDuration } from '../time.ts';
+import { formatReported } from './member-output.ts';
+import { FENCE_LXD_COMMAND, RELOAD_LXD_COMMAND } from './shell-commands.ts';
 import type { FindingMessages, FindingText } from './types.ts';
 
 type MembershipFindingKind =
   | 'lxd-missing'
   | 'not-a-snap'
   | 'not-clustered'
+  | 'member-removed'
   | 'member-evacuated'
   | 'member-pending'
   | 'inventory-mismatch'
@@ -23,12 +26,14 @@ type MembershipFindingKind =
 const MAX_MISMATCHES_SHOWN = 4;
 
 export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind> = {
-  'lxd-missing': ({ members }) => ({
+  'lxd-missing': ({ members, says: { isListed } }) => ({
     title: `LXD is not installed on ${listTruncated(members)}`,
     cause:
       `${listTruncated(members)} ${inflect(members.length, 'is', 'are')} reachable, but no LXD is installed there, either as a snap or otherwise. ` +
       `Either the snap was removed, or the configuration points to the wrong host.`,
-    act: 'Check that the configuration points to the right host. Then run',
+    act: isListed
+      ? `Check that this is the right host. If it was reinstalled, remove the old member on an online one (${formatRemoval(members)}), install the same LXD version as the others, and join it again (${formatJoinTokens(members)}). Then run`
+      : 'Check that the configuration points to the right host. Then run',
   }),
 
   'not-a-snap': ({ members }) => ({
@@ -52,6 +57,17 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
       };
     }
     const onlineMembers = says.serving.length === 0 ? 'an online member' : listTruncated(says.serving, 'or');
+    if (says.of === 'not-joined') {
+      return {
+        title: `${names} ${inflect(members.length, 'has', 'have')} not joined the cluster`,
+        cause:
+          `LXD on ${names} is not clustered, and the cluster does not list it. ` +
+          `Either it has never joined, its join failed, or it was removed. Joining erases the instances and settings of the LXD that joins.`,
+        act:
+          `To join, create a token on ${onlineMembers} (${formatJoinTokens(members)}) and enter it on ${names}, which must run the same LXD version: sudo /snap/bin/lxd init. ` +
+          `If ${names} should not be in the cluster, delete ${inflect(members.length, 'it', 'them')} from clusters.yaml. Then run`,
+      };
+    }
     return {
       title: `LXD on ${names} is a fresh install, but the cluster still lists the old member`,
       cause:
@@ -62,21 +78,46 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
     };
   },
 
-  'member-evacuated': ({ members, says: { stuck } }) => {
+  'member-removed': ({ members, says: { running, serving } }) => {
+    const names = listTruncated(members);
+    const them = inflect(members.length, 'it', 'them');
+    return {
+      title: `${names} ${inflect(members.length, 'was', 'were')} removed from the cluster but still ${inflect(members.length, 'has', 'have')} the old cluster state`,
+      cause:
+        `The cluster no longer lists ${names} and rejects ${them}, so LXD there cannot come back as a member by itself. ` +
+        `The cluster has also forgotten the instances there, but their data is still on disk. Removed members that reach each other can form a second cluster.`,
+      act: joinSentences(
+        running.length === 0
+          ? `Leave LXD stopped on ${names}.`
+          : `Stop LXD on ${listTruncated(running)}, which also shuts down the instances there: ${FENCE_LXD_COMMAND}.`,
+        `Delete ${names} from clusters.yaml, or rejoin ${them}: save any instance data, reinstall LXD (sudo snap remove --purge lxd erases it),`,
+        `create a token on ${serving.length === 0 ? 'an online member' : listTruncated(serving, 'or')} (${formatJoinTokens(members)}) and enter it in sudo /snap/bin/lxd init. Then run`,
+      ),
+    };
+  },
+
+  'member-evacuated': ({ members, says: { stuck, silentMs } }) => {
     const names = listTruncated(members);
     const count = members.length;
     const restore = members.map((member) => `lxc cluster restore ${member}`).join(' && ');
     return {
       title:
         stuck.length > 0
-          ? `${listTruncated(stuck)} ${inflect(stuck.length, 'is', 'are')} evacuated and not online`
+          ? `${listTruncated(stuck)} ${inflect(stuck.length, 'is', 'are')} evacuated and ${silentMs === null ? 'not online' : `${inflect(stuck.length, 'has', 'have')} been offline for ${formatDuration(silentMs)}`}`
           : `${names} ${inflect(count, 'is', 'are')} evacuated`,
       cause:
         `${names} ${inflect(count, 'was', 'were')} evacuated for maintenance. Until ${inflect(count, 'it is', 'they are')} restored, ` +
         `none of ${inflect(count, 'its', 'their')} instances run there and no new instances are placed there. ` +
         `Other members ignore an evacuated member when they compare versions, and LXD lists it as evacuated even if it is stuck. ` +
-        `An evacuated member still compares its version with all others when it starts.`,
-      act: `When the maintenance is over, restore ${inflect(count, 'it', 'them')} from any online member: ${restore}. Then run`,
+        `An evacuated member still compares its version with all others when it starts.` +
+        (stuck.length === 0
+          ? ''
+          : ` While it is offline, changes that need every member fail, such as creating a network or a storage pool.`),
+      act:
+        stuck.length === 0
+          ? `When the maintenance is over, restore ${inflect(count, 'it', 'them')} from any online member: ${restore}. Then run`
+          : `Once LXD is online on ${listTruncated(stuck)} and the maintenance is over, restore ${inflect(count, 'it', 'them')}: ${restore}. ` +
+            `If a member stays away, remove it instead: ${formatRemoval(stuck)}. Then run`,
     };
   },
 
@@ -85,8 +126,10 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
     cause:
       `A row in the nodes table is marked as pending, which means that a join is in progress or was interrupted. ` +
       `LXD ignores that row when it compares versions, and Lockstep does not change the table while the row is pending. ` +
-      `Remove an interrupted join with "lxc cluster remove --force".`,
-    act: 'Wait for the join to finish, or remove the pending member. Then run',
+      `LXD does not list a pending member, and rejects another join with the same name or address.`,
+    act:
+      `Wait for the join to finish, which takes a few minutes at most. If it was interrupted, delete the row on an online member (sudo /snap/bin/lxd sql global "DELETE FROM nodes WHERE state=1"), ` +
+      `reinstall LXD on the joining host, and join it with a new token (lxc cluster add NAME). Then run`,
   }),
 
   'inventory-mismatch': formatInventoryMismatch,
@@ -97,7 +140,7 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
       `At startup, a member writes its version to the row that has its cluster address, and no such row exists for ${listTruncated(members)}. ` +
       `Either the address changed, or the row was removed while the member was offline. ` +
       `Every restart fails at this point, before versions are compared, so changing the recorded versions would not help.`,
-    act: 'Compare the cluster address on the host with the nodes table',
+    act: `If the address changed, give ${listTruncated(members)} the old address back, or follow LXD's procedure for changing a member's address (lxd cluster edit). To compare the two addresses, run`,
   }),
 
   'raft-node-left-over': ({ members, says: { addresses, hasVote } }) => ({
@@ -145,6 +188,14 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
   },
 };
 
+export function formatRemoval(members: readonly string[]): string {
+  return members.map((member) => `lxc cluster remove ${member} --force`).join(' && ');
+}
+
+function formatJoinTokens(members: readonly string[]): string {
+  return members.map((member) => `lxc cluster add ${member}`).join(' && ');
+}
+
 function formatInventoryMismatch({ members, says }: FindingData<'inventory-mismatch'>): FindingText {
   const unconfigured = listUnconfigured(says.misfits);
   const noChanges = 'Lockstep makes no changes to this cluster until the mismatch is resolved.';
@@ -172,11 +223,6 @@ export function formatMismatches({ misfits, isOldCopy }: FindingData<'inventory-
   return joinSentences(
     ...misfits.slice(0, MAX_MISMATCHES_SHOWN).map((mismatch) => formatMismatch(mismatch, isOldCopy)),
   );
-}
-
-/** Quotes a name or an address from a member unless it is one plain word, so that it cannot pass for our own text. */
-function formatReported(text: string): string {
-  return /^[\w.:[\]-]{1,63}$/.test(text) ? text : quoteOutput(text);
 }
 
 function listUnconfigured(mismatches: readonly InventoryMismatch[]): readonly UnconfiguredMember[] {
@@ -219,11 +265,11 @@ function formatMismatch(mismatch: InventoryMismatch, isOldCopy: boolean): string
     case 'other-address':
       return `The host configured as ${names} has a cluster address that the nodes table assigns to another member.`;
     case 'no-row':
-      return `${names} ${inflect(count, 'is', 'are')} configured but ${inflect(count, 'has', 'have')} no row in the nodes table${sourceNote}.`;
-    case 'certificates':
-      return `${names} do not have the same cluster certificate.`;
-    case 'other-certificate':
-      return `${names} ${inflect(count, 'has', 'have')} a different cluster certificate from the other members.`;
+      return `${names} ${inflect(count, 'is', 'are')} configured but ${inflect(count, 'has', 'have')} no row in the nodes table${sourceNote}, as after a removal from the cluster.`;
+    case 'separate-clusters':
+      return `${names} belong to different clusters.`;
+    case 'other-cluster':
+      return `${names} ${inflect(count, 'belongs', 'belong')} to a different cluster than the other members.`;
     default:
       return assertNever(mismatch);
   }

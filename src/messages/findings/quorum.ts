@@ -1,10 +1,19 @@
 /**
- * Messages for findings about the cluster database: lost quorum, no leader, stale heartbeats and unanswered queries.
+ * Messages for findings about the cluster database: lost quorum, a split, members that are cut off, stale heartbeats and
+ * unanswered queries.
  */
-import type { DialErrorKind } from '../../domain/message-params/finding-params.ts';
-import { listTruncated, quoteOutput, joinSentences, inflect } from '../grammar.ts';
+import type { DialErrorKind, FindingData } from '../../domain/message-params/finding-params.ts';
+import { listTruncated, quoteOutput, joinSentences, inflect, plural } from '../grammar.ts';
 import { formatDuration } from '../time.ts';
-import { RELOAD_LXD_COMMAND } from './shell-commands.ts';
+import { formatReported } from './member-output.ts';
+import { formatRemoval } from './membership.ts';
+import {
+  FENCE_LXD_COMMAND,
+  KILL_LXD_COMMAND,
+  LXD_DIRECTORY,
+  RELOAD_LXD_COMMAND,
+  STOP_LXD_COMMAND,
+} from './shell-commands.ts';
 import type { FindingText, FindingMessages } from './types.ts';
 
 interface DialErrorText {
@@ -50,31 +59,99 @@ const DIAL_ERROR_MESSAGES: Readonly<Record<DialErrorKind, DialErrorText>> = {
   },
 };
 
-export const QUORUM_FINDING_MESSAGES: FindingMessages<'quorum-lost' | 'heartbeat-stale' | 'database-silent'> = {
-  'quorum-lost': ({ members, says }) => {
-    if (says.of === 'apart') return formatDisconnectedVoters(says.running, says.trouble, says.said);
-    const { stopped, unseen, running, needed, voters, survivor } = says;
-    const alive = listTruncated(members);
+interface LinkErrorText {
+  readonly reason: string;
+  readonly action: (from: string, to: string) => string;
+}
+
+/** The same errors where they cut off only some members. */
+const LINK_ERROR_MESSAGES: Readonly<Record<DialErrorKind, LinkErrorText>> = {
+  expired: {
+    reason: 'a certificate is expired or not yet valid',
+    action: (from, to) =>
+      `Check the clock on ${from} (timedatectl) and the dates of cluster.crt on ${to} (openssl x509 -noout -dates -in ${LXD_DIRECTORY}/cluster.crt). ` +
+      `If it has expired, copy the same new cluster.crt and cluster.key to every member, and reload LXD on all of them: ${RELOAD_LXD_COMMAND}`,
+  },
+  certificate: {
+    reason: 'the cluster certificate is rejected',
+    action: (from, to) =>
+      `Compare ${LXD_DIRECTORY}/cluster.crt on ${from} with that on ${to}. On the member that is cut off, install cluster.crt and cluster.key from an online member, and reload LXD: ${RELOAD_LXD_COMMAND}`,
+  },
+  forbidden: {
+    reason: 'its server certificate is not trusted (HTTP 403)',
+    action: (from) =>
+      `Compare ${LXD_DIRECTORY}/server.crt on ${from} with its entry in lxc config trust list. If it was replaced, restore the old server.crt and server.key, or update that entry`,
+  },
+  names: {
+    reason: 'the hostnames do not resolve',
+    action: (from) => `Fix DNS on ${from}, or add the members to /etc/hosts there`,
+  },
+  'own-address': {
+    reason: 'the cluster address is missing on the host',
+    action: (from) => `Restore the cluster address on ${from} (ip address)`,
+  },
+  network: {
+    reason: 'the cluster port does not respond',
+    action: (from, to) =>
+      `Open the cluster port (8443 by default) from ${from} to ${to}: check the firewall, routes, VLAN and MTU`,
+  },
+  nobody: {
+    reason: 'connections to the cluster port are refused',
+    action: (_from, to) =>
+      `Check that LXD listens on its cluster address on ${to} (ss -ltnp), and that no firewall rejects the connection`,
+  },
+};
+
+export const QUORUM_FINDING_MESSAGES: FindingMessages<
+  'quorum-lost' | 'heartbeat-stale' | 'database-silent' | 'peer-unreachable' | 'member-unresponsive' | 'cluster-split'
+> = {
+  'quorum-lost': ({ members, says }) =>
+    says.of === 'apart'
+      ? formatDisconnectedVoters(says.running, says.trouble, says.said)
+      : formatMissingVoters(members, says),
+
+  'cluster-split': ({ says: { groups, removed } }) => {
+    const stale = removed.length === 0 ? null : listTruncated(removed);
     return {
-      title:
-        stopped.length > 0
-          ? `Quorum lost: ${stopped.length} of ${voters} database voters ${inflect(stopped.length, 'is', 'are')} stopped`
-          : `No quorum on ${alive}: ${running} of ${voters} voters ${inflect(running, 'is', 'are')} known to be running, ${needed} are required`,
+      title: `Split cluster: ${groups.length} groups of members each have their own leader (${groups.map(({ members }) => listTruncated(members)).join('; ')})`,
       cause: joinSentences(
-        `The cluster database has no quorum: it works only while more than half of its voters are running.`,
-        stopped.length > 0 ? `${listTruncated(stopped)} ${inflect(stopped.length, 'is', 'are')} stopped.` : null,
-        unseen.length > 0 ? `The state of ${listTruncated(unseen)} is unknown.` : null,
-        `${alive} cannot read or change anything until enough voters are back, but instances keep running.`,
-        `This is not version skew.`,
-        survivor === null
-          ? null
-          : `If ${listTruncated(unseen)} ${inflect(unseen.length, 'is', 'are')} permanently lost, LXD's quorum loss recovery can make one surviving member the only voter, ` +
-              `discarding any data that only the lost members had. Do not use it if they might come back, because that would split the cluster.`,
+        `Each group accepts changes that the other never sees, and both can run the same instance, which corrupts it on shared storage.`,
+        ...groups.map(
+          ({ members, leader, instances }) =>
+            `${listTruncated(members)}: leader ${leader === null ? 'unknown' : formatReported(leader)}, ${plural(instances, 'running instance')}.`,
+        ),
+        `This happens when members return after a quorum loss recovery that gave them up. The databases cannot be merged. The Lockstep configuration is not the cause.`,
       ),
       act:
-        survivor === null
-          ? `Start LXD on ${listTruncated(stopped)}. Then run`
-          : `Bring ${listTruncated(unseen)} back if at all possible. Only if ${inflect(unseen.length, 'it is', 'they are')} permanently lost: ${formatQuorumLossRecovery(survivor, unseen)}. Then run`,
+        (stale === null
+          ? `Decide which group to keep, and stop LXD on every member of the other now`
+          : `Stop LXD on one group now, normally on ${stale}, which the other group has removed`) +
+        `. This also shuts down the instances there: ${FENCE_LXD_COMMAND}. Those members must be reinstalled before they join again. Then run`,
+    };
+  },
+
+  'peer-unreachable': ({ members, says: { direction, peers, trouble, said } }) => {
+    const [names, others] = [listTruncated(members), listTruncated(peers)];
+    const [from, to] = direction === 'outbound' ? [names, others] : [others, names];
+    const { reason, action } = LINK_ERROR_MESSAGES[trouble];
+    return {
+      title: `${from} cannot connect to ${to}: ${said === null ? reason : quoteOutput(said)}`,
+      cause:
+        `LXD is running on ${names}, but it is cut off from the rest of the cluster: ${reason}. ` +
+        `The other members have a leader and keep working. LXD reconnects by itself once the cause is fixed, and instances keep running.`,
+      act: `${action(from, to)}. Then run`,
+    };
+  },
+
+  'member-unresponsive': ({ members, says: { request, responsive } }) => {
+    const names = listTruncated(members);
+    return {
+      title: `LXD on ${names} reports that it is ready, but ${request === 'api' ? 'its API' : 'its database connection'} does not respond`,
+      cause: joinSentences(
+        `${request === 'api' ? 'Commands such as "lxc cluster list"' : 'All commands that need the cluster database'} hang or fail on ${names}${responsive.length === 0 ? '' : `, while ${listTruncated(responsive)} ${inflect(responsive.length, 'responds', 'respond')}`}.`,
+        `The cluster has a leader, so the daemon is probably stuck on a dead connection or overloaded. Instances keep running.`,
+      ),
+      act: `Reload LXD on ${names}${members.length === 1 ? '' : ', one at a time'} (instances keep running): ${RELOAD_LXD_COMMAND}. Then run`,
     };
   },
 
@@ -100,17 +177,72 @@ export const QUORUM_FINDING_MESSAGES: FindingMessages<'quorum-lost' | 'heartbeat
     };
   },
 
-  'database-silent': ({ members, says: { said, isDisk, spares } }) => ({
+  'database-silent': ({ members, says: { said, isDisk, spares, full } }) => ({
     title: `LXD is running on ${listTruncated(members)}, but the cluster database is not responding${said === null ? '' : `: ${quoteOutput(said)}`}`,
     cause:
       `LXD on ${listTruncated(members)} reports that it is ready, but queries to the cluster database get no response. ` +
       `Almost every lxc command hangs or fails and nothing can be changed, but instances keep running. ` +
-      `The daemons are either stuck on a dead database connection or have no leader. This is not version skew.`,
-    act:
-      `${isDisk ? 'First check the disk on every member (df -h, dmesg). ' : ''}Reload LXD on every member, one at a time (instances keep running): ${RELOAD_LXD_COMMAND}. If that does not help, stop LXD on all members, ` +
-      `move database/global aside on the members that have no database role${spares.length === 0 ? '' : ` (${listTruncated(spares)})`}, and start LXD on all members. Then run`,
+      `${full.length > 0 ? `The full disk on ${listTruncated(full)} is the likely cause.` : 'The daemons are either stuck on a dead database connection or have no leader.'} This is not version skew.`,
+    act: joinSentences(
+      isDisk ? 'First check the disk on every member (df -h, dmesg).' : null,
+      `Reload LXD on ${listTruncated(members)}${members.length === 1 ? '' : ', one at a time'} (instances keep running): ${RELOAD_LXD_COMMAND}.`,
+      spares.length === 0
+        ? `If a daemon does not exit, end it: ${KILL_LXD_COMMAND}.`
+        : `If that does not help, stop LXD on all members, move database/global aside on the members that have no database role (${listTruncated(spares)}), and start LXD on all members.`,
+      'Then run',
+    ),
   }),
 };
+
+type MissingVoters = Extract<FindingData<'quorum-lost'>['says'], { readonly of: 'missing' }>;
+
+function formatMissingVoters(members: readonly string[], says: MissingVoters): FindingText {
+  const { stopped, unseen, failing, voters, survivor } = says;
+  const isOrAre = (names: readonly string[]): string => `${listTruncated(names)} ${inflect(names.length, 'is', 'are')}`;
+  return {
+    title: formatMissingVotersTitle(members, says),
+    cause: joinSentences(
+      voters === 1
+        ? `The cluster database has a single voter, as in every cluster of two, and works only while that member is running.`
+        : `The cluster database has no quorum: it works only while more than half of its voters are running.`,
+      stopped.length > 0 ? `${isOrAre(stopped)} stopped.` : null,
+      failing.length > 0 ? `${isOrAre(failing)} failing.` : null,
+      unseen.length > 0 ? `The state of ${listTruncated(unseen)} is unknown.` : null,
+      `${listTruncated(members)} cannot read or change anything until ${voters === 1 ? 'it is' : 'enough voters are'} back, but instances keep running.`,
+      `This is not version skew.`,
+      survivor === null
+        ? null
+        : `If ${unseen.length === 0 ? 'the missing voters are' : isOrAre(unseen)} permanently lost, LXD's quorum loss recovery can make one surviving member the only voter, ` +
+            `discarding any data that only the lost members had. Do not use it if they might come back, because that would split the cluster.`,
+    ),
+    act: `${formatMissingVotersAction(says)}. Then run`,
+  };
+}
+
+function formatMissingVotersTitle(members: readonly string[], says: MissingVoters): string {
+  const { stopped, unseen, failing, running, needed, voters } = says;
+  const [only] = [...stopped, ...unseen, ...failing];
+  if (voters === 1 && only !== undefined) {
+    return `Quorum lost: ${only}, the only database voter, is ${stopped.length > 0 ? 'stopped' : unseen.length > 0 ? 'unreachable' : 'failing'}`;
+  }
+  return voters - stopped.length < needed
+    ? `Quorum lost: ${stopped.length} of ${voters} database voters ${inflect(stopped.length, 'is', 'are')} stopped`
+    : `No quorum on ${listTruncated(members)}: ${running} of ${voters} voters ${inflect(running, 'is', 'are')} known to be running, ${needed} ${inflect(needed, 'is', 'are')} required`;
+}
+
+function formatMissingVotersAction({ stopped, unseen, failing, running, needed, survivor }: MissingVoters): string {
+  const start = stopped.length === 0 ? null : `Start LXD on ${listTruncated(stopped)}`;
+  if (start !== null && running + stopped.length >= needed) return start;
+  const repair = failing.length === 0 ? null : `Get LXD on ${listTruncated(failing)} running again`;
+  const steps = [start, repair].filter((step) => step !== null);
+  if (running + stopped.length + failing.length >= needed) return steps.join('. ');
+  const lost = unseen.length === 0 ? 'the missing voters' : listTruncated(unseen);
+  const lastResort =
+    survivor === null
+      ? `No other running member holds a copy of the database, so a quorum loss recovery is not possible`
+      : `Only if ${unseen.length === 1 ? 'it is' : 'they are'} permanently lost: ${formatQuorumLossRecovery(survivor, unseen)}`;
+  return [...steps, `Bring ${lost} back if at all possible`, lastResort].join('. ');
+}
 
 /** Formats the case where enough voters are running for a quorum but cannot communicate with each other. */
 function formatDisconnectedVoters(
@@ -120,6 +252,18 @@ function formatDisconnectedVoters(
 ): FindingText {
   const names = listTruncated(running);
   const intro = `The cluster database requires a majority of its voters to be in contact with each other. Enough voters are running, so no member needs to be started. `;
+  if (running.length === 1) {
+    return {
+      title: `No database leader: ${names} is the only voter, but has not taken the lead${logLine === null ? '' : `: ${quoteOutput(logLine)}`}`,
+      cause:
+        `${names} needs no other member for a quorum, so the fault is on that host. ` +
+        `LXD connects to its own database through its cluster address, which must exist and accept connections.`,
+      act:
+        dialError === null
+          ? `If this lasts longer than a minute, check the disk and the cluster address on ${names} (df -h, ip address), and restart LXD (instances keep running): ${RELOAD_LXD_COMMAND}. Then run`
+          : `${LINK_ERROR_MESSAGES[dialError].action(names, names)}. Then run`,
+    };
+  }
   if (dialError === null) {
     return {
       title: `No database leader: ${names} ${inflect(running.length, 'is', 'are')} running but cannot find one`,
@@ -140,10 +284,8 @@ function formatDisconnectedVoters(
  * no downtime.
  */
 function formatQuorumLossRecovery(survivor: string, lost: readonly string[]): string {
-  const remove = lost.map((member) => `lxc cluster remove ${member} --force`).join(' && ');
   return (
-    `on ${survivor}, stop LXD without stopping its instances (sudo systemctl stop snap.lxd.daemon.unix.socket; echo crashed | sudo tee /var/snap/lxd/common/state; ` +
-    `sudo systemctl stop --no-block snap.lxd.daemon; sudo kill -9 $(cat /var/snap/lxd/common/lxd.pid)), run sudo /snap/bin/lxd cluster recover-from-quorum-loss, ` +
-    `start LXD (sudo systemctl start --no-block snap.lxd.daemon.unix.socket snap.lxd.daemon)${remove === '' ? '' : `, and run ${remove}`}`
+    `on ${survivor}, stop LXD without stopping its instances (${STOP_LXD_COMMAND}), run sudo /snap/bin/lxd cluster recover-from-quorum-loss, ` +
+    `start LXD (sudo systemctl start --no-block snap.lxd.daemon.unix.socket snap.lxd.daemon)${lost.length === 0 ? '' : `, and run ${formatRemoval(lost)}`}`
   );
 }

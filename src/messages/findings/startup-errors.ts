@@ -1,5 +1,8 @@
 /** Explanations and fixes for known LXD startup errors that are unrelated to version skew. */
-import type { FailureLine } from '../../domain/message-params/finding-params.ts';
+import type { FailureLine, UnavailableResource } from '../../domain/message-params/finding-params.ts';
+import { inflect, listTruncated, quoteOutput } from '../grammar.ts';
+import { formatReported } from './member-output.ts';
+import { advisePool } from './resources.ts';
 
 interface StartupErrorText {
   /** A clause that completes "LXD fails to start on m1:". */
@@ -112,6 +115,22 @@ const MISSING_TOOL_ERROR: StartupErrorText = {
   action: 'Install the package that provides the tool on that host',
 };
 
-export function explainStartupError({ pattern, tool }: FailureLine): StartupErrorText {
+/** The releases in which a built-in patch no longer needs every storage pool. */
+const POOL_PATCH_FIXES: Readonly<Record<string, string>> = { storage_zfs_remove_local_bucket_datasets: '6.9' };
+
+function explainRequiredPools(pools: readonly UnavailableResource[], error: string): StartupErrorText {
+  const names = listTruncated(pools.map(({ name }) => formatReported(name)));
+  const said = pools.find((pool) => pool.said !== null)?.said ?? null;
+  const fix = Object.entries(POOL_PATCH_FIXES).find(([patch]) => error.includes(patch))?.[1];
+  return {
+    reason: `this start needs every storage pool, and ${names} ${inflect(pools.length, 'is', 'are')} unavailable there${said === null ? '' : ` (${quoteOutput(said)})`}`,
+    action:
+      `Bring ${inflect(pools.length, 'pool', 'pools')} ${names} back: ${advisePool({ driver: null, source: null, said: said ?? error })}. LXD's next start then succeeds. ` +
+      `If the pool is gone for good, all members need a release that starts without it${fix === undefined ? '' : ` (${fix} or later)`}`,
+  };
+}
+
+export function explainStartupError({ pattern, tool, pools, said }: FailureLine): StartupErrorText {
+  if (pools !== undefined && tool === null) return explainRequiredPools(pools, said);
   return tool === null || /^z(?:pool|fs)$/.test(tool) ? (STARTUP_ERRORS[pattern] ?? UNKNOWN_ERROR) : MISSING_TOOL_ERROR;
 }

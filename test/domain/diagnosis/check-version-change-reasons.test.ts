@@ -267,19 +267,29 @@ describe('existing findings', () => {
       return verdict === 'unknown';
     });
     expect(blockingKinds.toSorted()).toEqual([
+      'address-missing',
+      'certificate-expired',
+      'certificate-mismatch',
+      'cluster-split',
       'crash-loop-other-cause',
+      'daemon-hung',
+      'daemon-stopping',
       'database-silent',
       'extension-bump-env',
       'inventory-mismatch',
       'lxd-debug',
       'lxd-missing',
       'member-pending',
+      'member-removed',
+      'member-unresponsive',
       'name-outdated',
       'not-a-snap',
       'not-clustered',
       'not-root',
       'own-row-missing',
       'patch-left-over',
+      'peer-unreachable',
+      'pool-unavailable',
       'probe-incomplete',
       'quorum-lost',
       'raft-damaged',
@@ -287,6 +297,7 @@ describe('existing findings', () => {
       'recovery-tarball',
       'refresh-in-progress',
       'schema-inconsistent',
+      'units-missing',
       'unknown-version',
     ]);
   });

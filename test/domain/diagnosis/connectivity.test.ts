@@ -40,7 +40,7 @@ describe('unreachable member', () => {
   test.each([
     [20_000, 'had a heartbeat from m3 20 s'],
     [20_001, 'no heartbeat from m3 for 20 s either'],
-    [61_400, 'no heartbeat from m3 for 61 s either'],
+    [61_400, 'no heartbeat from m3 for 1 min 1 s either'],
     [-2_000, 'had a heartbeat from m3 0 s'],
   ])('describes a last heartbeat that is %i ms old', (ago, expected) => {
     expect(findingForUnreachableM3(ago).cause).toContain(expected);
@@ -56,7 +56,7 @@ describe('unreachable member', () => {
       },
     );
     expect(findingForUnreachableM3(50_000, { members }).cause).toContain('had a heartbeat from m3 50 s');
-    expect(findingForUnreachableM3(61_000, { members }).cause).toContain('no heartbeat from m3 for 61 s');
+    expect(findingForUnreachableM3(61_000, { members }).cause).toContain('no heartbeat from m3 for 1 min 1 s');
   });
 
   test('omits the heartbeat if it is unknown or comes from a dump on disk', () => {

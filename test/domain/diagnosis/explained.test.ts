@@ -19,9 +19,9 @@ import { logLine, NOW, threeMemberSpecs, UNREACHABLE } from '../../support/obser
 import { buildNextCommand } from '../../../src/domain/finding/remediation.ts';
 import { aSnap, NO_LEFTOVERS } from '../../support/member-facts.ts';
 
-const STOPPING: UnitFacts = {
-  activeState: 'deactivating',
-  subState: 'stop-sigterm',
+const ACTIVATING: UnitFacts = {
+  activeState: 'activating',
+  subState: 'start',
   unitFileState: 'static',
   result: null,
   mainPid: 1,
@@ -49,9 +49,12 @@ function otherRevisionFacts(revision: string): Partial<MemberFacts> {
 }
 
 describe('advisory finding about a member that is down', () => {
-  /** Returns a cluster in which m2's unit is stopping and no diagnosis rule explains why. */
+  /** Returns a cluster in which m2's unit is in transition and no diagnosis rule explains why. */
   const down = (facts: Partial<MemberFacts>, spec: Partial<ObservationSpec> = {}): ObservationSpec => ({
-    members: threeMemberSpecs({}, { m2: { daemon: 'waiting', facts: { unit: STOPPING, log: [], ...facts } } }),
+    members: threeMemberSpecs(
+      {},
+      { m2: { daemon: 'waiting', facts: { unit: ACTIVATING, ready: 'no-answer', log: [], ...facts } } },
+    ),
     ...spec,
   });
 
@@ -72,7 +75,7 @@ describe('advisory finding about a member that is down', () => {
       {
         members: threeMemberSpecs(
           { facts: { extensionBump: 3 } },
-          { m2: { daemon: 'waiting', facts: { unit: STOPPING, log: [], extensionBump: 3 } } },
+          { m2: { daemon: 'waiting', facts: { unit: ACTIVATING, ready: 'no-answer', log: [], extensionBump: 3 } } },
         ),
         rows: 321,
       },
@@ -196,13 +199,13 @@ describe('overall diagnosis', () => {
     );
   });
 
-  test('does not suggest a recovery that an inventory mismatch would block', () => {
+  test('does not suggest a recovery that a certificate mismatch would block', () => {
     const members = threeMemberSpecs(
       { build: '5.0.1', daemon: 'crash-looping' },
       { m3: { build: '5.0.1', daemon: 'serving', facts: { clusterCertificate: 'b' } } },
     );
     const { findings } = diagnoseSpec({ members, rows: { m1: 318, m2: 318, m3: 313 } });
-    const mismatch = findings.find(({ kind }) => kind === 'inventory-mismatch');
+    const mismatch = findings.find(({ kind }) => kind === 'certificate-mismatch');
     expect(findings.map(({ kind }) => kind)).toContain('stale-counter-while-serving');
     expect(findings.some(({ way }) => way.command?.name === 'recover')).toBe(false);
     expect(findings.find(({ kind }) => kind === 'stale-counter-while-serving')?.way).toEqual(mismatch?.way);

@@ -205,7 +205,15 @@ describe('probe-incomplete', () => {
 
   test('is reported when a response has no systemd unit facts', () => {
     const spec = {
-      members: threeMemberSpecs({}, { m2: { daemon: 'stopped', facts: { unit: null, process: null } } }),
+      members: threeMemberSpecs(
+        {},
+        {
+          m2: {
+            daemon: 'stopped',
+            facts: { unit: null, process: null, failedParts: [{ part: 'unit', reason: 'timed-out', text: '' }] },
+          },
+        },
+      ),
     } as const;
     expect(requireSingleFinding(spec, 'probe-incomplete').title).toContain('the service');
   });

@@ -11,6 +11,7 @@ import {
 import type { ObservationSpec } from '../../support/observation-spec.ts';
 import { NOW, buildObservation, threeMemberSpecs } from '../../support/observation.ts';
 
+const LOADED = { service: 'loaded', socket: 'loaded' };
 const NODES_TIMEOUT = { part: 'nodes', reason: 'timed-out', text: 'no\nanswer' } as const;
 
 function evidenceTexts({ evidence }: Finding): readonly string[] {
@@ -35,9 +36,12 @@ describe('incomplete member response', () => {
 
   test.each<readonly [string, Partial<MemberFacts>]>([
     ['the snap state', { snap: null }],
-    ['the service state', { unit: null }],
+    ['the service state', { unit: null, unitLoad: LOADED }],
     ['the database directory', { leftovers: null }],
-    ['the snap state, the service state, the database directory', { snap: null, unit: null, leftovers: null }],
+    [
+      'the snap state, the service state, the database directory',
+      { snap: null, unit: null, unitLoad: LOADED, leftovers: null },
+    ],
   ])('names the missing facts: %s', (what, facts) => {
     const members = threeMemberSpecs({}, { m2: { facts: { ...facts, failedParts: [NODES_TIMEOUT] } } });
     const finding = requireSingleFinding({ members }, 'probe-incomplete');
@@ -46,8 +50,8 @@ describe('incomplete member response', () => {
   });
 
   test('names each missing fact once across several members', () => {
-    const facts = { unit: null, leftovers: null };
-    const members = threeMemberSpecs({}, { m1: { facts: { unit: null } }, m2: { facts } });
+    const facts = { unit: null, unitLoad: LOADED, leftovers: null };
+    const members = threeMemberSpecs({}, { m1: { facts: { unit: null, unitLoad: LOADED } }, m2: { facts } });
     const { title } = requireSingleFinding({ members }, 'probe-incomplete');
     expect(title).toMatch(/m1 and m2: cannot read the service state, the database directory$/);
   });

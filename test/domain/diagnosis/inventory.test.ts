@@ -162,14 +162,17 @@ describe('cluster address', () => {
 
 describe('nodes table', () => {
   test('reports one or several configured members that have no row', () => {
-    const one = findMismatch(buildObservation({ members: threeMemberSpecs({}), row: { m3: null } }));
+    const gone = { reach: UNREACHABLE };
+    const one = findMismatch(buildObservation({ members: threeMemberSpecs({}, { m3: gone }), row: { m3: null } }));
     expect(one?.members).toEqual(['m3']);
-    expect(mismatchText(one)).toContain('m3 is configured but has no row in the nodes table.');
+    expect(mismatchText(one)).toContain('m3 is configured but has no row in the nodes table, as after a removal');
     expect(one?.evidence.slice(0, 2).map(({ text }) => text)).toEqual([
       'm1: schema 60, api_extensions 318',
       'm2: schema 60, api_extensions 318',
     ]);
-    const two = findMismatch(buildObservation({ members: threeMemberSpecs({}), row: { m2: null, m3: null } }));
+    const two = findMismatch(
+      buildObservation({ members: threeMemberSpecs({}, { m2: gone, m3: gone }), row: { m2: null, m3: null } }),
+    );
     expect(mismatchText(two)).toContain('m2 and m3 are configured but have no row');
   });
 
@@ -252,38 +255,6 @@ describe('raft node list', () => {
     expect(mismatchText(findMismatch(buildObservation({ members: threeMemberSpecs({ facts: { raft: null } }) })))).toBe(
       'none',
     );
-  });
-});
-
-describe('cluster certificate', () => {
-  const certificates = (...hashes: readonly (string | null)[]): ClusterObservation =>
-    buildObservation({
-      members: hashes.map((one, index) => ({
-        name: `m${index + 1}`,
-        facts: { clusterCertificate: one === null ? null : one.repeat(64) },
-      })),
-    });
-
-  test.each<readonly [readonly (string | null)[], readonly string[], string]>([
-    [['a', 'a', 'b'], ['m3'], 'm3 has a different'],
-    [['b', 'a', 'c', 'a'], ['m1', 'm3'], 'm1 and m3 have a different'],
-    [['a', 'b'], ['m1', 'm2'], 'm1 and m2 do not have the same'],
-    [['a', 'b', null], ['m1', 'm2'], 'm1 and m2 do not have the same'],
-    [['a', 'a', 'b', 'b'], ['m1', 'm2', 'm3', 'm4'], 'm1, m2, m3 and m4 do not have the same'],
-  ])('identifies the mismatching members among %j', (hashes, members, fragment) => {
-    const finding = findMismatch(certificates(...hashes));
-    expect(finding?.members).toEqual(members);
-    expect(mismatchText(finding)).toContain(`${fragment} cluster certificate`);
-  });
-
-  test('shows a hash prefix and ignores certificates that could not be read', () => {
-    expect(findMismatch(certificates('a', 'a', 'b'))?.evidence.map(({ member, text }) => `${member} ${text}`)).toEqual([
-      'm1 cluster certificate aaaaaaaaaaaaaaaa…',
-      'm2 cluster certificate aaaaaaaaaaaaaaaa…',
-      'm3 cluster certificate bbbbbbbbbbbbbbbb…',
-    ]);
-    expect(findMismatch(certificates('a', null, 'a'))).toBeUndefined();
-    expect(findMismatch(certificates(null, null))).toBeUndefined();
   });
 });
 

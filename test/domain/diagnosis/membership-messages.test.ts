@@ -44,8 +44,8 @@ describe('standalone server', () => {
       row: { m2: absent.m2 },
     }).findings.filter(({ kind }) => kind === 'not-clustered');
     expect(one).toMatchObject({
-      title: expect.stringContaining('m2 is not part of a cluster'),
-      cause: expect.stringMatching(/^m2 runs LXD in standalone/),
+      title: expect.stringContaining('m2 has not joined the cluster'),
+      cause: expect.stringMatching(/^LXD on m2 is not clustered/),
     });
     expect(requireSingleFinding({ members: threeMemberSpecs({ facts }), row: absent }, 'not-clustered').cause).toMatch(
       /^m1, m2 and m3 run LXD in standalone/,

@@ -7,7 +7,7 @@ import { NO_LXD } from '../../support/member-facts.ts';
 describe('inventory', () => {
   test('reports a configured member without a row, and a row without a configured member', () => {
     expect(summarizeSpecFindings({ members: threeMemberSpecs({}), row: { m3: null } })).toContain(
-      'critical inventory-mismatch m3',
+      'warning member-removed m3',
     );
     const spec = { members: threeMemberSpecs({}), row: { m3: { name: 'other' } } };
     const finding = requireSingleFinding(spec, 'inventory-mismatch');

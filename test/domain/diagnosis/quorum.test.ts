@@ -143,7 +143,7 @@ describe('daemon that finds no leader', () => {
     const failedParts = [...queryFailure('permission denied'), ...queryFailure('sql:\nno known leader')];
     const [finding] = lost('serving', { failedParts });
     expect(finding?.evidence).toEqual([{ member: 'm1', source: 'api', at: NOW, text: 'sql: no known leader' }]);
-    expect(finding?.title).toContain('leader: m1 is running');
+    expect(finding?.title).toContain('leader: m1 is the only voter');
     expect(finding?.cause).not.toMatch(/stopped|unknown/);
   });
 

@@ -3,45 +3,18 @@
  * the plan.
  */
 import { describe, expect, test } from 'vitest';
-import { logPatterns } from '../../../src/lxd/data/index.ts';
-import { mergeLogs, parseLog } from '../../../src/lxd/parse/log.ts';
+import { mergeLogs } from '../../../src/lxd/parse/log.ts';
 import { diagnoseWithText } from '../../support/diagnosis.ts';
 import { BUILDS } from '../../support/builds.ts';
 import { memberAddressAt } from '../../support/observation-spec.ts';
 import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
 import { planAndFormat } from '../../support/planning.ts';
+import { crashLooping, failedStart, journal, lxdLog } from '../../support/member-logs.ts';
 import { aSnap } from '../../support/member-facts.ts';
 
 const ZPOOL = "Required tool 'zpool' is missing";
 const BEHIND =
   "Failed to initialize global database: failed to ensure schema: This cluster member's version is behind, please upgrade";
-
-const at = (ago) => new Date(NOW - ago * 1000).toISOString();
-const lxdLog = (...lines) =>
-  parseLog(
-    lines.map(([ago, level, rest]) => `time="${at(ago).slice(0, 19)}Z" level=${level} ${rest}`).join('\n'),
-    'lxd.log',
-    logPatterns,
-  );
-const journal = (...lines) =>
-  parseLog(
-    lines.map(([ago, logSource, text]) => `${at(ago).replace('Z', '000+0000')} m1 ${logSource}: ${text}`).join('\n'),
-    'journal',
-    logPatterns,
-  );
-/** Returns the journal lines of one failed start that ended `ago` seconds ago. */
-const failedStart = (ago, error) => [
-  [ago + 1.2, 'lxd.daemon[200]', '=> Starting LXD'],
-  [
-    ago + 0.5,
-    'lxd.daemon[208]',
-    `time="${at(ago).slice(0, 19)}Z" level=error msg="Failed to start the daemon" err="${error}"`,
-  ],
-  [ago + 0.4, 'lxd.daemon[208]', `Error: ${error}`],
-  [ago + 0.2, 'lxd.daemon[200]', '=> LXD failed to start'],
-  [ago, 'systemd[1]', 'snap.lxd.daemon.service: Scheduled restart job, restart counter is at 26.'],
-];
-const crashLooping = (...lines) => ({ daemon: 'crash-looping', facts: { log: journal(...lines) } });
 
 /**
  * Diagnoses and plans. Returns the findings' summaries, titles and next steps, and the planned strategy or the
@@ -315,7 +288,7 @@ describe('cross-checks between facts', () => {
     });
     expect(kinds).toEqual(['critical database-silent m1,m2,m3']);
     expect(titles[0]).toContain('“Failed to begin transaction: not an error”');
-    expect(planned).toMatch(/^Reload LXD on every member.*sudo systemctl reload snap\.lxd\.daemon/);
+    expect(planned).toMatch(/^Reload LXD on m1, m2 and m3.*sudo systemctl reload snap\.lxd\.daemon/);
   });
 
   test('suggests checking the disk first if the database error points to it', () => {

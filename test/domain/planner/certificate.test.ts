@@ -15,10 +15,10 @@ describe('a different cluster certificate', () => {
 
   test('is reported with its member, and an unreadable certificate is not a mismatch', () => {
     const finding = diagnoseWithText(downgradedAll({ m2: OTHER_CERTIFICATE })).findings.find(
-      ({ kind }) => kind === 'inventory-mismatch',
+      ({ kind }) => kind === 'certificate-mismatch',
     );
     expect(finding?.members).toEqual(['m2']);
-    expect(finding?.cause).toContain('m2 has a different cluster certificate');
+    expect(finding?.title).toContain('m2 has a different cluster certificate');
     const unread = { facts: { clusterCertificate: null } };
     expect(getPlannedRefusalCodes(planAndFormat(downgradedAll({ m2: unread })))).toEqual([]);
   });

@@ -60,6 +60,7 @@ describe('an incident', () => {
     const advisories = filterKinds((kind) => assess([aFinding(kind, 'warning', 'm2')], STOPPED_ONE()).out.length === 0);
     expect(advisories).toEqual([
       'auto-refresh-not-held',
+      'certificate-expiring',
       'channel-mismatch',
       'check-incomplete',
       'clock-skew',
@@ -67,6 +68,7 @@ describe('an incident', () => {
       'healing-on',
       'heartbeat-stale',
       'held-elsewhere',
+      'lxd-warning',
       'marker-unreadable',
       'member-evacuated',
       'patch-left-over',
@@ -157,9 +159,11 @@ describe('a rolling refresh', () => {
     expect(allowed).toEqual([
       'check-incomplete',
       'daemon-down',
+      'daemon-stopping',
       'heartbeat-stale',
       // Another installation is working on the cluster, so monitoring ignores this finding.
       'held-elsewhere',
+      'member-unresponsive',
       'mixed-binaries',
       'probe-incomplete',
       'quorum-lost',

@@ -1,0 +1,161 @@
+/**
+ * Decides whether the configured hosts form one cluster. A host can belong to an unrelated cluster, which is a mistake
+ * in the configuration. It can have been removed from this one. Or the cluster can have split into groups that each
+ * have a leader, which happens when members return after a quorum loss recovery.
+ */
+import { type Finding, createFinding } from '../finding/finding.ts';
+import { buildNextCommand } from '../finding/remediation.ts';
+import type { NodeRow } from '../observation/observation.ts';
+import { getOfflineThresholdMs } from './connectivity.ts';
+import type { DiagnosisContext, ReachableMember } from './diagnosis-context.ts';
+import { listFailedDials } from './dial-errors.ts';
+import { apiEvidence, logEvidence, memberNames, normalizeAddress, rowEvidence, toSingleLine } from './rule-helpers.ts';
+import { getOutageSeverity, hasLiveDatabase } from './version-skew.ts';
+
+export function identityRules(context: DiagnosisContext): readonly Finding[] {
+  return [...checkSplit(context), ...checkRemoved(context)];
+}
+
+/** Returns the addresses of the members that this member knows, from its raft configuration. */
+function listKnownAddresses({ facts }: ReachableMember): readonly (string | null)[] {
+  return (facts.raft ?? []).map(({ address }) => normalizeAddress(address));
+}
+
+function hasOtherCertificate(a: ReachableMember, b: ReachableMember): boolean {
+  const [one, other] = [a.facts.clusterCertificate, b.facts.clusterCertificate];
+  return one !== null && other !== null && one !== other;
+}
+
+/** A different certificate alone proves nothing, because a member can have missed a renewal. */
+function areUnrelated(context: DiagnosisContext, a: ReachableMember, b: ReachableMember): boolean {
+  if (a.facts.clusterCertificate !== null && a.facts.clusterCertificate === b.facts.clusterCertificate) return false;
+  const [ofA, ofB] = [listKnownAddresses(a), listKnownAddresses(b)];
+  if (ofA.length > 0 && ofB.length > 0 && !ofA.some((address) => ofB.includes(address))) return true;
+  return hasOtherCertificate(a, b) && haveSeparateLeaders(context, a, b);
+}
+
+/** Returns the hosts that belong to another cluster than most of the configured hosts. In a tie, that is all of them. */
+export function listForeignMembers(context: DiagnosisContext): readonly ReachableMember[] {
+  const clustered = context.reached.filter(({ facts }) => facts.clustered !== false);
+  return clustered.filter((node) => {
+    const unrelated = clustered.filter((other) => areUnrelated(context, node, other));
+    return unrelated.length > 0 && unrelated.length * 2 >= clustered.length;
+  });
+}
+
+function findLeader({ facts }: ReachableMember): string | null {
+  return facts.clusterList?.find(({ isLeader }) => isLeader === true)?.name ?? null;
+}
+
+function findRowOf(reader: ReachableMember, node: ReachableMember): NodeRow | undefined {
+  return reader.facts.nodes?.rows.find(({ name }) => name === node.member);
+}
+
+/** Returns whether the leader behind `reader` exchanges heartbeats with `node`. No clock is involved. */
+function isInContact(context: DiagnosisContext, reader: ReachableMember, node: ReachableMember): boolean {
+  const heartbeats = (reader.facts.nodes?.rows ?? []).map(({ heartbeatMs }) => heartbeatMs ?? 0);
+  const row = findRowOf(reader, node);
+  return row !== undefined && Math.max(...heartbeats) - (row.heartbeatMs ?? 0) <= getOfflineThresholdMs(context);
+}
+
+/**
+ * Two members that both read the database live have separate leaders if their tables contradict each other about who is
+ * in contact. Different leader names alone can come from an election between the two reads.
+ */
+function haveSeparateLeaders(context: DiagnosisContext, a: ReachableMember, b: ReachableMember): boolean {
+  if (!hasLiveDatabase(a) || !hasLiveDatabase(b)) return false;
+  const disowns = (reader: ReachableMember, node: ReachableMember): boolean =>
+    isInContact(context, node, node) && !isInContact(context, reader, node);
+  if (disowns(a, b) && disowns(b, a)) return true;
+  const [leaderOfA, leaderOfB] = [findLeader(a), findLeader(b)];
+  return leaderOfA !== null && leaderOfB !== null && leaderOfA !== leaderOfB && (disowns(a, b) || disowns(b, a));
+}
+
+function checkSplit(context: DiagnosisContext): readonly Finding[] {
+  const foreign = listForeignMembers(context);
+  const readers = context.reached.filter(
+    (node) => hasLiveDatabase(node) && node.facts.clustered !== false && !foreign.includes(node),
+  );
+  const groups: ReachableMember[][] = [];
+  for (const node of readers) {
+    const own = groups.find((group) => !group.some((other) => haveSeparateLeaders(context, node, other)));
+    if (own === undefined) groups.push([node]);
+    else own.push(node);
+  }
+  if (groups.length < 2) return [];
+  const removed = readers.filter((node) => readers.some((reader) => findRowOf(reader, node) === undefined));
+  return [
+    createFinding(
+      {
+        kind: 'cluster-split',
+        members: memberNames(readers),
+        says: {
+          groups: groups.map((group) => ({
+            members: memberNames(group),
+            leader: group.flatMap((node) => findLeader(node) ?? []).map(toSingleLine)[0] ?? null,
+            instances: group.reduce((sum, { instances }) => sum + (instances ?? 0), 0),
+          })),
+          removed: removed.length === readers.length ? [] : memberNames(removed),
+        },
+      },
+      {
+        severity: 'critical',
+        evidence: readers.map((node) =>
+          apiEvidence(node, {
+            shows: 'cluster-view',
+            leader: findLeader(node),
+            members: (node.facts.nodes?.rows ?? []).map(({ name }) => name),
+          }),
+        ),
+        command: buildNextCommand('status', context.cluster),
+      },
+    ),
+  ];
+}
+
+/**
+ * Returns the hosts that still count themselves as members of this cluster, although its live nodes table has neither
+ * their name nor their address.
+ */
+export function listRemovedMembers(context: DiagnosisContext): readonly ReachableMember[] {
+  if (context.rows?.source !== 'live') return [];
+  const recorded = context.rows.rows.map(({ address }) => normalizeAddress(address));
+  const foreign = listForeignMembers(context);
+  return context.reached.filter(
+    (node) =>
+      node.row === null &&
+      node.facts.clustered === true &&
+      !foreign.includes(node) &&
+      !recorded.includes(normalizeAddress(node.facts.clusterAddress)) &&
+      listKnownAddresses(node).some((address) => recorded.includes(address)),
+  );
+}
+
+function checkRemoved(context: DiagnosisContext): readonly Finding[] {
+  const affected = listRemovedMembers(context);
+  if (affected.length === 0) return [];
+  const running = affected.filter(({ phase }) => phase !== 'stopped');
+  const serving = context.reached.filter((node) => hasLiveDatabase(node) && node.row !== null);
+  return [
+    createFinding(
+      {
+        kind: 'member-removed',
+        members: memberNames(affected),
+        says: { running: memberNames(running), serving: memberNames(serving) },
+      },
+      {
+        severity: getOutageSeverity(context),
+        evidence: [
+          ...affected.flatMap((node) => [
+            apiEvidence(node, { shows: 'own-address', address: node.facts.clusterAddress ?? '' }),
+            ...listFailedDials(node)
+              .slice(0, 1)
+              .map(({ line }) => logEvidence(node.member, line)),
+          ]),
+          ...rowEvidence(context),
+        ],
+        command: buildNextCommand('status', context.cluster),
+      },
+    ),
+  ];
+}

@@ -1,0 +1,98 @@
+/** Messages for findings about storage pools, networks and LXD's own warnings. */
+import type { UnavailableResource } from '../../domain/message-params/finding-params.ts';
+import { formatReported } from './member-output.ts';
+import { inflect, joinSentences, listTruncated, quoteOutput } from '../grammar.ts';
+import type { FindingMessages, FindingText } from './types.ts';
+
+export const RESOURCE_FINDING_MESSAGES: FindingMessages<'pool-unavailable' | 'network-unavailable' | 'lxd-warning'> = {
+  'pool-unavailable': ({ members, says: { resources } }) =>
+    formatUnavailable(members, resources, { noun: 'Storage pool', command: 'storage', advise: advisePool }),
+
+  'network-unavailable': ({ members, says: { resources } }) =>
+    formatUnavailable(members, resources, { noun: 'Network', command: 'network', advise: adviseNetwork }),
+
+  'lxd-warning': ({ members, says: { type, entities, said } }) => {
+    const names = listTruncated(members);
+    const acknowledge = 'To dismiss the warning, run lxc warning acknowledge with its ID from lxc warning list';
+    if (type === 'certificate-update-failed') {
+      return {
+        title: `LXD on ${names} could not update the cluster certificate: ${quoteOutput(said)}`,
+        cause: `LXD has an open warning that a certificate update failed. It keeps the old certificate, which will still expire.`,
+        act: `Fix that error, and repeat the update while all members are online: lxc cluster update-certificate NEW.crt NEW.key. ${acknowledge}. Then run`,
+      };
+    }
+    const instances = entities.length === 0 ? 'an instance' : listTruncated(entities.map(formatReported));
+    return {
+      title: `LXD could not start ${instances} on ${names}: ${quoteOutput(said)}`,
+      cause: `LXD has an open warning that it failed to start ${instances} automatically when it came online, and it does not try again.`,
+      act: `Fix that error, and start ${inflect(Math.max(entities.length, 1), 'the instance', 'the instances')} with lxc start. ${acknowledge}. Then run`,
+    };
+  },
+};
+
+interface ResourceWording {
+  readonly noun: string;
+  /** The `lxc` subcommand. */
+  readonly command: string;
+  /** What to check, as a clause that follows "On m1,". */
+  readonly advise: (resource: UnavailableResource) => string;
+}
+
+function formatUnavailable(
+  members: readonly string[],
+  resources: readonly UnavailableResource[],
+  { noun, command, advise }: ResourceWording,
+): FindingText {
+  const names = listTruncated(members);
+  const count = resources.length;
+  const subject = `${noun}${inflect(count, '', 's')} ${listTruncated(resources.map(nameResource))}`;
+  const said = resources.find((resource) => resource.said !== null)?.said ?? null;
+  const retried = resources.filter(({ isErrored }) => !isErrored);
+  const them = inflect(count, 'it', 'them');
+  return {
+    title: `${subject} ${inflect(count, 'is', 'are')} unavailable on ${names}${said === null ? '' : `: ${quoteOutput(said)}`}`,
+    cause: joinSentences(
+      `LXD is online on ${names}, but no instance that uses ${them} can start there.`,
+      retried.length === 0
+        ? `LXD failed to create ${them} and does not try again.`
+        : `LXD retries every minute and continues by itself once the cause is fixed, so it needs no restart.`,
+    ),
+    act:
+      retried.length === 0
+        ? `Delete ${them} (lxc ${command} delete) and create ${them} again. Then run`
+        : `On ${names}, ${[...new Set(retried.map(advise))].join(', and ')}. Wait a minute for LXD to retry. Then run`,
+  };
+}
+
+function nameResource({ name, project }: UnavailableResource): string {
+  const label = name === '' ? '(name not logged)' : formatReported(name);
+  return project === null || project === 'default' ? label : `${label} (project ${formatReported(project)})`;
+}
+
+/** Each hint is selected by the pool's driver or, if that was not measured, by the tool that the error names. */
+const POOL_HINTS: readonly (readonly [RegExp, string])[] = [
+  [
+    /\bz(?:fs|pool)\b/i,
+    'check that the ZFS module is loaded and the zpool can be imported (zfs version, zpool status, zpool import)',
+  ],
+  [/\bceph|\brbd\b|placeholder volume/i, 'check that Ceph is reachable and has the pool (ceph -s, ceph osd pool ls)'],
+  [/\blvm\b|volume group|thin ?pool/i, 'check that the volume group is present and active (vgs, lvs)'],
+];
+
+export function advisePool({ driver, source, said }: Pick<UnavailableResource, 'driver' | 'source' | 'said'>): string {
+  const hint = POOL_HINTS.find(([pattern]) => pattern.test(driver ?? said ?? ''))?.[1];
+  if (hint !== undefined) return hint;
+  return source === null
+    ? 'bring back the disk, directory or server behind the pool (lxc storage show names its source)'
+    : `bring back the pool's source, ${quoteOutput(source)}`;
+}
+
+function adviseNetwork({ said }: UnavailableResource): string {
+  if (/\bov[ns]\b|openvswitch/i.test(said ?? '')) {
+    return 'check that OVN and Open vSwitch are running and can reach the OVN database (ovs-vsctl show, ovn-nbctl show; with MicroOVN: snap services microovn)';
+  }
+  if (/dnsmasq|address already in use/i.test(said ?? '')) {
+    return "check whether another DNS or DHCP server holds the bridge's ports (ss -lnup)";
+  }
+  return "check that the network's parent interface or uplink exists and is up (ip -br link)";
+}

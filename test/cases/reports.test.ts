@@ -1,0 +1,89 @@
+/**
+ * Replays the incidents in `reports/`. Each file models a public report, which its `source` field names, and its
+ * `expected` field describes the right answer. None has the facts that a newer member program measures.
+ */
+import { readdirSync, readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { replay } from './replay.ts';
+
+const DIRECTORY = new URL('reports/', import.meta.url);
+
+interface Answer {
+  readonly findings: readonly string[];
+  /** Matches the title, cause and next step of all findings. */
+  readonly says: readonly RegExp[];
+  /** Matches the next step of the first finding, which `recover` must also name. */
+  readonly next: RegExp;
+}
+
+const ANSWERS: Readonly<Record<string, Answer>> = {
+  '15035-one-member-finds-no-leader': {
+    findings: ['warning member-unresponsive m2'],
+    says: [/lxc cluster list/, /m1 and m3 respond/],
+    next: /^Reload LXD on m2 .*sudo systemctl reload snap\.lxd\.daemon/,
+  },
+  '15115-evacuated-and-down': {
+    findings: ['warning daemon-down m2', 'warning member-evacuated m2'],
+    says: [
+      /offline for 1 d/,
+      /changes that need every member fail/,
+      /start LXD on m2.*lxc cluster restore m2.*lxc cluster remove m2/,
+    ],
+    next: /^(?!.*restore).*start/i,
+  },
+  '18330-patch-needs-an-unavailable-pool': {
+    findings: ['critical crash-loop-other-cause m2'],
+    says: [/needs every storage pool/, /Placeholder volume does not exist/, /6\.9/],
+    next: /^(?!.*back up)Bring pool remote back/,
+  },
+  '7964-units-missing': {
+    findings: ['warning units-missing m2', 'warning refresh-failed m2'],
+    says: [/change 88: “Failed to get unit file state for snap\.lxd\.daemon\.service/],
+    next: /sudo snap disable lxd && sudo snap enable lxd/,
+  },
+  'dqlite190-one-damaged-two-serve': {
+    findings: ['critical raft-damaged m2'],
+    says: [/nothing is lost/, /found 185 entries/],
+    next: /stop.*mv .*database\/global .*start/s,
+  },
+  'dqlite283-disk-full-and-database-silent': {
+    findings: ['critical disk-low m2,m3', 'critical database-silent m1,m2,m3'],
+    says: [/restarts on a full disk does not come back/, /full disk on m2 and m3 is the likely cause/],
+    next: /^(?!.*reload)Free up disk space on m2 and m3/i,
+  },
+  'incus3716-back-with-the-old-certificate': {
+    findings: ['warning certificate-mismatch m2'],
+    says: [/renewed/, /configuration is correct/],
+    next: /cluster\.crt.*cluster\.key|cluster certificate/,
+  },
+  'microcloud247-network-unavailable': {
+    findings: ['warning network-unavailable m2'],
+    says: [/Network default is unavailable on m2: “Failed starting: Failed adding OVS chassis/, /continues by itself/],
+    next: /^On m2, check that OVN/,
+  },
+  'microcloud272-host-dead': {
+    findings: ['warning member-unreachable m2'],
+    says: [/no heartbeat for 3 h/],
+    next: /known to be off.*lxc move NAME --target m1.*before the next upgrade.*lxc cluster remove m2 --force/,
+  },
+};
+
+test('every report has an answer', () => {
+  expect(readdirSync(DIRECTORY).toSorted()).toEqual(
+    Object.keys(ANSWERS)
+      .map((name) => `${name}.json`)
+      .toSorted(),
+  );
+});
+
+test.each(Object.entries(ANSWERS))('diagnoses %s', (name, answer) => {
+  const { findings, planned } = replay(name, readFileSync(new URL(`${name}.json`, DIRECTORY)));
+  expect(findings.map(({ severity, kind, members }) => `${severity} ${kind} ${members.join(',')}`)).toEqual(
+    answer.findings,
+  );
+  const text = findings.map(({ title, cause, next }) => `${title} ${cause} ${next}`).join(' ');
+  for (const pattern of answer.says) expect(text).toMatch(pattern);
+  expect(text).not.toMatch(/Correct the member list|clusters\.yaml/);
+  expect(findings[0].next).toMatch(answer.next);
+  expect(planned.next.replaceAll('/lxd ', '')).toBe(findings[0].next.replaceAll('/lxd ', ''));
+});
