@@ -14,7 +14,7 @@ class Unit:
     def __init__(self, init, name):
         self.init, self.name = init, name
         self.active, self.sub, self.result = "inactive", "dead", "success"
-        self.changed = None
+        self.changed, self.changed_us = None, 0
 
     @property
     def enabled(self):
@@ -34,7 +34,7 @@ class Unit:
 
     def set(self, active, sub, result=None):
         self.active, self.sub, self.result = active, sub, result or self.result
-        self.changed = time.time()
+        self.changed, self.changed_us = time.time(), time.clock_gettime_ns(time.CLOCK_BOOTTIME) // 1000
 
     def log(self, text):
         self.init.journal.append(self.name, "systemd", 1, text)
@@ -51,7 +51,8 @@ class Unit:
 
     def show(self):
         return {"Id": self.name, "Names": self.name, "LoadState": "loaded", "ActiveState": self.active, "SubState": self.sub,
-                "UnitFileState": self.unit_file_state(), "StateChangeTimestamp": stamp(self.changed), "Result": self.result}
+                "UnitFileState": self.unit_file_state(), "StateChangeTimestamp": stamp(self.changed),
+                "StateChangeTimestampMonotonic": self.changed_us, "Result": self.result}
 
 
 async def settled(value):
