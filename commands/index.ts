@@ -8,6 +8,10 @@ import { explain } from './explain.ts';
 import { help } from './help.ts';
 import { hold } from './hold.ts';
 import { incident } from './incident.ts';
+import { instances } from './instances.ts';
+import { logs } from './logs.ts';
+import { members } from './members.ts';
+import { operations } from './operations.ts';
 import { recover } from './recover.ts';
 import { restart } from './restart.ts';
 import { resume } from './resume.ts';
@@ -19,12 +23,18 @@ import { unhold } from './unhold.ts';
 import { upgrade } from './upgrade.ts';
 import { version } from './version.ts';
 import { wait } from './wait.ts';
+import { warnings } from './warnings.ts';
 import { watch } from './watch.ts';
 import { whoami } from './whoami.ts';
 
 export const COMMANDS: readonly Command[] = [
   status,
   explain,
+  members,
+  logs,
+  instances,
+  warnings,
+  operations,
   check,
   recover,
   approve,

@@ -40,6 +40,7 @@ import type { Ids, Log, Timers } from './ports/system.ts';
 import type { Transport } from './ports/transport.ts';
 import { createUpdateReader } from './probe/update-reader.ts';
 import { createMaintenanceReader } from './probe/maintenance-reader.ts';
+import { createMemberReader } from './probe/member-reader.ts';
 import { createProber } from './probe/prober.ts';
 import { createSharedProber } from './probe/shared-prober.ts';
 import { createStager, type Stager } from './probe/stager.ts';
@@ -146,6 +147,7 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
     prober: createSharedProber({ prober, clock, loadRunStartTime: (name) => findRunStartTime(store, name) }),
     maintenance,
     offers: createUpdateReader({ connect, ids }),
+    reader: createMemberReader({ connect, ids }),
     stager,
     lockHolders: leaseClient,
     runs: createRunControl(runner, log),

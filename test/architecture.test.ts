@@ -107,6 +107,7 @@ const DOMAIN_LAYERS = [
   'timeline',
   'diagnosis',
   'maintenance',
+  'listings',
   'plan',
   'run',
   'verification',

@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { stripQuotes } from '../domain/common/quoting.ts';
+import type { ClusterConfig } from '../domain/observation/cluster-config.ts';
 import { ARGUMENT_ERRORS } from '../messages/cli/arguments.ts';
 import { formatShellUsage, HELP_ENTRY, VERSION_BRIEF } from '../messages/cli/manual.ts';
 import { CLI_COMMANDS, GLOBAL_OPTIONS, parseSyntax, splitArguments, type OptionSyntax } from './command-syntax.ts';
@@ -67,6 +68,10 @@ async function listCandidates(before: readonly string[], current: string): Promi
   if (command === undefined) return listValues('COMMAND', args);
   const typed = args.filter((word, at) => !word.startsWith('-') && findValueSyntax(args[at - 1]) === null);
   const positional = command.positionals[typed.length];
+  if (command.positionals.includes('MEMBER')) {
+    const names = await listClusterOrMemberNames(typed, extractPathOptions(args).config);
+    return names ?? unused.map(describeOption);
+  }
   return positional === undefined ? unused.map(describeOption) : listValues(positional, args);
 }
 
@@ -79,7 +84,9 @@ async function listValues(syntax: string, args: readonly string[]): Promise<read
   const choices = syntax.split('|');
   if (choices.includes('FILE')) return [':files'];
   if (choices.includes('DIR')) return [':directories'];
-  if (choices.includes('CLUSTER')) return listClusterNames(extractPathOptions(args).config);
+  if (choices.includes('CLUSTER')) {
+    return (await loadClusters(extractPathOptions(args).config)).map(({ name }) => name);
+  }
   if (choices.includes('COMMAND')) return COMMANDS.map(({ name, brief }) => `${name}\t${brief}`);
   if (choices.includes('SCENARIO')) {
     const { SCENARIOS } = await import('../simulator/scenarios.ts');
@@ -88,8 +95,20 @@ async function listValues(syntax: string, args: readonly string[]): Promise<read
   return choices.filter((choice) => !/[A-Z]/.test(choice));
 }
 
-/** `typedPath` is as the user typed it, before the shell expands it. An invalid configuration has no names. */
-async function listClusterNames(typedPath: string | undefined): Promise<readonly string[]> {
+/** Completes `[CLUSTER] MEMBER`, where the cluster can be omitted. Returns null once a member has been typed. */
+async function listClusterOrMemberNames(
+  typed: readonly string[],
+  typedPath: string | undefined,
+): Promise<readonly string[] | null> {
+  const clusters = await loadClusters(typedPath);
+  const listMembers = ({ members }: ClusterConfig): readonly string[] => members.map(({ name }) => name);
+  if (typed.length === 0) return [...new Set([...clusters.map(({ name }) => name), ...clusters.flatMap(listMembers)])];
+  const cluster = typed.length === 1 ? clusters.find(({ name }) => name === typed[0]) : undefined;
+  return cluster === undefined ? null : listMembers(cluster);
+}
+
+/** `typedPath` is as the user typed it, before the shell expands it. An invalid configuration has no clusters. */
+async function loadClusters(typedPath: string | undefined): Promise<readonly ClusterConfig[]> {
   const { loadConfig } = await import('../config/load.ts');
   const path = typedPath === undefined ? undefined : stripQuotes(typedPath).replaceAll('\\ ', ' ');
   const loaded = loadConfig({
@@ -98,5 +117,5 @@ async function listClusterNames(typedPath: string | undefined): Promise<readonly
     chats: 'ignore',
     ...(path === undefined ? {} : { clustersPath: path.replace(/^(?:~|\$HOME)(?=\/)/, () => homedir()) }),
   });
-  return loaded.ok ? loaded.value.clusters.map(({ name }) => name) : [];
+  return loaded.ok ? loaded.value.clusters : [];
 }

@@ -1,5 +1,5 @@
 /**
- * `lockstep status`, `explain`, `check`, `runs` and `timeline`: run one read-only command and exit. They take no lock
+ * `lockstep status` and the other commands in `QUERIES`: run one read-only command and exit. They take no lock
  * and write nothing to the data directory, so any number of them can run beside the service.
  */
 import { EMPTY_STORE } from '../adapters/sqlite/empty-store.ts';
@@ -12,11 +12,13 @@ import { formatConfigProblems, type ConfigProblem } from '../config/problem.ts';
 import { readTerminal } from '../config/terminal.ts';
 import type { Problem } from '../domain/common/problem.ts';
 import { err, ok, type Result } from '../domain/common/result.ts';
+import type { LogsData } from '../domain/json-output.ts';
 import { ARGUMENT_ERRORS } from '../messages/cli/arguments.ts';
 import { formatShellUsage } from '../messages/cli/manual.ts';
 import { formatProbingWithoutDatabase, QUERY_ERRORS } from '../messages/cli/query.ts';
 import { STORAGE_ERRORS } from '../messages/storage.ts';
 import { raceWithAbort } from '../ports/abortable.ts';
+import type { RenderedMessage } from '../ports/chat.ts';
 import { StoreError, type Store } from '../ports/store.ts';
 import { expandBundledPaths, formatCliCommand } from './installation.ts';
 import { parseOptions, type OptionTypes, type PathOptions } from './options.ts';
@@ -32,11 +34,11 @@ import {
   type Report,
   type ReportError,
 } from './query-report.ts';
-import { probesClusters, QUERIES, runQuery, type QueryName } from './query.ts';
-import { formatPathOptions, formatShellHint, type HintPaths } from './shell-hints.ts';
+import { listArguments, probesClusters, QUERIES, runQuery, type QueryName } from './query.ts';
+import { formatPathOptions, formatShellHint, toShellNext, type HintPaths } from './shell-hints.ts';
 import { createShutdownSignal } from './signals.ts';
 import { outputLayout, writeStdout } from './terminal.ts';
-import { printStderr } from './usage-error.ts';
+import { printStderr, reportUsageError } from './usage-error.ts';
 
 export function queryCommand(name: QueryName, args: readonly string[]): Promise<number> {
   // Node.js would exit with code 1, which a monitoring system reads as a warning.
@@ -73,7 +75,7 @@ interface Signals {
 interface Invocation extends PathOptions {
   readonly name: QueryName;
   readonly command: Command;
-  readonly subject: string | undefined;
+  readonly subjects: readonly string[];
   readonly options: Fields;
 }
 
@@ -82,21 +84,45 @@ async function runAndPrint(name: QueryName, args: readonly string[], signals: Si
   const report = await produceReport(name, args, signals, warnings).catch((error: unknown) =>
     buildErrorReport(name, toCrashError(error)),
   );
-  const isPrinted = await printReport(report, args.includes('--json') ? 'json' : 'text');
+  // `logs` probes no cluster, so it has no health even after an error.
+  const shown = name === 'logs' ? { ...report, health: null } : report;
+  const isPrinted = await printReport(shown, args.includes('--json') ? 'json' : 'text', warnings);
   // Warnings come last, so that the summary stays the first line for a caller that merges both streams.
   for (const warning of warnings) printStderr(warning);
-  if (isPrinted) return getExitCode(report);
+  if (isPrinted) return report.results.some(hasReadError) ? 1 : getExitCode(report);
   return isPlugin(name) ? getExitCode({ ...report, health: 'unknown' }) : 1;
 }
 
+function hasReadError(result: Report['results'][number]): boolean {
+  return 'error' in result && result.error !== null;
+}
+
 /** Returns false if standard output could not be written. A monitoring plugin reports its errors there too. */
-async function printReport(report: Report, format: 'json' | 'text'): Promise<boolean> {
+async function printReport(report: Report, format: 'json' | 'text', warnings: string[]): Promise<boolean> {
   if (format === 'json') return writeStdout(formatJsonReport(report));
   if (report.file !== null) return writeStdout(report.file);
-  const text = formatTextReport(report, { ...outputLayout(), keepsCommandsWhole: true });
+  const [first] = report.results;
+  if (first?.kind === 'logs') return printLog(first, warnings);
+  const layout = outputLayout();
+  // In a pipe, a row stays on one line for `grep`.
+  const width = LISTS.has(report.command) && !process.stdout.isTTY ? Infinity : layout.width;
+  const text = formatTextReport(report, { ...layout, width, keepsCommandsWhole: true });
   if (report.error === null || isPlugin(report.command)) return writeStdout(text);
   process.stderr.write(text);
   return true;
+}
+
+const LISTS: ReadonlySet<QueryName> = new Set(['members', 'instances', 'warnings', 'operations']);
+
+/** Standard output gets only the lines of the log. */
+async function printLog(data: LogsData, warnings: string[]): Promise<boolean> {
+  if (data.error !== null) {
+    reportUsageError(data.error);
+    return true;
+  }
+  const { formatLogData, listLogRemarks } = await import('../chat/views/logs.ts');
+  warnings.push(...listLogRemarks(data).map((remark) => `lockstep: ${toVisibleLine(remark)}`));
+  return writeStdout(formatLogData(data));
 }
 
 async function produceReport(
@@ -142,7 +168,8 @@ function parseInvocation(name: QueryName, command: Command, args: readonly strin
   const parsed = parseOptions(args, types, usage);
   if (!parsed.ok) return parsed;
   const values: Readonly<Record<string, string | boolean | undefined>> = parsed.value.values;
-  const [subject, extra] = parsed.value.rest;
+  const { rest } = parsed.value;
+  const extra = rest[listArguments(command).length];
   if (extra !== undefined)
     return err({ code: 'bad-argument', ...ARGUMENT_ERRORS.unexpectedArgument(name, extra, usage) });
   if (values['json'] === true && values['format'] !== undefined) {
@@ -153,7 +180,7 @@ function parseInvocation(name: QueryName, command: Command, args: readonly strin
     name,
     command,
     // An empty argument, as from an unset shell variable, is the same as none.
-    subject: subject?.trim() === '' ? undefined : subject,
+    subjects: rest.filter((word) => word.trim() !== ''),
     options: Object.fromEntries(own.map(([option]) => [option, values[option] ?? ''])),
     config: getText('config'),
     data: getText('data'),
@@ -172,7 +199,7 @@ async function openStore(
     warnings.push(`lockstep: warning: ${toVisibleLine(formatProbingWithoutDatabase(opened.error.text))}`);
     return ok(EMPTY_STORE);
   }
-  const showsHistory = !probesClusters(command) || (options['since'] ?? '') !== '';
+  const showsHistory = !probesClusters(command) || (command.name === 'status' && (options['since'] ?? '') !== '');
   if (opened.value === null && showsHistory) {
     const { text, next } = STORAGE_ERRORS.absent(dataDir);
     warnings.push(`lockstep: warning: ${toVisibleLine(`${text} ${next}`)}`);
@@ -191,13 +218,13 @@ async function answer(
   { config, store, paths }: Environment,
   { interrupted, crashed }: Signals,
 ): Promise<Result<Report, Problem>> {
-  const { name, subject, options } = invocation;
+  const { name, subjects, options } = invocation;
   const opened = await createQueryDeps(config, store);
   const progress = createProgressLine();
   try {
     const wantsImage = String(options['format']).toLowerCase() === 'png';
     if (wantsImage && process.stdout.isTTY) {
-      const command = formatShellHint([name, subject ?? [], '--format', 'png'].flat().join(' '), paths);
+      const command = formatShellHint([name, ...subjects, '--format', 'png'].join(' '), paths);
       return err({ code: 'bad-argument', ...QUERY_ERRORS.imageToTerminal(command) });
     }
     const deps = wantsImage ? await withImageRenderer(opened.deps) : opened.deps;
@@ -207,11 +234,23 @@ async function answer(
     crashed.throwIfAborted();
     if (stop.aborted) return err({ code: 'ending', ...QUERY_ERRORS.interrupted() });
     const answers = await running;
-    return answers.ok ? ok(buildReport(name, answers.value, paths)) : answers;
+    if (!answers.ok) return answers;
+    const forShell = answers.value.map((each) => ({
+      ...each,
+      cards: each.cards.map((card) => withShellError(card, paths)),
+    }));
+    return ok(buildReport(name, forShell, paths));
   } finally {
     progress.clear();
     await opened.close();
   }
+}
+
+/** Rewrites the command that the card's data suggests after a failed read. */
+function withShellError(card: RenderedMessage, paths: HintPaths): RenderedMessage {
+  const { data, message } = card;
+  if (data === null || !('error' in data) || data.error === null) return card;
+  return { ...card, data: { ...data, error: { ...data.error, next: toShellNext(data.error.next, message, paths) } } };
 }
 
 async function withImageRenderer(deps: AppDeps): Promise<AppDeps> {

@@ -18,6 +18,7 @@ import { META_KEYS } from '../ports/meta-keys.ts';
 import type { Store } from '../ports/store.ts';
 import type { Log } from '../ports/system.ts';
 import type { Transport } from '../ports/transport.ts';
+import type { MemberReader } from '../probe/member-reader.ts';
 import { createProber } from '../probe/prober.ts';
 import { createFileBinaryCache } from './binary-cache.ts';
 import { readVersion } from './installation.ts';
@@ -57,6 +58,8 @@ export async function createQueryDeps(config: Config, store: Store): Promise<Que
   const probeOptions = { releases: releaseTable, patterns: logPatterns };
   const loadOffers = async (): Promise<UpdateReader> =>
     (await import('../probe/update-reader.ts')).createUpdateReader({ connect, ids });
+  const loadReader = async (): Promise<MemberReader> =>
+    (await import('../probe/member-reader.ts')).createMemberReader({ connect, ids });
   const deps: AppDeps = {
     // Roles do not apply: this user can read the SSH key or the database, and could choose any name in the console.
     clusters: config.clusters.map((cluster) => ({ ...cluster, roles: { ...cluster.roles, viewers: ['*'] } })),
@@ -78,6 +81,16 @@ export async function createQueryDeps(config: Config, store: Store): Promise<Que
     offers: {
       read: async (...args) => (await loadOffers()).read(...args),
       channels: async (...args) => (await loadOffers()).channels(...args),
+    },
+    maintenance: {
+      read: async (...args) =>
+        (await import('../probe/maintenance-reader.ts')).createMaintenanceReader({ transport, ids }).read(...args),
+    },
+    reader: {
+      instances: async (...args) => (await loadReader()).instances(...args),
+      warnings: async (...args) => (await loadReader()).warnings(...args),
+      operations: async (...args) => (await loadReader()).operations(...args),
+      log: async (...args) => (await loadReader()).log(...args),
     },
     runs: { begin: refuseChange, release: refuseChange, settled: refuseChange, resume: refuseChange },
     outbox: { kick: () => undefined },

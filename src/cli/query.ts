@@ -5,7 +5,10 @@
 import { createCommandContext } from '../app/context/command-context.ts';
 import type { AppDeps } from '../app/context/deps.ts';
 import type { Command, Value } from '../app/parser/command-definition.ts';
+import { separateCluster, splitNames } from '../app/parser/member-arguments.ts';
 import { parseFields, type Fields } from '../app/parser/parse-fields.ts';
+import type { Vocabulary } from '../app/parser/parse-value.ts';
+import { buildParserHints, buildVocabulary } from '../app/parser/parse.ts';
 import type { Person } from '../domain/common/person.ts';
 import type { Problem } from '../domain/common/problem.ts';
 import { ok, type Result } from '../domain/common/result.ts';
@@ -18,6 +21,11 @@ import type { Address, ChatPort, DeliveryResult, RenderedMessage } from '../port
 export const QUERIES = {
   status: async (): Promise<Command> => (await import('../../commands/status.ts')).status,
   explain: async (): Promise<Command> => (await import('../../commands/explain.ts')).explain,
+  members: async (): Promise<Command> => (await import('../../commands/members.ts')).members,
+  logs: async (): Promise<Command> => (await import('../../commands/logs.ts')).logs,
+  instances: async (): Promise<Command> => (await import('../../commands/instances.ts')).instances,
+  warnings: async (): Promise<Command> => (await import('../../commands/warnings.ts')).warnings,
+  operations: async (): Promise<Command> => (await import('../../commands/operations.ts')).operations,
   check: async (): Promise<Command> => (await import('../../commands/check.ts')).check,
   runs: async (): Promise<Command> => (await import('../../commands/runs.ts')).runs,
   timeline: async (): Promise<Command> => (await import('../../commands/timeline.ts')).timeline,
@@ -34,50 +42,50 @@ export interface Answer {
 
 export interface Query {
   readonly command: Command;
-  /** The positional argument, such as a cluster name or a run ID. */
-  readonly subject: string | undefined;
+  /** The positional arguments, such as a run ID, or a cluster and a member. */
+  readonly subjects: readonly string[];
   readonly options: Fields;
   readonly interrupted: AbortSignal;
   /** Called with a progress line while a probe is slow. */
   readonly onProgress: (line: string) => void;
 }
 
+/** Whether the command reads from the members, as opposed to only from Lockstep's database. */
 export function probesClusters({ params }: Command): boolean {
   return Object.hasOwn(params, 'cluster');
 }
 
 /** Returns one answer per probed cluster, in configuration order, or a single answer from the database. */
 export async function runQuery(all: AppDeps, query: Query): Promise<Result<readonly Answer[], Problem>> {
-  const { command, subject } = query;
+  const { command, subjects, options } = query;
   const names = all.clusters.map(({ name }) => name);
   // In chat, `runs` takes only a run ID. Here a cluster name selects the runs of that cluster.
-  const isFilter = command.name === 'runs' && names.some((name) => name === subject);
-  const deps = isFilter ? { ...all, clusters: all.clusters.filter(({ name }) => name === subject) } : all;
-  const subjects = subject === undefined && probesClusters(command) ? names : [isFilter ? undefined : subject];
+  const isFilter = command.name === 'runs' && names.some((name) => name === subjects[0]);
+  const deps = isFilter ? { ...all, clusters: all.clusters.filter(({ name }) => name === subjects[0]) } : all;
+  const isPerCluster = subjects.length === 0 && probesClusters(command) && command.params['member']?.required !== true;
+  const hints = buildParserHints(deps.clusters, deps.clock.nowMs());
   const invocations: Readonly<Record<string, Value>>[] = [];
-  for (const each of subjects) {
-    const parsed = parseInvocation(deps, query, each);
+  for (const words of isPerCluster ? names.map((name) => [name]) : [isFilter ? [] : subjects]) {
+    const fields = toArgumentFields(command, words, buildVocabulary([command], names, hints));
+    const parsed = parseFields(command.name, { ...options, ...fields }, [command], names, hints);
     if (!parsed.ok) return parsed;
     invocations.push(parsed.value.values);
   }
   return ok(await Promise.all(invocations.map((values) => collectAnswer(deps, query, values))));
 }
 
-function parseInvocation(
-  { clusters, clock }: AppDeps,
-  { command, options }: Query,
-  subject: string | undefined,
-): ReturnType<typeof parseFields> {
-  const [argument = ''] = Object.entries(command.params).find(([, { place }]) => place === 'argument') ?? [];
-  const findClustersWithMember = (member: string): readonly string[] =>
-    clusters.filter(({ members }) => members.some(({ name }) => name === member)).map(({ name }) => name);
-  return parseFields(
-    command.name,
-    { ...options, [argument]: subject ?? '' },
-    [command],
-    clusters.map(({ name }) => name),
-    { findClustersWithMember, now: clock.nowMs() },
-  );
+/** A cluster and a member can be given as in a chat: `prod m2`, `prod/m2`, or `m2` alone. */
+function toArgumentFields(command: Command, words: readonly string[], vocabulary: Vocabulary): Fields {
+  const { member } = command.params;
+  if (member === undefined)
+    return Object.fromEntries(listArguments(command).map((name, at) => [name, words[at] ?? '']));
+  const { cluster, members } = separateCluster(splitNames(words, vocabulary), member, vocabulary);
+  return { cluster: cluster ?? '', member: members.join(',') };
+}
+
+/** Returns the names of the command's positional arguments, in order. */
+export function listArguments({ params }: Command): readonly string[] {
+  return Object.entries(params).flatMap(([name, { place }]) => (place === 'argument' ? [name] : []));
 }
 
 const ADDRESS: Address = { platform: 'console', channel: 'console', user: null, thread: null };

@@ -334,10 +334,134 @@ export interface VersionData {
   readonly version: string;
 }
 
+/** Why a member's answer could not be read. */
+export interface ReadErrorData {
+  readonly code: 'no-source' | 'not-online' | 'ssh-failed' | 'program-missing' | 'program-outdated' | 'failed';
+  /** The member that was asked. Null if none could be. */
+  readonly member: string | null;
+  readonly text: string;
+  readonly next: string;
+}
+
+export interface ListingData {
+  readonly cluster: string;
+  /** The member that supplied the records. With `disk`, they are as old as `at`. Null if none could be read. */
+  readonly source: { readonly kind: 'live' | 'disk'; readonly member: string; readonly at: string | null } | null;
+  /** If this is set, an empty list means unknown. */
+  readonly error: ReadErrorData | null;
+  /** Whether records are missing, because a limit was reached or some could not be parsed. */
+  readonly truncated: boolean;
+}
+
+export interface MembersData {
+  readonly kind: 'members';
+  readonly cluster: string;
+  readonly source: ListingData['source'];
+  readonly members: readonly {
+    readonly name: string;
+    /** False for a member that the cluster has, but clusters.yaml does not. */
+    readonly configured: boolean;
+    readonly reachable: boolean;
+    readonly daemon: DaemonStateData;
+    readonly address: string | null;
+    readonly role: 'leader' | 'voter' | 'stand-by' | 'spare' | null;
+    /** The cluster's own view of the member. Like the heartbeat's age, it is null unless the source is live. */
+    readonly status: 'online' | 'offline' | 'evacuated' | 'pending' | 'blocked' | null;
+    readonly heartbeatAgeSeconds: number | null;
+    readonly version: string | null;
+    readonly revision: string | null;
+    /** The number of running instances. */
+    readonly instances: number | null;
+  }[];
+}
+
+/** After an error, the list has only the running instances of the reachable members. */
+export interface InstancesData extends ListingData {
+  readonly kind: 'instances';
+  /** The members whose instances have the state `unknown`. */
+  readonly unknownMembers: readonly string[];
+  readonly instances: readonly {
+    readonly member: string;
+    readonly project: string;
+    readonly name: string;
+    /** Null for an instance that runs, but is not among the records. */
+    readonly type: 'container' | 'virtual-machine' | null;
+    /** From the member's process table. A frozen instance counts as running. */
+    readonly state: 'running' | 'stopped' | 'unknown';
+    /** The state in LXD's database. */
+    readonly lastRecorded: 'running' | 'stopped' | null;
+  }[];
+}
+
+export interface WarningsData extends ListingData {
+  readonly kind: 'warnings';
+  readonly warnings: readonly {
+    readonly id: string;
+    /** The member that raised the warning. For an offline member, that is the leader. */
+    readonly member: string | null;
+    readonly project: string | null;
+    readonly type: string;
+    readonly status: 'new' | 'acknowledged';
+    /** LXD's own severity. Like `entity`, it is null if the source is a database dump. */
+    readonly severity: string | null;
+    /** The API path of what the warning is about. */
+    readonly entity: string | null;
+    readonly count: number;
+    readonly firstSeenAt: string | null;
+    readonly lastSeenAt: string | null;
+    readonly message: string;
+  }[];
+}
+
+export interface OperationsData extends ListingData {
+  readonly kind: 'operations';
+  /** The members whose operations are missing, because they are not online. */
+  readonly unknownMembers: readonly string[];
+  /** The number of unused tokens, which LXD keeps as operations. They are not listed. */
+  readonly tokens: number;
+  readonly operations: readonly {
+    readonly id: string;
+    readonly member: string;
+    readonly class: string;
+    readonly description: string;
+    /** LXD's status in lowercase, such as `running` or `failure`. */
+    readonly status: string;
+    readonly createdAt: string | null;
+    readonly mayCancel: boolean;
+    /** The API paths of up to 20 instances, volumes and so on that the operation works on. */
+    readonly resources: readonly string[];
+    readonly error: string | null;
+  }[];
+}
+
+export interface LogsData {
+  readonly kind: 'logs';
+  readonly cluster: string;
+  readonly member: string;
+  readonly error: ReadErrorData | null;
+  /** The limit that left out older lines: `--lines`, the size of the log or the time to read it. */
+  readonly truncated: 'lines' | 'size' | 'time' | null;
+  /** Oldest first. Of a line or a sequence of lines that repeats, only the last occurrence is listed. */
+  readonly lines: readonly {
+    readonly at: string;
+    /** The program that wrote the line, such as `lxd.daemon` or `systemd`. */
+    readonly program: string;
+    readonly text: string;
+    /** The number of occurrences, and when the first one began. */
+    readonly count: number;
+    readonly firstAt: string;
+  }[];
+}
+
 export type JsonOutput =
   | StatusData
   | ExplanationData
   | CheckData
+  | MembersData
+  | InstancesData
+  | WarningsData
+  | OperationsData
+  | LogsData
   | UpgradePreviewData
   | PlanData
   | RefusalData

@@ -38,6 +38,8 @@ export interface RenderedMessage {
    * replies is limited.
    */
   readonly interim?: true;
+  /** Marks a private reply that must not be posted in the channel, even if it cannot be delivered otherwise. */
+  readonly confidential?: true;
 }
 
 export type DeliveryResult =

@@ -18,6 +18,7 @@ import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import type { ChatPort } from '../../src/ports/chat.ts';
 import type { ActionRecord, DraftRun, Store } from '../../src/ports/store.ts';
 import { aCluster, type ClusterOptions } from '../support/cluster.ts';
+import { createFakeReader } from '../support/fake-reader.ts';
 import { createMemoryStore } from '../support/memory-store.ts';
 import { NOW, FOREIGN_LOCK } from '../support/observation.ts';
 import { deadMemberAhead, downgradedAll } from '../support/planning.ts';
@@ -141,6 +142,7 @@ function createFixture(observation: ClusterObservation = OBSERVATION): Fixture {
         chats: new Map(platforms.map((platform) => [platform, chat(platform)])),
         tokenKey: KEY,
         codeVersion: '0.1.0',
+        reader: createFakeReader(),
         localChecks: async () => [],
         docs: buildCommandDocs(COMMANDS),
         helpNotes: [],
@@ -289,6 +291,7 @@ const LETTERS: Readonly<Record<string, string>> = {
   expired: 'e',
   'no-pending-run': 'h',
   'unknown-cluster': 'h',
+  'unknown-member': 'h',
   'unknown-run': 'h',
   'unknown-incident': 'h',
   'missing-argument': 'h',

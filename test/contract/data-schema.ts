@@ -295,10 +295,115 @@ const watch = z.strictObject({
   ),
 });
 
+const listingSource = z.strictObject({ kind: z.enum(['live', 'disk']), member: text, at: timestamp.nullable() });
+const readError = z.strictObject({
+  code: z.enum(['no-source', 'not-online', 'ssh-failed', 'program-missing', 'program-outdated', 'failed']),
+  member: text.nullable(),
+  text,
+  next: text,
+});
+const listingFields = {
+  cluster: text,
+  source: listingSource.nullable(),
+  error: readError.nullable(),
+  truncated: z.boolean(),
+};
+
+const members = z.strictObject({
+  kind: z.literal('members'),
+  cluster: text,
+  source: listingSource.nullable(),
+  members: z.array(
+    z.strictObject({
+      name: text,
+      configured: z.boolean(),
+      reachable: z.boolean(),
+      daemon: z.enum(['serving', 'waiting', 'crash-looping', 'stopped', 'unknown']),
+      address: text.nullable(),
+      role: z.enum(['leader', 'voter', 'stand-by', 'spare']).nullable(),
+      status: z.enum(['online', 'offline', 'evacuated', 'pending', 'blocked']).nullable(),
+      heartbeatAgeSeconds: count.nullable(),
+      version: text.nullable(),
+      revision: text.nullable(),
+      instances: count.nullable(),
+    }),
+  ),
+});
+
+const instances = z.strictObject({
+  kind: z.literal('instances'),
+  ...listingFields,
+  unknownMembers: names,
+  instances: z.array(
+    z.strictObject({
+      member: text,
+      project: text,
+      name: text,
+      type: z.enum(['container', 'virtual-machine']).nullable(),
+      state: z.enum(['running', 'stopped', 'unknown']),
+      lastRecorded: z.enum(['running', 'stopped']).nullable(),
+    }),
+  ),
+});
+
+const warnings = z.strictObject({
+  kind: z.literal('warnings'),
+  ...listingFields,
+  warnings: z.array(
+    z.strictObject({
+      id: text,
+      member: text.nullable(),
+      project: text.nullable(),
+      type: text,
+      status: z.enum(['new', 'acknowledged']),
+      severity: text.nullable(),
+      entity: text.nullable(),
+      count,
+      firstSeenAt: timestamp.nullable(),
+      lastSeenAt: timestamp.nullable(),
+      message: z.string(),
+    }),
+  ),
+});
+
+const operations = z.strictObject({
+  kind: z.literal('operations'),
+  ...listingFields,
+  unknownMembers: names,
+  tokens: count,
+  operations: z.array(
+    z.strictObject({
+      id: text,
+      member: text,
+      class: text,
+      description: text,
+      status: text,
+      createdAt: timestamp.nullable(),
+      mayCancel: z.boolean(),
+      resources: names,
+      error: text.nullable(),
+    }),
+  ),
+});
+
+const logs = z.strictObject({
+  kind: z.literal('logs'),
+  cluster: text,
+  member: text,
+  error: readError.nullable(),
+  truncated: z.enum(['lines', 'size', 'time']).nullable(),
+  lines: z.array(z.strictObject({ at: timestamp, program: text, text: z.string(), count, firstAt: timestamp })),
+});
+
 export const DATA_SCHEMA = z.discriminatedUnion('kind', [
   status,
   explanation,
   check,
+  members,
+  instances,
+  warnings,
+  operations,
+  logs,
   upgradePreview,
   plan,
   refusal,

@@ -1,16 +1,28 @@
 /** Builds all card samples of one platform in page order. */
 import { buildIncidentSamples } from './incident-samples.ts';
+import { buildListingSamples } from './listing-samples.ts';
 import { buildStatusSamples } from './status-samples.ts';
 import type { CardSample } from './card-sample.ts';
 import { buildRecoverySamples } from './recovery-samples.ts';
 import type { ChatPlatform } from './stage.ts';
 import { buildUpgradeSamples } from './upgrade-samples.ts';
 
-const GROUPS = ['Status', 'Planning', 'Running', 'Upgrading', 'Incidents', 'Reports', 'Home tab', 'Edge cases'];
+const GROUPS = [
+  'Status',
+  'Lists and logs',
+  'Planning',
+  'Running',
+  'Upgrading',
+  'Incidents',
+  'Reports',
+  'Home tab',
+  'Edge cases',
+];
 
 export async function buildCardSamples(platform: ChatPlatform): Promise<readonly CardSample[]> {
   const all = [
     ...(await buildStatusSamples(platform)),
+    ...(await buildListingSamples(platform)),
     ...(await buildRecoverySamples(platform)),
     ...(await buildUpgradeSamples(platform)),
     ...(await buildIncidentSamples(platform)),

@@ -21,6 +21,7 @@ import { releaseTable } from '../../src/lxd/data/index.ts';
 import type { Address, ChatPort, RenderedMessage } from '../../src/ports/chat.ts';
 import type { Store } from '../../src/ports/store.ts';
 import type { Ids } from '../../src/ports/system.ts';
+import type { MemberReader } from '../../src/probe/member-reader.ts';
 import { aCluster } from '../support/cluster.ts';
 import { deliverCards } from '../support/deliver-cards.ts';
 import { createFakeTime, type FakeTime } from '../support/fake-clock.ts';
@@ -52,6 +53,7 @@ export interface StageOptions {
   readonly helpNotes?: readonly string[];
   /** The updates that the snap store offers, and the stager that downloads them. */
   readonly staging?: Pick<AppDeps, 'offers' | 'stager'>;
+  readonly reader?: MemberReader;
   /** Use LXD's real API extension counts and names instead of the short test data. */
   readonly realReleases?: boolean;
 }
@@ -146,6 +148,7 @@ export function createStage(options: StageOptions): Stage {
     codeVersion: '0.1.0',
     localChecks: () => Promise.resolve(options.checks ?? []),
     ...options.staging,
+    ...(options.reader === undefined ? {} : { reader: options.reader }),
     docs: buildCommandDocs(COMMANDS),
     helpNotes: options.helpNotes ?? [],
   };

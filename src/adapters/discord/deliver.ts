@@ -71,8 +71,23 @@ async function post(
 ): Promise<DeliveryResult> {
   rememberActions(state, rendered);
   const privateDelivery = address.user === null ? null : await state.fallbacks.sendPrivately(address, rendered);
+  if (privateDelivery === null && address.user !== null && rendered.confidential === true) {
+    return postDirectly(state, address.user, rendered);
+  }
   const mentions = address.user === null ? (rendered.calls ?? []) : [`discord:${address.user}`];
   return privateDelivery ?? postPublicly(state, address, rendered, { nonce, mentions });
+}
+
+/** Sends a reply that could not be ephemeral as a direct message, with its files. */
+async function postDirectly({ api }: SenderState, user: string, rendered: RenderedMessage): Promise<DeliveryResult> {
+  try {
+    const { id: channel } = await api.openDirect(user);
+    const payload = renderPayload(rendered);
+    const sent = await api.createMessage(channel, buildMessageBody(payload), payload.files);
+    return { kind: 'delivered', externalId: sent.id };
+  } catch (error) {
+    return toDeliveryFailure(error, { what: 'post', channel: user, thread: null });
+  }
 }
 
 interface PostOptions {

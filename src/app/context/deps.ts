@@ -24,6 +24,7 @@ import type { Metrics } from '../../ports/metrics.ts';
 import type { Store } from '../../ports/store.ts';
 import type { Clock, Ids, Log, Timers } from '../../ports/system.ts';
 import type { MaintenanceReader } from '../../probe/maintenance-reader.ts';
+import type { MemberReader } from '../../probe/member-reader.ts';
 
 interface Prober {
   /** Member and network failures are reported in the result, never as a rejection. */
@@ -102,6 +103,8 @@ export interface AppDeps {
   readonly maintenance?: MaintenanceReader;
   /** Absent if this process does not check for available updates. */
   readonly offers?: UpdateReader;
+  /** Absent if this process reads no lists or logs from the members. */
+  readonly reader?: MemberReader;
   /** Absent if this process does not perform upgrades. */
   readonly stager?: Stager;
   /** Absent if this process does not support `--take-over`. */

@@ -46,6 +46,7 @@ import { replyWithProblem, refuse } from '../context/error-replies.ts';
 import { findRoleRefusal, visibleClusters } from '../context/role-checks.ts';
 import { listCardAddresses } from '../routing/card-addresses.ts';
 import { findCardLink } from '../routing/card-link.ts';
+import { probeAndPostIncidentLog } from './incident-log.ts';
 
 const MAX_LISTED = 50;
 const MAX_TITLE_LENGTH = 200;
@@ -114,6 +115,7 @@ export async function openIncident(
     incident,
     location ?? [],
   );
+  await probeAndPostIncidentLog(ctx, cluster);
 }
 
 export async function changeSeverity(

@@ -11,6 +11,7 @@ export type WatchDeps = Pick<
   | 'log'
   | 'prober'
   | 'offers'
+  | 'reader'
   | 'releases'
   | 'outbox'
   | 'chats'

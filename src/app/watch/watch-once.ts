@@ -15,6 +15,7 @@ import { shouldPersistState, type WatchState } from '../../domain/watch/watch-st
 import { raceWithAbort } from '../../ports/abortable.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { Store } from '../../ports/store.ts';
+import { postIncidentLog } from '../incident/incident-log.ts';
 import { recordProbe } from '../status/record-probe.ts';
 import { publishNotification } from './publish-notification.ts';
 import { parseWatchState } from './stored-state.ts';
@@ -71,6 +72,7 @@ export async function watchOnce(
     conditions,
   );
   for (const notification of notifications) await publishNotification(deps, cluster, notification);
+  if (notifications.some(({ kind }) => kind === 'trouble')) await postIncidentLog(deps, cluster, diagnosis, stopping);
   // Do not query the members for updates while a run is executing on them.
   if (conditions.quiet !== 'run') updateChecker?.check(cluster, observation);
   const now = deps.clock.nowMs();

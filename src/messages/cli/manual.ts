@@ -5,7 +5,8 @@
 export interface ManualEntry {
   /**
    * The arguments that follow the command's name. Completion is derived from them: a lowercase word is typed as shown,
-   * `a|b` is a choice, and `FILE`, `DIR`, `CLUSTER`, `SCENARIO` and `COMMAND` complete to what they name.
+   * `a|b` is a choice, and `FILE`, `DIR`, `CLUSTER`, `MEMBER`, `SCENARIO` and `COMMAND` complete to what they
+   * name.
    */
   readonly usage: string;
   /** A one-line summary for the command list. `more` is added in the help for the individual command. */
@@ -16,6 +17,8 @@ export interface ManualEntry {
 }
 
 const QUERY_OPTIONS = '[--json] [--config FILE] [--data DIR]';
+const MEMBER_ALONE = 'A member name that is unique needs no cluster.';
+const LISTING_HELP = `${MEMBER_ALONE} The exit code is 1 if the list cannot be read.`;
 
 export const MANUAL = {
   init: {
@@ -47,6 +50,40 @@ export const MANUAL = {
   explain: {
     usage: `[CLUSTER] ${QUERY_OPTIONS}`,
     brief: 'Explain each problem: its cause, evidence and fix.',
+  },
+  members: {
+    usage: `[CLUSTER] ${QUERY_OPTIONS}`,
+    brief: 'List the members with their role, state and version.',
+  },
+  logs: {
+    usage: `[CLUSTER] MEMBER [--since DURATION] [--lines N] ${QUERY_OPTIONS}`,
+    brief: "Print a member's LXD log, even while LXD is down.",
+    more: `Debug lines are omitted, secrets are redacted and repetitions are folded. ${MEMBER_ALONE} The exit code is 1 if the log cannot be read.`,
+    options: {
+      '--since': 'Only the lines of a duration, such as 1h, or since a given time.',
+      '--lines': 'The number of lines to print, up to 5000. Default: 200, or all with --since.',
+    },
+  },
+  instances: {
+    usage: `[CLUSTER] [MEMBER] [--project NAME] [--name TEXT] [--state running|stopped|unknown] ${QUERY_OPTIONS}`,
+    brief: 'List the instances and whether they are running.',
+    more: `It also works while LXD is down. ${LISTING_HELP}`,
+    options: {
+      '--project': 'Only the instances in this project.',
+      '--name': 'Only the instances whose name contains this text.',
+      '--state': 'Only the instances in this state.',
+    },
+  },
+  warnings: {
+    usage: `[CLUSTER] [MEMBER] [--all] ${QUERY_OPTIONS}`,
+    brief: "List LXD's own warnings, most serious first.",
+    more: LISTING_HELP,
+    options: { '--all': 'Include acknowledged warnings.' },
+  },
+  operations: {
+    usage: `[CLUSTER] [MEMBER] ${QUERY_OPTIONS}`,
+    brief: 'List the operations that LXD has in progress.',
+    more: LISTING_HELP,
   },
   check: {
     usage: `[CLUSTER] --to VERSION ${QUERY_OPTIONS}`,

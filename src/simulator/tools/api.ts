@@ -8,7 +8,8 @@ import type { Daemon } from '../model/types.ts';
 import { startUnit } from '../model/unit.ts';
 import { writeJournal, requireBuild } from '../model/world.ts';
 import { runAutostartQuery } from './autostart.ts';
-import { listOperationsByStatus, serveEvacuation } from './evacuation-api.ts';
+import { serveEvacuation } from './evacuation-api.ts';
+import { findListing } from './listings-api.ts';
 import type { ToolContext } from './tool.ts';
 import { listClusterMembers, buildServerInfo, setConfig } from './cluster-api.ts';
 import { runWorkloadQuery } from './workload.ts';
@@ -91,7 +92,6 @@ function servePublic(context: ToolContext, apiRequest: ApiRequest, path: string,
   if (answer?.kind === 'pending') return null;
   if (answer !== null) return answer.kind === 'error' ? failure(answer.status, answer.error) : success(answer.metadata);
   if (path === '/1.0' && apiRequest.method === 'GET') return success(buildServerInfo(context));
-  if (path === '/1.0/operations') return success(listOperationsByStatus(world));
   if (path === '/1.0' && (apiRequest.method === 'PATCH' || apiRequest.method === 'PUT')) {
     const configError = setConfig(world, apiRequest.body);
     return configError === null ? success({}) : failure(400, configError);
@@ -101,6 +101,8 @@ function servePublic(context: ToolContext, apiRequest: ApiRequest, path: string,
     return 'error' in found ? failure(500, found.error) : success(found.members);
   }
   if (path === '/1.0/cluster') return success({ server_name: member.name, enabled: true, member_config: [] });
+  const listing = findListing(world, path);
+  if (listing !== null) return success(listing);
   return serveResource(apiRequest.path) ?? failure(404, 'Not Found');
 }
 

@@ -15,11 +15,12 @@ export function runAutostartQuery({ state }: World, sql: string): SqlResult | nu
 function buildInstanceTables({ members, database }: World['state']): SqlDatabase {
   const all = members.flatMap(({ name: member, instances }) => instances.map((one) => ({ ...one, member })));
   const nodes = new Map(listNodeRows(database).map(({ id, name }) => [name, id]));
-  const rows = all.map(({ name, member }, index) => ({
+  const rows = all.map(({ name, member, kind }, index) => ({
     id: index + 1,
     node_id: nodes.get(member) ?? null,
     name,
     project_id: 1,
+    type: kind === 'virtual-machine' ? 1 : 0,
   }));
   const settings = all.flatMap(({ autostart, pid, config }, index) =>
     Object.entries({
@@ -30,7 +31,7 @@ function buildInstanceTables({ members, database }: World['state']): SqlDatabase
   );
   return {
     projects: table(['id', 'name'], [{ id: 1, name: 'default' }]),
-    instances: table(['id', 'node_id', 'name', 'project_id'], rows),
+    instances: table(['id', 'node_id', 'name', 'project_id', 'type'], rows),
     instances_config: table(['instance_id', 'key', 'value'], settings),
     instances_profiles: table(['instance_id', 'profile_id', 'apply_order'], []),
     profiles_config: table(['profile_id', 'key', 'value'], []),

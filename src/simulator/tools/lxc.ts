@@ -66,8 +66,10 @@ function query(context: ToolContext, call: ToolCall, args: readonly string[]): T
   const [, remote = 'local', rest = path] = /^([^/:]*):(.*)$/.exec(path) ?? [];
   if (remote !== 'local') return toolError(`Error: The remote "${remote}" doesn't exist`);
   path = rest;
+  const wrap = (out: string): string =>
+    args.includes('--raw') ? `{"type":"sync","status_code":200,"metadata":${out}}` : out;
   return mapReply(callApi(context, call, method, path, body), (result) =>
-    result.code === 0 ? toolOutput(`${result.out}\n`) : result,
+    result.code === 0 ? toolOutput(`${wrap(result.out)}\n`) : result,
   );
 }
 

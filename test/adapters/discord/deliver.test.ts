@@ -247,6 +247,15 @@ describe('ephemeral replies', () => {
     });
   });
 
+  test('sends a confidential reply and its file by direct message if it cannot be ephemeral', async () => {
+    const { chat, asked } = setUp();
+    const files = [{ name: 'prod-m2.log', mime: 'text/plain', bytes: new Uint8Array([65]) }];
+    expect(await chat.post(PRIVATE, { ...CARD, files, confidential: true }, 'a')).toMatchObject({ kind: 'delivered' });
+    expect(asked.map(([method]) => method)).toEqual(['openDirect', 'createMessage']);
+    expect(asked[1]?.[1]).not.toBe(PRIVATE.channel);
+    expect(asked[1]?.[3]).toMatchObject([{ name: 'prod-m2.log' }]);
+  });
+
   test('replies in the channel when Discord rejects the interaction token', async () => {
     const { chat, replies, asked } = setUp();
     replies.open({ user: '5', channel: '42' }, createFakeResponder([], true), true);

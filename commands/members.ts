@@ -1,0 +1,22 @@
+/** `members`: lists each member with its role, state, heartbeat and LXD version. */
+import { argument, defineCommand } from '../src/app/parser/command-definition.ts';
+import { showMembers } from '../src/app/status/listing-commands.ts';
+
+export const members = defineCommand({
+  name: 'members',
+  summary: 'List the members with their role, state, heartbeat and LXD version.',
+  params: { cluster: argument({ kind: 'cluster' }, 'Cluster name. Default: all clusters.') },
+  role: 'view',
+  examples: ['members prod'],
+  synonyms: [
+    'member',
+    'nodes',
+    'hosts',
+    'versions',
+    'list members',
+    'cluster list',
+    'lxc cluster list',
+    'lxc cluster ls',
+  ],
+  handle: (ctx, { cluster }) => showMembers(ctx, cluster),
+});

@@ -1,0 +1,27 @@
+/**
+ * Removes what looks like a credential from free text that a member produced, such as a log line or an error message.
+ * This is a second line of defense: members do not send the fields and debug lines that are known to hold secrets.
+ */
+
+const REDACTED = '[redacted]';
+
+const SECRET_WORD = String.raw`secret|passw(?:or)?d|passphrase|token|credentials?|authorization|(?:api|access|private|client|certificate)[._-]?key`;
+/** A setting or field whose name has one of the words, or one that holds an environment or cloud-init data. */
+const SECRET_KEY = String.raw`(?:(?:${SECRET_WORD})[\w.-]{0,40}|\benv(?:ironment(?:\.\w{1,80})?)?|(?:user|vendor)-data)`;
+/** A value in quotes, in the escaped quotes of a quoted message, or without any. A line may be cut inside a value. */
+const VALUE = String.raw`(?:\\"(?:(?!\\").)*(?:\\"|$)|"(?:[^"\\]|\\.)*(?:"|\\?$)|'[^']*(?:'|$)|[^\s"'&\\]+)`;
+
+/** The first group of each pattern is kept. */
+const PATTERNS: readonly RegExp[] = [
+  /()-----BEGIN [A-Z ]{0,30}PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z ]{0,30}PRIVATE KEY-----|$)/g,
+  // Join tokens, trust tokens and JSON web tokens are JSON objects in Base64.
+  /()\beyJ[\w+/=.-]{20,}/g,
+  /(\b(?:Bearer|Basic) )[\w+/=.~-]{16,}/g,
+  /(:\/\/[^\s/:@]{0,200}:)[^\s/@]+(?=@)/g,
+  new RegExp(String.raw`(${SECRET_KEY}(?:=|\\?": ?))${VALUE}`, 'gi'),
+  new RegExp(String.raw`((?:\b(?:password|secret): |--(?:${SECRET_WORD}) |--key[ =]))${VALUE}`, 'gi'),
+];
+
+export function redactSecrets(text: string): string {
+  return PATTERNS.reduce((result, pattern) => result.replace(pattern, `$1${REDACTED}`), text);
+}

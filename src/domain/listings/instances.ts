@@ -1,0 +1,90 @@
+/**
+ * Lists a cluster's instances. LXD's database says which instances exist, and each member's process table says which
+ * of them run, so the states are current even while LXD is down.
+ */
+import type { ClusterObservation } from '../observation/observation.ts';
+import type { InstanceRecord } from './records.ts';
+
+export const INSTANCE_STATES = ['running', 'stopped', 'unknown'] as const;
+export type InstanceState = (typeof INSTANCE_STATES)[number];
+
+export interface ListedInstance extends Omit<InstanceRecord, 'type'> {
+  /** Null for an instance that runs, but is not among the records. */
+  readonly type: InstanceRecord['type'] | null;
+  /** `unknown` if the member's process table was not read. A frozen instance counts as running. */
+  readonly state: InstanceState;
+}
+
+export interface InstanceFilter {
+  readonly member: string | null;
+  readonly project: string | null;
+  /** A part of the name, in any case. */
+  readonly name: string | null;
+  readonly state: InstanceState | null;
+}
+
+const BY_NAME = new Intl.Collator('en', { numeric: true });
+
+/** Returns the instances that may be affected by an outage first, and then all others by member, project and name. */
+export function listInstances(
+  observation: ClusterObservation,
+  records: readonly InstanceRecord[],
+  filter: InstanceFilter,
+): readonly ListedInstance[] {
+  return mergeWithProcesses(observation, records)
+    .filter((instance) => matches(instance, filter))
+    .toSorted(
+      (a, b) =>
+        Number(isAffected(b)) - Number(isAffected(a)) ||
+        BY_NAME.compare(a.member, b.member) ||
+        BY_NAME.compare(a.project, b.project) ||
+        BY_NAME.compare(a.name, b.name),
+    );
+}
+
+/** Whether the instance was last recorded as running, but is not known to run. */
+export function isAffected({ state, lastRecorded }: ListedInstance): boolean {
+  return lastRecorded === 'running' && state !== 'running';
+}
+
+/** A process counts for more than a record, which may be older than the instance's last move. */
+function mergeWithProcesses(
+  { members }: ClusterObservation,
+  records: readonly InstanceRecord[],
+): readonly ListedInstance[] {
+  const recorded = new Map(records.map((record) => [formatKey(record), record]));
+  const running = members.flatMap(({ member, facts }) =>
+    [...new Set(facts?.instances?.running.map(({ name }) => name))].map((process): ListedInstance => {
+      const id = parseProcessName(process);
+      const { type = null, lastRecorded = null } = recorded.get(formatKey(id)) ?? {};
+      return { member, ...id, type, state: 'running', lastRecorded };
+    }),
+  );
+  const runningKeys = new Set(running.map(formatKey));
+  const probed = new Set<string>(members.flatMap(({ member, facts }) => (facts?.instances == null ? [] : [member])));
+  const others = records
+    .filter((record) => !runningKeys.has(formatKey(record)))
+    .map((record): ListedInstance => ({ ...record, state: probed.has(record.member) ? 'stopped' : 'unknown' }));
+  return [...running, ...others];
+}
+
+type InstanceId = Pick<InstanceRecord, 'project' | 'name'>;
+
+function formatKey({ project, name }: InstanceId): string {
+  return `${project}/${name}`;
+}
+
+/** Outside the default project, LXD names the process `PROJECT_NAME`. An instance's name has no underscore. */
+function parseProcessName(process: string): InstanceId {
+  const at = process.lastIndexOf('_');
+  return { project: at < 0 ? 'default' : process.slice(0, at), name: process.slice(at + 1) };
+}
+
+function matches(instance: ListedInstance, { member, project, name, state }: InstanceFilter): boolean {
+  return (
+    (member === null || instance.member === member) &&
+    (project === null || instance.project === project) &&
+    (state === null || instance.state === state) &&
+    (name === null || instance.name.toLowerCase().includes(name.toLowerCase()))
+  );
+}

@@ -1,0 +1,82 @@
+/** Combines what the members report about themselves with what the cluster has recorded about them. */
+import type { Diagnosis, MemberAssessment } from '../diagnosis/types.ts';
+import type { ClusterObservation, DaemonPhase, MemberFacts, NodeRow, RaftNode } from '../observation/observation.ts';
+
+export interface ListedMember {
+  readonly name: string;
+  /** False for a member that the cluster has, but `clusters.yaml` does not. */
+  readonly configured: boolean;
+  readonly reachable: boolean;
+  readonly daemon: DaemonPhase;
+  readonly address: string | null;
+  readonly role: 'leader' | 'voter' | 'stand-by' | 'spare' | null;
+  /** The cluster's own view of the member. Null unless the database answered. */
+  readonly status: 'online' | 'offline' | 'evacuated' | 'pending' | 'blocked' | null;
+  /** The age of the last heartbeat. Null unless the database answered. */
+  readonly heartbeatAgeMs: number | null;
+  /** Whether that age is above `cluster.offline_threshold`. The status does not show this for an evacuated member. */
+  readonly isHeartbeatLate: boolean;
+  readonly version: string | null;
+  readonly revision: string | null;
+  readonly instances: number | null;
+}
+
+const DEFAULT_OFFLINE_THRESHOLD_S = 20;
+const LISTED_STATUSES = ['online', 'offline', 'evacuated', 'pending', 'blocked'] as const;
+
+/** Lists the configured members in configuration order, followed by any others in the `nodes` table. */
+export function listMembers(observation: ClusterObservation, diagnosis: Diagnosis): readonly ListedMember[] {
+  const { rows, members } = diagnosis;
+  const findFacts = (name: string | undefined): MemberFacts | null =>
+    observation.members.find(({ member }) => member === name)?.facts ?? null;
+  const source = findFacts(rows?.member);
+  const live = observation.members.flatMap(({ facts }) => (facts?.nodes?.source === 'live' ? [facts] : []));
+  const leaders = new Set(
+    live.flatMap(({ clusterList }) => clusterList ?? []).flatMap(({ name, isLeader }) => (isLeader ? [name] : [])),
+  );
+  const raft = source?.raft ?? observation.members.find(({ facts }) => facts?.raft?.length)?.facts?.raft ?? [];
+  const readAt = rows?.source === 'live' ? rows.at + (source?.clockOffsetMs ?? 0) : null;
+  const thresholdMs = (source?.settings?.offlineThresholdS ?? DEFAULT_OFFLINE_THRESHOLD_S) * 1000;
+
+  const describe = (name: string, row: NodeRow | null, own: MemberAssessment | null): ListedMember => {
+    const address = row?.address ?? findFacts(name)?.clusterAddress ?? null;
+    const heartbeatAgeMs = readAt === null || row?.heartbeatMs == null ? null : Math.max(0, readAt - row.heartbeatMs);
+    const listed = source?.clusterList?.find((entry) => entry.name === (row?.name ?? name))?.status.toLowerCase();
+    const rowState = row?.state === 'pending' || row?.state === 'evacuated' ? row.state : undefined;
+    return {
+      name,
+      configured: own !== null,
+      reachable: own?.reachable ?? false,
+      daemon: own?.phase ?? 'unknown',
+      address,
+      role: leaders.has(row?.name ?? name) ? 'leader' : findRole(raft, address),
+      status: readAt === null ? null : (LISTED_STATUSES.find((each) => each === (rowState ?? listed)) ?? null),
+      heartbeatAgeMs,
+      isHeartbeatLate: heartbeatAgeMs !== null && heartbeatAgeMs > thresholdMs,
+      version: own?.version ?? null,
+      revision: own?.revision ?? null,
+      instances: own?.instances ?? null,
+    };
+  };
+  const known = new Set(members.map(({ row }) => row?.id));
+  // A server that is not clustered calls itself `none`.
+  const others = (rows?.rows ?? []).filter(({ id, name }) => !known.has(id) && name !== 'none');
+  return [
+    ...members.map((member) => describe(member.member, member.row, member)),
+    ...others.map((row) => describe(row.name, row, null)),
+  ];
+}
+
+function findRole(raft: readonly RaftNode[], address: string | null): ListedMember['role'] {
+  const role = raft.find((node) => node.address === address)?.role;
+  return role === undefined || role === 'unknown' ? null : role;
+}
+
+/** Whether LXD on the member is known not to take part in the cluster. */
+export function isMemberDown({ reachable, daemon, isHeartbeatLate }: ListedMember): boolean {
+  return isHeartbeatLate || (reachable && daemon !== 'serving');
+}
+
+export function needsAttention(member: ListedMember): boolean {
+  return isMemberDown(member) || !member.reachable || member.status !== 'online';
+}

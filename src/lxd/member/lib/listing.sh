@@ -1,0 +1,87 @@
+# What the commands that list records share. They answer in the probe's output format, with these parts:
+#
+#   records      the result
+#   truncated    present if a size limit cut the result
+#   not-online   present instead of a result if LXD was not asked, because it is stopped or not ready
+#   error        present instead of a result if the request failed, with the error
+#
+# A response of LXD's API stays in the command's private temporary directory. Only selected fields are sent.
+. lib/daemon.sh
+. probe/frame.sh
+. probe/database-files.sh
+
+MAX_RESPONSE_BYTES=33554432
+MAX_RECORDS_BYTES=4194304
+API_TIMEOUT_S=15
+
+# Any JSON string, as an extended regular expression.
+JSON_STRING='"([^"\\]|\\.)*"'
+
+# serve_listing FUNCTION: runs the function, which adds the parts, and prints them.
+serve_listing() {
+  create_parts_dir
+  record_probe_start
+  # Unlike a foreground command, `wait` lets the shell handle a signal at once.
+  "$1" &
+  wait
+  print_frame
+}
+
+# Connecting to the socket would start a stopped LXD, and the API of one that is not ready does not answer.
+require_online() {
+  is_ready && return 0
+  add_part not-online 0
+  return 1
+}
+
+# fetch_response PATH: writes the response to $parts_dir/response, on one line. Fails after adding the part `error`.
+# `lxc query` keeps the order of the fields only with --raw.
+fetch_response() {
+  {
+    if command -v curl >/dev/null; then
+      timeout -k 1 $((API_TIMEOUT_S + 2)) curl -q -sS -m "$API_TIMEOUT_S" --unix-socket "$LXD_SOCKET" "http://lxd$1"
+    else
+      timeout -k 1 "$API_TIMEOUT_S" lxc query --raw "local:$1"
+    fi 2>"$parts_dir/error" </dev/null
+    echo $? >"$parts_dir/request-status"
+  } | tr -d '\n\t' | head -c "$MAX_RESPONSE_BYTES" >"$parts_dir/response"
+  request_status=$(first_line "$parts_dir/request-status")
+  if has_size response "$MAX_RESPONSE_BYTES"; then
+    # The client has failed only because the rest of the response was not read.
+    add_part truncated 0
+  elif [ "$request_status" != 0 ]; then
+    add_part error "${request_status:-1}"
+    return 1
+  fi
+  head -c 100 "$parts_dir/response" | grep -aqE '^\{"type": ?"sync"' && return 0
+  head -c 2000 "$parts_dir/response" | grep -aoE "\"error\": ?$JSON_STRING" >"$parts_dir/error"
+  add_part error 1
+  return 1
+}
+
+# has_size FILE BYTES: tests whether a file in $parts_dir has at least this size.
+has_size() {
+  [ "$(stat -c %s "$parts_dir/$1")" -ge "$2" ]
+}
+
+# Adds standard input as the part `records`, up to the size limit.
+add_records() {
+  head -c "$MAX_RECORDS_BYTES" >"$parts_dir/records"
+  add_part records 0
+  if has_size records "$MAX_RECORDS_BYTES"; then add_part truncated 0; fi
+}
+
+# add_records_from_disk QUERY: queries a copy of the dump that LXD wrote when its database last stopped. The result is
+# CSV, and the part stat-db.bin has the time of the dump.
+add_records_from_disk() {
+  find_sqlite
+  if ! has_sqlite; then
+    echo 'sqlite3: command not found' >"$parts_dir/error"
+    add_part error 127
+    return 0
+  fi
+  mkdir "$parts_dir/copy"
+  print_sqlite_script rows "$1" >"$parts_dir/rows.sql"
+  query_database_copy "$DATABASE_DIR/global" db.bin db.bin-wal <"$parts_dir/rows.sql"
+  if [ -s "$parts_dir/rows" ]; then add_records <"$parts_dir/rows"; fi
+}

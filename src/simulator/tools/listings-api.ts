@@ -1,0 +1,63 @@
+/** The API's lists of projects, warnings and operations, with LXD's order of fields. */
+import { listNodeRows } from '../model/tables.ts';
+import type { World } from '../model/world.ts';
+import { listOperationsByStatus } from './evacuation-api.ts';
+
+/** Returns the response's `metadata`, or null if the path is not one of these lists. */
+export function findListing(world: World, path: string): object | null {
+  if (path === '/1.0/projects') return ['/1.0/projects/default'];
+  if (path === '/1.0/warnings') return listWarnings(world);
+  return path === '/1.0/operations' ? listOperations(world) : null;
+}
+
+const WARNING_STATUSES = ['', 'new', 'acknowledged', 'resolved'];
+const WARNING_TYPES = new Map<unknown, { readonly name: string; readonly severity: string }>([
+  [13, { name: 'Time skew detected between leader and local', severity: 'low' }],
+  [20, { name: 'Network unavailable', severity: 'high' }],
+  [21, { name: 'Offline cluster member', severity: 'low' }],
+  [22, { name: 'Failed to autostart instance', severity: 'low' }],
+  [24, { name: 'Storage pool unavailable', severity: 'high' }],
+]);
+
+function listWarnings({ state: { database } }: World): readonly object[] {
+  const names = new Map<unknown, string>(listNodeRows(database).map(({ id, name }) => [id, name]));
+  return (database['warnings']?.rows ?? []).map((row) => ({
+    uuid: row['uuid'],
+    location: names.get(row['node_id']) ?? '',
+    project: row['project_id'] === null ? '' : 'default',
+    type: WARNING_TYPES.get(row['type_code'])?.name ?? 'Undefined warning',
+    count: row['count'],
+    first_seen_at: row['first_seen_date'],
+    last_seen_at: row['last_seen_date'],
+    last_message: row['last_message'],
+    severity: WARNING_TYPES.get(row['type_code'])?.severity ?? 'low',
+    status: WARNING_STATUSES[Number(row['status'])],
+    entity_url: '',
+  }));
+}
+
+/** Besides evacuations, each open `lxc` session on an online member is an `exec` operation, which has secrets in its `metadata`. */
+function listOperations(world: World): object {
+  const sessions = world.state.members.flatMap(({ name, daemon, host, instances }) => {
+    if (daemon?.phase !== 'serving') return [];
+    const startedAt = new Date(daemon.startedAt).toISOString();
+    return host.sessions
+      .filter(({ app }) => app === 'lxc')
+      .map(({ pid }) => ({
+        id: `00000000-0000-4000-8000-${String(pid).padStart(12, '0')}`,
+        class: 'websocket',
+        description: 'Executing command',
+        created_at: startedAt,
+        updated_at: startedAt,
+        status: 'Running',
+        status_code: 103,
+        resources: { instances: instances.slice(0, 1).map((instance) => `/1.0/instances/${instance.name}`) },
+        metadata: { command: ['bash'], fds: { control: `simulated-secret-${String(pid)}` } },
+        may_cancel: false,
+        err: '',
+        location: name,
+      }));
+  });
+  const byStatus = listOperationsByStatus(world);
+  return sessions.length === 0 ? byStatus : { ...byStatus, running: [...(byStatus['running'] ?? []), ...sessions] };
+}

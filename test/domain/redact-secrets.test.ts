@@ -1,0 +1,28 @@
+import { expect, test } from 'vitest';
+import { redactSecrets } from '../../src/domain/common/redact-secrets.ts';
+
+test.each([
+  ['url="/1.0/operations/1/websocket?secret=abc123&x=1"', 'url="/1.0/operations/1/websocket?secret=[redacted]&x=1"'],
+  ['core.trust_password="two words" next=1', 'core.trust_password=[redacted] next=1'],
+  ['{"cluster_token": "abc", "name": "m4"}', '{"cluster_token": [redacted], "name": "m4"}'],
+  ['err="bad {\\"maas.api.key\\":\\"a:b c\\"} here"', 'err="bad {\\"maas.api.key\\":[redacted]} here"'],
+  ['Invalid token eyJzZXJ2ZXJfbmFtZSI6Im00IiwiZmluZ2VycHJpbnQi== given', 'Invalid token [redacted] given'],
+  ['Get "https://ada:hunter2@proxy:3128/"', 'Get "https://ada:[redacted]@proxy:3128/"'],
+  ['Authorization: Bearer 0123456789abcdefghij', 'Authorization: Bearer [redacted]'],
+  ['Failed to run: rbd --key AQBx== --id admin', 'Failed to run: rbd --key [redacted] --id admin'],
+  ['a -----BEGIN EC PRIVATE KEY-----\\nMIGk\\n-----END EC PRIVATE KEY----- b', 'a [redacted] b'],
+  ['environment="map[DB:hunter2 TERM:xterm]" project=shop', 'environment=[redacted] project=shop'],
+  ['password: hunter2', 'password: [redacted]'],
+  ['secret="cut in the mid', 'secret=[redacted]'],
+])('redacts %s', (text, expected) => {
+  expect(redactSecrets(text)).toBe(expected);
+});
+
+test.each([
+  'level=warning msg="Bad trust password" ip="10.0.0.9:41234"',
+  'Failed removing expired token: context deadline exceeded',
+  `Put "https://10.0.0.3:8443/internal/database": fingerprint=${'ab'.repeat(32)}`,
+  'open /var/snap/lxd/common/lxd/cluster.key: no such file or directory',
+])('keeps %s', (text) => {
+  expect(redactSecrets(text)).toBe(text);
+});
