@@ -6,6 +6,9 @@ import { check } from './check.ts';
 import { doctor } from './doctor.ts';
 import { explain } from './explain.ts';
 import { help } from './help.ts';
+import { evacuate } from './evacuate.ts';
+import { reboot } from './reboot.ts';
+import { restore } from './restore.ts';
 import { hold } from './hold.ts';
 import { incident } from './incident.ts';
 import { instances } from './instances.ts';
@@ -46,6 +49,9 @@ export const COMMANDS: readonly Command[] = [
   restart,
   hold,
   unhold,
+  evacuate,
+  restore,
+  reboot,
   runs,
   incident,
   timeline,

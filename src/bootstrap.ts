@@ -8,7 +8,7 @@ import { openStore, type SqliteStore } from './adapters/sqlite/open-store.ts';
 import { createSshTransport } from './adapters/ssh/transport.ts';
 import { createClock } from './adapters/system/clock.ts';
 import { createIds } from './adapters/system/ids.ts';
-import { getHostName } from './adapters/system/process-identity.ts';
+import { getHostName, readBootId } from './adapters/system/process-identity.ts';
 import { createTimers } from './adapters/system/timers.ts';
 import type { AppDeps, DoctorCheck, RunControl } from './app/context/deps.ts';
 import { createInbound, type HandleInbound } from './app/inbound/inbound.ts';
@@ -146,6 +146,7 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
     log,
     prober: createSharedProber({ prober, clock, loadRunStartTime: (name) => findRunStartTime(store, name) }),
     maintenance,
+    ownHost: { hostname: getHostName(), bootId: readBootId() },
     offers: createUpdateReader({ connect, ids }),
     reader: createMemberReader({ connect, ids }),
     stager,

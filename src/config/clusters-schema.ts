@@ -13,7 +13,9 @@ import {
   type BackupPolicy,
   type ChangeWindow,
   type ClusterConfig,
+  DEFAULT_REBOOT_SETTINGS,
   type Member,
+  type RebootSettings,
   type Roles,
   SSH_CLIENTS,
   type SshSettings,
@@ -121,6 +123,16 @@ const BACKUPS: z.ZodType<BackupPolicy> = section({
   olderThan: durationSchema('1d', '3650d').default(30 * DAY_MS),
 }).transform(({ keep, olderThan }) => ({ keep, olderThanMs: olderThan }));
 
+const REBOOT: z.ZodType<RebootSettings> = section({
+  returnTimeout: durationSchema('30s', '2h').default(DEFAULT_REBOOT_SETTINGS.returnTimeoutS * 1000),
+  settleTime: durationSchema('0s', '1h').default(DEFAULT_REBOOT_SETTINGS.settleS * 1000),
+  evacuationTimeout: durationSchema('1m', '12h').default(DEFAULT_REBOOT_SETTINGS.evacuationTimeoutS * 1000),
+}).transform(({ returnTimeout, settleTime, evacuationTimeout }) => ({
+  returnTimeoutS: Math.ceil(returnTimeout / 1000),
+  settleS: Math.ceil(settleTime / 1000),
+  evacuationTimeoutS: Math.ceil(evacuationTimeout / 1000),
+}));
+
 const CHANNELS: z.ZodType<ClusterConfig['channels']> = section({
   slack: orNull(SLACK_CHANNEL),
   discord: orNull(DISCORD_CHANNEL),
@@ -187,6 +199,7 @@ function clusterSchema(dirs: BaseDirs, people: People): z.ZodType<ClusterEntry> 
     approvals: orDefaults(approvalsSchema(principals)),
     changeWindow: orNull(CHANGE_WINDOW),
     backups: orDefaults(BACKUPS),
+    reboot: REBOOT.exactOptional(),
     watch: orNull(section({ every: durationSchema('10s', '1d') })),
   }).transform(({ members, ssh, watch, ...rest }) => ({
     ...rest,

@@ -15,6 +15,7 @@ import { buildCheckCall, buildStepCall } from '../lxd/compile.ts';
 import { guardLegacyScript } from '../lxd/legacy-script.ts';
 import { formatLockOwner, type LockOwner } from '../lxd/lock.ts';
 import { isSudoRefusal } from '../lxd/parse/sudo.ts';
+import { parseStepProgress } from '../lxd/step-result.ts';
 import { STEP_TYPES } from '../lxd/steps/index.ts';
 import type { ExecOutcome, ExecOutput, ExecRequest } from '../ports/transport.ts';
 import { loadApprovers } from './approvers.ts';
@@ -104,6 +105,28 @@ export async function checkPostcondition(context: RunContext, step: PlanStep): P
   if (outcome.kind !== 'exited') return { kind: 'unknown', note: toStepNote(outcome) };
   if (wasRefusedBySudo(outcome)) return { kind: 'unknown', note: SUDO_REFUSED };
   return context.deps.catalog.readCheck(step, outcome.stdout, outcome.code);
+}
+
+interface ProgressResult {
+  readonly kind: 'done' | 'failed' | 'not-done' | 'open';
+  readonly note: StepNote;
+  readonly output: string | null;
+}
+
+/** Runs the check of a polled step. It may wait on the member for as long as the step itself. */
+export async function checkProgress(context: RunContext, step: PlanStep): Promise<ProgressResult> {
+  const timeoutMs = computeExecTimeoutMs(context, step);
+  const outcome = await exec(context, step, { call: buildCheckCall(step), timeoutMs });
+  const rejection = findRejection(context.cluster, step.call.kind, outcome);
+  if (rejection !== null) return { kind: 'open', note: { code: 'look-rejected', rejection }, output: null };
+  if (outcome.kind !== 'exited') return { kind: 'open', note: toStepNote(outcome), output: null };
+  const output = getOutputTail(outcome);
+  if (wasRefusedBySudo(outcome)) return { kind: 'open', note: SUDO_REFUSED, output };
+  const progress = parseStepProgress(step.call.kind, outcome.stdout, outcome.code);
+  if (progress === null) return { kind: 'open', note: { code: 'look-exit', exit: outcome.code }, output };
+  const { status, values } = progress;
+  if (status === 'not-done') return { kind: status, note: { code: 'look', found: status }, output };
+  return { kind: status === 'waiting' ? 'open' : status, note: { code: 'answer', status, values }, output };
 }
 
 async function exec({ deps, cluster }: RunContext, step: PlanStep, request: ExecRequest): Promise<ExecOutcome> {

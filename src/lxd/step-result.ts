@@ -59,6 +59,21 @@ export function parseStepResult(kind: string, stdout: Uint8Array, exitCode: numb
   return { kind: 'unknown', isCutOff: TIMEOUT_EXIT_CODES.includes(exitCode) };
 }
 
+export interface StepProgress {
+  readonly status: 'done' | 'not-done' | 'waiting' | 'failed';
+  readonly values: Readonly<Record<string, string>>;
+}
+
+/** Parses the check of a polled step, which may also report a failure. Returns null if the output is not a result. */
+export function parseStepProgress(kind: string, stdout: Uint8Array, exitCode: number): StepProgress | null {
+  const line = findResultLine(stdout);
+  if (line?.kind !== kind) return null;
+  const { status, values } = line;
+  if (status === 'failed' && exitCode === EXIT_CODES.failed) return { status, values };
+  if (exitCode !== 0) return null;
+  return { status: status === 'done' || status === 'not-done' ? status : 'waiting', values };
+}
+
 /** Parses the output of a postcondition check. Anything other than a clear `done` or `not-done` is `cannot-tell`. */
 export function parseStepCheck(kind: string, stdout: Uint8Array, exitCode: number): StepCheckStatus {
   const line = findResultLine(stdout);

@@ -2,6 +2,7 @@
  * Identifies this process. The OS user is recorded next to the unverified name that a console user gives, and the host
  * name is written to the lock files on cluster members.
  */
+import { readFileSync } from 'node:fs';
 import { userInfo, hostname } from 'node:os';
 
 /** Returns the name of the OS user, or the numeric ID if the user has no passwd entry, as is common in containers. */
@@ -15,4 +16,13 @@ export function getOsUser(): string {
 
 export function getHostName(): string {
   return hostname();
+}
+
+/** Returns the kernel's ID of the current boot, or null on a system that has none. */
+export function readBootId(): string | null {
+  try {
+    return readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
+  } catch {
+    return null;
+  }
 }

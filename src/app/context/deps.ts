@@ -23,6 +23,7 @@ import type { ImageRenderer } from '../../ports/image.ts';
 import type { Metrics } from '../../ports/metrics.ts';
 import type { Store } from '../../ports/store.ts';
 import type { Clock, Ids, Log, Timers } from '../../ports/system.ts';
+import type { OwnHost } from '../../domain/strategies/shared/planner-context.ts';
 import type { MaintenanceReader } from '../../probe/maintenance-reader.ts';
 import type { MemberReader } from '../../probe/member-reader.ts';
 
@@ -101,6 +102,7 @@ export interface AppDeps {
   readonly prober: Prober;
   /** Absent if this process does not ask the stop gate. */
   readonly maintenance?: MaintenanceReader;
+  readonly ownHost?: OwnHost;
   /** Absent if this process does not check for available updates. */
   readonly offers?: UpdateReader;
   /** Absent if this process reads no lists or logs from the members. */

@@ -52,5 +52,6 @@ export async function planRequestedOperation(
   const reached = observation.members.filter(({ facts }) => facts !== null).map(({ member }) => member);
   const maintenance = (needsMaintenanceFacts(request) ? await deps.maintenance?.read(cluster, reached) : null) ?? [];
   const settings = { cluster, releases: deps.releases, instances: 'keep', confirmStop: 'at-approval', run } as const;
-  return planOperation({ ...settings, observation, diagnosis, maintenance }, request, STEP_TYPES);
+  const host = deps.ownHost === undefined ? {} : { ownHost: deps.ownHost };
+  return planOperation({ ...settings, ...host, observation, diagnosis, maintenance }, request, STEP_TYPES);
 }

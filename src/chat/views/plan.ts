@@ -6,7 +6,7 @@ import type { StepParams } from '../../domain/enums/step-kinds.ts';
 import { isBreakGlass } from '../../domain/enums/strategy-names.ts';
 import type { PlanData } from '../../domain/json-output.ts';
 import { requiresBreakGlass, type Alternative, type Plan } from '../../domain/plan/plan.ts';
-import { splitCodeHash, type CompiledStep } from '../../domain/plan/step.ts';
+import { splitCodeHash, type CompiledStep, type PlanStep } from '../../domain/plan/step.ts';
 import type { InvalidatedApproval } from '../../domain/policy/approval-validity.ts';
 import type { ApprovalRecord } from '../../domain/run/run.ts';
 import { formatInvalidatedApprovals } from '../../messages/access.ts';
@@ -168,6 +168,11 @@ function criticalWarningBlocks({ strategy, givenUp, takesOver = [] }: Plan): rea
   return [...holders, text(strong(PLAN_CARD.excludes(givenUp?.member)), PLAN_CARD.neverRecommended())];
 }
 
+/** The timeout of a polled step covers only one call, so its wait may be longer. */
+function getTimeLimitMs({ call, timeoutMs }: PlanStep): number {
+  return Math.max(timeoutMs, 'waitS' in call ? call.waitS * 1000 : 0, 'settleS' in call ? call.settleS * 1000 : 0);
+}
+
 function stagesTable(plan: Plan): Block {
   return table(
     PLAN_CARD.stepColumns(),
@@ -175,7 +180,7 @@ function stagesTable(plan: Plan): Block {
       String(index + 1),
       formatStageTitle(plan, stage),
       stage.steps.map((step) => step.member).join(', '),
-      `${Math.ceil(Math.max(0, ...stage.steps.map((step) => step.timeoutMs)) / 1000)} s`,
+      `${Math.ceil(Math.max(0, ...stage.steps.map(getTimeLimitMs)) / 1000)} s`,
     ]),
   );
 }

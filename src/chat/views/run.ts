@@ -6,6 +6,7 @@ import { richTextToString, truncateRichText } from '../../domain/common/rich-tex
 import type { RunData, RunsData } from '../../domain/json-output.ts';
 import { requiresBreakGlass } from '../../domain/plan/plan.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';
+import { listHostProgress } from '../../domain/run/host-progress.ts';
 import { isScheduled, isEnded, type Run, type RunState } from '../../domain/run/run.ts';
 import { listStageRecords, getWorstStepState } from '../../domain/run/steps.ts';
 import {
@@ -26,7 +27,8 @@ import {
   formatRunState,
   STEP_LABELS,
 } from '../../messages/cards/values.ts';
-import { splitSentences } from '../../messages/grammar.ts';
+import { listTruncated, splitSentences } from '../../messages/grammar.ts';
+import { formatHostProgress, HOST_PROGRESS_COLUMNS } from '../../messages/operations/reboot.ts';
 import { formatExcludedFollowUp } from '../../messages/plans/index.ts';
 import { formatStageTitle } from '../../messages/plans/stages.ts';
 import { formatRunEventsForCard } from '../../messages/runs/run.ts';
@@ -101,8 +103,9 @@ export function runMessage({ run, now, actions }: RunView): Message {
 export function progressBlocks(run: Run, now: number, lines: number = MAX_EXPLANATION_LINES): readonly Block[] {
   return [
     ...progressBarBlocks(run, now),
+    ...hostProgressBlocks(run),
     ...scheduleBlocks(run),
-    ...explanationBlocks(run, isPartialUpgrade(run) ? Math.max(lines, PARTIAL_UPGRADE_EXPLANATION_LINES) : lines),
+    ...explanationBlocks(run, needsManualFollowUp(run) ? Math.max(lines, FOLLOW_UP_EXPLANATION_LINES) : lines),
     ...excludedMemberBlocks(run),
     ...abortBlocks(run),
     ...outcomeBlocks(run, now),
@@ -112,12 +115,29 @@ export function progressBlocks(run: Run, now: number, lines: number = MAX_EXPLAN
 /** Maximum lines of a run's explanation on its card. */
 const MAX_EXPLANATION_LINES = 6;
 /**
- * After an aborted upgrade the card has no button for the next step, so it must not cut the commands or their deadline.
+ * After an aborted upgrade or evacuation, the card has no button for what is left to do, so it must not cut the commands
+ * or their deadline.
  */
-const PARTIAL_UPGRADE_EXPLANATION_LINES = 10;
+const FOLLOW_UP_EXPLANATION_LINES = 10;
 
-function isPartialUpgrade({ explanation }: Run): boolean {
-  return explanation?.some((event) => event.code === 'upgrade-split' && event.hasEnded === true) === true;
+function needsManualFollowUp({ explanation }: Run): boolean {
+  return (explanation ?? []).some(
+    (event) => (event.code === 'upgrade-split' && event.hasEnded === true) || event.code === 'still-evacuated',
+  );
+}
+
+/** Shows where each member of a rolling reboot stands. Members at the same point share a row. */
+function hostProgressBlocks(run: Run): readonly Block[] {
+  const hosts = run.startedAt === null || run.state === 'succeeded' ? [] : listHostProgress(run);
+  const cells = hosts.map((host) => ({ ...host, text: formatHostProgress(host, run.state) }));
+  const rows = cells
+    .filter((cell) => cells.find(({ text: other }) => other === cell.text) === cell)
+    .map((first) => [
+      STEP_LABELS[first.step !== null && run.state === 'running' ? 'started' : first.state].slice(0, 1),
+      listTruncated(cells.filter((cell) => cell.text === first.text).map(({ member }) => member)),
+      first.text,
+    ]);
+  return rows.length === 0 ? [] : [table(HOST_PROGRESS_COLUMNS, rows)];
 }
 
 function scheduleBlocks(run: Run): readonly Block[] {

@@ -4,7 +4,7 @@
  */
 import { STRATEGIES, type Strategy } from './strategy-names.ts';
 
-export const OPERATIONS = ['restart', 'hold', 'unhold'] as const;
+export const OPERATIONS = ['restart', 'hold', 'unhold', 'evacuate', 'restore', 'reboot'] as const;
 
 export type Operation = (typeof OPERATIONS)[number];
 

@@ -74,5 +74,6 @@ export const REFUSAL_CODES = [
   'group-not-allowed',
   'nothing-to-do',
   'not-ok-to-stop',
+  'runs-lockstep',
 ] as const;
 export type RefusalCode = (typeof REFUSAL_CODES)[number];

@@ -219,6 +219,16 @@ interface LeftoverEvents {
   'patch-gone': { readonly run: RunId; readonly member: MemberName };
   'patch-unsure': { readonly run: RunId; readonly member: MemberName; readonly why: StepNote };
   'refreshes-held': { readonly members: readonly MemberName[]; readonly isSure: boolean };
+  /** The reboot was requested, and the host has not been seen with a new boot ID. */
+  'host-not-back': { readonly member: MemberName; readonly isEnding: boolean };
+  /** `isPartial` means that an evacuation or a restore was begun and not seen to finish. */
+  'still-evacuated': {
+    readonly cluster: ClusterName;
+    readonly member: MemberName;
+    readonly isPartial: boolean;
+    readonly isEnding: boolean;
+  };
+  'noout-left': { readonly member: MemberName; readonly osds: readonly number[] };
   'healing-left-off': { readonly thresholdS: number };
   /** A partial upgrade: the members that have and lack the new LXD, and the previous revision. */
   'upgrade-split': {

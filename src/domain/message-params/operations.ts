@@ -4,6 +4,7 @@
  */
 import type { MemberName } from '../common/ids.ts';
 import type { Operation } from '../enums/operation-names.ts';
+import type { EvacuateTypes, RebootTypes, RestoreTypes } from './evacuation.ts';
 import type { HoldTypes } from './hold.ts';
 import type { RestartTypes } from './restart.ts';
 
@@ -12,6 +13,9 @@ export interface OperationTypes {
   restart: RestartTypes;
   hold: HoldTypes;
   unhold: HoldTypes;
+  evacuate: EvacuateTypes;
+  restore: RestoreTypes;
+  reboot: RebootTypes;
 }
 
 /** The options of a command as typed: `true` for a flag. An omitted option is absent. */

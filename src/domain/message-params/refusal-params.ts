@@ -4,6 +4,7 @@ import type { FindingTitleData } from './finding-params.ts';
 import type { NodeRow, LockFacts } from '../observation/observation.ts';
 import type { ManualCommandParams } from './actions.ts';
 import type { AccessRefusals } from './member-access.ts';
+import type { EvacuationRefusals } from './evacuation.ts';
 import type { HoldRefusals } from './hold.ts';
 import type { StopBlocker } from './stop-gate.ts';
 import type { RestartRefusals } from './restart.ts';
@@ -30,6 +31,7 @@ type RefusalParamsByKind = FindingRefusals &
   StrategyRefusals &
   DeadRowRefusals &
   RollbackRefusals &
+  EvacuationRefusals &
   HoldRefusals &
   RestartRefusals &
   UpgradeRefusals;

@@ -139,6 +139,8 @@ export type StepNote =
    * (`looked-in-vain`).
    */
   | { readonly code: 'looked' | 'looked-in-vain'; readonly look: StepNote }
+  /** A polled step was not done within its time limit. `last` is the result of its last check. */
+  | { readonly code: 'limit'; readonly seconds: number; readonly last: StepNote }
   | { readonly code: 'attempts'; readonly attempts: number }
   /** The step was manually marked as done. `by` is the user's display name. */
   | { readonly code: 'word'; readonly by: string }

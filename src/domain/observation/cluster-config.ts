@@ -107,6 +107,18 @@ export interface BackupPolicy {
   readonly olderThanMs: number;
 }
 
+/** The time limits of `evacuate`, `restore` and `reboot`, in seconds. */
+export interface RebootSettings {
+  /** How long a host may take to reboot, and how long LXD may then take to come online. */
+  readonly returnTimeoutS: number;
+  /** The pause after each member's restore. */
+  readonly settleS: number;
+  /** How long one evacuation or restore may take. */
+  readonly evacuationTimeoutS: number;
+}
+
+export const DEFAULT_REBOOT_SETTINGS: RebootSettings = { returnTimeoutS: 1200, settleS: 60, evacuationTimeoutS: 3600 };
+
 export interface ClusterConfig {
   readonly name: ClusterName;
   readonly description: string | null;
@@ -121,6 +133,8 @@ export interface ClusterConfig {
   readonly approvals: ApprovalPolicy;
   readonly changeWindow: ChangeWindow | null;
   readonly backups: BackupPolicy;
+  /** Absent if the defaults apply. */
+  readonly reboot?: RebootSettings;
   /** Linked identities: each entry lists all principals of one person. Absent if none are linked. */
   readonly people?: readonly (readonly string[])[];
   /** The monitoring interval, or null if monitoring is off. */

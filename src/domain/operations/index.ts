@@ -1,7 +1,10 @@
 /** Registry of the rules of every operation. */
 import type { Operation } from '../enums/operation-names.ts';
 import { type UnmetCondition, type VerificationInput, verifyFinalState } from '../verification/index.ts';
+import { evacuate } from './evacuate.ts';
 import { hold, unhold } from './hold.ts';
+import { reboot } from './reboot.ts';
+import { restore } from './restore.ts';
 import type { OperationRules } from './operation.ts';
 import type { OperationRequest } from '../message-params/operations.ts';
 import { restart } from './restart/index.ts';
@@ -10,6 +13,9 @@ const OPERATION_RULES: { readonly [N in Operation]: OperationRules<N> } = {
   restart,
   hold,
   unhold,
+  evacuate,
+  restore,
+  reboot,
 };
 
 export function getOperationRules<N extends Operation>({ name }: { readonly name: N }): OperationRules<N> {

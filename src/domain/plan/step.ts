@@ -33,6 +33,11 @@ export interface StageGate {
   readonly member: MemberName;
   /** How long the condition may keep failing before the run pauses, in seconds. */
   readonly waitS: number;
+  /**
+   * Nothing is half done before this stage, so a long run stops here if its approvals are no longer valid or the
+   * maintenance window has closed.
+   */
+  readonly isCheckpoint?: true;
 }
 
 export interface PlanStage {

@@ -8,6 +8,9 @@ const RESTART_ACTIONS: ReadonlySet<RemediationAction> = new Set(['start-daemon',
 /** Returns null if no operation performs the first step of the remediation list. */
 export function findFirstStepOperation(remediation: readonly RemediationStep[]): OperationRequest | null {
   const first = findRequiredStep(remediation);
+  if (first?.action === 'restore-member' && first.members.length > 0) {
+    return { name: 'restore', members: first.members.slice(0, 1), options: {} };
+  }
   if (first === null || first.members.length === 0 || !RESTART_ACTIONS.has(first.action)) return null;
   // One run covers all daemons that can be restarted now, because the quorum may need more than one of them.
   const steps = remediation.filter(

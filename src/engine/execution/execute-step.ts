@@ -9,6 +9,8 @@ import type { RunContext } from '../run-context.ts';
 import { listRunSteps, type RunStep, type Step, requireStepRecord } from '../../domain/run/steps.ts';
 import { recordIntent, recordSent, recordOutcome } from './step-record.ts';
 import { reconcileStep } from './reconcile-step.ts';
+import { isStillOpen, pollStep } from './poll-step.ts';
+import { findPollLimitMs } from '../../lxd/steps/index.ts';
 import { awaitGate, type ClosedGate } from './gate.ts';
 
 /**
@@ -43,6 +45,12 @@ async function runStep(context: RunContext, run: Run, { record, ...step }: RunSt
   const isForced = context.stepsToRepeat.delete(step.key);
   if ((state === 'done' || state === 'failed') && !isForced) return state;
   if (state !== 'started' && state !== 'unknown') return attemptStep(context, run, step, isForced);
+  const pollLimitMs = findPollLimitMs(step);
+  if (pollLimitMs !== null) {
+    // Even an operator's retry sends the step only if the member shows that it never began.
+    const polled = await pollStep(context, run, step, pollLimitMs);
+    return polled.kind === 'not-done' ? attemptStep(context, polled.run, step, isForced) : polled.kind;
+  }
   const reconciled = await reconcileStep(context, run, step, record);
   // An operator's retry overrides an inconclusive check, but not one that can be repeated once the member is fixed.
   const isOverridden = reconciled.kind === 'unknown' && isForced && !reconciled.isRejected;
@@ -79,6 +87,13 @@ async function attemptStep(
     const sentAt = clock.monotonicMs();
     const sent = await sendStep(context, run, step, approvers);
     await context.deps.failpoints.hit('after-exec', step);
+    const pollLimitMs = findPollLimitMs(step);
+    if (pollLimitMs !== null && isStillOpen(sent)) {
+      const polled = await pollStep(context, intended, step, pollLimitMs);
+      if (polled.kind !== 'not-done') return polled.kind;
+      run = polled.run;
+      continue;
+    }
     run = await recordSent(context, intended, step, sent);
     if (sent.kind === 'done' || sent.kind === 'failed') return sent.kind;
     if (sent.kind === 'not-sent') {

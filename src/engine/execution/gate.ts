@@ -5,9 +5,10 @@
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { checkStageGate } from '../../domain/planner/plan-operation.ts';
 import type { Run } from '../../domain/run/run.ts';
-import type { Step } from '../../domain/run/steps.ts';
+import { mayHaveRun, requireStepRecord, type Step } from '../../domain/run/steps.ts';
 import { formatStageTitle } from '../../messages/plans/stages.ts';
 import { formatRefusalReason } from '../../messages/refusals/index.ts';
+import { checkPermission } from '../admission/permission.ts';
 import { buildPlanInput, reprobeForPlan } from '../reprobe.ts';
 import type { RunContext } from '../run-context.ts';
 
@@ -15,19 +16,24 @@ const PROBE_INTERVAL_MS = 1_000;
 
 export interface ClosedGate {
   readonly kind: 'closed';
-  readonly why: RunEvent<'gate-closed'>;
+  readonly why: RunEvent<'gate-closed' | 'approvals-lapsed' | 'outside-window'>;
 }
 
 /** `interrupted` means that an abort was requested or the process is shutting down. */
 type GateResult = { readonly kind: 'open' | 'interrupted' } | ClosedGate;
 
 /** Probes until the gate of the step's stage is open, or its time is up. */
-export async function awaitGate(context: RunContext, run: Run, { stage, member }: Step): Promise<GateResult> {
+export async function awaitGate(context: RunContext, run: Run, step: Step): Promise<GateResult> {
+  const { stage, member } = step;
   const { gate } = stage;
   if (gate === undefined) return { kind: 'open' };
   const { operation } = run.plan;
   if (operation === undefined) throw new Error(`run ${run.id} has a gate but is not an operation`);
   const { deps, draining, journal } = context;
+  if (gate.isCheckpoint && !mayHaveRun(requireStepRecord(run, step))) {
+    const why = await checkPermission(context, run, { scope: 'all', at: deps.clock.nowMs() });
+    if (why !== null) return { kind: 'closed', why };
+  }
   const deadline = deps.clock.monotonicMs() + gate.waitS * 1000;
   for (;;) {
     const input = { ...buildPlanInput(context, run, await reprobeForPlan(context, run)), approved: run.plan };

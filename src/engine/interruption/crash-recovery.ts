@@ -5,6 +5,7 @@
  */
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { hasSentChange } from '../../domain/run/admission.ts';
+import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
 import { buildReplanAdvice, type Run } from '../../domain/run/run.ts';
 import { STEP_TYPES } from '../../lxd/steps/index.ts';
 import { formatStageTitle } from '../../messages/plans/stages.ts';
@@ -30,7 +31,7 @@ export async function recoverRunningRun(
   { staleStoreWarning }: CrashRecoveryOptions,
 ): Promise<Run> {
   const stop = (denied: AdmissionDenial): Promise<Run> =>
-    stopDeniedRun(context, run, { ...denied, why: [...denied.why, summarizeProgress(run)] });
+    stopDeniedRun(context, run, { ...denied, why: [...denied.why, ...summarizeProgress(run)] });
   if (staleStoreWarning !== null) {
     return stop({
       kind: 'denied',
@@ -42,7 +43,7 @@ export async function recoverRunningRun(
   const otherCode = run.abortRequestedBy === null ? checkApprovedCode(context, run) : null;
   if (otherCode !== null) return stop(otherCode);
   const blocker = await findAutoResumeBlocker(context, run);
-  if (blocker !== null) return pauseRun(context, [blocker, summarizeProgress(run)]);
+  if (blocker !== null) return pauseRun(context, [blocker, ...summarizeProgress(run)]);
   // Aborting sends none of the remaining steps, so it needs no pre-start admission check.
   if (run.abortRequestedBy !== null) return executeRun(context);
   const open = run.steps.filter(({ state }) => state === 'started' || state === 'unknown').length;
@@ -83,21 +84,36 @@ async function findAutoResumeBlocker(context: RunContext, run: Run): Promise<Run
   const { codeVersion, clock } = context.deps;
   if (run.codeVersion !== codeVersion)
     return { code: 'other-version', did: 'begun', by: run.codeVersion, now: codeVersion };
-  if (run.resumes >= MAX_AUTO_RESUMES) return { code: 'often-stopped', times: run.resumes };
+  const times = await countResumes(context, run);
+  if (times >= MAX_AUTO_RESUMES) return { code: 'often-stopped', times };
   const blocker = await checkPermission(context, run, { scope: 'all', at: clock.nowMs() });
   return blocker?.code === 'outside-window' ? blocker : null;
 }
 
-function summarizeProgress({ plan, steps }: Run): RunEvent {
+/** An operation may take hours, so only the resumes since it last completed a step count against it. */
+async function countResumes({ deps }: RunContext, run: Run): Promise<number> {
+  if (run.plan.operation === undefined || run.resumes < MAX_AUTO_RESUMES) return run.resumes;
+  const progressAt = Math.max(0, ...run.steps.map(({ state, endedAt }) => (state === 'done' ? (endedAt ?? 0) : 0)));
+  const entries = await deps.store.listTimeline({ run: run.id, kind: 'run-resumed' });
+  return entries.filter(
+    (entry) => entry.recordedAt >= progressAt && getEntryPayloads(entry).some(({ code }) => code === 'taken-up'),
+  ).length;
+}
+
+/** Returns nothing for a rolling reboot, whose card shows the progress of each member. */
+function summarizeProgress({ plan, steps }: Run): readonly RunEvent[] {
+  if (plan.strategy === 'reboot') return [];
   const titles = (matches: (states: readonly string[]) => boolean): readonly string[] =>
     plan.stages
       .filter((stage) =>
         matches(steps.filter(({ id }) => stage.steps.some((step) => step.id === id)).map(({ state }) => state)),
       )
       .map((stage) => formatStageTitle(plan, stage));
-  return {
-    code: 'progress',
-    done: titles((states) => states.every((state) => state === 'done')),
-    ahead: titles((states) => states.every((state) => state === 'pending')),
-  };
+  return [
+    {
+      code: 'progress',
+      done: titles((states) => states.every((state) => state === 'done')),
+      ahead: titles((states) => states.every((state) => state === 'pending')),
+    },
+  ];
 }

@@ -11,6 +11,8 @@ import { listSkippedMembers } from '../../domain/plan/plan.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
 import { isEnded, type Run } from '../../domain/run/run.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
+import { findStepType } from '../../domain/plan/step-type.ts';
+import { findPollLimitMs, STEP_TYPES } from '../../lxd/steps/index.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { Store } from '../../ports/store.ts';
 import type { RunContext } from '../run-context.ts';
@@ -28,7 +30,12 @@ const ADMISSION_LEASE_MS = 300_000;
 /** Returns the lease duration that the stage needs, in ms. */
 export function computeStageLeaseMs(context: RunContext, { steps, gate }: PlanStage): number {
   const gateMs = (gate?.waitS ?? 0) * 1000;
-  return ATTEMPTS * Math.max(...steps.map((step) => computeExecTimeoutMs(context, step))) + gateMs + MARGIN_MS;
+  // Other polled steps renew the lease as they go.
+  const downMs = steps.map((step) =>
+    findStepType(STEP_TYPES, step)?.interruptsHost ? (findPollLimitMs(step) ?? 0) : 0,
+  );
+  const sendMs = ATTEMPTS * Math.max(...steps.map((step) => computeExecTimeoutMs(context, step)));
+  return sendMs + gateMs + Math.max(...downMs) + MARGIN_MS;
 }
 
 /**

@@ -3,7 +3,8 @@
  * traits and its arguments. The step's code and its postcondition check are in `../member/steps`.
  */
 import type { StepKind } from '../../domain/enums/step-kinds.ts';
-import type { StepParamsOf } from '../../domain/plan/step-type.ts';
+import { findStepType, type StepParamsOf } from '../../domain/plan/step-type.ts';
+import type { PlanStep } from '../../domain/plan/step.ts';
 import { askSnapd } from './ask-snapd.ts';
 import { awaitOnline } from './await-online.ts';
 import { awaitPatchConsumed } from './await-patch-consumed.ts';
@@ -79,3 +80,10 @@ export const STEP_TYPES: { readonly [K in StepKind]: StepType<StepParamsOf<K>> }
   'healing-back': healingBack,
   'tidy-upgrade': tidyUpgrade,
 };
+
+/** Returns how long the engine polls the step's check, or null if the step is not polled. */
+export function findPollLimitMs(step: PlanStep): number | null {
+  const stepType: StepType | undefined = findStepType(STEP_TYPES, step);
+  const limitS = stepType?.pollLimitS?.(step.call);
+  return limitS === undefined ? null : limitS * 1000;
+}

@@ -1,13 +1,18 @@
 /** Registry of the text of every operation. */
 import { isOperation, type Operation } from '../../domain/enums/operation-names.ts';
+import { EVACUATE_MESSAGES, RESTORE_MESSAGES } from './evacuation.ts';
 import { HOLD_MESSAGES, UNHOLD_MESSAGES } from './hold.ts';
 import { RESTART_MESSAGES } from './restart.ts';
+import { REBOOT_MESSAGES } from './reboot.ts';
 import type { OperationMessages } from './types.ts';
 
 const OPERATION_MESSAGES: { readonly [N in Operation]: OperationMessages<N> } = {
   restart: RESTART_MESSAGES,
   hold: HOLD_MESSAGES,
   unhold: UNHOLD_MESSAGES,
+  evacuate: EVACUATE_MESSAGES,
+  restore: RESTORE_MESSAGES,
+  reboot: REBOOT_MESSAGES,
 };
 
 const UNKNOWN = 'Unknown to this Lockstep version.';

@@ -9,6 +9,7 @@ import { VERSION_CHANGE_REFUSALS, UPGRADE_REFUSALS } from './version-changes.ts'
 import { DEAD_ROW_REFUSALS, STRATEGY_REFUSALS, ROLLBACK_REFUSALS } from './strategies.ts';
 import type { RefusalMessages } from './types.ts';
 import { VERSION_REFUSALS } from './versions.ts';
+import { EVACUATION_REFUSALS } from '../operations/evacuation.ts';
 import { HOLD_REFUSALS } from '../operations/hold.ts';
 import { formatStopBlocker } from '../stop-gate.ts';
 import { RESTART_REFUSALS } from '../operations/restart.ts';
@@ -43,6 +44,7 @@ const REFUSAL_MESSAGES: RefusalMessages<RefusalParams['of']> = {
   ...UPGRADE_REFUSALS,
   ...HOLD_REFUSALS,
   ...RESTART_REFUSALS,
+  ...EVACUATION_REFUSALS,
 };
 
 export function formatRefusalReason<K extends RefusalParams['of']>(params: RefusalParams<K>): string {

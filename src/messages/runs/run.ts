@@ -323,6 +323,16 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
     isSure
       ? `This run still holds snap refreshes on ${members.join(', ')}. To release the hold, run "sudo snap refresh --unhold lxd".`
       : `This run may still hold snap refreshes on ${members.join(', ')}. Check with "snap list lxd". To release the hold, run "sudo snap refresh --unhold lxd".`,
+  'host-not-back': ({ member, isEnding }) =>
+    `${member} has not come back from its reboot. Check the host's console${isEnding ? '' : ', then retry: that only waits again and never repeats the reboot'}.`,
+  'still-evacuated': ({ cluster, member, isPartial, isEnding }) => {
+    const state = `${member} ${isPartial ? 'may be partly evacuated' : 'is still evacuated'}.`;
+    return isEnding
+      ? richText`${state} Return its instances with ${lxdCommand(`restore ${cluster} ${member}`)}.`
+      : state;
+  },
+  'noout-left': ({ member, osds }) =>
+    `Ceph's noout flag is still set for ${member}. To clear it, run "sudo ceph osd unset-group noout ${osds.map((id) => `osd.${id}`).join(' ')}".`,
   'healing-left-off': ({ thresholdS }) =>
     `This run changed cluster.healing_threshold from ${thresholdS} s to 0. Once all members are online, restore it on any member: ${buildHealingCommand(thresholdS)} (a resumed run does this itself after verification).`,
   'upgrade-split': formatPartialUpgrade,

@@ -1,6 +1,7 @@
 /** Formats the result of a step as one line. */
 import type { Rejection, StepNote } from '../../domain/message-params/run-details.ts';
 import { formatSetupCommand, POLICY_PATH } from '../member-access.ts';
+import { formatDuration } from '../time.ts';
 import { formatUnknownCode } from '../unknown-code.ts';
 import { explainStepReason } from './reasons.ts';
 
@@ -96,6 +97,8 @@ function formatResult(note: StepNote, formatAnswer: (answer: ScriptAnswer) => st
       return `a later check found that ${formatResult(note.look, formatAnswer)}`;
     case 'looked-in-vain':
       return `it could not be verified afterward (${formatResult(note.look, formatAnswer)})`;
+    case 'limit':
+      return `after ${formatDuration(note.seconds * 1000)}, ${formatResult(note.last, formatAnswer)}`;
     case 'attempts':
       return `not done after ${note.attempts} attempts`;
     case 'word':
@@ -109,7 +112,7 @@ function formatResult(note: StepNote, formatAnswer: (answer: ScriptAnswer) => st
 
 /** Explains a script's result and appends its raw values for debugging. */
 function formatAnswerInFull({ status, values }: ScriptAnswer): string {
-  const details = Object.entries(values).map(([name, value]) => `${name}=${value}`);
+  const details = Object.entries(values).map(([name, value]) => `${name}=${value.replaceAll('~', ' ')}`);
   const explanation = explainStepReason(values['reason'] ?? '') ?? STATUS_MESSAGES.get(status);
   if (explanation === undefined || explanation === status) return [status, ...details].join(' ');
   return details.length === 0 ? explanation : `${explanation} (script output: ${details.join(' ')})`;
@@ -117,5 +120,22 @@ function formatAnswerInFull({ status, values }: ScriptAnswer): string {
 
 function summarizeAnswer({ status, values }: ScriptAnswer): string {
   const meaning = STATUS_MESSAGES.get(status) ?? `the script ended with status "${status}"`;
-  return explainStepReason(values['reason'] ?? '') ?? `${meaning} (see Details for the output)`;
+  const explanation = explainStepReason(values['reason'] ?? '') ?? `${meaning} (see Details for the output)`;
+  const lists = [...LIST_LABELS].flatMap(([key, label]) =>
+    values[key] === undefined ? [] : `. ${label}: ${values[key].replaceAll(',', ', ')}`,
+  );
+  return `${explanation}${formatMemberError(values)}${lists.join('')}`;
+}
+
+/** The result values that list instances or resources. */
+const LIST_LABELS: ReadonlyMap<string, string> = new Map([
+  ['stopped', 'Left stopped'],
+  ['running', 'Running'],
+  ['away', 'Not moved back'],
+  ['resources', 'Unavailable'],
+]);
+
+/** A result value has no spaces and a limited length, so a step splits an error in two and writes `~` for a space. */
+function formatMemberError({ error, 'error-2': rest = '' }: ScriptAnswer['values']): string {
+  return error === undefined || error === '' ? '' : `: “${`${error}${rest}`.replaceAll('~', ' ').trim()}”`;
 }

@@ -14,10 +14,17 @@ import type { RollbackTarget } from '../../plan/effects.ts';
 import type { PlanStage } from '../../plan/step.ts';
 import type { MaintenanceObservation } from '../../observation/maintenance-facts.ts';
 
+export interface OwnHost {
+  readonly hostname: string;
+  readonly bootId: string | null;
+}
+
 export interface StrategyInput {
   readonly observation: ClusterObservation;
   readonly diagnosis: Diagnosis;
-  readonly cluster: Pick<ClusterConfig, 'name' | 'backups'>;
+  readonly cluster: Pick<ClusterConfig, 'name' | 'backups' | 'reboot'>;
+  /** The host on which Lockstep runs, which a plan must not stop. */
+  readonly ownHost?: OwnHost;
   readonly releases: ReleaseTable;
   /** The facts for the stop gate. They are read only for an operation that needs them. */
   readonly maintenance?: MaintenanceObservation;

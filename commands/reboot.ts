@@ -1,0 +1,31 @@
+/** `reboot`: posts a plan to evacuate, reboot and restore one member at a time. */
+import { requireCluster } from '../src/app/context/cluster-lookup.ts';
+import { argument, defineCommand, option, requiredArgument } from '../src/app/parser/command-definition.ts';
+import { requestOperation } from '../src/app/run/operation.ts';
+import { requireMemberName } from '../src/domain/common/ids.ts';
+import { OPERATION_OPTIONS } from './operation-options.ts';
+
+export const reboot = defineCommand({
+  name: 'reboot',
+  summary: 'Evacuate, reboot and restore one member at a time, after approval.',
+  params: {
+    cluster: requiredArgument({ kind: 'cluster' }, 'The cluster to reboot.'),
+    members: argument({ kind: 'members' }, 'The members to reboot. Default: all.'),
+    needed: option({ kind: 'flag' }, 'Reboot only hosts that have /var/run/reboot-required.'),
+    ...OPERATION_OPTIONS,
+  },
+  role: 'operate',
+  isReadOnly: (values) => values['dry-run'] === true,
+  examples: ['reboot prod', 'reboot prod --needed --at window', 'reboot prod m2 m3'],
+  synonyms: ['rolling reboot'],
+  handle(ctx, values) {
+    const members = (values.members ?? []).map(requireMemberName);
+    const options = values.needed ? ({ needed: true } as const) : {};
+    return requestOperation(
+      ctx,
+      requireCluster(ctx.deps, values.cluster),
+      { name: 'reboot', members, options },
+      values,
+    );
+  },
+});

@@ -1,0 +1,78 @@
+/** Message params of the operations `evacuate`, `restore` and `reboot`. */
+import type { ClusterName, MemberName } from '../common/ids.ts';
+import type { InstanceRef } from '../observation/maintenance-facts.ts';
+import type { InstanceFate, StopBlocker, StopNote } from './stop-gate.ts';
+
+type Members = readonly MemberName[];
+type NoOptions = Readonly<Record<never, never>>;
+
+export interface EvacuateTypes {
+  readonly options: NoOptions;
+  readonly details: {
+    readonly fates: readonly InstanceFate[];
+    /** Why the host could not be stopped now. They do not prevent the evacuation, which leaves LXD running. */
+    readonly hostBlockers: readonly StopBlocker[];
+  };
+}
+
+/** An instance that a restore brings back from the member `from`. */
+export interface ReturningInstance extends InstanceRef {
+  readonly from: string;
+  readonly how: 'restarted' | 'live' | 'stopped';
+}
+
+export interface RestoreTypes {
+  readonly options: NoOptions;
+  readonly details: {
+    readonly returning: readonly ReturningInstance[];
+    /** The instances that the evacuation stopped on the member. */
+    readonly starting: readonly InstanceRef[];
+    /** Set if an evacuation failed halfway and must be completed first, because LXD restores only an evacuated member. */
+    readonly evacuatesFirst?: readonly InstanceFate[];
+  };
+}
+
+export interface RebootedHost {
+  readonly member: MemberName;
+  /** The member is already evacuated, and stays so. */
+  readonly isEvacuated: boolean;
+  readonly fates: readonly InstanceFate[];
+  readonly notes: readonly StopNote[];
+  /** The IDs of the Ceph OSDs on the host. */
+  readonly osds: readonly number[];
+}
+
+export interface RebootTypes {
+  readonly options: { readonly needed?: true };
+  readonly details: {
+    /** In the order of the run. */
+    readonly hosts: readonly RebootedHost[];
+    readonly leader: MemberName | null;
+    /** The members that `--needed` leaves out. */
+    readonly notNeeded: Members;
+    /** A host is the only database voter, so the API is down while it reboots. */
+    readonly hasOutage: boolean;
+    readonly returnTimeoutS: number;
+    readonly settleS: number;
+  };
+}
+
+export interface EvacuationRefusals {
+  'members-offline': { readonly members: Members };
+  'already-evacuated': { readonly member: MemberName };
+  'not-evacuated': { readonly member: MemberName };
+  /** The member has the state `evacuated` but runs instances, so LXD would refuse to evacuate it. */
+  'partly-evacuated': { readonly cluster: ClusterName; readonly member: MemberName; readonly running: number };
+  /** These instances would be moved live, but no member can take them. */
+  'no-live-target': { readonly member: MemberName; readonly instances: readonly InstanceRef[] };
+  'instances-stranded': { readonly member: MemberName; readonly locations: readonly string[] };
+  /** Lockstep runs on the member's host, or in this instance on it. */
+  'runs-lockstep': { readonly member: MemberName; readonly instance: string | null };
+  'more-interrupted': { readonly approved: number; readonly now: number };
+  'boot-unread': { readonly members: Members };
+  'no-reboot-needed': { readonly members: Members };
+  /** The final state: the member is not in the state that the plan leaves it in. */
+  'state-differs': { readonly member: MemberName; readonly isEvacuated: boolean };
+  'same-boot': { readonly member: MemberName };
+  'instances-remain': { readonly member: MemberName; readonly names: readonly string[] };
+}
