@@ -1,5 +1,6 @@
 /** The titles and shell commands of remediation steps. */
 import { assertNever } from '../domain/common/assert-never.ts';
+import { type RichText, richText } from '../domain/common/rich-text.ts';
 import type { Need, RemediationAction } from '../domain/enums/remediation-actions.ts';
 import type { NeedResult } from '../domain/finding/remediation-step.ts';
 import type {
@@ -11,6 +12,9 @@ import type {
 } from '../domain/message-params/actions.ts';
 import {
   ENABLE_SOCKETS_COMMAND,
+  FENCE_LXD_COMMAND,
+  KILL_LXD_COMMAND,
+  LXD_DIRECTORY,
   RELOAD_LXD_COMMAND,
   RESET_AND_START_LXD_COMMAND,
   START_LXD_COMMAND,
@@ -37,9 +41,10 @@ const STEP_TITLES: Readonly<Record<RemediationAction, (on: string, names: string
   'start-daemon': (on) => `Start LXD${on}`,
   'reload-daemon': (on) => `Reload LXD${on}`,
   'restart-daemon': (on) => `Restart LXD${on}`,
+  'resume-daemon': (on) => `Resume the frozen LXD process${on}`,
   'edit-configuration': () => 'Check the members in clusters.yaml',
   'fix-membership': () => "Correct the cluster's member list",
-  'retire-member': (on) => `Stop the removed member's LXD${on}`,
+  'retire-member': (on) => `Stop LXD and its instances${on}, then delete or rejoin the member`,
   'restore-member': (_on, names) => `Restore ${names} when the maintenance is over`,
   'copy-certificate': (_on, names) => `Copy the cluster certificate to ${names} and restart LXD there`,
   'renew-certificate': () => 'Renew the certificate',
@@ -50,7 +55,7 @@ const STEP_TITLES: Readonly<Record<RemediationAction, (on: string, names: string
   'change-version': (on) => `Change the LXD version${on}`,
   'correct-counts': (on) => `Correct the recorded API extension counts${on}`,
   'fix-storage-pool': (on) => `Bring the storage pool back${on}`,
-  'fix-network': (on) => `Bring the network back${on}`,
+  'fix-network': (on) => `Bring the instance network back${on}`,
   'restart-containers': (on) => `Schedule a restart of the containers${on}`,
   'release-lock': (on) => `Resolve the lock${on}`,
   'follow-run': () => 'Follow the active run',
@@ -58,13 +63,14 @@ const STEP_TITLES: Readonly<Record<RemediationAction, (on: string, names: string
   'switch-channel': (on) => `Switch the snap channel${on}`,
   'unblock-store': (on) => `Unblock the snap store${on}`,
   'reboot-host': (_on, names) => `Reboot ${names} when convenient`,
-  investigate: (on) => `Investigate${on === '' ? ' the findings' : on}`,
+  investigate: (on) => `Review the findings${on}`,
   wait: () => 'Check again in a minute',
 };
 
 export function formatStepTitle(step: RemediationStepParams): string {
   const title = formatShortStepTitle(step);
   if (step.action === 'reload-daemon' || step.action === 'restart-daemon') return `${title} (instances keep running)`;
+  if (step.commands.some(({ run }) => run.of === 'rewrite-units')) return `${title} (can shut down its instances)`;
   return step.action === 'start-daemon' && step.members.length > 1 ? `${title}, all at the same time` : title;
 }
 
@@ -74,7 +80,6 @@ export function formatShortStepTitle({ action, members }: RemediationStepParams)
 }
 
 const COMMON_DIR = '/var/snap/lxd/common';
-const LXD_DIR = `${COMMON_DIR}/lxd`;
 
 const INSPECTIONS: Readonly<Record<Inspection, string>> = {
   disk: `df -h ${COMMON_DIR}`,
@@ -98,14 +103,12 @@ export function formatShellCommand(command: ShellCommand): string {
     case 'reload':
       return RELOAD_LXD_COMMAND;
     case 'kill':
-      return `sudo kill -9 $(sudo cat ${COMMON_DIR}/lxd.pid)`;
+      return KILL_LXD_COMMAND;
     case 'stop':
       // With `crashed` in the state file, the snap's stop script leaves the instances and LXCFS running.
       return `sudo systemctl stop snap.lxd.daemon.unix.socket && echo crashed | sudo tee ${COMMON_DIR}/state && sudo systemctl stop snap.lxd.daemon.service`;
     case 'enable-sockets':
       return ENABLE_SOCKETS_COMMAND;
-    case 'disable-sockets':
-      return ENABLE_SOCKETS_COMMAND.replace('enable', 'disable');
     case 'enable-snap':
       return 'sudo snap enable lxd';
     case 'rewrite-units':
@@ -126,12 +129,14 @@ export function formatShellCommand(command: ShellCommand): string {
       return buildRefreshCommand(quote(command.revision), command.isDevmode);
     case 'sql':
       return buildSqlCommand(command.statement);
-    case 'move-database': {
-      const stamp = new Date(command.at).toISOString().replaceAll(/[-:]|\.\d+/g, '');
-      return `sudo mv ${LXD_DIR}/database/global ${LXD_DIR}/database/global.damaged-${stamp}`;
-    }
+    case 'move-database':
+      return `sudo mv -T --backup=numbered ${LXD_DIRECTORY}/database/global ${LXD_DIRECTORY}/database/global.damaged`;
+    case 'fence':
+      return FENCE_LXD_COMMAND;
+    case 'resume':
+      return `sudo kill -CONT ${command.pid}`;
     case 'copy-certificate':
-      return `${formatSsh(command.from)} sudo tar -C ${LXD_DIR} -cf - cluster.crt cluster.key | ${formatSsh(command.to)} sudo tar -C ${LXD_DIR} -xf -`;
+      return `${formatSsh(command.from)} sudo tar -C ${LXD_DIRECTORY} -cf - cluster.crt cluster.key | ${formatSsh(command.to)} sudo tar -C ${LXD_DIRECTORY} -xf -`;
     case 'restore':
       return `sudo lxc cluster restore ${quote(command.member)} --force`;
     case 'remove-raft-node':
@@ -189,11 +194,12 @@ export function formatStepWithCommands(step: RemediationStepParams): string {
   return step.commands.every(({ run }) => run.of === 'inspect') ? `${title} (${lines})` : `${title}: ${lines}`;
 }
 
-/** Formats the steps that must precede a finding's own action. The result is empty or ends with a space. */
-export function formatPrerequisites([first, ...rest]: readonly RemediationStepParams[] = []): string {
-  if (first === undefined) return '';
+/** Puts the steps that must come first before a finding's own action. */
+export function withPrerequisites(action: RichText, [first, ...rest]: readonly RemediationStepParams[] = []): RichText {
+  if (first === undefined) return action;
   const then = rest.map((step) => `Then ${lowercaseFirst(formatStepTitle(step))}. `).join('');
-  return `First ${lowercaseFirst(formatStepWithCommands(first))}. ${then}Only after that: `;
+  const own = typeof action === 'string' ? lowercaseFirst(action) : action;
+  return richText`First ${lowercaseFirst(formatStepWithCommands(first))}. ${then}Only after that, ${own}`;
 }
 
 /** Formats the order of the required steps as one sentence. */
@@ -214,6 +220,7 @@ const NEED_LABELS: Readonly<Record<Need, string>> = {
   'consistent-versions': 'consistent versions',
   peers: 'a working cluster network',
   daemon: 'a running daemon',
+  heartbeat: 'a recent heartbeat',
   leader: 'a database leader',
   majority: 'a majority of voters online',
   'recovery-checks': 'the steps above',

@@ -5,9 +5,12 @@
  */
 import { COMMANDS } from '../../commands/index.ts';
 import { parseLine } from '../../src/app/parser/parse.ts';
+import { remediationData } from '../../src/chat/views/remediation.ts';
 import { requireRunId } from '../../src/domain/common/ids.ts';
 import { richTextToString } from '../../src/domain/common/rich-text.ts';
+import { findFirstStepOperation } from '../../src/domain/planner/first-step.ts';
 import { planRecovery } from '../../src/domain/planner/index.ts';
+import { planOperation } from '../../src/domain/planner/plan-operation.ts';
 import { diagnose } from '../../src/domain/planner/triage.ts';
 import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
 import { parseFrame } from '../../src/lxd/parse/frame.ts';
@@ -58,22 +61,31 @@ function reparseLogs(observation, logText) {
   return { ...observation, members };
 }
 
+/**
+ * Plans what `recover` would. A case file has none of the facts that the stop gate reads, so an operation that cannot be
+ * planned from it falls back to the recovery's refusal, which names the same first step.
+ */
+function planDefaultRecovery(observation, diagnosis) {
+  const input = {
+    observation,
+    diagnosis,
+    cluster: aCluster({ members: observation.configured.map((one) => one.name) }),
+    releases: releaseTable,
+    strategy: null,
+    instances: 'keep',
+    confirmStop: null,
+    run: RUN,
+  };
+  const request = findFirstStepOperation(diagnosis.remediation);
+  const operation = request === null ? null : planOperation(input, request, STEP_TYPES);
+  return operation?.kind === 'plan' ? operation : planRecovery(input, STEP_TYPES);
+}
+
 function replayObservation(observation) {
   const diagnosis = diagnose(observation, releaseTable);
-  const result = planRecovery(
-    {
-      observation,
-      diagnosis,
-      cluster: aCluster({ members: observation.configured.map((one) => one.name) }),
-      releases: releaseTable,
-      strategy: null,
-      instances: 'keep',
-      confirmStop: null,
-      run: RUN,
-    },
-    STEP_TYPES,
-  );
+  const result = planDefaultRecovery(observation, diagnosis);
   const planned = formatPlannerResult(result);
+  const remediation = remediationData(diagnosis.remediation);
   return {
     findings: diagnosis.findings.map((finding) => ({
       kind: finding.kind,
@@ -90,8 +102,9 @@ function replayObservation(observation) {
             strategy: planned.plan.strategy,
             steps: planned.plan.stages.map((stage) => formatStageTitle(planned.plan, stage)),
             warnings: formatPlan(planned.plan).warnings,
+            remediation,
           }
-        : { refusal: planned.refusal.reasons, next: richTextToString(planned.refusal.next) },
+        : { refusal: planned.refusal.reasons, next: richTextToString(planned.refusal.next), remediation },
   };
 }
 

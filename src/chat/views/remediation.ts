@@ -36,7 +36,7 @@ export function remediationData(steps: readonly RemediationStep[]): readonly Rem
 /** A summary names this many later steps, and shows the first step's commands if they have at most this many lines. */
 const MAX_SUMMARY_STEPS = 2;
 const MAX_SUMMARY_COMMANDS = 4;
-const MAX_INSTRUCTION_LINES = 4;
+const MAX_INSTRUCTION_LINES = 6;
 /** A full list stays within the platforms' limits on blocks per message. */
 const MAX_LISTED_STEPS = 6;
 const MAX_COMMAND_GROUPS = 4;
@@ -46,18 +46,20 @@ export function remediationSummaryBlocks(steps: readonly RemediationStep[]): rea
   const [first] = steps;
   if (first === undefined) return [];
   const label = strong(first.isOptional ? REMEDIATION_CARD.optional() : REMEDIATION_CARD.now());
-  const lines = first.lockstep === null ? groupCommands(first.commands).flatMap((group) => group.lines) : [];
   const later = laterStepsBlocks(steps);
+  const instructions = later.length === 0 ? findShortInstructions(first) : null;
+  if (instructions !== null) return [text(label, ...instructions)];
+  const lines = groupCommands(first.commands).flatMap((group) => group.lines);
   return [
-    text(label, ...((later.length === 0 ? findShortInstructions(first) : null) ?? titleParts(first))),
-    ...(lines.length > 0 && lines.length <= MAX_SUMMARY_COMMANDS ? commandBlocks(first) : []),
+    text(label, ...titleParts(first)),
+    ...(lines.length <= MAX_SUMMARY_COMMANDS ? commandBlocks(first) : []),
     ...later,
   ];
 }
 
-/** The title of a manual step without commands says too little, so its instructions replace it if they fit. */
+/** If no command fixes the problem, the title says too little, so the instructions replace it if they fit. */
 function findShortInstructions(step: RemediationStep): readonly Part[] | null {
-  if (!step.isManual || step.commands.length > 0) return null;
+  if (!step.isManual || step.commands.some(({ run }) => run.of !== 'inspect')) return null;
   const instructions = formatRemediation(step, lxdCommand);
   return countPhoneLines(richTextToString(instructions)) <= MAX_INSTRUCTION_LINES ? richTextParts(instructions) : null;
 }

@@ -30,9 +30,9 @@ export function buildNextCommand(
 }
 
 /** Formats the command as typed after `/lxd`, for example `recover prod --dry-run`. */
-export function formatNextCommand({ name, cluster, options }: NextCommand): string {
+export function formatNextCommand({ name, cluster, members = [], options }: NextCommand): string {
   const flags = Object.entries(options).flatMap(([key, value]) =>
     value === true ? [`--${key}`] : [`--${key}`, value],
   );
-  return [name, ...(cluster === null ? [] : [cluster]), ...flags].join(' ');
+  return [name, ...(cluster === null ? [] : [cluster]), ...members, ...flags].join(' ');
 }

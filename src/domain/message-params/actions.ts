@@ -3,6 +3,7 @@
  * manually on members. Also defines the Lockstep command that is suggested next.
  */
 import type { MemberName, RunId, ClusterName } from '../common/ids.ts';
+import type { Operation } from '../enums/operation-names.ts';
 import type { RemediationAction } from '../enums/remediation-actions.ts';
 import type { AccessProblem } from './member-access.ts';
 
@@ -69,15 +70,16 @@ export type ShellCommand =
   | { readonly of: 'start'; readonly isReset: boolean }
   /** `kill` replaces a daemon that is not ready, which would defer a reload. `stop` is only for such a daemon too. */
   | { readonly of: 'reload' | 'kill' | 'stop' }
-  | { readonly of: 'enable-sockets' | 'disable-sockets' | 'enable-snap' | 'rewrite-units' }
+  | { readonly of: 'enable-sockets' | 'enable-snap' | 'rewrite-units' }
   | { readonly of: 'hold-refreshes' | 'unblock-store' | 'stop-activation' }
   | { readonly of: 'remount'; readonly revision: string }
   | { readonly of: 'abort-change'; readonly change: string }
   | { readonly of: 'switch-channel'; readonly channel: string }
   | { readonly of: 'refresh'; readonly revision: string; readonly isDevmode: boolean }
   | { readonly of: 'sql'; readonly statement: CountUpdateParams }
-  /** `at` (epoch ms) becomes part of the directory's new name. */
-  | { readonly of: 'move-database'; readonly at: number }
+  /** `fence` stops and disables LXD, and shuts down its instances. */
+  | { readonly of: 'move-database' | 'fence' }
+  | { readonly of: 'resume'; readonly pid: number }
   | { readonly of: 'copy-certificate'; readonly from: HostAddress; readonly to: HostAddress }
   | { readonly of: 'restore'; readonly member: MemberName }
   | { readonly of: 'remove-raft-node'; readonly address: string };
@@ -155,11 +157,12 @@ export type ManualCommandParams =
       readonly cluster: ClusterName;
     };
 
-export type CommandName = 'status' | 'explain' | 'recover' | 'check' | 'doctor' | 'upgrade';
+export type CommandName = 'status' | 'explain' | 'recover' | 'check' | 'doctor' | 'upgrade' | Operation;
 
 export interface NextCommand {
   readonly name: CommandName;
   readonly cluster: ClusterName | null;
+  readonly members?: readonly MemberName[];
   /** For example `{ strategy: 'sql-live', 'dry-run': true }`. */
   readonly options: Readonly<Record<string, string | true>>;
 }

@@ -2,7 +2,7 @@
 import type { Finding, FindingRemediation } from '../finding/finding.ts';
 import type { RemediationStep } from '../finding/remediation-step.ts';
 import type { StartedRun } from '../message-params/actions.ts';
-import type { ClusterAccess } from '../policy/member-access.ts';
+import { type ClusterAccess, isReadOnly } from '../policy/member-access.ts';
 import { buildPlannerContext, type StrategyInput } from '../strategies/shared/planner-context.ts';
 import { withReadOnlyAdvice } from './access.ts';
 import { draftManualCommands, suggestsRecovery } from './resolve-remediation.ts';
@@ -13,7 +13,7 @@ interface Snapshot extends Pick<StrategyInput, 'observation' | 'releases'> {
   readonly diagnosis: Triage;
 }
 
-/** A recovery would be refused while `run` is active, or if the cluster is read-only. */
+/** A recovery or an operation would be refused while `run` is active, or if the cluster is read-only. */
 export function adaptAdvice(snapshot: Snapshot, run: StartedRun | null): Triage {
   const { findings, remediation } = snapshot.diagnosis;
   const followRun: FindingRemediation | null = run === null ? null : { act: { of: 'follow-run', run }, command: null };
@@ -23,7 +23,9 @@ export function adaptAdvice(snapshot: Snapshot, run: StartedRun | null): Triage 
       : withReadOnlyAdvice(finding, snapshot);
   const adaptStep = (step: RemediationStep): RemediationStep => {
     const finding = findings.find(({ kind }) => step.findings.includes(kind));
-    if (finding === undefined || step.action !== 'recover' || !step.isReady) return step;
+    if (step.action !== 'recover')
+      return run !== null || isReadOnly(snapshot.cluster) ? { ...step, lockstep: null } : step;
+    if (finding === undefined || !step.isReady) return step;
     const { way } = adaptFinding({ ...finding, way: step.way });
     if (way === followRun) return { ...step, action: 'follow-run', lockstep: null, way };
     if (way.readOnly === undefined) return step;

@@ -2,7 +2,6 @@
  * The steps that resolve each kind of finding. The table is total, so a new kind does not compile until it names its
  * action, and with it the needs in `step-needs.ts`. A rule never looks at the order: `remediation-list.ts` decides it.
  */
-import { assertNever } from '../common/assert-never.ts';
 import type { RemediationAction } from '../enums/remediation-actions.ts';
 import type { FindingKind } from '../finding/finding-kinds.ts';
 import type { Finding } from '../finding/finding.ts';
@@ -10,15 +9,23 @@ import type { Inspection, ShellCommand } from '../message-params/actions.ts';
 import type { FindingData } from '../message-params/finding-params.ts';
 import { buildManualUnlock } from '../strategies/shared/guard-members.ts';
 import { buildManualMemberRemoval } from '../strategies/shared/manual-commands.ts';
-import { inPhase, type PlannerContext } from '../strategies/shared/planner-context.ts';
-import { draftRecovery, isRecoveryPlannable, suggestsRecovery } from './resolve-remediation.ts';
+import { type PlannerContext } from '../strategies/shared/planner-context.ts';
+import { draftCertificateCopy, draftLinkRepair, draftQuorumRepair } from './connection-steps.ts';
 import {
-  buildStartCommands,
+  draftDaemonDown,
+  draftDatabaseReset,
+  draftHungDaemon,
+  draftStartupRepair,
+  draftUnitRepair,
+} from './daemon-steps.ts';
+import { draftRecovery, suggestsRecovery } from './resolve-remediation.ts';
+import {
   draftAbortChanges,
   draftFix,
   draftManual,
   draftRestart,
   draftStart,
+  draftSymptom,
   runOn,
   type StepDraft,
   withManualFix,
@@ -44,7 +51,7 @@ function fix(action: RemediationAction, command: ShellCommand): AnyRule {
 const nothing: AnyRule = () => [];
 const wait: AnyRule = ({ members }) => [draftFix('wait', members, [])];
 const restart: AnyRule = ({ members }, context) => [draftRestart(context, members)];
-const symptom: AnyRule = ({ members }) => [{ ...draftManual('investigate', members), isSymptom: true }];
+const symptom: AnyRule = ({ members }) => [draftSymptom(members)];
 const recover: AnyRule = (_data, context, finding) => draftRecovery(context, finding);
 
 /** For a finding that suggests a recovery only in some of its forms. */
@@ -78,13 +85,13 @@ const STEP_RULES: { readonly [K in FindingKind]: StepRule<K> } = {
   ],
   'lxcfs-dead': manual('restart-containers'),
 
-  'lxd-missing': manual('edit-configuration'),
+  'lxd-missing': ({ members, says }) => [draftManual(says.isListed ? 'fix-membership' : 'edit-configuration', members)],
   'not-a-snap': manual('investigate'),
   'refresh-in-progress': ({ members, says }, context) => [
     says.of === 'stuck' ? draftAbortChanges(context, members) : draftManual('wait-for-snapd', members, 'snap-changes'),
   ],
   'refresh-blocked-by-lxd': symptom,
-  'refresh-failed': manual('investigate', 'snap-changes'),
+  'refresh-failed': symptom,
   'reboot-due': manual('reboot-host'),
   'channel-differs': ({ members, says }) => [draftChannelSwitch(members, says.home)],
   'channel-mismatch': ({ members, says }) => [draftChannelSwitch(members, `${says.track}/stable`)],
@@ -97,13 +104,9 @@ const STEP_RULES: { readonly [K in FindingKind]: StepRule<K> } = {
 
   'daemon-down': draftDaemonDown,
   'unit-failed-or-disabled': draftUnitRepair,
-  'socket-missing': ({ members }, context) => [withOwnInstructions(context, draftRestart(context, members))],
-  'crash-loop-other-cause': ({ members, says }) => [
-    says.line?.pattern === 'no_space'
-      ? draftManual('free-disk-space', members, 'disk')
-      : draftManual('fix-startup-failure', members, 'log'),
-  ],
-  'raft-damaged': manual('fix-startup-failure', 'log'),
+  'socket-missing': fix('reload-daemon', { of: 'reload' }),
+  'crash-loop-other-cause': ({ members, says }) => [draftStartupRepair(members, says.line)],
+  'raft-damaged': draftDatabaseReset,
   'running-differs-from-installed': ({ members, says }) => [
     says.of === 'replaced' ? draftManual('investigate', members) : draftManual('stop-other-lxd', members, 'processes'),
   ],
@@ -136,15 +139,19 @@ const STEP_RULES: { readonly [K in FindingKind]: StepRule<K> } = {
   ],
 
   'units-missing': fix('repair-snap', { of: 'rewrite-units' }),
-  'daemon-stopping': (data, context, finding) => (data.says.isStuck ? restart : wait)(data, context, finding),
-  'daemon-hung': restart,
+  'daemon-stopping': (data, context, finding) =>
+    (data.says.isStuck ? fix('restart-daemon', { of: 'kill' }) : wait)(data, context, finding),
+  'daemon-hung': draftHungDaemon,
   'release-fails': manual('change-version'),
-  'member-removed': manual('retire-member'),
-  'certificate-mismatch': (data, context, finding) =>
-    (data.says.of === 'file' ? manual('copy-certificate') : restart)(data, context, finding),
+  'member-removed': ({ members, says: { running } }) => [
+    running.length === 0
+      ? draftManual('edit-configuration', members)
+      : { ...draftManual('retire-member', running), commands: runOn(running, { of: 'fence' }) },
+  ],
+  'certificate-mismatch': draftCertificateCopy,
   'certificate-expiring': manual('renew-certificate'),
   'certificate-expired': manual('replace-certificate'),
-  'peer-unreachable': manual('open-cluster-port', 'firewall'),
+  'peer-unreachable': ({ members, says }, context) => [draftLinkRepair(context, members, says.trouble)],
   'cluster-split': manual('resolve-split'),
   'member-unresponsive': restart,
   'pool-unavailable': manual('fix-storage-pool', 'storage'),
@@ -190,73 +197,6 @@ function draftChannelSwitch(members: FindingData['members'], channel: string): S
     : draftManual('switch-channel', members);
 }
 
-function draftDaemonDown(
-  data: FindingData<'daemon-down'>,
-  context: PlannerContext,
-  finding: Finding,
-): readonly StepDraft[] {
-  const { members, says } = data;
-  switch (says.of) {
-    case 'stopped':
-      return draftStartUnlessSkewed(context, finding);
-    case 'starting':
-      return [{ ...draftFix('wait', members, []), ...(says.isLeaderless ? { isSymptom: true } : {}) }];
-    case 'hanging':
-      return [
-        says.at === 'storage'
-          ? draftManual('fix-storage-pool', members, 'storage')
-          : draftManual('fix-network', members, 'networks'),
-      ];
-    default:
-      return assertNever(says);
-  }
-}
-
-/** During version skew, the recovery decides whether and when a stopped daemon is started. */
-function draftStartUnlessSkewed(context: PlannerContext, finding: Finding): readonly StepDraft[] {
-  if (isRecoveryPlannable(context)) return draftRecovery(context, finding);
-  const start = withOwnInstructions(context, draftStart(context, finding.members));
-  const isSkewed = context.input.diagnosis.findings.some(
-    (other) => suggestsRecovery(other) && other.kind !== 'daemon-down' && other.kind !== 'healing-on',
-  );
-  return [isSkewed ? { ...start, isSymptom: true } : start];
-}
-
-/** Startup errors whose cause the probe measures. If no finding reports that cause, it is gone. */
-const MEASURED_CAUSES: ReadonlySet<string> = new Set(['no_space']);
-
-function draftUnitRepair(
-  data: FindingData<'unit-failed-or-disabled'>,
-  context: PlannerContext,
-  finding: Finding,
-): readonly StepDraft[] {
-  const { members, says } = data;
-  switch (says.of) {
-    case 'given-up': {
-      if (says.why === 'versions') return draftRecovery(context, finding);
-      if (says.why === 'elsewhere') return symptom(data, context, finding);
-      const start = withOwnInstructions(context, draftStart(context, members));
-      // A start that fails again leaves a log line with the cause.
-      if (says.line === null || MEASURED_CAUSES.has(says.line.pattern)) return [start];
-      return [draftManual('fix-startup-failure', members, 'log'), start];
-    }
-    case 'switched-off': {
-      if (says.by === null) return [draftManual('enable-service', members)];
-      const commands =
-        says.by === 'snap'
-          ? runOn(members, { of: 'enable-snap' })
-          : [...runOn(members, { of: 'enable-sockets' }), ...buildStartCommands(context, members)];
-      return [draftFix('enable-service', members, commands)];
-    }
-    case 'not-after-reboot':
-      return [draftFix('enable-service', members, runOn(members, { of: 'enable-sockets' }))];
-    case 'broken':
-      return [draftFix('repair-snap', members, runOn(members, { of: 'remount', revision: says.revision }))];
-    default:
-      return assertNever(says);
-  }
-}
-
 /** The step is always to bring the member back. Its instructions name the last resort, if that is available now. */
 function draftDeadRow(
   { members }: FindingData<'dead-row-blocks'>,
@@ -270,40 +210,4 @@ function draftDeadRow(
   return [
     isAvailable ? bringBack : { ...withOwnInstructions(context, draftManual('reach-host', members)), isSymptom: true },
   ];
-}
-
-function draftQuorumRepair(
-  { members, says }: FindingData<'quorum-lost'>,
-  context: PlannerContext,
-): readonly StepDraft[] {
-  if (says.of === 'missing') {
-    if (says.survivor === null && says.stopped.length > 0)
-      return [withOwnInstructions(context, draftStart(context, says.stopped))];
-    if (says.unseen.length > 0) return [{ ...draftManual('reach-host', says.unseen), isPreferred: true }];
-    return [{ ...draftManual('investigate', members), isSymptom: true }];
-  }
-  const { running, trouble } = says;
-  switch (trouble) {
-    case null: {
-      const restarted = withOwnInstructions(context, draftRestart(context, running));
-      // Daemons that are still starting need up to a minute to elect a leader.
-      return [
-        { ...(inPhase(context, 'serving').length === 0 ? draftFix('wait', running, []) : restarted), isSymptom: true },
-      ];
-    }
-    case 'expired':
-    case 'certificate':
-      return [draftManual('replace-certificate', running, 'clock')];
-    case 'names':
-      return [draftManual('fix-name-resolution', running)];
-    case 'own-address':
-      return [draftManual('restore-address', running, 'addresses')];
-    case 'network':
-      return [draftManual('open-cluster-port', running, 'firewall')];
-    case 'forbidden':
-    case 'nobody':
-      return [{ ...draftManual('investigate', running, 'log'), isSymptom: true }];
-    default:
-      return assertNever(trouble);
-  }
 }

@@ -9,7 +9,7 @@ import type { RemediationStep } from '../finding/remediation-step.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
 import type { PlannerContext } from '../strategies/shared/planner-context.ts';
 import { draftFindingSteps } from './finding-steps.ts';
-import { draftAbortChanges, draftManual, type StepDraft, withOwnInstructions } from './step-drafts.ts';
+import { draftAbortChanges, draftFix, draftManual, type StepDraft, withOwnInstructions } from './step-drafts.ts';
 import { type EvaluatedNeed, evaluateNeeds } from './step-needs.ts';
 
 export interface RemediationList {
@@ -154,11 +154,19 @@ function listNeeds(context: PlannerContext, entry: Entry, others: readonly Entry
   return [{ need: 'recovery-checks', members: [], isMet: blockedBy === undefined, establishedBy }];
 }
 
-/** A snapd change that waits for LXD has no step of its own, until another step needs snapd. */
-function draftMissingEntry(context: PlannerContext, entry: Entry, need: EvaluatedNeed<Entry>): readonly Entry[] {
-  if (entry.isOptional || need.need !== 'idle-snapd') return [];
-  const draft = withOwnInstructions(context, draftAbortChanges(context, need.members));
-  return [{ ...draft, way: draft.way ?? entry.way, sources: new Map(), isOptional: false }];
+/** A snapd change that waits for LXD, and a heartbeat that is due, have no step until another step needs them. */
+function draftMissingEntry(
+  context: PlannerContext,
+  entry: Entry,
+  { need, members }: EvaluatedNeed<Entry>,
+): readonly Entry[] {
+  const { isOptional } = entry;
+  if (need !== 'heartbeat' && (need !== 'idle-snapd' || isOptional)) return [];
+  const draft = withOwnInstructions(
+    context,
+    need === 'heartbeat' ? draftFix('wait', members, []) : draftAbortChanges(context, members),
+  );
+  return [{ ...draft, way: draft.way ?? entry.way, sources: new Map(), isOptional }];
 }
 
 function toStep(entry: Entry, needs: readonly EvaluatedNeed<Entry>[]): RemediationStep {

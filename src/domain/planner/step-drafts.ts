@@ -46,6 +46,10 @@ export function draftManual(action: RemediationAction, members: readonly MemberN
   return { action, members, commands, isManual: true };
 }
 
+export function draftSymptom(members: readonly MemberName[]): StepDraft {
+  return { ...draftManual('investigate', members), isSymptom: true };
+}
+
 /** Makes the step's title and commands its instructions. */
 export function withOwnInstructions({ input }: PlannerContext, draft: StepDraft): StepDraft {
   const { action, members, commands } = draft;

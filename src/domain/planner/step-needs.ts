@@ -26,10 +26,11 @@ const NEEDS_BY_ACTION: Readonly<Record<RemediationAction, readonly Need[]>> = {
   'start-daemon': [...TO_START, 'startable'],
   'reload-daemon': [...TO_START, 'startable', 'consistent-versions', 'peers'],
   'restart-daemon': [...TO_START, 'startable'],
+  'resume-daemon': ['ssh'],
   'edit-configuration': [],
   'fix-membership': ['leader'],
-  'retire-member': ['ssh'],
-  'restore-member': ['daemon', 'free-disk', 'leader'],
+  'retire-member': ['ssh', 'idle-snapd'],
+  'restore-member': ['daemon', 'heartbeat', 'free-disk', 'leader'],
   'copy-certificate': TO_START,
   'renew-certificate': ['clock', 'daemon', 'leader'],
   'replace-certificate': [...TO_START, 'clock'],
@@ -63,7 +64,7 @@ type NeedRule =
   /** Read from the member's facts. `establishedBy: null` means whatever repairs that member. */
   | {
       readonly kind: 'member-fact';
-      readonly holds: (member: PlannerContext['members'][number]) => boolean;
+      readonly holds: (member: PlannerContext['members'][number], context: PlannerContext) => boolean;
       readonly establishedBy: readonly RemediationAction[] | null;
     }
   /** Read from the cluster's facts, and established by whatever repairs any member. */
@@ -98,6 +99,7 @@ const NEED_RULES: Readonly<Record<Exclude<Need, 'recovery-checks'>, NeedRule>> =
   'consistent-versions': { kind: 'in-cluster', establishedBy: ['recover', 'change-version', 'correct-counts'] },
   peers: { kind: 'on-member', establishedBy: ['open-cluster-port'] },
   daemon: { kind: 'member-fact', holds: ({ phase }) => phase === 'serving', establishedBy: null },
+  heartbeat: { kind: 'member-fact', holds: isHeard, establishedBy: null },
   leader: { kind: 'cluster-fact', holds: hasLeader },
   majority: { kind: 'cluster-fact', holds: (context, { members }) => hasMajorityWithout(context, members) },
 };
@@ -110,6 +112,12 @@ export function listActiveChanges(facts: MemberFacts | null): readonly SnapChang
   return (facts?.changes ?? []).filter(
     ({ status, summary }) => !SETTLED.has(status) && (/\blxd\b/i.test(summary) || !/"[^"]+"/.test(summary)),
   );
+}
+
+/** Just after a start, a member is online before the others can use it. A daemon that is down is a need of its own. */
+function isHeard({ member, phase }: PlannerContext['members'][number], { input }: PlannerContext): boolean {
+  const results = input.diagnosis.checks.find((one) => one.member === member)?.results ?? [];
+  return phase !== 'serving' || results.some(({ check, state }) => check === 'heartbeat' && state === 'passed');
 }
 
 /** Only a leader can answer a query of the live database. */
@@ -157,7 +165,7 @@ function evaluateRule<Step extends StepOutline>(
   if (rule.kind === 'in-cluster') return { isMet: candidates.length === 0, members: [], establishedBy: candidates };
   const members = step.members.filter((name) =>
     rule.kind === 'member-fact'
-      ? !context.members.some((one) => one.member === name && rule.holds(one))
+      ? !context.members.some((one) => one.member === name && rule.holds(one, context))
       : candidates.some((other) => other.members.includes(name)),
   );
   const onMembers = candidates.filter((other) =>

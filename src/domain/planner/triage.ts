@@ -6,6 +6,7 @@ import type { RemediationStep } from '../finding/remediation-step.ts';
 import type { ClusterObservation } from '../observation/observation.ts';
 import type { ReleaseTable } from '../observation/release.ts';
 import { buildPlannerContext } from '../strategies/shared/planner-context.ts';
+import { offerOperations } from './offer-operations.ts';
 import { buildRemediationList } from './remediation-list.ts';
 
 export interface Triage extends Diagnosis {
@@ -19,22 +20,21 @@ const NO_PRUNING = { keep: 0, olderThanMs: 0 };
 /** Diagnoses a cluster and orders the remediation. Deterministic, and never throws. */
 export function diagnose(observation: ClusterObservation, releases: ReleaseTable): Triage {
   const diagnosis = runDiagnosisRules(observation, releases);
-  const { steps, findings } = buildRemediationList(
-    buildPlannerContext({
-      observation,
-      diagnosis,
-      releases,
-      cluster: { name: observation.cluster, backups: NO_PRUNING },
-      to: null,
-      instances: 'keep',
-      confirmStop: 'at-approval',
-      run: null,
-    }),
-  );
+  const context = buildPlannerContext({
+    observation,
+    diagnosis,
+    releases,
+    cluster: { name: observation.cluster, backups: NO_PRUNING },
+    to: null,
+    instances: 'keep',
+    confirmStop: 'at-approval',
+    run: null,
+  });
+  const { steps, findings } = buildRemediationList(context);
   return {
     ...diagnosis,
     findings: isHealthy(diagnosis) ? findings.map(markOtherwiseHealthy) : findings,
-    remediation: steps,
+    remediation: offerOperations(context, steps),
   };
 }
 

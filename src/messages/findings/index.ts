@@ -7,7 +7,7 @@ import type { FindingData, FindingTitleData } from '../../domain/message-params/
 import { formatAction } from '../actions.ts';
 import { formatManualFix } from '../manual-fixes.ts';
 import { formatAccessFixes } from '../member-access.ts';
-import { formatPrerequisites } from '../remediation-steps.ts';
+import { withPrerequisites } from '../remediation-steps.ts';
 import { CERTIFICATE_FINDING_MESSAGES } from './certificates.ts';
 import { RESOURCE_FINDING_MESSAGES } from './resources.ts';
 import { DAEMON_FINDING_MESSAGES } from './daemon.ts';
@@ -71,7 +71,7 @@ export function formatFindingCause(finding: Finding): string {
  */
 export function formatFindingAction({ way }: Pick<Finding, 'way'>): RichText {
   const action = 'kind' in way.act ? formatFindingText(way.act).act : formatAction(way.act);
-  return richText`${formatPrerequisites(way.first)}${action}`;
+  return withPrerequisites(action, way.first);
 }
 
 /** The action followed by its command, such as `Check again: status prod`. `renderCommand` formats the command. */

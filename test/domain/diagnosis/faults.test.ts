@@ -398,7 +398,7 @@ testFaults('membership', [
     'an evacuated member is off',
     onM2({ reach: UNREACHABLE }, { row: { m2: { ...SILENT, state: 'evacuated' } } }),
     ['warning member-unreachable m2', 'warning member-evacuated m2'],
-    /Once LXD is online on m2/,
+    /once LXD is online on m2/,
   ],
   [
     'a host has been silent for only ten minutes',

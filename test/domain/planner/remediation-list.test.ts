@@ -1,14 +1,17 @@
 /** The order of the remediation list where several faults meet, and the commands of its steps. */
 import { describe, expect, test } from 'vitest';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
+import { formatNextCommand } from '../../../src/domain/finding/remediation.ts';
 import { diagnose } from '../../../src/domain/planner/triage.ts';
 import { formatRemediationText } from '../../../src/messages/findings/index.ts';
 import { formatShellCommand } from '../../../src/messages/remediation-steps.ts';
 import {
   BUSY_SNAPD,
   combineFaults,
+  DAMAGED_DATABASE,
   FULL_DISK,
   LEFTOVER_PATCH,
+  OTHER_CERTIFICATE,
   SILENT_DATABASE,
 } from '../../support/faulty-observation.ts';
 import type { MemberSpec, ObservationSpec } from '../../support/observation-spec.ts';
@@ -111,6 +114,43 @@ test('no refresh is planned or advised on a member whose snap change the plan wo
   );
   expect(listSteps(observation)).toEqual(['abort-snap-change m3', 'change-version m3 (needs idle-snapd)']);
   expect(listFirstCommands(observation)).toEqual(['m3$ sudo systemctl stop snap.lxd.activate.service']);
+});
+
+describe('a damaged database copy', () => {
+  test('is moved aside between a stop and a start while a majority is online', () => {
+    expect(listFirstCommands(observe({ m2: DAMAGED_DATABASE }))).toEqual([
+      expect.stringMatching(/^m2\$ .*echo crashed .*systemctl stop snap.lxd.daemon.service$/),
+      expect.stringMatching(/^m2\$ sudo mv .*database\/global .*global.damaged$/),
+      expect.stringMatching(/^m2\$ .*systemctl start /),
+    ]);
+  });
+
+  test('is left alone until the majority is back', () => {
+    const steps = listSteps(observe({ m2: DAMAGED_DATABASE, m3: STOPPED }, { source: 'disk' }));
+    expect(steps[0]).toBe('start-daemon m3');
+    expect(steps.join()).not.toContain('reset-database-copy');
+  });
+
+  test('gets no commands on the first member, which would found a new cluster', () => {
+    expect(listFirstCommands(observe({ m1: DAMAGED_DATABASE }))).toEqual([]);
+  });
+});
+
+test('a missed certificate renewal is copied from an online member, and the waiting daemon is replaced', () => {
+  const current = { facts: { clusterCertificate: 'a'.repeat(64) } };
+  expect(listFirstCommands(observe({ m1: current, m2: OTHER_CERTIFICATE, m3: current }))).toEqual([
+    expect.stringMatching(/^null\$ ssh \S+ sudo tar .* cluster.crt cluster.key \| ssh \S+ sudo tar /),
+    expect.stringMatching(/^m2\$ sudo kill -9 /),
+  ]);
+});
+
+test.each<[string, Faults, readonly (string | null)[]]>([
+  ['recover for the first step', { m2: STOPPED }, ['recover prod']],
+  ['restart for a later step', { m2: STOPPED, m3: FULL_DISK }, [null, 'restart prod m2']],
+  ['nothing for a step that is not ready', { m2: combineFaults(STOPPED, FULL_DISK) }, [null, null]],
+])('Lockstep offers %s', (_name, faults, expected) => {
+  const { remediation } = diagnose(observe(faults), RELEASES);
+  expect(remediation.map(({ lockstep }) => (lockstep === null ? null : formatNextCommand(lockstep)))).toEqual(expected);
 });
 
 test('output from a member cannot add to a shell command', () => {

@@ -53,8 +53,10 @@ function listObstacles({ member, run }: MemberCommand, triage: Triage, observati
   const obstacles = {
     'full disk': starts && isDiskFull,
     'patch file': starts && typeof facts.leftovers?.patchGlobal === 'string',
-    'busy snapd': ['refresh', 'hold-refreshes', 'switch-channel', 'rewrite-units'].includes(run.of) && isSnapdBusy,
-    'daemon not ready': ['reload', 'restore', 'sql'].includes(run.of) && !isReady,
+    'busy snapd':
+      ['refresh', 'hold-refreshes', 'switch-channel', 'rewrite-units', 'fence'].includes(run.of) && isSnapdBusy,
+    'daemon not ready': ['restore', 'sql'].includes(run.of) && !isReady,
+    'reload deferred': run.of === 'reload' && facts.ready === 'not-ready',
     'no leader': ['restore', 'sql', 'move-database'].includes(run.of) && !hasLeader,
     'no majority': run.of === 'move-database' && online.length < 2,
   };
