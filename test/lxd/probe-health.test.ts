@@ -107,6 +107,20 @@ test('reads the dates of a certificate, and not a private key in the same file',
   });
 });
 
+test('sends no debug lines from the log or the journal', () => {
+  const root = createMember();
+  const lines = [
+    'time="2026-11-23T04:35:55Z" level=error msg="Failed to start the daemon"',
+    'time="2026-11-23T04:35:56Z" level=debug msg="API request" body="dqlite SECRET"',
+  ];
+  root.put(`${SNAP_COMMON_DIR}/lxd/logs/lxd.log`, `${lines.join('\n')}\n`);
+  root.answer('journalctl.-u', lines.map((line) => `2026-11-23T04:35:56.0+0000 m1 lxd.daemon[42]: ${line}\n`).join(''));
+  root.answer('curl.ready.code', '503');
+  const output = root.call(PROBE_CALL).stdout.toString();
+  expect(output.match(/Failed to start the daemon/g)).toHaveLength(2);
+  expect(output).not.toContain('SECRET');
+});
+
 describe('the daemon', () => {
   test('is reported as suspended, with its age and the age of its unit state', () => {
     const root = createMember();

@@ -1,4 +1,5 @@
-# LXD's log file and the journal of its service.
+# LXD's log file and the journal of its service. Debug lines never leave the member, because they hold request bodies.
+. lib/journal.sh
 . probe/frame.sh
 
 # Selects the lines of lxd.log to send, with one pattern per line. It must pass every line that Lockstep's log patterns
@@ -54,11 +55,15 @@ collect_log() {
   {
     timeout -k 1 3 tail -c 262144 "$DATA_DIR/logs/lxd.log" 2>"$parts_dir/log.err" </dev/null
     add_part log $?
-  } | grep -aE "$LOG_FILTER" >"$parts_dir/log"
+  } | grep -aE "$LOG_FILTER" | grep -avE "^$DEBUG_MESSAGE" >"$parts_dir/log"
 }
 
-# Reads the journal at most once per probe.
+# Reads the journal at most once per probe. It reads more lines than it sends, because most may be debug lines.
 collect_journal() {
   [ ! -e "$parts_dir/journal.rc" ] || return 0
-  capture_part journal 3 journalctl -u "$SERVICE_UNIT" -n 300 -o short-iso-precise --no-pager -q
+  {
+    timeout -k 1 3 journalctl -u "$SERVICE_UNIT" -n 3000 -o short-iso-precise --no-pager -q \
+      2>"$parts_dir/journal.err" </dev/null
+    add_part journal $?
+  } | drop_debug_lines | tail -n 300 >"$parts_dir/journal"
 }
