@@ -36,6 +36,7 @@ export const LOG_SAMPLES: Readonly<Record<string, string>> = {
   pool_unavailable: 'level=error msg="Failed mounting storage pool" err="no such pool" pool=data',
   network_unavailable:
     'level=error msg="Failed initializing network" err="Failed starting" network=br1 project=default',
+  lookup_failed: 'level=error msg="Failed to start the daemon" err="listen tcp: lookup m1: no such host"',
   heartbeat_failed: 'level=warning msg="Failed heartbeat" remote="10.0.0.2:8443"',
   heartbeat_rejected: 'level=warning msg="Rejecting heartbeat request as shutting down"',
   notify_failed: 'level=warning msg="Could not notify all nodes of database upgrade"',

@@ -9,7 +9,7 @@ import type { LogFact } from '../observation/observation.ts';
 import { isRecentLine, pickNewestLine } from './log-analysis.ts';
 import { isDiskFull } from './host.ts';
 import { lacksQuorum } from './quorum.ts';
-import { getMemberTime, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
+import { getMemberTime, hasJustStarted, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
 import { isMemberOnline } from './version-skew.ts';
 import { getErrorText, apiEvidence, logEvidence, memberNames, rowEvidence, snapEvidence } from './rule-helpers.ts';
 
@@ -26,7 +26,7 @@ function listMembersWithoutDatabase(context: DiagnosisContext): readonly Reachab
   const { rows, reached } = context;
   // Without quorum no query can succeed, and `quorum-lost` already reports that.
   if (rows?.source === 'live' || lacksQuorum(context)) return [];
-  const clustered = reached.filter(({ facts, phase }) => facts.clustered !== false && phase !== 'stopped');
+  const clustered = reached.filter((node) => node.facts.clustered !== false && !isOutOfService(node));
   // While some members are starting or failing to start, a single timed-out database query proves nothing. A later
   // probe will decide.
   const failing = clustered.filter(
@@ -35,10 +35,19 @@ function listMembersWithoutDatabase(context: DiagnosisContext): readonly Reachab
   return failing.length === clustered.length ? failing : [];
 }
 
+/** Returns whether the daemon is stopped or has long been silent, so that the others cannot be waiting for its start. */
+function isOutOfService(node: ReachableMember): boolean {
+  return node.phase === 'stopped' || (node.phase === 'unknown' && node.facts.process !== null && !hasJustStarted(node));
+}
+
 const DATABASE_ERROR_PATTERNS: ReadonlySet<string> = new Set(['cli_tx', 'engine_error', 'no_leader', 'trouble']);
 
 /** SQLite errors that indicate a problem with the disk or the database files. */
 const DISK_ERROR = /disk I\/O error|malformed|readonly database|disk is full|unable to open database file/;
+
+export function isDiskError({ text }: LogFact): boolean {
+  return DISK_ERROR.test(text);
+}
 
 function checkDatabaseUnresponsive(context: DiagnosisContext): readonly Finding[] {
   const affected = listMembersWithoutDatabase(context);
@@ -54,7 +63,7 @@ function checkDatabaseUnresponsive(context: DiagnosisContext): readonly Finding[
         members: memberNames(affected),
         says: {
           said: lines[0] === undefined ? null : getErrorText(lines[0].line),
-          isDisk: lines.some(({ line }) => DISK_ERROR.test(line.text)),
+          isDisk: lines.some(({ line }) => isDiskError(line)),
           spares: listSpareMembers(context),
           full: memberNames(context.reached.filter(isDiskFull)),
         },
@@ -84,7 +93,7 @@ function listSpareMembers({ reached }: DiagnosisContext): readonly MemberName[] 
 }
 
 /** Returns the member's newest recent log line about a database error. */
-function findRecentDatabaseError(node: ReachableMember): LogFact | null {
+export function findRecentDatabaseError(node: ReachableMember): LogFact | null {
   const now = getMemberTime(node.observation);
   return pickNewestLine(
     node.facts.log.filter((line) => DATABASE_ERROR_PATTERNS.has(line.pattern) && isRecentLine(line, now)),

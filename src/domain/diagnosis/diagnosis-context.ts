@@ -13,7 +13,7 @@ import {
 } from '../observation/observation.ts';
 import type { ReleaseTable } from '../observation/release.ts';
 import { hasDowngradeFix, getInstalledCount, getRunningCount } from './installed-binary.ts';
-import { isRecentLine, findNewestFatal, findUnrecognizedError } from './log-analysis.ts';
+import { findDaemonStartTime, isRecentLine, findNewestFatal, findUnrecognizedError } from './log-analysis.ts';
 import { relabelLostLeaderErrors } from './lost-leader.ts';
 import { getDaemonPhase } from './daemon-phase.ts';
 import { chooseNodesTable } from './nodes-table.ts';
@@ -136,4 +136,15 @@ export function findCurrentFatal(node: ReachableMember): LogFact | null {
   if (line === null) return null;
   if (phase === 'stopped') return hasFailed ? line : null;
   return isRecentLine(line, getMemberTime(node.observation)) ? line : null;
+}
+
+/** Returns how long ago the member's daemon started, or null if neither its process nor its log shows that. */
+export function getDaemonAgeMs({ facts, observation }: ReachableMember): number | null {
+  const startedAt = findDaemonStartTime(facts);
+  return facts.process?.ageMs ?? (startedAt === null ? null : getMemberTime(observation) - startedAt);
+}
+
+/** A daemon that has just started may not listen yet, and the leader's next heartbeat is still to come. */
+export function hasJustStarted(node: ReachableMember): boolean {
+  return (getDaemonAgeMs(node) ?? Number.POSITIVE_INFINITY) < 60_000;
 }

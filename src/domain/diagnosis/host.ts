@@ -4,7 +4,8 @@
 import { type Finding, createFinding } from '../finding/finding.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
 import type { DiskFacts, LogFact } from '../observation/observation.ts';
-import { listFailedDials } from './dial-errors.ts';
+import { DAY_MS } from '../time/units.ts';
+import { listBrokenLinks, listFailedDials } from './dial-errors.ts';
 import { findDaemonStartTime, findNewestLine, isRecentLine, pickNewestLine } from './log-analysis.ts';
 import { findSilenceMs, MAX_CLOCK_SKEW_MS } from './connectivity.ts';
 import { getMemberTime, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
@@ -68,10 +69,20 @@ function reportClockSkew(
   reference: 'members' | 'here',
 ): Finding {
   const offsets = affected.map(({ member, offsetMs }) => ({ member, offsetMs }));
+  const rejecting = listBrokenLinks(context).filter(({ trouble }) => trouble === 'expired');
+  // Only a clock that is off by days falls outside the validity period of a certificate that is valid now.
+  const cutOff = affected.filter(
+    ({ member, offsetMs }) => Math.abs(offsetMs) > DAY_MS && rejecting.some(({ from }) => from.member === member),
+  );
   return createFinding(
-    { kind: 'clock-skew', members: memberNames(affected), says: { of: reference, offsets } },
     {
-      severity: 'warning',
+      kind: 'clock-skew',
+      members: memberNames(affected),
+      says: { of: reference, offsets, isCutOff: cutOff.length > 0 },
+    },
+    {
+      severity: cutOff.length > 0 ? 'critical' : 'warning',
+      ...(cutOff.length > 0 ? { covers: memberNames(cutOff) } : {}),
       evidence: all.map((node) => ({
         member: node.member,
         source: 'ssh',

@@ -1,16 +1,18 @@
 /**
  * Rules for a running member that does not take part in a cluster that has a leader: it cannot connect to the others,
- * they cannot connect to it, or its API hangs. They run after the rules for host, membership and certificates, whose
+ * they cannot connect to it, it finds no leader, or its API hangs. They run after the rules for host, membership and certificates, whose
  * findings explain the same symptoms better.
  */
 import { type Finding, createFinding } from '../finding/finding.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
 import type { FailedPart } from '../observation/observation.ts';
 import { findSilenceMs } from './connectivity.ts';
-import type { DiagnosisContext, ReachableMember } from './diagnosis-context.ts';
-import { type BrokenLink, listBrokenLinks, selectTellingLink } from './dial-errors.ts';
+import { findRecentDatabaseError, isDiskError } from './contradictions.ts';
+import { getDaemonAgeMs, hasJustStarted, type DiagnosisContext, type ReachableMember } from './diagnosis-context.ts';
+import { findNewestLine, getWaitReason, WAITING_FOR_LEADER } from './log-analysis.ts';
+import { listBrokenLinks, selectTellingLink } from './dial-errors.ts';
 import { isStandalone } from './membership.ts';
-import { groupBy, memberNames, snapEvidence } from './rule-helpers.ts';
+import { getErrorText, groupBy, logEvidence, memberNames, snapEvidence } from './rule-helpers.ts';
 import { hasLiveDatabase, hasReachedLeader, isClusterOperational, isMemberOnline } from './version-skew.ts';
 
 /** `explained` are the members for which an earlier finding gives the cause. */
@@ -19,7 +21,7 @@ export function isolationRules(context: DiagnosisContext, explained: ReadonlySet
   const candidates = context.reached.filter((node) => !explained.has(node.member) && !isStandalone(node));
   const cutOff = checkCutOff(context, candidates);
   const connected = candidates.filter(({ member }) => !cutOff.some(({ members }) => members.includes(member)));
-  return [...cutOff, ...checkUnresponsive(context, connected)];
+  return [...cutOff, ...checkUnresponsive(context, connected), ...checkLeaderless(context, connected)];
 }
 
 function checkCutOff(context: DiagnosisContext, candidates: readonly ReachableMember[]): readonly Finding[] {
@@ -28,8 +30,10 @@ function checkCutOff(context: DiagnosisContext, candidates: readonly ReachableMe
     const outbound = hasReachedLeader(node) ? [] : all.filter(({ from, to }) => from === node && hasLiveDatabase(to));
     const isSilent = findSilenceMs(context, node) !== null;
     const inbound = isSilent ? all.filter(({ from, to }) => to === node && hasLiveDatabase(from)) : [];
-    // A daemon that has just started refused the leader's last heartbeats.
-    const links = [...outbound, ...inbound.filter(({ trouble }) => outbound.length > 0 || isLasting(node, trouble))];
+    const links = [
+      ...outbound,
+      ...(outbound.length > 0 || (isMemberOnline(node) && !hasJustStarted(node)) ? inbound : []),
+    ];
     const telling = selectTellingLink(links);
     return telling === null ? [] : [{ ...node, links, telling, isOutbound: outbound.length > 0 }];
   });
@@ -60,10 +64,6 @@ function checkCutOff(context: DiagnosisContext, candidates: readonly ReachableMe
   });
 }
 
-function isLasting(node: ReachableMember, trouble: BrokenLink['trouble']): boolean {
-  return isMemberOnline(node) && (trouble !== 'nobody' || node.facts.connectivity !== undefined);
-}
-
 /** The requests that a ready daemon must answer: a query of the global database, `/1.0` and the member list. */
 function listUnanswered({ facts }: ReachableMember): readonly FailedPart[] {
   return facts.failedParts.filter(
@@ -78,18 +78,68 @@ function checkUnresponsive(context: DiagnosisContext, candidates: readonly Reach
   );
   // If no member answers while one is offline, they may all be waiting for that one.
   if (affected.length === 0 || (responsive.length === 0 && !context.members.every(isMemberOnline))) return [];
+  const diskErrors = affected.flatMap((node) => {
+    const line = findRecentDatabaseError(node);
+    return line !== null && isDiskError(line) ? [{ member: node.member, line }] : [];
+  });
   return [
     createFinding(
       {
         kind: 'member-unresponsive',
         members: memberNames(affected),
-        says: { request: affected.every(hasLiveDatabase) ? 'api' : 'database', responsive: memberNames(responsive) },
+        says: {
+          request: affected.every(hasLiveDatabase) ? 'api' : 'database',
+          responsive: memberNames(responsive),
+          diskError: diskErrors[0] === undefined ? null : getErrorText(diskErrors[0].line),
+        },
       },
       {
         severity: responsive.length > 0 ? 'warning' : 'critical',
-        evidence: affected.flatMap((node) =>
-          listUnanswered(node).map((part) => snapEvidence(node, { shows: 'part', ...part })),
-        ),
+        evidence: [
+          ...diskErrors.map(({ member, line }) => logEvidence(member, line)),
+          ...affected.flatMap((node) =>
+            listUnanswered(node).map((part) => snapEvidence(node, { shows: 'part', ...part })),
+          ),
+        ],
+        command: buildNextCommand('status', context.cluster),
+      },
+    ),
+  ];
+}
+
+/** A starting daemon finds an existing leader within seconds. It makes an attempt about every three. */
+const MAX_LEADER_SEARCH_MS = 5 * 60_000;
+const MAX_LEADER_SEARCH_ATTEMPTS = 100;
+
+function hasSearchedTooLong(node: ReachableMember): boolean {
+  const ageMs = getDaemonAgeMs(node);
+  const attempts = Number(findNewestLine(node.facts, ['connecting_global_db'])?.captures[0] ?? 0);
+  return ageMs === null ? attempts > MAX_LEADER_SEARCH_ATTEMPTS : ageMs > MAX_LEADER_SEARCH_MS;
+}
+
+function checkLeaderless(context: DiagnosisContext, candidates: readonly ReachableMember[]): readonly Finding[] {
+  const affected = candidates.filter(
+    (node) =>
+      node.phase === 'waiting' &&
+      !hasLiveDatabase(node) &&
+      getWaitReason(node.facts) === 'leader' &&
+      hasSearchedTooLong(node),
+  );
+  if (affected.length === 0 || !isClusterOperational(context)) return [];
+  const responsive = context.reached.filter((node) => isMemberOnline(node) && hasLiveDatabase(node));
+  return [
+    createFinding(
+      {
+        kind: 'member-unresponsive',
+        members: memberNames(affected),
+        says: { request: 'leader', responsive: memberNames(responsive), diskError: null },
+      },
+      {
+        severity: 'warning',
+        evidence: affected.flatMap((node) => {
+          const line = findNewestLine(node.facts, WAITING_FOR_LEADER);
+          return line === null ? [] : [logEvidence(node.member, line)];
+        }),
         command: buildNextCommand('status', context.cluster),
       },
     ),

@@ -107,15 +107,17 @@ function findAttemptCause(attempt: readonly LogFact[]): LogFact | null {
   const causes = fatal.filter((line) => !WRAPPER_PATTERNS.has(line.pattern));
   const wrapperTexts = new Set(fatal.filter((line) => WRAPPER_PATTERNS.has(line.pattern)).map((line) => line.text));
   const exitErrors = causes.filter((line) => wrapperTexts.has(line.text) || isExitError(line));
+  const wrapped = fatal.filter((line) => WRAPPER_PATTERNS.has(line.pattern) && !isWrapperError(line));
   const unrecognized = attempt.filter((line) => line.severity === UNRECOGNIZED_ERROR);
   return (
     causes.find((line) => line.pattern === 'schema_too_new_local') ??
     pickNewestLine(exitErrors.filter((line) => line.pattern === 'no_space')) ??
     pickNewestLine(exitErrors) ??
-    pickNewestLine(fatal.filter((line) => WRAPPER_PATTERNS.has(line.pattern) && !isWrapperError(line))) ??
+    pickNewestLine(wrapped.filter((line) => line.pattern !== 'snap_failed')) ??
     pickNewestLine(unrecognized.filter(isExitError)) ??
     findFirstOfNewestPattern(causes.filter((line) => !isWarning(line))) ??
     selectUnrecognized(unrecognized) ??
+    pickNewestLine(wrapped) ??
     findFirstOfNewestPattern(causes)
   );
 }

@@ -54,7 +54,9 @@ function checkNotSnap(context: DiagnosisContext): readonly Finding[] {
 }
 
 function checkNotClustered(context: DiagnosisContext): readonly Finding[] {
-  const reinstalled = context.reached.filter((node) => isStandalone(node) && node.row !== null);
+  const reinstalled = context.reached.filter(
+    (node) => isStandalone(node) && node.row !== null && node.row.state !== 'pending',
+  );
   const outside = context.reached.filter((node) => hasNotJoined(context, node));
   return [...reinstalled.map((node) => reportReinstalled(context, node)), ...reportNotJoined(context, outside)];
 }

@@ -9,7 +9,14 @@ import { buildNextCommand } from '../finding/remediation.ts';
 import { isRecentLine, findNewestLine, WAITING_FOR_LEADER, getWaitReason } from './log-analysis.ts';
 import { getHeartbeatAgeMs, getOfflineThresholdMs } from './connectivity.ts';
 import { type BrokenLink, listBrokenLinks, selectTellingLink } from './dial-errors.ts';
-import { getMemberTime, type MemberContext, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
+import {
+  findCurrentFatal,
+  getMemberTime,
+  hasJustStarted,
+  type MemberContext,
+  type ReachableMember,
+  type DiagnosisContext,
+} from './diagnosis-context.ts';
 import { isStandalone } from './membership.ts';
 import { isMemberOnline } from './version-skew.ts';
 import { logEvidence, memberNames, snapEvidence } from './rule-helpers.ts';
@@ -39,7 +46,9 @@ export function quorumRules(context: DiagnosisContext): readonly Finding[] {
   if (alive.length === 0) return [];
   const voters = findVoters(context);
   const needed = Math.floor(voters.total / 2) + 1;
-  const reachedVoters = context.reached.filter(({ member }) => memberNames(voters.members).includes(member));
+  const reachedVoters = context.reached.filter(
+    (node) => memberNames(voters.members).includes(node.member) && !isErased(node),
+  );
   const running = reachedVoters.filter(isRunning);
   const stopped = reachedVoters.filter(({ phase }) => phase === 'stopped');
   const noLeaderEvidence = alive.flatMap(findNoLeaderEvidence);
@@ -52,7 +61,9 @@ export function quorumRules(context: DiagnosisContext): readonly Finding[] {
   if (voters.isKnown && voters.total - stopped.length < needed) return [reportMissingVoters(state)];
   // Crash-looping members are up intermittently and can elect a leader if there are enough of them. The root cause is
   // then whatever makes them crash.
-  const looping = reachedVoters.filter(({ phase }) => phase === 'crash-looping');
+  const looping = reachedVoters.filter(
+    (node) => node.phase === 'crash-looping' && !FAILS_BEFORE_VOTING.has(findCurrentFatal(node)?.pattern ?? ''),
+  );
   if (running.length + looping.length >= needed) return [];
   const doQueriesFail = alive.every(({ facts }) => facts.failedParts.some(({ part }) => part === 'global'));
   return noLeaderEvidence.length > 0 || (voters.isKnown && doQueriesFail) ? [reportMissingVoters(state)] : [];
@@ -63,6 +74,18 @@ export function countRunningVoters(context: DiagnosisContext): { running: number
   const { members, total, isKnown } = findVoters(context);
   const running = members.filter(isRunning).length;
   return context.rows?.source === 'live' && isKnown && running > total / 2 ? { running, voters: total } : null;
+}
+
+/** Startup errors that occur before the database engine can take part in an election. */
+const FAILS_BEFORE_VOTING: ReadonlySet<string> = new Set([
+  'dqlite_start_failed',
+  'closed_segment',
+  'bind_failed',
+  'lookup_failed',
+]);
+
+function isErased(node: ReachableMember): boolean {
+  return isStandalone(node) || node.facts.install === 'absent';
 }
 
 function isRunning({ phase }: MemberContext): boolean {
@@ -94,6 +117,7 @@ function reportPartitioned(
       says: {
         of: 'apart',
         running: memberNames(running),
+        isReady: running.every(isMemberOnline),
         trouble: telling?.trouble ?? null,
         said: telling?.said ?? null,
       },
@@ -119,7 +143,10 @@ function reportMissingVoters({
   stopped,
   noLeaderEvidence,
 }: QuorumState): Finding {
-  const reachable = voters.members.filter((node) => node.reachable);
+  const erased = memberNames(context.reached.filter(isErased)).filter((name) =>
+    memberNames(voters.members).includes(name),
+  );
+  const reachable = voters.members.filter((node) => node.reachable && !erased.includes(node.member));
   const [survivor] = [...running, ...voters.standBys.filter(isRunning), ...stopped];
   return createFinding(
     {
@@ -129,6 +156,7 @@ function reportMissingVoters({
         of: 'missing',
         stopped: memberNames(stopped),
         unseen: memberNames(voters.members.filter((node) => !node.reachable)),
+        erased,
         failing: memberNames(reachable.filter((node) => !isRunning(node) && node.phase !== 'stopped')),
         running: running.length,
         needed,
@@ -245,12 +273,13 @@ export function heartbeatRules(context: DiagnosisContext, explained: ReadonlySet
 const HEARTBEAT_STARTUP_MS = 5 * 60_000;
 
 /**
- * Returns whether the log shows a failed or blocked start within the last minute, or systemd's restart counter changed
+ * Returns whether the daemon started or logged a failed or blocked start within the last minute, or systemd's restart counter changed
  * during the probe.
  */
 function hasStartedRecently(memberContext: ReachableMember): boolean {
   const now = getMemberTime(memberContext.observation);
   const unit = memberContext.facts.unit;
+  if (hasJustStarted(memberContext)) return true;
   if (unit !== null && unit.restartsLater !== null && unit.restarts !== unit.restartsLater) return true;
   return memberContext.facts.log.some(
     (line) =>

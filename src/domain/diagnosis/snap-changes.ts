@@ -37,7 +37,10 @@ export function hasActiveChange(node: ReachableMember): boolean {
 
 /** Returns whether LXD was stopped by a snapd change that is in progress, rather than by an operator. */
 export function isStoppedByRefresh(node: ReachableMember): boolean {
-  return node.phase === 'stopped' && hasActiveChange(node);
+  // snapd removes the units while it switches revisions.
+  const isStopped =
+    node.phase === 'stopped' || (node.phase === 'unknown' && node.facts.unit === null && node.facts.process === null);
+  return isStopped && hasActiveChange(node);
 }
 
 function isUndoing(node: ReachableMember): boolean {

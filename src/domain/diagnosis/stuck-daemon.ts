@@ -2,8 +2,14 @@
 import { type Finding, createFinding } from '../finding/finding.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
 import { findSilenceMs } from './connectivity.ts';
-import { findCurrentFatal, getMemberTime, type DiagnosisContext, type ReachableMember } from './diagnosis-context.ts';
-import { findDaemonStartTime, findStopRequest } from './log-analysis.ts';
+import {
+  findCurrentFatal,
+  getDaemonAgeMs,
+  getMemberTime,
+  type DiagnosisContext,
+  type ReachableMember,
+} from './diagnosis-context.ts';
+import { findStopRequest } from './log-analysis.ts';
 import { isUnprivileged } from './member-program.ts';
 import { logEvidence, memberNames, snapEvidence, unitEvidence } from './rule-helpers.ts';
 import { getOutageSeverity } from './version-skew.ts';
@@ -45,9 +51,8 @@ function isSilent({ facts: { unit, process, ready, connectivity } }: ReachableMe
 
 /** If the daemon still sends heartbeats, or refuses connections rather than ignoring them, only its socket is broken. */
 function isHung(context: DiagnosisContext, node: ReachableMember): boolean {
-  const { notReadyReason, process } = node.facts;
-  const startedAt = findDaemonStartTime(node.facts);
-  const ageMs = process?.ageMs ?? (startedAt === null ? null : getMemberTime(node.observation) - startedAt);
+  const { notReadyReason } = node.facts;
+  const ageMs = getDaemonAgeMs(node);
   if (ageMs !== null && ageMs < FIRST_RESPONSE_MS) return false;
   return notReadyReason === undefined ? findSilenceMs(context, node) !== null : notReadyReason === 'timed-out';
 }
@@ -84,7 +89,15 @@ function reportStopping(context: DiagnosisContext, affected: readonly ReachableM
   const forMs = durations.length === 0 ? null : Math.max(...durations);
   return [
     createFinding(
-      { kind: 'daemon-stopping', members: memberNames(affected), says: { forMs, isStuck: (forMs ?? 0) > MAX_STOP_MS } },
+      {
+        kind: 'daemon-stopping',
+        members: memberNames(affected),
+        says: {
+          forMs,
+          isStuck: (forMs ?? 0) > MAX_STOP_MS,
+          hasExited: affected.every(({ facts }) => facts.process === null),
+        },
+      },
       {
         severity: getOutageSeverity(context),
         evidence: affected.flatMap((node) => {

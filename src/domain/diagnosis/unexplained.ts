@@ -3,8 +3,8 @@ import { type Finding, createFinding } from '../finding/finding.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
 import type { FindingData } from '../message-params/finding-params.ts';
 import { fatalEvidence } from './daemon.ts';
-import { isSkewFailure, findDaemonStartTime, getWaitReason } from './log-analysis.ts';
-import { findCurrentFatal, getMemberTime, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
+import { isSkewFailure, getWaitReason } from './log-analysis.ts';
+import { findCurrentFatal, getDaemonAgeMs, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
 import { getOutageSeverity, isMemberOnline } from './version-skew.ts';
 import { getErrorText, logEvidence, memberNames, unitEvidence } from './rule-helpers.ts';
 
@@ -25,7 +25,7 @@ export function checkUnexplainedOffline(context: DiagnosisContext, explained: Re
   const unclear = unexplained.filter(
     (node) => node.facts.install === 'snap' && (node.phase === 'unknown' || node.phase === 'stopped'),
   );
-  const ages = starting.flatMap((node) => getStartDurationMs(node) ?? []);
+  const ages = starting.flatMap((node) => getDaemonAgeMs(node) ?? []);
   return [
     ...hanging.map((node) => reportHungStart(context, node)),
     ...reportOffline(context, starting, {
@@ -61,16 +61,8 @@ export function checkUnexplainedOffline(context: DiagnosisContext, explained: Re
  */
 const MAX_START_MS = 10 * 60_000;
 
-/**
- * Returns how long the member has been starting, or null if neither its log nor its process shows that.
- */
-function getStartDurationMs(node: ReachableMember): number | null {
-  const at = findDaemonStartTime(node.facts);
-  return at === null ? (node.facts.process?.ageMs ?? null) : getMemberTime(node.observation) - at;
-}
-
 function isStartHung(node: ReachableMember): boolean {
-  return getWaitReason(node.facts) === null && (getStartDurationMs(node) ?? 0) > MAX_START_MS;
+  return getWaitReason(node.facts) === null && (getDaemonAgeMs(node) ?? 0) > MAX_START_MS;
 }
 
 /** Reports a daemon that is running and not waiting for other members, but has taken too long to become ready. */
@@ -83,7 +75,7 @@ function reportHungStart(context: DiagnosisContext, node: ReachableMember): Find
       members: [member],
       says: {
         of: 'hanging',
-        forMs: getStartDurationMs(node) ?? 0,
+        forMs: getDaemonAgeMs(node) ?? 0,
         // LXD logs each subsystem before it initializes it, so the last line shows where it hangs.
         at: /network/i.test(last?.said ?? '') ? 'networks' : 'storage',
         said: last === null ? null : getErrorText(last),

@@ -80,8 +80,10 @@ function findCauseCheck(finding: Finding): CheckId | null {
   if (role !== 'root-cause' && finding.severity !== 'critical') return null;
   // This finding names the voters that are missing, so it includes its own cause.
   if (finding.kind === 'quorum-lost' && finding.says.of === 'missing') {
-    return finding.says.unseen.length > 0 ? 'ssh' : 'daemon';
+    if (finding.says.unseen.length > 0) return 'ssh';
+    return finding.says.stopped.length > 0 ? 'daemon' : check;
   }
+  if (finding.kind === 'daemon-down' && finding.says.of === 'starting') return null;
   // LXD compares versions when it starts, so version skew is a reason for a daemon to be down.
   return check === 'versions' ? 'daemon' : check;
 }

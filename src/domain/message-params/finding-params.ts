@@ -105,7 +105,8 @@ interface DaemonFindingParams {
   };
   /** `change` is the snapd change that failed on the missing units, and `said` its error. Untrusted member output. */
   'units-missing': { readonly change: string | null; readonly said: string | null };
-  'daemon-stopping': { readonly forMs: number | null; readonly isStuck: boolean };
+  /** `hasExited`: only the snap's stop script is left. */
+  'daemon-stopping': { readonly forMs: number | null; readonly isStuck: boolean; readonly hasExited: boolean };
   'daemon-hung': {
     /** `suspended`: stopped by a signal. `uninterruptible`: blocked in the kernel. */
     readonly of: 'suspended' | 'uninterruptible' | 'unresponsive';
@@ -174,6 +175,8 @@ interface DatabaseFindingParams {
         /** Enough voters are running, but they cannot find a leader. */
         readonly of: 'apart';
         readonly running: readonly MemberName[];
+        /** Whether all of them are online, so that they would react to a reload. */
+        readonly isReady: boolean;
         /** Null if the logs show no known dial error. */
         readonly trouble: DialErrorKind | null;
         /** The dial error on one line. Untrusted member output. */
@@ -185,6 +188,8 @@ interface DatabaseFindingParams {
         readonly stopped: readonly MemberName[];
         /** Voters that Lockstep cannot reach. */
         readonly unseen: readonly MemberName[];
+        /** Voters whose LXD was reinstalled or removed, so that their copy of the database is gone. */
+        readonly erased: readonly MemberName[];
         /** Voters whose daemon is crash-looping or hung. */
         readonly failing: readonly MemberName[];
         /** The number of voters known to be running. `needed` is the quorum size, and `voters` is the total. */
@@ -222,8 +227,10 @@ interface DatabaseFindingParams {
     readonly said: string | null;
   };
   'member-unresponsive': {
-    /** Whether a query of the global database got no response, or only an API request. */
-    readonly request: 'database' | 'api';
+    /** What gets no response: an API request, a query of the global database, or a starting daemon's search for the leader. */
+    readonly request: 'api' | 'database' | 'leader';
+    /** A logged error that points to the disk. Untrusted member output. */
+    readonly diskError: string | null;
     readonly responsive: readonly MemberName[];
   };
   'cluster-split': {
@@ -244,6 +251,8 @@ interface HostFindingParams {
         /** Whether the clocks are skewed relative to the other members (`members`) or to Lockstep's host (`here`). */
         readonly of: 'members' | 'here';
         readonly offsets: readonly { readonly member: MemberName; readonly offsetMs: number }[];
+        /** Whether a member rejects the others' certificates because of its clock. */
+        readonly isCutOff: boolean;
       }
     | { readonly of: 'logged' };
   'disk-low': {

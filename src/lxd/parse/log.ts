@@ -3,6 +3,7 @@
  * against the log patterns. Only the newest matches of each pattern are kept, because a crash loop repeats the same few
  * lines thousands of times.
  */
+import { redactSecrets } from '../../domain/common/redact-secrets.ts';
 import type { LogFact } from '../../domain/observation/observation.ts';
 import { clipText, splitLines } from './bytes.ts';
 import { extractLogMessage, looksLikeError } from './log-message.ts';
@@ -42,8 +43,8 @@ function parseLineTime(line: string, source: LogFact['source']): number | null {
  * Pattern IDs for two kinds of line that `log-patterns.json` does not cover: an error that matches no known pattern,
  * and the last line of lxd.log, which shows how far startup got.
  */
-const UNKNOWN_ERROR = { id: 'trouble', severity: 'trouble' };
-const LAST_LINE = { id: 'last_line', severity: 'info' };
+const UNKNOWN_ERROR = { id: 'trouble', severity: 'trouble', captures: [] };
+const LAST_LINE = { id: 'last_line', severity: 'info', captures: [] };
 
 /** The severity of an error that LXD survives. Its text can quote a cause that would be fatal elsewhere. */
 const SURVIVED = 'degraded';
@@ -55,19 +56,26 @@ function parseLogLine(
   isLast: boolean,
 ): readonly LogFact[] {
   const text = line.slice(0, MAX_LINE_LENGTH);
-  const common = { at: parseLineTime(text, source), text: clipText(text), said: extractLogMessage(text), source };
   const matches = patterns.flatMap(({ id, severity, pattern }) => {
-    const match = pattern.exec(text);
-    if (match === null) return [];
-    return [{ pattern: id, severity, ...common, captures: match.slice(1).map((capture) => clipText(capture ?? '')) }];
+    const captures = pattern.exec(text)?.slice(1);
+    return captures === undefined ? [] : [{ id, severity, captures }];
   });
   const survived = matches.filter(({ severity }) => severity === SURVIVED);
-  const facts = survived.length > 0 ? survived : matches;
-  const others = [
-    ...(facts.length === 0 && looksLikeError(text, source) ? [UNKNOWN_ERROR] : []),
+  const kinds = [
+    ...(survived.length > 0 ? survived : matches),
+    ...(matches.length === 0 && looksLikeError(text, source) ? [UNKNOWN_ERROR] : []),
     ...(isLast && source === 'lxd.log' ? [LAST_LINE] : []),
   ];
-  return [...facts, ...others.map(({ id, severity }) => ({ pattern: id, severity, ...common, captures: [] }))];
+  if (kinds.length === 0) return [];
+  // Findings quote these lines to every viewer, and the timeline stores them.
+  const shown = redactSecrets(text);
+  const common = { at: parseLineTime(text, source), text: clipText(shown), said: extractLogMessage(shown), source };
+  return kinds.map(({ id, severity, captures }) => ({
+    pattern: id,
+    severity,
+    ...common,
+    captures: captures.map((capture) => clipText(redactSecrets(capture ?? ''))),
+  }));
 }
 
 /**

@@ -19,7 +19,7 @@ export const CONNECTIVITY_FINDING_MESSAGES: FindingMessages<
         : `${unreachableTitle}${areAllGone ? ` and ${inflect(members.length, 'has', 'have')} sent no heartbeat for ${formatSeconds(silentS)}` : ''}`,
       cause: joinSentences(
         areAllGone
-          ? `Neither Lockstep nor the cluster can reach ${names}, so the host is probably off or disconnected.`
+          ? `Neither Lockstep nor the cluster can reach ${names}, so ${inflect(members.length, 'the host is', 'the hosts are')} probably off or disconnected.`
           : `Lockstep could not probe ${names}, so LXD there may or may not be running. The problem may be the host, the network or the SSH settings.`,
         ...heard.map(({ member, agoS, isLost }) =>
           isLost

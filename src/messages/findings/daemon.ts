@@ -66,7 +66,7 @@ export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
             `Until that is fixed, a restart will hang at the same point.`,
           act:
             `On ${names}, check ${HANG_HINTS[says.at].whatToCheck}. ` +
-            `To find where LXD hangs, enable debug logging (sudo snap set lxd daemon.debug=true && sudo systemctl reload snap.lxd.daemon) and read the log. Then run`,
+            `To find where LXD hangs, enable debug logging (sudo snap set lxd daemon.debug=true), end the daemon so that systemd restarts it (${KILL_LXD_COMMAND}), and read the log. Then run`,
         };
       default:
         return assertNever(says);
@@ -160,15 +160,16 @@ export const DAEMON_FINDING_MESSAGES: FindingMessages<DaemonFindingKind> = {
     };
   },
 
-  'daemon-stopping': ({ members, says: { forMs, isStuck } }) => {
+  'daemon-stopping': ({ members, says: { forMs, isStuck, hasExited } }) => {
     const names = listTruncated(members);
     return {
       title: `LXD ${forMs === null ? 'is' : 'has been'} shutting down on ${names}${forMs === null ? '' : ` for ${formatDuration(forMs)}`}`,
-      cause:
-        `LXD on ${names} was asked to stop and takes no new requests, but its process has not exited. ` +
-        `It waits for running operations such as "lxc exec" sessions, by default for 5 min, and at a host shutdown also for its instances.`,
+      cause: hasExited
+        ? `The daemon on ${names} has exited, but the snap's stop script is still running. It shuts down LXCFS and unmounts file systems, and LXD cannot start until it ends.`
+        : `LXD on ${names} was asked to stop and takes no new requests, but its process has not exited. ` +
+          `It waits for running operations such as "lxc exec" sessions, by default for 5 min, and at a host shutdown also for its instances.`,
       act: isStuck
-        ? `This takes too long. On ${names}, look for blocked processes (ps axo stat,pid,args | grep ^D), and end the daemon: ${KILL_LXD_COMMAND}. Then run`
+        ? `This takes too long. On ${names}, see what is still running (systemctl status snap.lxd.daemon) and what is blocked on storage (ps axo stat,pid,args | grep ^D)${hasExited ? '' : `, and end the daemon: ${KILL_LXD_COMMAND}`}. Then run`
         : `Close any "lxc exec" or console session on ${names}, and wait for LXD to stop. Then run`,
     };
   },
@@ -210,6 +211,10 @@ function formatRemainingQuorum({ running, voters }: { readonly running: number; 
     : `The cluster keeps its quorum with ${running} of ${voters} voters${isLast ? ', but loses it if one more stops' : ''}.`;
 }
 
+function isSegmentDamaged(said: string | null): boolean {
+  return /segment \d+-\d+/.test(said ?? '');
+}
+
 function formatDamagedDatabase({
   members,
   says: { said, majority, isFirstNode },
@@ -222,8 +227,9 @@ function formatDamagedDatabase({
       cause:
         `The database engine on ${names} cannot start from the files on disk, so LXD fails before it compares versions. ` +
         `Possible causes are corrupt files, a failing disk or a port that is already in use. ` +
-        `Every restart will fail the same way, and editing the nodes table cannot help. Do not modify the files, and back them up before you do anything else.`,
-      act: `First back up ${LXD_DIRECTORY}/database on ${names}, and check the disk there (df -h, dmesg). Then run`,
+        `Every restart will fail the same way, and editing the nodes table cannot help. Do not modify the files, and back them up before you do anything else. ` +
+        `Unless a majority of the other members is online, they may hold the only current copy.`,
+      act: `First back up ${LXD_DIRECTORY}/database on ${names}, and check the disk there (df -h, dmesg). ${isSegmentDamaged(said) ? 'If no other member can supply the database, the last resort is to remove the named segment and all later ones from database/global, which loses the most recent changes. ' : ''}Then run`,
     };
   }
   const moveAside = `On ${names}, stop LXD without stopping its instances (${formatShellCommand({ of: 'stop' })}), and move database/global aside, leaving local.db in place: sudo mv -T ${LXD_DIRECTORY}/database/global ${LXD_DIRECTORY}/database/global.damaged.`;

@@ -24,6 +24,9 @@ export const HOST_FINDING_MESSAGES: FindingMessages<
       title: `Clock skew of more than 5 s ${reference}: ${listTruncated(offsets)}`,
       cause:
         `The clock on ${listTruncated(members)} differs from the clock on the Lockstep host. ` +
+        (says.isCutOff
+          ? `By that clock the cluster certificate is not valid, so LXD there cannot connect to the other members. `
+          : '') +
         `LXD compares timestamps between members to decide which are alive, so clock skew can make a healthy member appear offline and puts log lines out of order. ` +
         `A recovery with a deadline could also expire immediately, so Lockstep makes no changes until the clocks agree.`,
       act: 'Synchronize the clocks (NTP). Then run',

@@ -3,7 +3,7 @@
  * unanswered queries.
  */
 import type { DialErrorKind, FindingData } from '../../domain/message-params/finding-params.ts';
-import { listTruncated, quoteOutput, joinSentences, inflect, plural } from '../grammar.ts';
+import { listTruncated, quoteOutput, joinSentences, inflect, lowercaseFirst, plural } from '../grammar.ts';
 import { formatDuration } from '../time.ts';
 import { formatReported } from './member-output.ts';
 import { formatRemoval } from './membership.ts';
@@ -20,6 +20,8 @@ interface DialErrorText {
   /** A clause that completes "m1 and m2 are running but". */
   readonly symptom: string;
   readonly action: string;
+  /** LXD reads what the action changes only when it starts. */
+  readonly needsRestart?: true;
 }
 
 const DIAL_ERROR_MESSAGES: Readonly<Record<DialErrorKind, DialErrorText>> = {
@@ -27,19 +29,22 @@ const DIAL_ERROR_MESSAGES: Readonly<Record<DialErrorKind, DialErrorText>> = {
     symptom: "reject each other's certificates",
     action:
       'Check the clocks first (timedatectl), because a wrong clock makes a valid certificate appear expired or not yet valid. ' +
-      'If the certificate really has expired, it cannot be renewed through the API without a leader. In that case, copy the same valid cluster.crt and cluster.key ' +
-      'to /var/snap/lxd/common/lxd on every member and reload LXD on each: sudo systemctl reload snap.lxd.daemon',
+      `If the certificate really has expired, it cannot be renewed through the API without a leader. In that case, copy the same valid cluster.crt and cluster.key to ${LXD_DIRECTORY} on every member`,
+    needsRestart: true,
   },
   certificate: {
     symptom: "reject each other's certificates",
     action:
-      'Check that all members have the same cluster certificate: sha256sum /var/snap/lxd/common/lxd/cluster.crt. ' +
-      'On any member where it differs, copy cluster.crt and cluster.key from the others and reload LXD: sudo systemctl reload snap.lxd.daemon',
+      `Check that all members have the same cluster certificate: sha256sum ${LXD_DIRECTORY}/cluster.crt. ` +
+      'On any member where it differs, copy cluster.crt and cluster.key from the others',
+    needsRestart: true,
   },
   forbidden: {
     symptom: "reject each other's requests (HTTP 403)",
     action:
-      'Compare the output of lxc cluster list on each member. LXD rejects a member that was removed or whose certificate is unknown to the others',
+      `A member accepts only the server certificates in its local database: sudo /snap/bin/lxd sql local "SELECT name, fingerprint FROM certificates". ` +
+      `If a member's server.crt was replaced, restore the old one and its key. If entries were deleted from the trust store, insert them there again on every member`,
+    needsRestart: true,
   },
   names: {
     symptom: "cannot resolve each other's hostnames",
@@ -98,7 +103,7 @@ const LINK_ERROR_MESSAGES: Readonly<Record<DialErrorKind, LinkErrorText>> = {
   nobody: {
     reason: 'connections to the cluster port are refused',
     action: (_from, to) =>
-      `Check that LXD listens on its cluster address on ${to} (ss -ltnp), and that no firewall rejects the connection`,
+      `Check that LXD listens on its cluster address on ${to} (ss -ltnp). If it does, a firewall rejects the connection. If not, reload LXD there (instances keep running): ${RELOAD_LXD_COMMAND}`,
   },
 };
 
@@ -106,9 +111,7 @@ export const QUORUM_FINDING_MESSAGES: FindingMessages<
   'quorum-lost' | 'heartbeat-stale' | 'database-silent' | 'peer-unreachable' | 'member-unresponsive' | 'cluster-split'
 > = {
   'quorum-lost': ({ members, says }) =>
-    says.of === 'apart'
-      ? formatDisconnectedVoters(says.running, says.trouble, says.said)
-      : formatMissingVoters(members, says),
+    says.of === 'apart' ? formatDisconnectedVoters(says) : formatMissingVoters(members, says),
 
   'cluster-split': ({ says: { groups, removed } }) => {
     const stale = removed.length === 0 ? null : listTruncated(removed);
@@ -138,20 +141,32 @@ export const QUORUM_FINDING_MESSAGES: FindingMessages<
       title: `${from} cannot connect to ${to}: ${said === null ? reason : quoteOutput(said)}`,
       cause:
         `LXD is running on ${names}, but it is cut off from the rest of the cluster: ${reason}. ` +
-        `The other members have a leader and keep working. LXD reconnects by itself once the cause is fixed, and instances keep running.`,
+        `The other members have a leader and keep working. Instances keep running.`,
       act: `${action(from, to)}. Then run`,
     };
   },
 
-  'member-unresponsive': ({ members, says: { request, responsive } }) => {
+  'member-unresponsive': ({ members, says: { request, responsive, diskError } }) => {
     const names = listTruncated(members);
+    if (request === 'leader') {
+      return {
+        title: `LXD on ${names} cannot find the database leader, although the cluster has one`,
+        cause:
+          `LXD on ${names} has been looking for the leader for more than 5 min, while ${listTruncated(responsive)} can reach it. ` +
+          `No connection error is known, so the daemon is probably stuck, or its list of members is outdated. Instances keep running.`,
+        act: `${formatRestart(names, { isReady: false })}. Then run`,
+      };
+    }
     return {
       title: `LXD on ${names} reports that it is ready, but ${request === 'api' ? 'its API' : 'its database connection'} does not respond`,
       cause: joinSentences(
         `${request === 'api' ? 'Commands such as "lxc cluster list"' : 'All commands that need the cluster database'} hang or fail on ${names}${responsive.length === 0 ? '' : `, while ${listTruncated(responsive)} ${inflect(responsive.length, 'responds', 'respond')}`}.`,
-        `The cluster has a leader, so the daemon is probably stuck on a dead connection or overloaded. Instances keep running.`,
+        diskError === null
+          ? `The cluster has a leader, so the daemon is probably stuck on a dead connection or overloaded.`
+          : `Its log points to the disk: ${quoteOutput(diskError)}.`,
+        'Instances keep running.',
       ),
-      act: `Reload LXD on ${names}${members.length === 1 ? '' : ', one at a time'} (instances keep running): ${RELOAD_LXD_COMMAND}. Then run`,
+      act: `${diskError === null ? '' : `Check the disk on ${names} (df -h, dmesg), and fix it before any restart. `}Reload LXD on ${names}${members.length === 1 ? '' : ', one at a time'} (instances keep running): ${RELOAD_LXD_COMMAND}. Then run`,
     };
   },
 
@@ -194,10 +209,18 @@ export const QUORUM_FINDING_MESSAGES: FindingMessages<
   }),
 };
 
+/** A daemon that is not ready defers a reload until it is. */
+function formatRestart(names: string, { isReady }: { readonly isReady: boolean }): string {
+  return isReady
+    ? `Reload LXD on ${names} (instances keep running): ${RELOAD_LXD_COMMAND}`
+    : `End the daemon on ${names}, which systemd then restarts (instances keep running): ${KILL_LXD_COMMAND}`;
+}
+
+type DisconnectedVoters = Extract<FindingData<'quorum-lost'>['says'], { readonly of: 'apart' }>;
 type MissingVoters = Extract<FindingData<'quorum-lost'>['says'], { readonly of: 'missing' }>;
 
 function formatMissingVoters(members: readonly string[], says: MissingVoters): FindingText {
-  const { stopped, unseen, failing, voters, survivor } = says;
+  const { stopped, unseen, failing, erased, voters, survivor } = says;
   const isOrAre = (names: readonly string[]): string => `${listTruncated(names)} ${inflect(names.length, 'is', 'are')}`;
   return {
     title: formatMissingVotersTitle(members, says),
@@ -207,10 +230,13 @@ function formatMissingVoters(members: readonly string[], says: MissingVoters): F
         : `The cluster database has no quorum: it works only while more than half of its voters are running.`,
       stopped.length > 0 ? `${isOrAre(stopped)} stopped.` : null,
       failing.length > 0 ? `${isOrAre(failing)} failing.` : null,
+      erased.length > 0
+        ? `${listTruncated(erased)} no longer ${inflect(erased.length, 'has', 'have')} the cluster database.`
+        : null,
       unseen.length > 0 ? `The state of ${listTruncated(unseen)} is unknown.` : null,
       `${listTruncated(members)} cannot read or change anything until ${voters === 1 ? 'it is' : 'enough voters are'} back, but instances keep running.`,
       `This is not version skew.`,
-      survivor === null
+      survivor === null || (unseen.length === 0 && erased.length > 0)
         ? null
         : `If ${unseen.length === 0 ? 'the missing voters are' : isOrAre(unseen)} permanently lost, LXD's quorum loss recovery can make one surviving member the only voter, ` +
             `discarding any data that only the lost members had. Do not use it if they might come back, because that would split the cluster.`,
@@ -230,12 +256,23 @@ function formatMissingVotersTitle(members: readonly string[], says: MissingVoter
     : `No quorum on ${listTruncated(members)}: ${running} of ${voters} voters ${inflect(running, 'is', 'are')} known to be running, ${needed} ${inflect(needed, 'is', 'are')} required`;
 }
 
-function formatMissingVotersAction({ stopped, unseen, failing, running, needed, survivor }: MissingVoters): string {
+function formatMissingVotersAction({
+  stopped,
+  unseen,
+  failing,
+  erased,
+  running,
+  needed,
+  survivor,
+}: MissingVoters): string {
   const start = stopped.length === 0 ? null : `Start LXD on ${listTruncated(stopped)}`;
   if (start !== null && running + stopped.length >= needed) return start;
   const repair = failing.length === 0 ? null : `Get LXD on ${listTruncated(failing)} running again`;
   const steps = [start, repair].filter((step) => step !== null);
   if (running + stopped.length + failing.length >= needed) return steps.join('. ');
+  if (unseen.length === 0 && erased.length > 0 && survivor !== null) {
+    return [...steps, `Use LXD's quorum loss recovery: ${formatQuorumLossRecovery(survivor, erased)}`].join('. ');
+  }
   const lost = unseen.length === 0 ? 'the missing voters' : listTruncated(unseen);
   const lastResort =
     survivor === null
@@ -245,11 +282,12 @@ function formatMissingVotersAction({ stopped, unseen, failing, running, needed, 
 }
 
 /** Formats the case where enough voters are running for a quorum but cannot communicate with each other. */
-function formatDisconnectedVoters(
-  running: readonly string[],
-  dialError: DialErrorKind | null,
-  logLine: string | null,
-): FindingText {
+function formatDisconnectedVoters({
+  running,
+  trouble: dialError,
+  said: logLine,
+  isReady,
+}: DisconnectedVoters): FindingText {
   const names = listTruncated(running);
   const intro = `The cluster database requires a majority of its voters to be in contact with each other. Enough voters are running, so no member needs to be started. `;
   if (running.length === 1) {
@@ -260,22 +298,24 @@ function formatDisconnectedVoters(
         `LXD connects to its own database through its cluster address, which must exist and accept connections.`,
       act:
         dialError === null
-          ? `If this lasts longer than a minute, check the disk and the cluster address on ${names} (df -h, ip address), and restart LXD (instances keep running): ${RELOAD_LXD_COMMAND}. Then run`
-          : `${LINK_ERROR_MESSAGES[dialError].action(names, names)}. Then run`,
+          ? `If this lasts longer than a minute, check the disk and the cluster address on ${names} (df -h, ip address). ${formatRestart(names, { isReady })}. Then run`
+          : dialError === 'network' || dialError === 'nobody'
+            ? `Check that ${names} still has its cluster address (ip address), and give it back if it has changed. If it has not, check the local firewall. Then run`
+            : `${LINK_ERROR_MESSAGES[dialError].action(names, names)}. Then run`,
     };
   }
   if (dialError === null) {
     return {
       title: `No database leader: ${names} ${inflect(running.length, 'is', 'are')} running but cannot find one`,
       cause: `${intro}Their logs do not show why they cannot connect. Right after a start, finding a leader can take up to a minute.`,
-      act: `If this lasts longer than a minute, restart LXD on ${names} (instances keep running): ${RELOAD_LXD_COMMAND}. Then run`,
+      act: `If this lasts longer than a minute, ${lowercaseFirst(formatRestart(names, { isReady }))}. Then run`,
     };
   }
-  const { symptom, action } = DIAL_ERROR_MESSAGES[dialError];
+  const { symptom, action, needsRestart } = DIAL_ERROR_MESSAGES[dialError];
   return {
     title: `No quorum: ${names} are running but ${symptom}${logLine === null ? '' : `: “${logLine}”`}`,
     cause: `${intro}The evidence shows the connection errors that each member logs. Until they are fixed, nothing can be read or changed, but instances keep running.`,
-    act: `${action}. Then run`,
+    act: `${action}. ${needsRestart ? `${formatRestart(names, { isReady })}. ` : ''}Then run`,
   };
 }
 

@@ -83,8 +83,8 @@ export function advisePool({ driver, source, said }: Pick<UnavailableResource, '
   const hint = POOL_HINTS.find(([pattern]) => pattern.test(driver ?? said ?? ''))?.[1];
   if (hint !== undefined) return hint;
   return source === null
-    ? 'bring back the disk, directory or server behind the pool (lxc storage show names its source)'
-    : `bring back the pool's source, ${quoteOutput(source)}`;
+    ? 'restore the disk, directory or server behind the pool (lxc storage show names its source)'
+    : `restore the pool's source, ${quoteOutput(source)}`;
 }
 
 function adviseNetwork({ said }: UnavailableResource): string {

@@ -11,7 +11,7 @@ export const FIND_OTHER_LXD_COMMAND = 'ps -C lxd -o pid,lstart,args; dpkg -l lxd
 export const LXD_DIRECTORY = '/var/snap/lxd/common/lxd';
 
 /** Ends a daemon that does not react to a reload. systemd restarts it, and instances keep running. */
-export const KILL_LXD_COMMAND = 'sudo kill -9 $(cat /var/snap/lxd/common/lxd.pid)';
+export const KILL_LXD_COMMAND = 'sudo kill -9 $(sudo cat /var/snap/lxd/common/lxd.pid)';
 
 /** Stops a daemon that is not ready. The word in the state file keeps the snap from shutting down the instances. */
 export const STOP_LXD_COMMAND = `sudo systemctl stop snap.lxd.daemon.unix.socket; echo crashed | sudo tee /var/snap/lxd/common/state; sudo systemctl stop --no-block snap.lxd.daemon; ${KILL_LXD_COMMAND}`;

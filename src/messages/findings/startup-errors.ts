@@ -52,6 +52,10 @@ const STARTUP_ERRORS: Readonly<Record<string, StartupErrorText>> = {
       'it cannot bind to its address, because the network was not up yet, the address is gone or another process is using it',
     action: 'Check that the host has that address (ip address) and that no other process is listening on it (ss -ltnp)',
   },
+  lookup_failed: {
+    reason: 'the hostname in its own address does not resolve, as after the host was renamed or while DNS is down',
+    action: "Add that name with the host's cluster address to /etc/hosts, or fix DNS",
+  },
   aborted: {
     reason:
       'the process aborts on an unexpected internal state. The database engine does this when it cannot read its files',

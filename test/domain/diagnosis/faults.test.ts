@@ -1,86 +1,30 @@
-/** One table per kind of fault: the findings that it leads to, and what their text must and must not say. */
-import { describe, expect, test } from 'vitest';
-import type {
-  ConnectionResult,
-  LxdWarning,
-  MemberFacts,
-  RaftNode,
-} from '../../../src/domain/observation/observation.ts';
-import { diagnoseSpec } from '../../support/diagnosis.ts';
+/** One table per kind of fault. */
+import type { LxdWarning, MemberFacts } from '../../../src/domain/observation/observation.ts';
+import {
+  A1,
+  A2,
+  A3,
+  ACTIVE,
+  cluster,
+  connectivity,
+  DAY_MS,
+  HEALTHY,
+  leaderless,
+  type Member,
+  NO_DATABASE,
+  NO_LEADER,
+  onM2,
+  PROCESS,
+  raft,
+  READY_NO_DATABASE,
+  SILENT,
+  silentM2,
+  STOPPED,
+  testFaults,
+} from '../../support/fault-table.ts';
 import { crashLooping, failedDials, failedStart, journal, lxdLog } from '../../support/member-logs.ts';
-import { type MemberSpec, type ObservationSpec, memberAddressAt } from '../../support/observation-spec.ts';
+import type { ObservationSpec } from '../../support/observation-spec.ts';
 import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
-
-type Fault = readonly [name: string, spec: ObservationSpec, findings: readonly string[], says?: RegExp];
-type Member = Omit<MemberSpec, 'name'>;
-
-function testFaults(title: string, faults: readonly Fault[]): void {
-  describe(title, () => {
-    test.each(faults)('%s', (_name, spec, expected, says = /./) => {
-      const { findings } = diagnoseSpec(spec);
-      const text = findings.map(({ title, cause, next }) => `${title}\n${cause}\n${next}`).join('\n');
-      if (process.env['SHOW']) console.log(`## ${_name}\n${text}`);
-      expect(findings.map(({ severity, kind, members }) => `${severity} ${kind} ${members.join(',')}`)).toEqual(
-        expected,
-      );
-      expect(text).toMatch(says);
-    });
-  });
-}
-
-const DAY_MS = 86_400_000;
-const [A1 = '', A2 = '', A3 = ''] = [0, 1, 2].map(memberAddressAt);
-const HEALTHY = ['info in-step m1,m2,m3'];
-const SILENT = { heartbeatMs: NOW - 600_000 };
-const NO_DATABASE = { nodes: null, failedParts: [{ part: 'global', reason: 'timed-out', text: 'no answer' }] } as const;
-const STOPPED = { daemon: 'stopped' } as const;
-const ACTIVE = {
-  activeState: 'active',
-  subState: 'running',
-  unitFileState: 'enabled',
-  result: 'success',
-  mainPid: 9,
-  restarts: 0,
-  restartsLater: 0,
-};
-const PROCESS = { pid: 77, exe: '/snap/lxd/502/bin/lxd', extensions: 318 };
-
-function onM2(m2: Member, rest: Partial<ObservationSpec> = {}): ObservationSpec {
-  return { members: threeMemberSpecs({}, { m2 }), ...rest };
-}
-
-/** m2 is out of contact with a working cluster. */
-function silentM2(m2: Member): ObservationSpec {
-  return onM2(m2, { row: { m2: SILENT } });
-}
-
-function leaderless(log: MemberFacts['log'], facts: Partial<MemberFacts> = {}): Member {
-  return { daemon: 'waiting', facts: { nodes: null, log, ...facts } };
-}
-
-function connectivity(result: ConnectionResult, ...addresses: readonly string[]): Partial<MemberFacts> {
-  return {
-    connectivity: { ownAddress: 'present', peers: addresses.map((address) => ({ address, name: null, result })) },
-  };
-}
-
-function raft(...roles: readonly RaftNode['role'][]): readonly RaftNode[] {
-  return roles.map((role, index) => ({ id: index + 1, address: memberAddressAt(index), name: `m${index + 1}`, role }));
-}
-
-function cluster(roles: readonly RaftNode['role'][], ...members: readonly Member[]): ObservationSpec {
-  return {
-    source: 'disk',
-    members: members.map((one, index) => ({
-      ...one,
-      name: `m${index + 1}`,
-      facts: { raft: raft(...roles), ...one.facts },
-    })),
-  };
-}
-
-const READY_NO_DATABASE = { facts: { failedParts: NO_DATABASE.failedParts } };
-const NO_LEADER = { daemon: 'waiting', facts: { log: failedDials('').slice(-2) } } as const;
 
 testFaults('quorum arithmetic', [
   [
@@ -574,4 +518,13 @@ testFaults("pools, networks and LXD's warnings", [
   ['a failed autostart of an instance that runs now', onM2(warning({ entity: 'db1' })), HEALTHY],
   ['an acknowledged warning', onM2(warning({ isAcknowledged: true })), HEALTHY],
   ["a warning about the host's features", onM2(warning({ type: 'other' })), HEALTHY],
+]);
+
+testFaults('quoted log lines', [
+  [
+    'have no credentials',
+    onM2(failing('Failed to reach https://admin:hunter2@loki.example: refused')),
+    ['critical crash-loop-other-cause m2'],
+    /^(?!.*hunter2).*admin:\[redacted\]@/s,
+  ],
 ]);
