@@ -37,6 +37,9 @@ export const LOG_SAMPLES: Readonly<Record<string, string>> = {
   network_unavailable:
     'level=error msg="Failed initializing network" err="Failed starting" network=br1 project=default',
   lookup_failed: 'level=error msg="Failed to start the daemon" err="listen tcp: lookup m1: no such host"',
+  local_db_damaged:
+    'level=error msg="Failed to start the daemon" err="Error creating database: file is not a database"',
+  key_pair_invalid: 'level=error msg="Failed to start the daemon" err="tls: private key does not match public key"',
   heartbeat_failed: 'level=warning msg="Failed heartbeat" remote="10.0.0.2:8443"',
   heartbeat_rejected: 'level=warning msg="Rejecting heartbeat request as shutting down"',
   notify_failed: 'level=warning msg="Could not notify all nodes of database upgrade"',

@@ -82,6 +82,8 @@ const FAILS_BEFORE_VOTING: ReadonlySet<string> = new Set([
   'closed_segment',
   'bind_failed',
   'lookup_failed',
+  'local_db_damaged',
+  'key_pair_invalid',
 ]);
 
 function isErased(node: ReachableMember): boolean {

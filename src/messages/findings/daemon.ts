@@ -232,7 +232,7 @@ function formatDamagedDatabase({
       act: `First back up ${LXD_DIRECTORY}/database on ${names}, and check the disk there (df -h, dmesg). ${isSegmentDamaged(said) ? 'If no other member can supply the database, the last resort is to remove the named segment and all later ones from database/global, which loses the most recent changes. ' : ''}Then run`,
     };
   }
-  const moveAside = `On ${names}, stop LXD without stopping its instances (${formatShellCommand({ of: 'stop' })}), and move database/global aside, leaving local.db in place: sudo mv -T ${LXD_DIRECTORY}/database/global ${LXD_DIRECTORY}/database/global.damaged.`;
+  const moveAside = `On ${names}, stop LXD without stopping its instances (${formatShellCommand({ of: 'stop' })}), and move database/global aside, leaving local.db in place: ${formatShellCommand({ of: 'move-database' })}.`;
   return {
     title,
     cause:

@@ -56,6 +56,16 @@ const STARTUP_ERRORS: Readonly<Record<string, StartupErrorText>> = {
     reason: 'the hostname in its own address does not resolve, as after the host was renamed or while DNS is down',
     action: "Add that name with the host's cluster address to /etc/hosts, or fix DNS",
   },
+  local_db_damaged: {
+    reason:
+      'its local database, local.db, is corrupt. Unlike the cluster database, it is not replicated to other members',
+    action: `${BACK_UP_FIRST}. Restore local.db from a backup. Without one, remove the member from the cluster and join it again`,
+  },
+  key_pair_invalid: {
+    reason: 'a certificate file is empty or does not belong to its key, as when only one file of the pair was replaced',
+    action:
+      'In /var/snap/lxd/common/lxd, copy both cluster.crt and cluster.key from an online member. If server.crt or server.key is affected, restore that pair from a backup',
+  },
   aborted: {
     reason:
       'the process aborts on an unexpected internal state. The database engine does this when it cannot read its files',

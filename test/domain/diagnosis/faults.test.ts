@@ -364,6 +364,18 @@ function failing(error: string, facts: Partial<MemberFacts> = {}): Member {
 
 testFaults('a start that fails', [
   [
+    'a corrupt local database',
+    onM2(failing('Error creating database: Failed to ensure schema: database disk image is malformed')),
+    ['critical crash-loop-other-cause m2'],
+    /^(?!.*aside).*Restore local\.db/s,
+  ],
+  [
+    'a certificate without its key',
+    onM2(failing('Failed to load TLS certificate: tls: private key does not match public key')),
+    ['critical crash-loop-other-cause m2'],
+    /copy both cluster\.crt and cluster\.key/,
+  ],
+  [
     'damaged files on the first member',
     { members: threeMemberSpecs({}, { m1: failing(DAMAGE) }) },
     ['critical raft-damaged m1'],

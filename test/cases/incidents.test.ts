@@ -1,12 +1,12 @@
 /**
- * Replays the incidents in `reports/`. Each file models a public report, which its `source` field names, and its
+ * Replays the incidents in `incidents/`. Each file models a public report, which its `source` field names, and its
  * `expected` field describes the right answer. None has the facts that a newer member program measures.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { replay } from './replay.ts';
 
-const DIRECTORY = new URL('reports/', import.meta.url);
+const DIRECTORY = new URL('incidents/', import.meta.url);
 
 interface Answer {
   readonly findings: readonly string[];
@@ -85,5 +85,7 @@ test.each(Object.entries(ANSWERS))('diagnoses %s', (name, answer) => {
   for (const pattern of answer.says) expect(text).toMatch(pattern);
   expect(text).not.toMatch(/Correct the member list|clusters\.yaml/);
   expect(findings[0].next).toMatch(answer.next);
-  expect(planned.next.replaceAll('/lxd ', '')).toBe(findings[0].next.replaceAll('/lxd ', ''));
+  // If Lockstep can take the first step itself, `recover` plans it instead of refusing.
+  const first = planned.next ?? planned.remediation[0].instructions;
+  expect(first.replaceAll('/lxd ', '')).toBe(findings[0].next.replaceAll('/lxd ', ''));
 });
