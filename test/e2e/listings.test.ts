@@ -52,6 +52,7 @@ test('during an outage, the commands say what they know and start no daemon', { 
   expect((await read('members', 'rehearsal')).members).toMatchObject([{ daemon: 'stopped', status: null }, {}, {}]);
   const { source, instances } = await read('instances', 'rehearsal');
   expect([source?.kind, instances.length]).toEqual(['disk', 6]);
+  expect(await read('warnings', 'rehearsal')).toMatchObject({ error: null, source: { kind: 'disk' } });
   expect((await read('operations', 'rehearsal', 1)).error).toMatchObject({
     code: 'no-source',
     next: expect.stringContaining('lockstep explain rehearsal'),
@@ -71,4 +72,9 @@ test('a log that cannot be read is an error with exit code 1, and a wrong name o
     { code: 1, stdout: '', stderr: expect.stringMatching(/Cannot read the log.*\nNext: .*lockstep explain/) },
   ]);
   expect(await lockstep('logs m9')).toMatchObject({ code: 2, stderr: expect.stringContaining('m1, m2, m3') });
+});
+
+test("LXD's warning about an offline member is found by that member's name", { tags: 'long' }, async () => {
+  const { read } = await start('partition', 'restricted');
+  expect((await read('warnings', 'm3')).warnings).toMatchObject([{ type: 'Offline cluster member' }]);
 });

@@ -122,6 +122,44 @@ test('the secrets do not leave the member', async () => {
   }
 });
 
+test('lists an operation of another member and project', async () => {
+  // The download waits for a server that accepts the connection and never answers.
+  const listener = `import socket, time; s = socket.create_server(("127.0.0.1", 8099)); time.sleep(300)`;
+  const pid = (await lab.must('m3', `python3 -c '${listener}' >/dev/null 2>&1 </dev/null & echo $!`)).trim();
+  try {
+    await lab.waitUntil(
+      'the server listens',
+      async () => (await lab.sh('m3', 'grep -q :1FA3 /proc/net/tcp')).code === 0,
+    );
+    const source = JSON.stringify({ source: { type: 'url', url: 'http://127.0.0.1:8099/image' } });
+    const { id } = JSON.parse(await lab.must('m3', `lxc query -X POST -d '${source}' '/1.0/images?project=shop'`));
+    expect(read(lab.configPath, 'operations').operations).toContainEqual(
+      expect.objectContaining({ id, member: 'm3', class: 'task', status: 'running' }),
+    );
+  } finally {
+    await lab.must('m3', `kill ${pid}`);
+  }
+});
+
+test('a frozen daemon blocks no command', async () => {
+  const { members } = read(lab.configPath, 'members');
+  const frozen = members.find(({ name, role }) => name !== 'm1' && role !== 'leader')?.name ?? '';
+  const pid = (await lab.must(frozen, 'cat /var/snap/lxd/common/lxd.pid')).trim();
+  await lab.must(frozen, `kill -STOP ${pid}`);
+  try {
+    await lab.waitUntil(`${frozen} is offline`, async () =>
+      (await lab.must('m1', 'lxc cluster list')).includes('OFFLINE'),
+    );
+    expect(read(lab.configPath, 'operations')).toMatchObject({ tokens: 1, unknownMembers: [frozen] });
+    expect(read(lab.configPath, 'warnings').warnings[0]?.type).toBe('Offline cluster member');
+    expect(read(lab.configPath, 'instances', frozen)).toMatchObject({ source: { kind: 'live' }, unknownMembers: [] });
+    expect(read(lab.configPath, 'logs', frozen).lines).not.toEqual([]);
+  } finally {
+    await lab.must(frozen, `kill -CONT ${pid}`);
+  }
+  await waitUntilSettled(lab);
+});
+
 test('with LXD stopped everywhere, the commands answer, start nothing and store no secret', async () => {
   const config = await setUpAccess(lab, 'read-only');
   await Promise.all(MEMBERS.map((member) => lab.must(member, `systemctl stop ${SERVICE}`)));

@@ -1,5 +1,6 @@
 /** The API's lists of projects, warnings and operations, with LXD's order of fields. */
 import { listNodeRows } from '../model/tables.ts';
+import { OFFLINE_MEMBER } from '../model/warnings.ts';
 import type { World } from '../model/world.ts';
 import { listOperationsByStatus } from './evacuation-api.ts';
 
@@ -24,7 +25,7 @@ function listWarnings({ state: { database } }: World): readonly object[] {
   return (database['warnings']?.rows ?? []).map((row) => ({
     uuid: row['uuid'],
     location: names.get(row['node_id']) ?? '',
-    project: row['project_id'] === null ? '' : 'default',
+    project: row['project_id'] == null ? '' : 'default',
     type: WARNING_TYPES.get(row['type_code'])?.name ?? 'Undefined warning',
     count: row['count'],
     first_seen_at: row['first_seen_date'],
@@ -32,7 +33,7 @@ function listWarnings({ state: { database } }: World): readonly object[] {
     last_message: row['last_message'],
     severity: WARNING_TYPES.get(row['type_code'])?.severity ?? 'low',
     status: WARNING_STATUSES[Number(row['status'])],
-    entity_url: '',
+    entity_url: row['type_code'] === OFFLINE_MEMBER ? `/1.0/cluster/members/${names.get(row['entity_id']) ?? ''}` : '',
   }));
 }
 
