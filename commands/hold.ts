@@ -14,7 +14,15 @@ export const hold = defineCommand({
   role: 'operate',
   isReadOnly: (values) => values['dry-run'] === true,
   examples: ['hold prod', 'hold prod --reason "change freeze"'],
-  synonyms: ['freeze', 'pin'],
+  synonyms: [
+    'hold refreshes',
+    'hold updates',
+    'pause updates',
+    'pause refreshes',
+    'snap refresh --hold',
+    'freeze',
+    'pin',
+  ],
   handle: (ctx, values) =>
     requestOperation(ctx, requireCluster(ctx.deps, values.cluster), { name: 'hold', members: [], options: {} }, values),
 });

@@ -15,6 +15,6 @@ export const instances = defineCommand({
   },
   role: 'view',
   examples: ['instances prod', 'instances prod --state stopped', 'instances prod --name web'],
-  synonyms: ['instance', 'containers', 'vms', 'list instances', 'lxc list', 'lxc ls'],
+  synonyms: ['container', 'vm', 'workloads', 'instance', 'containers', 'vms', 'list instances', 'lxc list', 'lxc ls'],
   handle: (ctx, { cluster, ...filter }) => showInstances(ctx, cluster, filter),
 });

@@ -20,6 +20,15 @@ export const logs = defineCommand({
   role: 'operate',
   isReadOnly: () => true,
   examples: ['logs prod m2', 'logs prod m2 --since 1h'],
-  synonyms: ['log', 'journal', 'journalctl', 'tail'],
+  synonyms: [
+    'snap logs',
+    'snap logs lxd',
+    'journalctl -u snap.lxd.daemon',
+    'syslog',
+    'log',
+    'journal',
+    'journalctl',
+    'tail',
+  ],
   handle: (ctx, { cluster, member, since, lines }) => showLogs(ctx, { cluster, member, sinceMs: since, lines }),
 });

@@ -9,6 +9,13 @@ export const members = defineCommand({
   role: 'view',
   examples: ['members prod'],
   synonyms: [
+    'node',
+    'servers',
+    'leader',
+    'topology',
+    'cluster members',
+    'lxc cluster show',
+    'snap list',
     'member',
     'nodes',
     'hosts',

@@ -5,7 +5,7 @@ import { WINDOW_KEYWORD } from '../src/app/run/start-time.ts';
 export const OPERATION_OPTIONS = {
   at: option(
     { kind: 'moment', or: [WINDOW_KEYWORD] },
-    'Approve now and start later: a time in UTC, or "window" for the next maintenance window.',
+    'Approve now and start later: a time, or "window" for the next maintenance window.',
   ),
   reason: option(
     { kind: 'text', placeholder: '"text"' },

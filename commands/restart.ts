@@ -17,7 +17,18 @@ export const restart = defineCommand({
   role: 'operate',
   isReadOnly: (values) => values['dry-run'] === true,
   examples: ['restart prod', 'restart prod m2 --reason "LXD hangs"', 'restart prod m2 --snapd'],
-  synonyms: ['start', 'reload', 'bounce'],
+  synonyms: [
+    'kick',
+    ['restart snapd', 'restart --snapd'],
+    'snap restart',
+    'snap start',
+    'systemctl restart snap.lxd.daemon',
+    'systemctl reload snap.lxd.daemon',
+    'systemctl start snap.lxd.daemon',
+    'start',
+    'reload',
+    'bounce',
+  ],
   handle: (ctx, values) =>
     requestOperation(
       ctx,

@@ -1,5 +1,6 @@
 /** `status`: posts one health card per cluster, with an explanation in its thread if there are findings. */
 import { argument, defineCommand, option } from '../src/app/parser/command-definition.ts';
+import { showMemberStatus } from '../src/app/status/member-status.ts';
 import { showStatus } from '../src/app/status/status-command.ts';
 
 export const status = defineCommand({
@@ -7,6 +8,7 @@ export const status = defineCommand({
   summary: 'Show cluster health. Any problems are explained in the thread.',
   params: {
     cluster: argument({ kind: 'cluster' }, 'Cluster name. Default: all clusters.'),
+    member: argument({ kind: 'member' }, 'A member. Adds the member table.'),
     since: option(
       { kind: 'duration', orSince: true },
       'Also show the history for a duration, such as 7d, or since a given time.',
@@ -34,5 +36,6 @@ export const status = defineCommand({
     'cluster health',
     'lxc info',
   ],
-  handle: (ctx, { cluster, since }) => showStatus(ctx, cluster, since),
+  handle: (ctx, { cluster, member, since }) =>
+    cluster === null || member === null ? showStatus(ctx, cluster, since) : showMemberStatus(ctx, cluster, since),
 });

@@ -14,7 +14,7 @@ export const unhold = defineCommand({
   role: 'operate',
   isReadOnly: (values) => values['dry-run'] === true,
   examples: ['unhold prod', 'unhold prod --at "tue 02:00"'],
-  synonyms: ['unfreeze', 'unpin'],
+  synonyms: ['release hold', 'allow refreshes', 'snap refresh --unhold', 'unfreeze', 'unpin'],
   handle: (ctx, values) =>
     requestOperation(
       ctx,

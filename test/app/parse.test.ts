@@ -52,7 +52,7 @@ describe('a valid line', () => {
     [': status'],
     ['／lxd ｓｔａｔｕｓ'],
   ])('parses %s as the status of all clusters', (line) => {
-    expect(read(line)).toEqual({ name: 'status', values: { cluster: null, since: null } });
+    expect(read(line)).toEqual({ name: 'status', values: { cluster: null, member: null, since: null } });
   });
 
   test.each([
@@ -113,8 +113,8 @@ describe('a valid line', () => {
     ['7 d', 604_800_000],
     ['last week', 604_800_000],
   ])('accepts --since %s', (duration, since) => {
-    expect(read(`status prod --since ${duration}`).values).toEqual({ cluster: 'prod', since });
-    expect(read(`status --since ${duration} prod`).values).toEqual({ cluster: 'prod', since });
+    expect(read(`status prod --since ${duration}`).values).toEqual({ cluster: 'prod', member: null, since });
+    expect(read(`status --since ${duration} prod`).values).toEqual({ cluster: 'prod', member: null, since });
   });
 
   test('treats a trailing & as --no-wait', () => {
@@ -157,7 +157,7 @@ describe('an invalid line', () => {
     ['status prdo', 'unknown-cluster'],
     ['status prod; reboot', 'bad-argument'],
     ['status $(reboot)', 'unknown-cluster'],
-    ['status prod lab-2', 'bad-argument'],
+    ['status prod lab-2', 'unknown-member'],
     ['status prod | sh', 'bad-argument'],
     ['status --sicne 7d', 'unknown-option'],
     ['status --since', 'bad-argument'],

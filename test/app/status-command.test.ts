@@ -55,11 +55,11 @@ describe('status', () => {
   test('lists the clusters of a member if given a member name, except those that the user may not view', async () => {
     world = createWorld({ observation: healthy, clusters: PROD_HIDDEN_LAB });
     expect(only(await world.type('dave', 'status m2'), 'problem')).toMatchObject({
-      code: 'unknown-cluster',
-      text: '"m2" is not a cluster. It is a member of prod, lab.',
-      next: 'status prod',
+      code: 'bad-argument',
+      text: 'More than one cluster has m2: prod, lab. Name the cluster too.',
+      next: 'status prod m2',
     });
-    expect(only(await world.type('dave', 'status m9'), 'problem').text).not.toContain('member');
+    expect(only(await world.type('dave', 'status m9'), 'problem').text).not.toContain('hidden');
   });
 
   test('posts a progress message during a slow probe and replaces it with the result', async () => {

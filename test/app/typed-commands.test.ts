@@ -178,6 +178,16 @@ describe('a target', () => {
   });
 });
 
+test('a member name alone shows the status and the member table from one probe', async () => {
+  setUp(buildObservation({ members: threeMemberSpecs({ build: '5.21.2' }) }));
+  let probes = 0;
+  world.beforeProbe = async () => void (probes += 1);
+  await world.type('bob', 'prod');
+  const forStatus = probes;
+  const kinds = listData(await world.type('bob', 'm2')).map(({ kind }) => kind);
+  expect([kinds[0], kinds.at(-1), probes]).toEqual(['status', 'members', 2 * forStatus]);
+});
+
 test('whoami lists the roles of the user, and version that of Lockstep', async () => {
   setUp();
   expect(only(await world.type('bob', 'who am I?'), 'whoami')).toMatchObject({

@@ -27,7 +27,7 @@ test.each([
   ['--c', ['--config']],
   ['config ', ['validate']],
   ['completion ', ['bash', 'zsh', 'fish']],
-  ['status --config CONFIG ', ['prod', 'staging']],
+  ['status --config CONFIG ', ['prod', 'staging', 'm1']],
   ['--config=CONFIG runs s', ['staging']],
   ['check --to 5.21.2 --config CONFIG p', ['prod']],
   ['trust --config CONFIG ', ['prod', 'staging']],

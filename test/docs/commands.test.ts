@@ -8,9 +8,9 @@ import { PAGES } from './pages.ts';
 const blocks = PAGES.flatMap((page) => page.blocks);
 
 /** Sample values for the placeholders used in the docs. */
-const EXAMPLES = { RUN: 'r4k2x9a', ID: 'i4k2x9a', N: '2', NAME: 'healthy', HASH: 'f'.repeat(64) };
+const EXAMPLES = { RUN: 'r4k2x9a', ID: 'i4k2x9a', N: '2', NAME: 'healthy', MEMBER: 'm2', HASH: 'f'.repeat(64) };
 const fillPlaceholders = (text) =>
-  text.replaceAll(/\b(?:RUN|ID|N|NAME|HASH)\b/g, (placeholder) => EXAMPLES[placeholder]);
+  text.replaceAll(/\b(?:RUN|ID|N|NAME|MEMBER|HASH)\b/g, (placeholder) => EXAMPLES[placeholder]);
 
 describe('chat commands', () => {
   const inline = PAGES.flatMap(({ name, codes }) =>
@@ -23,7 +23,9 @@ describe('chat commands', () => {
     );
 
   test.each([...inline, ...inBlocks].filter(({ text }) => !text.startsWith('/as ')))('$where: $text', ({ text }) => {
-    const parsed = parseLine(fillPlaceholders(text).replace(/ …$/, ''), COMMANDS, ['prod', 'rehearsal']);
+    const parsed = parseLine(fillPlaceholders(text).replace(/ …$/, ''), COMMANDS, ['prod', 'rehearsal'], {
+      listMembers: (cluster) => (cluster === 'prod' ? ['m1', 'm2', 'm3'] : []),
+    });
     // A command that has a form opens the form when it is given no arguments.
     const hasForm = COMMANDS.some(({ name, form }) => form !== undefined && text === `/lxd ${name}`);
     expect(parsed).toMatchObject(hasForm ? { error: { code: 'missing-argument' } } : { ok: true });

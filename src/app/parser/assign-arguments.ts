@@ -73,6 +73,8 @@ export function assignArguments(
     const [memberKey, member] = positionalParams[index + 1] ?? [];
     if (memberKey !== undefined && member !== undefined && isMemberParam(member)) {
       const words = dropOptionTerminator(rest).map(({ text }) => text);
+      if (words.length > 1 && words.some((word) => /[;|&]/.test(word)))
+        return err(extraArgumentsProblem(command, input, rest.slice(1)));
       const { cluster, members } = separateCluster(splitNames(words, vocabulary), member, vocabulary);
       const value = cluster === null ? ok(null) : parseValue(name, param.type, cluster, vocabulary);
       if (!value.ok) return value;

@@ -268,9 +268,11 @@ function formatPlaceholder(name: string, type: ParamType): string {
   }
 }
 
-/** Replaces `prod` in an example with a configured cluster, so that the example can be run as shown. */
-const EXAMPLE_CLUSTER = /\bprod\b/g;
+/** Replaces `prod` and `m1` to `m3` in an example with configured names, so that the example can be run as shown. */
+const EXAMPLE_NAMES = /\b(?:prod|m([1-3]))\b/g;
 
-export function adaptExample(example: string, cluster: string | null): string {
-  return cluster === null ? example : example.replace(EXAMPLE_CLUSTER, () => cluster);
+export function adaptExample(example: string, cluster: string | null, members: readonly string[] = []): string {
+  return example.replace(EXAMPLE_NAMES, (name, number?: string) =>
+    number === undefined ? (cluster ?? name) : (members[Number(number) - 1] ?? members.at(-1) ?? name),
+  );
 }

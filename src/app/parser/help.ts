@@ -14,8 +14,9 @@ export async function help(ctx: CommandContext, name: string | null): Promise<vo
     await ctx.post({ message: helpMessage(docs, helpNotes), data: helpData(docs) });
     return;
   }
-  const cluster = visibleClusters(ctx.person, ctx.deps.clusters)[0]?.name ?? null;
-  const examples = doc.examples.map((example) => adaptExample(example, cluster));
+  const [cluster] = visibleClusters(ctx.person, ctx.deps.clusters);
+  const members = cluster?.members.map((member) => member.name);
+  const examples = doc.examples.map((example) => adaptExample(example, cluster?.name ?? null, members));
   await ctx.post({ message: commandHelpMessage({ ...doc, examples }), data: helpData([doc]) });
 }
 

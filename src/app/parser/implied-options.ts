@@ -5,7 +5,7 @@
 import { parseDuration } from '../../domain/time/duration.ts';
 import { VALUE_LEAD_INS } from '../../messages/input-words.ts';
 import type { PositionalToken } from './assign-arguments.ts';
-import { isVersionParam, type Command, type Param, type Value } from './command-definition.ts';
+import { isReadOnlyCommand, isVersionParam, type Command, type Param, type Value } from './command-definition.ts';
 import { isName } from './member-arguments.ts';
 import { isVersion, parseValue, type Vocabulary } from './parse-value.ts';
 
@@ -32,7 +32,7 @@ export function takeImpliedOptions(
       .join(' ');
     for (const [name, param] of params) {
       const value =
-        param.place === 'option' && !(name in values) ? readValue(name, param, text, vocabulary) : undefined;
+        param.place === 'option' && !(name in values) ? readValue(command, name, param, text, vocabulary) : undefined;
       if (value === undefined) continue;
       values[name] = value;
       const kept = tokens
@@ -45,13 +45,24 @@ export function takeImpliedOptions(
 }
 
 /** Returns undefined if the text is not clearly a value of this option. */
-function readValue(name: string, { type }: Param, text: string, vocabulary: Vocabulary): Value | undefined {
+function readValue(
+  command: Command,
+  name: string,
+  { type }: Param,
+  text: string,
+  vocabulary: Vocabulary,
+): Value | undefined {
   if (type.kind === 'flag') return text.toLowerCase().replace(' ', '-') === name ? true : undefined;
+  const count = new RegExp(String.raw`^(?:last )?(\d+)(?: ${name})?$`, 'i').exec(text)?.[1];
+  // A bare number or choice could also be a mistyped name, so it is accepted only where that does no harm.
+  const isFilter =
+    isReadOnlyCommand(command, {}) && (type.kind === 'enum' || (type.kind === 'int' && count !== undefined));
   const isCandidate =
+    isFilter ||
     (type.kind === 'duration' && type.orSince === true && /\d|day|hour|week|minute/i.test(text)) ||
     // A duration alone does not say that it is a delay.
     (type.kind === 'moment' && (/^in\s/i.test(text) || !parseDuration(text).ok)) ||
     (isVersionParam(type) && isVersion(text));
-  const value = isCandidate ? parseValue(name, type, text, vocabulary) : null;
+  const value = isCandidate ? parseValue(name, type, type.kind === 'int' ? (count ?? text) : text, vocabulary) : null;
   return value?.ok === true ? value.value : undefined;
 }

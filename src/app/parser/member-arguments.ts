@@ -56,12 +56,14 @@ export function separateCluster(
     return { cluster: null, members: names };
   const at = names.findIndex((name) => findName(configured.clusters, name) !== null);
   if (at !== -1) return { cluster: names[at] ?? null, members: names.toSpliced(at, 1) };
-  // An unknown first name is reported as a cluster if it resembles one, or if a member must follow it.
+  // An unknown first name is reported as a cluster if it resembles one, if a member must follow it, or if the command
+  // needs no member and the name resembles none.
+  const isNearMember = suggest(trimPunctuation(first), configured.clusters.flatMap(configured.listMembers)) !== null;
   const isCluster =
     names.length > 0 &&
     !isName(first, configured) &&
     (suggest(trimPunctuation(first), configured.clusters) !== null ||
-      (names.length > 1 && member.type.kind === 'member'));
+      (member.type.kind === 'member' && (names.length > 1 || !(member.required || isNearMember))));
   return isCluster ? { cluster: first, members: names.slice(1) } : { cluster: null, members: names };
 }
 

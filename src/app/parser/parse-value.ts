@@ -28,11 +28,6 @@ import { suggest } from './suggest.ts';
 import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 
 export interface Vocabulary extends ConfiguredNames {
-  /**
-   * Returns the clusters that have a member with this name. Used when a user types a member name instead of a cluster
-   * name.
-   */
-  readonly findClustersWithMember: (member: string) => readonly string[];
   readonly commands: readonly string[];
   /** Current time in ms since the epoch, used to resolve past timestamps. Null if it is unknown. */
   readonly now: number | null;

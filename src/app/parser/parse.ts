@@ -34,7 +34,7 @@ export type { ParsedLine } from './assign-arguments.ts';
 type ParseResult = Result<ParsedLine, Problem>;
 
 /** Optional context for the parser: the members of each cluster and the current time. */
-type ParserHints = Partial<Pick<Vocabulary, 'findClustersWithMember' | 'listMembers' | 'now'>>;
+type ParserHints = Partial<Pick<Vocabulary, 'listMembers' | 'now'>>;
 
 export function buildParserHints(
   clusters: readonly Pick<ClusterConfig, 'name' | 'members'>[],
@@ -42,9 +42,7 @@ export function buildParserHints(
 ): ParserHints {
   const listMembers = (cluster: string): readonly string[] =>
     clusters.find(({ name }) => name === cluster)?.members.map(({ name }) => name) ?? [];
-  const findClustersWithMember = (member: string): readonly string[] =>
-    clusters.map(({ name }) => name).filter((name) => listMembers(name).includes(member));
-  return { listMembers, findClustersWithMember, now };
+  return { listMembers, now };
 }
 
 export function buildVocabulary(
@@ -53,7 +51,6 @@ export function buildVocabulary(
   hints: ParserHints,
 ): Vocabulary {
   return {
-    findClustersWithMember: () => [],
     listMembers: () => [],
     now: null,
     ...hints,

@@ -42,7 +42,7 @@ export const MANUAL = {
     },
   },
   status: {
-    usage: `[CLUSTER] [--since DURATION] ${QUERY_OPTIONS}`,
+    usage: `[CLUSTER] [MEMBER] [--since DURATION] ${QUERY_OPTIONS}`,
     brief: 'Show the health of one cluster, or of all clusters.',
     more: 'The first line is a summary. The exit code is that of a monitoring plugin: 0 OK, 1 warning, 2 critical, 3 unknown.',
     options: { '--since': 'Also show the recorded history for a duration, such as 7d, or since a given time.' },
@@ -89,7 +89,7 @@ export const MANUAL = {
     usage: `[CLUSTER] --to VERSION ${QUERY_OPTIONS}`,
     brief: 'Check whether a version change would break a cluster.',
     more: 'The first line is a summary. The exit code is 0 if the change is safe, 1 if it is safe but the cluster has a warning or worse, 2 if it would break the cluster, and 3 if that is unknown.',
-    options: { '--to': 'The target version or snap revision, such as 5.21.2.' },
+    options: { '--to': 'The target version, snap revision or channel, such as 5.21.2.' },
   },
   runs: {
     usage: `[CLUSTER|RUN] [--text] ${QUERY_OPTIONS}`,
@@ -97,9 +97,12 @@ export const MANUAL = {
     options: { '--text': 'Show the exact command of every step of the run.' },
   },
   timeline: {
-    usage: `[CLUSTER|RUN|INCIDENT] [--format md|json|csv|html|svg|png] ${QUERY_OPTIONS}`,
+    usage: `[CLUSTER|RUN|INCIDENT] [--since DURATION] [--format md|json|csv|html|svg|png] ${QUERY_OPTIONS}`,
     brief: 'Show the history of findings, approvals and changes.',
-    options: { '--format': 'Export all entries to standard output in this format.' },
+    options: {
+      '--since': 'Show only a duration, such as 1h, or since a given time.',
+      '--format': 'Export all entries to standard output in this format.',
+    },
   },
   console: {
     usage: '[--config FILE] [--data DIR] [--as NAME] [--json] [--scenario SCENARIO] [--fresh]',

@@ -51,7 +51,7 @@ describe('tab completion', () => {
       'recover prod --dry-run --',
       ['--strategy ', '--to ', '--of ', '--instances ', '--at ', '--reason ', '--take-over '],
     ],
-    ['help wa', ['wait ', 'watch ']],
+    ['help wa', ['warnings ', 'wait ', 'watch ']],
     ['nonsense x', []],
   ])('completes %j', (line, expected) => {
     expect(complete(line, source)[0]).toEqual(expected);
