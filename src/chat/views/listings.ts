@@ -99,7 +99,7 @@ function toMemberRow(member: ListedMember): readonly string[] {
     formatMemberState(member),
     heartbeatAgeMs === null ? '?' : LISTING_CARD.ago(heartbeatAgeMs),
     version === null ? '?' : shortVersion(version),
-    orUnknown(instances),
+    instances === null ? '?' : MEMBERS_CARD.running(instances),
   ];
 }
 

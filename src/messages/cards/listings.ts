@@ -57,7 +57,10 @@ export const LISTING_CARD = {
   scope: (cluster: string, member: string | null) => (member === null ? cluster : `${member} in ${cluster}`),
   unknown: (scope: string, subject: ListingSubject) => `${scope}: the ${subject} are unknown`,
   ago: (ms: number) => `${formatElapsed(ms)} ago`,
-  moreRows: (shown: number, total: number) => `Showing ${shown} of ${total} rows. The attached file has all of them.`,
+  moreRows: (shown: number, total: number) =>
+    shown < total
+      ? `Showing ${shown} of ${total} rows. The attached file has all of them.`
+      : 'Long text is shortened. The attached file has all of it.',
   incomplete: (subject: ListingSubject) =>
     `This list is incomplete, because there are more ${subject} than Lockstep reads or some could not be parsed.`,
   fromDump: (subject: ListingSubject, member: string, at: number | null) =>
@@ -69,7 +72,8 @@ export const LISTING_CARD = {
 } as const;
 
 export const MEMBERS_CARD = {
-  columns: ['Member', 'Address', 'Role', 'State', 'Heartbeat', 'LXD', 'Running'],
+  columns: ['Member', 'Address', 'Role', 'State', 'Heartbeat', 'LXD', 'Instances'],
+  running: (count: number) => `${count} running`,
   title: (cluster: string, online: number, total: number, unknown: number) =>
     `${cluster}: ${online} of ${plural(total, 'member')} online${unknown === 0 ? '' : `, ${unknown} unknown`}`,
   unreachable: () => '? unreachable',
@@ -80,7 +84,7 @@ export const MEMBERS_CARD = {
 export const INSTANCES_CARD = {
   columns: ['Instance', 'Project', 'Member', 'Type', 'State'],
   title: (scope: string, total: number, counts: readonly (readonly [state: string, count: number])[]) =>
-    `${scope}: ${plural(total, 'instance')} (${counts.map(([state, count]) => `${count} ${state}`).join(', ')})`,
+    `${scope}: ${plural(total, 'instance')} (${counts.map(([state, count]) => `${count === total && total > 1 ? 'all' : count} ${state}`).join(', ')})`,
   none: (scope: string, isFiltered: boolean) => `${scope}: no ${isFiltered ? 'matching ' : ''}instances`,
   lastRecorded: (state: string, recorded: string) => `${state} (last recorded: ${recorded})`,
   onlyRunning: () => 'Only running instances are listed, from the process tables of the reachable members.',
