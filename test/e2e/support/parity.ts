@@ -50,6 +50,10 @@ const DIFFERENCES: readonly Difference[] = [
     why: 'a new card mentions the approvers; the console has no mentions',
     adds: { slack: /^slack:U\w+$/, discord: /^discord:\d+$/ },
   },
+  {
+    what: 'the log lines in an incident that `recover` opens',
+    why: 'in the console they would push the approval prompt off the screen; the chat drivers switch them off',
+  },
   { what: 'the progress card of a probe', why: 'it is posted only if the probe takes more than 2 s' },
   {
     what: 'how often a card was edited',

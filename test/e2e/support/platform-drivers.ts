@@ -53,6 +53,12 @@ async function settle({ runsIdle, outboxIdle }: Pick<Lockstep, 'runsIdle' | 'out
   await outboxIdle();
 }
 
+/** Keeps `recover` from adding log lines to its incident, which it does only in a chat (see `parity.ts`). */
+function withoutMemberReader(lockstep: Lockstep): Lockstep {
+  Object.assign(lockstep.deps, { reader: undefined });
+  return lockstep;
+}
+
 export async function startSlackDriver(
   cleanup: Cleanup,
   configPath: string,
@@ -64,7 +70,7 @@ export async function startSlackDriver(
   const setup = slackPort === undefined ? { clusters, slack } : { clusters, slack, slackPort };
   if (slackPort !== undefined) slack.use({ kind: 'http', url: `http://127.0.0.1:${slackPort}/slack/events` });
   const { service, recorder } = await openService(cleanup, setup);
-  return createSlackDriver(slack, recorder, service.lockstep, mode);
+  return createSlackDriver(slack, recorder, withoutMemberReader(service.lockstep), mode);
 }
 
 export function createSlackDriver(
@@ -105,7 +111,7 @@ export async function startDiscordDriver(cleanup: Cleanup, configPath: string): 
   const discord = await openDiscord(cleanup);
   const clusters = loadChatClusters(configPath, { slack: false, discord: true });
   const { service, recorder } = await openService(cleanup, { clusters, discord });
-  return createDiscordDriver(discord, recorder, service.lockstep);
+  return createDiscordDriver(discord, recorder, withoutMemberReader(service.lockstep));
 }
 
 export function createDiscordDriver(discord: DiscordServer, recorder: Recorder, lockstep: Lockstep): PlatformDriver {
