@@ -20,7 +20,7 @@ import {
 } from '../strategies/shared/manual-commands.ts';
 import { inPhase, type PlannerContext } from '../strategies/shared/planner-context.ts';
 import type { Reason } from '../strategies/shared/reasons.ts';
-import { findDiagnosedRemediation } from './refusal-findings.ts';
+import { findDiagnosedRemediation } from './explaining-findings.ts';
 
 export interface RefusalDetails {
   readonly reasons: readonly Reason[];

@@ -1,59 +1,57 @@
-/**
- * Maps refusal codes to the findings that explain them. A guard knows only a code, whereas the diagnosis has read the
- * logs and compared the members. Reusing the finding keeps a refusal consistent with the findings shown next to it.
- */
+/** Makes the reasons of a refusal agree with the findings and with the remediation list. */
 import type { RefusalCode } from '../enums/refusal-codes.ts';
-import type { FindingKind } from '../finding/finding-kinds.ts';
-import type { Finding, FindingRemediation } from '../finding/finding.ts';
+import { getFindingTraits } from '../finding/finding-kinds.ts';
+import type { Finding } from '../finding/finding.ts';
+import type { FindingTitleData } from '../message-params/finding-params.ts';
 import type { PlannerContext } from '../strategies/shared/planner-context.ts';
-import type { Reason } from '../strategies/shared/reasons.ts';
+import { dedupeReasons, type Reason } from '../strategies/shared/reasons.ts';
+import { findExplainingFinding } from './explaining-findings.ts';
+import { diagnose } from './triage.ts';
 
-const FINDINGS_BY_REFUSAL: Readonly<Partial<Record<RefusalCode, readonly FindingKind[]>>> = {
-  'crash-loop-other-cause': [
-    'crash-loop-other-cause',
-    'raft-damaged',
-    'unit-failed-or-disabled',
-    'schema-newer',
-    'local-schema-newer',
-    'schema-inconsistent',
-    'own-row-missing',
-  ],
-  'not-clustered': ['not-clustered'],
-  'quorum-lost': ['quorum-lost'],
-  'probe-incomplete': ['database-silent', 'quorum-lost'],
-  'inventory-mismatch': ['name-outdated', 'raft-node-left-over', 'inventory-mismatch'],
-  'refresh-in-progress': ['refresh-in-progress'],
-  'patch-left-over': ['recovery-tarball', 'patch-left-over'],
-  'recovery-tarball': ['recovery-tarball'],
-  'upgrade-waiting': ['daemon-down'],
-  'running-differs-from-installed': ['running-differs-from-installed'],
-};
-
-/** Returns the first finding that explains the refusal code and whose remediation is not `recover` or `explain`. */
-function findExplainingFinding({ input }: PlannerContext, code: RefusalCode): Finding | null {
-  const { findings } = input.diagnosis;
-  if (code === 'in-step') {
-    return findings.find(({ severity, way }) => severity !== 'info' && !isCircularCommand(way.command?.name)) ?? null;
-  }
-  const kinds = FINDINGS_BY_REFUSAL[code] ?? [];
-  return findings.find(({ kind, way }) => kinds.includes(kind) && !isCircularCommand(way.command?.name)) ?? null;
-}
-
-/** Suggesting `recover` or `explain` after a refused recovery would send the user in a circle. */
-function isCircularCommand(command: string | undefined): boolean {
-  return command === 'recover' || command === 'explain';
-}
-
-export function findDiagnosedRemediation(context: PlannerContext, code: RefusalCode): FindingRemediation | null {
-  return findExplainingFinding(context, code)?.way ?? null;
-}
-
-/** Replaces each reason's message with that of the matching finding, so that both use the same wording. */
+/**
+ * Replaces each reason's message with that of the matching finding, so that both use the same wording. Without version
+ * skew, the reasons start with the finding behind the first remediation step, and name each finding once.
+ */
 export function withFindingMessages(context: PlannerContext, reasons: readonly Reason[]): readonly Reason[] {
-  return reasons.map((reason) => {
+  const worded = reasons.map((reason): Reason => {
     const { code } = reason;
     const finding = findExplainingFinding(context, code);
     if (finding === null) return reason;
     return { code, says: { of: 'finding', finding, as: code === 'in-step' ? 'what-is-wrong' : 'sentence' } };
   });
+  const cause = findLeadingCause(context);
+  const [first] = worded;
+  if (cause === null || first === undefined || worded.every(({ code }) => NOT_A_FAULT.has(code))) return worded;
+  const faults = worded.filter((reason) => !ABOUT_THE_PATCH.has(reason.code));
+  const own = getFindingTraits(cause.kind).refusal;
+  const explained = worded.find((reason) => reason.code === own || getFinding(reason) === cause);
+  const code = explained?.code ?? (faults.length === 0 ? first.code : null);
+  const lead: readonly Reason[] =
+    code === null ? [] : [{ code, says: { of: 'finding', finding: cause, as: 'sentence' } }];
+  return dedupeReasons([...lead, ...faults]).filter(
+    (reason, index, all) =>
+      getFinding(reason) === null || all.findIndex((other) => getFinding(other) === getFinding(reason)) === index,
+  );
+}
+
+const NOT_A_FAULT: ReadonlySet<RefusalCode> = new Set(['in-step', 'not-staged', 'strategy-not-available']);
+
+/** These say why a database patch does not apply, which is beside the point without version skew. */
+const ABOUT_THE_PATCH: ReadonlySet<RefusalCode> = new Set([
+  'somebody-serves',
+  'nobody-crash-loops',
+  'upgrade-waiting',
+  'self-healing-version',
+]);
+
+function getFinding({ says }: Reason): FindingTitleData | null {
+  return says.of === 'finding' ? says.finding : null;
+}
+
+/** Returns the finding behind the first step that has one. Null during version skew, and if there is nothing to do. */
+function findLeadingCause({ input, stale }: PlannerContext): Finding | null {
+  const findings = input.diagnosis.findings.filter(({ severity }) => severity !== 'info');
+  if (stale.length > 0 || findings.some(({ kind }) => getFindingTraits(kind).check === 'versions')) return null;
+  const [leading] = diagnose(input.observation, input.releases).remediation.flatMap((step) => step.findings);
+  return findings.find(({ kind }) => kind === leading) ?? null;
 }

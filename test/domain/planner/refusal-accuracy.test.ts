@@ -14,7 +14,7 @@ describe('a cluster with consistent versions', () => {
   test('gets a remediation for a full disk instead of "Nothing to do"', () => {
     const full = { facts: { disk: { databaseBytes: 20_000_000, freeBytes: 1_000_000 } } };
     const planned = planAndFormat(buildObservation({ members: threeMemberSpecs({ build: '5.21.2' }, { m2: full }) }));
-    expect(getPlannedRefusalCodes(planned)).toEqual(['disk-low', 'in-step']);
+    expect(getPlannedRefusalCodes(planned)).toEqual(['disk-low']);
     expect(getNextStep(planned)).toContain('Free up disk space');
     expect(getNextStep(planned)).not.toContain('Nothing to do');
   });

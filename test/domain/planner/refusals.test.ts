@@ -282,7 +282,7 @@ test('does not report "nothing to repair" together with a reason that contradict
 test('reports a leftover patch file on a healthy cluster', () => {
   const facts = { leftovers: { ...NO_LEFTOVERS, patchGlobal: 'UPDATE nodes SET schema=1' } };
   const healthy = buildObservation({ members: threeMemberSpecs({ build: '5.21.2' }, { m2: { facts } }) });
-  expect(getPlannedRefusalCodes(planAndFormat(healthy))).toEqual(['patch-left-over', 'in-step']);
+  expect(getPlannedRefusalCodes(planAndFormat(healthy))).toEqual(['patch-left-over']);
 });
 
 test('does not stop online or crash-looping members unless stop-patch-start is requested', () => {

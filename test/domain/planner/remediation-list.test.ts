@@ -77,6 +77,10 @@ describe('a step follows the steps that establish its needs', () => {
     expect(listSteps(observation)).toEqual(expected);
   });
 
+  test('a refusal starts with the finding behind the first step, and says nothing about a patch', () => {
+    expect(getPlannedRefusalCodes(planAndFormat(silentAndFull))).toEqual(['disk-low', 'probe-incomplete']);
+  });
+
   test('no finding and no refusal starts with the reload while a disk is full', () => {
     const planned = planAndFormat(silentAndFull);
     const texts = [
