@@ -42,7 +42,7 @@ const AWAIT_CEPH: StepParams = { kind: 'await-ceph', waitS: 1 };
 const AWAIT_OVN: StepParams = { kind: 'await-ovn', databases: ['northbound', 'southbound'], waitS: 1 };
 const NOOUT_RECORD = `${SNAP_COMMON_DIR}/lockstep/${RUN}/noout`;
 
-describe.each(['debian-12'])('%s', (name) => {
+describe.each(['debian-12', 'debian-13'])('%s', (name) => {
   const { ceph, ovn } = RECORDING.parse(
     JSON.parse(readFileSync(new URL(`../fixtures/ceph-ovn/${name}.json`, import.meta.url), 'utf8')),
   );
