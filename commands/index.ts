@@ -15,6 +15,7 @@ import { instances } from './instances.ts';
 import { logs } from './logs.ts';
 import { members } from './members.ts';
 import { operations } from './operations.ts';
+import { okToStop } from './ok-to-stop.ts';
 import { recover } from './recover.ts';
 import { restart } from './restart.ts';
 import { resume } from './resume.ts';
@@ -39,6 +40,7 @@ export const COMMANDS: readonly Command[] = [
   warnings,
   operations,
   check,
+  okToStop,
   recover,
   approve,
   reject,

@@ -28,6 +28,7 @@ const LOADERS: Readonly<Record<CliCommandName, () => Promise<CliCommand>>> = {
   warnings: () => loadQuery('warnings'),
   operations: () => loadQuery('operations'),
   check: () => loadQuery('check'),
+  'ok-to-stop': () => loadQuery('ok-to-stop'),
   runs: () => loadQuery('runs'),
   timeline: () => loadQuery('timeline'),
   console: async () => (await import('./cli/console-command.ts')).consoleCommand,
@@ -103,5 +104,5 @@ main(invocation).then(flushAndExit, (error: unknown) => {
   const details = error instanceof Error ? (error.stack ?? error.message) : String(error);
   for (const line of formatCrashLines(details)) printStderr(line);
   // For a monitoring plugin, 1 would mean a warning. 3 means unknown.
-  flushAndExit(invocation.name === 'status' || invocation.name === 'check' ? 3 : 1);
+  flushAndExit(['status', 'check', 'ok-to-stop'].includes(invocation.name ?? '') ? 3 : 1);
 });

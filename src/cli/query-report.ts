@@ -42,7 +42,7 @@ const PLUGIN_EXIT: Readonly<Record<Health, number>> = { ok: 0, warning: 1, criti
 const INTERRUPTED_EXIT = 130;
 
 export function isPlugin(command: QueryName): boolean {
-  return command === 'status' || command === 'check';
+  return command === 'status' || command === 'check' || command === 'ok-to-stop';
 }
 
 export function getExitCode({ command, health, error }: Report): number {
@@ -99,7 +99,7 @@ function toResult({ cards, health: clusterHealth }: Answer, paths: HintPaths): A
   const [reply, ...thread] = cards;
   if (reply === undefined || reply.data === null) throw new Error('the command returned no result');
   const { message, data } = reply;
-  const health = data.kind === 'check' ? getCheckHealth(data, clusterHealth) : clusterHealth;
+  const health = getResultHealth(data, clusterHealth);
   const isSafeButUnhealthy = data.kind === 'check' && health === 'warning';
   // `explain` has the explanation. `status` includes it only if it could not probe the cluster, to show the error.
   const shown = thread.filter((card) => card.data?.kind !== 'explanation' || health === 'unknown');
@@ -110,6 +110,13 @@ function toResult({ cards, health: clusterHealth }: Answer, paths: HintPaths): A
     data: withShellNext(data, message, paths),
     cards: messages.map((each) => toShellMessage(each, paths)),
   };
+}
+
+const STOP_VERDICT_HEALTH = { yes: 'ok', no: 'critical', unknown: 'unknown' } as const;
+
+function getResultHealth(data: JsonOutput, clusterHealth: Health | null): Health | null {
+  if (data.kind === 'ok-to-stop') return STOP_VERDICT_HEALTH[data.verdict];
+  return data.kind === 'check' ? getCheckHealth(data, clusterHealth) : clusterHealth;
 }
 
 function getCheckHealth({ verdict }: CheckData, clusterHealth: Health | null): Health {

@@ -27,6 +27,7 @@ export const QUERIES = {
   warnings: async (): Promise<Command> => (await import('../../commands/warnings.ts')).warnings,
   operations: async (): Promise<Command> => (await import('../../commands/operations.ts')).operations,
   check: async (): Promise<Command> => (await import('../../commands/check.ts')).check,
+  'ok-to-stop': async (): Promise<Command> => (await import('../../commands/ok-to-stop.ts')).okToStop,
   runs: async (): Promise<Command> => (await import('../../commands/runs.ts')).runs,
   timeline: async (): Promise<Command> => (await import('../../commands/timeline.ts')).timeline,
 } as const;

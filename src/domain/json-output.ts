@@ -110,6 +110,44 @@ export interface CheckData {
   readonly reasons: readonly string[];
 }
 
+/** Output of `ok-to-stop`. The verdict is `unknown` if the only reasons are checks that could not be made. */
+export interface OkToStopData {
+  readonly kind: 'ok-to-stop';
+  readonly cluster: string;
+  readonly member: string;
+  /** `daemon` with `--restart`. */
+  readonly scope: 'host' | 'daemon';
+  readonly verdict: 'yes' | 'no' | 'unknown';
+  /** Empty if the verdict is `yes`. */
+  readonly reasons: readonly {
+    readonly check: 'quorum' | 'operations' | 'instances' | 'ceph' | 'ovn';
+    readonly code:
+      | 'unknown'
+      | 'quorum'
+      | 'only-voter'
+      | 'operations'
+      | 'ephemeral'
+      | 'evacuation-crash'
+      | 'ceph'
+      | 'ovn';
+    readonly text: string;
+  }[];
+  readonly notes: readonly string[];
+  /** `remaining` counts the other voters that are online. */
+  readonly quorum: { readonly voters: number; readonly remaining: number; readonly needed: number } | null;
+  /** What an evacuation would do to each instance on the member. Also null with `--restart`. */
+  readonly instances:
+    | readonly {
+        readonly project: string;
+        readonly name: string;
+        readonly fate: 'live-migrated' | 'migrated' | 'stopped' | 'left-running' | 'deleted' | 'moved' | 'unaffected';
+        readonly text: string;
+      }[]
+    | null;
+  /** Whether the host has `/var/run/reboot-required`. */
+  readonly needsReboot: boolean | null;
+}
+
 /**
  * Output of `upgrade --dry-run`. `hold` is null if the version is unknown before the download. `channel` is null if the
  * channel does not change.
@@ -457,6 +495,7 @@ export type JsonOutput =
   | StatusData
   | ExplanationData
   | CheckData
+  | OkToStopData
   | MembersData
   | InstancesData
   | WarningsData

@@ -12,20 +12,35 @@ export const MAINTENANCE_READ_ERRORS = {
 };
 
 const CHECK_SUBJECTS: Readonly<Record<StopCheck, string>> = {
-  quorum: 'The database voters',
-  operations: 'The running operations',
-  instances: 'The instances',
-  ceph: 'The state of Ceph',
-  ovn: 'The state of OVN',
+  quorum: 'database voters',
+  operations: 'running operations',
+  instances: 'instances',
+  ceph: 'Ceph status',
+  ovn: 'OVN status',
 };
+
+/** Returns one sentence per blocker, but only one for all checks that failed with the same error. */
+export function formatStopBlockers(member: string, blockers: readonly StopBlocker[]): readonly string[] {
+  const unknown = blockers.flatMap((blocker) =>
+    blocker.kind === 'unknown' && blocker.check !== 'quorum' ? [blocker] : [],
+  );
+  const sentences = blockers.map((blocker) => {
+    if (blocker.kind !== 'unknown' || blocker.check === 'quorum') return formatStopBlocker(member, blocker);
+    const checks = unknown.filter(({ text }) => text === blocker.text).map(({ check }) => check);
+    return formatUnread(checks, member, blocker.text);
+  });
+  return [...new Set(sentences)];
+}
+
+function formatUnread(checks: readonly StopCheck[], source: string, error: string | null): string {
+  const subjects = listTruncated(checks.map((check) => CHECK_SUBJECTS[check]));
+  return `The ${subjects} could not be read from ${source}${error === null ? '' : `: ${quoteOutput(error)}`}.`;
+}
 
 export function formatStopBlocker(member: string, blocker: StopBlocker): string {
   switch (blocker.kind) {
-    case 'unknown': {
-      const source = blocker.check === 'quorum' ? 'any online member' : member;
-      const cause = blocker.text === null ? '' : `: ${quoteOutput(blocker.text)}`;
-      return `${CHECK_SUBJECTS[blocker.check]} could not be read from ${source}${cause}.`;
-    }
+    case 'unknown':
+      return formatUnread([blocker.check], blocker.check === 'quorum' ? 'any online member' : member, blocker.text);
     case 'quorum': {
       const { voters, remaining, needed, offline } = blocker;
       const cause =

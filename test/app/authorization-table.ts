@@ -233,6 +233,7 @@ export const LINES: Readonly<Record<string, Row>> = {
   'operations prod': { stage: 'none', effect: 'answer', ...viewOutcomes(VIEW) },
   'logs prod m2': { stage: 'none', effect: 'answer', ...OPERATE_HIDDEN },
   'logs m2': { stage: 'none', effect: 'answer', ...OPERATE_HIDDEN },
+  'ok-to-stop prod m2': { stage: 'none', effect: 'answer', ...viewOutcomes(VIEW) },
   'check prod --to 5.21.2': { stage: 'none', effect: 'answer', ...viewOutcomes(VIEW) },
   doctor: { stage: 'none', effect: 'answer', ...viewOutcomes(VIEW_UNNAMED) },
   runs: { stage: 'pending', effect: 'answer', ...viewOutcomes(VIEW_UNNAMED) },

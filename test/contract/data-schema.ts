@@ -127,6 +127,34 @@ const check = z.strictObject({
   reasons: z.array(text).min(1),
 });
 
+const okToStop = z.strictObject({
+  kind: z.literal('ok-to-stop'),
+  cluster: text,
+  member: text,
+  scope: z.enum(['host', 'daemon']),
+  verdict: z.enum(['yes', 'no', 'unknown']),
+  reasons: z.array(
+    z.strictObject({
+      check: z.enum(['quorum', 'operations', 'instances', 'ceph', 'ovn']),
+      code: z.enum(['unknown', 'quorum', 'only-voter', 'operations', 'ephemeral', 'evacuation-crash', 'ceph', 'ovn']),
+      text,
+    }),
+  ),
+  notes: z.array(text),
+  quorum: z.strictObject({ voters: count, remaining: count, needed: count }).nullable(),
+  instances: z
+    .array(
+      z.strictObject({
+        project: text,
+        name: text,
+        fate: z.enum(['live-migrated', 'migrated', 'stopped', 'left-running', 'deleted', 'moved', 'unaffected']),
+        text,
+      }),
+    )
+    .nullable(),
+  needsReboot: z.boolean().nullable(),
+});
+
 const plan = z.strictObject({
   kind: z.literal('plan'),
   run: runId.nullable(),
@@ -399,6 +427,7 @@ export const DATA_SCHEMA = z.discriminatedUnion('kind', [
   status,
   explanation,
   check,
+  okToStop,
   members,
   instances,
   warnings,

@@ -3,6 +3,7 @@ import { buildIncidentSamples } from './incident-samples.ts';
 import { buildListingSamples } from './listing-samples.ts';
 import { buildStatusSamples } from './status-samples.ts';
 import type { CardSample } from './card-sample.ts';
+import { buildOkToStopSamples } from './ok-to-stop-samples.ts';
 import { buildRecoverySamples } from './recovery-samples.ts';
 import type { ChatPlatform } from './stage.ts';
 import { buildUpgradeSamples } from './upgrade-samples.ts';
@@ -23,6 +24,7 @@ export async function buildCardSamples(platform: ChatPlatform): Promise<readonly
   const all = [
     ...(await buildStatusSamples(platform)),
     ...(await buildListingSamples(platform)),
+    ...buildOkToStopSamples(),
     ...(await buildRecoverySamples(platform)),
     ...(await buildUpgradeSamples(platform)),
     ...(await buildIncidentSamples(platform)),

@@ -6,7 +6,14 @@ import type { MemberName } from '../common/ids.ts';
 import { err } from '../common/result.ts';
 import { getHeartbeatAgeMs, getOfflineThresholdMs } from '../diagnosis/connectivity.ts';
 import { buildDiagnosisContext, type DiagnosisContext, type MemberContext } from '../diagnosis/diagnosis-context.ts';
-import type { InstanceFate, QuorumMargin, StopAssessment, StopBlocker, StopNote } from '../message-params/stop-gate.ts';
+import type {
+  InstanceFate,
+  QuorumMargin,
+  StopAssessment,
+  StopBlocker,
+  StopCheck,
+  StopNote,
+} from '../message-params/stop-gate.ts';
 import type {
   InstanceRef,
   MaintenanceFacts,
@@ -48,6 +55,12 @@ export function assessStop(input: StopGateInput): StopAssessment {
 export function canClear(blocker: StopBlocker): boolean {
   if (blocker.kind === 'ovn') return blocker.servers > blocker.needed;
   return !['only-voter', 'ephemeral', 'evacuation-crash'].includes(blocker.kind);
+}
+
+export function getBlockerCheck(blocker: StopBlocker): StopCheck {
+  if (blocker.kind === 'unknown') return blocker.check;
+  if (blocker.kind === 'only-voter') return 'quorum';
+  return blocker.kind === 'ephemeral' || blocker.kind === 'evacuation-crash' ? 'instances' : blocker.kind;
 }
 
 export function findMaintenanceFacts(maintenance: MaintenanceObservation, member: MemberName): MaintenanceFacts | null {

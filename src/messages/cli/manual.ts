@@ -91,6 +91,12 @@ export const MANUAL = {
     more: 'The first line is a summary. The exit code is 0 if the change is safe, 1 if it is safe but the cluster has a warning or worse, 2 if it would break the cluster, and 3 if that is unknown.',
     options: { '--to': 'The target version, snap revision or channel, such as 5.21.2.' },
   },
+  'ok-to-stop': {
+    usage: `[CLUSTER] MEMBER [--restart] ${QUERY_OPTIONS}`,
+    brief: 'Check whether a member can be stopped.',
+    more: 'It checks quorum, running operations, the instances on the member, Ceph and OVN. The first line is a summary. The exit code is 0 if it is safe to evacuate and stop the member, 2 if it is not, and 3 if that is unknown.',
+    options: { '--restart': 'Check only a restart of LXD, which keeps instances running.' },
+  },
   runs: {
     usage: `[CLUSTER|RUN] [--text] ${QUERY_OPTIONS}`,
     brief: 'List recent runs, or show one run with its steps.',
