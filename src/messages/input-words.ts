@@ -54,6 +54,9 @@ export const STOP_WORDS: ReadonlySet<string> = new Set([
     looks looking many much exactly here hi hello hey need open active current recent latest last`),
 ]);
 
+/** Words that turn a decision into a question about it, as in `reject or approve?`. */
+export const DOUBT_WORDS = words('or not one yes no ok okay maybe then already later approve wait');
+
 export interface Topic {
   /** The read-only command that answers the question. */
   readonly line: string;

@@ -73,7 +73,7 @@ export function parseLine(
   const words = tokens.value.map(({ start, end }) => text.slice(start, end));
   const typed = parseCommand(text, commands, vocabulary);
   if (typed?.ok !== true) return interpretLine(words, typed?.error ?? null, commands, vocabulary);
-  const problem = validateLine(typed.value, vocabulary) ?? findQuestion(text, typed.value);
+  const problem = validateLine(typed.value, vocabulary) ?? findQuestion(text, typed.value, vocabulary);
   if (problem === null) return typed;
   return problem.code === 'unknown-cluster' ? interpretLine(words, problem, commands, vocabulary) : err(problem);
 }

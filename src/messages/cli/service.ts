@@ -4,6 +4,7 @@ import type { Problem } from '../../domain/common/problem.ts';
 import { isScheduled, type Run, type RunState } from '../../domain/run/run.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { Hint } from '../hint.ts';
+import { formatSeconds } from '../time.ts';
 
 /** `consoleCommand` is the shell command that attaches a console to this service. */
 export function formatNoChatWarning(consoleCommand: string): string {
@@ -72,7 +73,7 @@ export function formatActiveRuns(runs: readonly RunSchedule[]): string {
 
 /** Returns the health check response for a stalled event loop. */
 export function formatEventLoopStalled(seconds: number): string {
-  return `The event loop has been stalled for ${seconds} s.`;
+  return `The event loop has been stalled for ${formatSeconds(seconds)}.`;
 }
 
 export function formatServiceNotReady(): string {

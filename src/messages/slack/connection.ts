@@ -1,4 +1,5 @@
 /** Errors for failed Slack connections and API calls. */
+import { formatSeconds } from '../time.ts';
 
 export const SLACK_CONNECTION = {
   socketModeOff: () => 'Socket Mode is disabled for this app. Enable it under "Socket Mode" in the app settings.',
@@ -12,7 +13,7 @@ export const SLACK_CONNECTION = {
   portForbidden: () => 'This user is not allowed to listen on SLACK_PORT. Choose a port above 1023.',
   hostUnknown: () => 'SLACK_HOST is not an address of this machine.',
   listening: (host: string, port: number) => `, listening on ${host} port ${port} (SLACK_HOST, SLACK_PORT)`,
-  rateLimit: (seconds: number) => `Rate limited by Slack for ${seconds} s.`,
+  rateLimit: (seconds: number) => `Rate limited by Slack for ${formatSeconds(seconds)}.`,
   unreachable: (cause: string) => `Cannot reach Slack: ${cause}.`,
   status: (status: number) => `Slack returned HTTP ${status}. Lockstep will retry.`,
   proxyStatus: (status: number) =>
