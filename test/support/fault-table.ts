@@ -9,8 +9,8 @@ import { NOW, threeMemberSpecs } from './observation.ts';
 type Fault = readonly [name: string, spec: ObservationSpec, findings: readonly string[], says?: RegExp];
 export type Member = Omit<MemberSpec, 'name'>;
 
-export function testFaults(title: string, faults: readonly Fault[]): void {
-  describe(title, () => {
+export function testFaults(topic: string, faults: readonly Fault[]): void {
+  describe(topic, () => {
     test.each(faults)('%s', (_name, spec, expected, says = /./) => {
       const { findings } = diagnoseSpec(spec);
       const text = findings.map(({ title, cause, next }) => `${title}\n${cause}\n${next}`).join('\n');

@@ -55,7 +55,7 @@ export function createRegistry(version: string): MetricsRegistry {
   const reloaded = gauge('config_last_reload_successful', 'Whether the last configuration reload succeeded');
   const healthy = gauge(
     'cluster_in_step',
-    'Whether the cluster is healthy: all members are online and there is no version skew',
+    'Whether the cluster is healthy: all members are online and reach one database, and there is no version skew',
     'cluster',
   );
   const member = gauge(

@@ -13,7 +13,10 @@ import { CHECK_DEFINITIONS } from './check-evidence.ts';
 import type { DiagnosisContext } from './diagnosis-context.ts';
 import { memberNames, snapEvidence } from './rule-helpers.ts';
 
-type Cell = CheckResult & { readonly member: MemberName };
+interface Cell {
+  readonly member: MemberName;
+  readonly result: CheckResult;
+}
 
 export interface LadderResult {
   readonly checks: readonly MemberChecks[];
@@ -26,14 +29,14 @@ export function evaluateChecks(context: DiagnosisContext, findings: readonly Fin
   for (const check of CHECK_IDS) {
     const results = context.members.map(({ member }) => ({
       member,
-      ...evaluateCheck({ context, findings, earlier: cells, member, check }),
+      result: evaluateCheck({ context, findings, earlier: cells, member, check }),
     }));
     cells.push(...results);
   }
   return {
     checks: context.members.map(({ member }) => ({
       member,
-      results: cells.filter((cell) => cell.member === member).map(({ member: _, ...result }) => result),
+      results: cells.filter((cell) => cell.member === member).map(({ result }) => result),
     })),
     incomplete: CHECK_IDS.flatMap((check) => reportIncomplete(context, check, cells)),
   };
@@ -90,20 +93,22 @@ function toResult(check: CheckId, state: 'failed' | 'unknown', findings: readonl
 /** Returns the earliest check that this one depends on and that did not pass. The member's own checks come first. */
 function findBlocker({ earlier, member, check }: CheckInput): { by: CheckId; on: MemberName } | null {
   const { needs, needsOfOthers = [] } = CHECK_DEFINITIONS[check];
-  const own = earlier.filter((cell) => cell.member === member && needs.includes(cell.check));
-  const others = earlier.filter((cell) => cell.member !== member && needsOfOthers.includes(cell.check));
+  const own = earlier.filter((cell) => cell.member === member && needs.includes(cell.result.check));
+  const others = earlier.filter((cell) => cell.member !== member && needsOfOthers.includes(cell.result.check));
   const cell =
-    own.find(({ state }) => state === 'failed') ??
-    own.find(({ state }) => state !== 'passed') ??
-    others.find(({ state }) => state === 'failed' || state === 'unknown');
+    own.find(({ result }) => result.state === 'failed') ??
+    own.find(({ result }) => result.state !== 'passed') ??
+    others.find(({ result }) => result.state === 'failed' || result.state === 'unknown');
   if (cell === undefined) return null;
-  return cell.state === 'blocked' ? { by: cell.by, on: cell.on } : { by: cell.check, on: cell.member };
+  const { result } = cell;
+  return result.state === 'blocked' ? { by: result.by, on: result.on } : { by: result.check, on: cell.member };
 }
 
 function reportIncomplete(context: DiagnosisContext, check: CheckId, cells: readonly Cell[]): readonly Finding[] {
   const unaccounted = memberNames(
     cells.filter(
-      (cell) => cell.check === check && cell.state === 'unknown' && cell.findings.includes('check-incomplete'),
+      ({ result }) =>
+        result.check === check && result.state === 'unknown' && result.findings.includes('check-incomplete'),
     ),
   );
   if (unaccounted.length === 0) return [];

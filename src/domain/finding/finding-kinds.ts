@@ -55,7 +55,13 @@ const FINDING_TRAITS = {
     blocksVersionChange: true,
     recoverable: false,
   },
-  'database-silent': { check: 'database', role: 'root-cause', refusal: 'probe-incomplete', blocksVersionChange: true },
+  'database-silent': {
+    check: 'database',
+    role: 'root-cause',
+    refusal: 'probe-incomplete',
+    blocksVersionChange: true,
+    unhealthy: true,
+  },
   'crash-loop-other-cause': {
     check: 'daemon',
     role: 'root-cause',

@@ -39,10 +39,16 @@ function buildHistory(entries: readonly TimelineEntry[], options: Partial<Histor
 describe('downtime', () => {
   test('is counted while one of these findings is active, even if all members are online', () => {
     expect(FINDING_KINDS.filter((kind) => buildHistory([appeared(1, kind, 'm1')]).unhealthyMs > 0).toSorted()).toEqual([
+      'address-missing',
+      'certificate-expired',
+      'cluster-split',
+      'database-silent',
       'dead-row-blocks',
       'latent-skew',
       'local-schema-newer',
+      'member-unresponsive',
       'mixed-binaries',
+      'peer-unreachable',
       'quorum-lost',
       'schema-inconsistent',
       'schema-newer',
