@@ -51,6 +51,7 @@ const STEP_TITLES: Readonly<Record<RemediationAction, (on: string, names: string
   'replace-certificate': (on) => `Replace the certificate files${on}`,
   'open-cluster-port': (on) => `Restore the cluster network${on}`,
   'resolve-split': () => 'Stop LXD on one side of the split',
+  'recover-quorum': (on) => `Run LXD's quorum loss recovery${on}`,
   recover: () => 'Plan the recovery',
   'change-version': (on) => `Change the LXD version${on}`,
   'correct-counts': (on) => `Correct the recorded API extension counts${on}`,

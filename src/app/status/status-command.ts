@@ -106,7 +106,9 @@ const BUTTON_LABELS: Readonly<Record<string, string>> = {
   explain: 'Explain',
   doctor: 'Run doctor',
   status: 'Refresh',
+  members: 'Members',
   timeline: 'Timeline',
+  logs: 'Show log',
   runs: 'Show run',
 };
 

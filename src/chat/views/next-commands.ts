@@ -4,28 +4,30 @@ import type { Triage } from '../../domain/planner/triage.ts';
 
 type Advice = Pick<Triage, 'findings' | 'remediation'>;
 
-/** Suggests `timeline` for a healthy cluster, and otherwise `explain` next to the command for the first step. */
+/** Suggests `members` and `timeline` for a healthy cluster, and otherwise `explain` next to the command for the first step. */
 export function commandsAfterStatus(cluster: string, advice: Advice): readonly string[] {
-  if (isAllClear(advice)) return [`timeline ${cluster}`];
-  const next = findStepCommand(advice);
+  if (isAllClear(advice)) return [`members ${cluster}`, `timeline ${cluster}`];
+  const next = findStepCommand(cluster, advice);
   const explain = `explain ${cluster}`;
   if (next !== null) return [next, explain];
   return advice.remediation[0]?.isOptional === false ? [explain, `status ${cluster}`] : [explain];
 }
 
 export function commandsAfterExplanation(cluster: string, advice: Advice): readonly string[] {
-  return [isAllClear(advice) ? `timeline ${cluster}` : (findStepCommand(advice) ?? `status ${cluster}`)];
+  return [isAllClear(advice) ? `timeline ${cluster}` : (findStepCommand(cluster, advice) ?? `status ${cluster}`)];
 }
 
 function isAllClear({ findings: [worst] }: Advice): boolean {
   return worst === undefined || worst.kind === 'in-step';
 }
 
-/** Returns the command that performs the first step, or `doctor` if Lockstep cannot read a member. */
-function findStepCommand({ remediation: [first] }: Advice): string | null {
+/** Returns the command that performs the first step or, if that takes a person, shows its cause. */
+function findStepCommand(cluster: string, { remediation: [first] }: Advice): string | null {
   if (first === undefined || first.isOptional) return null;
   const { act, readOnly } = first.way;
   if ('of' in act && act.of === 'follow-run') return `runs ${act.run.id}`;
   if (first.action === 'fix-access' || first.action === 'reach-host') return 'doctor';
+  if (first.action === 'fix-startup-failure' && first.members[0] !== undefined)
+    return `logs ${cluster} ${first.members[0]}`;
   return first.lockstep === null || readOnly !== undefined ? null : formatNextCommand(first.lockstep);
 }

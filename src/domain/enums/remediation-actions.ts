@@ -27,6 +27,7 @@ export const REMEDIATION_ACTIONS = [
   'replace-certificate',
   'open-cluster-port',
   'resolve-split',
+  'recover-quorum',
   'recover',
   'change-version',
   'correct-counts',

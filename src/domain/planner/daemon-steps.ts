@@ -64,7 +64,10 @@ export function draftUnitRepair(
       const start = withOwnInstructions(context, draftStart(context, members));
       // A start that fails again leaves a log line with the cause.
       if (says.line === null || MEASURED_CAUSES.has(says.line.pattern)) return [start];
-      return [draftManual('fix-startup-failure', members, 'log'), start];
+      return [
+        hasKnownCause(context, members) ? draftSymptom(members) : draftManual('fix-startup-failure', members, 'log'),
+        start,
+      ];
     }
     case 'switched-off': {
       if (says.by === null) return [draftManual('enable-service', members)];
@@ -83,11 +86,33 @@ export function draftUnitRepair(
   }
 }
 
-export function draftStartupRepair(members: readonly MemberName[], line: FailureLine | null): StepDraft {
+export function draftStartupRepair(
+  context: PlannerContext,
+  members: readonly MemberName[],
+  line: FailureLine | null,
+): StepDraft {
+  if (hasKnownCause(context, members)) return draftSymptom(members);
   if (line?.pattern === 'no_space') return draftManual('free-disk-space', members, 'disk');
   return line?.pools === undefined
     ? draftManual('fix-startup-failure', members, 'log')
     : draftManual('fix-storage-pool', members);
+}
+
+/** Whether another finding says why LXD fails to start on all of these members. */
+function hasKnownCause({ input }: PlannerContext, members: readonly MemberName[]): boolean {
+  const explained = input.diagnosis.findings
+    .filter(({ kind }) => kind === 'release-fails' || kind === 'address-missing')
+    .flatMap((finding) => finding.members);
+  return members.every((member) => explained.includes(member));
+}
+
+export function draftStoppingDaemon({ members, says }: FindingData<'daemon-stopping'>): readonly StepDraft[] {
+  if (!says.isStuck) return [draftFix('wait', members, [])];
+  return [
+    says.hasExited
+      ? draftManual('investigate', members)
+      : draftFix('restart-daemon', members, runOn(members, { of: 'kill' })),
+  ];
 }
 
 export function draftHungDaemon({ members, says }: FindingData<'daemon-hung'>): readonly StepDraft[] {

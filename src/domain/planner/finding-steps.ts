@@ -16,6 +16,7 @@ import {
   draftDatabaseReset,
   draftHungDaemon,
   draftStartupRepair,
+  draftStoppingDaemon,
   draftUnitRepair,
 } from './daemon-steps.ts';
 import { draftRecovery, suggestsRecovery } from './resolve-remediation.ts';
@@ -105,7 +106,7 @@ const STEP_RULES: { readonly [K in FindingKind]: StepRule<K> } = {
   'daemon-down': draftDaemonDown,
   'unit-failed-or-disabled': draftUnitRepair,
   'socket-missing': fix('reload-daemon', { of: 'reload' }),
-  'crash-loop-other-cause': ({ members, says }) => [draftStartupRepair(members, says.line)],
+  'crash-loop-other-cause': ({ members, says }, context) => [draftStartupRepair(context, members, says.line)],
   'raft-damaged': draftDatabaseReset,
   'running-differs-from-installed': ({ members, says }) => [
     says.of === 'replaced' ? draftManual('investigate', members) : draftManual('stop-other-lxd', members, 'processes'),
@@ -139,8 +140,7 @@ const STEP_RULES: { readonly [K in FindingKind]: StepRule<K> } = {
   ],
 
   'units-missing': fix('repair-snap', { of: 'rewrite-units' }),
-  'daemon-stopping': (data, context, finding) =>
-    (data.says.isStuck ? fix('restart-daemon', { of: 'kill' }) : wait)(data, context, finding),
+  'daemon-stopping': draftStoppingDaemon,
   'daemon-hung': draftHungDaemon,
   'release-fails': manual('change-version'),
   'member-removed': ({ members, says: { running } }) => [
@@ -153,7 +153,9 @@ const STEP_RULES: { readonly [K in FindingKind]: StepRule<K> } = {
   'certificate-expired': manual('replace-certificate'),
   'peer-unreachable': ({ members, says }, context) => [draftLinkRepair(context, members, says.trouble)],
   'cluster-split': manual('resolve-split'),
-  'member-unresponsive': restart,
+  'member-unresponsive': ({ members, says }, context) => [
+    says.diskError === null ? draftRestart(context, members) : draftManual('investigate', members, 'disk'),
+  ],
   'pool-unavailable': manual('fix-storage-pool', 'storage'),
   'network-unavailable': manual('fix-network', 'networks'),
   'lxd-warning': manual('investigate'),

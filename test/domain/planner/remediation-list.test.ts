@@ -15,7 +15,7 @@ import {
   SILENT_DATABASE,
 } from '../../support/faulty-observation.ts';
 import type { MemberSpec, ObservationSpec } from '../../support/observation-spec.ts';
-import { buildObservation, threeMemberSpecs } from '../../support/observation.ts';
+import { buildObservation, NOW, threeMemberSpecs } from '../../support/observation.ts';
 import { downgradedAll, downgradedOne, getPlannedRefusalCodes, planAndFormat } from '../../support/planning.ts';
 import { RELEASES } from '../../support/releases.ts';
 
@@ -138,6 +138,20 @@ describe('a damaged database copy', () => {
   test('gets no commands on the first member, which would found a new cluster', () => {
     expect(listFirstCommands(observe({ m1: DAMAGED_DATABASE }))).toEqual([]);
   });
+});
+
+test('a release that fails on all members is changed before the failed units are started', () => {
+  const [line] = DAMAGED_DATABASE.facts?.log ?? [];
+  const said = 'failed to open cluster database: driver: bad connection';
+  const log = [{ ...line, pattern: 'daemon_start_failed', severity: 'fatal', text: `Error: ${said}`, said }];
+  const changes = [
+    { id: '7', status: 'Done', summary: 'Refresh "lxd" snap', spawn: null, begun: NOW - 60_000, ended: NOW - 50_000 },
+  ];
+  const broken = { daemon: 'failed', kept: ['5.0.1'], facts: { log, changes } } as const;
+  expect(listSteps(observe({ m1: broken, m2: broken, m3: broken }))).toEqual([
+    'change-version m1,m2,m3',
+    'start-daemon m1,m2,m3 (needs startable)',
+  ]);
 });
 
 test('a missed certificate renewal is copied from an online member, and the waiting daemon is replaced', () => {

@@ -1,0 +1,91 @@
+/** The remediation list and the check matrix on the status card, the explanation, a refusal and an alert. */
+import { expect, test } from 'vitest';
+import type { Block, Message } from '../../../src/chat/message.ts';
+import { refusalData } from '../../../src/chat/views/answers.ts';
+import { checkMatrixBlocks } from '../../../src/chat/views/checks.ts';
+import { explanationData, explanationMessage, FULL_DEPTH } from '../../../src/chat/views/explanation.ts';
+import { commandsAfterStatus } from '../../../src/chat/views/next-commands.ts';
+import { statusData, statusMessage } from '../../../src/chat/views/status.ts';
+import { diagnose } from '../../../src/domain/planner/triage.ts';
+import { assessDiagnosis } from '../../../src/domain/watch/assessment.ts';
+import { decideNotifications } from '../../../src/domain/watch/decide.ts';
+import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/watch-state.ts';
+import { formatAlert } from '../../../src/messages/watch.ts';
+import { combineFaults, FULL_DISK } from '../../support/faulty-observation.ts';
+import { buildObservation, NOW, threeMemberSpecs } from '../../support/observation.ts';
+import { planAndFormat } from '../../support/planning.ts';
+import { RELEASES } from '../../support/releases.ts';
+
+const STOPPED_AND_FULL = buildObservation({
+  members: threeMemberSpecs({}, { m2: combineFaults({ daemon: 'stopped' }, FULL_DISK) }),
+});
+const triage = diagnose(STOPPED_AND_FULL, RELEASES);
+
+function toLine(block: Block): string {
+  if (block.kind === 'code') return `$ ${block.text}`;
+  return block.kind === 'text' ? block.parts.map((part) => ('text' in part ? part.text : '')).join('') : '';
+}
+
+function listLines({ blocks }: Message): readonly string[] {
+  return blocks.map(toLine);
+}
+
+test('the status card has the commands of the first step only, and no recovery button before its time', () => {
+  const view = { cluster: 'prod', description: null, diagnosis: triage, at: NOW, tookMs: 1, actions: [] };
+  expect(listLines(statusMessage(view)).filter((line) => /^(?:Now|Then|\$)/.test(line))).toEqual([
+    'Now: Free up disk space on m2',
+    '$ df -h /var/snap/lxd/common',
+    'Then: start LXD on m2',
+  ]);
+  expect(commandsAfterStatus('prod', triage)).toEqual(['explain prod', 'status prod']);
+});
+
+test('the explanation says what a later step needs', () => {
+  expect(listLines(explanationMessage('prod', triage, FULL_DEPTH))).toContain(
+    'Then: Start LXD on m2. It needs free disk space on m2.',
+  );
+});
+
+test('status, explain and a refusal have the same list in JSON', () => {
+  const { remediation } = statusData('prod', triage);
+  const { raw } = planAndFormat(STOPPED_AND_FULL);
+  const list = raw.kind === 'refusal' ? raw.next.way.list : [];
+  expect(remediation.map(({ action, ready }) => [action, ready])).toEqual([
+    ['free-disk-space', true],
+    ['start-daemon', false],
+  ]);
+  expect(explanationData('prod', triage).remediation).toEqual(remediation);
+  expect(refusalData({ cluster: null, reasons: [], next: '', remediation: list }).remediation).toEqual(remediation);
+});
+
+test('the first alert of a notification names the steps in order', () => {
+  const assessment = assessDiagnosis(triage, NOW);
+  const conditions = { quiet: null, isMitigated: false };
+  const { state } = decideNotifications(INITIAL_WATCH_STATE, assessment, conditions);
+  const [notification] = decideNotifications(state, assessment, conditions).notifications;
+  const texts = notification?.kind === 'trouble' ? notification.alerts.map((alert) => formatAlert(alert, null)) : [];
+  expect(texts[0]).toContain('(1) free up disk space on m2, (2) start LXD on m2');
+  expect(texts[1]).not.toContain('(1)');
+});
+
+test('the matrix folds equal members into one column', () => {
+  const [matrix] = checkMatrixBlocks(triage.checks);
+  expect(matrix).toMatchObject({ kind: 'table', columns: ['check', 'm1 m3', 'm2'] });
+  expect(matrix?.kind === 'table' && matrix.rows).toContainEqual(['daemon', 'passed', 'FAILED']);
+});
+
+test('the matrix of a healthy cluster is one line', () => {
+  const { checks } = diagnose(buildObservation({ members: threeMemberSpecs({}) }), RELEASES);
+  expect(checkMatrixBlocks(checks).map(toLine)).toEqual([
+    expect.stringMatching(/^All 13 checks passed on m1, m2 and m3/),
+  ]);
+});
+
+test('with many different members, each group gets a row', () => {
+  const results = triage.checks[0]?.results ?? [];
+  const checks = results.map((_, failing) => ({
+    member: `m${failing}`,
+    results: results.map((one, index) => (index === failing ? { ...one, state: 'failed', findings: [] } : one)),
+  }));
+  expect(checkMatrixBlocks(checks)).toMatchObject([{ kind: 'table', rows: { length: 12 } }, { kind: 'note' }]);
+});
