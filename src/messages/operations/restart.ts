@@ -85,7 +85,7 @@ function formatDowntime({ outage, reloaded }: RestartDetails): string {
   if (outage === 'already-down') return 'No additional downtime. The API is usually back within a minute.';
   if (outage === 'brief') return 'The whole API is down while a voter restarts, because the quorum depends on it.';
   if (reloaded.length === 0) return 'None.';
-  return `${reloaded.length === 1 ? listTruncated(reloaded) : 'Each member'} is offline while it restarts. The others stay online.`;
+  return `${reloaded.length === 1 ? listTruncated(reloaded) : 'Each member'} is offline while it restarts. The others stay online, but can stall briefly when the leader changes.`;
 }
 
 function formatInstances({ baseline, starts }: Plan): string {

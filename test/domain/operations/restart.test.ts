@@ -100,6 +100,12 @@ describe('the plan', () => {
     ]);
   });
 
+  test('counts stopped voters that cannot read their own databases', () => {
+    const unread: State = { daemon: 'stopped', facts: { clusterAddress: null, raft: null, nodes: null } };
+    const observation = observe([SILENT, unread, unread], { rows: null });
+    expect(listStages(plan(observation, ['m2', 'm3']))[0]).toBe('start m2 m3 if ok-to-start');
+  });
+
   test('leaves a daemon alone that only waits for the stopped ones', () => {
     expect(listStages(plan(observe([NOT_READY, STOPPED, STOPPED])))[0]).toBe('start m2 m3 if ok-to-start');
   });

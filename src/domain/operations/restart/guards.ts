@@ -7,6 +7,7 @@ import type { RefusalCode } from '../../enums/refusal-codes.ts';
 import type { FindingKind } from '../../finding/finding-kinds.ts';
 import type { OperationRequest, PlannedOperation } from '../../message-params/operations.ts';
 import type { StopBlocker } from '../../message-params/stop-gate.ts';
+import type { RaftNode } from '../../observation/observation.ts';
 import type { StageGate } from '../../plan/step.ts';
 import { guardLeftovers } from '../../strategies/shared/guard-health.ts';
 import { guardHosts } from '../../strategies/shared/guard-members.ts';
@@ -132,7 +133,7 @@ function guardMajority(context: PlannerContext, selection: RestartSelection): re
   const revived = listRevived(selection);
   const left = context.reached.filter((member) => !revived.includes(member));
   const raft = context.reached.find(({ facts }) => (facts.raft?.length ?? 0) > 0)?.facts.raft;
-  const voters = raft?.filter(({ role }) => role === 'voter').map(({ address }) => address);
+  const voters = raft?.filter(({ role }) => role === 'voter');
   const down = left.filter(
     ({ member, phase, facts }) =>
       phase === 'stopped' ||
@@ -140,7 +141,7 @@ function guardMajority(context: PlannerContext, selection: RestartSelection): re
       hasFinding(context, 'crash-loop-other-cause', member),
   );
   const running = context.reached.filter(
-    (member) => !down.includes(member) && (voters?.includes(member.facts.clusterAddress ?? '') ?? true),
+    (member) => !down.includes(member) && (voters?.some((node) => isRaftNodeOf(member, node)) ?? true),
   ).length;
   const needed = Math.floor((voters?.length ?? context.members.length) / 2) + 1;
   if (running < needed) {
@@ -152,6 +153,12 @@ function guardMajority(context: PlannerContext, selection: RestartSelection): re
   }
   // The reloads wait for the database, which only a restart of the other members brings back.
   return revived.length > 0 ? [] : selection.online.flatMap(({ member }) => listStopReasons(context, member));
+}
+
+/** A stopped member reports its address only if its host can read SQLite files. */
+function isRaftNodeOf({ member, facts, row }: ReachedMember, { address, name }: RaftNode): boolean {
+  const own = facts.clusterAddress ?? row?.address ?? null;
+  return own === null ? name === member : address === own;
 }
 
 /** Predicts the gate of each reload, on the assumption that the members that are restarted first are online by then. */
