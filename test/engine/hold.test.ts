@@ -32,6 +32,16 @@ test('releases the hold on all members', async () => {
   expect(world.members.map(({ held }) => held)).toEqual([false, false, false]);
 });
 
+test('succeeds if releasing the hold uncovers a hold on all snaps', async () => {
+  const operation = { name: 'unhold', members: [], options: {} } as const;
+  const { runner, world, run } = await createEngineFixture({ operation });
+  world.onExec = () => {
+    world.member('m1').facts = { snap: { ...world.observe().members[0].facts!.snap!, held: true, isHeldWithAll: true } };
+  };
+  await runner.start(RUN);
+  expect((await run()).state).toBe('succeeded');
+});
+
 test('is not started if a hold has changed since the approval, and suggests the same operation', async () => {
   const { runner, world, run } = await createHoldFixture();
   world.member('m2').held = false;

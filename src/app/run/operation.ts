@@ -34,9 +34,12 @@ export async function requestOperation<N extends Operation>(
   await requestPlan(ctx, cluster, options, {
     operation: request.name,
     refusalTitle,
-    // Routine work opens no incident, but belongs to one that is open.
-    findIncident: async (diagnosis) =>
-      (await ctx.deps.store.findOpenIncident(cluster.name)) === null ? null : buildIncidentDetails(diagnosis),
+    // Routine work opens no incident, but joins an ongoing one if it ends with members online.
+    async findIncident(diagnosis, { baseline }) {
+      const incident = await ctx.deps.store.findOpenIncident(cluster.name);
+      const isOngoing = incident !== null && incident.state !== 'mitigated';
+      return isOngoing && baseline.targets.length > 0 ? buildIncidentDetails(diagnosis) : null;
+    },
     plan: (probed, run) => planRequestedOperation(ctx, cluster, request, probed, run),
   });
 }

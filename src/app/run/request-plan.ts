@@ -9,6 +9,7 @@ import type { Diagnosis } from '../../domain/diagnosis/types.ts';
 import type { Operation } from '../../domain/enums/operation-names.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { computePlanDigest } from '../../domain/plan/digest.ts';
+import type { Plan } from '../../domain/plan/plan.ts';
 import type { Refusal } from '../../domain/plan/refusal.ts';
 import type { CompiledStep } from '../../domain/plan/step.ts';
 import type { ProbeResult } from '../../domain/planner/inconclusive.ts';
@@ -20,6 +21,7 @@ import type { CommandContext } from '../context/command-context.ts';
 import { renderRefusal } from '../context/error-replies.ts';
 import { findRoleRefusal } from '../context/role-checks.ts';
 import { buildUserEntry } from '../context/user-entry.ts';
+import { postIncidentLog } from '../incident/incident-log.ts';
 import type { IncidentDetails } from '../incident/incidents.ts';
 import { inspectCluster, type ClusterInspection } from '../status/inspect-cluster.ts';
 import { planningPolicy } from '../status/probe-cluster.ts';
@@ -43,7 +45,7 @@ interface Planning {
   /** Called for each probe until the result is conclusive. `run` is null for a dry run. */
   readonly plan: (probed: ProbeResult, run: RunId | null) => PlannerResult | Promise<PlannerResult>;
   /** Returns the incident that the run opens or joins, or null if the run gets its own card. */
-  readonly findIncident: (diagnosis: Diagnosis) => IncidentDetails | null | Promise<IncidentDetails | null>;
+  readonly findIncident: (diagnosis: Diagnosis, plan: Plan) => IncidentDetails | null | Promise<IncidentDetails | null>;
 }
 
 /** Returns a refusal if the request can be rejected without probing any member. */
@@ -87,9 +89,13 @@ export async function requestPlan(
   const compiled = compilePlan(planned.plan);
   if (dryRun) return showDryRun(ctx, cluster, planned, compiled, reason, inspection.answer);
   await inspection.closeProgress();
-  const incident = await planning.findIncident(inspection.diagnosis);
+  const incident = await planning.findIncident(inspection.diagnosis, planned.plan);
   const { refusalTitle } = planning;
-  await submitForApproval(ctx, cluster, { run, planned, compiled, reason, incident, refusalTitle });
+  const isSubmitted = await submitForApproval(ctx, cluster, { run, planned, compiled, reason, incident, refusalTitle });
+  // In the console, the log would push the approval prompt off the screen.
+  if (isSubmitted && incident !== null && ctx.address.platform !== 'console') {
+    await postIncidentLog(deps, cluster, inspection.diagnosis, ctx.detached);
+  }
 }
 
 async function refusePlan(

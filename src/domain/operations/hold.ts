@@ -2,11 +2,12 @@
  * The operations `hold` and `unhold` set the refresh hold of the LXD snap on all members. They need only snapd, so they
  * also work while LXD is down. Every member must respond, because a member that refreshes alone causes version skew.
  */
+import type { MemberName } from '../common/ids.ts';
 import { memberNames } from '../diagnosis/rule-helpers.ts';
 import type { MemberObservation, SnapFacts } from '../observation/observation.ts';
 import { guardHosts } from '../strategies/shared/guard-members.ts';
 import type { PlannerContext, ReachedMember } from '../strategies/shared/planner-context.ts';
-import { type Reason, refuseIf, refuseMembersIf } from '../strategies/shared/reasons.ts';
+import { type Reason, refuseMembersIf } from '../strategies/shared/reasons.ts';
 import { DAY_MS } from '../time/units.ts';
 import type { UnmetCondition } from '../verification/index.ts';
 import type { OperationRules } from './operation.ts';
@@ -51,16 +52,16 @@ function findHoldBlockers(context: PlannerContext, name: HoldOperation): readonl
     (members) => ({ of: 'hold-unread', members }),
   );
   if (unread.length > 0) return unread;
-  // Releasing only some members would let them refresh without the others.
-  const systemWide = refuseMembersIf(
-    context.reached,
-    ({ facts }) => name === 'unhold' && facts.snap?.isHeldWithAll === true,
-    'strategy-not-available',
-    (members) => ({ of: 'hold-system-wide', members }),
-  );
-  if (systemWide.length > 0) return systemWide;
-  const isDone = listMembersToChange(context, name).length === 0;
-  return refuseIf(isDone, 'nothing-to-do', { of: 'hold-as-requested', isHeld: name === 'hold' });
+  if (listMembersToChange(context, name).length > 0) return [];
+  const members = listHeldSystemWide(context);
+  return name === 'unhold' && members.length > 0
+    ? [{ code: 'strategy-not-available', says: { of: 'hold-system-wide', members } }]
+    : [{ code: 'nothing-to-do', says: { of: 'hold-as-requested', isHeld: name === 'hold' } }];
+}
+
+/** A hold on all snaps shows only on a member where LXD has no hold of its own. */
+function listHeldSystemWide({ reached }: PlannerContext): readonly MemberName[] {
+  return memberNames(reached.filter(({ facts }) => facts.snap?.isHeldWithAll === true));
 }
 
 function listMembersToChange({ reached, input }: PlannerContext, name: HoldOperation): readonly ReachedMember[] {
@@ -72,7 +73,7 @@ function hasOwnHold(snap: SnapFacts | null): boolean {
 }
 
 function isAsRequested(snap: SnapFacts | null, name: HoldOperation, now: number): boolean {
-  if (name === 'unhold') return snap?.held === false;
+  if (name === 'unhold') return !hasOwnHold(snap);
   return hasOwnHold(snap) && (snap?.heldUntil ?? Infinity) - now > INDEFINITE_MS;
 }
 

@@ -83,6 +83,7 @@ function isInaccessible({ reach }: MemberObservation): boolean {
  * problem prevents a leader election.
  */
 function isSettling(finding: Finding): boolean {
+  if (finding.kind === 'daemon-stopping') return (finding.says.forMs ?? 0) < JUST_STARTED_MS;
   if (finding.kind === 'daemon-down') {
     return finding.says.of === 'starting' && (finding.says.forMs ?? 0) < JUST_STARTED_MS;
   }

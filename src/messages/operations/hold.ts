@@ -35,8 +35,9 @@ export const UNHOLD_MESSAGES: OperationMessages<'unhold'> = {
     action: `Release the snap refresh hold of LXD on ${formatScope(details, 'Not held')}`,
     rollback: `/lxd hold ${cluster}`,
     warnings: ['snapd will refresh each member at its own time, and the API can be down until all have refreshed.'],
+    details: ['A hold on all snaps stays in effect. "snap refresh --time" shows whether a member has one.'],
   }),
-  verified: () => 'snapd reports no refresh hold for LXD on any member.',
+  verified: () => 'snapd reports no refresh hold on the LXD snap on any member.',
 };
 
 function formatScope({ changed, unchanged }: HoldTypes['details'], unchangedLabel: string): string {
@@ -52,6 +53,6 @@ export const HOLD_REFUSALS: RefusalMessages<keyof HoldRefusals> = {
     `Refreshes of all snaps are held on ${listTruncated(members)}, and Lockstep changes only the hold on LXD. To release the system-wide hold, run "sudo snap refresh --unhold" there.`,
   'hold-differs': ({ member, isHeld }) =>
     isHeld
-      ? `Refreshes are still held on ${member}. Check for a system-wide hold with "snap refresh --time".`
+      ? `Refreshes of LXD are still held on ${member}.`
       : `Refreshes of LXD are not held indefinitely on ${member}.`,
 };

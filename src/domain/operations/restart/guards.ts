@@ -12,7 +12,7 @@ import type { StageGate } from '../../plan/step.ts';
 import { guardLeftovers } from '../../strategies/shared/guard-health.ts';
 import { guardHosts } from '../../strategies/shared/guard-members.ts';
 import { guardHealing } from '../../strategies/shared/healing.ts';
-import { inPhase, type PlannerContext } from '../../strategies/shared/planner-context.ts';
+import { inPhase, type PlannerContext, type ReachedMember } from '../../strategies/shared/planner-context.ts';
 import { dedupeReasons, type Reason, refuseIf, refuseMembersIf } from '../../strategies/shared/reasons.ts';
 import { assessMemberStop, toStopReason } from '../stop-reasons.ts';
 import {
