@@ -4,6 +4,9 @@
  * compared.
  */
 import { REBOOT_REQUIRED_FILE } from './model/reboot.ts';
+import { killDaemon } from './model/advance.ts';
+import { addCompletedChange } from './model/snapd.ts';
+import { requireBuild } from './model/world.ts';
 import type { ScenarioActions } from './scenario-actions.ts';
 
 export interface Scenario {
@@ -103,6 +106,39 @@ export const SCENARIOS: readonly Scenario[] = [
     play(actions) {
       actions.snapStop(['m2', 'm3']);
       actions.advanceSeconds(40);
+    },
+  },
+  {
+    name: 'member-stopped',
+    summary: 'LXD is stopped on one member, whose instances keep running; the other two are online',
+    play(actions) {
+      killDaemon(actions.world, actions.member('m3'), 'TERM');
+      actions.advanceSeconds(40);
+    },
+  },
+  {
+    name: 'daemon-hung',
+    summary: 'LXD on one member is frozen and does not respond; the other two are online',
+    play(actions) {
+      killDaemon(actions.world, actions.member('m3'), 'STOP');
+      actions.advanceSeconds(40);
+    },
+  },
+  {
+    name: 'broken-release',
+    summary: 'the installed release fails to start on every member, and the channel has a release that fixes it',
+    pair: 'fixed',
+    from: 'lower',
+    play(actions) {
+      const { world, builds, names } = actions;
+      requireBuild(world.state, builds.lower.revision).failure =
+        'Failed to apply update 73: UNIQUE constraint failed: identities.identifier';
+      for (const name of names) {
+        addCompletedChange(world, actions.member(name), { kind: 'auto-refresh', summary: 'Auto-refresh snap "lxd"' });
+      }
+      actions.restart(names);
+      actions.release(builds.higher.revision);
+      actions.advanceSeconds(60);
     },
   },
   {

@@ -50,9 +50,10 @@ export type DowntimeParams =
  * - `restart`: all members are upgraded, and the last one restarts.
  * - `partial`: like `restart`, but some members already have the new LXD.
  * - `patch`: all members crash-loop until the nodes table is patched.
+ * - `down`: the installed release fails to start, so the API is unavailable already.
  * - `none`: at least one member stays online throughout.
  */
-export type DowntimeCause = 'none' | 'restart' | 'partial' | 'patch';
+export type DowntimeCause = 'none' | 'restart' | 'partial' | 'patch' | 'down';
 
 /** The number of running instances on each member. `count` is null if unknown. */
 type RunningInstanceCounts = readonly { readonly member: MemberName; readonly count: number | null }[];
@@ -130,6 +131,7 @@ export type PlanWarningParams =
         | 'healing-unread'
         | 'as-before'
         | 'still-mixed'
+        | 'fix-unverified'
         | 'store-closed';
     }
   /** `cluster.healing_threshold` is set to 0, either in the run's first step (`isFirst`) or by its patch file. */

@@ -4,6 +4,7 @@
  */
 import type { MemberName } from '../common/ids.ts';
 import { memberNames } from '../diagnosis/rule-helpers.ts';
+import { buildNextCommand } from '../finding/remediation.ts';
 import type { MemberObservation, SnapFacts } from '../observation/observation.ts';
 import { guardHosts } from '../strategies/shared/guard-members.ts';
 import type { PlannerContext, ReachedMember } from '../strategies/shared/planner-context.ts';
@@ -24,6 +25,10 @@ function buildRules<N extends HoldOperation>(name: N): OperationRules<N> {
   const isHeld = name === 'hold';
   return {
     findBlockers: (context) => findHoldBlockers(context, name),
+    suggest: ({ input }, _request, [first]) =>
+      first?.says.of === 'hold-system-wide'
+        ? { act: { of: 'see-why' }, command: buildNextCommand('status', input.cluster.name) }
+        : null,
     stages: (context) => [
       {
         members: listMembersToChange(context, name),

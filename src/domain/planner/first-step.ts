@@ -3,7 +3,12 @@ import type { RemediationAction } from '../enums/remediation-actions.ts';
 import { findRequiredStep, type RemediationStep } from '../finding/remediation-step.ts';
 import type { OperationRequest } from '../message-params/operations.ts';
 
-const RESTART_ACTIONS: ReadonlySet<RemediationAction> = new Set(['start-daemon', 'reload-daemon', 'restart-daemon']);
+const RESTART_ACTIONS: ReadonlySet<RemediationAction> = new Set([
+  'start-daemon',
+  'reload-daemon',
+  'restart-daemon',
+  'resume-daemon',
+]);
 
 /** Returns null if no operation performs the first step of the remediation list. */
 export function findFirstStepOperation(remediation: readonly RemediationStep[]): OperationRequest | null {

@@ -63,9 +63,6 @@ function suggestNextStep(
   if (reasons.every(({ code }) => code === 'nothing-to-do')) {
     return { act: { of: 'nothing' }, command: buildNextCommand('status', cluster) };
   }
-  if (reasons.every(({ code }) => code === 'strategy-not-available')) {
-    return { act: { of: 'see-why' }, command: buildNextCommand('status', cluster) };
-  }
   return selectRefusalRemediation(context, { reasons, possible: null, defaultBlockers: [] });
 }
 

@@ -82,6 +82,7 @@ function summarizeUpgrade(
 function formatUpgradeDowntime(plan: Plan, lastMs: number | null): string {
   const expected = expectedDowntime(plan);
   if (expected === 'none') return 'None. Members restart in turn.';
+  if (expected === 'down') return 'No additional downtime.';
   if (expected === 'patch') return `API unavailable for ${PATCHED_DOWNTIME}.`;
   return `API unavailable for ${lastMs === null ? USUAL_DOWNTIME : `about ${formatDowntime(lastMs)}, based on the last comparable upgrade`}.`;
 }
@@ -123,6 +124,7 @@ function summarizeIrreversible(irreversible: IrreversibleParams): readonly strin
 function summarizeWarning(warning: PlanWarningParams): readonly string[] {
   if (warning.code === 'kernel-old')
     return [`kernel older than ${warning.wanted} on ${plural(warning.members.length, 'member')}`];
+  if (warning.code === 'fix-unverified') return ['check in the release notes that this version fixes the failure'];
   if (warning.code === 'hold-ends') return ['the snap refresh hold will expire'];
   return warning.code === 'microcloud' ? ['follow the MicroCloud upgrade order'] : [];
 }

@@ -14,6 +14,7 @@ const DOWNTIME: Readonly<Record<DowntimeCause, string>> = {
   none: 'Each member is down only while it restarts. The others stay online.',
   restart: LAST_RESTART,
   partial: LAST_RESTART,
+  down: 'The API is already down on all members, and comes back if the new LXD starts.',
   patch: `The whole API is unavailable until the cluster database is patched, which takes ${PATCHED_DOWNTIME}.`,
 };
 

@@ -23,6 +23,8 @@ export function formatPlanWarning({ cluster, starts }: Plan, warning: PlanWarnin
         `cluster.healing_threshold is ${warning.thresholdS} s. It is set to 0 ${warning.isFirst ? 'first' : 'by the patch'}, so that no instance is started twice, and restored after verification. ` +
         `If the run stops earlier, it stays 0. To restore it: ${buildHealingCommand(warning.thresholdS)}`
       );
+    case 'fix-unverified':
+      return 'The installed LXD fails to start, and Lockstep cannot tell whether the target fixes that. Check its release notes.';
     case 'as-before':
       return 'The problem that the earlier run was meant to fix remains.';
     case 'still-mixed':

@@ -236,7 +236,8 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
   'step-sent': ({ id, member }) => `Started step ${id} on ${member}.`,
   'step-settled': ({ id, member, note }) => `Step ${id} on ${member}: ${formatStepNote(note)}`,
   'step-vouched': ({ id, member, by }) => `Step ${id} on ${member}: marked as done by ${by}.`,
-  'stage-done': ({ stage, of, title, members }) => `Step ${stage} of ${of} done: ${title} (${members.join(', ')}).`,
+  'stage-done': ({ stage, of, title, members }) =>
+    `Step ${stage} of ${of} done: ${title}${members.every((member) => title.split(/,? /).includes(member)) ? '' : ` (${members.join(', ')})`}.`,
   'patch-again': () =>
     'LXD rolled back the patch: the file is gone and the cluster database is unchanged. Writing the patch again.',
   'wait-again': ({ members }) =>

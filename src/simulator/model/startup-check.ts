@@ -41,6 +41,8 @@ function compareVersions(own: Version, other: Version): Comparison {
 }
 
 export function runStartupCheck(input: StartupCheckInput): StartupCheckResult {
+  const { failure } = input.build;
+  if (failure !== undefined) return { outcome: { kind: 'fatal', cause: failure }, patchConsumed: false };
   let { database } = input;
   if (input.patch !== null) {
     try {

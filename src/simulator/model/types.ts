@@ -19,6 +19,8 @@ export interface Build {
    * older than other members, and handles signals while it waits.
    */
   readonly hasFix: boolean;
+  /** Set for a broken release: the error with which every start fails. */
+  failure?: string;
 }
 
 export type DaemonSignal = 'TERM' | 'PWR';
@@ -175,6 +177,8 @@ export interface HostState {
   acknowledged: string[];
   sessions: Session[];
   timers: Timer[];
+  /** Absent until snapd is first restarted. */
+  snapdPid?: number;
 }
 
 export interface JournalEntry {

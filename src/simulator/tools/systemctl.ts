@@ -7,7 +7,7 @@ import { requestReboot } from '../model/reboot.ts';
 import { findActivatingChange, stopActivation } from '../model/snapd.ts';
 import type { SimulatedMember } from '../model/types.ts';
 import { reloadUnit, startSockets, startUnit, stopUnit } from '../model/unit.ts';
-import { DAEMON_UNIT } from '../model/world.ts';
+import { allocateRecordPid, DAEMON_UNIT } from '../model/world.ts';
 import type { World } from '../model/world.ts';
 import { toolOutput, toolError } from './tool.ts';
 import type { ToolResult, ToolCall, ToolReply, ToolContext } from './tool.ts';
@@ -18,7 +18,9 @@ const USER_SOCKET = 'snap.lxd.user-daemon.unix.socket';
 const USER_DAEMON = 'snap.lxd.user-daemon.service';
 /** A one-shot service that runs on each start of the snap and waits for LXD. */
 const ACTIVATION = 'snap.lxd.activate.service';
-const UNITS: readonly string[] = [DAEMON_UNIT, SOCKET, USER_SOCKET, USER_DAEMON, ACTIVATION];
+const SNAPD = 'snapd.service';
+const FIRST_SNAPD_PID = 412;
+const UNITS: readonly string[] = [DAEMON_UNIT, SOCKET, USER_SOCKET, USER_DAEMON, ACTIVATION, SNAPD];
 const MUTATING_COMMANDS: readonly string[] = [
   'start',
   'stop',
@@ -112,7 +114,7 @@ function unknownUnit(verb: string, unit: string): ToolResult {
 }
 
 function activeState(member: SimulatedMember, unit: string): string {
-  if (isTimerActive(member, unit)) return 'active';
+  if (isTimerActive(member, unit) || unit === SNAPD) return 'active';
   if (unit === DAEMON_UNIT) return member.unit.active;
   if (unit === ACTIVATION) return findActivatingChange(member) === null ? 'inactive' : 'activating';
   if (unit === SOCKET) return member.socket.active ? 'active' : 'inactive';
@@ -175,6 +177,7 @@ function getUnitProperties(member: SimulatedMember, unit: string): Readonly<Reco
     SubState: subState(member, unit),
     UnitFileState: isKnown ? fileState(member, unit) : '',
   };
+  if (unit === SNAPD) return { ...common, MainPID: String(member.host.snapdPid ?? FIRST_SNAPD_PID) };
   if (unit !== DAEMON_UNIT) return { ...common, Result: 'success' };
   return {
     Type: 'simple',
@@ -213,6 +216,10 @@ function applyToUnit(world: World, member: SimulatedMember, args: SystemctlArgs,
   const { verb } = args;
   if (unit === DAEMON_UNIT) {
     applyToDaemon(world, member, args);
+    return;
+  }
+  if (unit === SNAPD) {
+    if (verb === 'restart') member.host.snapdPid = allocateRecordPid(world);
     return;
   }
   if (unit === ACTIVATION) {

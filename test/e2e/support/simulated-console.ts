@@ -25,8 +25,8 @@ export interface SimulatedConsole {
   readonly readJournal: (member: string) => readonly string[];
 }
 
-/** Starts a cluster that is down after a downgrade. It is removed when the test finishes. */
-export async function openSimulatedConsole(access: AccessMode): Promise<SimulatedConsole> {
+/** Starts a cluster, by default one that is down after a downgrade. It is removed when the test finishes. */
+export async function openSimulatedConsole(access: AccessMode, scenario = 'downgraded-all'): Promise<SimulatedConsole> {
   const home = makeTemporaryDirectory();
   const [dir, dataDir] = [join(home.path, 'simulator'), join(home.path, 'data')];
   mkdirSync(dataDir, { mode: 0o700 });
@@ -36,7 +36,7 @@ export async function openSimulatedConsole(access: AccessMode): Promise<Simulate
     received.push({ member, text });
     for (const hook of hooks) if (hook.member === member && text.startsWith(hook.prefix)) hook.action();
   };
-  const simulator = await runSimulator({ scenario: 'downgraded-all', dir, access, idleMs: 0, onText });
+  const simulator = await runSimulator({ scenario, dir, access, idleMs: 0, onText });
   onTestFinished(async () => {
     await simulator.close();
     home.remove();

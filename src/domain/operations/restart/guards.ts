@@ -10,7 +10,7 @@ import type { StopBlocker } from '../../message-params/stop-gate.ts';
 import type { RaftNode } from '../../observation/observation.ts';
 import type { StageGate } from '../../plan/step.ts';
 import { guardLeftovers } from '../../strategies/shared/guard-health.ts';
-import { guardHosts } from '../../strategies/shared/guard-members.ts';
+import { guardCertificates, guardHosts } from '../../strategies/shared/guard-members.ts';
 import { guardHealing } from '../../strategies/shared/healing.ts';
 import { inPhase, type PlannerContext, type ReachedMember } from '../../strategies/shared/planner-context.ts';
 import { dedupeReasons, type Reason, refuseIf, refuseMembersIf } from '../../strategies/shared/reasons.ts';
@@ -44,6 +44,9 @@ const START_HAZARDS: Readonly<Partial<Record<FindingKind, RefusalCode>>> = {
   'refresh-in-progress': 'refresh-in-progress',
   'inventory-mismatch': 'inventory-mismatch',
   'name-outdated': 'inventory-mismatch',
+  'member-removed': 'inventory-mismatch',
+  'cluster-split': 'inventory-mismatch',
+  'release-fails': 'crash-loop-other-cause',
 };
 
 /** The same, but only for a start of the members that the finding names. */
@@ -51,12 +54,13 @@ const OWN_START_HAZARDS: Readonly<Partial<Record<FindingKind, RefusalCode>>> = {
   'raft-damaged': 'raft-damaged',
   'own-row-missing': 'own-row-missing',
   'member-pending': 'member-pending',
+  'address-missing': 'strategy-not-available',
 };
 
 /** A request that names its members does not need the others to be reachable, so that it can restore the quorum. */
 export function listSkippedMembers(context: PlannerContext, { members }: OperationRequest): readonly MemberName[] {
   const isSkipped = (member: MemberName): boolean =>
-    members.length > 0 && !members.includes(member) && hasFinding(context, 'member-unreachable', member);
+    members.length > 0 && !members.includes(member) && hasFinding(context, member, 'member-unreachable');
   return memberNames(context.members.filter(({ member, facts }) => facts === null && isSkipped(member)));
 }
 
@@ -87,6 +91,7 @@ export function guardStart(context: PlannerContext, members: readonly MemberName
   return dedupeReasons([
     ...findings,
     ...guardLeftovers(context),
+    ...guardCertificates(context),
     ...refuseMembersIf(
       context.reached,
       ({ facts: { certificates } }) =>
@@ -138,7 +143,7 @@ function guardMajority(context: PlannerContext, selection: RestartSelection): re
     ({ member, phase, facts }) =>
       phase === 'stopped' ||
       facts.process?.state === 'suspended' ||
-      hasFinding(context, 'crash-loop-other-cause', member),
+      hasFinding(context, member, 'crash-loop-other-cause'),
   );
   const running = context.reached.filter(
     (member) => !down.includes(member) && (voters?.some((node) => isRaftNodeOf(member, node)) ?? true),

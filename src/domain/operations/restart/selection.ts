@@ -1,5 +1,6 @@
 /** Decides which daemons a restart covers, and how each of them is restarted. */
 import type { MemberName } from '../../common/ids.ts';
+import type { FindingKind } from '../../finding/finding-kinds.ts';
 import type { OperationRequest } from '../../message-params/operations.ts';
 import {
   listApprovedMembers,
@@ -73,11 +74,14 @@ function classify(context: PlannerContext, member: ReachedMember): DaemonState {
 
 function isDatabaseHung(context: PlannerContext, member: ReachedMember): boolean {
   if (!hasDatabase(context)) return isDeadlocked(context);
-  return !readsDatabase(member) && hasFinding(context, 'database-silent', member.member);
+  return (
+    !readsDatabase(member) &&
+    hasFinding(context, member.member, 'database-silent', 'member-unresponsive', 'certificate-mismatch')
+  );
 }
 
-export function hasFinding({ input }: PlannerContext, kind: string, member: MemberName): boolean {
-  return input.diagnosis.findings.some((finding) => finding.kind === kind && finding.members.includes(member));
+export function hasFinding({ input }: PlannerContext, member: MemberName, ...kinds: readonly FindingKind[]): boolean {
+  return input.diagnosis.findings.some((finding) => kinds.includes(finding.kind) && finding.members.includes(member));
 }
 
 /** The conditions under which the step `stop-not-ready` acts: the daemon says that it is starting, or has no socket. */

@@ -144,7 +144,7 @@ function guardAddresses(context: PlannerContext): readonly Reason[] {
  * All members must have the same cluster certificate. Two clusters can share names and addresses, but not a
  * certificate. Unreadable certificates are ignored.
  */
-function guardCertificates(context: PlannerContext): readonly Reason[] {
+export function guardCertificates(context: PlannerContext): readonly Reason[] {
   const certificates = context.reached.map(({ facts }) => facts.clusterCertificate).filter((one) => one !== null);
   return refuseIf(new Set(certificates).size > 1, 'inventory-mismatch', { of: 'certificates-differ' });
 }

@@ -6,8 +6,21 @@ import { buildCommonWarnings, listRunningInstanceCounts } from '../shared/effect
 import { listStuckMembers, type VersionChange } from '../shared/version-change.ts';
 import type { PlannerContext } from '../shared/planner-context.ts';
 import { planBatches, listVoters } from './order.ts';
-import { buildHostWarnings, losesHealing, listRemovedExtensions, listRemovedFeatures } from './preflight.ts';
-import { includesDowngrade, needsHold, requireStaged, requireStagedChange, listMembersToHold } from './target.ts';
+import {
+  buildHostWarnings,
+  leavesHealingOn,
+  losesHealing,
+  listRemovedExtensions,
+  listRemovedFeatures,
+} from './preflight.ts';
+import {
+  includesDowngrade,
+  isReleaseBroken,
+  needsHold,
+  requireStaged,
+  requireStagedChange,
+  listMembersToHold,
+} from './target.ts';
 
 export function buildUpgradeEffects(context: PlannerContext): PlanEffects {
   const change = requireStagedChange(context);
@@ -15,7 +28,7 @@ export function buildUpgradeEffects(context: PlannerContext): PlanEffects {
   const held = listStuckMembers(change.changing);
   const unheld = listMembersToHold(context);
   const isOutdated = ({ code }: PlanWarningParams): boolean =>
-    code === 'lower-refreshes' || (code === 'healing' && losesHealing(context));
+    code === 'lower-refreshes' || (code === 'healing' && (losesHealing(context) || leavesHealingOn(context, change)));
   return {
     outage: {
       code: 'upgraded',
@@ -33,6 +46,7 @@ export function buildUpgradeEffects(context: PlannerContext): PlanEffects {
       before: listPreviousRevisions(change),
     },
     warnings: [
+      ...(isReleaseBroken(context) ? [{ code: 'fix-unverified' } as const] : []),
       ...buildHostWarnings(context),
       ...warnExpiringHolds(context),
       { code: 'store-closed' },
@@ -98,6 +112,7 @@ function warnExpiringHolds(context: PlannerContext): readonly PlanWarningParams[
  * differs.
  */
 function classifyDowntime(context: PlannerContext, { target, changing, rowFix }: VersionChange): DowntimeCause {
+  if (isReleaseBroken(context)) return 'down';
   if (rowFix === 'patch') return 'patch';
   const staysOnline = context.reached.some(
     ({ phase, installed }) =>

@@ -6,6 +6,7 @@
 import type { VersionChange } from '../shared/version-change.ts';
 import { listApprovedMembers, type PlannerContext, type ReachedMember } from '../shared/planner-context.ts';
 import type { RaftNode } from '../../observation/observation.ts';
+import { isReleaseBroken } from './target.ts';
 
 /** Members that are upgraded at the same time. */
 export type UpgradeBatch = readonly ReachedMember[];
@@ -14,7 +15,7 @@ export type UpgradeBatch = readonly ReachedMember[];
  * Splits the members into batches: one canary that shows that the new LXD starts, then all other non-voters, then the
  * voters in groups that the quorum can spare, then the leader, and finally the last voter. If the new LXD will
  * crash-loop until the nodes table is patched, all members form one batch, because an upgraded member cannot vote
- * anyway.
+ * anyway. The same applies if the installed release is broken.
  *
  * The leader is not last, because LXD can panic on a waiting member that became leader seconds before the upgrade
  * completes, which costs an election. The leader hands over to the first voter in Raft order, so the voters are
@@ -22,7 +23,7 @@ export type UpgradeBatch = readonly ReachedMember[];
  */
 export function planBatches(context: PlannerContext, { changing, rowFix }: VersionChange): readonly UpgradeBatch[] {
   const members = changing.map(({ member }) => member);
-  if (rowFix === 'patch' || members.length < 2) return [members];
+  if (rowFix === 'patch' || isReleaseBroken(context) || members.length < 2) return [members];
   const voters = listVoters(context);
   const spare = Math.floor((getRaftNodes(context).filter(({ role }) => role === 'voter').length - 1) / 2);
   const size = Math.max(1, spare);

@@ -13,7 +13,7 @@ import { inPhase, type PlannerContext, type ReachedMember } from '../shared/plan
 import { refuseMembersIf, refuseIf, dedupeReasons, type Reason } from '../shared/reasons.ts';
 import type { VersionChange } from '../shared/version-change.ts';
 import { guardZfs } from './preflight.ts';
-import { resolveStagedChange } from './target.ts';
+import { isReleaseBroken, resolveStagedChange } from './target.ts';
 
 /** From this version on, LXD does not start if a storage bucket is on a member's local disk. */
 const FIRST_VERSION_WITHOUT_LOCAL_BUCKETS = '6.8';
@@ -89,7 +89,13 @@ function findGeneralBlockers(context: PlannerContext): readonly Reason[] {
     ...guardHealth(context),
     ...guardFindings(context, ['mixed-binaries', 'same-count-different-version']),
   ];
+  if (isReleaseBroken(context)) return reasons.filter((reason) => !followsFromBrokenRelease(reason));
   return reasons.filter(({ code }) => !isExpected || !IGNORED_FOR_ROLLBACK.has(code));
+}
+
+/** A failing daemon is caught in any state, and systemd may have given up on it. Installing a snap starts it again. */
+function followsFromBrokenRelease({ code, says }: Reason): boolean {
+  return IGNORED_FOR_ROLLBACK.has(code) || says.of === 'daemon-unclear' || says.of === 'voters-stopped';
 }
 
 /** Whether every member already has the requested revision, in which case nothing needs to be staged. */
@@ -122,11 +128,18 @@ function guardStaged(context: PlannerContext): readonly Reason[] {
   ];
 }
 
-function guardBuckets({ reached }: PlannerContext, { target }: VersionChange): readonly Reason[] {
+function rejectsLocalBuckets(version: string): boolean {
+  return compareVersions(version, FIRST_VERSION_WITHOUT_LOCAL_BUCKETS) >= 0;
+}
+
+function guardBuckets(context: PlannerContext, { target }: VersionChange): readonly Reason[] {
+  const { reached } = context;
   const version = target.version ?? '';
   const buckets = Math.max(0, ...reached.map(({ facts }) => facts.staged?.localBuckets ?? 0));
-  const refuses = compareVersions(version, FIRST_VERSION_WITHOUT_LOCAL_BUCKETS) >= 0;
-  if (refuses && reached.every(({ facts }) => (facts.staged?.localBuckets ?? null) === null)) {
+  const refuses = rejectsLocalBuckets(version);
+  // A cluster that is down cannot list its buckets, and is no worse off with another release that rejects them.
+  const isNoWorse = isReleaseBroken(context) && reached.every((member) => rejectsLocalBuckets(member.version ?? ''));
+  if (refuses && !isNoWorse && reached.every(({ facts }) => (facts.staged?.localBuckets ?? null) === null)) {
     return [{ code: 'probe-incomplete', says: { of: 'buckets-unread' } }];
   }
   return refuseIf(refuses && buckets > 0, 'local-buckets', { of: 'local-buckets', buckets, version });

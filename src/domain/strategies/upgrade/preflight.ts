@@ -6,7 +6,8 @@ import { groupBy } from '../shared/builds.ts';
 import { findHealingThreshold } from '../shared/healing.ts';
 import type { Reason } from '../shared/reasons.ts';
 import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts';
-import { requireStaged } from './target.ts';
+import type { VersionChange } from '../shared/version-change.ts';
+import { isReleaseBroken, requireStaged } from './target.ts';
 
 /**
  * Refuses if the staged snap has no ZFS tools for a member's loaded kernel module. ZFS pools would be unavailable, and
@@ -84,4 +85,9 @@ export function listRemovedFeatures(context: PlannerContext): readonly Irreversi
     ...(losesHealing(context) ? [{ code: 'healing-removed' } as const] : []),
     ...(losesNvidia ? [{ code: 'nvidia-removed', uses } as const] : []),
   ];
+}
+
+/** With no member online and no patch file, the run cannot turn healing off. All members then start together. */
+export function leavesHealingOn(context: PlannerContext, { rowFix }: VersionChange): boolean {
+  return isReleaseBroken(context) && rowFix !== 'patch';
 }

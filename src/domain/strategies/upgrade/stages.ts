@@ -5,7 +5,7 @@ import { listStuckMembers, type VersionChange } from '../shared/version-change.t
 import { buildRowFixStages } from '../shared/version-change-stages.ts';
 import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts';
 import { type UpgradeBatch, planBatches } from './order.ts';
-import { losesHealing } from './preflight.ts';
+import { leavesHealingOn, losesHealing } from './preflight.ts';
 import { requireStaged, requireStagedChange, listMembersToHold } from './target.ts';
 
 /**
@@ -69,7 +69,9 @@ export function buildUpgradeStages(context: PlannerContext): readonly StageDraft
   ]);
   const isRestoring = ({ members: [first], paramsFor }: StageDraft): boolean =>
     first !== undefined && paramsFor(first).kind === 'healing-back';
-  return losesHealing(context) ? drafts.filter((draft) => !isRestoring(draft)) : drafts;
+  return losesHealing(context) || leavesHealingOn(context, change)
+    ? drafts.filter((draft) => !isRestoring(draft))
+    : drafts;
 }
 
 /**

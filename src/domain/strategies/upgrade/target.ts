@@ -78,3 +78,8 @@ function findStagedBuild({ architecture, facts }: ReachedMember, to: string | nu
 function matchesVersion(version: string, requested: string): boolean {
   return version === requested || version.startsWith(`${requested}-`);
 }
+
+/** Whether the cluster is down because the installed release fails to start on every member. */
+export function isReleaseBroken({ input }: PlannerContext): boolean {
+  return input.diagnosis.findings.some(({ kind }) => kind === 'release-fails');
+}
