@@ -144,6 +144,11 @@ describe('clusters.yaml', () => {
       '15 clusters.prod.approvals.required: 2 approvals are required, but only 1 approver is configured.',
     ],
     [
+      'more approvals for an operation than approvers',
+      { 15: '      operations: { reboot: { required: 2 } }' },
+      '15 clusters.prod.approvals.operations.reboot.required: 2 approvals are required, but only 1 approver is configured.',
+    ],
+    [
       'a bad break-glass principal',
       { 15: '      breakGlass: [bob]' },
       '15 clusters.prod.approvals.breakGlass[0]: "bob" is not a valid user, group or role.',
@@ -286,6 +291,18 @@ describe('clusters.yaml', () => {
     expect(loadErrors(keep('{runs: 7d, exports: 90}'))).toEqual([
       expect.stringMatching(/^1 keep\.runs: .*7d/),
       expect.stringMatching(/^1 keep\.exports: .*90/),
+    ]);
+  });
+
+  test('reads approval rules per operation, and rejects an unknown operation or a rule without approval', () => {
+    const withRules = (rules: string) => ({ yaml: goodYaml({ 15: `      operations: ${rules}` }) });
+    expect(requireConfig(withRules('{ restart: { allowRequester: true } }')).clusters[0]?.approvals).toMatchObject({
+      allowRequester: false,
+      operations: { restart: { allowRequester: true } },
+    });
+    expect(loadErrors(withRules('{ restrat: { required: 1 } }'))).toEqual([expect.stringContaining('restrat')]);
+    expect(loadErrors(withRules('{ restart: { required: 0 } }'))).toEqual([
+      expect.stringContaining('restart.required'),
     ]);
   });
 

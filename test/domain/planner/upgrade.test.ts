@@ -1,6 +1,6 @@
 /** Tests the upgrade strategy: the order of its steps and the preconditions that are checked before approval. */
 import { describe, expect, test } from 'vitest';
-import type { ClusterObservation, StagedFacts } from '../../../src/domain/observation/observation.ts';
+import type { ClusterObservation, SnapChange, StagedFacts } from '../../../src/domain/observation/observation.ts';
 import { type PlanInput, planRecovery } from '../../../src/domain/planner/index.ts';
 import { BUILDS, type BuildName } from '../../support/builds.ts';
 import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
@@ -15,6 +15,7 @@ import {
 import { stagedMemberSpec } from '../../support/staged.ts';
 import { expectedDowntime, measuredDowntime, predictDowntime } from '../../../src/domain/run/downtime.ts';
 import { STEP_TYPES } from '../../../src/lxd/steps/index.ts';
+import { failedStart, journal } from '../../support/member-logs.ts';
 
 type Member = Omit<MemberSpec, 'name'>;
 
@@ -349,5 +350,37 @@ describe('downtime', () => {
     expect([full, patched, partial].map(expectedDowntime)).toEqual(['restart', 'patch', 'partial']);
     expect(predictDowntime(full, [...others, buildRun(full)])).toBe(8_000);
     expect([predictDowntime(full, others), predictDowntime(patched, [buildRun(full)])]).toEqual([null, null]);
+  });
+});
+
+describe('a cluster that is down because of its release', () => {
+  function failing(
+    changes: readonly SnapChange[],
+    error = 'Failed to load certificates: bad type',
+  ): ClusterObservation {
+    const staged = stagedMemberSpec('5.21.4');
+    const settings = { offlineThresholdS: null, healingThresholdS: 300, shutdownTimeoutMin: null };
+    const facts = { ...staged.facts, log: journal(...failedStart(3, error)), changes, settings };
+    return buildObservation({
+      members: threeMemberSpecs({ ...staged, build: '5.21.3', daemon: 'crash-looping', facts }),
+    });
+  }
+  const REFRESHED = [{ id: '7', status: 'Done', summary: 'Auto-refresh snap "lxd"', spawn: null }];
+
+  test('is upgraded in one batch, without a change to healing that no member could make', () => {
+    expect(listStages(planUpgrade(failing(REFRESHED)))).toEqual([
+      ...BEFORE,
+      `prepare-upgrade ${ALL}`,
+      `install-staged ${ALL}`,
+      ...AFTER,
+    ]);
+    expect(expectedDowntime(storedPlan(failing(REFRESHED)))).toBe('down');
+    expect(storedPlan(failing(REFRESHED)).warnings).toContainEqual({ code: 'fix-unverified' });
+  });
+
+  test('is refused if the failure is not attributed to the release', () => {
+    const inUse = 'Bind network address: listen tcp 10.0.0.1:8443: bind: address already in use';
+    expect(getPlannedRefusalCodes(planUpgrade(failing([])))).toContain('recover-first');
+    expect(getPlannedRefusalCodes(planUpgrade(failing(REFRESHED, inUse)))).toContain('recover-first');
   });
 });

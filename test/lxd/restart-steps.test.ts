@@ -1,0 +1,107 @@
+/** Runs the member steps `reload`, `restart-snapd` and `set-hold` on fake members. */
+import { afterEach, describe, expect, test } from 'vitest';
+import { requireRunId } from '../../src/domain/common/ids.ts';
+import { type FakeMemberRoot, SNAP_COMMON_DIR as COMMON } from '../support/member-root.ts';
+import { createStepMembers, RUN, runPostconditionCheck, runStep } from '../support/step-members.ts';
+
+const members = createStepMembers();
+afterEach(() => members.dispose());
+
+const END_DAEMON = 'rm -r "$LOCKSTEP_ROOT/proc/4242"\n';
+const WRITE_STATE = `echo reload >"$LOCKSTEP_ROOT/${COMMON}/state"\n`;
+
+function listCalls(root: FakeMemberRoot, prefix: string): readonly string[] {
+  return root
+    .read('calls')
+    .split('\n')
+    .filter((call) => call.startsWith(prefix));
+}
+
+describe('reload', () => {
+  const RELOAD = { kind: 'reload', run: RUN, waitS: 1 } as const;
+
+  function createMember(onReload: string): FakeMemberRoot {
+    const root = members.serving();
+    root.put('answers/systemctl.reload.sh', onReload);
+    root.put('answers/kill.sh', END_DAEMON);
+    return root;
+  }
+
+  test('is done when the old daemon has exited, and a second attempt signals nothing', () => {
+    const root = createMember(WRITE_STATE + END_DAEMON);
+    expect(runPostconditionCheck(root, RELOAD)).toBe('not-done');
+    expect(runStep(root, RELOAD)).toMatchObject({ status: 'done', values: { killed: '0' } });
+    expect(runPostconditionCheck(root, RELOAD)).toBe('done');
+    expect(runStep(root, RELOAD).status).toBe('already');
+    expect(listCalls(root, 'systemctl reload')).toHaveLength(1);
+    expect(runPostconditionCheck(root, { ...RELOAD, run: requireRunId('r999999') })).toBe('not-done');
+  });
+
+  test('kills a daemon that does not exit only if the plan says so', () => {
+    const root = createMember(WRITE_STATE);
+    expect(runStep(root, RELOAD)).toMatchObject({ status: 'waiting', values: { reason: 'still-ending' } });
+    expect(runPostconditionCheck(root, RELOAD)).toBe('cannot-tell');
+    expect(listCalls(root, 'kill')).toEqual([]);
+    expect(runStep(root, { ...RELOAD, kills: true })).toMatchObject({ status: 'done', values: { killed: '1' } });
+    expect(listCalls(root, 'kill')).toEqual(['kill -s KILL 4242']);
+  });
+
+  test('refuses a daemon that is not ready, which would exit only once it became ready', () => {
+    const root = createMember(WRITE_STATE);
+    root.answer('curl.ready.code', '503');
+    expect(runStep(root, RELOAD)).toMatchObject({ status: 'refused', values: { reason: 'not-ready' } });
+    expect(listCalls(root, 'systemctl reload')).toEqual([]);
+  });
+
+  test('refuses a stale PID file', () => {
+    const root = createMember(WRITE_STATE);
+    root.put(`${COMMON}/lxd.pid`, '999\n');
+    expect(runStep(root, { ...RELOAD, kills: true })).toMatchObject({ status: 'refused', values: { reason: 'pid' } });
+  });
+
+  test("empties the snap's state file if the reload fails", () => {
+    const root = createMember(`${WRITE_STATE}exit 1\n`);
+    expect(runStep(root, RELOAD)).toMatchObject({ status: 'failed', values: { reason: 'systemctl-reload' } });
+    expect(root.read(`${COMMON}/state`)).toBe('');
+    expect(runPostconditionCheck(root, RELOAD)).toBe('not-done');
+  });
+});
+
+test('restart-snapd waits for a new snapd, and a second attempt does not restart that one', () => {
+  const step = { kind: 'restart-snapd', run: RUN, waitS: 1 } as const;
+  const root = members.serving();
+  root.answer('systemctl.show', 'MainPID=400\n');
+  expect(runStep(root, step)).toMatchObject({ status: 'waiting', values: { reason: 'snapd' } });
+  expect(runPostconditionCheck(root, step)).toBe('not-done');
+  root.answer('systemctl.show', 'MainPID=401\n');
+  expect(runPostconditionCheck(root, step)).toBe('done');
+  expect(runStep(root, step).status).toBe('done');
+  expect(listCalls(root, 'systemctl restart')).toEqual(['systemctl restart --no-block snapd.service']);
+});
+
+describe('set-hold', () => {
+  const HOLD = { kind: 'set-hold', isHeld: true } as const;
+
+  function createHeldMember(): FakeMemberRoot {
+    const root = members.serving();
+    root.answer('snap.list', 'lxd 5.21.2 30131 5.21/stable canonical held\n');
+    return root;
+  }
+
+  test("makes an earlier run's hold the operator's, so that no run releases it", () => {
+    const root = createHeldMember();
+    root.put(`${COMMON}/lockstep/hold`, '');
+    expect(runStep(root, HOLD).status).toBe('done');
+    expect(runStep(root, { kind: 'release-hold' })).toMatchObject({ status: 'already', values: { own: 'no' } });
+  });
+
+  test('does not take a hold that expires for the one that replaces it', () => {
+    expect(runPostconditionCheck(createHeldMember(), HOLD)).toBe('done');
+    expect(runPostconditionCheck(createHeldMember(), { ...HOLD, replaces: true })).toBe('not-done');
+  });
+
+  test('fails if the hold is still there after its release', () => {
+    const result = runStep(createHeldMember(), { ...HOLD, isHeld: false });
+    expect(result).toMatchObject({ status: 'failed', values: { reason: 'still-held' } });
+  });
+});
