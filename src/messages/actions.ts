@@ -1,6 +1,7 @@
 /** Formats the next step after a refusal. A finding whose recovery would be refused shows the same next step. */
 import { assertNever } from '../domain/common/assert-never.ts';
 import { LOCK_FILE_PATH } from '../domain/diagnosis/lock-files.ts';
+import { isOperation } from '../domain/enums/operation-names.ts';
 import type { ActionParams, ManualTask, StartedRun } from '../domain/message-params/actions.ts';
 import { formatManualFix } from './manual-fixes.ts';
 import { formatAccessFixes } from './member-access.ts';
@@ -46,8 +47,10 @@ export function formatAction(action: ActionParams): RichText {
   }
 }
 
-export function formatStartedRun({ id, isUpgrade, isPaused }: StartedRun): RichText {
-  const name = `${isUpgrade ? 'Upgrade' : 'Recovery'} run ${id}`;
+export function formatStartedRun({ id, strategy, isPaused }: StartedRun): RichText {
+  const name = isOperation(strategy)
+    ? `Run ${id} (${strategy})`
+    : `${strategy === 'upgrade' ? 'Upgrade' : 'Recovery'} run ${id}`;
   return isPaused
     ? richText`${name} is paused: ${lxdCommand(`resume ${id} retry`)} or ${lxdCommand(`abort ${id}`)}`
     : richText`${name} is in progress: ${lxdCommand(`runs ${id}`)}`;

@@ -74,7 +74,7 @@ export async function explain(ctx: CommandContext, name: string | null): Promise
 async function findStartedRun({ deps }: CommandContext, { cluster }: ClusterInspection): Promise<StartedRun | null> {
   const run = await deps.store.findActiveRun(cluster.name);
   if (run?.state !== 'running' && run?.state !== 'paused') return null;
-  return { id: run.id, isUpgrade: run.strategy === 'upgrade', isPaused: run.state === 'paused' };
+  return { id: run.id, strategy: run.strategy, isPaused: run.state === 'paused' };
 }
 
 async function buildHistoryMessage(

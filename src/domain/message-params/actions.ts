@@ -3,7 +3,7 @@
  * manually on members. Also defines the Lockstep command that is suggested next.
  */
 import type { MemberName, RunId, ClusterName } from '../common/ids.ts';
-import type { Operation } from '../enums/operation-names.ts';
+import type { Operation, RunType } from '../enums/operation-names.ts';
 import type { RemediationAction } from '../enums/remediation-actions.ts';
 import type { AccessProblem } from './member-access.ts';
 
@@ -41,7 +41,7 @@ export type ManualTask =
 /** The run that currently locks a cluster. */
 export interface StartedRun {
   readonly id: RunId;
-  readonly isUpgrade: boolean;
+  readonly strategy: RunType;
   readonly isPaused: boolean;
 }
 
