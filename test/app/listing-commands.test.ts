@@ -245,6 +245,15 @@ describe('a new incident', () => {
     expect(card?.address).toMatchObject({ thread: expect.any(String), user: null });
   });
 
+  test.each([
+    ['recover prod', 1],
+    ['recover prod --dry-run', 0],
+  ])('gets them from %j %i times', async (line, count) => {
+    const stage = createStage({ platform: 'slack', reader: createFakeReader({ log: buildCrashLoopLog(3) }) });
+    await stage.say('ada', line);
+    expect(await listExcerpts(stage)).toHaveLength(count);
+  });
+
   test('gets at most 2,000 characters, which end with the last line', async () => {
     const log = Array.from({ length: 50 }, (_, at) => ({ at, program: 'x', text: `line ${at} ${'y'.repeat(1900)}` }));
     const { stage } = setUp(down(), { log });
