@@ -294,6 +294,7 @@ const LETTERS: Readonly<Record<string, string>> = {
   'unknown-member': 'h',
   'unknown-run': 'h',
   'unknown-incident': 'h',
+  'nothing-to-do': 'y',
   'missing-argument': 'h',
   'bad-argument': 'h',
 };

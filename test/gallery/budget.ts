@@ -12,6 +12,9 @@ import type { CardSample } from './card-sample.ts';
 /** Number of characters that fit in a code block on a phone without wrapping. */
 const GRID_WIDTH = 36;
 
+/** A header, and one row each for the members that are done, the current one, and those that wait. */
+const PROGRESS_TABLE_LINES = 4;
+
 const LINE_BUDGETS: Readonly<Record<string, number>> = {
   statusMessage: MAX_CARD_LINES.status,
   incidentMessage: MAX_CARD_LINES.incident,
@@ -23,8 +26,11 @@ const LINE_BUDGETS: Readonly<Record<string, number>> = {
 };
 
 /** Returns null for messages that have no line budget, such as lists, files and explanations. */
-export function getLineBudget({ views }: Pick<CardSample, 'views'>): number | null {
-  return LINE_BUDGETS[views[0] ?? ''] ?? null;
+export function getLineBudget({ views, rendered }: Pick<CardSample, 'views' | 'rendered'>): number | null {
+  const budget = LINE_BUDGETS[views[0] ?? ''] ?? null;
+  // The progress table of a rolling reboot comes on top of the run card's budget.
+  const hasProgressTable = views[0] === 'runMessage' && rendered.message.blocks.some(({ kind }) => kind === 'table');
+  return hasProgressTable ? budget + PROGRESS_TABLE_LINES : budget;
 }
 
 export function countCardLines({ blocks, summary }: Message): number {

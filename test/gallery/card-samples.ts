@@ -4,6 +4,7 @@ import { buildListingSamples } from './listing-samples.ts';
 import { buildStatusSamples } from './status-samples.ts';
 import type { CardSample } from './card-sample.ts';
 import { buildOkToStopSamples } from './ok-to-stop-samples.ts';
+import { buildRebootSamples } from './reboot-samples.ts';
 import { buildRecoverySamples } from './recovery-samples.ts';
 import type { ChatPlatform } from './stage.ts';
 import { buildUpgradeSamples } from './upgrade-samples.ts';
@@ -27,6 +28,7 @@ export async function buildCardSamples(platform: ChatPlatform): Promise<readonly
     ...buildOkToStopSamples(),
     ...(await buildRecoverySamples(platform)),
     ...(await buildUpgradeSamples(platform)),
+    ...(await buildRebootSamples(platform)),
     ...(await buildIncidentSamples(platform)),
   ];
   const supported = platform === 'slack' ? all : all.filter(({ place }) => place !== 'home');

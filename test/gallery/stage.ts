@@ -54,6 +54,7 @@ export interface StageOptions {
   /** The updates that the snap store offers, and the stager that downloads them. */
   readonly staging?: Pick<AppDeps, 'offers' | 'stager'>;
   readonly reader?: MemberReader;
+  readonly maintenance?: AppDeps['maintenance'];
   /** Use LXD's real API extension counts and names instead of the short test data. */
   readonly realReleases?: boolean;
 }
@@ -148,6 +149,7 @@ export function createStage(options: StageOptions): Stage {
     codeVersion: '0.1.0',
     localChecks: () => Promise.resolve(options.checks ?? []),
     ...options.staging,
+    maintenance: options.maintenance,
     ...(options.reader === undefined ? {} : { reader: options.reader }),
     docs: buildCommandDocs(COMMANDS),
     helpNotes: options.helpNotes ?? [],

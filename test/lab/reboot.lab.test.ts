@@ -134,7 +134,7 @@ describe.each(['shell', 'restricted'] as const)('in %s mode', (mode) => {
 
   test('an evacuation that fails halfway pauses with the error, and restore returns what was moved', async () => {
     const { type } = await prepare(mode);
-    await lab.must('m2', `head -c 8000000 /dev/urandom > ${POOL}/b2/rootfs/data`);
+    await lab.must('m2', `head -c 8000000 /dev/urandom > ${POOL}/b2/data`);
     for (const member of ['m1', 'm3']) {
       await lab.must(
         member,
@@ -168,7 +168,8 @@ describe.each(['shell', 'restricted'] as const)('in %s mode', (mode) => {
     await lab.powerOn(second);
     await lab.must(second, 'lxd waitready --timeout 60');
     expectRun(await type('alice', 'resume retry'), 'succeeded');
-    expect(await countReboots()).toEqual([0, 1, 1]);
+    // The power cut gave the second host a new boot ID, so the run does not restart it again.
+    expect(await countReboots()).toEqual(MEMBERS.map((member) => Number(member === first)));
     expect(await readLocations()).toBe(AT_HOME);
   });
 });

@@ -37,6 +37,8 @@ export interface RebootedHost {
   /** The member is already evacuated, and stays so. */
   readonly isEvacuated: boolean;
   readonly fates: readonly InstanceFate[];
+  /** Instances that an earlier evacuation of another member put here. LXD does not bring them back to this one. */
+  readonly guests: readonly InstanceRef[];
   readonly notes: readonly StopNote[];
   /** The IDs of the Ceph OSDs on the host. */
   readonly osds: readonly number[];

@@ -8,7 +8,8 @@ import { memberNames } from '../diagnosis/rule-helpers.ts';
 import { findMaintenanceFacts } from '../maintenance/stop-gate.ts';
 import type { RebootTypes } from '../message-params/evacuation.ts';
 import type { OperationRequest, PlannedOperation } from '../message-params/operations.ts';
-import type { MaintenanceFacts } from '../observation/maintenance-facts.ts';
+import type { InstanceFate } from '../message-params/stop-gate.ts';
+import type { InstanceRef, MaintenanceFacts } from '../observation/maintenance-facts.ts';
 import { buildAfterRebootStages, buildBeforeRebootStages } from '../strategies/shared/ceph-ovn-stages.ts';
 import { guardHealth } from '../strategies/shared/guard-health.ts';
 import { guardMembers } from '../strategies/shared/guard-members.ts';
@@ -142,6 +143,7 @@ function describeReboot(context: PlannerContext, request: RebootRequest): Reboot
       member,
       isEvacuated: isEvacuated(host),
       fates: fates ?? [],
+      guests: listGuests(findFacts(context, host), member, fates ?? []),
       notes,
       osds: listOsds(findFacts(context, host)),
     })),
@@ -153,6 +155,19 @@ function describeReboot(context: PlannerContext, request: RebootRequest): Reboot
     returnTimeoutS,
     settleS,
   };
+}
+
+function listGuests(
+  facts: MaintenanceFacts | null,
+  member: MemberName,
+  fates: readonly InstanceFate[],
+): readonly InstanceRef[] {
+  const instances = facts?.workload.ok === true ? facts.workload.value.instances : [];
+  const guests = instances.filter(({ origin }) => origin !== null && origin !== member);
+  return fates
+    .filter(({ fate }) => fate.kind === 'migrated' || fate.kind === 'live-migrated' || fate.kind === 'moved')
+    .filter(({ project, name }) => guests.some((guest) => guest.project === project && guest.name === name))
+    .map(({ project, name }) => ({ project, name }));
 }
 
 function listOsds(facts: MaintenanceFacts | null): readonly number[] {

@@ -11,7 +11,7 @@ export function formatSnapMissingHint(member: string, install: 'not-a-snap' | 'a
 
 /** Optional commands on a member, each with the effect of its absence. */
 const OPTIONAL_COMMAND_EFFECTS: Readonly<Record<string, string>> = {
-  curl: 'Lockstep queries LXD through the slower command-line client',
+  curl: 'Lockstep queries LXD through the slower command-line client, and cannot test the connections between members',
   logger: "changes are not recorded in the member's journal",
   sqlite3: 'Lockstep cannot read the database tables of a member while its LXD is down',
 };

@@ -5,7 +5,7 @@ import type { Fate } from '../../domain/message-params/stop-gate.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { HostProgress } from '../../domain/run/host-progress.ts';
 import type { RunState } from '../../domain/run/run.ts';
-import { listTruncated, plural } from '../grammar.ts';
+import { inflect, listTruncated, plural } from '../grammar.ts';
 import { formatInstance, formatStopNote } from '../stop-gate.ts';
 import { formatDuration } from '../time.ts';
 import { formatEveryFate, formatHostStageTitle, TARGET_CHOICE } from './evacuation.ts';
@@ -28,6 +28,7 @@ export const REBOOT_MESSAGES: OperationMessages<'reboot'> = {
     rollback: `None. If a host is not back after ${formatDuration(details.returnTimeoutS * 1000)}, the run pauses and starts no other member.`,
     warnings: [
       ...new Set(details.hosts.flatMap(({ member, notes }) => notes.map((note) => formatStopNote(member, note)))),
+      ...formatGuests(details),
     ],
     details: [
       ...details.hosts.flatMap(({ member, fates }) => formatEveryFate(member, fates)),
@@ -40,7 +41,7 @@ export const REBOOT_MESSAGES: OperationMessages<'reboot'> = {
     ],
   }),
   verified: ({ details }) =>
-    `Rebooted ${listHosts(details)}. All members are online, and the instances run where they ran before.`,
+    `Rebooted ${listHosts(details)}. Each is online, and its own instances are back and running.`,
   stageTitle: (_, stage) => formatHostStageTitle(stage),
 };
 
@@ -66,6 +67,15 @@ function formatAction(details: RebootDetails): string {
     ...(evacuated.length === 0 ? [] : [`Already evacuated, and not restored: ${listTruncated(evacuated)}.`]),
     ...(notNeeded.length === 0 ? [] : [`No reboot needed on ${listTruncated(notNeeded)}.`]),
   ].join(' ');
+}
+
+function formatGuests({ hosts }: RebootDetails): readonly string[] {
+  const names = hosts.flatMap(({ guests }) => guests.map(formatInstance));
+  return names.length === 0
+    ? []
+    : [
+        `Not moved back, because another member's evacuation displaced ${inflect(names.length, 'it', 'them')} earlier: ${listTruncated(names)}.`,
+      ];
 }
 
 const OUTCOMES: readonly (readonly [(fate: Fate) => boolean, string])[] = [

@@ -230,6 +230,13 @@ describe('reboot', () => {
     expect(listStages(plan('reboot m2', { evacuated: 'm2' }))).toEqual(['reboot m2 if ok-to-stop', 'await-online m2']);
   });
 
+  test('warns of an instance that LXD returns only to another evacuated member', () => {
+    const hosts = { m2: withInstances({}, { name: 'guest', origin: 'm3' }) };
+    expect(describeImpact(plan('reboot m2', { evacuated: 'm3', hosts })).warnings).toEqual([
+      expect.stringMatching(/: guest\.$/),
+    ]);
+  });
+
   test('disables healing and holds refreshes for the whole run', () => {
     const settings = { offlineThresholdS: null, healingThresholdS: 60, shutdownTimeoutMin: null };
     const members = { m3: { facts: { snap: aSnap({ held: false }) } } };

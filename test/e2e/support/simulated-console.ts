@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import type { AccessMode } from '../../../src/domain/observation/cluster-config.ts';
 import { buildLayout } from '../../../src/simulator/host/layout.ts';
+import type { World } from '../../../src/simulator/model/world.ts';
 import { runSimulator } from '../../../src/simulator/run.ts';
 import type { Line } from '../../app/world.ts';
 import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
@@ -13,6 +14,9 @@ export const MEMBERS = ['m1', 'm2', 'm3'];
 
 export interface SimulatedConsole {
   readonly dataDir: string;
+  /** The path of clusters.yaml. */
+  readonly config: string;
+  readonly world: World;
   readonly endpoints: readonly { readonly host: string; readonly port: number }[];
   /** Every script or command line that the members received, in order. */
   readonly received: readonly { readonly member: string; readonly text: string }[];
@@ -45,6 +49,8 @@ export async function openSimulatedConsole(access: AccessMode, scenario = 'downg
   const layout = buildLayout(dir);
   return {
     dataDir,
+    config,
+    world: simulator.world,
     endpoints: simulator.info.members,
     received,
     onReceived: (member, prefix, action) => void hooks.push({ member, prefix, action }),
