@@ -64,7 +64,7 @@ export function formatStopBlocker(member: string, blocker: StopBlocker): string 
     case 'ovn':
       return blocker.servers === 1
         ? `${member} runs the only server of the OVN ${blocker.database} database.`
-        : `Without ${member}, ${blocker.remaining} of ${blocker.servers} servers of the OVN ${blocker.database} database are known to be online, and quorum needs ${blocker.needed}.`;
+        : `Without ${member}, ${blocker.remaining} of ${blocker.servers} servers of the OVN ${blocker.database} database ${inflect(blocker.remaining, 'is', 'are')} known to be online, and quorum needs ${blocker.needed}.`;
     default:
       return assertNever(blocker);
   }

@@ -112,13 +112,6 @@ test('asks LXD before 5.0.3 for the operations of each project', () => {
   expect(readMaintenanceFacts(root).operations).toMatchObject({ value: [{ id: 'server' }, { id: 'shop' }] });
 });
 
-test('does not put a member name with a quote into SQL', () => {
-  const root = createMember();
-  respond(root, '1.0', { environment: { server_name: "m1' OR '" } });
-  expect(readMaintenanceFacts(root).workload.ok).toBe(false);
-  expect(root.has('posted')).toBe(false);
-});
-
 const settings = (owner: string, id: number, config: Record<string, string>) =>
   Object.entries(config).map(([key, value]) => ({ [owner]: id, key, value }));
 const instance = (id: number, name: string, row = {}) => ({
@@ -226,4 +219,22 @@ test('reads the instances with their profiles applied, and only the settings tha
     },
   });
   expect(root.call(MAINTENANCE_CALL).stdout.toString()).not.toContain('SECRET');
+});
+
+test.each(["m1' OR ''='", 'rack 1; Zürich'])('selects only the instances of a member named %s', (name) => {
+  const root = createMember();
+  respond(root, '1.0', { environment: { server_name: name } });
+  root.call(MAINTENANCE_CALL);
+  const { query } = JSON.parse(root.read('posted'));
+  const readWith = (nodes: WorkloadRows[string]) => {
+    respond(root, 'internal_sql', {
+      Results: executeSql(buildWorkloadDatabase({ ...DATABASE, nodes }), query, 0).results,
+    });
+    return readMaintenanceFacts(root).workload;
+  };
+  const m1 = { id: 1, name: 'm1', arch: 2 };
+  expect(readWith([m1, { id: 2, name, arch: 2 }])).toMatchObject({
+    value: { instances: [{ name: 'away' }, { name: 'other' }], displaced: [] },
+  });
+  expect(readWith([m1]).ok).toBe(false);
 });

@@ -74,6 +74,8 @@ export function parseWorkload(text: string, server: string, running: ReadonlySet
   if (!instances || !ownDevices || !profileDevices || !members || !pools || !networks) {
     return err(MAINTENANCE_READ_ERRORS.instances());
   }
+  // Otherwise a name that matches no row would read as a member without instances.
+  if (!members.some((row) => row('name') === server)) return err(MAINTENANCE_READ_ERRORS.instances());
   const [byInstance, byProfile] = [groupByOwner(ownDevices), groupByOwner(profileDevices)];
   const expandDevices = (row: Row): readonly InstanceDevice[] => {
     const layers = [...listProfiles(row).map((id) => byProfile.get(id)), byInstance.get(row('id'))];

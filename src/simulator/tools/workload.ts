@@ -8,11 +8,6 @@ import type { Instance } from '../model/types.ts';
 import type { World } from '../model/world.ts';
 
 type Settings = Readonly<Record<string, string>>;
-type ConfiguredInstance = Instance & {
-  readonly ephemeral?: true;
-  readonly config?: Settings;
-  readonly devices?: Readonly<Record<string, Settings>>;
-};
 
 const X86_64 = 2;
 /** LXD stores a device's type as its index in this list. */
@@ -61,7 +56,7 @@ export function buildWorkloadDatabase(rows: WorkloadRows): SqlDatabase {
 function listRows({ members, database }: World['state']): WorkloadRows {
   const nodes = listNodeRows(database).map(({ id, name }) => ({ id, name, arch: X86_64 }));
   const instances = members
-    .flatMap((member) => member.instances.map((one: ConfiguredInstance) => ({ ...one, member: member.name })))
+    .flatMap((member) => member.instances.map((one) => ({ ...one, member: member.name })))
     .map((one, id) => ({ ...one, id }));
   const devices = instances
     .flatMap((one) =>
@@ -97,7 +92,7 @@ function listRows({ members, database }: World['state']): WorkloadRows {
   };
 }
 
-function listSettings({ autostart, pid, config }: ConfiguredInstance): Settings {
+function listSettings({ autostart, pid, config }: Instance): Settings {
   return {
     'boot.autostart': String(autostart),
     ...config,

@@ -36,13 +36,14 @@ request_lxd() {
   fi
 }
 
-# Sets $server_info and $server_name, which is safe inside SQL and JSON. A request would start a stopped LXD and hang on
-# a waiting one, so readiness comes first.
+# Sets $server_info, $server_name, and $server_name_hex, which is safe inside SQL and JSON. A request would start a
+# stopped LXD and hang on a waiting one, so readiness comes first.
 read_server_name() {
   is_ready || { echo 'LXD is not ready' >&2; return 1; }
   server_info=$(request_lxd /1.0) || return 1
-  server_name=$(printf '%s' "$server_info" | grep -aoE '"server_name": *"[A-Za-z0-9._-]{1,255}"' | cut -d '"' -f 4)
-  case $server_name in '' | *[!A-Za-z0-9._-]*) echo 'LXD reports no usable member name' >&2; return 1 ;; esac
+  server_name=$(printf '%s' "$server_info" | grep -aoE '"server_name": *"[^"\]+"' | tail -n 1 | cut -d '"' -f 4)
+  [ -n "$server_name" ] || { echo 'LXD reports no usable member name' >&2; return 1; }
+  server_name_hex=$(printf '%s' "$server_name" | od -An -v -tx1 | tr -d ' \n' | tr a-f A-F)
 }
 
 # The part `operations` gets the selected fields of each operation, each group followed by NUL.
@@ -85,7 +86,8 @@ CASE ($device_value 'nictype') WHEN 'bridged' THEN ($device_value 'parent') END 
 # Six statements, in the order that the parser expects. The first also selects the instances that were evacuated from
 # this member.
 print_workload_sql() {
-  own_instances="SELECT instances.id FROM instances JOIN nodes ON nodes.id = node_id WHERE nodes.name = '$server_name'"
+  own_name="(SELECT name FROM nodes WHERE HEX(name) = '$server_name_hex')"
+  own_instances="SELECT instances.id FROM instances JOIN nodes ON nodes.id = node_id WHERE nodes.name = $own_name"
   project_value='SELECT value FROM projects_config WHERE project_id = projects.id AND key ='
   printf '%s' "SELECT instances.id AS id, projects.name AS project, instances.name AS name, nodes.name AS location, \
 instances.type AS type, instances.architecture AS architecture, instances.ephemeral AS ephemeral, \
@@ -98,7 +100,7 @@ $(print_setting_sql boot.host_shutdown_timeout) AS shutdown_timeout, \
 (SELECT GROUP_CONCAT(apply_order || ':' || profile_id) FROM instances_profiles WHERE instance_id = instances.id) \
 AS profiles FROM instances JOIN nodes ON nodes.id = instances.node_id \
 JOIN projects ON projects.id = instances.project_id \
-WHERE nodes.name = '$server_name' OR ($INSTANCE_VALUE_SQL 'volatile.evacuate.origin') = '$server_name' \
+WHERE nodes.name = $own_name OR ($INSTANCE_VALUE_SQL 'volatile.evacuate.origin') = $own_name \
 ORDER BY projects.name, instances.name; \
 $(print_devices_sql instance) WHERE instance_id IN ($own_instances); \
 $(print_devices_sql profile) WHERE profile_id IN \
