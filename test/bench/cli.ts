@@ -47,6 +47,10 @@ const BENCHES: Readonly<Record<string, Bench>> = {
     needs: [ROOT, SSHD, LXD],
     run: async (rounds) => (await import('./upgrade-bench.ts')).benchUpgrade(rounds ?? 3),
   },
+  reboot: {
+    needs: [ROOT, SSHD, LXD],
+    run: async (rounds) => (await import('./reboot-bench.ts')).benchReboot(rounds ?? 3),
+  },
 };
 const DEFAULT = ['probe', 'memory'];
 
@@ -64,7 +68,9 @@ async function main(args: string[]): Promise<number> {
   const chosen = names.flatMap((name) => BENCHES[name] ?? []);
   const missing = new Set(chosen.flatMap(({ needs }) => needs.filter(({ there }) => !there())));
   if (missing.has(ROOT))
-    return printUsageError('the status, recovery and upgrade benchmarks use the lab, which requires root on Debian');
+    return printUsageError(
+      'the status, recovery, upgrade and reboot benchmarks use the lab, which requires root on Debian',
+    );
   if (missing.size > 0) {
     const what = [...missing].map((need) => need.what).join(' and ');
     return printUsageError(`requires ${what}: apt-get install ${[...missing].map(({ from }) => from).join(' ')}`);

@@ -57,7 +57,7 @@ function shownAt({ lines }: ConsoleResult): number {
   return Date.parse(card?.at ?? '');
 }
 
-function extractTimes(
+export function extractTimes(
   end: ConsoleResult,
   run: string,
 ): Pick<RecoveryResult, 'approvedAt' | 'startedAt' | 'endedAt' | 'stages'> {
