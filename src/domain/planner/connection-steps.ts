@@ -87,6 +87,8 @@ export function draftCertificateCopy(
   { members, says }: FindingData<'certificate-mismatch'>,
   context: PlannerContext,
 ): readonly StepDraft[] {
+  const removed = context.input.diagnosis.findings.flatMap((one) => (one.kind === 'member-removed' ? one.members : []));
+  if (members.every((member) => removed.includes(member))) return [draftSymptom(members)];
   if (says.of === 'not-loaded') return [draftRestart(context, members)];
   const hosts = context.input.observation.members;
   const source = hosts.find(({ member }) => member === says.source);

@@ -133,7 +133,11 @@ export function draftDatabaseReset(
   { members, says }: FindingData<'raft-damaged'>,
   context: PlannerContext,
 ): readonly StepDraft[] {
-  if (says.majority.length === 0) return [draftManual('fix-startup-failure', members, 'log')];
+  if (says.majority.length === 0) {
+    // While a member is still up, repairing the others first may bring back the majority that a reset needs.
+    const repair = draftManual('fix-startup-failure', members, 'log');
+    return [inPhase(context, 'serving').length > 0 ? { ...repair, isSymptom: true } : repair];
+  }
   if (says.isFirstNode) return [draftManual('reset-database-copy', members)];
   const stopped = inPhase(context, 'stopped').map(({ member }) => member);
   return [

@@ -98,7 +98,7 @@ const NEED_RULES: Readonly<Record<Exclude<Need, 'recovery-checks'>, NeedRule>> =
     ],
   },
   'consistent-versions': { kind: 'in-cluster', establishedBy: ['recover', 'change-version', 'correct-counts'] },
-  peers: { kind: 'on-member', establishedBy: ['open-cluster-port'] },
+  peers: { kind: 'on-member', establishedBy: ['open-cluster-port', 'copy-certificate'] },
   daemon: { kind: 'member-fact', holds: ({ phase }) => phase === 'serving', establishedBy: null },
   heartbeat: { kind: 'member-fact', holds: isHeard, establishedBy: null },
   leader: { kind: 'cluster-fact', holds: hasLeader },
