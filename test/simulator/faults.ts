@@ -1,0 +1,188 @@
+/** Everyday faults on simulated members, for the tests that follow Lockstep's advice. They mirror `test/lab/faults.ts`. */
+import { expect } from 'vitest';
+import { killDaemon } from '../../src/simulator/model/advance.ts';
+import { CLUSTER_CERTIFICATE_FILE, SERVER_CERTIFICATE } from '../../src/simulator/model/certificates.ts';
+import { updateLeader } from '../../src/simulator/model/raft.ts';
+import { executeSql } from '../../src/simulator/model/sql.ts';
+import { listNodeRows } from '../../src/simulator/model/tables.ts';
+import type { SimulatedMember } from '../../src/simulator/model/types.ts';
+import { startSockets, startUnit } from '../../src/simulator/model/unit.ts';
+import { DAMAGED_SEGMENT_FILE, DATABASE_DIR, requireMember, type World } from '../../src/simulator/model/world.ts';
+import type { ScenarioActions } from '../../src/simulator/scenario-actions.ts';
+import { FAULTS, type Fault, type ManualRepair } from '../contract/follow-advice.ts';
+
+type FaultInjector = (actions: ScenarioActions, member: SimulatedMember) => void;
+
+function stopDaemon(actions: ScenarioActions, member: SimulatedMember): void {
+  actions.snapStop([member.name]);
+  actions.advanceSeconds(1);
+  while (member.unit.stop !== null) actions.advanceSeconds(1);
+}
+
+/** Makes a change that LXD notices only when it starts. A daemon that was stopped stays stopped. */
+function whileStopped(actions: ScenarioActions, member: SimulatedMember, change: () => void): void {
+  const wasRunning = member.unit.active !== 'inactive';
+  stopDaemon(actions, member);
+  change();
+  if (!wasRunning) return;
+  startSockets(member);
+  startUnit(actions.world, member);
+  actions.advanceSeconds(3);
+}
+
+function freezeDaemon({ world }: ScenarioActions, member: SimulatedMember): void {
+  killDaemon(world, member, 'STOP');
+}
+
+function fillDisk(_actions: ScenarioActions, member: SimulatedMember): void {
+  member.faults.freeBytes = 0;
+}
+
+function blockClusterPort({ world }: ScenarioActions, member: SimulatedMember): void {
+  member.faults.firewalled = true;
+  updateLeader(world);
+}
+
+function removeAddress({ world }: ScenarioActions, member: SimulatedMember): void {
+  member.faults.addressLost = true;
+  updateLeader(world);
+}
+
+function removePoolDirectory(actions: ScenarioActions, member: SimulatedMember): void {
+  whileStopped(actions, member, () => {
+    member.faults.poolMissing = true;
+  });
+}
+
+function replaceCertificate(actions: ScenarioActions, member: SimulatedMember): void {
+  whileStopped(actions, member, () => actions.world.disk(member).write(CLUSTER_CERTIFICATE_FILE, SERVER_CERTIFICATE));
+}
+
+function damageRaftSegment(actions: ScenarioActions, member: SimulatedMember): void {
+  whileStopped(actions, member, () => actions.world.disk(member).write(DAMAGED_SEGMENT_FILE, 'damaged\n'));
+}
+
+/**
+ * Runs `lxc cluster remove --force` while the member is down, and starts it again. If only two members remain, LXD
+ * keeps the leader as the only voter.
+ */
+function removeMember(actions: ScenarioActions, member: SimulatedMember): void {
+  const { world } = actions;
+  whileStopped(actions, member, () => {
+    actions.advanceSeconds(1);
+    member.faults.removed = true;
+    actions.sql(`DELETE FROM nodes WHERE name = '${member.name}'`);
+    const remaining = world.state.members.filter((one) => one !== member);
+    const demoted = remaining.length === 2 ? remaining.find(({ name }) => name !== world.state.leader) : undefined;
+    if (demoted !== undefined) demoted.role = 'spare';
+    const sql = `DELETE FROM raft_nodes WHERE name = '${member.name}'; UPDATE raft_nodes SET role = 2 WHERE name = '${demoted?.name ?? ''}'`;
+    for (const one of remaining) {
+      one.local = executeSql(one.local, sql, world.state.now).database;
+      world.disk(one).write(`${DATABASE_DIR}/local.db`, JSON.stringify(one.local));
+    }
+  });
+}
+
+type SimulatedFault = Fault | 'version skew';
+export type PlacedFault = readonly [fault: SimulatedFault, member: string];
+
+interface FaultModel {
+  readonly inject: FaultInjector;
+  /** The manual step that resolves the fault, and the state of the member afterwards. */
+  readonly repair?: readonly [ManualRepair['action'], Partial<SimulatedMember['faults']>];
+}
+
+const MODELS: Readonly<Record<SimulatedFault, FaultModel>> = {
+  'version skew': {
+    inject(actions, { name }) {
+      actions.refresh([name], actions.builds.lower.revision);
+      actions.advanceSeconds(20);
+    },
+  },
+  'removed member that returns': { inject: removeMember, repair: ['retire-member', {}] },
+  'evacuated member that is stopped': {
+    inject(actions, member) {
+      actions.evacuate(member.name);
+      stopDaemon(actions, member);
+    },
+  },
+  'missing pool directory': {
+    inject: removePoolDirectory,
+    repair: ['fix-storage-pool', { poolMissing: false }],
+  },
+  'wrong certificate': { inject: replaceCertificate },
+  'damaged raft segment': { inject: damageRaftSegment },
+  'full disk': { inject: fillDisk, repair: ['free-disk-space', { freeBytes: 2 ** 35 }] },
+  firewall: { inject: blockClusterPort, repair: ['open-cluster-port', { firewalled: false }] },
+  'lost address': { inject: removeAddress, repair: ['restore-address', { addressLost: false }] },
+  'stopped daemon': { inject: stopDaemon },
+  'frozen daemon': { inject: freezeDaemon },
+};
+
+/** Commands that only show a problem. The simulator has no fakes for them, and they must not read this machine. */
+export const INSPECTION = /^(?:sudo )?(?:df|ip|nft|ps|timedatectl)(?: |$)/;
+
+/** In the order of injection: faults that need a working cluster come first. */
+const ALL_FAULTS: readonly SimulatedFault[] = [...FAULTS.slice(0, 2), 'version skew', ...FAULTS.slice(2)];
+
+/** Pairs that one member cannot have: only a daemon that keeps running can be frozen, for example. */
+const EXCLUSIVE: readonly (readonly [SimulatedFault, SimulatedFault])[] = [
+  ['removed member that returns', 'evacuated member that is stopped'],
+  ['evacuated member that is stopped', 'stopped daemon'],
+  ['evacuated member that is stopped', 'frozen daemon'],
+  ['version skew', 'frozen daemon'],
+  ['damaged raft segment', 'frozen daemon'],
+  ['stopped daemon', 'frozen daemon'],
+];
+
+/** Each fault on the leader, and each pair on one member and on two. The latter usually costs the cluster its quorum. */
+export const FAULT_CASES = ALL_FAULTS.flatMap((first, index): readonly (readonly PlacedFault[])[] => [
+  // LXD's first member cannot simply discard its database, so that repair is left to a person.
+  [[first, first === 'damaged raft segment' ? 'm2' : 'm1']],
+  ...ALL_FAULTS.slice(index + 1).flatMap((second) => {
+    const isExclusive = EXCLUSIVE.some(([a, b]) => a === first && b === second);
+    return (isExclusive ? ['m2'] : ['m2', 'm3']).map((member): readonly PlacedFault[] => [
+      [first, 'm3'],
+      [second, member],
+    ]);
+  }),
+]).map((faults) => [faults.map(([fault, member]) => `${fault} on ${member}`).join(', '), faults] as const);
+
+export function injectFaults(actions: ScenarioActions, faults: readonly PlacedFault[]): void {
+  for (const [fault, name] of faults) MODELS[fault].inject(actions, actions.member(name));
+}
+
+/** For `retire-member`, `onRepair` must take the member out of Lockstep's configuration. */
+export function listRepairs(
+  world: World,
+  faults: readonly PlacedFault[],
+  onRepair: (member: SimulatedMember, action: ManualRepair['action']) => void,
+): readonly ManualRepair[] {
+  return faults.flatMap(([fault, name]) => {
+    const { repair } = MODELS[fault];
+    if (repair === undefined) return [];
+    const [action, repaired] = repair;
+    const perform = (): void => {
+      const member = requireMember(world.state, name);
+      Object.assign(member.faults, repaired);
+      updateLeader(world);
+      onRepair(member, action);
+    };
+    // A removed member whose LXD is already stopped only has to leave the configuration.
+    const actions = action === 'retire-member' ? ([action, 'edit-configuration'] as const) : [action];
+    return actions.map((one) => ({ action: one, member: name, perform }));
+  });
+}
+
+/** Checks the model itself, so that a wrong "healthy" cannot pass. */
+export function expectWorking({ state }: World): void {
+  const members = state.members.filter(({ faults }) => faults.removed !== true);
+  for (const member of members) {
+    expect(member.daemon, member.name).toMatchObject({ phase: 'serving', hasOtherCertificate: false });
+    expect(member.daemon?.frozen, member.name).not.toBe(true);
+    const { firewalled, addressLost, poolMissing, freeBytes } = member.faults;
+    expect([firewalled, addressLost, poolMissing, freeBytes === 0], member.name).not.toContain(true);
+  }
+  expect(new Set(members.map(({ revision }) => revision)).size).toBe(1);
+  expect(listNodeRows(state.database).map((row) => row.state)).toEqual(members.map(() => 0));
+}

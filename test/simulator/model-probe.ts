@@ -1,0 +1,174 @@
+/**
+ * Probes the simulator's model in this process and in no simulated time. It makes the same requests as the member
+ * program and uses the same parsers, but is a thousand times cheaper. A request that would have to wait times out.
+ */
+import type { MemberFacts } from '../../src/domain/observation/observation.ts';
+import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
+import { parseMember } from '../../src/lxd/parse/member.ts';
+import type { ProbePart } from '../../src/lxd/parse/part.ts';
+import { binaryPath } from '../../src/simulator/host/disk.ts';
+import { connect } from '../../src/simulator/model/network.ts';
+import type { SimulatedMember } from '../../src/simulator/model/types.ts';
+import { COMMON_DIR, DAEMON_UNIT, DATABASE_DIR, requireBuild, type World } from '../../src/simulator/model/world.ts';
+import { listProcesses } from '../../src/simulator/processes.ts';
+import { sendApiRequest } from '../../src/simulator/tools/api.ts';
+import { handleToolCall } from '../../src/simulator/tools/index.ts';
+import type { ToolContext, ToolReply } from '../../src/simulator/tools/tool.ts';
+import { readShellConstant } from '../support/probe.ts';
+
+type Parts = Map<string, ProbePart>;
+
+const SQL = '/internal/sql';
+const REQUESTS: readonly (readonly [part: string, path: string, body?: string])[] = [
+  ['api', '/1.0'],
+  ['local', SQL, readShellConstant('LOCAL_TABLES_BODY')],
+  ['global', SQL, readShellConstant('GLOBAL_TABLES_BODY')],
+  ['members', '/1.0/cluster/members?recursion=1'],
+  ['autostart', SQL, readShellConstant('AUTOSTART_BODY')],
+  ['resources', SQL, readShellConstant('RESOURCES_BODY')],
+];
+const DISK_QUERIES = Object.entries({
+  'global/db.bin': { nodes: 'NODES', schema: 'SCHEMA', settings: 'SETTINGS', autostart: 'AUTOSTART' },
+  'local.db': { raft: 'RAFT', 'local-schema': 'SCHEMA', address: 'ADDRESS' },
+}).map(([file, queries]) => ({
+  file,
+  script: Object.entries(queries)
+    .map(([part, name]) => `.output disk-${part}\n${readShellConstant(`${name}_SQL`)};\n`)
+    .join(''),
+}));
+const CURL_TIMED_OUT = 28;
+
+function createContext(world: World, member: SimulatedMember, parts: Parts = new Map()): ToolContext {
+  return {
+    world,
+    member,
+    root: '',
+    extensionNames: (release) => releaseTable.extensionNames(release),
+    readFile: (path) => world.disk(member).read(path),
+    writeFile(name, text) {
+      addPart(parts, name, text);
+      return true;
+    },
+    get snaps(): never {
+      throw new Error('the model has no snap files');
+    },
+  };
+}
+
+/** Calls one of the simulator's fake tools as root. */
+export function callTool(world: World, member: SimulatedMember, [tool = '', ...argv]: readonly string[]): ToolReply {
+  return handleToolCall(createContext(world, member), { tool, argv, stdin: '', root: true });
+}
+
+function addPart(parts: Parts, name: string, text: string, code = 0): void {
+  parts.set(name, { code, bytes: Buffer.from(text) });
+}
+
+function capture(context: ToolContext, parts: Parts, name: string, command: string, stdin = ''): void {
+  const [tool = '', ...argv] = command.split(' ');
+  const reply = handleToolCall(context, { tool, argv, stdin, root: true });
+  const result = (typeof reply === 'function' ? reply() : reply) ?? { code: 124, out: '', err: '' };
+  addPart(parts, name, result.out || result.err, result.code);
+}
+
+/** Returns whether the daemon is ready. */
+function collectApi(context: ToolContext, parts: Parts): boolean {
+  const request = (path: string, body = '') =>
+    sendApiRequest(context, { method: body === '' ? 'GET' : 'POST', path, body, root: true })();
+  const ready = request('/internal/ready');
+  if (ready?.kind !== 'response') {
+    addPart(parts, 'http', 'ready 000\n', ready === null ? CURL_TIMED_OUT : ready.kind === 'eof' ? 52 : 7);
+    return false;
+  }
+  addPart(parts, 'http', `ready ${ready.status}\n`);
+  const isReady = ready.status === 200;
+  if (!isReady) addPart(parts, 'not-ready', ready.body);
+  for (const [part, path, body] of REQUESTS.filter(([name]) => isReady || name === 'local')) {
+    const result = request(path, body);
+    if (result?.kind !== 'response') {
+      addPart(parts, 'http', `ready ${ready.status}\n`, CURL_TIMED_OUT);
+      break;
+    }
+    addPart(parts, part, result.body);
+  }
+  return isReady;
+}
+
+function collectDatabaseFiles(context: ToolContext, parts: Parts): void {
+  for (const { file, script } of DISK_QUERIES) {
+    const [path, name] = [`${DATABASE_DIR}/${file}`, file.replace('global/', '')];
+    if ((context.readFile(path) ?? '') === '') continue;
+    addPart(parts, `stat-${name}`, `${name} 1 ${Math.floor(context.world.state.now / 1000)}\n`.repeat(2));
+    capture(context, parts, `sqlite-${name}`, `sqlite3 -csv -header ${path}`, script);
+  }
+}
+
+function collectHost({ member, readFile }: ToolContext, parts: Parts): void {
+  const processes = listProcesses(member);
+  const files = ['readable', 'current', `state ${readFile(`${COMMON_DIR}/state`) ?? ''}`, 'lxd /snap/bin/lxd', 'lacks'];
+  addPart(parts, 'host', `${member.name} x86_64\n`);
+  addPart(parts, 'files', files.join('\n'));
+  addPart(parts, 'size', '20000000');
+  addPart(parts, 'free', `${member.faults.freeBytes} 1`);
+  addPart(parts, 'stop-script', '1');
+  addPart(parts, 'log', readFile(`${COMMON_DIR}/lxd/logs/lxd.log`) ?? '');
+  const entries = processes.flatMap(({ pid, cmdline }) => cmdline.map((word) => `${pid}/cmdline:${word}\0`));
+  addPart(parts, 'processes', entries.join(''));
+  const state = (pid: number): string => (pid === member.daemon?.pid && member.daemon.frozen === true ? 'T' : 'S');
+  addPart(parts, 'started', processes.map(({ pid }) => `${pid} (x) ${state(pid)}${' 0'.repeat(18)} ${pid}\n`).join(''));
+  for (const name of ['cluster.crt', 'server.crt']) {
+    addPart(parts, name, (readFile(`${COMMON_DIR}/lxd/${name}`) ?? '').replaceAll(/-----.*-----/g, ''));
+  }
+}
+
+/** The facts that the member program gets from binaries and from the network. */
+function measureDirectly(world: World, member: SimulatedMember, facts: MemberFacts): Partial<MemberFacts> {
+  const describe = (revision: string) => {
+    const build = requireBuild(world.state, revision);
+    const { extensions, schema, localSchema } = build;
+    const names = releaseTable.extensionNames(build.release).slice(0, extensions);
+    return { revision, path: `/${binaryPath(build)}`, extensions, schema, localSchema, names };
+  };
+  const running = member.daemon === null ? null : describe(member.daemon.revision);
+  const peers = world.state.members
+    .filter((peer) => peer.name !== member.name && facts.raft?.some(({ name }) => name === peer.name) === true)
+    .map((peer) => ({ address: peer.address, name: peer.name, result: connect(member, peer) }));
+  const seesProblem = facts.clusterList?.some(({ status }) => status === 'Offline') ?? true;
+  const ownAddress = member.faults.addressLost === true ? 'missing' : 'present';
+  return {
+    binaries: [...new Set([member.revision, ...member.installed])].map(describe),
+    process: facts.process && running && { ...facts.process, exe: running.path, extensions: running.extensions },
+    ...(seesProblem ? { connectivity: { ownAddress, peers } } : {}),
+  };
+}
+
+/** Returns a function that completes the probe. Call it a second later, so that a crash loop shows. */
+export function startModelProbe(world: World, member: SimulatedMember): () => MemberFacts {
+  const parts: Parts = new Map();
+  const context = createContext(world, member, parts);
+  const showUnits = `systemctl show ${DAEMON_UNIT} snap.lxd.daemon.unix.socket`;
+  const at = world.state.now;
+  capture(context, parts, 'snap', 'snap list lxd');
+  capture(context, parts, 'changes', 'snap changes lxd');
+  capture(context, parts, 'unit', showUnits);
+  addPart(parts, 'binaries', `current ${member.revision}\n`);
+  collectHost(context, parts);
+  const isReady = member.unit.active === 'active' && collectApi(context, parts);
+  if (!parts.has('global')) {
+    capture(context, parts, 'journal', `journalctl -u ${DAEMON_UNIT} -n 300 -o short-iso-precise --no-pager -q`);
+    collectDatabaseFiles(context, parts);
+  }
+  const measured = { ...member, daemon: member.daemon && { ...member.daemon } };
+  return () => {
+    if (!isReady) capture(context, parts, 'unit-later', showUnits);
+    const parsing = {
+      sentAt: at,
+      receivedAt: at,
+      knownBinaries: new Map(),
+      releases: releaseTable,
+      patterns: logPatterns,
+    };
+    const { facts } = parseMember({ memberMs: at, elapsedMs: 0, parts }, parsing);
+    return { ...facts, ...measureDirectly(world, measured, facts) };
+  };
+}
