@@ -27,7 +27,7 @@ prepare() {
   fi
   [ -z "$(git -C "$ROOT" -c safe.directory='*' status --porcelain 2>/dev/null)" ] || echo "Note: uncommitted changes are not tested."
   stage "Debian packages" 600 on_host "apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq \
-    --no-install-recommends g++ make python3 git sudo lxd lxd-client openssh-server openssh-client iproute2 procps sqlite3 curl \
+    --no-install-recommends g++ make python3 git sudo lxd lxd-client openssh-server openssh-client iproute2 nftables procps sqlite3 curl \
     faketime zsh fish tcsh prometheus systemd debhelper shellcheck groff-base openssl rsync" || exit
   create_clone || { echo "The clone for $CI_USER could not be created."; FAILED=1; exit 1; }
   stage "npm ci" 900 as_user "npm ci" || exit
