@@ -51,7 +51,7 @@ describe.each(['data-busy', 'data-full'] as const)('when the store fails with %s
     await fixture.restart({ store: createFailingStore(fixture, code, 60_000) }).start(RUN);
     expect(fixture.notifications).toEqual([
       expect.stringMatching(/unable to write to its database since .*Z\. Held\.$/),
-      expect.stringMatching(/writable again after \d+ s\.$/),
+      expect.stringMatching(/writable again after 1 min \d+ s\.$/),
     ]);
   });
 
