@@ -83,9 +83,20 @@ export function buildManifest(commands: readonly CommandShape[], mode: 'socket' 
   };
 }
 
-/** Builds the one-line usage hint from the first six commands in definition order, plus `help`. */
+/** The usage hint is one short line, so it names only the commands that an outage needs. */
+const HINTED_COMMANDS: ReadonlySet<string> = new Set([
+  'status',
+  'explain',
+  'check',
+  'recover',
+  'approve',
+  'reject',
+  'help',
+]);
+
 function formatUsageHint(commands: readonly CommandShape[]): string {
-  const names = commands.map(({ name }) => name);
-  const shown = names.slice(0, 6);
-  return `${shown.join(' | ')}${names.includes('help') && !shown.includes('help') ? ' | help' : ''}`;
+  return commands
+    .map(({ name }) => name)
+    .filter((name) => HINTED_COMMANDS.has(name))
+    .join(' | ');
 }
