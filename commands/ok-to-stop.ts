@@ -13,6 +13,5 @@ export const okToStop = defineCommand({
   role: 'view',
   examples: ['ok-to-stop prod m2', 'ok-to-stop prod m2 --restart'],
   synonyms: ['ok to stop', 'safe-to-stop', 'can-stop'],
-  handle: (ctx, { cluster, member, restart }) =>
-    showOkToStop(ctx, cluster, member, restart === true ? 'daemon' : 'host'),
+  handle: (ctx, { cluster, member, restart }) => showOkToStop(ctx, cluster, member, restart ? 'daemon' : 'host'),
 });

@@ -107,7 +107,7 @@ describe('a plan that requires break-glass', () => {
   test('is the only kind of plan whose approve button accepts a reason', async () => {
     setUp({ approvals: { breakGlass: ['console:carol'] } });
     await draft();
-    expect(only(await world.type('carol', '1 because'), 'problem').code).toBe('unknown-command');
+    expect(only(await world.type('carol', '1 because'), 'problem').code).toBe('bad-argument');
     expect(world.started).toEqual([]);
   });
 });

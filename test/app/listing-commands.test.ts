@@ -258,7 +258,7 @@ describe('a new incident', () => {
     const log = Array.from({ length: 50 }, (_, at) => ({ at, program: 'x', text: `line ${at} ${'y'.repeat(1900)}` }));
     const { stage } = setUp(down(), { log });
     await stage.say('ada', 'incident open prod down');
-    const [{ evidence = '' } = {}] = await listExcerpts(stage);
+    const [{ evidence }] = await listExcerpts(stage);
     expect(evidence).toContain('line 49 ');
     expect(evidence?.length).toBeLessThanOrEqual(2000);
   });

@@ -74,7 +74,9 @@ describe('command fields', () => {
             : [],
         );
         // Combinations of values, such as an option without effect, are tested with their commands.
-        const params = Object.entries(command.params).map(([name, { only: _, ...param }]) => [name, param] as const);
+        const params = Object.entries(command.params).map(
+          ([name, param]) => [name, { ...param, only: undefined }] as const,
+        );
         const unchecked = { ...command, params: Object.fromEntries(params), validate: () => null };
         expect(read(command.name, Object.fromEntries(asWritten) as Fields, [unchecked, ...COMMANDS])).toMatchObject({
           ok: true,

@@ -63,7 +63,7 @@ test('a service whose event loop has stalled is unhealthy, unless it is shutting
   const monitoring = startServer();
   const read = await createClient(monitoring);
   now = 200_000;
-  expect(await read('/healthz')).toMatchObject({ status: 503, text: expect.stringContaining('200 s') });
+  expect(await read('/healthz')).toMatchObject({ status: 503, text: expect.stringContaining('3 min 20 s') });
   monitoring.heartbeat();
   expect((await read('/healthz')).status).toBe(200);
   now = 900_000;

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { foldRepeats } from '../../src/domain/listings/log.ts';
 import { buildCrashLoopLog } from '../support/fake-reader.ts';
 
-const toLines = (letters: string) => [...letters].map((text, at) => ({ at, program: 'lxd.daemon', text }));
+const toLines = (letters: string) => letters.split('').map((text, at) => ({ at, program: 'lxd.daemon', text }));
 
 test.each([
   ['', ''],

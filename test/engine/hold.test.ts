@@ -36,7 +36,9 @@ test('succeeds if releasing the hold uncovers a hold on all snaps', async () => 
   const operation = { name: 'unhold', members: [], options: {} } as const;
   const { runner, world, run } = await createEngineFixture({ operation });
   world.onExec = () => {
-    world.member('m1').facts = { snap: { ...world.observe().members[0].facts!.snap!, held: true, isHeldWithAll: true } };
+    world.member('m1').facts = {
+      snap: { ...world.observe().members[0].facts!.snap!, held: true, isHeldWithAll: true },
+    };
   };
   await runner.start(RUN);
   expect((await run()).state).toBe('succeeded');

@@ -6,7 +6,7 @@ import type { Fault, ManualRepair } from '../contract/follow-advice.ts';
 import { DATABASE, type Machines } from './machines.ts';
 import { areCrashLooping, areListedAs, isDaemonReady, journalContains } from './state.ts';
 
-export interface FaultSite {
+interface FaultSite {
   readonly lab: Machines;
   /** The member that gets the fault. */
   readonly member: string;

@@ -163,10 +163,12 @@ test('replaces all daemons together if all are ready and the database responds o
   const isSilent = async (member: string): Promise<boolean> =>
     (await lab.sh(member, 'timeout 3 lxd sql global "SELECT 1"')).code !== 0;
   await lab.waitUntil('no member has a leader', async () => (await Promise.all(ALL.map(isSilent))).every(Boolean));
-  const held = await holdConsole(asAlice('restart lab', ...APPROVE), {
-    failpoint: 'before-intent',
-    step: 'await-ready',
-  }).finally(() => setRoutes('del'));
+  let held: Awaited<ReturnType<typeof holdConsole>>;
+  try {
+    held = await holdConsole(asAlice('restart lab', ...APPROVE), { failpoint: 'before-intent', step: 'await-ready' });
+  } finally {
+    await setRoutes('del');
+  }
   const end = await held.release();
   await expectRestarted(end);
   expect(listSteps(end).slice(0, 3)).toEqual(ALL.map((member) => `reload@${member}`));

@@ -6,7 +6,7 @@ import type { ClusterObservation } from '../observation/observation.ts';
 import type { InstanceRecord } from './records.ts';
 
 export const INSTANCE_STATES = ['running', 'stopped', 'unknown'] as const;
-export type InstanceState = (typeof INSTANCE_STATES)[number];
+type InstanceState = (typeof INSTANCE_STATES)[number];
 
 export interface ListedInstance extends Omit<InstanceRecord, 'type'> {
   /** Null for an instance that runs, but is not among the records. */

@@ -4,7 +4,7 @@ import type { InstanceRef } from '../observation/maintenance-facts.ts';
 import type { InstanceFate, StopBlocker, StopNote } from './stop-gate.ts';
 
 type Members = readonly MemberName[];
-type NoOptions = Readonly<Record<never, never>>;
+type NoOptions = object;
 
 export interface EvacuateTypes {
   readonly options: NoOptions;
@@ -32,7 +32,7 @@ export interface RestoreTypes {
   };
 }
 
-export interface RebootedHost {
+interface RebootedHost {
   readonly member: MemberName;
   /** The member is already evacuated, and stays so. */
   readonly isEvacuated: boolean;

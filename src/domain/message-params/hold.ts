@@ -4,7 +4,7 @@ import type { MemberName } from '../common/ids.ts';
 type Members = readonly MemberName[];
 
 export interface HoldTypes {
-  readonly options: Readonly<Record<never, never>>;
+  readonly options: object;
   readonly details: {
     /** The members that the plan changes. */
     readonly changed: Members;

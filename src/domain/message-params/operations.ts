@@ -9,7 +9,7 @@ import type { HoldTypes } from './hold.ts';
 import type { RestartTypes } from './restart.ts';
 
 /** For each operation, `options` are the options of its command, and `details` is what the planner worked out. */
-export interface OperationTypes {
+interface OperationTypes {
   restart: RestartTypes;
   hold: HoldTypes;
   unhold: HoldTypes;

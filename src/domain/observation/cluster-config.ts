@@ -82,7 +82,7 @@ export interface ApprovalPolicy {
 
 /** The kinds of runs that can have their own approval rule, named after their commands. */
 export const APPROVAL_SUBJECTS = ['recover', 'upgrade', ...OPERATIONS] as const;
-export type ApprovalSubject = (typeof APPROVAL_SUBJECTS)[number];
+type ApprovalSubject = (typeof APPROVAL_SUBJECTS)[number];
 
 export type ApprovalRule = Partial<Pick<ApprovalPolicy, 'required' | 'allowRequester'>>;
 

@@ -60,7 +60,7 @@ export interface MemberInstance extends InstanceRef {
 }
 
 /** An instance that an evacuation moved from this member to another. */
-export interface DisplacedInstance extends InstanceRef {
+interface DisplacedInstance extends InstanceRef {
   readonly location: string;
   /** `volatile.last_state.power` is `RUNNING`. */
   readonly wasRunning: boolean;

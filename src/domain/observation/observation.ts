@@ -436,7 +436,7 @@ export type ConnectionResult =
   | 'unresolved'
   | 'unknown';
 
-export interface PeerConnection {
+interface PeerConnection {
   /** The cluster address as `raft_nodes` has it. */
   readonly address: string;
   readonly name: string | null;

@@ -1,4 +1,5 @@
 /** Text of the operations `evacuate` and `restore`, and the refusals that they share with `reboot`. */
+import type { StepKind } from '../../domain/enums/step-kinds.ts';
 import type { EvacuationRefusals, RestoreTypes, ReturningInstance } from '../../domain/message-params/evacuation.ts';
 import type { InstanceFate } from '../../domain/message-params/stop-gate.ts';
 import type { InstanceRef } from '../../domain/observation/maintenance-facts.ts';
@@ -82,21 +83,16 @@ export function formatEveryFate(member: string, fates: readonly InstanceFate[]):
   });
 }
 
+const HOST_STAGE_TITLES: Readonly<Partial<Record<StepKind, (member: string) => string>>> = {
+  evacuate: (member) => `Evacuate ${member}`,
+  reboot: (member) => `Reboot ${member}`,
+  'await-online': (member) => `Wait for LXD, storage pools and networks on ${member}`,
+  restore: (member) => `Restore ${member}`,
+  settle: (member) => `Let ${member} settle`,
+};
+
 export function formatHostStageTitle({ steps: [step] }: PlanStage): string | null {
-  switch (step?.call.kind) {
-    case 'evacuate':
-      return `Evacuate ${step.member}`;
-    case 'reboot':
-      return `Reboot ${step.member}`;
-    case 'await-online':
-      return `Wait for LXD, storage pools and networks on ${step.member}`;
-    case 'restore':
-      return `Restore ${step.member}`;
-    case 'settle':
-      return `Let ${step.member} settle`;
-    default:
-      return null;
-  }
+  return step === undefined ? null : (HOST_STAGE_TITLES[step.call.kind]?.(step.member) ?? null);
 }
 
 function listInstances(instances: readonly InstanceRef[]): string {

@@ -77,7 +77,10 @@ export async function openMemberServer(options: MemberServerOptions): Promise<Me
       else context.reject(['publickey']);
     });
     client.on('session', (acceptSession) => {
-      if (options.isOff?.() === true) return void client.end();
+      if (options.isOff?.() === true) {
+        client.end();
+        return;
+      }
       const session = acceptSession();
       session.on('exec', (accept, _reject, info) => {
         options.onActivity();

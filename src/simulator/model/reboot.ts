@@ -41,7 +41,7 @@ export function onPower(world: World, member: SimulatedMember): void {
   }
 }
 
-export function powerOff(world: World, member: SimulatedMember): void {
+function powerOff(world: World, member: SimulatedMember): void {
   member.power = 'off';
   stopSockets(member, 'remove');
   Object.assign(member.unit, { active: 'inactive', sub: 'dead', mainPid: 0, restarts: 0, stop: null });

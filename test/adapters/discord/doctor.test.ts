@@ -179,7 +179,7 @@ describe('the Discord doctor checks', () => {
       target: 'server 900',
       state: 'warn',
       next: expect.stringMatching(
-        /^lxd, Add to LXD timeline: .*globally.*server 900.*register --clear global/,
+        /^lxd, Add to LXD timeline, lxd-ops: .*globally.*server 900.*register --clear global/,
       ) as string,
     });
   });

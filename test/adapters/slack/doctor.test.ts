@@ -104,7 +104,7 @@ test.each([
   const results = await runChecks({ clusters: [PROD], mode, port, ahead });
   const clock = results.find(({ id }) => id === 'slack-clock');
   expect(clock?.state).toBe(state);
-  if (state === 'fail') expect(clock?.next).toMatch(/36\d s ahead of Slack's.*rejected.*timedatectl/);
+  if (state === 'fail') expect(clock?.next).toMatch(/6 min(?: \d s)? ahead of Slack's.*rejected.*timedatectl/);
 });
 
 test('asks to reinstall the app only once when several scopes are missing', async () => {
