@@ -78,7 +78,9 @@ function areCertificatesRead(node: ReachableMember): boolean {
   return clusterCertificate !== null || hasReachedLeader(node);
 }
 
+/** Crash-looping daemons listen for only a moment, so the result would change from one probe to the next. */
 function isConnected(node: ReachableMember): boolean {
+  if (node.phase === 'crash-looping') return hasReachedLeader(node);
   const { ownAddress, peers } = node.facts.connectivity ?? {};
   const areAllConnected = ownAddress === 'present' && peers?.every(({ result }) => result === 'connected') === true;
   return hasReachedLeader(node) || areAllConnected;
