@@ -33,6 +33,9 @@ export type { ParsedLine } from './assign-arguments.ts';
 
 type ParseResult = Result<ParsedLine, Problem>;
 
+/** Punctuation around a command's name is ignored, but `$(reboot)` was meant for a shell. */
+const SHELL_EXPANSION = /\$[({]/;
+
 /** Optional context for the parser: the members of each cluster and the current time. */
 type ParserHints = Partial<Pick<Vocabulary, 'listMembers' | 'now'>>;
 
@@ -136,7 +139,7 @@ function splitCommand(
     return { command: help, rest: [] };
   }
   const toCommand = (token: Token): Command | undefined =>
-    findCommand(commands, trimPunctuation(token.text).toLowerCase());
+    SHELL_EXPANSION.test(token.text) ? undefined : findCommand(commands, trimPunctuation(token.text).toLowerCase());
   const at = first?.text.startsWith('-') ? Math.max(tokens.findIndex(toCommand), 0) : 0;
   const token = tokens[at];
   const command = token === undefined ? undefined : toCommand(token);
