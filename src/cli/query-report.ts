@@ -125,9 +125,12 @@ function getCheckHealth({ verdict }: CheckData, clusterHealth: Health | null): H
 }
 
 function withShellNext(data: JsonOutput, message: Message, paths: HintPaths): JsonOutput {
-  if (data.kind !== 'explanation') return data;
-  const findings = data.findings.map((finding) => ({ ...finding, next: toShellNext(finding.next, message, paths) }));
-  return { ...data, findings };
+  if (data.kind !== 'explanation' && data.kind !== 'status') return data;
+  const rewrite = (text: string): string => toShellNext(text, message, paths);
+  const remediation = data.remediation.map((step) => ({ ...step, instructions: rewrite(step.instructions) }));
+  if (data.kind === 'status') return { ...data, remediation };
+  const findings = data.findings.map((finding) => ({ ...finding, next: rewrite(finding.next) }));
+  return { ...data, findings, remediation };
 }
 
 function summarize(results: readonly AnswerResult[]): string {

@@ -20,7 +20,7 @@ export interface HintPaths {
 
 const CHAT_PREFIX = '/lxd ';
 /** Matches the start of a command inside a sentence. Some texts, such as those of a stored plan, have no structure. */
-const COMMAND_IN_SENTENCE = /(?<=: |\()\/lxd ([a-z]+)/g;
+const COMMAND_IN_SENTENCE = /(?<=[ (])\/lxd ([a-z]+)/g;
 
 export function quoteForShell(word: string): string {
   return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
@@ -75,7 +75,8 @@ export function toShellMessage(message: Message, paths: HintPaths): Message {
 export function toShellNext(next: string, message: Message, paths: HintPaths): string {
   for (const line of listSuggestedCommands(message)) {
     const suffix = [CHAT_PREFIX + line, line].find((each) => next === each || next.endsWith(` ${each}`));
-    if (suffix !== undefined) return next.slice(0, -suffix.length) + formatShellHint(line, paths);
+    if (suffix !== undefined)
+      return rewriteSentence(next.slice(0, -suffix.length), paths) + formatShellHint(line, paths);
   }
   return rewriteSentence(next, paths);
 }
