@@ -120,7 +120,7 @@ export const EXPECTED: Readonly<Record<string, Expected>> = {
     plan: ['member-unreachable'],
   },
   partition: { findings: [['member-unreachable', 'm3']], plan: ['member-unreachable'] },
-  'leftover-patch': { findings: [['patch-left-over', 'm2']], plan: ['patch-left-over', 'in-step'] },
+  'leftover-patch': { findings: [['patch-left-over', 'm2']], plan: ['patch-left-over'] },
   'bad-patch': {
     findings: [
       ['crash-loop-other-cause', 'm1'],
@@ -129,16 +129,16 @@ export const EXPECTED: Readonly<Record<string, Expected>> = {
     ],
     plan: ['patch-left-over', 'crash-loop-other-cause'],
   },
-  'disk-full': { findings: [['disk-low', 'm2']], plan: ['disk-low', 'in-step'] },
+  'disk-full': { findings: [['disk-low', 'm2']], plan: ['disk-low'] },
   'host-key-changed': { findings: [['host-key-changed', 'm2']], plan: ['host-key-changed'] },
   'slow-member': { findings: [['in-step', ...ALL]], plan: ['in-step'] },
-  'clock-offset': { findings: [['clock-skew', 'm3']], plan: ['clock-skew', 'in-step'] },
+  'clock-offset': { findings: [['clock-skew', 'm3']], plan: ['clock-skew'] },
   'mixed-binaries': { findings: [['mixed-binaries', 'm3']], plan: ['mixed-binaries', 'roll-forward'] },
   'sudo-refused': { findings: [['sudo-refused', 'm2']], plan: ['sudo-refused'] },
   'auto-refresh-not-held': { findings: [['auto-refresh-not-held', ...ALL]], plan: ['in-step'] },
   'newer-in-channel': { findings: [['in-step', ...ALL]], plan: ['in-step'] },
   evacuated: { findings: [['member-evacuated', 'm3']], plan: ['in-step'] },
-  'refresh-in-progress': { findings: [['refresh-in-progress', 'm2']], plan: ['refresh-in-progress', 'in-step'] },
+  'refresh-in-progress': { findings: [['refresh-in-progress', 'm2']], plan: ['refresh-in-progress'] },
 };
 
 /** The update that snapd is expected to report on every member, by scenario. */

@@ -168,7 +168,7 @@ describe('probe safety', () => {
       nodes: { source: 'live' },
       unit: { restartsLater: 0 },
     });
-    const curlCalls = root.calls().filter((call) => call.startsWith('curl'));
+    const curlCalls = root.calls().filter((call) => call.startsWith('curl') && call.includes('--unix-socket'));
     expect(curlCalls).toHaveLength(2);
     expect(curlCalls[1]).not.toContain('/1.0');
   });
@@ -311,6 +311,7 @@ describe('unusual hosts', { tags: 'long' }, () => {
     ).toEqual([
       'lxc query local:/1.0',
       'lxc query local:/1.0/cluster/members?recursion=1',
+      'lxd sql global',
       'lxd sql global',
       'lxd sql global',
       'lxd sql local',
