@@ -41,7 +41,7 @@ const STEP_TITLES: Readonly<Record<RemediationAction, (on: string, names: string
   'start-daemon': (on) => `Start LXD${on}`,
   'reload-daemon': (on) => `Reload LXD${on}`,
   'restart-daemon': (on) => `Restart LXD${on}`,
-  'resume-daemon': (on) => `Resume the frozen LXD process${on}`,
+  'resume-daemon': (on) => `Resume or replace the frozen LXD process${on}`,
   'edit-configuration': () => 'Check the members in clusters.yaml',
   'fix-membership': () => "Correct the cluster's member list",
   'retire-member': (on) => `Stop LXD and its instances${on}, then delete or rejoin the member`,

@@ -155,7 +155,7 @@ describe('status on a cluster that is not set up', () => {
     const members = threeMemberSpecs(unclear, { m2: { daemon: 'crash-looping', facts: UNREADABLE } });
     open('shell', asUser(buildObservation({ members })));
     const lines = await world.type('alice', 'status prod');
-    expect(lines[0].message.summary).toBe('prod: LXD is down on m2; the state of LXD is unknown on m1 and m3');
+    expect(lines[0].message.summary).toBe("prod: LXD is down on m2; LXD's state is unknown on m1 and m3");
     expect(only(lines, 'status').findings).toMatchObject([{ kind: 'not-root', severity: 'critical' }]);
   });
 

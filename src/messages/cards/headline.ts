@@ -24,7 +24,7 @@ export function formatOutageHeadline(states: readonly MemberStateEntry[]): strin
     ...(offline.length === 0
       ? []
       : [`LXD is ${offline.every(isWaiting) ? 'not ready' : 'down'} on ${formatMembers(offline, states)}`]),
-    ...(unknown.length === 0 ? [] : [`the state of LXD is unknown on ${formatMembers(unknown, states)}`]),
+    ...(unknown.length === 0 ? [] : [`LXD's state is unknown on ${formatMembers(unknown, states)}`]),
     ...(unresponsive.length === 0 ? [] : [formatUnresponsive(unresponsive, states)]),
   ];
   return parts.length === 0 ? null : parts.join('; ');
