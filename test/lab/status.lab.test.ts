@@ -69,6 +69,11 @@ async function expectAvailableUpdates(name: ScenarioName): Promise<void> {
   expect(await fetchMemberUpdates(requireCluster(lab.configPath))).toEqual(members.map(() => EXPECTED_UPDATES[name]));
 }
 
+/** Scenarios in which no recovery strategy applies, so that `recover` plans an operation. */
+const OPERATIONS: Partial<Record<ScenarioName, object>> = {
+  'quorum-lost': { strategy: 'restart', stages: ['1-start m2 m3', '2-await-ready m2 m3'] },
+};
+
 interface ExpectedRefusal {
   readonly code: string;
   readonly next: RegExp;
@@ -82,7 +87,7 @@ const REFUSED: Partial<Record<ScenarioName, ExpectedRefusal>> = {
   'downgraded-one': { code: 'mixed-binaries', next: /Upgrade m3 to 5\.0\.2.*--revision=502/ },
   'downgraded-minority-patched': { code: 'latent-skew', next: /api_extensions=318 .*id IN \(1,2\)/ },
   'quorum-lost': { code: 'quorum-lost', next: /Start LXD on m2 and m3/ },
-  'schema-newer': { code: 'schema-newer', next: /Upgrade all members.*Do not patch/ },
+  'schema-newer': { code: 'schema-newer', next: /Find a version that supports the schema.*check lab --to/ },
 };
 
 async function expectStrategiesRefused({ code, next }: ExpectedRefusal): Promise<void> {
@@ -117,7 +122,7 @@ describe('every scenario through the console', () => {
       plan === undefined
         ? requireLastData(end, 'refusal').reasons.map(({ code }) => code)
         : { strategy: plan.strategy, stages: stages(plan) };
-    expect(planned).toEqual(expected?.plan);
+    expect(planned).toEqual(OPERATIONS[name] ?? expected?.plan);
     await EXTRA_CHECKS[name]?.(end);
     if (REFUSED[name] !== undefined) await expectStrategiesRefused(REFUSED[name]);
     expect(end.code).toBe(0);
