@@ -1,8 +1,8 @@
 /** `upgrade`: stages a snap revision on every member, then requests approval to switch all members to it together. */
 import { requireCluster } from '../src/app/context/cluster-lookup.ts';
 import { defineCommand, option, requiredArgument } from '../src/app/parser/command-definition.ts';
-import { WINDOW_KEYWORD } from '../src/app/run/start-time.ts';
 import { previewUpgrade, upgrade as upgradeCluster } from '../src/app/upgrade/upgrade-command.ts';
+import { OPERATION_OPTIONS } from './operation-options.ts';
 
 export const upgrade = defineCommand({
   name: 'upgrade',
@@ -13,14 +13,7 @@ export const upgrade = defineCommand({
       { kind: 'text', placeholder: '<version|revision|channel>' },
       'Target version, revision or channel. Default: the latest release in the tracked channel.',
     ),
-    at: option(
-      { kind: 'moment', or: [WINDOW_KEYWORD] },
-      'Approve now and start later: a time, or "window" for the next maintenance window.',
-    ),
-    reason: option(
-      { kind: 'text', placeholder: '"text"' },
-      'Reason for the request. Shown to approvers and recorded in the timeline.',
-    ),
+    ...OPERATION_OPTIONS,
     'dry-run': option({ kind: 'flag' }, 'Show the target version and channel without downloading anything.'),
   },
   role: 'operate',
