@@ -5,8 +5,8 @@
  */
 import { assertNever } from '../domain/common/assert-never.ts';
 import type { StepNote } from '../domain/message-params/run-details.ts';
-import type { ExecPayload } from '../domain/plan/member-call.ts';
-import { findStepType } from '../domain/plan/step-type.ts';
+import type { ExecPayload, MemberCall } from '../domain/plan/member-call.ts';
+import { findStepType, type StepParamsOf } from '../domain/plan/step-type.ts';
 import type { PlanStep } from '../domain/plan/step.ts';
 import type { Run } from '../domain/run/run.ts';
 import { mayHaveRun, requireStepRecord, type Step } from '../domain/run/steps.ts';
@@ -15,12 +15,13 @@ import { buildCheckCall, buildStepCall } from '../lxd/compile.ts';
 import { guardLegacyScript } from '../lxd/legacy-script.ts';
 import { formatLockOwner, type LockOwner } from '../lxd/lock.ts';
 import { isSudoRefusal } from '../lxd/parse/sudo.ts';
-import { parseStepProgress } from '../lxd/step-result.ts';
+import { parseStepProgress, parseStepResult } from '../lxd/step-result.ts';
 import { STEP_TYPES } from '../lxd/steps/index.ts';
 import type { ExecOutcome, ExecOutput, ExecRequest } from '../ports/transport.ts';
 import { loadApprovers } from './approvers.ts';
 import type { PostconditionResult } from './deps.ts';
 import { findRejection } from './rejection.ts';
+import { relayFile } from './relay-file.ts';
 import type { RunContext } from './run-context.ts';
 
 /** Maximum length of the script output that is recorded for a step. */
@@ -41,19 +42,53 @@ export interface SendResult {
 }
 
 /**
- * Sends the step's approved call, adding only the lock that it requires and the approvers for the member's journal.
- * There is no way to send a different one. The caller must have recorded the intent while holding the run's lease, and
+ * Sends the step's approved call, adding only the lock that it requires, the approvers for the member's journal and
+ * the hash of a copied file. There is no way to send a different one. The caller must have recorded the intent while holding the run's lease, and
  * `run` must be the run from before that.
  */
 export function sendStep(context: RunContext, run: Run, step: Step, approvers: readonly string[]): Promise<SendResult> {
   const text = run.compiled.find(({ id, member }) => id === step.id && member === step.member)?.text;
   if (text === undefined) throw new Error(`run ${run.id} has no call for step ${step.key}`);
   const call = parseCall(text);
+  if (call !== null && step.call.kind === 'receive-file')
+    return sendFile(context, run, step, { params: step.call, call, approvers });
   const payload =
     call === null
       ? { text: requiresLock(step) ? guardLegacyScript(text, step.call.kind, getLockOwner(context)) : text }
       : { call: extendCall(call, buildRunArguments(context, approvers)) };
   return send(context, run, step, payload);
+}
+
+interface FileStep {
+  readonly params: StepParamsOf<'receive-file'>;
+  readonly call: MemberCall;
+  readonly approvers: readonly string[];
+}
+
+/** Copying changes only a draft, so a failure counts as a step that was not sent. */
+async function sendFile(
+  context: RunContext,
+  run: Run,
+  step: Step,
+  { params, call, approvers }: FileStep,
+): Promise<SendResult> {
+  const { clock } = context.deps;
+  const runArguments = buildRunArguments(context, approvers);
+  const deadline = clock.monotonicMs() + step.timeoutMs;
+  const copied = await relayFile({
+    params,
+    to: step.member,
+    runArguments: { ...runArguments, code: call.args['code'] },
+    exec: (member, request) => exec(context, { member }, request),
+    getRemainingMs: () => (context.draining.aborted ? 0 : deadline - clock.monotonicMs()),
+  });
+  if (copied.ok) return send(context, run, step, { call: extendCall(call, { ...runArguments, sha256: copied.value }) });
+  const { member, command, outcome } = copied.error;
+  const result = outcome.kind === 'exited' ? parseStepResult(command, outcome.stdout, outcome.code) : null;
+  const why: StepNote =
+    result?.kind === 'said' ? { code: 'answer', status: result.status, values: result.values } : toStepNote(outcome);
+  const retriable = outcome.kind === 'lost' || outcome.kind === 'unreachable';
+  return notSent({ code: 'transfer-failed', member, why }, { retriable });
 }
 
 /**
@@ -129,7 +164,11 @@ export async function checkProgress(context: RunContext, step: PlanStep): Promis
   return { kind: status === 'waiting' ? 'open' : status, note: { code: 'answer', status, values }, output };
 }
 
-async function exec({ deps, cluster }: RunContext, step: PlanStep, request: ExecRequest): Promise<ExecOutcome> {
+async function exec(
+  { deps, cluster }: RunContext,
+  step: Pick<PlanStep, 'member'>,
+  request: ExecRequest,
+): Promise<ExecOutcome> {
   // The member may have been removed from the configuration since the run was planned.
   const member = cluster.members.find(({ name }) => name === step.member);
   if (member === undefined) return { kind: 'unreachable', reason: 'not-configured' };

@@ -17,13 +17,14 @@ const requiredCommands = (packageName: string, names: string): readonly MemberCo
 export const MEMBER_COMMANDS: readonly MemberCommand[] = [
   ...requiredCommands(
     'coreutils',
-    'base64 cat chmod cp cut date du env head id ln ls mkdir mktemp mv od readlink rm sha256sum sleep stat sync tail timeout tr uname wc',
+    'base64 cat chmod cksum cp cut date dd du env head id ln ls mkdir mktemp mv od readlink rm sha256sum sleep stat sync tail timeout tr uname wc',
   ),
   ...requiredCommands('dash', 'sh'),
   ...requiredCommands('grep', 'grep'),
   ...requiredCommands('systemd', 'journalctl systemctl'),
   ...requiredCommands('tar', 'tar'),
   ...requiredCommands('util-linux', 'flock'),
+  { name: 'awk', package: 'mawk', isNeeded: false },
   { name: 'curl', package: 'curl', isNeeded: false },
   { name: 'sqlite3', package: 'sqlite3', isNeeded: false },
   { name: 'logger', package: 'bsdutils', isNeeded: false },

@@ -41,6 +41,7 @@ const STEP_PARAMS: readonly StepParams[] = [
   { kind: 'restore', run: RUN, waitS: 3600 },
   { kind: 'settle', run: RUN, settleS: 60 },
   { kind: 'reload', run: RUN, waitS: 30, kills: true },
+  { kind: 'receive-file', run: RUN, file: 'database', from: 'm1' },
   { kind: 'restart-snapd', run: RUN, waitS: 150 },
   { kind: 'await-ready', waitS: 120 },
   { kind: 'healing-off', thresholdS: 60 },

@@ -3,7 +3,7 @@ import type { ClusterObservation, ProgramFacts } from '../../src/domain/observat
 
 /** A current program that runs as root and as the key's forced command, and allows every group. */
 function aProgram(overrides: Partial<ProgramFacts> = {}): ProgramFacts {
-  const groups = ['service', 'instances', 'database', 'snap', 'reboot'];
+  const groups = ['service', 'instances', 'database', 'snap', 'reboot', 'disaster'];
   return { uid: 0, code: 'c0de'.padEnd(64, '0'), isCurrent: true, groups, isForced: true, ...overrides };
 }
 

@@ -4,7 +4,7 @@
  */
 import type { StepKind } from './step-kinds.ts';
 
-export const STEP_GROUPS = ['service', 'instances', 'database', 'snap', 'reboot'] as const;
+export const STEP_GROUPS = ['service', 'instances', 'database', 'snap', 'reboot', 'disaster'] as const;
 export type StepGroup = (typeof STEP_GROUPS)[number];
 
 /** `any` marks what every run needs, such as locks and backups. It is allowed as soon as one group is. */
@@ -24,6 +24,7 @@ export const GROUP_BY_STEP: Readonly<Record<StepKind, StepGroup | 'any'>> = {
   evacuate: 'instances',
   restore: 'instances',
   reboot: 'reboot',
+  'receive-file': 'disaster',
   'await-online': 'any',
   'await-peer': 'any',
   settle: 'any',

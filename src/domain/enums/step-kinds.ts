@@ -137,6 +137,13 @@ export type StepParams =
    * daemon to exit. With `kills`, it need not be online, and gets SIGKILL after that time.
    */
   | { readonly kind: 'reload'; readonly run: RunId; readonly waitS: number; readonly kills?: true }
+  /** Copy a file that an earlier step of the run has published on the member `from`, and verify its hash. */
+  | {
+      readonly kind: 'receive-file';
+      readonly run: RunId;
+      readonly file: 'certificate' | 'database';
+      readonly from: MemberName;
+    }
   /** Restart snapd, and wait up to `waitS` for it to respond. */
   | { readonly kind: 'restart-snapd'; readonly run: RunId; readonly waitS: number }
   /** Run `systemctl start --no-block` on both LXD sockets and the service. */

@@ -127,6 +127,8 @@ export type StepNote =
     }
   /** The step's script was not sent, so it certainly did not run. */
   | { readonly code: 'not-sent'; readonly why: StepNote }
+  /** The file for a `receive-file` step could not be read from or written to `member`. */
+  | { readonly code: 'transfer-failed'; readonly member: string; readonly why: StepNote }
   /** The member refused this attempt before running any of it. `hasNeverRun`: it refused every earlier attempt too. */
   | { readonly code: 'rejected'; readonly rejection: Rejection; readonly hasNeverRun: boolean }
   /** The member refused the postcondition check, so the step's outcome is still unknown. */

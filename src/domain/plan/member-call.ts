@@ -8,7 +8,8 @@ export interface MemberCall {
 }
 
 export type ExecPayload =
-  | { readonly call: MemberCall }
+  /** `input` is the standard input of a command that reads it. Such a call cannot have the argument `timeout`. */
+  | { readonly call: MemberCall; readonly input?: Uint8Array }
   /**
    * A POSIX `sh` script, which only a login with a shell can run. It runs only if it was received completely, through
    * `sudo -n` if that is configured, and with empty standard input.

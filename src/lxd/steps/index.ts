@@ -29,6 +29,7 @@ import { releaseHold } from './release-hold.ts';
 import { reload } from './reload.ts';
 import { removePatch } from './remove-patch.ts';
 import { restore } from './restore.ts';
+import { receiveFile } from './receive-file.ts';
 import { restartSnapd } from './restart-snapd.ts';
 import { runSql } from './run-sql.ts';
 import { settle } from './settle.ts';
@@ -61,6 +62,7 @@ export const STEP_TYPES: { readonly [K in StepKind]: StepType<StepParamsOf<K>> }
   start,
   reload,
   'restart-snapd': restartSnapd,
+  'receive-file': receiveFile,
   'await-patch-consumed': awaitPatchConsumed,
   'await-ready': awaitReady,
   'check-resources': checkResources,

@@ -77,6 +77,8 @@ export function formatStepTypeTitle(strategy: RunType, call: StepParams): string
       return 'Start all members together';
     case 'reload':
       return call.kills ? 'Replace the unresponsive LXD' : 'Reload LXD';
+    case 'receive-file':
+      return `Copy the ${call.file} from ${call.from}`;
     case 'restart-snapd':
       return 'Restart snapd';
     case 'await-ready':

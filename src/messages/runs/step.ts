@@ -83,6 +83,8 @@ function formatResult(note: StepNote, formatAnswer: (answer: ScriptAnswer) => st
       return HOST_KEY_MESSAGES[note.reason] ?? `the host key is ${note.reason}`;
     case 'not-sent':
       return `${formatResult(note.why, formatAnswer)}; the step was not sent`;
+    case 'transfer-failed':
+      return `copying failed on ${note.member}: ${formatResult(note.why, formatAnswer)}`;
     case 'rejected':
       return `the step did not run, because ${formatRejection(note.rejection)}`;
     case 'look-rejected':

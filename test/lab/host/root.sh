@@ -21,6 +21,7 @@ make_root() {
   for tool in $TOOLS $(coreutils); do
     [ ! -x "/usr/bin/$tool" ] || ln -sf "/opt/host/usr/bin/$tool" "$root/usr/bin/$tool"
   done
+  ln -s /opt/host/usr/bin/mawk "$root/usr/bin/awk"
   for tool in $ADMIN_TOOLS; do ln -s "/opt/host/usr/$tool" "$root/usr/$tool"; done
   for tool in snap systemctl unsquashfs journalctl logger labctl; do ln -s /lab/member/ask.py "$root/usr/bin/$tool"; done
   make_etc "$root/etc" "$2"

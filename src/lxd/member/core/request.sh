@@ -3,6 +3,7 @@
 # The file of a command NAME defines these functions, with underscores for hyphens:
 #
 #   define_NAME   calls `describe`, then claims its arguments with `required` and `optional`. It changes nothing.
+#                 Standard input is empty unless it sets READS_INPUT=yes.
 #   run_NAME      does the work and ends with a result line.
 #   check_NAME    for plan steps only: the read-only postcondition check, used when a step's outcome was lost.
 #
@@ -50,6 +51,7 @@ parse_request() {
 
   suffix=$COMMAND
   while [ "${suffix#*-}" != "$suffix" ]; do suffix="${suffix%%-*}_${suffix#*-}"; done
+  READS_INPUT=no
   "define_$suffix"
   reject_unclaimed
   HANDLER="run_$suffix"
@@ -75,6 +77,6 @@ log_change() {
 serve_request() {
   if [ "$EFFECT" = change ] && [ -n "$LOCK_OWNER" ]; then require_lock; fi
   [ "$EFFECT" = read ] || log_change
-  "$HANDLER" </dev/null
+  if [ "$READS_INPUT" = yes ]; then "$HANDLER"; else "$HANDLER" </dev/null; fi
   exit
 }

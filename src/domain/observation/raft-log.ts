@@ -1,0 +1,28 @@
+/** How far a member's raft log reaches, as read from the files in `database/global`. */
+
+export interface RaftPosition {
+  /** The term of the last entry, which can be lower than the member's current term. */
+  readonly term: number;
+  readonly index: number;
+}
+
+export type RaftDamage =
+  /** The segment's content does not match its checksums, is cut off, or has an unknown format. */
+  | 'corrupt'
+  /** A closed segment has a different number of entries than its name says. */
+  | 'entry-count'
+  /** The entries before this segment are neither in another segment nor in a snapshot. */
+  | 'gap';
+
+export type RaftLog =
+  | ({ readonly kind: 'intact' } & RaftPosition)
+  /** There is no entry and no snapshot, as on a spare that never held the database. */
+  | { readonly kind: 'empty' }
+  | { readonly kind: 'damaged'; readonly file: string; readonly damage: RaftDamage }
+  /** `text` is untrusted member output. */
+  | { readonly kind: 'unknown'; readonly text: string };
+
+/** Orders logs as raft does in an election. The result is positive if `one` is newer. */
+export function compareRaftPositions(one: RaftPosition, other: RaftPosition): number {
+  return one.term - other.term || one.index - other.index;
+}

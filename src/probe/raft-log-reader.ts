@@ -1,0 +1,39 @@
+/** Reads how far the raft log of a member reaches. */
+import type { ClusterConfig, Member } from '../domain/observation/cluster-config.ts';
+import type { RaftLog } from '../domain/observation/raft-log.ts';
+import { buildCall } from '../lxd/call.ts';
+import { parseFrame } from '../lxd/parse/frame.ts';
+import { parseRaftLog } from '../lxd/parse/raft-log.ts';
+import type { Ids } from '../ports/system.ts';
+import type { Transport } from '../ports/transport.ts';
+import { classifyExecFailure } from './reachability.ts';
+
+export interface RaftLogReaderDeps {
+  readonly transport: Transport;
+  readonly ids: Pick<Ids, 'token'>;
+}
+
+/** A member needs about a second for each full segment of 8 MiB, and dqlite keeps about ten of them. */
+const TIMEOUT_MS = 180_000;
+const MAX_OUTPUT_BYTES = 16 * 1024 * 1024;
+
+/** Never rejects because of a member: any failure yields an `unknown` log. */
+export async function readRaftLog(
+  { transport, ids }: RaftLogReaderDeps,
+  cluster: ClusterConfig,
+  member: Member,
+): Promise<RaftLog> {
+  const nonce = ids
+    .token()
+    .replace(/[^A-Za-z0-9_-]/g, '')
+    .slice(0, 64);
+  const outcome = await transport.exec(
+    { cluster: cluster.name, member, ssh: cluster.ssh },
+    { call: buildCall('read-raft-log', { nonce }), timeoutMs: TIMEOUT_MS, maxOutputBytes: MAX_OUTPUT_BYTES },
+  );
+  const reach = classifyExecFailure(outcome);
+  if (reach !== null || outcome.kind !== 'exited')
+    return { kind: 'unknown', text: reach !== null && 'text' in reach ? reach.text : outcome.kind };
+  const frame = parseFrame(outcome.stdout, nonce);
+  return frame.ok ? parseRaftLog(frame.value.parts) : { kind: 'unknown', text: frame.error.text };
+}
