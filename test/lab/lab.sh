@@ -15,6 +15,7 @@
 # Two labs can run concurrently if all three differ. LOCKSTEP_LAB_OWNER: PID of a process that the lab must not outlive.
 # LOCKSTEP_LAB_STOP_SECONDS: stop timeout before the daemon is killed. LOCKSTEP_LAB_BUILDS: a directory of real builds, each as
 # REVISION/lxd and REVISION/version with its libraries next to it. LOCKSTEP_LAB_TOOLS: a directory overlaid on each member's /usr.
+# LOCKSTEP_LAB_BASE: the directory of one such build, on which the cluster is created instead of the installed LXD.
 # LOCKSTEP_LAB_RUST: the Debian release that "rust" downloads its packages from (default: trixie).
 set -eu
 HERE=$(cd "$(dirname "$0")" && pwd)

@@ -8,7 +8,7 @@ PAIR_PACKAGES='lxd libc6 libdqlite0 libsqlite3-0 liblxc1t64'
 
 # Adds each DIR/REVISION/{lxd,version} to the lab's snap store. Libraries are next to these files or in lib/.
 add_builds() {
-  local build revision store file
+  local build revision store
   for build in "$1"/*/; do
     revision=$(basename "$build")
     [ -f "$build/lxd" ] && [ -f "$build/version" ] || continue
@@ -16,13 +16,20 @@ add_builds() {
     store=$LAB/store/$revision
     [ ! -e "$store" ] || fail "revision $revision in $1 is reserved for a built-in lab revision: use another number"
     mkdir "$store"
-    install -m 755 "$build/lxd" "$store/lxd"
-    cp "$build/version" "$store/version"
-    for file in "$build"/* "$build"/lib/*; do
-      case ${file##*/} in lxd | version | lib | '*') continue ;; esac
-      mkdir -p "$store/lib"
-      cp -a "$file" "$store/lib/"
-    done
+    copy_build "$build" "$store"
+  done
+}
+
+# copy_build DIR STORE_DIR
+copy_build() {
+  local file
+  [ -f "$1/lxd" ] && [ -f "$1/version" ] || fail "$1 is not a build: it needs the files lxd and version"
+  install -m 755 "$1/lxd" "$2/lxd"
+  cp "$1/version" "$2/version"
+  for file in "$1"/* "$1"/lib/*; do
+    case ${file##*/} in lxd | version | lib | '*') continue ;; esac
+    mkdir -p "$2/lib"
+    cp -a "$file" "$2/lib/"
   done
 }
 

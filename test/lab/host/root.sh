@@ -69,6 +69,7 @@ make_snap() {
 make_first_revision() {
   mkdir -p "$1/502/bin"
   ln -f "$LAB/store/502/lxd" "$1/502/bin/lxd"
+  [ ! -d "$LAB/store/502/lib" ] || [ -d "$1/502/lib" ] || cp -al "$LAB/store/502/lib" "$1/502/"
   ln -sfn /lab/commands "$1/502/commands"
   ln -s 502 "$1/current"
 }

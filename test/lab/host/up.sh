@@ -57,13 +57,18 @@ claim_network() {
   ip link set "$BRIDGE" up
 }
 
-# Revisions that a member can install: the installed LXD 5.0.2, and older point releases derived from it.
+# Revisions that a member can install: the installed LXD 5.0.2, and older point releases derived from it. Members start
+# on 502, which is the build in LOCKSTEP_LAB_BASE if that is set.
 make_store() {
   mkdir -p "$LAB"/store/{500,501,502}
   echo 5.0.0-b0287c1 > "$LAB/store/500/version"
   echo 5.0.1-9dcf35b > "$LAB/store/501/version"
-  echo 5.0.2-838e1b2 > "$LAB/store/502/version"
-  cp /usr/bin/lxd "$LAB/store/502/lxd"
+  if [ -n "${LOCKSTEP_LAB_BASE:-}" ]; then
+    copy_build "$LOCKSTEP_LAB_BASE" "$LAB/store/502"
+  else
+    echo 5.0.2-838e1b2 > "$LAB/store/502/version"
+    cp /usr/bin/lxd "$LAB/store/502/lxd"
+  fi
   /usr/bin/python3 -B "$HERE/older.py" /usr/bin/lxd "$LAB/store/501/lxd" 313 5.0.2 5.0.1
   /usr/bin/python3 -B "$HERE/older.py" /usr/bin/lxd "$LAB/store/500/lxd" 306 5.0.2 5.0.0
   add_builds "${LOCKSTEP_LAB_BUILDS:-$PAIR}"
