@@ -558,6 +558,24 @@ export interface ClusterObservation {
   readonly endedAt: number;
   /** One entry per configured member, in configuration order. */
   readonly members: readonly MemberObservation[];
+  /** The members that runs have declared dead, from Lockstep's database. Absent if there are none. */
+  readonly declaredDead?: readonly DeadDeclaration[];
+}
+
+/** A member that a run of `remove` or a quorum recovery has given up. */
+export interface DeadDeclaration {
+  readonly member: MemberName;
+  readonly run: string;
+  /** When the approver confirmed it. */
+  readonly at: number;
+  /** Whether the run rewrites the raft configuration, of which the member then holds an outdated copy. */
+  readonly isQuorumRecovery: boolean;
+  /** Whether the run is still executing or paused. */
+  readonly isRunOpen: boolean;
+  /** The ID of the member's row in the nodes table, once the survivors have reported it. */
+  readonly rowId: number | null;
+  /** Whether the survivors have reported a nodes table without that row. */
+  readonly isRemoved: boolean;
 }
 
 /** An instance found in a member's process table: a container's monitor process or a virtual machine's QEMU process. */
