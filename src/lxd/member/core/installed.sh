@@ -24,7 +24,7 @@ load_policy() {
     group_name=${group_name%[[:cntrl:]]}
     [ "$directive" = allow ] || continue
     case $comment in '' | [[:cntrl:]] | '#'*) ;; *) continue ;; esac
-    case $group_name in service | instances | database | snap | reboot | disaster) ALLOWED="$ALLOWED$group_name," ;; esac
+    case $group_name in service | instances | database | snap | disaster | reboot) ALLOWED="$ALLOWED$group_name," ;; esac
   done <"$POLICY_FILE"
 }
 
