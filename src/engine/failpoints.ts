@@ -13,7 +13,13 @@ export const FAILPOINTS = [
   'before-verify',
   'before-end',
 ] as const;
-export type Failpoint = (typeof FAILPOINTS)[number];
+
+/**
+ * Includes the failpoint that only a run with a file transfer reaches: `mid-transfer` comes after each chunk, while the
+ * receiving member has an unverified draft.
+ */
+export const ALL_FAILPOINTS = [...FAILPOINTS, 'mid-transfer'] as const;
+export type Failpoint = (typeof ALL_FAILPOINTS)[number];
 
 interface FailpointStep {
   readonly id: string;

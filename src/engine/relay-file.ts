@@ -16,11 +16,16 @@ export interface Relay {
   /** Added to every call: the approved code, the lock and the approvers. */
   readonly runArguments: CallArguments;
   readonly exec: (member: MemberName, request: ExecRequest) => Promise<ExecOutcome>;
-  /** Returns the time that is left for copying. Copying stops when there is none. */
+  /** Returns the time that is left for copying. Copying fails when there is none. */
   readonly getRemainingMs: () => number;
+  /** Called after each chunk was written. Copying stops if it resolves to false and more chunks remain. */
+  readonly onProgress: (copiedBytes: number, totalBytes: number) => Promise<boolean>;
 }
 
-export interface RelayFailure {
+export type RelayFailure = CallFailure | { readonly kind: 'stopped' };
+
+export interface CallFailure {
+  readonly kind: 'call-failed';
   readonly member: MemberName;
   readonly command: string;
   /** Free of the file's content. */
@@ -28,6 +33,7 @@ export interface RelayFailure {
 }
 
 const NO_OUTPUT = { stdout: new Uint8Array(), stderr: new Uint8Array(), truncated: false, durationMs: 0 };
+const INCOMPLETE = { kind: 'lost', reason: 'incomplete-chunk', ...NO_OUTPUT } as const;
 const MAX_RESULT_LINE_BYTES = 1024;
 
 /** Resolves to the hash that the source recorded, against which the receiving member then checks its copy. */
@@ -38,12 +44,14 @@ export async function relayFile(relay: Relay): Promise<Result<string, RelayFailu
     const { bytes, values } = read.value;
     const info = parseTransferInfo(values);
     if (info === null || bytes.length !== Math.min(TRANSFER_CHUNK_BYTES, info.size - chunk * TRANSFER_CHUNK_BYTES)) {
-      const outcome = { kind: 'lost', reason: 'incomplete-chunk', ...NO_OUTPUT } as const;
-      return err({ member: relay.params.from, command: 'read-chunk', outcome });
+      return err({ kind: 'call-failed', member: relay.params.from, command: 'read-chunk', outcome: INCOMPLETE });
     }
     const written = await callMember(relay, relay.to, 'write-chunk', chunk, bytes);
     if (!written.ok) return written;
-    if ((chunk + 1) * TRANSFER_CHUNK_BYTES >= info.size) return ok(info.sha256);
+    const copiedBytes = chunk * TRANSFER_CHUNK_BYTES + bytes.length;
+    const mayContinue = await relay.onProgress(copiedBytes, info.size);
+    if (copiedBytes === info.size) return ok(info.sha256);
+    if (!mayContinue) return err({ kind: 'stopped' });
   }
 }
 
@@ -58,19 +66,22 @@ async function callMember(
   command: 'read-chunk' | 'write-chunk',
   chunk: number,
   input?: Uint8Array,
-): Promise<Result<ChunkResponse, RelayFailure>> {
+): Promise<Result<ChunkResponse, CallFailure>> {
+  const fail = (outcome: ExecOutcome): Result<never, CallFailure> =>
+    err({ kind: 'call-failed', member, command, outcome });
   const timeoutMs = getRemainingMs();
-  if (timeoutMs <= 0) return err({ member, command, outcome: { kind: 'timed-out', ...NO_OUTPUT } });
+  if (timeoutMs <= 0) return fail({ kind: 'timed-out', ...NO_OUTPUT });
   const outcome = await exec(member, {
     call: extendCall(buildChunkCall(command, params, chunk), runArguments),
     ...(input === undefined ? {} : { input }),
     timeoutMs,
     maxOutputBytes: TRANSFER_CHUNK_BYTES + MAX_RESULT_LINE_BYTES,
   });
-  if (!('stdout' in outcome)) return err({ member, command, outcome });
+  if (!('stdout' in outcome)) return fail(outcome);
   const { bytes, lastLine } = splitChunkOutput(outcome.stdout);
   const result = outcome.kind === 'exited' ? parseStepResult(command, lastLine, outcome.code) : null;
   if (result?.kind === 'said' && result.status === 'done') return ok({ bytes, values: result.values });
-  const stdout = result?.kind === 'said' ? Uint8Array.from(lastLine) : NO_OUTPUT.stdout;
-  return err({ member, command, outcome: { ...outcome, stdout } });
+  if (result?.kind === 'said') return fail({ ...outcome, stdout: Uint8Array.from(lastLine) });
+  // The connection can be lost after the exit code has arrived, but before all of the output has.
+  return fail(outcome.kind === 'exited' && outcome.code === 0 ? INCOMPLETE : { ...outcome, stdout: NO_OUTPUT.stdout });
 }

@@ -4,6 +4,7 @@
  * sent.
  */
 import { assertNever } from '../domain/common/assert-never.ts';
+import type { RunEvent } from '../domain/message-params/event-payloads.ts';
 import type { StepNote } from '../domain/message-params/run-details.ts';
 import type { ExecPayload, MemberCall } from '../domain/plan/member-call.ts';
 import { findStepType, type StepParamsOf } from '../domain/plan/step-type.ts';
@@ -17,16 +18,20 @@ import { formatLockOwner, type LockOwner } from '../lxd/lock.ts';
 import { isSudoRefusal } from '../lxd/parse/sudo.ts';
 import { parseStepProgress, parseStepResult } from '../lxd/step-result.ts';
 import { STEP_TYPES } from '../lxd/steps/index.ts';
+import { buildRemoveTransfersCall, listTransferMembers } from '../lxd/transfer.ts';
+import { formatTransferLeftovers, formatTransferProgress, formatTransferStopped } from '../messages/runs/transfer.ts';
 import type { ExecOutcome, ExecOutput, ExecRequest } from '../ports/transport.ts';
 import { loadApprovers } from './approvers.ts';
 import type { PostconditionResult } from './deps.ts';
 import { findRejection } from './rejection.ts';
-import { relayFile } from './relay-file.ts';
+import { type CallFailure, relayFile } from './relay-file.ts';
 import type { RunContext } from './run-context.ts';
 
 /** Maximum length of the script output that is recorded for a step. */
 const MAX_OUTPUT_CHARS = 2_000;
 const CHECK_TIMEOUT_MS = 30_000;
+/** How often a long file transfer reports its progress in the run's thread. */
+const PROGRESS_INTERVAL_MS = 60_000;
 const SUDO_REFUSED: StepNote = { code: 'sudo-refused' };
 
 export interface SendResult {
@@ -43,8 +48,8 @@ export interface SendResult {
 
 /**
  * Sends the step's approved call, adding only the lock that it requires, the approvers for the member's journal and
- * the hash of a copied file. There is no way to send a different one. The caller must have recorded the intent while holding the run's lease, and
- * `run` must be the run from before that.
+ * the hash of a copied file. There is no way to send a different one. The caller must have recorded the intent while
+ * holding the run's lease, and `run` must be the run from before that.
  */
 export function sendStep(context: RunContext, run: Run, step: Step, approvers: readonly string[]): Promise<SendResult> {
   const text = run.compiled.find(({ id, member }) => id === step.id && member === step.member)?.text;
@@ -72,23 +77,65 @@ async function sendFile(
   step: Step,
   { params, call, approvers }: FileStep,
 ): Promise<SendResult> {
-  const { clock } = context.deps;
+  const { clock, failpoints, notify } = context.deps;
   const runArguments = buildRunArguments(context, approvers);
-  const deadline = clock.monotonicMs() + step.timeoutMs;
+  let reportedAt = clock.monotonicMs();
+  const deadline = reportedAt + step.timeoutMs;
   const copied = await relayFile({
     params,
     to: step.member,
     runArguments: { ...runArguments, code: call.args['code'] },
     exec: (member, request) => exec(context, { member }, request),
-    getRemainingMs: () => (context.draining.aborted ? 0 : deadline - clock.monotonicMs()),
+    getRemainingMs: () => deadline - clock.monotonicMs(),
+    async onProgress(copiedBytes, totalBytes) {
+      await failpoints.hit('mid-transfer', step);
+      if (copiedBytes < totalBytes && clock.monotonicMs() - reportedAt >= PROGRESS_INTERVAL_MS) {
+        reportedAt = clock.monotonicMs();
+        notify(run.id, formatTransferProgress({ ...params, to: step.member, copiedBytes, totalBytes }));
+      }
+      return !context.draining.aborted && (await context.journal.read()).abortRequestedBy === null;
+    },
   });
   if (copied.ok) return send(context, run, step, { call: extendCall(call, { ...runArguments, sha256: copied.value }) });
-  const { member, command, outcome } = copied.error;
-  const result = outcome.kind === 'exited' ? parseStepResult(command, outcome.stdout, outcome.code) : null;
-  const why: StepNote =
-    result?.kind === 'said' ? { code: 'answer', status: result.status, values: result.values } : toStepNote(outcome);
+  if (copied.error.kind === 'call-failed') return readTransferFailure(context, copied.error);
+  const stopped = notSent({ code: 'text', text: formatTransferStopped() }, { retriable: false });
+  // After a shutdown, the next process must repeat the step, which it does not do for one that has failed.
+  return context.draining.aborted ? { ...stopped, kind: 'unknown' } : stopped;
+}
+
+function readTransferFailure(context: RunContext, failure: CallFailure): SendResult {
+  const { member, outcome } = failure;
   const retriable = outcome.kind === 'lost' || outcome.kind === 'unreachable';
-  return notSent({ code: 'transfer-failed', member, why }, { retriable });
+  return notSent({ code: 'transfer-failed', member, why: describeCallFailure(context, failure) }, { retriable });
+}
+
+function describeCallFailure({ cluster }: RunContext, { command, outcome }: CallFailure): StepNote {
+  const rejection = findRejection(cluster, command, outcome);
+  if (rejection !== null) return { code: 'rejected', rejection, hasNeverRun: true };
+  if (outcome.kind !== 'exited') return toStepNote(outcome);
+  if (wasRefusedBySudo(outcome)) return SUDO_REFUSED;
+  const result = parseStepResult(command, outcome.stdout, outcome.code);
+  return result.kind === 'said'
+    ? { code: 'answer', status: result.status, values: result.values }
+    : toStepNote(outcome);
+}
+
+/**
+ * Removes the files that the run has published or received, because they hold secrets and can be large. Returns a
+ * warning if any may remain. Like all cleanup, it names no code hash.
+ */
+export async function removeTransferFiles(context: RunContext, run: Run): Promise<readonly RunEvent[]> {
+  if (!run.steps.some(mayHaveRun)) return [];
+  const call = buildRemoveTransfersCall(run.id);
+  const left = await Promise.all(
+    listTransferMembers(run.plan).map(async (member) => {
+      const outcome = await exec(context, { member }, { call, timeoutMs: CHECK_TIMEOUT_MS });
+      const result = outcome.kind === 'exited' ? parseStepResult(call.command, outcome.stdout, outcome.code) : null;
+      return result?.kind === 'said' && result.status === 'done' ? [] : [member];
+    }),
+  );
+  const members = left.flat();
+  return members.length === 0 ? [] : [{ code: 'text', text: formatTransferLeftovers(run.id, members) }];
 }
 
 /**

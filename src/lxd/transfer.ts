@@ -1,12 +1,14 @@
 /** The calls that copy a file between members, one chunk at a time (`member/lib/transfer.sh`). */
-import { requireRunId, type RunId } from '../domain/common/ids.ts';
+import { type MemberName, requireRunId, type RunId } from '../domain/common/ids.ts';
 import type { MemberCall } from '../domain/plan/member-call.ts';
+import type { Plan } from '../domain/plan/plan.ts';
 import { buildCall } from './call.ts';
 import { parseCount } from './parse/bytes.ts';
 
 export const TRANSFER_CHUNK_BYTES = 4 * 1024 * 1024;
 const MAX_TRANSFER_BYTES = 1024 * TRANSFER_CHUNK_BYTES;
 const NEWLINE = 10;
+const REMOVE_TIMEOUT_S = 20;
 
 interface TransferFile {
   readonly run: RunId;
@@ -19,6 +21,18 @@ export function buildChunkCall(
   chunk: number,
 ): MemberCall {
   return buildCall(command, { run: requireRunId(run), file, chunk });
+}
+
+export function buildRemoveTransfersCall(run: RunId): MemberCall {
+  return buildCall('remove-transfers', { run: requireRunId(run), timeout: REMOVE_TIMEOUT_S });
+}
+
+/** Lists the members on which the plan publishes or receives a file. */
+export function listTransferMembers({ stages }: Pick<Plan, 'stages'>): readonly MemberName[] {
+  const members = stages
+    .flatMap(({ steps }) => steps)
+    .flatMap(({ call, member }) => (call.kind === 'receive-file' ? [call.from, member] : []));
+  return [...new Set(members)];
 }
 
 /** Splits the output of `read-chunk` into the secret bytes and the last line, which is all that may be recorded. */

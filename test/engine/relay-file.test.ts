@@ -1,14 +1,15 @@
 /** Copies files between two fake members with the real member program and envelope. */
 import { spawnSync } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
-import { readFileSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { requireMemberName, requireRunId } from '../../src/domain/common/ids.ts';
 import { type Relay, relayFile } from '../../src/engine/relay-file.ts';
 import { buildCall } from '../../src/lxd/call.ts';
 import { BEGIN_LINE, buildEnvelope } from '../../src/lxd/envelope.ts';
 import { PROGRAM_PATH } from '../../src/lxd/program.ts';
-import { TRANSFER_CHUNK_BYTES } from '../../src/lxd/transfer.ts';
+import { buildRemoveTransfersCall, TRANSFER_CHUNK_BYTES } from '../../src/lxd/transfer.ts';
 import type { ExecOutcome, ExecRequest } from '../../src/ports/transport.ts';
 import { installProgram } from '../support/installed-program.ts';
 import { FakeMemberRoot, SNAP_COMMON_DIR } from '../support/member-root.ts';
@@ -50,6 +51,7 @@ describe.each(['shell', 'restricted'] as const)('in %s access mode', (access) =>
       runArguments: { lock: `ops:${RUN}` },
       exec,
       getRemainingMs: () => 60_000,
+      onProgress: async () => true,
       ...overrides,
     });
 
@@ -84,6 +86,34 @@ describe.each(['shell', 'restricted'] as const)('in %s access mode', (access) =>
     expect(roots['m2'].has(FILE)).toBe(false);
     await relay();
     expect(await receive({ sha256: hash(content) })).toContain('status=done');
+  });
+
+  test('reports its progress after each chunk, and stops when asked to', async () => {
+    publish(randomBytes(2 * TRANSFER_CHUNK_BYTES + 5));
+    const copied: number[] = [];
+    const stopped = await relay({ onProgress: async (bytes) => copied.push(bytes) < 2 });
+    expect(stopped).toEqual({ ok: false, error: { kind: 'stopped' } });
+    expect(copied).toEqual([TRANSFER_CHUNK_BYTES, 2 * TRANSFER_CHUNK_BYTES]);
+  });
+
+  test('accepts no file of which a chunk arrived only in part', async () => {
+    const content = randomBytes(1000);
+    publish(content);
+    const cut = (member: string, request: ExecRequest) =>
+      exec(member, 'input' in request ? { ...request, input: request.input.subarray(0, 500) } : request);
+    await relay({ exec: cut });
+    expect(await receive({ sha256: hash(content) })).toContain('reason=transfer-hash');
+  });
+
+  test("removes the run's copied files and drafts without its lock, and keeps its backup", async () => {
+    const source = roots['m1'];
+    publish(Buffer.from('SECRET'));
+    source.put(`${FILE}.d/key`, 'SECRET');
+    source.put(`${dirname(FILE)}/database.tar`, 'backup');
+    source.remove(`${SNAP_COMMON_DIR}/lockstep/marker`);
+    for (const member of ['m1', 'm2'])
+      expect(await exec(member, { call: buildRemoveTransfersCall(RUN), timeoutMs: 1 })).toMatchObject({ code: 0 });
+    expect(readdirSync(source.at(dirname(FILE)))).toEqual(['database.tar']);
   });
 
   test('refuses a file that changed on the source after it was published', async () => {

@@ -1,6 +1,6 @@
 # Files that a run copies from one member to another. Both ends keep the file in the run's directory, next to its hash.
 # Only a file that a step of the run has published can be read, and a received file has no effect until another step
-# installs it.
+# installs it. When the run ends, Lockstep removes every file whose name starts with `transfer-`.
 
 TRANSFER_CHUNK_BYTES=4194304
 # 4 GiB, far more than any LXD database.

@@ -1,0 +1,23 @@
+/** Text about files that a run copies between members. */
+import { formatMebibytes, listAll } from '../grammar.ts';
+
+interface TransferProgress {
+  readonly run: string;
+  readonly file: string;
+  readonly from: string;
+  readonly to: string;
+  readonly copiedBytes: number;
+  readonly totalBytes: number;
+}
+
+export function formatTransferProgress({ run, file, from, to, copiedBytes, totalBytes }: TransferProgress): string {
+  return `Run ${run} is copying the ${file} from ${from} to ${to}: ${formatMebibytes(copiedBytes)} of ${formatMebibytes(totalBytes)}.`;
+}
+
+export function formatTransferStopped(): string {
+  return 'copying was stopped';
+}
+
+export function formatTransferLeftovers(run: string, members: readonly string[]): string {
+  return `Copied files that hold secrets may remain on ${listAll(members)}. Remove them there: sudo find /var/snap/lxd/common/lockstep/${run} -name 'transfer-*' -delete.`;
+}
