@@ -40,6 +40,7 @@ import type { Ids, Log, Timers } from './ports/system.ts';
 import type { Transport } from './ports/transport.ts';
 import { createUpdateReader } from './probe/update-reader.ts';
 import { createMaintenanceReader } from './probe/maintenance-reader.ts';
+import { createRaftLogReader } from './probe/raft-log-reader.ts';
 import { createMemberReader } from './probe/member-reader.ts';
 import { createProber } from './probe/prober.ts';
 import { createSharedProber } from './probe/shared-prober.ts';
@@ -116,11 +117,13 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
   });
   const orphanedRuns = new AbortController();
   const maintenance = createMaintenanceReader({ transport, ids });
+  const raftLogs = createRaftLogReader({ transport, ids });
   const runner = createRunner({
     store,
     transport,
     prober,
     maintenance,
+    raftLogs,
     catalog: LXD_STEP_CATALOG,
     leaseClient,
     releases: releaseTable,
@@ -146,6 +149,7 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
     log,
     prober: createSharedProber({ prober, clock, loadRunStartTime: (name) => findRunStartTime(store, name) }),
     maintenance,
+    raftLogs,
     ownHost: { hostname: getHostName(), bootId: readBootId() },
     offers: createUpdateReader({ connect, ids }),
     reader: createMemberReader({ connect, ids }),

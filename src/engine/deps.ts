@@ -13,6 +13,7 @@ import type { Transport } from '../ports/transport.ts';
 import type { Failpoints } from './failpoints.ts';
 import type { LeaseClient } from './lease/client.ts';
 import type { MaintenanceReader } from '../probe/maintenance-reader.ts';
+import type { RaftLogReader } from '../probe/raft-log-reader.ts';
 
 /** The interpreted result of a step. */
 export interface StepVerdict {
@@ -40,6 +41,8 @@ export interface RunnerDeps {
   };
   /** Without it, every stop gate is closed. */
   readonly maintenance?: MaintenanceReader;
+  /** Without it, every raft log is unknown. */
+  readonly raftLogs?: RaftLogReader;
   readonly catalog: StepCatalog;
   readonly leaseClient: LeaseClient;
   readonly releases: ReleaseTable;

@@ -7,7 +7,8 @@ import type { Run } from '../domain/run/run.ts';
 import type { RunContext } from './run-context.ts';
 import { isStrategy } from '../domain/enums/strategy-names.ts';
 import type { MaintenanceObservation } from '../domain/observation/maintenance-facts.ts';
-import { needsMaintenanceFacts } from '../domain/operations/index.ts';
+import type { RaftLogObservation } from '../domain/observation/raft-log.ts';
+import { getOperationRules, needsMaintenanceFacts } from '../domain/operations/index.ts';
 import { listSkippedMembers } from '../domain/plan/plan.ts';
 
 /**
@@ -20,6 +21,7 @@ export interface RunSnapshot {
   readonly observation: ClusterObservation;
   readonly diagnosis: Diagnosis;
   readonly maintenance?: MaintenanceObservation;
+  readonly raftLogs?: RaftLogObservation;
 }
 
 export async function reprobeCluster({ deps, cluster }: RunContext): Promise<RunSnapshot> {
@@ -27,15 +29,17 @@ export async function reprobeCluster({ deps, cluster }: RunContext): Promise<Run
   return { observation, diagnosis: diagnose(observation, deps.releases) };
 }
 
-/** Probes for a decision about the run's plan, which for some operations needs the facts of the stop gate too. */
+/** Probes for a decision about the run's plan, which for some operations needs more facts than the probe has. */
 export async function reprobeForPlan(context: RunContext, { plan }: Run): Promise<RunSnapshot> {
   const { deps, cluster } = context;
   const members = cluster.members.map(({ name }) => name).filter((name) => !listSkippedMembers(plan).includes(name));
-  const [snapshot, maintenance] = await Promise.all([
+  const needsRaftLogs = plan.operation !== undefined && getOperationRules(plan.operation).needsRaftLogs === true;
+  const [snapshot, maintenance, raftLogs] = await Promise.all([
     reprobeCluster(context),
     needsMaintenanceFacts(plan.operation) ? deps.maintenance?.read(cluster, members) : undefined,
+    needsRaftLogs ? deps.raftLogs?.read(cluster, members) : undefined,
   ]);
-  return maintenance === undefined ? snapshot : { ...snapshot, maintenance };
+  return { ...snapshot, ...(maintenance && { maintenance }), ...(raftLogs && { raftLogs }) };
 }
 
 /** Combines the run's original planning request with a fresh snapshot. */

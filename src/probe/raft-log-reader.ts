@@ -1,6 +1,7 @@
 /** Reads how far the raft log of a member reaches. */
+import type { MemberName } from '../domain/common/ids.ts';
 import type { ClusterConfig, Member } from '../domain/observation/cluster-config.ts';
-import type { RaftLog } from '../domain/observation/raft-log.ts';
+import type { RaftLog, RaftLogObservation } from '../domain/observation/raft-log.ts';
 import { buildCall } from '../lxd/call.ts';
 import { parseFrame } from '../lxd/parse/frame.ts';
 import { parseRaftLog } from '../lxd/parse/raft-log.ts';
@@ -13,9 +14,25 @@ export interface RaftLogReaderDeps {
   readonly ids: Pick<Ids, 'token'>;
 }
 
+export interface RaftLogReader {
+  /** Asks the given members in parallel. Never rejects because of a member. */
+  read(cluster: ClusterConfig, members: readonly MemberName[]): Promise<RaftLogObservation>;
+}
+
 /** A member needs about a second for each full segment of 8 MiB, and dqlite keeps about ten of them. */
 const TIMEOUT_MS = 180_000;
 const MAX_OUTPUT_BYTES = 16 * 1024 * 1024;
+
+export function createRaftLogReader(deps: RaftLogReaderDeps): RaftLogReader {
+  return {
+    read: (cluster, names) =>
+      Promise.all(
+        cluster.members
+          .filter(({ name }) => names.includes(name))
+          .map(async (member) => ({ member: member.name, log: await readRaftLog(deps, cluster, member) })),
+      ),
+  };
+}
 
 /** Never rejects because of a member: any failure yields an `unknown` log. */
 export async function readRaftLog(

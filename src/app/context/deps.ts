@@ -25,6 +25,7 @@ import type { Store } from '../../ports/store.ts';
 import type { Clock, Ids, Log, Timers } from '../../ports/system.ts';
 import type { OwnHost } from '../../domain/strategies/shared/planner-context.ts';
 import type { MaintenanceReader } from '../../probe/maintenance-reader.ts';
+import type { RaftLogReader } from '../../probe/raft-log-reader.ts';
 import type { MemberReader } from '../../probe/member-reader.ts';
 
 interface Prober {
@@ -102,6 +103,8 @@ export interface AppDeps {
   readonly prober: Prober;
   /** Absent if this process does not ask the stop gate. */
   readonly maintenance?: MaintenanceReader;
+  /** Absent if this process does not read raft logs. */
+  readonly raftLogs?: RaftLogReader;
   readonly ownHost?: OwnHost;
   /** Absent if this process does not check for available updates. */
   readonly offers?: UpdateReader;

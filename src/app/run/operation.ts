@@ -9,7 +9,7 @@ import type { CommandContext } from '../context/command-context.ts';
 import { refuse } from '../context/error-replies.ts';
 import { checkBeforeProbe, requestPlan } from './request-plan.ts';
 import type { RunId } from '../../domain/common/ids.ts';
-import { needsMaintenanceFacts } from '../../domain/operations/index.ts';
+import { getOperationRules, needsMaintenanceFacts } from '../../domain/operations/index.ts';
 import type { ProbeResult } from '../../domain/planner/inconclusive.ts';
 import type { PlannerResult } from '../../domain/planner/planner-result.ts';
 import { buildIncidentDetails } from '../incident/incidents.ts';
@@ -54,7 +54,9 @@ export async function planRequestedOperation(
 ): Promise<PlannerResult> {
   const reached = observation.members.filter(({ facts }) => facts !== null).map(({ member }) => member);
   const maintenance = (needsMaintenanceFacts(request) ? await deps.maintenance?.read(cluster, reached) : null) ?? [];
+  const raftLogs = getOperationRules(request).needsRaftLogs ? await deps.raftLogs?.read(cluster, reached) : undefined;
   const settings = { cluster, releases: deps.releases, instances: 'keep', confirmStop: 'at-approval', run } as const;
   const host = deps.ownHost === undefined ? {} : { ownHost: deps.ownHost };
-  return planOperation({ ...settings, ...host, observation, diagnosis, maintenance }, request, STEP_TYPES);
+  const facts = { observation, diagnosis, maintenance, ...(raftLogs && { raftLogs }) };
+  return planOperation({ ...settings, ...host, ...facts }, request, STEP_TYPES);
 }

@@ -1,4 +1,5 @@
 /** How far a member's raft log reaches, as read from the files in `database/global`. */
+import type { MemberName } from '../common/ids.ts';
 
 export interface RaftPosition {
   /** The term of the last entry, which can be lower than the member's current term. */
@@ -21,6 +22,9 @@ export type RaftLog =
   | { readonly kind: 'damaged'; readonly file: string; readonly damage: RaftDamage }
   /** `text` is untrusted member output. */
   | { readonly kind: 'unknown'; readonly text: string };
+
+/** Has an entry for each member that was asked. */
+export type RaftLogObservation = readonly { readonly member: MemberName; readonly log: RaftLog }[];
 
 /** Orders logs as raft does in an election. The result is positive if `one` is newer. */
 export function compareRaftPositions(one: RaftPosition, other: RaftPosition): number {

@@ -20,6 +20,8 @@ type PlanPart<N extends Operation, Part> = (context: PlannerContext, request: Op
 export interface OperationRules<N extends Operation> {
   /** Whether `context.input.maintenance` must be read with each probe, except during verification. */
   readonly needsMaintenanceFacts?: (request: OperationRequest<N>) => boolean;
+  /** The same for `context.input.raftLogs`, which a status probe does not have. */
+  readonly needsRaftLogs?: true;
   /**
    * Returns the reasons why the operation cannot run now, or an empty list if it can. The functions that build the plan
    * require an empty list.
