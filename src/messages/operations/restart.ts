@@ -56,7 +56,7 @@ function describeDaemons(plan: Plan, { details, skipped = [] }: Restart): Operat
   return {
     action: formatAction(details),
     downtime: formatDowntime(details),
-    instances: formatInstances(plan),
+    instances: formatUnaffectedInstances(plan),
     rollback: 'Not needed.',
     warnings: [
       ...(sessions === 0 ? [] : [`${plural(sessions, 'exec or console session')} will be disconnected.`]),
@@ -88,7 +88,7 @@ function formatDowntime({ outage, reloaded }: RestartDetails): string {
   return `${reloaded.length === 1 ? listTruncated(reloaded) : 'Each member'} is offline while it restarts. The others stay online, but can stall briefly when the leader changes.`;
 }
 
-function formatInstances({ baseline, starts }: Plan): string {
+export function formatUnaffectedInstances({ baseline, starts }: Plan): string {
   const affected = baseline.instances.filter(({ member }) => baseline.targets.some((one) => one.member === member));
   const running = `${affected.flatMap(({ pids }) => pids).length} running, not affected.`;
   if (starts === null) return `${running} LXD may auto-start others.`;

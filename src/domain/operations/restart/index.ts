@@ -8,7 +8,7 @@ import type { RestartDetails } from '../../message-params/restart.ts';
 import { findHealingThreshold } from '../../strategies/shared/healing.ts';
 import type { PlannerContext, ReachedMember } from '../../strategies/shared/planner-context.ts';
 import { getPlanRunId } from '../../strategies/shared/stage-drafts.ts';
-import { withCurrentSchema } from '../../strategies/shared/targets.ts';
+import { type PlannedTargets, withCurrentSchema } from '../../strategies/shared/targets.ts';
 import { type UnmetCondition, type VerificationInput, verifyFinalState } from '../../verification/index.ts';
 import type { OperationRules } from '../operation.ts';
 import { assessMemberStop } from '../stop-reasons.ts';
@@ -37,17 +37,7 @@ export const restart: OperationRules<'restart'> = {
     return [{ members: listRequestedMembers(context, request), paramsFor: () => params }];
   },
   details: buildDetails,
-  // The rows cannot always be read while LXD is down. Verification then takes them from the live database.
-  targets: (context, request) =>
-    withCurrentSchema(
-      context,
-      listRestarted(context, request).map(({ member, row, installed }) => ({
-        member,
-        rowId: row?.id ?? 0,
-        extensions: installed?.extensions ?? 0,
-        schema: installed?.schema ?? row?.schema ?? 0,
-      })),
-    ),
+  targets: (context, request) => buildStartTargets(context, listRestarted(context, request)),
   startedMembers: listRestarted,
   skippedMembers: listSkippedMembers,
   warnings(context, request) {
@@ -88,8 +78,21 @@ function buildDetails(context: PlannerContext, request: RestartRequest): Restart
   };
 }
 
+/** The rows cannot always be read while LXD is down. `verifyDaemons` then takes them from the live database. */
+export function buildStartTargets(context: PlannerContext, members: readonly ReachedMember[]): PlannedTargets {
+  return withCurrentSchema(
+    context,
+    members.map(({ member, row, installed }) => ({
+      member,
+      rowId: row?.id ?? 0,
+      extensions: installed?.extensions ?? 0,
+      schema: installed?.schema ?? row?.schema ?? 0,
+    })),
+  );
+}
+
 /** Verifies the restarted members as after a recovery. */
-function verifyDaemons(input: VerificationInput): readonly UnmetCondition[] {
+export function verifyDaemons(input: VerificationInput): readonly UnmetCondition[] {
   const { baseline } = input.plan;
   const { rows } = input.diagnosis;
   const targets = baseline.targets.map((target) => {
