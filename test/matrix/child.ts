@@ -22,7 +22,7 @@ import { consoleCommand, openLockstep } from '../../src/cli/console-command.ts';
 import { openSetup } from '../../src/cli/setup.ts';
 import { parseOptions } from '../../src/cli/options.ts';
 import { requireRunId } from '../../src/domain/common/ids.ts';
-import { createFailpoints, type Failpoint, FAILPOINTS } from '../../src/engine/failpoints.ts';
+import { createFailpoints, type Failpoint, ALL_FAILPOINTS } from '../../src/engine/failpoints.ts';
 import type { Lockstep } from '../../src/bootstrap.ts';
 
 export interface HoldPoint {
@@ -42,7 +42,7 @@ async function main([mode, ...rest]: readonly string[]): Promise<number> {
 }
 
 function die([first, nth, ...args]: readonly string[]): Promise<number> {
-  const failpoint = FAILPOINTS.find((name) => name === first);
+  const failpoint = ALL_FAILPOINTS.find((name) => name === first);
   if (failpoint === undefined) throw new Error(`unknown failpoint ${String(first)}`);
   const failpoints = createFailpoints();
   let remaining = Number(nth);
@@ -63,7 +63,7 @@ function hold([first = '', ...args]: readonly string[]): Promise<number> {
     [{ next: point }] = (await once(process, 'message')) as [{ next: HoldPoint | null }];
     held = null;
   };
-  for (const name of FAILPOINTS) {
+  for (const name of ALL_FAILPOINTS) {
     failpoints.arm(name, async (step) => {
       const isHere = point?.failpoint === name && (point.step === undefined || step?.id.endsWith(point.step) === true);
       if (isHere) held ??= waitForParent();
