@@ -4,7 +4,16 @@
  */
 import { STRATEGIES, type Strategy } from './strategy-names.ts';
 
-export const OPERATIONS = ['restart', 'hold', 'unhold', 'evacuate', 'restore', 'reboot'] as const;
+export const OPERATIONS = [
+  // Routine maintenance
+  'restart',
+  'hold',
+  'unhold',
+  'evacuate',
+  'restore',
+  'reboot',
+  // Disaster recovery
+] as const;
 
 export type Operation = (typeof OPERATIONS)[number];
 
