@@ -1,6 +1,7 @@
 /** Reads from the members, in parallel, what the stop gate needs beyond the probe. */
 import type { MemberName } from '../domain/common/ids.ts';
 import { err, ok } from '../domain/common/result.ts';
+import type { OperationRequest } from '../domain/message-params/operations.ts';
 import type { ClusterConfig, Member } from '../domain/observation/cluster-config.ts';
 import type { MaintenanceFacts, MaintenanceObservation, Reading } from '../domain/observation/maintenance-facts.ts';
 import { buildCall } from '../lxd/call.ts';
@@ -18,7 +19,11 @@ export interface MaintenanceReaderDeps {
 
 export interface MaintenanceReader {
   /** Asks the given members, by default all. Never rejects because of a member. */
-  read(cluster: ClusterConfig, members?: readonly MemberName[]): Promise<MaintenanceObservation>;
+  read(
+    cluster: ClusterConfig,
+    members?: readonly MemberName[],
+    request?: OperationRequest,
+  ): Promise<MaintenanceObservation>;
 }
 
 /** Two consecutive Ceph commands of 15 s each, plus time for connecting. */

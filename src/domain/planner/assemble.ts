@@ -1,4 +1,5 @@
 /** Builds the parts of a plan that strategies and operations have in common. */
+import type { MemberName } from '../common/ids.ts';
 import type { StepParams } from '../enums/step-kinds.ts';
 import type { Baseline } from '../plan/baseline.ts';
 import type { Plan } from '../plan/plan.ts';
@@ -19,6 +20,15 @@ export function buildBaseline(context: PlannerContext, targets: PlannedTargets):
     lxcfs: context.reached.flatMap(({ member, facts }) => captureLxcfs(member, facts)),
     changes: context.reached.map(({ member, facts }) => ({ member, ids: facts.changes?.map(({ id }) => id) ?? [] })),
   };
+}
+
+/** Returns the stale entries that the run ignores. It keeps probing those in `named`, which it is about. */
+export function findStaleEntries(
+  context: PlannerContext,
+  named: readonly MemberName[] = [],
+): { readonly staleEntries?: readonly MemberName[] } {
+  const staleEntries = context.staleEntries.map(({ member }) => member).filter((name) => !named.includes(name));
+  return staleEntries.length === 0 ? {} : { staleEntries };
 }
 
 /** Returns the original `cluster.healing_threshold` if the stages change it. */

@@ -18,7 +18,7 @@ import { buildPlannerContext, type PlannerContext, type StrategyInput } from '..
 import { notApplicable, type Reason } from '../strategies/shared/reasons.ts';
 import { buildCommonBinaryTargets } from '../strategies/shared/targets.ts';
 import { findStrategyAccessProblems, toAccessReason } from './access.ts';
-import { buildBaseline, findHealingChange, numberStages } from './assemble.ts';
+import { buildBaseline, findHealingChange, findStaleEntries, numberStages } from './assemble.ts';
 import { listMembersBecomingReady, predictAutostarts } from './autostart.ts';
 import type { PlannerResult, StrategyOption } from './planner-result.ts';
 import { withFindingMessages } from './refusal-findings.ts';
@@ -146,6 +146,7 @@ function buildPlan(context: PlannerContext, strategy: Strategy, stepTypes: StepT
     ...(excluded === null ? {} : { givenUp: excluded }),
     ...(rules.upgrade === undefined ? {} : { upgrade: rules.upgrade(context) }),
     ...findHealingChange(stages),
+    ...findStaleEntries(context),
     instancesPolicy: rules.canStopInstances ? input.instances : 'keep',
     stages,
     baseline: buildStrategyBaseline(context, strategy),

@@ -148,7 +148,7 @@ function guardClocks(context: PlannerContext): readonly Reason[] {
   });
 }
 
-function guardDisk(context: PlannerContext): readonly Reason[] {
+export function guardDisk(context: PlannerContext): readonly Reason[] {
   return [
     ...refuseMembersIf(
       context.reached,

@@ -8,11 +8,19 @@ import type { RunId } from '../../common/ids.ts';
 import { relabelLostLeaderErrors } from '../../diagnosis/lost-leader.ts';
 import type { ChosenNodesTable, Diagnosis, InstalledCount, MemberAssessment } from '../../diagnosis/types.ts';
 import type { ClusterConfig } from '../../observation/cluster-config.ts';
-import type { DaemonPhase, ClusterObservation, MemberFacts, NodeRow } from '../../observation/observation.ts';
+import type {
+  DaemonPhase,
+  ClusterObservation,
+  MemberFacts,
+  MemberObservation,
+  NodeRow,
+} from '../../observation/observation.ts';
 import type { ReleaseTable } from '../../observation/release.ts';
 import type { RollbackTarget } from '../../plan/effects.ts';
 import type { PlanStage } from '../../plan/step.ts';
 import type { MaintenanceObservation } from '../../observation/maintenance-facts.ts';
+import type { PlannedOperation } from '../../message-params/operations.ts';
+import { withoutStaleEntries } from './stale-entries.ts';
 
 export interface OwnHost {
   readonly hostname: string;
@@ -51,7 +59,7 @@ export interface StrategyInput {
    * The approved plan, when replanning at the start of a run. Where any of several members would work, the member that
    * the approved plan uses is kept.
    */
-  readonly approved?: { readonly stages: readonly PlanStage[] };
+  readonly approved?: { readonly stages: readonly PlanStage[]; readonly operation?: PlannedOperation };
 }
 
 interface PlannedMember extends MemberAssessment {
@@ -72,7 +80,10 @@ interface CommonBinary {
 }
 
 export interface PlannerContext {
+  /** Its observation and diagnosis leave out the stale entries. */
   readonly input: StrategyInput;
+  /** The configured members that are no longer in the cluster. */
+  readonly staleEntries: readonly MemberObservation[];
   readonly members: readonly PlannedMember[];
   readonly reached: readonly ReachedMember[];
   readonly rows: ChosenNodesTable | null;
@@ -84,13 +95,15 @@ export interface PlannerContext {
   readonly stale: readonly NodeRow[];
 }
 
-export function buildPlannerContext(input: StrategyInput): PlannerContext {
+export function buildPlannerContext(probed: StrategyInput): PlannerContext {
+  const input = { ...probed, ...withoutStaleEntries(probed, probed.releases) };
+  const staleEntries = probed.observation.members.filter((one) => !input.observation.members.includes(one));
   const observation = relabelLostLeaderErrors(input.observation);
   const members = input.diagnosis.members.map((assessment) => joinMemberFacts(observation, assessment));
   const reached = members.flatMap((member) => (member.facts === null ? [] : [{ ...member, facts: member.facts }]));
   const rows = input.diagnosis.rows;
   const binary = findCommonBinary(members);
-  return { input, members, reached, rows, binary, stale: listStaleRows(rows, binary) };
+  return { input, staleEntries, members, reached, rows, binary, stale: listStaleRows(rows, binary) };
 }
 
 export function inPhase(context: PlannerContext, ...phases: readonly DaemonPhase[]): readonly ReachedMember[] {
