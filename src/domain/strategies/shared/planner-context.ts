@@ -15,6 +15,7 @@ import type {
   MemberObservation,
   NodeRow,
 } from '../../observation/observation.ts';
+import type { RaftLogObservation } from '../../observation/raft-log.ts';
 import type { ReleaseTable } from '../../observation/release.ts';
 import type { RollbackTarget } from '../../plan/effects.ts';
 import type { PlanStage } from '../../plan/step.ts';
@@ -36,6 +37,8 @@ export interface StrategyInput {
   readonly releases: ReleaseTable;
   /** The facts for the stop gate. They are read only for an operation that needs them. */
   readonly maintenance?: MaintenanceObservation;
+  /** The members' raft logs. They are read only for an operation that needs them. */
+  readonly raftLogs?: RaftLogObservation;
   /** The target version or revision, for strategies that accept one. */
   readonly to?: string | null;
   /** For `upgrade`: the snap channel to track afterward, or null to keep the current one. */
