@@ -15,6 +15,10 @@ export const approve = defineCommand({
       { kind: 'int', min: 0, max: 100_000 },
       'Confirm the number of instances that the plan stops. Required if it stops any.',
     ),
+    'confirm-dead': option(
+      { kind: 'text', placeholder: 'NAMES' },
+      'Name the members that the plan declares dead, separated by commas. Required if it declares any.',
+    ),
     'break-glass': option(
       { kind: 'text', placeholder: '"reason"' },
       'Approve alone (break-glass approvers only). Some plans require it. Flagged in the audit log.',
@@ -26,6 +30,7 @@ export const approve = defineCommand({
     'approve',
     'approve r4k2x9a',
     'approve r4k2x9a --confirm-stop 4',
+    'approve r4k2x9a --confirm-dead m2,m3',
     'approve r4k2x9a --break-glass "m3 hardware failure"',
   ],
   synonyms: [
@@ -55,6 +60,7 @@ export const approve = defineCommand({
     }
     await approveRun(ctx, chosen.value, {
       confirmStop: values['confirm-stop'],
+      confirmDead: values['confirm-dead'],
       breakGlass: values['break-glass'],
       wait: !values['no-wait'],
       tokenHash: null,

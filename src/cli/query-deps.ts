@@ -14,6 +14,7 @@ import type { Config } from '../config/load.ts';
 import type { Problem } from '../domain/common/problem.ts';
 import { ok, type Result } from '../domain/common/result.ts';
 import { logPatterns, releaseTable } from '../lxd/data/index.ts';
+import { withDeclaredDead } from '../app/status/declared-dead.ts';
 import { META_KEYS } from '../ports/meta-keys.ts';
 import type { Store } from '../ports/store.ts';
 import type { Log } from '../ports/system.ts';
@@ -56,6 +57,15 @@ export async function createQueryDeps(config: Config, store: Store): Promise<Que
   const version = readVersion();
   const cacheDir = findCacheDir();
   const probeOptions = { releases: releaseTable, patterns: logPatterns };
+  const prober = createProber({
+    transport,
+    clock,
+    ids,
+    log,
+    ...probeOptions,
+    ...(installation === null ? {} : { installation }),
+    ...(cacheDir === null ? {} : { binaryCache: createFileBinaryCache({ directory: cacheDir, version, log }) }),
+  });
   const loadOffers = async (): Promise<UpdateReader> =>
     (await import('../probe/update-reader.ts')).createUpdateReader({ connect, ids });
   const loadReader = async (): Promise<MemberReader> =>
@@ -69,15 +79,7 @@ export async function createQueryDeps(config: Config, store: Store): Promise<Que
     timers,
     ids,
     log,
-    prober: createProber({
-      transport,
-      clock,
-      ids,
-      log,
-      ...probeOptions,
-      ...(installation === null ? {} : { installation }),
-      ...(cacheDir === null ? {} : { binaryCache: createFileBinaryCache({ directory: cacheDir, version, log }) }),
-    }),
+    prober: withDeclaredDead(prober, { store, releases: releaseTable, log }),
     offers: {
       read: async (...args) => (await loadOffers()).read(...args),
       channels: async (...args) => (await loadOffers()).channels(...args),

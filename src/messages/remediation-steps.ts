@@ -51,6 +51,8 @@ const STEP_TITLES: Readonly<Record<RemediationAction, (on: string, names: string
   'replace-certificate': (on) => `Replace the certificate files${on}`,
   'open-cluster-port': (on) => `Restore the cluster network${on}`,
   'resolve-split': () => 'Stop LXD on one side of the split',
+  'fence-member': (on) => `Stop and disable LXD${on}`,
+  'remove-member': (_on, names) => `Remove ${names} from the cluster`,
   'recover-quorum': (on) => `Run LXD's quorum loss recovery${on}`,
   recover: () => 'Plan the recovery',
   'change-version': (on) => `Change the LXD version${on}`,
@@ -71,6 +73,7 @@ const STEP_TITLES: Readonly<Record<RemediationAction, (on: string, names: string
 export function formatStepTitle(step: RemediationStepParams): string {
   const title = formatShortStepTitle(step);
   if (step.action === 'reload-daemon' || step.action === 'restart-daemon') return `${title} (instances keep running)`;
+  if (step.action === 'fence-member') return `${title} (shuts down the instances there)`;
   if (step.commands.some(({ run }) => run.of === 'rewrite-units')) return `${title} (can shut down its instances)`;
   return step.action === 'start-daemon' && step.members.length > 1 ? `${title}, all at the same time` : title;
 }

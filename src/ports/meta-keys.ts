@@ -22,6 +22,8 @@ export const META_KEYS = {
   findings: (cluster: ClusterName) => `findings:${cluster}`,
   /** The member states of the last probe. */
   memberStates: (cluster: ClusterName) => `members:${cluster}`,
+  /** The members that runs have declared dead. */
+  declaredDead: (cluster: ClusterName) => `declared-dead:${cluster}`,
   /** What monitoring has observed and reported. */
   watchState: (cluster: ClusterName) => `watch:${cluster}`,
   /** Monitoring settings made with the `watch` command. */

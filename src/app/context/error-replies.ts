@@ -27,6 +27,7 @@ const PRIVATE_REFUSALS: ReadonlySet<RefusalCode> = new Set([
   'ambiguous-incident',
   'no-pending-run',
   'confirm-stop',
+  'confirm-dead',
 ]);
 
 export async function refuse(ctx: CommandContext, title: string, refusal: Refusal): Promise<void> {

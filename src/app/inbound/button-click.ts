@@ -4,7 +4,7 @@
  * currently show.
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { requiresBreakGlass } from '../../domain/plan/plan.ts';
+import { listDeadMembers, requiresBreakGlass } from '../../domain/plan/plan.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { NO_ACTION_TITLE, formatInvalidButton, formatButtonAlreadyUsed } from '../../messages/answers/inbound.ts';
@@ -112,10 +112,10 @@ function dispatchRunButton(
 ): Promise<void> {
   switch (action.kind) {
     case 'approve':
-      // Use the text that the approver entered only if the plan requires break-glass, so that a normal approval can
-      // never become a break-glass approval.
+      // The plan decides what the entered text means, so that a normal approval can never become a break-glass approval.
       return approve(ctx, run, {
         confirmStop: null,
+        confirmDead: listDeadMembers(run.plan).length > 0 && !requiresBreakGlass(run.plan) ? text : null,
         breakGlass: requiresBreakGlass(run.plan) ? text : null,
         wait: true,
         tokenHash,

@@ -6,8 +6,9 @@
 import { z } from 'zod';
 import type { PlanView } from '../../chat/views/plan.ts';
 import { parseJson } from '../../domain/common/json.ts';
+import type { RunEventFields } from '../../domain/message-params/event-payloads.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import { requiresBreakGlass, type Plan } from '../../domain/plan/plan.ts';
+import { listDeadMembers, requiresBreakGlass, type Plan } from '../../domain/plan/plan.ts';
 import {
   toApprovalStatus,
   evaluateApprovals,
@@ -45,6 +46,12 @@ interface StoredApproval {
 export function findClusterOfRun(deps: Pick<AppDeps, 'clusters'>, run: Run): ClusterConfig | undefined {
   const cluster = findCluster(deps, run.cluster);
   return cluster === undefined ? undefined : withApprovalRule(cluster, run.plan);
+}
+
+/** Returns what the timeline records about an approval. The approver must have typed the names of any dead members. */
+export function describeApproval({ id, digest, plan }: Run, breakGlass: string | null): RunEventFields['approved'] {
+  const dead = listDeadMembers(plan);
+  return { run: id, digest: digest.slice(0, 12), glass: breakGlass, ...(dead.length === 0 ? {} : { dead }) };
 }
 
 /** Builds the approver's `meta` record, which must be stored in the same transaction as the approval. */

@@ -17,8 +17,15 @@ import { confirmDecision, ensureConsoleCard } from '../routing/card-link.ts';
 import { type CommandContext, waitForRun } from '../context/command-context.ts';
 import { buildUserEntry } from '../context/user-entry.ts';
 import { announceLatestEntry } from '../routing/announce.ts';
+import { recordDeadMembers } from '../status/declared-dead.ts';
 import { cleanUpStagedFiles } from '../staged-snaps/cleanup.ts';
-import { loadApprovalValidity, buildApproverMeta, findClusterOfRun, getApproverIdentity } from './approvers.ts';
+import {
+  loadApprovalValidity,
+  buildApproverMeta,
+  describeApproval,
+  findClusterOfRun,
+  getApproverIdentity,
+} from './approvers.ts';
 import { type ApprovalOptions, findApprovalBlockers, findRejectionBlocker } from './decision-checks.ts';
 import { reapprove } from './reapprove.ts';
 import { refuseDecision, refuseLateDecision, refuseUnconfigured } from './refuse-decision.ts';
@@ -37,9 +44,10 @@ export async function approve(ctx: CommandContext, run: Run, request: ApproveReq
   const renewal = findApprovalRequest(run);
   if (renewal !== undefined) return reapprove(ctx, cluster, run, { ...request, renewal });
   const isBreakGlass = request.breakGlass !== null;
-  const event = { code: 'approved', run: run.id, digest: run.digest.slice(0, 12), glass: request.breakGlass } as const;
+  const event = { code: 'approved', ...describeApproval(run, request.breakGlass) } as const;
   const { counting, lapsed } = await loadApprovalValidity(ctx.deps, run);
   const by = getApproverIdentity(cluster, ctx.person, counting, lapsed);
+  await recordDeadMembers(ctx.deps, run);
   const decided = await ctx.deps.store.decide({
     run: run.id,
     record: {

@@ -1,9 +1,9 @@
 /**
  * Checks whether a user may approve or reject a run, based on the run's state, the access policy, the maintenance
- * window and the number of instances that the run stops.
+ * window and what the approver must type: the number of instances that the run stops, and its dead members.
  */
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import { requiresBreakGlass } from '../../domain/plan/plan.ts';
+import { listDeadMembers, requiresBreakGlass } from '../../domain/plan/plan.ts';
 import type { RefusalReason } from '../../domain/plan/refusal.ts';
 import {
   getApprovalAction,
@@ -11,11 +11,13 @@ import {
   checkChangeWindow,
   isSamePerson,
   checkBreakGlassReason,
+  confirmsDeadMembers,
 } from '../../domain/policy/policy.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';
 import { isPending, type Run } from '../../domain/run/run.ts';
 import { toAccessRefusalReason } from '../../messages/access.ts';
 import {
+  formatConfirmDeadRequired,
   formatConfirmStopRequired,
   formatSelfApprovalDenied,
   formatNotAwaitingApproval,
@@ -25,12 +27,14 @@ import type { CommandContext } from '../context/command-context.ts';
 /** The options that an approver can give with an approval. */
 export interface ApprovalOptions {
   readonly confirmStop: number | null;
+  /** The names of the dead members as typed. */
+  readonly confirmDead: string | null;
   readonly breakGlass: string | null;
 }
 
 /**
- * Returns the first rule that blocks the approval. A requester who lacks the role is also told that another user must
- * approve their run.
+ * Returns the first rule that blocks the approval, or else every missing confirmation. A requester who lacks the role
+ * is also told that another user must approve their run.
  */
 export function findApprovalBlockers(
   ctx: CommandContext,
@@ -50,8 +54,10 @@ export function findApprovalBlockers(
   const start = (renewal === undefined ? run.plan.startsAt : undefined) ?? ctx.deps.clock.nowMs();
   const window = action === 'break-glass' || renewal?.isLeaseLost === false ? null : checkChangeWindow(cluster, start);
   const refused = checkBreakGlassReason(run.plan, request.breakGlass) ?? window;
-  const reason = refused === null ? checkStopConfirmation(run, request.confirmStop) : toAccessRefusalReason(refused);
-  return reason === null ? [] : [reason];
+  if (refused !== null) return [toAccessRefusalReason(refused)];
+  return [checkStopConfirmation(run, request.confirmStop), checkDeadConfirmation(run, request.confirmDead)].filter(
+    (reason) => reason !== null,
+  );
 }
 
 function findSelfApprovalReason(
@@ -69,6 +75,11 @@ function checkStopConfirmation(run: Run, confirmed: number | null): RefusalReaso
   const stops = run.plan.instancesStopped;
   if (confirmed === stops || (stops === 0 && confirmed === null)) return null;
   return { code: 'confirm-stop', text: formatConfirmStopRequired(stops) };
+}
+
+function checkDeadConfirmation({ plan }: Run, typed: string | null): RefusalReason | null {
+  if (confirmsDeadMembers(plan, typed)) return null;
+  return { code: 'confirm-dead', text: formatConfirmDeadRequired(listDeadMembers(plan), typed) };
 }
 
 /**

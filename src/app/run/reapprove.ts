@@ -16,7 +16,7 @@ import {
 import type { CommandContext } from '../context/command-context.ts';
 import { ensureConsoleCard } from '../routing/card-link.ts';
 import { buildUserEntry } from '../context/user-entry.ts';
-import { checkApprovals, loadApprovalValidity, saveRenewalApprover } from './approvers.ts';
+import { checkApprovals, describeApproval, loadApprovalValidity, saveRenewalApprover } from './approvers.ts';
 import { announceLatestEntry } from '../routing/announce.ts';
 import { refuseDecision } from './refuse-decision.ts';
 import { resumeRun } from './resume.ts';
@@ -64,7 +64,7 @@ async function recordApproval(
   { by, reason }: Pick<ApprovalRecord, 'by' | 'reason'>,
 ): Promise<void> {
   const { deps, person } = ctx;
-  const event = { code: 'reapproved', run: run.id, digest: run.digest.slice(0, 12), by, glass: reason } as const;
+  const event = { code: 'reapproved', ...describeApproval(run, reason), by } as const;
   const entry = buildUserEntry(ctx, 'approval-given', { cluster: run.cluster, run: run.id }, event);
   const at = entry.happenedAt;
   await saveRenewalApprover(

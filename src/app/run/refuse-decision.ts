@@ -7,12 +7,12 @@ import type { RefusalReason } from '../../domain/plan/refusal.ts';
 import type { Run } from '../../domain/run/run.ts';
 import {
   formatAlreadyApproved,
-  buildApproveCommand,
   formatReconfigureHint,
   formatClusterNotConfigured,
   formatNotAwaitingApproval,
 } from '../../messages/answers/decisions.ts';
 import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
+import { formatApproveCommand } from '../../messages/cards/plan.ts';
 import { buildReplanCommand } from '../../messages/cards/values.ts';
 import type { DecisionResult } from '../../ports/store.ts';
 import { announceEntry } from '../../ports/thread-replies.ts';
@@ -41,8 +41,9 @@ export async function refuseDecision(
 
 function suggestNextCommand(run: Run, reason: RefusalReason | undefined): RichText | undefined {
   const code = reason?.code;
-  if (code === 'confirm-stop') return buildApproveCommand(run.id, { stops: run.plan.instancesStopped });
-  if (code === 'break-glass-required') return buildApproveCommand(run.id, 'glass');
+  if (code === 'confirm-stop' || code === 'confirm-dead' || code === 'break-glass-required') {
+    return lxdCommand(formatApproveCommand(run.id, run.plan));
+  }
   if (code === 'expired' || code === 'stale') return lxdCommand(buildReplanCommand(run));
   if (code === 'already-decided') return lxdCommand(`runs ${run.id}`);
   return undefined;

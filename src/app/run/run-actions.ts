@@ -1,7 +1,7 @@
 /** The buttons that a run shows in its current state, and the action behind each token. */
 import type { Action } from '../../chat/message.ts';
 import { buildReplanCommand } from '../../messages/cards/values.ts';
-import { requiresBreakGlass } from '../../domain/plan/plan.ts';
+import { declaresDead, requiresBreakGlass } from '../../domain/plan/plan.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';
 import {
   isScheduled,
@@ -20,6 +20,8 @@ import {
   breakGlassPrompt,
   cancelConfirm,
   cancelLabel,
+  confirmDeadLabel,
+  confirmDeadPrompt,
   doneConfirm,
   doneLabel,
   planAgainLabel,
@@ -62,7 +64,8 @@ function listButtons(run: Run): readonly RunButton[] {
   if (run.state === 'approved' || run.state === 'running') {
     return run.abortRequestedBy === null ? [abortButton(run)] : [];
   }
-  if (REPLANNABLE_STATES.has(run.state)) return [planAgainButton(run)];
+  // A plan that gives members up is made only on a typed request.
+  if (REPLANNABLE_STATES.has(run.state)) return declaresDead(run.strategy) ? [] : [planAgainButton(run)];
   if (run.state !== 'paused') return [];
   if (findApprovalRequest(run) !== undefined) return [...reapprovalButtons(run), abortButton(run)];
   const open = listOpenSteps(run);
@@ -84,7 +87,10 @@ function planAgainButton(run: Run): RunButton {
   };
 }
 
-/** A plan that stops instances has no Approve button, because the approver must type the number of instances. */
+/**
+ * A plan that stops instances has no Approve button, because the approver must type the number of instances. Neither has
+ * a plan that needs both a reason and the names of dead members, because a button can ask for only one text.
+ */
 function approvalButtons(run: Run): readonly RunButton[] {
   const ask = { title: `Reject run ${run.id}`, label: 'Reason', required: false };
   const reject: RunButton = {
@@ -96,6 +102,7 @@ function approvalButtons(run: Run): readonly RunButton[] {
     command: `reject ${run.id}`,
   };
   if (run.plan.instancesStopped > 0) return [reject];
+  if (declaresDead(run.strategy)) return requiresBreakGlass(run.plan) ? [reject] : [confirmDeadButton(run), reject];
   if (requiresBreakGlass(run.plan)) return [breakGlassButton(run), reject];
   const command = `approve ${run.id}`;
   return [
@@ -118,6 +125,20 @@ function breakGlassButton(run: Run): RunButton {
   const ask = { ...breakGlassPrompt(run), required: true };
   const command = `approve ${run.id} --break-glass`;
   return { label: 'Break glass', style: 'danger', confirm: null, ask, command, meaning: runAction(run, 'approve') };
+}
+
+/** Opens an empty form. The token carries no names, so a click alone is refused. */
+function confirmDeadButton(run: Run): RunButton {
+  const ask = { ...confirmDeadPrompt(run), required: true };
+  const command = `approve ${run.id} --confirm-dead`;
+  return {
+    label: confirmDeadLabel(),
+    style: 'danger',
+    confirm: null,
+    ask,
+    command,
+    meaning: runAction(run, 'approve'),
+  };
 }
 
 /** The button for a paused run with no unresolved step, for example after crashes or a failed final verification. */

@@ -107,9 +107,12 @@ async function loadWatchConditions(
 ): Promise<WatchConditions> {
   const incident = await store.findOpenIncident(cluster);
   const isMitigated = incident?.state === 'mitigated';
+  const muted = isMuted(setting, clock.nowMs());
   // A run that started or ended during the probe has also affected its result.
-  if (wasRunActive || (await hasActiveRun(store, cluster))) return { quiet: 'run', isMitigated };
-  return { quiet: isMuted(setting, clock.nowMs()) ? 'muted' : null, isMitigated };
+  if (wasRunActive || (await hasActiveRun(store, cluster))) {
+    return { quiet: 'run', isMitigated, ...(muted ? { isAlsoMuted: true } : {}) };
+  }
+  return { quiet: muted ? 'muted' : null, isMitigated };
 }
 
 async function hasActiveRun(store: Store, cluster: ClusterName): Promise<boolean> {

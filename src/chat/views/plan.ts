@@ -5,7 +5,7 @@
 import type { StepParams } from '../../domain/enums/step-kinds.ts';
 import { isBreakGlass } from '../../domain/enums/strategy-names.ts';
 import type { PlanData } from '../../domain/json-output.ts';
-import { requiresBreakGlass, type Alternative, type Plan } from '../../domain/plan/plan.ts';
+import { listDeadMembers, requiresBreakGlass, type Alternative, type Plan } from '../../domain/plan/plan.ts';
 import { splitCodeHash, type CompiledStep, type PlanStep } from '../../domain/plan/step.ts';
 import type { InvalidatedApproval } from '../../domain/policy/approval-validity.ts';
 import type { ApprovalRecord } from '../../domain/run/run.ts';
@@ -13,6 +13,7 @@ import { formatInvalidatedApprovals } from '../../messages/access.ts';
 import { summarizePlan, type UpgradeCardContext } from '../../messages/cards/plan-summary.ts';
 import {
   formatApprovalHeadline,
+  formatApproveCommand,
   formatPatchConditions,
   formatApprovalsNeeded,
   formatNoApprovers,
@@ -104,7 +105,7 @@ export function planMessage(view: PlanView): Message {
   const title = formatTitle(view);
   return message(
     title,
-    requiresBreakGlass(plan) ? 'danger' : run === null ? 'info' : 'warning',
+    requiresBreakGlass(plan) || listDeadMembers(plan).length > 0 ? 'danger' : run === null ? 'info' : 'warning',
     [
       heading(title),
       ...criticalWarningBlocks(plan),
@@ -121,6 +122,11 @@ export function planMessage(view: PlanView): Message {
 export function planDetailMessage(view: PlanView, listSql: ListStepSql): Message {
   const { plan } = view;
   const planText = formatPlan(plan);
+  const dead = listDeadMembers(plan);
+  const irreversible = [
+    ...(dead.length === 0 ? [] : [`${PLAN_CARD.cannotBeUndone()}${PLAN_CARD.declaresDead(dead)}`]),
+    ...planText.irreversible,
+  ];
   const title = view.run === null ? PLAN_CARD.dryRunDetailsTitle(plan.cluster) : PLAN_CARD.detailsTitle(view.run);
   // Drop the Details button, which would open this same view.
   const actions = view.actions.filter(({ command }) => command !== `runs ${view.run ?? ''}`);
@@ -134,10 +140,7 @@ export function planDetailMessage(view: PlanView, listSql: ListStepSql): Message
     fields([
       [PLAN_CARD.downtime(), planText.outage],
       [PLAN_CARD.instances(), planText.instances],
-      [
-        PLAN_CARD.irreversible(),
-        planText.irreversible.length === 0 ? PLAN_CARD.nothingIrreversible() : planText.irreversible.join(' '),
-      ],
+      [PLAN_CARD.irreversible(), irreversible.length === 0 ? PLAN_CARD.nothingIrreversible() : irreversible.join(' ')],
       [PLAN_CARD.rollback(), planText.rollback],
     ]),
     ...planText.warnings.map((warning) => text(`! ${warning}`)),
@@ -159,11 +162,14 @@ function startFields({ startsAt }: Plan): readonly (readonly [string, string])[]
   return startsAt === undefined ? [] : [[PLAN_CARD.starts(), formatScheduledTime(startsAt)]];
 }
 
-/** Builds the takeover and break-glass warnings, which go at the top of the card. */
-function criticalWarningBlocks({ strategy, givenUp, takesOver = [] }: Plan): readonly Block[] {
+/** Builds the warnings about a takeover and about members that are given up, which go at the top of the card. */
+function criticalWarningBlocks(plan: Plan): readonly Block[] {
+  const { strategy, givenUp, takesOver = [] } = plan;
+  const dead = listDeadMembers(plan);
   const holders = takesOver.map((holder) =>
     text(strong(PLAN_CARD.takesOver(holder.installation)), formatTakeover(holder)),
   );
+  if (dead.length > 0) return [...holders, text(strong(PLAN_CARD.cannotBeUndone()), PLAN_CARD.declaresDead(dead))];
   if (!isBreakGlass(strategy)) return holders;
   return [...holders, text(strong(PLAN_CARD.excludes(givenUp?.member)), PLAN_CARD.neverRecommended())];
 }
@@ -282,7 +288,13 @@ export function approvalBlocks(view: PlanView): readonly Block[] {
       PLAN_CARD.expires(formatMinutesLeft(view.expiresAt - view.now), clockTime(view.expiresAt, view.now)),
     ),
     ...(lapsed.length === 0 ? [] : [text(formatInvalidatedApprovals(lapsed.map(({ says }) => says)))]),
+    ...confirmDeadBlocks(view),
   ];
+}
+
+function confirmDeadBlocks({ run, plan }: PlanView): readonly Block[] {
+  if (run === null || listDeadMembers(plan).length === 0) return [];
+  return [text(PLAN_CARD.typeNames(), mono(`/lxd ${formatApproveCommand(run, plan)}`))];
 }
 
 /** Formats the time left when the card is rendered, rounded to whole minutes and at least 1 min. */

@@ -5,6 +5,7 @@ import { assertNever } from '../../domain/common/assert-never.ts';
 import { richTextToString, truncateRichText } from '../../domain/common/rich-text.ts';
 import type { RunData, RunsData } from '../../domain/json-output.ts';
 import { requiresBreakGlass } from '../../domain/plan/plan.ts';
+import { formatApproveCommand } from '../../messages/cards/plan.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';
 import { listHostProgress } from '../../domain/run/host-progress.ts';
 import { isScheduled, isEnded, type Run, type RunState } from '../../domain/run/run.ts';
@@ -259,7 +260,7 @@ function commandsAfterRun(run: Run): readonly string[] {
   switch (run.state) {
     case 'drafted':
     case 'awaiting-approval':
-      return [approveCommand(run), `reject ${run.id}`];
+      return [formatApproveCommand(run.id, run.plan), `reject ${run.id}`];
     case 'approved':
     case 'running':
       return [`wait ${run.id}`, `abort ${run.id}`];
@@ -282,12 +283,8 @@ function commandsAfterRun(run: Run): readonly string[] {
   }
 }
 
-function approveCommand(run: Run): string {
-  return `approve ${run.id}${requiresBreakGlass(run.plan) ? ' --break-glass "reason"' : ''}`;
-}
-
 function commandsToContinue(run: Run): readonly string[] {
-  if (findApprovalRequest(run) !== undefined) return [approveCommand(run)];
+  if (findApprovalRequest(run) !== undefined) return [formatApproveCommand(run.id, run.plan)];
   return run.explanation?.some((event) => event.code === 'abort-and-plan') === true ? [] : [`resume ${run.id} retry`];
 }
 

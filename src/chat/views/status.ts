@@ -3,7 +3,7 @@
  * and as null in the data.
  */
 import type { StatusData } from '../../domain/json-output.ts';
-import { isHealthy } from '../../domain/diagnosis/health.ts';
+import { isHealthy, listStaleEntries } from '../../domain/diagnosis/health.ts';
 import type { Diagnosis, MemberAssessment } from '../../domain/diagnosis/types.ts';
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
@@ -79,7 +79,9 @@ export function statusMessage(view: StatusView): Message {
       ...(isAllClear(diagnosis) ? [formatHealthySummary(diagnosis)] : findingList.shown).map((each) => text(each)),
       ...memberTableBlocks(diagnosis),
       // What an active run does comes before any advice, which may describe one of its intermediate states.
-      ...(run === null ? adviceBlocks(diagnosis) : [text(...richTextParts(formatStartedRun(run)))]),
+      ...(run === null
+        ? adviceBlocks(diagnosis)
+        : [text(...richTextParts(formatStartedRun(run))), ...fenceBlocks(diagnosis)]),
       footerNote(view, findingList),
     ],
     actions,
@@ -114,11 +116,13 @@ const SETUP_KINDS: ReadonlySet<FindingKind> = new Set(['not-root', 'program-miss
 
 /**
  * Returns the headline for members that are not known to be online. Returns null if there are none, or if the most
- * severe finding is a setup problem that accounts for all of them, which then makes the better headline.
+ * severe finding makes the better headline: a setup problem that accounts for all of them, or a dead member's return.
  */
 function findOutageHeadline(diagnosis: Diagnosis): string | null {
-  const states = listMemberStates(diagnosis);
+  const stale: readonly string[] = listStaleEntries(diagnosis);
+  const states = listMemberStates(diagnosis).filter(({ member }) => !stale.includes(member));
   const worst = findHeadlineFinding(diagnosis);
+  if (worst?.kind === 'dead-member-running') return null;
   const explained: readonly string[] = worst !== null && SETUP_KINDS.has(worst.kind) ? worst.members : [];
   const isExplained = states.every(
     (one) => one.state === 'serving' || (!isOffline(one) && explained.includes(one.member)),
@@ -186,6 +190,11 @@ function memberTableBlocks({ members, findings }: Diagnosis): readonly Block[] {
 
 function adviceBlocks({ findings, remediation }: Triage): readonly Block[] {
   return [...remediationSummaryBlocks(remediation), ...findings.flatMap(configurationFixBlocks)];
+}
+
+/** Fencing a dead member that has returned cannot wait for the end of a run. */
+function fenceBlocks({ remediation }: Triage): readonly Block[] {
+  return remediationSummaryBlocks(remediation.filter(({ findings }) => findings.includes('dead-member-running')));
 }
 
 /** Maximum number of missing members whose YAML is shown on the card. The explanation always has all of them. */

@@ -12,10 +12,6 @@ import { listFailedDials } from './dial-errors.ts';
 import { apiEvidence, logEvidence, memberNames, normalizeAddress, rowEvidence, toSingleLine } from './rule-helpers.ts';
 import { getOutageSeverity, hasLiveDatabase } from './version-skew.ts';
 
-export function identityRules(context: DiagnosisContext): readonly Finding[] {
-  return [...checkSplit(context), ...checkRemoved(context)];
-}
-
 /** Returns the addresses of the members that this member knows, from its raft configuration. */
 function listKnownAddresses({ facts }: ReachableMember): readonly (string | null)[] {
   return (facts.raft ?? []).map(({ address }) => normalizeAddress(address));
@@ -52,7 +48,7 @@ function findRowOf(reader: ReachableMember, node: ReachableMember): NodeRow | un
 }
 
 /** Returns whether the leader behind `reader` exchanges heartbeats with `node`. No clock is involved. */
-function isInContact(context: DiagnosisContext, reader: ReachableMember, node: ReachableMember): boolean {
+export function isInContact(context: DiagnosisContext, reader: ReachableMember, node: ReachableMember): boolean {
   const heartbeats = (reader.facts.nodes?.rows ?? []).map(({ heartbeatMs }) => heartbeatMs ?? 0);
   const row = findRowOf(reader, node);
   return row !== undefined && Math.max(...heartbeats) - (row.heartbeatMs ?? 0) <= getOfflineThresholdMs(context);
@@ -62,7 +58,7 @@ function isInContact(context: DiagnosisContext, reader: ReachableMember, node: R
  * Two members that both read the database live have separate leaders if their tables contradict each other about who is
  * in contact. Different leader names alone can come from an election between the two reads.
  */
-function haveSeparateLeaders(context: DiagnosisContext, a: ReachableMember, b: ReachableMember): boolean {
+export function haveSeparateLeaders(context: DiagnosisContext, a: ReachableMember, b: ReachableMember): boolean {
   if (!hasLiveDatabase(a) || !hasLiveDatabase(b)) return false;
   const disowns = (reader: ReachableMember, node: ReachableMember): boolean =>
     isInContact(context, node, node) && !isInContact(context, reader, node);
@@ -71,7 +67,7 @@ function haveSeparateLeaders(context: DiagnosisContext, a: ReachableMember, b: R
   return leaderOfA !== null && leaderOfB !== null && leaderOfA !== leaderOfB && (disowns(a, b) || disowns(b, a));
 }
 
-function checkSplit(context: DiagnosisContext): readonly Finding[] {
+export function checkSplit(context: DiagnosisContext): readonly Finding[] {
   const foreign = listForeignMembers(context);
   const readers = context.reached.filter(
     (node) => hasLiveDatabase(node) && node.facts.clustered !== false && !foreign.includes(node),
@@ -83,6 +79,7 @@ function checkSplit(context: DiagnosisContext): readonly Finding[] {
     else own.push(node);
   }
   if (groups.length < 2) return [];
+  const dead = memberNames(readers).filter((member) => context.declaredDead.includes(member));
   const removed = readers.filter((node) => readers.some((reader) => findRowOf(reader, node) === undefined));
   return [
     createFinding(
@@ -96,6 +93,7 @@ function checkSplit(context: DiagnosisContext): readonly Finding[] {
             instances: group.reduce((sum, { instances }) => sum + (instances ?? 0), 0),
           })),
           removed: removed.length === readers.length ? [] : memberNames(removed),
+          ...(dead.length === 0 ? {} : { dead }),
         },
       },
       {
@@ -131,7 +129,7 @@ export function listRemovedMembers(context: DiagnosisContext): readonly Reachabl
   );
 }
 
-function checkRemoved(context: DiagnosisContext): readonly Finding[] {
+export function checkRemoved(context: DiagnosisContext): readonly Finding[] {
   const affected = listRemovedMembers(context);
   if (affected.length === 0) return [];
   const running = affected.filter(({ phase }) => phase !== 'stopped');

@@ -36,7 +36,9 @@ function filterByReachability(
   context: DiagnosisContext,
   ...kinds: readonly Reachability['kind'][]
 ): readonly MemberContext[] {
-  return context.members.filter((node) => kinds.includes(node.observation.reach.kind));
+  return context.members.filter(
+    ({ member, observation }) => kinds.includes(observation.reach.kind) && !context.declaredDead.includes(member),
+  );
 }
 
 /** A host that has been silent for this long is not merely rebooting. */

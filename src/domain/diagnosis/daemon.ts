@@ -38,7 +38,7 @@ function hasUnitFailed(node: ReachableMember): boolean {
   return node.facts.unit?.activeState === 'failed';
 }
 
-function isDisabled(node: ReachableMember): boolean {
+export function isDisabled(node: ReachableMember): boolean {
   const file = node.facts.unit?.unitFileState ?? null;
   return node.facts.snap?.disabled === true || file === 'disabled' || (file?.startsWith('masked') ?? false);
 }

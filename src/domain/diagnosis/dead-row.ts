@@ -41,6 +41,7 @@ export function deadRowRules(context: DiagnosisContext): readonly Finding[] {
           held: memberNames(blocked),
           isFatal: isHigher && !nodes.every((node) => node.hasFix === true),
           mayBeGivenUp: canExclude,
+          ...(owners.every(({ member }) => context.declaredDead.includes(member)) ? { isDeclaredDead: true } : {}),
         },
       },
       {

@@ -2,7 +2,7 @@
  * Builds the input of the diagnosis rules: the observation, the chosen nodes table and an assessment of each member.
  * Every rule group takes a `DiagnosisContext` and returns findings. This module produces no findings itself.
  */
-import type { ClusterName } from '../common/ids.ts';
+import type { ClusterName, MemberName } from '../common/ids.ts';
 import {
   UNREADABLE_VERSION,
   type ClusterObservation,
@@ -38,6 +38,8 @@ export interface DiagnosisContext {
   readonly members: readonly MemberContext[];
   /** The members whose probe returned facts. */
   readonly reached: readonly ReachableMember[];
+  /** The members that a run has declared dead. Only `dead-members.ts` reports on them. */
+  readonly declaredDead: readonly MemberName[];
 }
 
 export function buildDiagnosisContext(rawObservation: ClusterObservation, releases: ReleaseTable): DiagnosisContext {
@@ -55,7 +57,8 @@ export function buildDiagnosisContext(rawObservation: ClusterObservation, releas
     const facts = member.observation.facts;
     return facts === null ? [] : [{ ...member, facts }];
   });
-  return { cluster: observation.cluster, observation, releases, rows, members, reached };
+  const declaredDead = (observation.declaredDead ?? []).map(({ member }) => member);
+  return { cluster: observation.cluster, observation, releases, rows, members, reached, declaredDead };
 }
 
 /**

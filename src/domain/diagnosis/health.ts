@@ -1,4 +1,5 @@
 /** Reduces a diagnosis to the four states that monitoring systems use. */
+import type { MemberName } from '../common/ids.ts';
 import type { Diagnosis } from './types.ts';
 
 /** From best to worst. `unknown` outranks `warning`, because a cluster that cannot be probed may be down. */
@@ -27,6 +28,11 @@ export function isHealthy({ findings, checks }: Pick<Diagnosis, 'findings' | 'ch
     checks.every(({ results }) => results.every(({ state }) => state === 'passed')) &&
     findings.every(({ severity }) => severity === 'info')
   );
+}
+
+/** Lists the configured members that are no longer in the cluster and on which its LXD is not known to run. */
+export function listStaleEntries({ findings }: Pick<Diagnosis, 'findings'>): readonly MemberName[] {
+  return findings.flatMap(({ kind, members }) => (kind === 'stale-entry' ? members : []));
 }
 
 /** Returns `unknown` for an empty list, because nothing was checked. */

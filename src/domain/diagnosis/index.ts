@@ -11,6 +11,7 @@ import { buildNextCommand } from '../finding/remediation.ts';
 import { connectivityRules } from './connectivity.ts';
 import { contradictionRules } from './contradictions.ts';
 import { daemonRules } from './daemon.ts';
+import { deadMemberRules, narrowToSurvivors } from './dead-members.ts';
 import { deadRowRules } from './dead-row.ts';
 import {
   findCurrentFatal,
@@ -30,7 +31,7 @@ import { programRules } from './member-program.ts';
 import { membershipRules } from './membership.ts';
 import { mixedVersionRules } from './mixed-versions.ts';
 import { certificateRules } from './certificates.ts';
-import { identityRules } from './cluster-identity.ts';
+import { checkRemoved, checkSplit } from './cluster-identity.ts';
 import { failingReleaseRules } from './failing-release.ts';
 import { isolationRules } from './isolation.ts';
 import { resourceRules } from './resources.ts';
@@ -57,7 +58,7 @@ const RULES: readonly Rule[] = [
   latentSkewRules,
   schemaRules,
   deadRowRules,
-  identityRules,
+  checkRemoved,
   inventoryRules,
   certificateRules,
   membershipRules,
@@ -80,7 +81,7 @@ const RULES: readonly Rule[] = [
 /** Applies every rule to the observation. Deterministic, and never throws. */
 export function runDiagnosisRules(observation: ClusterObservation, releases: ReleaseTable): Diagnosis {
   const context = buildDiagnosisContext(observation, releases);
-  const found = collectFindings(context);
+  const found = [...deadMemberRules(context), ...collectFindings(narrowToSurvivors(context), checkSplit(context))];
   const { checks, incomplete } = evaluateChecks(context, found);
   // Every check that did not pass leads to a finding, so an empty list means that all of them passed.
   const all = [...found, ...incomplete];
@@ -93,14 +94,13 @@ export function runDiagnosisRules(observation: ClusterObservation, releases: Rel
 }
 
 /** The rules for symptoms run last, and only for the members whose state no earlier finding explains. */
-function collectFindings(context: DiagnosisContext): readonly Finding[] {
-  const findings = RULES.flatMap((rule) => rule(context));
+function collectFindings(context: DiagnosisContext, split: readonly Finding[]): readonly Finding[] {
+  const findings = [...split, ...RULES.flatMap((rule) => rule(context))];
   findings.push(...isolationRules(context, getCutOffMembers(findings)));
   findings.push(...heartbeatRules(context, getCutOffMembers(findings)));
   findings.push(...checkUnexplainedOffline(context, getExplainedMembers(context, findings)));
   // After a split there is no single nodes table to compare the members with.
-  const isSplit = findings.some(({ kind }) => kind === 'cluster-split');
-  return isSplit
+  return split.length > 0
     ? findings.filter((finding) => !belongsTo(finding, ['membership', 'versions', 'database', 'heartbeat']))
     : findings;
 }

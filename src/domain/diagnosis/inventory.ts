@@ -71,7 +71,7 @@ function checkInventory(context: DiagnosisContext): readonly Finding[] {
  * Returns whether the cluster agrees on its members: no live read lists others than the chosen table, and no member's
  * raft configuration shows that a dump on disk is outdated.
  */
-function isTableUndisputed(context: DiagnosisContext): boolean {
+export function isTableUndisputed(context: DiagnosisContext): boolean {
   const { rows, observation, reached } = context;
   if (rows === null) return false;
   const toKey = (nodes: readonly { readonly address: string }[]): string =>

@@ -114,7 +114,9 @@ export function isStandalone(node: ReachableMember): boolean {
  * not show these members as blocked, so their problems would otherwise stay hidden.
  */
 function checkEvacuated(context: DiagnosisContext): readonly Finding[] {
-  const affected = context.members.filter((node) => node.row?.state === 'evacuated');
+  const affected = context.members.filter(
+    (node) => node.row?.state === 'evacuated' && !context.declaredDead.includes(node.member),
+  );
   const rows = affected.flatMap((node) => node.row ?? []);
   const stuck = affected.filter((node) =>
     node.reachable ? !isMemberOnline(node) : findSilenceMs(context, node) !== null,

@@ -40,6 +40,8 @@ export function listConflictingReads(
 
 function listCandidates(observation: ClusterObservation): readonly Candidate[] {
   return observation.members.flatMap(({ member, facts }) => {
+    // A member that was declared dead has the table of the old cluster, or of a second one.
+    if (observation.declaredDead?.some((declaration) => declaration.member === member) === true) return [];
     if (facts === null || facts.nodes === null || facts.clustered === false) return [];
     // Skip an empty nodes table, which is a truncated dump, and the table of a standalone server, which has one row
     // without a real address.

@@ -149,6 +149,7 @@ function reportMissingVoters({
     memberNames(voters.members).includes(name),
   );
   const reachable = voters.members.filter((node) => node.reachable && !erased.includes(node.member));
+  const dead = memberNames(voters.members).filter((member) => context.declaredDead.includes(member));
   const [survivor] = [...running, ...voters.standBys.filter(isRunning), ...stopped];
   return createFinding(
     {
@@ -158,6 +159,7 @@ function reportMissingVoters({
         of: 'missing',
         stopped: memberNames(stopped),
         unseen: memberNames(voters.members.filter((node) => !node.reachable)),
+        ...(dead.length === 0 ? {} : { dead }),
         erased,
         failing: memberNames(reachable.filter((node) => !isRunning(node) && node.phase !== 'stopped')),
         running: running.length,

@@ -75,5 +75,6 @@ export const REFUSAL_CODES = [
   'nothing-to-do',
   'not-ok-to-stop',
   'runs-lockstep',
+  'confirm-dead',
 ] as const;
 export type RefusalCode = (typeof REFUSAL_CODES)[number];

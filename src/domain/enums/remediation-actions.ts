@@ -42,6 +42,8 @@ export const REMEDIATION_ACTIONS = [
   'reboot-host',
   'investigate',
   'wait',
+  'fence-member',
+  'remove-member',
 ] as const;
 export type RemediationAction = (typeof REMEDIATION_ACTIONS)[number];
 

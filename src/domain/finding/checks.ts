@@ -4,7 +4,7 @@
  */
 import type { MemberName } from '../common/ids.ts';
 import { CHECK_IDS, type CheckId } from '../enums/check-ids.ts';
-import type { FindingData } from '../message-params/finding-params.ts';
+import type { DeadHostState, FindingData } from '../message-params/finding-params.ts';
 import { FINDING_KINDS, type FindingKind, getFindingTraits } from './finding-kinds.ts';
 import type { Finding, Severity } from './finding.ts';
 
@@ -32,10 +32,20 @@ const INCOMPLETE_PROBE_CHECKS: Readonly<Record<FindingData<'probe-incomplete'>['
   'tables-differ': 'database',
 };
 
+const DEAD_HOST_CHECKS: Readonly<Record<DeadHostState, CheckId>> = {
+  silent: 'ssh',
+  unreadable: 'ssh',
+  uninstalled: 'snap',
+  stopped: 'membership',
+  fenced: 'membership',
+  reinstalled: 'membership',
+};
+
 /** Returns the check that a finding belongs to, or null for a finding that is about none, such as a foreign lock. */
 export function getFindingCheck(finding: FindingData): CheckId | null {
   if (finding.kind === 'probe-incomplete') return INCOMPLETE_PROBE_CHECKS[finding.says.of];
   if (finding.kind === 'check-incomplete') return finding.says.check;
+  if (finding.kind === 'declared-dead' || finding.kind === 'stale-entry') return DEAD_HOST_CHECKS[finding.says.host];
   if (finding.kind === 'unit-failed-or-disabled' && finding.says.of === 'broken') return 'snap';
   return getFindingTraits(finding.kind).check;
 }
@@ -66,7 +76,8 @@ export function sortByCause(findings: readonly Finding[]): readonly Finding[] {
 
 function getCauseRank(finding: Finding): number {
   // Two leaders accept conflicting writes, so nothing else is as urgent.
-  if (finding.kind === 'cluster-split') return -1;
+  if (finding.kind === 'cluster-split') return -2;
+  if (finding.kind === 'dead-member-running') return -1;
   const check = findCauseCheck(finding);
   return check === null ? CHECK_IDS.length : CHECK_IDS.indexOf(check);
 }

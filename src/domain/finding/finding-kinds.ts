@@ -25,9 +25,10 @@ interface FindingTraits {
   readonly blocksVersionChange?: true;
   /**
    * `always`: monitoring reports the finding even at `info` severity, because it sets the stage for an outage. `never`:
-   * monitoring ignores it, because it reflects deliberate work on the cluster.
+   * monitoring ignores it, because it reflects deliberate work on the cluster. `urgent`: monitoring reports it even
+   * during a run, because no run causes it and the damage grows with every write.
    */
-  readonly watch?: 'always' | 'never';
+  readonly watch?: 'always' | 'never' | 'urgent';
   /** The finding is expected while a rolling refresh is in progress. */
   readonly rolling?: true;
   /** The cluster counts as unhealthy while the finding is present, even if every member is online. */
@@ -43,6 +44,7 @@ const FINDING_TRAITS = {
     role: 'root-cause',
     refusal: 'inventory-mismatch',
     blocksVersionChange: true,
+    watch: 'urgent',
     unhealthy: true,
     recoverable: false,
   },
@@ -234,6 +236,17 @@ const FINDING_TRAITS = {
   'pool-unavailable': { check: 'storage', role: 'trouble', blocksVersionChange: true },
   'network-unavailable': { check: 'networks', role: 'trouble' },
   'lxd-warning': { check: null, role: 'advisory' },
+  'dead-member-running': {
+    check: 'membership',
+    role: 'root-cause',
+    refusal: 'inventory-mismatch',
+    blocksVersionChange: true,
+    watch: 'urgent',
+    unhealthy: true,
+    recoverable: false,
+  },
+  'declared-dead': { check: 'membership', role: 'advisory', refusal: 'member-unreachable', recoverable: false },
+  'stale-entry': { check: 'membership', role: 'advisory', recoverable: false },
 } as const satisfies Record<string, FindingTraits>;
 
 export type FindingKind = keyof typeof FINDING_TRAITS;

@@ -49,9 +49,11 @@ interface LifecycleEvents {
     readonly digest: string;
     /** The approver's reason for a break-glass approval. Null for a normal approval. */
     readonly glass: string | null;
+    /** The members whose names the approver typed to confirm that they are dead. Absent if there are none. */
+    readonly dead?: readonly MemberName[];
   };
-  /** A new approval of a paused run. `by` is the approver's identity. `glass` is the break-glass reason, or null. */
-  reapproved: { readonly run: RunId; readonly digest: string; readonly by: string; readonly glass: string | null };
+  /** A new approval of a paused run. `by` is the approver's identity. */
+  reapproved: RunEventFields['approved'] & { readonly by: string };
   refused: {
     readonly run: RunId;
     readonly act: 'approve' | 'reject' | 'vouch';

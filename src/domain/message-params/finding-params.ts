@@ -15,6 +15,7 @@ type FindingParamsByKind = VersionFindingParams &
   ConnectivityFindingParams &
   ProgramFindingParams &
   MembershipFindingParams &
+  DeadMemberFindingParams &
   LeftoverFindingParams &
   SnapFindingParams &
   HostFindingParams &
@@ -188,6 +189,8 @@ interface DatabaseFindingParams {
         readonly stopped: readonly MemberName[];
         /** Voters that Lockstep cannot reach. */
         readonly unseen: readonly MemberName[];
+        /** Those of `unseen` that a run has declared dead. Absent if there are none. */
+        readonly dead?: readonly MemberName[];
         /** Voters whose LXD was reinstalled or removed, so that their copy of the database is gone. */
         readonly erased: readonly MemberName[];
         /** Voters whose daemon is crash-looping or hung. */
@@ -242,6 +245,8 @@ interface DatabaseFindingParams {
     }[];
     /** The members that another group has removed from its nodes table. */
     readonly removed: readonly MemberName[];
+    /** The members that a run has declared dead. Absent if there are none. */
+    readonly dead?: readonly MemberName[];
   };
 }
 
@@ -350,7 +355,38 @@ interface MembershipFindingParams {
      */
     readonly isFatal: boolean;
     readonly mayBeGivenUp: boolean;
+    /** Set if a run has already declared the members dead. */
+    readonly isDeclaredDead?: true;
   };
+}
+
+/**
+ * What the host of a member that the cluster has given up shows, if LXD is not running there.
+ *
+ * - `silent`: it does not respond. `unreadable`: it responds, but the probe fails.
+ * - `stopped`: LXD can start again by itself. `fenced`: LXD is also disabled.
+ * - `uninstalled`, `reinstalled`: LXD is missing, or is no longer clustered.
+ */
+export type DeadHostState = 'silent' | 'unreadable' | 'stopped' | 'fenced' | 'uninstalled' | 'reinstalled';
+
+interface GivenUpParams {
+  readonly host: DeadHostState;
+  /** The run that declared the members dead. Null if they were removed without Lockstep. */
+  readonly run: string | null;
+}
+
+interface DeadMemberFindingParams {
+  'dead-member-running': {
+    /** The runs that declared the members dead. */
+    readonly runs: readonly string[];
+    readonly instances: number;
+    /** The members that only the survivors can reach. */
+    readonly unreachable: readonly MemberName[];
+    /** Whether LXD is stopped and has left instances running. */
+    readonly isOnlyInstances: boolean;
+  };
+  'declared-dead': GivenUpParams;
+  'stale-entry': GivenUpParams;
 }
 
 interface ConnectivityFindingParams {

@@ -31,6 +31,8 @@ export interface Plan extends PlanEffects {
   readonly undoes?: RollbackTarget;
   /** The excluded dead member. Set only for `unblock-dead-row` and for the rollback of such a run. */
   readonly givenUp?: ExcludedMember;
+  /** Configured members that are no longer in the cluster. The run treats them as not configured. */
+  readonly staleEntries?: readonly MemberName[];
   /** Set only for the `upgrade` strategy. */
   readonly upgrade?: UpgradeFacts;
   /** Runs of other Lockstep installations whose locks this run preempts. */
@@ -75,6 +77,18 @@ export type PlanResult =
  */
 export function requiresBreakGlass({ strategy, takesOver }: Pick<Plan, 'strategy' | 'takesOver'>): boolean {
   return isBreakGlass(strategy) || takesOver !== undefined;
+}
+
+const IRREVERSIBLE_OPERATIONS: ReadonlySet<string> = new Set(['remove', 'recover-quorum']);
+
+/** Whether runs of this type give members up as dead, which cannot be undone. */
+export function declaresDead(type: string): boolean {
+  return IRREVERSIBLE_OPERATIONS.has(type);
+}
+
+/** Lists the members that the plan gives up as dead. Every approver must type their names. */
+export function listDeadMembers({ operation }: Pick<Plan, 'operation'>): readonly MemberName[] {
+  return operation !== undefined && declaresDead(operation.name) ? operation.members : [];
 }
 
 /**

@@ -21,13 +21,14 @@ export function draftQuorumRepair(
   context: PlannerContext,
 ): readonly StepDraft[] {
   if (says.of === 'missing') {
-    const { running, stopped, failing, unseen, erased, needed, survivor } = says;
+    const { running, stopped, failing, erased, needed, survivor, dead = [] } = says;
+    const unseen = says.unseen.filter((member) => !dead.includes(member));
     if (stopped.length > 0 && running + stopped.length >= needed) {
       return [withOwnInstructions(context, draftStart(context, stopped))];
     }
     // The findings about the stopped and failing voters have the steps that bring them back.
     const isRepairable = running + stopped.length + failing.length >= needed;
-    if (!isRepairable && unseen.length === 0 && erased.length > 0 && survivor !== null) {
+    if (!isRepairable && unseen.length === 0 && erased.length + dead.length > 0 && survivor !== null) {
       return [draftManual('recover-quorum', [survivor])];
     }
     return [

@@ -33,6 +33,7 @@ const FINDINGS_BY_REFUSAL: Readonly<Partial<Record<RefusalCode, readonly Finding
     'socket-missing',
   ],
   'inventory-mismatch': [
+    'dead-member-running',
     'cluster-split',
     'certificate-mismatch',
     'member-removed',

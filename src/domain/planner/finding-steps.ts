@@ -152,7 +152,23 @@ const STEP_RULES: { readonly [K in FindingKind]: StepRule<K> } = {
   'certificate-expiring': manual('renew-certificate'),
   'certificate-expired': manual('replace-certificate'),
   'peer-unreachable': ({ members, says }, context) => [draftLinkRepair(context, members, says.trouble)],
-  'cluster-split': manual('resolve-split'),
+  // If one side was declared dead, `dead-member-running` has the step.
+  'cluster-split': ({ members, says }) => [
+    says.dead === undefined ? draftManual('resolve-split', members) : draftSymptom(members),
+  ],
+  'dead-member-running': ({ members, says: { unreachable } }) => [
+    { ...draftFence(members), isManual: unreachable.length > 0 },
+  ],
+  'declared-dead': ({ members, says }) => [
+    ...(says.host === 'stopped' ? [draftFence(members)] : []),
+    draftManual('remove-member', members),
+  ],
+  'stale-entry': ({ members, says }) => [
+    {
+      ...(says.host === 'stopped' ? draftFence(members) : draftManual('edit-configuration', members)),
+      isOptional: true,
+    },
+  ],
   'member-unresponsive': ({ members, says }, context) => [
     says.diskError === null ? draftRestart(context, members) : draftManual('investigate', members, 'disk'),
   ],
@@ -192,6 +208,10 @@ function applyRule<K extends FindingKind>(data: FindingData<K>, context: Planner
   return STEP_RULES[data.kind](data, context, finding);
 }
 
+function draftFence(members: FindingData['members']): StepDraft {
+  return draftFix('fence-member', members, runOn(members, { of: 'fence' }));
+}
+
 /** A channel name is member output, so it goes into a command only if it is well-formed. */
 function draftChannelSwitch(members: FindingData['members'], channel: string): StepDraft {
   return /^\w[\w./-]*$/.test(channel)
@@ -199,12 +219,18 @@ function draftChannelSwitch(members: FindingData['members'], channel: string): S
     : draftManual('switch-channel', members);
 }
 
-/** The step is always to bring the member back. Its instructions name the last resort, if that is available now. */
+/**
+ * The step is to bring the member back, unless it was declared dead. Its instructions name the last resort, if that is
+ * available now.
+ */
 function draftDeadRow(
-  { members }: FindingData<'dead-row-blocks'>,
+  { members, says }: FindingData<'dead-row-blocks'>,
   context: PlannerContext,
   finding: Finding,
 ): readonly StepDraft[] {
+  if (says.isDeclaredDead === true) {
+    return suggestsRecovery(finding) ? draftRecovery(context, finding) : [draftManual('remove-member', members)];
+  }
   const bringBack = { ...draftManual('reach-host', members), isPreferred: true } as const;
   if (!suggestsRecovery(finding)) return [withManualFix(context, bringBack, buildManualMemberRemoval(context))];
   const [recovery] = draftRecovery(context, finding);

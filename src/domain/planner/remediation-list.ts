@@ -50,7 +50,8 @@ export function buildRemediationList(context: PlannerContext): RemediationList {
 function draftEntries(context: PlannerContext, finding: Finding): readonly Entry[] {
   return draftFindingSteps(context, finding).map((draft) => {
     const way = draft.way ?? finding.way;
-    return { ...draft, way, sources: new Map([[finding, way]]), isOptional: finding.severity === 'info' };
+    const isOptional = draft.isOptional ?? finding.severity === 'info';
+    return { ...draft, way, sources: new Map([[finding, way]]), isOptional };
   });
 }
 
@@ -58,7 +59,7 @@ function draftEntries(context: PlannerContext, finding: Finding): readonly Entry
 function dropSymptoms(entries: readonly Entry[]): readonly Entry[] {
   const hasCause = entries.some(
     ({ isSymptom, isOptional, blockedBy, action }) =>
-      isSymptom !== true && !isOptional && blockedBy === undefined && action !== 'wait',
+      isSymptom !== true && !isOptional && blockedBy === undefined && action !== 'wait' && action !== 'remove-member',
   );
   return hasCause ? entries.filter(({ isSymptom, action }) => isSymptom !== true && action !== 'wait') : entries;
 }
@@ -110,14 +111,14 @@ function includesMembers(outer: Entry, inner: Entry): boolean {
 /**
  * Steps of equal priority keep the order of their findings, which is by severity and cause. A split brain gets worse
  * with every write, and another Lockstep's run may change anything. A recovery that the planner accepts has passed every
- * guard. Waiting never delays other work.
+ * guard. Neither waiting nor the removal of a dead member delays other work.
  */
 function getPriority({ action, isOptional, blockedBy }: Entry): number {
   if (isOptional) return 5;
-  if (action === 'resolve-split') return 0;
+  if (action === 'resolve-split' || action === 'fence-member') return 0;
   if (action === 'release-lock') return 1;
   if (action === 'recover' && blockedBy === undefined) return 2;
-  return action === 'wait' ? 4 : 3;
+  return action === 'wait' || action === 'remove-member' ? 4 : 3;
 }
 
 /** Orders the entries depth-first, so that each one follows those that establish its unmet needs. */

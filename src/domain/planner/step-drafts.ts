@@ -23,6 +23,8 @@ export interface StepDraft extends RemediationStepParams {
   readonly blockedBy?: readonly Finding[];
   /** The finding is a consequence of another one, so the step is listed only if there is no other. */
   readonly isSymptom?: true;
+  /** The cluster works without the step. By default, that is so if the finding is informational. */
+  readonly isOptional?: boolean;
   /** If another finding drafts the same step, these instructions are the more specific ones. */
   readonly isPreferred?: true;
 }

@@ -36,6 +36,8 @@ const NEEDS_BY_ACTION: Readonly<Record<RemediationAction, readonly Need[]>> = {
   'replace-certificate': [...TO_START, 'clock'],
   'open-cluster-port': ['address'],
   'resolve-split': [],
+  'fence-member': [],
+  'remove-member': ['leader'],
   'recover-quorum': ['ssh', 'free-disk', 'address'],
   recover: ['recovery-checks'],
   'change-version': ['ssh', 'free-disk', 'idle-snapd', 'service', 'no-leftovers'],

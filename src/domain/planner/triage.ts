@@ -1,6 +1,7 @@
 /** Combines diagnosis and planning: produces the findings that users see, and the steps that resolve them in order. */
 import { isHealthy } from '../diagnosis/health.ts';
 import { type Diagnosis, runDiagnosisRules } from '../diagnosis/index.ts';
+import { sortByCause } from '../finding/checks.ts';
 import type { Finding } from '../finding/finding.ts';
 import type { RemediationStep } from '../finding/remediation-step.ts';
 import type { ClusterObservation } from '../observation/observation.ts';
@@ -33,7 +34,7 @@ export function diagnose(observation: ClusterObservation, releases: ReleaseTable
   const { steps, findings } = buildRemediationList(context);
   return {
     ...diagnosis,
-    findings: isHealthy(diagnosis) ? findings.map(markOtherwiseHealthy) : findings,
+    findings: isHealthy(diagnosis) ? findings.map(markOtherwiseHealthy) : sortByCause(findings),
     remediation: offerOperations(context, steps),
   };
 }

@@ -11,7 +11,7 @@ import { assertNever } from '../common/assert-never.ts';
 import { toPrincipal, type Person } from '../common/person.ts';
 import type { AccessDenialParams } from '../message-params/access.ts';
 import type { ClusterConfig } from '../observation/cluster-config.ts';
-import { requiresBreakGlass, type Plan } from '../plan/plan.ts';
+import { declaresDead, listDeadMembers, requiresBreakGlass, type Plan } from '../plan/plan.ts';
 import type { Run } from '../run/run.ts';
 import { isWithinWindow } from './change-window.ts';
 import { isStrategy } from '../enums/strategy-names.ts';
@@ -77,12 +77,29 @@ export function authorize(request: AuthorizationRequest): AuthorizationResult {
 
 /**
  * Returns the cluster with the approval rule for this plan in effect. The rule follows from what the plan does, so a
- * restart that `recover` has planned is approved as a restart.
+ * restart that `recover` has planned is approved as a restart. No setting lets a requester approve a plan that gives
+ * members up as dead.
  */
 export function withApprovalRule(cluster: ClusterConfig, { strategy }: Pick<Plan, 'strategy'>): ClusterConfig {
+  const { approvals } = cluster;
   const subject = isStrategy(strategy) && strategy !== 'upgrade' ? 'recover' : strategy;
-  const rule = cluster.approvals.operations?.[subject];
-  return rule === undefined ? cluster : { ...cluster, approvals: { ...cluster.approvals, ...rule } };
+  const rule = approvals.operations?.[subject];
+  if (!declaresDead(strategy))
+    return rule === undefined ? cluster : { ...cluster, approvals: { ...approvals, ...rule } };
+  // These runs are the most drastic recoveries, so by default they need as many approvals as any other.
+  const required = rule?.required ?? Math.max(approvals.required, approvals.operations?.recover?.required ?? 1);
+  return { ...cluster, approvals: { ...approvals, required, allowRequester: false } };
+}
+
+/**
+ * Whether the approver typed exactly the names of the plan's dead members, in any order and separated by commas or
+ * spaces. For a plan without dead members, nothing may be typed.
+ */
+export function confirmsDeadMembers(plan: Pick<Plan, 'operation'>, typed: string | null): boolean {
+  const dead = listDeadMembers(plan);
+  if (typed === null || dead.length === 0) return typed === null && dead.length === 0;
+  const names = new Set(typed.split(/[\s,]+/).filter((name) => name !== ''));
+  return names.size === dead.length && dead.every((member) => names.has(member));
 }
 
 type BreakGlassFields = Pick<Plan, 'strategy' | 'takesOver'>;

@@ -2,6 +2,7 @@
  * Assesses one probe for monitoring: which findings warrant an incident, which warrant only a warning, and whether a
  * rolling refresh is in progress. The assessment is stateless and depends only on the diagnosis.
  */
+import { listStaleEntries } from '../diagnosis/health.ts';
 import type { MemberAssessment } from '../diagnosis/types.ts';
 import { getFindingTraits, type FindingKind } from '../finding/finding-kinds.ts';
 import type { Finding, Severity } from '../finding/finding.ts';
@@ -44,6 +45,8 @@ export interface Assessment {
   /** Whether every member responded. Only then does the absence of a finding prove anything. */
   readonly complete: boolean;
   readonly anyServes: boolean;
+  /** Set while a member that was declared dead may return, so that probing does not back off. */
+  readonly watchesDead?: true;
 }
 
 /** Returns whether the finding kind is only an advisory, which by itself keeps no member offline. */
@@ -51,7 +54,9 @@ export function isAdvisory(kind: FindingKind): boolean {
   return getFindingTraits(kind).role === 'advisory';
 }
 
-export function assessDiagnosis({ findings, members, remediation }: Triage, at: number): Assessment {
+export function assessDiagnosis(triage: Triage, at: number): Assessment {
+  const { findings, remediation } = triage;
+  const members = triage.members.filter(({ member }) => !listStaleEntries(triage).includes(member));
   const down = new Set(members.filter(isDown).map(({ member }) => member));
   const serious = findings.filter(
     ({ kind, severity }) => severity !== 'info' && getFindingTraits(kind).watch !== 'never',
@@ -71,6 +76,7 @@ export function assessDiagnosis({ findings, members, remediation }: Triage, at: 
     remediation,
     complete: members.every(({ reachable }) => reachable),
     anyServes: members.some(({ phase }) => phase === 'serving'),
+    ...(findings.some(({ kind }) => kind === 'declared-dead') ? { watchesDead: true } : {}),
   };
 }
 

@@ -4,6 +4,7 @@
  * until it clears. It counts as cleared only if every member responded.
  */
 import type { MemberName } from '../common/ids.ts';
+import { FINDING_KINDS, getFindingTraits } from '../finding/finding-kinds.ts';
 import { DAY_MS } from '../time/units.ts';
 import type { Assessment, Alert } from './assessment.ts';
 import type { Suspicion, WatchState } from './watch-state.ts';
@@ -38,8 +39,13 @@ export type WatchNotification =
   | { readonly kind: 'over'; readonly badSince: number | null; readonly goodSince: number };
 
 export interface WatchConditions {
-  /** Why notifications are suppressed. `muted`: a user muted them. `run`: a run is in progress on the cluster. */
+  /**
+   * Why notifications are suppressed. `muted`: a user muted them. `run`: a run is in progress on the cluster, which
+   * suppresses all but the urgent alerts.
+   */
   readonly quiet: 'muted' | 'run' | null;
+  /** Set if a user has muted notifications and a run is in progress too. */
+  readonly isAlsoMuted?: true;
   /** Whether the cluster has an incident that is mitigated but not resolved. */
   readonly isMitigated: boolean;
 }
@@ -62,7 +68,8 @@ export function decideNotifications(
   const updated = {
     ...before,
     aheadSince: refreshSince,
-    silentLooks: assessment.complete ? 0 : before.silentLooks + 1,
+    silentLooks: assessment.complete || assessment.watchesDead === true ? 0 : before.silentLooks + 1,
+    told: rearmUrgentAlerts(before.told, assessment),
   };
   const alerts = isInGracePeriod ? [] : assessment.out;
   const decision =
@@ -80,20 +87,33 @@ function getRefreshStart(before: WatchState, { rolling, complete, at }: Assessme
   return complete ? null : before.aheadSince;
 }
 
-function handleAlerts(before: WatchState, assessment: Assessment, { quiet }: WatchConditions): WatchDecision {
-  const fresh = assessment.out.filter(({ key }) => !before.told.includes(key));
+const URGENT_KINDS = FINDING_KINDS.filter((kind) => getFindingTraits(kind).watch === 'urgent');
+
+/**
+ * Renames the key of an urgent alert that has cleared, so that it is sent again if it recurs. With a dead member, the
+ * cluster as a whole may not count as healthy in between. The key is kept, because the all-clear is still due.
+ */
+function rearmUrgentAlerts(told: readonly string[], { out }: Assessment): readonly string[] {
+  const hasCleared = (key: string): boolean =>
+    URGENT_KINDS.some((kind) => key.startsWith(`${kind}@`)) && !out.some((alert) => alert.key === key);
+  return [...new Set(told.map((key) => (hasCleared(key) ? `cleared:${key}` : key)))];
+}
+
+function handleAlerts(before: WatchState, assessment: Assessment, conditions: WatchConditions): WatchDecision {
+  const { quiet, isAlsoMuted = false } = conditions;
+  // Ignore other problems that are observed during a run, because the run itself may cause them.
+  const out = assessment.out.filter(({ kind }) => quiet !== 'run' || URGENT_KINDS.includes(kind));
+  const fresh = out.filter(({ key }) => !before.told.includes(key));
   const stuck = findStuckRefresh(before, assessment);
   const badSince = before.badSince ?? (stuck === null ? assessment.at : assessment.at - stuck.forMs);
   const state = { ...before, badSince, goodSince: null };
   if (fresh.length === 0) return { state: { ...state, suspicion: null }, notifications: [], again: false };
-  // Ignore problems that are observed during a run, because the run itself may cause them.
-  if (quiet === 'run') return { state: { ...state, suspicion: null }, notifications: [], again: false };
   const isConfirmed = stuck !== null || (before.suspicion !== null && confirmsSuspicion(before.suspicion, fresh));
-  if (isConfirmed && quiet === null) {
-    const notified = [...new Set([...before.told, ...assessment.out.map(({ key }) => key)])];
+  if (isConfirmed && quiet !== 'muted' && !isAlsoMuted) {
+    const notified = [...new Set([...before.told, ...out.map(({ key }) => key)])];
     const notification: WatchNotification = {
       kind: 'trouble',
-      alerts: withSteps(fresh, assessment),
+      alerts: quiet === 'run' ? fresh : withSteps(fresh, assessment),
       lastGood: before.lastGood,
       badSince,
       stuck,

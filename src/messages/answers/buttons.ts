@@ -38,6 +38,15 @@ export function breakGlassPrompt({ id, cluster, plan }: Pick<Run, 'id' | 'cluste
   };
 }
 
+export function confirmDeadLabel(): string {
+  return 'Confirm dead members';
+}
+
+/** Returns the text of the form in which an approver types the dead members. Discord allows 45 characters in a label. */
+export function confirmDeadPrompt({ id }: Pick<Run, 'id'>): { readonly title: string; readonly label: string } {
+  return { title: `Approve run ${id}`, label: 'Names of the dead members (cannot be undone)' };
+}
+
 function formatBreakGlassAction({ givenUp, takesOver }: Plan): string {
   return takesOver === undefined
     ? `exclude ${givenUp?.member ?? 'a member'}`

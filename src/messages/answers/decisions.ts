@@ -1,8 +1,8 @@
 /** Replies to `approve` and `reject`. */
 import type { RunId } from '../../domain/common/ids.ts';
 import type { Run } from '../../domain/run/run.ts';
+import { inflect, listAll } from '../grammar.ts';
 import { formatScheduledTime } from '../time.ts';
-import { type RichText, lxdCommand } from '../../domain/common/rich-text.ts';
 
 export function formatNeedsAnotherApproval(run: RunId): string {
   return `Approved run ${run}. It still needs approval from another approver.`;
@@ -40,11 +40,12 @@ export function formatConfirmStopRequired(stops: number): string {
   return `This plan stops ${stops} running instance${stops === 1 ? '' : 's'}. To approve it, confirm that number with --confirm-stop ${stops}.`;
 }
 
-/** Builds the `approve` command with the option that the plan requires. */
-export function buildApproveCommand(run: RunId, by: { readonly stops: number } | 'glass'): RichText {
-  return by === 'glass'
-    ? lxdCommand(`approve ${run} --break-glass "reason"`)
-    : lxdCommand(`approve ${run} --confirm-stop ${by.stops}`);
+export function formatConfirmDeadRequired(dead: readonly string[], typed: string | null): string {
+  if (dead.length === 0) return 'This plan declares no member dead, so approve it without --confirm-dead.';
+  const declares = `This run declares ${listAll(dead)} dead and cannot be undone.`;
+  return typed === null
+    ? `${declares} To approve it, confirm that ${inflect(dead.length, 'the host is gone for good by typing its name', 'the hosts are gone for good by typing their names, separated by commas')}.`
+    : `${declares} What you typed does not match. Type exactly ${inflect(dead.length, 'that name', 'those names, in any order and separated by commas')}.`;
 }
 
 export function formatClusterNotConfigured(cluster: string): string {

@@ -1,6 +1,7 @@
 /** Text of the approval card and its Details view. */
 import type { PatchParams } from '../../domain/enums/step-kinds.ts';
-import { requiresBreakGlass, type Plan } from '../../domain/plan/plan.ts';
+import { listDeadMembers, requiresBreakGlass, type Plan } from '../../domain/plan/plan.ts';
+import { inflect, listAll } from '../grammar.ts';
 import { formatStrategyName } from '../strategies.ts';
 import { shortVersion } from './values.ts';
 import { getOperationMessages } from '../operations/index.ts';
@@ -42,6 +43,19 @@ export function formatApprovalsNeeded(plan: Plan, approvals: number, isPartlyApp
   return `Needs ${approvals} ${isPartlyApproved ? 'more ' : ''}${approvals === 1 ? 'approval' : 'approvals'} from `;
 }
 
+/**
+ * Formats the `approve` command with every option that the plan requires. The names of dead members are left as a
+ * placeholder, so that they cannot be confirmed by pasting the line.
+ */
+export function formatApproveCommand(run: string, plan: Plan): string {
+  return [
+    `approve ${run}`,
+    ...(plan.instancesStopped === 0 ? [] : [`--confirm-stop ${plan.instancesStopped}`]),
+    ...(listDeadMembers(plan).length === 0 ? [] : ['--confirm-dead NAMES']),
+    ...(requiresBreakGlass(plan) ? ['--break-glass "reason"'] : []),
+  ].join(' ');
+}
+
 export function formatNoApprovers(plan: Plan): string {
   return `an approver, but ${requiresBreakGlass(plan) ? 'approvals.breakGlass is empty' : 'none is configured'}`;
 }
@@ -68,6 +82,10 @@ export const PLAN_CARD = {
   dryRun: () => 'dry run, no approval requested',
   takesOver: (installation: string) => `This plan takes over the cluster from ${installation}. `,
   excludes: (member: string | undefined) => `This plan excludes ${member ?? 'a member'} as dead.`,
+  cannotBeUndone: () => 'This run cannot be undone.',
+  declaresDead: (members: readonly string[]) =>
+    ` It declares ${listAll(members)} dead, and ${inflect(members.length, 'that host', 'those hosts')} must not run LXD again.`,
+  typeNames: () => 'To approve, type the names of the dead members: ',
   neverRecommended: () => ' Lockstep never recommends this strategy.',
   change: () => 'Database change: the recorded API extension count is set to ',
   stepColumns: () => ['', 'step', 'members', 'timeout'],

@@ -11,6 +11,7 @@ import { withPrerequisites } from '../remediation-steps.ts';
 import { CERTIFICATE_FINDING_MESSAGES } from './certificates.ts';
 import { RESOURCE_FINDING_MESSAGES } from './resources.ts';
 import { DAEMON_FINDING_MESSAGES } from './daemon.ts';
+import { DEAD_MEMBER_FINDING_MESSAGES } from './dead-members.ts';
 import { HOST_FINDING_MESSAGES } from './host.ts';
 import { INCOMPLETE_FINDING_MESSAGES } from './incomplete.ts';
 import { LEFTOVER_FINDING_MESSAGES } from './leftovers.ts';
@@ -36,6 +37,7 @@ const FINDING_MESSAGES: FindingMessages<FindingData['kind']> = {
   ...CONNECTIVITY_FINDING_MESSAGES,
   ...PROGRAM_FINDING_MESSAGES,
   ...MEMBERSHIP_FINDING_MESSAGES,
+  ...DEAD_MEMBER_FINDING_MESSAGES,
   ...LEFTOVER_FINDING_MESSAGES,
   ...SNAP_FINDING_MESSAGES,
   ...HOST_FINDING_MESSAGES,

@@ -168,7 +168,7 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
     };
   },
 
-  'dead-row-blocks': ({ members, says: { recorded, extensions, held, isFatal, mayBeGivenUp } }) => {
+  'dead-row-blocks': ({ members, says: { recorded, extensions, held, isFatal, mayBeGivenUp, isDeclaredDead } }) => {
     const names = listTruncated(members);
     const outcome = isFatal ? 'considers itself outdated and exits' : 'waits for the unreachable member';
     return {
@@ -178,12 +178,18 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
         held.length > 0
           ? `That row keeps ${listTruncated(held)} from coming online: ${inflect(held.length, 'it', 'each')} ${outcome}.`
           : `Any member that restarts now finds that row and ${outcome}.`,
-        `The proper fix is to bring ${names} back, or to put all members on the same version.`,
-        `An operator should decide to change that row only if ${names} will never return.`,
+        isDeclaredDead === true
+          ? `${names} ${inflect(members.length, 'was', 'were')} declared dead, so the row will never be updated.`
+          : `The proper fix is to bring ${names} back, or to put all members on the same version. An operator should decide to change that row only if ${names} will never return.`,
       ),
-      act: mayBeGivenUp
-        ? `Bring ${names} back and check again. Only if ${inflect(members.length, 'it is', 'they are')} permanently lost, use break-glass`
-        : `Bring ${names} back. Then run`,
+      act:
+        isDeclaredDead === true
+          ? mayBeGivenUp
+            ? 'Correct the row with break-glass'
+            : `Use the remove command to take ${names} out of the cluster. Then run`
+          : mayBeGivenUp
+            ? `Bring ${names} back and check again. Only if ${inflect(members.length, 'it is', 'they are')} permanently lost, use break-glass`
+            : `Bring ${names} back. Then run`,
     };
   },
 };

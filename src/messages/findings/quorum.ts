@@ -113,7 +113,7 @@ export const QUORUM_FINDING_MESSAGES: FindingMessages<
   'quorum-lost': ({ members, says }) =>
     says.of === 'apart' ? formatDisconnectedVoters(says) : formatMissingVoters(members, says),
 
-  'cluster-split': ({ says: { groups, removed } }) => {
+  'cluster-split': ({ says: { groups, removed, dead } }) => {
     const stale = removed.length === 0 ? null : listTruncated(removed);
     return {
       title: `Split cluster: ${groups.length} groups of members each have their own leader (${groups.map(({ members }) => listTruncated(members)).join('; ')})`,
@@ -126,9 +126,11 @@ export const QUORUM_FINDING_MESSAGES: FindingMessages<
         `This happens when members return after a quorum loss recovery that gave them up. The databases cannot be merged. The Lockstep configuration is not the cause.`,
       ),
       act:
-        (stale === null
-          ? `Decide which group to keep, and stop LXD on every member of the other now`
-          : `Stop LXD on one group now, normally on ${stale}, which the other group has removed`) +
+        (dead !== undefined
+          ? `Stop LXD now on ${listTruncated(dead)}, which ${inflect(dead.length, 'was', 'were')} declared dead`
+          : stale === null
+            ? `Decide which group to keep, and stop LXD on every member of the other now`
+            : `Stop LXD on one group now, normally on ${stale}, which the other group has removed`) +
         `. This also shuts down the instances there: ${FENCE_LXD_COMMAND}. Those members must be reinstalled before they join again. Then run`,
     };
   },
@@ -220,7 +222,8 @@ type DisconnectedVoters = Extract<FindingData<'quorum-lost'>['says'], { readonly
 type MissingVoters = Extract<FindingData<'quorum-lost'>['says'], { readonly of: 'missing' }>;
 
 function formatMissingVoters(members: readonly string[], says: MissingVoters): FindingText {
-  const { stopped, unseen, failing, erased, voters, survivor } = says;
+  const { stopped, failing, erased, voters, survivor, dead = [] } = says;
+  const unseen = says.unseen.filter((member) => !dead.includes(member));
   const isOrAre = (names: readonly string[]): string => `${listTruncated(names)} ${inflect(names.length, 'is', 'are')}`;
   return {
     title: formatMissingVotersTitle(members, says),
@@ -233,15 +236,18 @@ function formatMissingVoters(members: readonly string[], says: MissingVoters): F
       erased.length > 0
         ? `${listTruncated(erased)} no longer ${inflect(erased.length, 'has', 'have')} the cluster database.`
         : null,
+      dead.length > 0
+        ? `${listTruncated(dead)} ${inflect(dead.length, 'was', 'were')} declared dead and must not be started.`
+        : null,
       unseen.length > 0 ? `The state of ${listTruncated(unseen)} is unknown.` : null,
       `${listTruncated(members)} cannot read or change anything until ${voters === 1 ? 'it is' : 'enough voters are'} back, but instances keep running.`,
       `This is not version skew.`,
-      survivor === null || (unseen.length === 0 && erased.length > 0)
+      survivor === null || (unseen.length === 0 && erased.length + dead.length > 0)
         ? null
         : `If ${unseen.length === 0 ? 'the missing voters are' : isOrAre(unseen)} permanently lost, LXD's quorum loss recovery can make one surviving member the only voter, ` +
             `discarding any data that only the lost members had. Do not use it if they might come back, because that would split the cluster.`,
     ),
-    act: `${formatMissingVotersAction(says)}. Then run`,
+    act: `${formatMissingVotersAction({ ...says, unseen, erased: [...erased, ...dead] })}. Then run`,
   };
 }
 

@@ -178,6 +178,10 @@ const RESTORED: Readonly<Record<RunEventFields['restored']['was'], string>> = {
   paused: 'This run may have continued or ended since the backup, so check the members first.',
 };
 
+function formatApprovedRun({ run, digest, dead }: RunEventFields['approved']): string {
+  return `run ${run}, plan digest ${digest}${dead === undefined ? '' : `, confirming ${dead.join(', ')} as dead`}`;
+}
+
 const NEXT_STEP_MESSAGES: EventFormatters<RemediationCode> = {
   decide: ({ run, canBeDone }) => {
     const [retry, done, abort] = [
@@ -200,14 +204,14 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
   about: ({ run }) => `Run ${run}:`,
   stands: ({ run, as }) => `Run ${run} ${STATE_MESSAGES[as]}`,
   ended: ({ run, as, seconds }) => `Run ${run} ${ENDED[as]} after ${formatDuration(seconds * 1000)}.`,
-  approved: ({ run, digest, glass }) =>
-    glass === null
-      ? `Approved run ${run}, plan digest ${digest}.`
-      : `${BREAK_GLASS_PREFIX} approval of run ${run}, plan digest ${digest}: ${glass}`,
-  reapproved: ({ run, digest, glass }) =>
-    glass === null
-      ? `Approved continuing run ${run}, plan digest ${digest}.`
-      : `${BREAK_GLASS_PREFIX} approval to continue run ${run}, plan digest ${digest}: ${glass}`,
+  approved: (approval) =>
+    approval.glass === null
+      ? `Approved ${formatApprovedRun(approval)}.`
+      : `${BREAK_GLASS_PREFIX} approval of ${formatApprovedRun(approval)}: ${approval.glass}`,
+  reapproved: (approval) =>
+    approval.glass === null
+      ? `Approved continuing ${formatApprovedRun(approval)}.`
+      : `${BREAK_GLASS_PREFIX} approval to continue ${formatApprovedRun(approval)}: ${approval.glass}`,
   refused: ({ run, act, reasons }) => {
     const what = act === 'vouch' ? `mark the unfinished steps of run ${run} as done` : `${act} run ${run}`;
     return `Request to ${what} was refused: ${reasons.join(', ')}.`;

@@ -275,6 +275,7 @@ describe('existing findings', () => {
       'daemon-hung',
       'daemon-stopping',
       'database-silent',
+      'dead-member-running',
       'extension-bump-env',
       'inventory-mismatch',
       'lxd-debug',

@@ -162,7 +162,7 @@ describe('cluster address', () => {
 
 describe('nodes table', () => {
   test('reports one or several configured members that have no row', () => {
-    const gone = { reach: UNREACHABLE };
+    const gone = { reach: { kind: 'auth-failed', text: 'denied' } } as const;
     const one = findMismatch(buildObservation({ members: threeMemberSpecs({}, { m3: gone }), row: { m3: null } }));
     expect(one?.members).toEqual(['m3']);
     expect(mismatchText(one)).toContain('m3 is configured but has no row in the nodes table, as after a removal');

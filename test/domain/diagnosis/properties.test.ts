@@ -29,6 +29,7 @@ const KINDS_FOR_UNREACHABLE: ReadonlySet<FindingKind> = new Set([
   'sudo-refused',
   'probe-incomplete',
   'dead-row-blocks',
+  'stale-entry',
   'inventory-mismatch',
   'member-evacuated',
   'member-pending',

@@ -64,6 +64,7 @@ describe('an incident', () => {
       'channel-mismatch',
       'check-incomplete',
       'clock-skew',
+      'declared-dead',
       'disk-low',
       'healing-on',
       'heartbeat-stale',
@@ -79,6 +80,7 @@ describe('an incident', () => {
       'refresh-failed',
       'refresh-in-progress',
       'same-count-different-version',
+      'stale-entry',
       'store-closed',
     ]);
     expect(filterKinds(isAdvisory)).toEqual(advisories);

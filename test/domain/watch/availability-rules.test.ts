@@ -43,6 +43,7 @@ describe('downtime', () => {
       'certificate-expired',
       'cluster-split',
       'database-silent',
+      'dead-member-running',
       'dead-row-blocks',
       'latent-skew',
       'local-schema-newer',

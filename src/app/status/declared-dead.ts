@@ -1,0 +1,119 @@
+/**
+ * Keeps the record of the members that runs have declared dead, and adds it to every probe. It is stored per cluster, so
+ * it outlives the archiving of those runs. A record is written when its run is approved, and takes effect once that run
+ * may have changed a member.
+ */
+import { z } from 'zod';
+import { type ClusterName, requireRunId } from '../../domain/common/ids.ts';
+import { parseJson } from '../../domain/common/json.ts';
+import { reviewDeclarations } from '../../domain/diagnosis/dead-declarations.ts';
+import type { ClusterObservation, DeadDeclaration } from '../../domain/observation/observation.ts';
+import { listDeadMembers } from '../../domain/plan/plan.ts';
+import { hasSentChange } from '../../domain/run/admission.ts';
+import { isEnded, type Run } from '../../domain/run/run.ts';
+import { STEP_TYPES } from '../../lxd/steps/index.ts';
+import { META_KEYS } from '../../ports/meta-keys.ts';
+import { isTransientStoreError } from '../../ports/store.ts';
+import type { AppDeps } from '../context/deps.ts';
+import { lenientArray, STORED_MEMBER } from '../context/stored-schemas.ts';
+
+type Deps = Pick<AppDeps, 'store' | 'releases' | 'log'>;
+type DeadRecord = Omit<DeadDeclaration, 'isRunOpen'>;
+
+const RECORDS = lenientArray(
+  z.object({
+    member: STORED_MEMBER,
+    run: z.string(),
+    at: z.number(),
+    isQuorumRecovery: z.boolean(),
+    rowId: z.number().nullable(),
+    isRemoved: z.boolean(),
+  }),
+);
+
+/** Call this before the approval is stored, so that no run can start without the record. */
+export async function recordDeadMembers({ store, clock }: Pick<AppDeps, 'store' | 'clock'>, run: Run): Promise<void> {
+  const type: string = run.strategy;
+  const common = { run: run.id, at: clock.nowMs(), isQuorumRecovery: type !== 'remove', rowId: null, isRemoved: false };
+  const added = listDeadMembers(run.plan).map((member) => ({ member, ...common }));
+  if (added.length === 0) return;
+  await updateRecords(store, run.cluster, (records) => [...records.filter((one) => one.run !== run.id), ...added]);
+}
+
+export function withDeclaredDead(prober: AppDeps['prober'], deps: Deps): AppDeps['prober'] {
+  return { probe: async (cluster, options) => addDeclarations(deps, await prober.probe(cluster, options)) };
+}
+
+async function addDeclarations(deps: Deps, observation: ClusterObservation): Promise<ClusterObservation> {
+  const records = await loadRecords(deps.store, observation.cluster);
+  if (records.length === 0) return observation;
+  const loaded = await Promise.all(
+    records.map(async (record) => ({ record, run: await deps.store.findRun(requireRunId(record.run)) })),
+  );
+  // Without its run, which has been archived, a record counts.
+  const inEffect = loaded.filter(({ run }) => run === null || mayHaveChangedMembers(run));
+  const declaredDead = reviewDeclarations(
+    {
+      ...observation,
+      declaredDead: inEffect.map(({ record, run }) => ({
+        ...record,
+        // A probe that began during the run says nothing about its result.
+        isRunOpen: run !== null && (!isEnded(run.state) || (run.endedAt ?? 0) > observation.startedAt),
+      })),
+    },
+    deps.releases,
+  );
+  const unused = loaded.filter((one) => !inEffect.includes(one) && one.run !== null && isEnded(one.run.state));
+  const reviewed = [...inEffect, ...unused].map(({ record }) => record);
+  await saveReview(deps, observation.cluster, reviewed, declaredDead);
+  return declaredDead.length === 0 ? observation : { ...observation, declaredDead };
+}
+
+/** An approved run in a restored backup may have been executed after the backup was made. */
+function mayHaveChangedMembers(run: Run): boolean {
+  const isRestored = run.explanation?.some((event) => event.code === 'restored' && event.was !== 'awaiting-approval');
+  return isRestored === true || hasSentChange(STEP_TYPES, run);
+}
+
+/** Replaces the `reviewed` records with those that still hold. If that fails, the next probe reviews them again. */
+async function saveReview(
+  { store, log }: Deps,
+  cluster: ClusterName,
+  reviewed: readonly DeadRecord[],
+  holding: readonly DeadDeclaration[],
+): Promise<void> {
+  if (store.isReadOnly === true) return;
+  const review = (record: DeadRecord): readonly DeadRecord[] => {
+    const isSame = ({ run, member }: DeadRecord): boolean => run === record.run && member === record.member;
+    if (!reviewed.some(isSame)) return [record];
+    return holding.filter(isSame).map(({ rowId, isRemoved }) => ({ ...record, rowId, isRemoved }));
+  };
+  try {
+    await updateRecords(store, cluster, (records) => records.flatMap(review));
+  } catch (error) {
+    if (!isTransientStoreError(error)) throw error;
+    log.warn('failed to update the record of dead members', { cluster, code: error.problem.code });
+  }
+}
+
+async function loadRecords(store: Deps['store'], cluster: ClusterName): Promise<readonly DeadRecord[]> {
+  return RECORDS.safeParse(parseJson(await store.getMeta(META_KEYS.declaredDead(cluster)))).data ?? [];
+}
+
+/** Serializes updates, so that a probe cannot overwrite a record that an approval has just added. */
+const pendingUpdates = new WeakMap<object, Promise<void>>();
+
+function updateRecords(
+  store: Deps['store'],
+  cluster: ClusterName,
+  change: (records: readonly DeadRecord[]) => readonly DeadRecord[],
+): Promise<void> {
+  const update = async (): Promise<void> => {
+    const before = await loadRecords(store, cluster);
+    const text = JSON.stringify(change(before));
+    if (text !== JSON.stringify(before)) await store.setMeta(META_KEYS.declaredDead(cluster), text);
+  };
+  const pending = (pendingUpdates.get(store) ?? Promise.resolve()).then(update, update);
+  pendingUpdates.set(store, pending);
+  return pending;
+}

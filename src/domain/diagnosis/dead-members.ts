@@ -1,0 +1,163 @@
+/**
+ * Rules for configured members that the cluster has given up: those that a run declared dead, and those that it no
+ * longer lists. The other rules see only the survivors, because whatever such a host reports describes the cluster as it
+ * was before, and their usual advice is to start it.
+ */
+import type { MemberName } from '../common/ids.ts';
+import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
+import { buildNextCommand } from '../finding/remediation.ts';
+import type { DeadHostState } from '../message-params/finding-params.ts';
+import type { DeadDeclaration, Reachability } from '../observation/observation.ts';
+import { findSilenceMs, getHeartbeatAgeMs } from './connectivity.ts';
+import { isDisabled } from './daemon.ts';
+import type { DiagnosisContext, MemberContext, ReachableMember } from './diagnosis-context.ts';
+import { isTableUndisputed } from './inventory.ts';
+import { isStandalone } from './membership.ts';
+import { groupBy, memberNames, normalizeAddress, rowEvidence, sshEvidence, unitEvidence } from './rule-helpers.ts';
+
+const SILENT: ReadonlySet<Reachability['kind']> = new Set(['unreachable', 'timed-out', 'lost']);
+
+/**
+ * Returns the context for the other rules. It lacks the members that have left the cluster. A dead member that still has
+ * its row counts as unreachable, because it also counts for the quorum and for LXD's version check.
+ */
+export function narrowToSurvivors(context: DiagnosisContext): DiagnosisContext {
+  const members = context.members
+    .filter((node) => !hasLeft(context, node))
+    .map((node) => (context.declaredDead.includes(node.member) ? toUnreachable(node) : node));
+  const reachable = memberNames(members.filter((node) => node.reachable));
+  return {
+    ...context,
+    observation: { ...context.observation, members: members.map(({ observation }) => observation) },
+    members,
+    reached: context.reached.filter(({ member }) => reachable.includes(member)),
+  };
+}
+
+function toUnreachable(node: MemberContext): MemberContext {
+  const unknown = { installed: null, running: null, version: null, revision: null, hasFix: null, instances: null };
+  const observation = { ...node.observation, reach: { kind: 'unreachable', text: '' }, facts: null } as const;
+  return { ...node, ...unknown, reachable: false, phase: 'unknown', observation };
+}
+
+function findDeclaration({ observation }: DiagnosisContext, member: MemberName): DeadDeclaration | undefined {
+  return observation.declaredDead?.find((declaration) => declaration.member === member);
+}
+
+/** A database dump on disk can be older than the removal, so only a live read overrules the record of one. */
+function hasLeft(context: DiagnosisContext, node: MemberContext): boolean {
+  const declaration = findDeclaration(context, node.member);
+  if (declaration === undefined) return SILENT.has(node.observation.reach.kind) && isUnlisted(context, node);
+  return context.rows?.source === 'live' ? node.row === null : declaration.isRemoved;
+}
+
+/** If the cluster has a member that is not configured, the entry may be that member under a wrong name. */
+function isUnlisted(context: DiagnosisContext, node: MemberContext): boolean {
+  const configured: readonly (string | null)[] = memberNames(context.members);
+  const listed =
+    context.rows === null
+      ? context.reached.flatMap(({ facts }) => (facts.raft ?? []).map(({ name }) => name))
+      : context.rows.rows.map(({ name }) => name);
+  if (listed.length === 0 || listed.includes(node.member)) return false;
+  return listed.every((name) => configured.includes(name)) && (context.rows === null || isTableUndisputed(context));
+}
+
+export function deadMemberRules(context: DiagnosisContext): readonly Finding[] {
+  const givenUp = context.members.filter(
+    (node) => context.declaredDead.includes(node.member) || hasLeft(context, node),
+  );
+  const running = givenUp.filter((node) => context.declaredDead.includes(node.member) && isAlive(context, node));
+  const groups = groupBy(
+    givenUp.filter((node) => !running.includes(node)),
+    (node) => [hasLeft(context, node), getHostState(context, node), findDeclaration(context, node.member)?.run].join(),
+  );
+  return [...reportRunning(context, running), ...groups.flatMap((group) => reportGivenUp(context, group))];
+}
+
+function findReached({ reached }: DiagnosisContext, { member }: MemberContext): ReachableMember | undefined {
+  return reached.find((node) => node.member === member);
+}
+
+/** An LXD that only waits counts too: it forms a second cluster as soon as enough of the others return. */
+function isAlive(context: DiagnosisContext, node: MemberContext): boolean {
+  const reached = findReached(context, node);
+  if (reached === undefined) return isHeardBySurvivors(context, node);
+  const { facts, phase, instances } = reached;
+  if (isStandalone(reached)) return false;
+  if (phase !== 'stopped' && phase !== 'unknown') return true;
+  return facts.process !== null || facts.unit?.activeState === 'active' || (instances ?? 0) > 0;
+}
+
+/** A host can be back on the cluster network while Lockstep cannot log in. */
+function isHeardBySurvivors(context: DiagnosisContext, node: MemberContext): boolean {
+  const ageMs = getHeartbeatAgeMs(context, node);
+  const declaredAt = findDeclaration(context, node.member)?.at ?? 0;
+  if (ageMs !== null && findSilenceMs(context, node) === null && node.observation.at - ageMs > declaredAt) return true;
+  const address = normalizeAddress(node.row?.address ?? null);
+  return context.reached
+    .flatMap(({ facts }) => facts.connectivity?.peers ?? [])
+    .some(
+      (peer) =>
+        peer.result === 'connected' && (peer.name === node.member || normalizeAddress(peer.address) === address),
+    );
+}
+
+function getHostState(context: DiagnosisContext, node: MemberContext): DeadHostState {
+  const reached = findReached(context, node);
+  if (reached === undefined) return SILENT.has(node.observation.reach.kind) ? 'silent' : 'unreadable';
+  if (reached.facts.install === 'absent') return 'uninstalled';
+  if (isStandalone(reached)) return 'reinstalled';
+  return isDisabled(reached) ? 'fenced' : 'stopped';
+}
+
+function listEvidence(context: DiagnosisContext, nodes: readonly MemberContext[]): readonly Evidence[] {
+  return nodes.flatMap((node) => {
+    const reached = findReached(context, node);
+    return [
+      reached === undefined ? sshEvidence(node) : unitEvidence(reached),
+      ...rowEvidence(context, node.row === null ? [] : [node.row]),
+    ];
+  });
+}
+
+function reportRunning(context: DiagnosisContext, affected: readonly MemberContext[]): readonly Finding[] {
+  if (affected.length === 0) return [];
+  return [
+    createFinding(
+      {
+        kind: 'dead-member-running',
+        members: memberNames(affected),
+        says: {
+          runs: [...new Set(affected.flatMap(({ member }) => findDeclaration(context, member)?.run ?? []))],
+          instances: affected.reduce((sum, { instances }) => sum + (instances ?? 0), 0),
+          unreachable: memberNames(affected.filter(({ reachable }) => !reachable)),
+          isOnlyInstances: affected.every(({ phase }) => phase === 'stopped'),
+        },
+      },
+      {
+        severity: 'critical',
+        evidence: listEvidence(context, affected),
+        command: buildNextCommand('status', context.cluster),
+      },
+    ),
+  ];
+}
+
+function reportGivenUp(context: DiagnosisContext, group: readonly MemberContext[]): readonly Finding[] {
+  const [first] = group;
+  if (first === undefined) return [];
+  return [
+    createFinding(
+      {
+        kind: hasLeft(context, first) ? 'stale-entry' : 'declared-dead',
+        members: memberNames(group),
+        says: { host: getHostState(context, first), run: findDeclaration(context, first.member)?.run ?? null },
+      },
+      {
+        severity: 'warning',
+        evidence: listEvidence(context, group),
+        command: buildNextCommand('status', context.cluster),
+      },
+    ),
+  ];
+}

@@ -1,0 +1,213 @@
+/** Members that were declared dead or removed: their findings, the advice, and when a declaration ends. */
+import { describe, expect, test } from 'vitest';
+import { reviewDeclarations } from '../../../src/domain/diagnosis/dead-declarations.ts';
+import { assessHealth, listStaleEntries } from '../../../src/domain/diagnosis/health.ts';
+import type { ClusterObservation, RaftNode } from '../../../src/domain/observation/observation.ts';
+import {
+  buildRaft,
+  buildRecovered,
+  buildSecondCluster,
+  LONG_SILENT,
+  SILENT,
+  withDeclared,
+} from '../../support/dead-members.ts';
+import { diagnoseWithText } from '../../support/diagnosis.ts';
+import { buildObservation, NOW } from '../../support/observation.ts';
+import { RELEASES } from '../../support/releases.ts';
+
+const DEAD = ['m2', 'm3'];
+const REMOVED = { m2: null, m3: null };
+const STOPPED = { daemon: 'stopped', facts: { instances: { running: [] } } } as const;
+const REINSTALLED = { facts: { clustered: false, raft: [], clusterAddress: null } } as const;
+
+function summarize(observation: ClusterObservation): readonly string[] {
+  return diagnoseWithText(observation).findings.map((one) => `${one.severity} ${one.kind} ${one.members.join()}`);
+}
+
+function listSteps(observation: ClusterObservation): readonly string[] {
+  return diagnoseWithText(observation).remediation.map(({ action, members }) => `${action} ${members.join()}`);
+}
+
+function listDeclared(observation: ClusterObservation): readonly string[] {
+  return reviewDeclarations(observation, RELEASES).map(({ member }) => member);
+}
+
+describe('while the dead members are silent', () => {
+  test('the only finding is a warning that leads to their removal', () => {
+    const observation = withDeclared(buildRecovered(), DEAD);
+    expect(summarize(observation)).toEqual(['warning declared-dead m2,m3']);
+    expect(listSteps(observation)).toEqual(['remove-member m2,m3']);
+  });
+
+  test('a recovery that stopped halfway is not answered with the advice to bring them back', () => {
+    const members = [
+      { name: 'm1', daemon: 'waiting', facts: { failedParts: [{ part: 'global', reason: 'timed-out', text: '' }] } },
+      { name: 'm2', ...SILENT },
+      { name: 'm3', ...SILENT },
+    ] as const;
+    const observation = withDeclared(buildObservation({ members }), DEAD);
+    expect(summarize(observation)).toEqual(expect.arrayContaining(['critical quorum-lost m1']));
+    expect(listSteps(observation)).toEqual(['recover-quorum m1', 'remove-member m2,m3']);
+    expect(diagnoseWithText(observation).findings.map(({ next }) => next)).not.toContainEqual(
+      expect.stringMatching(/bring .* back/i),
+    );
+  });
+
+  test('an evacuated one is not waited for', () => {
+    const row = { m2: { ...LONG_SILENT, state: 'evacuated' }, m3: LONG_SILENT } as const;
+    expect(summarize(withDeclared(buildRecovered(SILENT, SILENT, row), DEAD))).toEqual(['warning declared-dead m2,m3']);
+  });
+});
+
+describe('when a dead host is back', () => {
+  test.for(['serving', 'waiting', 'crash-looping'] as const)(
+    'an LXD that is %s is critical and is fenced first',
+    (daemon) => {
+      const diagnosis = diagnoseWithText(withDeclared(buildRecovered({ daemon }), DEAD));
+      expect(diagnosis.findings[0]).toMatchObject({
+        kind: 'dead-member-running',
+        severity: 'critical',
+        members: ['m2'],
+      });
+      expect(diagnosis.findings[0].next).toContain('sudo snap stop --disable lxd');
+      expect(diagnosis.remediation[0]).toMatchObject({
+        action: 'fence-member',
+        isReady: true,
+        commands: [{ member: 'm2', run: { of: 'fence' } }],
+      });
+      expect(diagnosis.rows?.member).toBe('m1');
+    },
+  );
+
+  test('it is also critical after the removal', () => {
+    const observation = withDeclared(buildRecovered({ daemon: 'waiting' }, SILENT, REMOVED), DEAD, { isRemoved: true });
+    expect(summarize(observation)).toEqual(['critical dead-member-running m2', 'warning stale-entry m3']);
+  });
+
+  test('instances that outlive a stopped LXD are critical too', () => {
+    const m2 = { daemon: 'stopped', facts: { instances: { running: [{ pid: 7, name: 'web' }] } } } as const;
+    expect(summarize(withDeclared(buildRecovered(m2), DEAD))[0]).toBe('critical dead-member-running m2');
+  });
+
+  test('a stopped LXD is disabled, never started', () => {
+    const observation = withDeclared(buildRecovered(STOPPED), DEAD);
+    expect(summarize(observation).toSorted()).toEqual(['warning declared-dead m2', 'warning declared-dead m3']);
+    expect(listSteps(observation).toSorted()).toEqual(['fence-member m2', 'remove-member m2', 'remove-member m3']);
+    expect(listSteps(observation)[0]).toBe('fence-member m2');
+  });
+
+  test('a new heartbeat gives it away although SSH fails', () => {
+    const observation = withDeclared(buildRecovered(SILENT, SILENT, { m3: LONG_SILENT }), DEAD);
+    expect(summarize(observation)).toEqual(['critical dead-member-running m2', 'warning declared-dead m3']);
+    expect(summarize(withDeclared(observation, DEAD, { at: NOW - 1000 }))).toEqual(['warning declared-dead m2,m3']);
+  });
+
+  test('so does an open cluster port', () => {
+    const peers = [{ name: 'm2', address: '10.0.0.2:8443', result: 'connected' }] as const;
+    const members = [
+      { name: 'm1', facts: { connectivity: { ownAddress: 'present', peers } } },
+      { name: 'm2', ...SILENT },
+      { name: 'm3' },
+    ] as const;
+    const observation = withDeclared(buildObservation({ members, row: { m2: LONG_SILENT } }), ['m2']);
+    expect(summarize(observation)).toEqual(['critical dead-member-running m2']);
+  });
+});
+
+describe('a second cluster', () => {
+  test('is reported as a split, and the dead side is the one to stop', () => {
+    const observation = withDeclared(buildSecondCluster(), DEAD);
+    expect(summarize(observation)).toEqual(['critical cluster-split m1,m2,m3', 'critical dead-member-running m2,m3']);
+    expect(listSteps(observation)).toEqual(['fence-member m2,m3']);
+    expect(listDeclared(observation)).toEqual(DEAD);
+  });
+
+  test('is critical if only that side is reachable', () => {
+    const survivor = buildObservation({ members: ['m1', 'm2', 'm3'].map((name) => ({ name, ...SILENT })) });
+    const observation = withDeclared(buildSecondCluster(survivor), DEAD);
+    expect(summarize(observation)[0]).toBe('critical dead-member-running m2,m3');
+    expect(assessHealth(diagnoseWithText(observation))).toBe('critical');
+    expect(listDeclared(observation)).toEqual(DEAD);
+  });
+});
+
+describe('a stale entry', () => {
+  const declare = (observation: ClusterObservation) => withDeclared(observation, DEAD, { isRemoved: true });
+
+  test.for([
+    ['silent', SILENT],
+    ['stopped', STOPPED],
+    ['reinstalled', REINSTALLED],
+    ['without LXD', { daemon: 'stopped', facts: { ...STOPPED.facts, install: 'absent', snap: null, unit: null } }],
+    ['refusing the key', { reach: { kind: 'auth-failed', text: 'denied' } }],
+  ] as const)('is only a warning with a host that is %s', ([, host]) => {
+    const observation = declare(buildRecovered(host, host, REMOVED));
+    const diagnosis = diagnoseWithText(observation);
+    expect(summarize(observation)).toEqual(['warning stale-entry m2,m3']);
+    expect(listStaleEntries(diagnosis)).toEqual(DEAD);
+    expect(diagnosis.remediation.every(({ isOptional }) => isOptional)).toBe(true);
+  });
+
+  test('is recognized after a removal without Lockstep', () => {
+    expect(summarize(buildRecovered(SILENT, SILENT, REMOVED))).toEqual(['warning stale-entry m2,m3']);
+  });
+
+  test.for([
+    ['a database dump', {}],
+    ['the raft configuration alone', { rows: null }],
+  ] as const)('is recognized from %s while LXD is down', ([, table]) => {
+    const down = { daemon: 'stopped', facts: { raft: buildRaft('voter', 'stand-by') } } as const;
+    const members = [
+      { name: 'm1', ...down },
+      { name: 'm2', ...down },
+      { name: 'm3', ...SILENT },
+    ];
+    expect(listStaleEntries(diagnoseWithText(buildObservation({ members, row: { m3: null }, ...table })))).toEqual([
+      'm3',
+    ]);
+  });
+
+  test('is not assumed if the entry may be a member under a wrong name', () => {
+    const observation = buildRecovered({}, SILENT, { m3: { name: 'node3' } });
+    expect(summarize(observation)[0]).toBe('critical inventory-mismatch m3');
+  });
+});
+
+describe('a declaration', () => {
+  const buildRejoined = (role: RaftNode['role'], id = 3): ClusterObservation => {
+    const facts = { raft: buildRaft('voter', 'voter', role) };
+    return buildObservation({ members: ['m1', 'm2', 'm3'].map((name) => ({ name, facts })), row: { m3: { id } } });
+  };
+
+  test('records the row, and then its removal', () => {
+    const [first] = reviewDeclarations(withDeclared(buildRecovered(), DEAD), RELEASES);
+    expect(first).toMatchObject({ member: 'm2', rowId: 2, isRemoved: false });
+    const [second] = reviewDeclarations(
+      { ...buildRecovered(SILENT, SILENT, REMOVED), declaredDead: [first] },
+      RELEASES,
+    );
+    expect(second).toMatchObject({ member: 'm2', rowId: 2, isRemoved: true });
+  });
+
+  test.for(['voter', 'stand-by'] as const)('ends once the cluster has taken the member back as a %s', (role) => {
+    expect(listDeclared(withDeclared(buildRejoined(role), ['m3']))).toEqual([]);
+  });
+
+  test('holds for a spare after a quorum recovery, because it still has the old raft configuration', () => {
+    expect(listDeclared(withDeclared(buildRejoined('spare'), ['m3']))).toEqual(['m3']);
+    expect(listDeclared(withDeclared(buildRejoined('spare'), ['m3'], { isQuorumRecovery: false }))).toEqual([]);
+  });
+
+  test('holds while its run is open', () => {
+    expect(listDeclared(withDeclared(buildRejoined('voter'), ['m3'], { isRunOpen: true }))).toEqual(['m3']);
+  });
+
+  test('holds while a survivor cannot be probed', () => {
+    const observation = buildObservation({ members: [{ name: 'm1' }, { name: 'm2', ...SILENT }, { name: 'm3' }] });
+    expect(listDeclared(withDeclared(observation, ['m3']))).toEqual(['m3']);
+  });
+
+  test('ends when the host has joined anew, in any role', () => {
+    expect(listDeclared(withDeclared(buildRejoined('spare', 4), ['m3'], { rowId: 3 }))).toEqual([]);
+  });
+});

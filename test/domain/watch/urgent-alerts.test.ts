@@ -1,0 +1,65 @@
+/** The alerts that monitoring sends even during a run, and how it treats dead members and stale entries. */
+import { expect, test } from 'vitest';
+import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
+import { diagnose } from '../../../src/domain/planner/triage.ts';
+import { assessDiagnosis } from '../../../src/domain/watch/assessment.ts';
+import { decideNotifications, type WatchConditions } from '../../../src/domain/watch/decide.ts';
+import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/watch-state.ts';
+import { buildRecovered, buildSecondCluster, SILENT, withDeclared } from '../../support/dead-members.ts';
+import { buildObservation, NOW, threeMemberSpecs } from '../../support/observation.ts';
+import { RELEASES } from '../../support/releases.ts';
+
+const DEAD = ['m2', 'm3'];
+const QUIET = withDeclared(buildRecovered(), DEAD);
+const RETURNED = withDeclared(buildRecovered({ daemon: 'waiting' }), DEAD);
+
+function watch(observations: readonly ClusterObservation[], conditions: Partial<WatchConditions> = {}) {
+  let state = INITIAL_WATCH_STATE;
+  const sent = observations.flatMap((observation, index) => {
+    const assessment = assessDiagnosis(diagnose(observation, RELEASES), NOW + index * 60_000);
+    const decision = decideNotifications(state, assessment, { quiet: null, isMitigated: false, ...conditions });
+    state = decision.state;
+    return decision.notifications.flatMap((one) =>
+      one.kind === 'over' ? ['over'] : (one.kind === 'trouble' ? one.alerts : one.warnings).map(({ key }) => key),
+    );
+  });
+  return { sent, state };
+}
+
+test('LXD on a dead member is reported during a run, and the stopped survivor is not', () => {
+  const members = threeMemberSpecs({}, { m1: { daemon: 'stopped' }, m2: { daemon: 'waiting' }, m3: SILENT });
+  const observation = withDeclared(buildObservation({ members }), DEAD, { isRunOpen: true });
+  expect(watch([observation, observation, observation], { quiet: 'run' }).sent).toEqual(['dead-member-running@m2']);
+});
+
+test('a split is reported during a run, even if no member was declared dead', () => {
+  const split = buildSecondCluster();
+  expect(watch([split, split], { quiet: 'run' }).sent).toEqual(['cluster-split@m1,m2,m3']);
+});
+
+test('a mute also holds during a run', () => {
+  expect(watch([RETURNED, RETURNED], { quiet: 'run', isAlsoMuted: true }).sent).toEqual([]);
+});
+
+test('a member that returns a second time is reported again', () => {
+  expect(watch([RETURNED, RETURNED, RETURNED, QUIET, RETURNED, RETURNED]).sent).toEqual([
+    'dead-member-running@m2',
+    'dead-member-running@m2',
+  ]);
+});
+
+test('probing does not back off while dead members are silent', () => {
+  expect(watch([QUIET, QUIET, QUIET, QUIET])).toMatchObject({
+    sent: ['declared-dead@m2,m3'],
+    state: { silentLooks: 0 },
+  });
+});
+
+test('stale entries do not hold back the all-clear', () => {
+  const removed = withDeclared(buildRecovered(SILENT, SILENT, { m2: null, m3: null }), DEAD, { isRemoved: true });
+  expect(watch([RETURNED, RETURNED, removed, removed]).sent).toEqual([
+    'dead-member-running@m2',
+    'over',
+    'stale-entry@m2,m3',
+  ]);
+});
