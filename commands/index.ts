@@ -19,6 +19,7 @@ import { okToStop } from './ok-to-stop.ts';
 import { recover } from './recover.ts';
 import { restart } from './restart.ts';
 import { resume } from './resume.ts';
+import { resync } from './resync.ts';
 import { reject } from './reject.ts';
 import { runs } from './runs.ts';
 import { status } from './status.ts';
@@ -54,6 +55,7 @@ export const COMMANDS: readonly Command[] = [
   evacuate,
   restore,
   reboot,
+  resync,
   runs,
   incident,
   timeline,

@@ -43,6 +43,7 @@ const STEP_PARAMS: readonly StepParams[] = [
   { kind: 'reload', run: RUN, waitS: 30, kills: true },
   { kind: 'receive-file', run: RUN, file: 'database', from: 'm1' },
   { kind: 'restart-snapd', run: RUN, waitS: 150 },
+  { kind: 'reset-database', run: RUN },
   { kind: 'await-ready', waitS: 120 },
   { kind: 'healing-off', thresholdS: 60 },
   { kind: 'healing-back', thresholdS: 60 },

@@ -17,6 +17,7 @@ const OPS_COMMANDS: ReadonlySet<string> = new Set([
   'evacuate',
   'restore',
   'reboot',
+  'resync',
   'ok-to-stop',
 ]);
 

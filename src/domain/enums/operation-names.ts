@@ -13,6 +13,7 @@ export const OPERATIONS = [
   'restore',
   'reboot',
   // Disaster recovery
+  'resync',
 ] as const;
 
 export type Operation = (typeof OPERATIONS)[number];

@@ -25,6 +25,7 @@ export const GROUP_BY_STEP: Readonly<Record<StepKind, StepGroup | 'any'>> = {
   restore: 'instances',
   reboot: 'reboot',
   'receive-file': 'disaster',
+  'reset-database': 'disaster',
   'await-online': 'any',
   'await-peer': 'any',
   settle: 'any',

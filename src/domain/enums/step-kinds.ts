@@ -146,6 +146,8 @@ export type StepParams =
     }
   /** Restart snapd, and wait up to `waitS` for it to respond. */
   | { readonly kind: 'restart-snapd'; readonly run: RunId; readonly waitS: number }
+  /** Discard a stopped member's copy of the cluster database, except for its raft term. Requires the run's backup. */
+  | { readonly kind: 'reset-database'; readonly run: RunId }
   /** Run `systemctl start --no-block` on both LXD sockets and the service. */
   | { readonly kind: 'start' }
   /** Wait up to `waitS` for `/internal/ready` to return 200. With `timed`, also report when the API first responded. */

@@ -7,6 +7,7 @@ import type { Operation } from '../enums/operation-names.ts';
 import type { EvacuateTypes, RebootTypes, RestoreTypes } from './evacuation.ts';
 import type { HoldTypes } from './hold.ts';
 import type { RestartTypes } from './restart.ts';
+import type { ResyncTypes } from './resync.ts';
 
 /** For each operation, `options` are the options of its command, and `details` is what the planner worked out. */
 interface OperationTypes {
@@ -16,6 +17,7 @@ interface OperationTypes {
   evacuate: EvacuateTypes;
   restore: RestoreTypes;
   reboot: RebootTypes;
+  resync: ResyncTypes;
 }
 
 /** The options of a command as typed: `true` for a flag. An omitted option is absent. */

@@ -8,6 +8,7 @@ import type { EvacuationRefusals } from './evacuation.ts';
 import type { HoldRefusals } from './hold.ts';
 import type { StopBlocker } from './stop-gate.ts';
 import type { RestartRefusals } from './restart.ts';
+import type { ResyncRefusals } from './resync.ts';
 
 interface FindingRefusals {
   /**
@@ -34,6 +35,7 @@ type RefusalParamsByKind = FindingRefusals &
   EvacuationRefusals &
   HoldRefusals &
   RestartRefusals &
+  ResyncRefusals &
   UpgradeRefusals;
 
 export type RefusalParams<K extends keyof RefusalParamsByKind = keyof RefusalParamsByKind> = {

@@ -8,6 +8,7 @@ import { restore } from './restore.ts';
 import type { OperationRules } from './operation.ts';
 import type { OperationRequest } from '../message-params/operations.ts';
 import { restart } from './restart/index.ts';
+import { resync } from './resync.ts';
 
 const OPERATION_RULES: { readonly [N in Operation]: OperationRules<N> } = {
   restart,
@@ -16,6 +17,7 @@ const OPERATION_RULES: { readonly [N in Operation]: OperationRules<N> } = {
   evacuate,
   restore,
   reboot,
+  resync,
 };
 
 export function getOperationRules<N extends Operation>({ name }: { readonly name: N }): OperationRules<N> {

@@ -28,6 +28,7 @@ import { refresh } from './refresh.ts';
 import { releaseHold } from './release-hold.ts';
 import { reload } from './reload.ts';
 import { removePatch } from './remove-patch.ts';
+import { resetDatabase } from './reset-database.ts';
 import { restore } from './restore.ts';
 import { receiveFile } from './receive-file.ts';
 import { restartSnapd } from './restart-snapd.ts';
@@ -59,6 +60,7 @@ export const STEP_TYPES: { readonly [K in StepKind]: StepType<StepParamsOf<K>> }
   'back-up': backUp,
   'run-sql': runSql,
   'write-patch': writePatch,
+  'reset-database': resetDatabase,
   start,
   reload,
   'restart-snapd': restartSnapd,

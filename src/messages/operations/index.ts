@@ -4,6 +4,7 @@ import { EVACUATE_MESSAGES, RESTORE_MESSAGES } from './evacuation.ts';
 import { HOLD_MESSAGES, UNHOLD_MESSAGES } from './hold.ts';
 import { RESTART_MESSAGES } from './restart.ts';
 import { REBOOT_MESSAGES } from './reboot.ts';
+import { RESYNC_MESSAGES } from './resync.ts';
 import type { OperationMessages } from './types.ts';
 
 const OPERATION_MESSAGES: { readonly [N in Operation]: OperationMessages<N> } = {
@@ -13,6 +14,7 @@ const OPERATION_MESSAGES: { readonly [N in Operation]: OperationMessages<N> } = 
   evacuate: EVACUATE_MESSAGES,
   restore: RESTORE_MESSAGES,
   reboot: REBOOT_MESSAGES,
+  resync: RESYNC_MESSAGES,
 };
 
 const UNKNOWN = 'Unknown to this Lockstep version.';

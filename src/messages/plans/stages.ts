@@ -39,6 +39,8 @@ export function formatStepTypeTitle(strategy: RunType, call: StepParams): string
       return 'Stop LXD and its sockets';
     case 'write-patch':
       return 'Write the database patch';
+    case 'reset-database':
+      return "Discard the member's copy of the database";
     case 'await-patch-consumed':
       return 'Wait for LXD to apply the patch';
     case 'remove-patch':

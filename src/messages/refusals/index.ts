@@ -13,6 +13,7 @@ import { EVACUATION_REFUSALS } from '../operations/evacuation.ts';
 import { HOLD_REFUSALS } from '../operations/hold.ts';
 import { formatStopBlocker } from '../stop-gate.ts';
 import { RESTART_REFUSALS } from '../operations/restart.ts';
+import { RESYNC_REFUSALS } from '../operations/resync.ts';
 
 const REFUSAL_MESSAGES: RefusalMessages<RefusalParams['of']> = {
   finding: ({ finding, as }) => {
@@ -44,6 +45,7 @@ const REFUSAL_MESSAGES: RefusalMessages<RefusalParams['of']> = {
   ...UPGRADE_REFUSALS,
   ...HOLD_REFUSALS,
   ...RESTART_REFUSALS,
+  ...RESYNC_REFUSALS,
   ...EVACUATION_REFUSALS,
 };
 
