@@ -10,7 +10,13 @@ import { listRunSteps, mayHaveRun, type RunStep } from '../../domain/run/steps.t
 import type { CallArguments } from '../../lxd/call.ts';
 import { releaseLease } from '../lease/run-lease.ts';
 import type { RunContext } from '../run-context.ts';
-import { computeExecTimeoutMs, type SendResult, sendCleanup, checkPostcondition } from '../send.ts';
+import {
+  computeExecTimeoutMs,
+  type SendResult,
+  sendCleanup,
+  checkPostcondition,
+  removeTransferFiles,
+} from '../send.ts';
 
 /**
  * Removes the run's patch files and returns a warning for each that may remain. A successful removal is recorded only
@@ -96,5 +102,9 @@ async function sendUnlessDone(
  * run's locks are released last, so that no other installation can interfere.
  */
 export async function releaseMembers(context: RunContext, run: Run): Promise<readonly RunEvent[]> {
-  return [...(await cleanUpUpgrade(context, run)), ...(await releaseLease(context, run))];
+  return [
+    ...(await cleanUpUpgrade(context, run)),
+    ...(await removeTransferFiles(context, run)),
+    ...(await releaseLease(context, run)),
+  ];
 }
