@@ -36,6 +36,9 @@ const FIXED_FACTS: ReadonlySet<PlanFact['of']> = new Set([
 /** Plan facts that change only when a step installs another revision. */
 const BUILD_FACTS: ReadonlySet<PlanFact['of']> = new Set(['build', 'extensions', 'schema', 'extension-names']);
 
+/** `remove` deletes a row, and a quorum recovery is planned from a dump of the nodes table, which may be old. */
+const CHANGES_ROWS: ReadonlySet<string> = new Set(['remove', 'recover-quorum']);
+
 const INSTALLS: ReadonlySet<StepKind> = new Set(['refresh', 'install-staged']);
 const STOPS: ReadonlySet<StepKind> = new Set(['stop-serving', 'stop-not-ready', 'stop-plain']);
 
@@ -80,9 +83,10 @@ function checkFacts({ run, steps, observation, diagnosis }: RemainingStepsContex
   const changingMembers = new Set<string>(
     steps.filter(({ call }) => INSTALLS.has(call.kind)).map(({ member }) => member),
   );
-  const expected = getStoredFacts(run.plan).filter(
-    ({ of, about }) => FIXED_FACTS.has(of) || (BUILD_FACTS.has(of) && !changingMembers.has(about)),
-  );
+  const mayRowsDiffer = CHANGES_ROWS.has(run.strategy);
+  const expected = getStoredFacts(run.plan)
+    .filter(({ of, about }) => FIXED_FACTS.has(of) || (BUILD_FACTS.has(of) && !changingMembers.has(about)))
+    .filter(({ of }) => of !== 'rows' || !mayRowsDiffer);
   const [changed] = listChangedFacts(expected, collectPlanFacts(observation, diagnosis));
   return changed === undefined ? null : { of: 'fact', ...changed };
 }
