@@ -36,6 +36,8 @@ export type ManualTask =
   | 'bring-snaps'
   | 'move-buckets'
   | 'update-zfs'
+  | 'fence-member'
+  | 'remove-by-hand'
   | 'renew-certificate';
 
 /** The run that currently locks a cluster. */
