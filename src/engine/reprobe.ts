@@ -36,7 +36,7 @@ export async function reprobeForPlan(context: RunContext, { plan }: Run): Promis
   const needsRaftLogs = plan.operation !== undefined && getOperationRules(plan.operation).needsRaftLogs === true;
   const [snapshot, maintenance, raftLogs] = await Promise.all([
     reprobeCluster(context),
-    needsMaintenanceFacts(plan.operation) ? deps.maintenance?.read(cluster, members) : undefined,
+    needsMaintenanceFacts(plan.operation) ? deps.maintenance?.read(cluster, members, plan.operation) : undefined,
     needsRaftLogs ? deps.raftLogs?.read(cluster, members) : undefined,
   ]);
   return { ...snapshot, ...(maintenance && { maintenance }), ...(raftLogs && { raftLogs }) };

@@ -15,7 +15,7 @@ import type { PlannerResult } from '../../domain/planner/planner-result.ts';
 import { buildIncidentDetails } from '../incident/incidents.ts';
 
 /** The values of the options that every operation has. */
-interface OperationValues {
+export interface OperationValues {
   readonly at: string | null;
   readonly reason: string | null;
   readonly 'dry-run': boolean;
@@ -53,7 +53,8 @@ export async function planRequestedOperation(
   run: RunId | null,
 ): Promise<PlannerResult> {
   const reached = observation.members.filter(({ facts }) => facts !== null).map(({ member }) => member);
-  const maintenance = (needsMaintenanceFacts(request) ? await deps.maintenance?.read(cluster, reached) : null) ?? [];
+  const maintenance =
+    (needsMaintenanceFacts(request) ? await deps.maintenance?.read(cluster, reached, request) : null) ?? [];
   const raftLogs = getOperationRules(request).needsRaftLogs ? await deps.raftLogs?.read(cluster, reached) : undefined;
   const settings = { cluster, releases: deps.releases, instances: 'keep', confirmStop: 'at-approval', run } as const;
   const host = deps.ownHost === undefined ? {} : { ownHost: deps.ownHost };

@@ -15,7 +15,7 @@ import { buildPlannerContext, type PlannerContext, type StrategyInput } from '..
 import type { Reason } from '../strategies/shared/reasons.ts';
 import { withCurrentSchema } from '../strategies/shared/targets.ts';
 import { listSteps, toAccessReason } from './access.ts';
-import { buildBaseline, findHealingChange, numberStages } from './assemble.ts';
+import { buildBaseline, findHealingChange, findStaleEntries, numberStages } from './assemble.ts';
 import { predictAutostarts } from './autostart.ts';
 import type { PlannerResult } from './planner-result.ts';
 import { selectRefusalRemediation } from './refusal-remediation.ts';
@@ -33,7 +33,10 @@ export function planOperation(
   const rules = getOperationRules(request);
   const blockers = rules.findBlockers(context, request);
   const steps = blockers.length === 0 ? listSteps(rules.stages(context, request)) : null;
-  const problems = findAccessProblems(input.cluster, input.observation, steps);
+  const skipped = rules.skippedMembers?.(context, request) ?? [];
+  const { observation } = context.input;
+  const members = observation.members.filter(({ member }) => !skipped.includes(member));
+  const problems = findAccessProblems(input.cluster, { ...observation, members }, steps);
   if (blockers.length + problems.length === 0) {
     return { kind: 'plan', plan: buildPlan(context, request, stepTypes), recommended: false, alternatives: [] };
   }
@@ -80,6 +83,7 @@ function buildPlan(context: PlannerContext, request: OperationRequest, stepTypes
     strategy: name,
     operation: { name, members, options, details, ...(skipped.length === 0 ? {} : { skipped }) },
     ...findHealingChange(stages),
+    ...findStaleEntries(context, members),
     instancesPolicy: 'keep',
     stages,
     baseline: buildOperationBaseline(context, request),

@@ -5,9 +5,11 @@
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import type { AccessProblem } from '../../domain/message-params/member-access.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import { listSkippedMembers } from '../../domain/plan/plan.ts';
 import { buildReadOnlyProblem, findAccessProblems, isReadOnly } from '../../domain/policy/member-access.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { listRunSteps, type RunStep } from '../../domain/run/steps.ts';
+import { withoutMembers } from '../../domain/strategies/shared/stale-entries.ts';
 import { formatAccessFixes, formatAccessProblem } from '../../messages/member-access.ts';
 import { reprobeCluster } from '../reprobe.ts';
 import type { RunContext } from '../run-context.ts';
@@ -25,7 +27,8 @@ export function checkAccessMode(context: RunContext, run: Run): RunEvent | null 
 export async function checkMemberAccess(context: RunContext, run: Run): Promise<RunEvent | null> {
   const cluster = getCurrentCluster(context);
   if (cluster.ssh.access !== 'restricted') return checkAccessMode(context, run);
-  const { observation } = await reprobeCluster({ ...context, cluster });
+  const leftOut = [...listSkippedMembers(run.plan), ...(run.plan.staleEntries ?? [])];
+  const { observation } = await reprobeCluster({ ...context, cluster: withoutMembers(cluster, leftOut) });
   const problems = findAccessProblems(cluster, observation, listRemainingSteps(run));
   return problems.length === 0 ? null : toEvent(problems);
 }
