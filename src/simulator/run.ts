@@ -24,12 +24,13 @@ import {
   writeInfo,
 } from './host/saved-state.ts';
 import type { SimulatorInfo } from './host/saved-state.ts';
-import { openBlackHole, openMemberServer } from './host/ssh-server.ts';
+import { openMemberServer } from './host/ssh-server.ts';
 import type { MemberServer } from './host/ssh-server.ts';
+import { isPoweredOff } from './model/network.ts';
 import type { SimulatedCluster, SimulatedMember } from './model/types.ts';
 import type { World } from './model/world.ts';
 import { findScenario } from './scenarios.ts';
-import type { Scenario } from './scenarios.ts';
+import type { Scenario } from './scenario-actions.ts';
 
 export interface SimulatorOptions {
   readonly scenario: string;
@@ -206,14 +207,14 @@ async function openServer(
 ): Promise<MemberServer> {
   const host = getMemberHost(index);
   const port = before.find((endpoint) => endpoint.name === member.name)?.port ?? 0;
-  if (member.faults.partitioned) return openBlackHole(host, port);
   return openMemberServer({
     host,
     port,
     hostKey: ensureKey(layout, member.name).private,
     clientKey,
     onActivity,
-    isOff: () => member.power === 'off',
+    isOff: () => isPoweredOff(member),
+    isSilent: () => member.faults.partitioned || member.power === 'lost',
     start(command, input) {
       const path = findUnprefixedPath(`${command}\n${input ?? ''}`);
       if (path === null) {

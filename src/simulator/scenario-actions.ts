@@ -4,15 +4,34 @@
  */
 import { executeSql } from './model/sql.ts';
 import { mapNodes } from './model/tables.ts';
-import { advance } from './model/advance.ts';
+import { advance, killDaemon } from './model/advance.ts';
 import type { SeriesBuilds } from './builds.ts';
 import { evacuateInstances } from './model/daemon.ts';
+import { GLOBAL_DIR, listClosedSegments } from './model/raft-log.ts';
+import { replicateChanges } from './model/raft.ts';
+import { cutPower } from './model/reboot.ts';
 import { addChange, linkRevision, buildRefreshSteps } from './model/snapd.ts';
 import type { SimulatedMember } from './model/types.ts';
 import { runStartScript, startSockets, startUnit, stopUnit } from './model/unit.ts';
 import { allocateRecordPid, PATCH_FILE, requireMember } from './model/world.ts';
 import type { World } from './model/world.ts';
 import { SESSION_CMDLINE } from './processes.ts';
+
+export interface Scenario {
+  readonly name: string;
+  /** A one-sentence description for the help output. */
+  readonly summary: string;
+  /** The number of members. Defaults to 3. */
+  readonly size?: number;
+  /**
+   * `fixed` uses releases that have LXD's version skew fix (canonical/lxd#15314), regardless of the requested series.
+   */
+  readonly pair?: 'fixed';
+  /** Start the cluster on the older build instead of the newer one. */
+  readonly from?: 'lower';
+  /** Plays the scenario on a healthy cluster. It may take at most 100 s of simulated time. */
+  readonly play: (actions: ScenarioActions) => void;
+}
 
 export interface ScenarioActions {
   readonly world: World;
@@ -39,6 +58,12 @@ export interface ScenarioActions {
   closeSessions(name: string): void;
   /** Starts a snapd auto-refresh that never finishes. */
   pendingChange(name: string): void;
+  /** The hosts lose power at the same moment, and stay off. */
+  cutPower(names: readonly string[]): void;
+  /** Kills the member's daemon, makes a change to its files, and lets systemd restart it. Instances keep running. */
+  whileStopped(name: string, change: () => void): void;
+  /** Cuts off the second half of the newest closed segment of the member's raft log. */
+  truncateSegment(name: string): void;
 }
 
 export function createScenarioActions(world: World, builds: SeriesBuilds): ScenarioActions {
@@ -78,6 +103,7 @@ export function createScenarioActions(world: World, builds: SeriesBuilds): Scena
     writePatch: (name, text) => world.disk(requireMember(state, name)).write(PATCH_FILE, text),
     sql(text) {
       state.database = executeSql(state.database, text, state.now).database;
+      replicateChanges(world);
     },
     evacuate(name) {
       state.database = mapNodes(state.database, (row) => (row['name'] === name ? { ...row, state: 2 } : row));
@@ -96,6 +122,18 @@ export function createScenarioActions(world: World, builds: SeriesBuilds): Scena
     pendingChange(name) {
       const change = { kind: 'auto-refresh', summary: 'Auto-refresh snap "lxd"', steps: [{ kind: 'stuck' }] } as const;
       addChange(world, requireMember(state, name), change);
+    },
+    cutPower: (names) => forEachMember(names, (member) => cutPower(world, member)),
+    whileStopped(name, change) {
+      killDaemon(world, requireMember(state, name), 'KILL');
+      change();
+    },
+    truncateSegment(name) {
+      const disk = world.disk(requireMember(state, name));
+      const path = `${GLOBAL_DIR}/${listClosedSegments(disk).at(-1) ?? ''}`;
+      const segment = disk.readBytes(path);
+      if (segment === null) throw new Error(`${name} has no closed raft segment`);
+      disk.write(path, segment.subarray(0, Math.floor(segment.length / 2)));
     },
   };
 }

@@ -3,27 +3,12 @@
  * it. The names and end states match those of the lab tests, which use real LXD daemons, so that the two can be
  * compared.
  */
+import { DISASTER_SCENARIOS } from './disaster-scenarios.ts';
 import { REBOOT_REQUIRED_FILE } from './model/reboot.ts';
 import { killDaemon } from './model/advance.ts';
 import { addCompletedChange } from './model/snapd.ts';
 import { requireBuild } from './model/world.ts';
-import type { ScenarioActions } from './scenario-actions.ts';
-
-export interface Scenario {
-  readonly name: string;
-  /** A one-sentence description for the help output. */
-  readonly summary: string;
-  /** The number of members. Defaults to 3. */
-  readonly size?: number;
-  /**
-   * `fixed` uses releases that have LXD's version skew fix (canonical/lxd#15314), regardless of the requested series.
-   */
-  readonly pair?: 'fixed';
-  /** Start the cluster on the older build instead of the newer one. */
-  readonly from?: 'lower';
-  /** Plays the scenario on a healthy cluster. It may take at most 100 s of simulated time. */
-  readonly play: (actions: ScenarioActions) => void;
-}
+import type { Scenario, ScenarioActions } from './scenario-actions.ts';
 
 /** Downgrades every member, so that all of them fail the startup check and crash-loop. */
 function downgradeAll(actions: ScenarioActions): void {
@@ -341,6 +326,7 @@ export const SCENARIOS: readonly Scenario[] = [
       downgradeAll(actions);
     },
   },
+  ...DISASTER_SCENARIOS,
   {
     name: 'large',
     summary: 'like downgraded-all, with 16 members',

@@ -21,7 +21,7 @@ import { prepareScenario, writeFaults } from '../../src/simulator/host/prepare.t
 import { findUnprefixedPath, spawnScript } from '../../src/simulator/host/run-script.ts';
 import { saveSimulation } from '../../src/simulator/host/saved-state.ts';
 import { shellQuote } from '../../src/simulator/host/shell-quote.ts';
-import { runHeartbeat } from '../../src/simulator/model/raft.ts';
+import { runHeartbeat } from '../../src/simulator/model/heartbeat.ts';
 import { findChangeInProgress } from '../../src/simulator/model/snapd.ts';
 import type { SimulatedMember } from '../../src/simulator/model/types.ts';
 import { retryPool } from '../../src/simulator/model/warnings.ts';

@@ -9,7 +9,8 @@ import { planRecovery } from '../../src/domain/planner/index.ts';
 import { diagnose } from '../../src/domain/planner/triage.ts';
 import { releaseTable } from '../../src/lxd/data/index.ts';
 import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
-import { COMMON_DIR, DAMAGED_SEGMENT_FILE, DATABASE_DIR } from '../../src/simulator/model/world.ts';
+import { GLOBAL_DIR } from '../../src/simulator/model/raft-log.ts';
+import { COMMON_DIR } from '../../src/simulator/model/world.ts';
 import { bootCluster } from '../../src/simulator/scenario-actions.ts';
 import { type AdvisedCluster, type CommandResult, followAdvice } from '../contract/follow-advice.ts';
 import { aCluster } from '../support/cluster.ts';
@@ -35,8 +36,8 @@ function runSimpleCommand(simulation: Simulation, name: string, command: string)
     disk.write(`${COMMON_DIR}/state`, 'crashed\n');
     return SUCCESS;
   }
-  if (command.startsWith('sudo mv ') && command.includes(` /${DATABASE_DIR}/global `)) {
-    for (const file of [DAMAGED_SEGMENT_FILE, `${DATABASE_DIR}/global/db.bin`]) disk.remove(file);
+  if (command.startsWith('sudo mv ') && command.includes(` /${GLOBAL_DIR} `)) {
+    for (const file of disk.list(GLOBAL_DIR)) disk.remove(`${GLOBAL_DIR}/${file}`);
     return SUCCESS;
   }
   const expanded = command.replace(/\$\(sudo cat \/(\S+)\)/, (_, path: string) => disk.read(path)?.trim() ?? '');

@@ -1,13 +1,14 @@
 /** Everyday faults on simulated members, for the tests that follow Lockstep's advice. They mirror `test/lab/faults.ts`. */
 import { expect } from 'vitest';
 import { killDaemon } from '../../src/simulator/model/advance.ts';
-import { CLUSTER_CERTIFICATE_FILE, SERVER_CERTIFICATE } from '../../src/simulator/model/certificates.ts';
+import { writeKeyPair } from '../../src/simulator/model/certificates.ts';
+import { createKeyPair } from '../../src/simulator/model/key-pair.ts';
+import { removeMember } from '../../src/simulator/model/membership.ts';
 import { updateLeader } from '../../src/simulator/model/raft.ts';
-import { executeSql } from '../../src/simulator/model/sql.ts';
 import { listNodeRows } from '../../src/simulator/model/tables.ts';
 import type { SimulatedMember } from '../../src/simulator/model/types.ts';
 import { startSockets, startUnit } from '../../src/simulator/model/unit.ts';
-import { DAMAGED_SEGMENT_FILE, DATABASE_DIR, requireMember, type World } from '../../src/simulator/model/world.ts';
+import { requireMember, type World } from '../../src/simulator/model/world.ts';
 import type { ScenarioActions } from '../../src/simulator/scenario-actions.ts';
 import { FAULTS, type Fault, type ManualRepair } from '../contract/follow-advice.ts';
 
@@ -55,31 +56,19 @@ function removePoolDirectory(actions: ScenarioActions, member: SimulatedMember):
 }
 
 function replaceCertificate(actions: ScenarioActions, member: SimulatedMember): void {
-  whileStopped(actions, member, () => actions.world.disk(member).write(CLUSTER_CERTIFICATE_FILE, SERVER_CERTIFICATE));
+  const pair = createKeyPair({ serial: 3, notBefore: 0, notAfter: Date.parse('2099-12-31') });
+  whileStopped(actions, member, () => writeKeyPair(actions.world, member, pair));
 }
 
 function damageRaftSegment(actions: ScenarioActions, member: SimulatedMember): void {
-  whileStopped(actions, member, () => actions.world.disk(member).write(DAMAGED_SEGMENT_FILE, 'damaged\n'));
+  whileStopped(actions, member, () => actions.truncateSegment(member.name));
 }
 
-/**
- * Runs `lxc cluster remove --force` while the member is down, and starts it again. If only two members remain, LXD
- * keeps the leader as the only voter.
- */
-function removeMember(actions: ScenarioActions, member: SimulatedMember): void {
-  const { world } = actions;
+/** Runs `lxc cluster remove --force` while the member is down, and starts it again. */
+function removeStoppedMember(actions: ScenarioActions, member: SimulatedMember): void {
   whileStopped(actions, member, () => {
     actions.advanceSeconds(1);
-    member.faults.removed = true;
-    actions.sql(`DELETE FROM nodes WHERE name = '${member.name}'`);
-    const remaining = world.state.members.filter((one) => one !== member);
-    const demoted = remaining.length === 2 ? remaining.find(({ name }) => name !== world.state.leader) : undefined;
-    if (demoted !== undefined) demoted.role = 'spare';
-    const sql = `DELETE FROM raft_nodes WHERE name = '${member.name}'; UPDATE raft_nodes SET role = 2 WHERE name = '${demoted?.name ?? ''}'`;
-    for (const one of remaining) {
-      one.local = executeSql(one.local, sql, world.state.now).database;
-      world.disk(one).write(`${DATABASE_DIR}/local.db`, JSON.stringify(one.local));
-    }
+    expect(removeMember(actions.world, actions.world.state, member.name)).toBe(true);
   });
 }
 
@@ -99,7 +88,7 @@ const MODELS: Readonly<Record<SimulatedFault, FaultModel>> = {
       actions.advanceSeconds(20);
     },
   },
-  'removed member that returns': { inject: removeMember, repair: ['retire-member', {}] },
+  'removed member that returns': { inject: removeStoppedMember, repair: ['retire-member', {}] },
   'evacuated member that is stopped': {
     inject(actions, member) {
       actions.evacuate(member.name);
@@ -176,9 +165,11 @@ export function listRepairs(
 
 /** Checks the model itself, so that a wrong "healthy" cannot pass. */
 export function expectWorking({ state }: World): void {
-  const members = state.members.filter(({ faults }) => faults.removed !== true);
+  const members = state.members.filter(({ name }) => !state.members.some((one) => one.distrusted?.includes(name)));
+  expect(state.splits).toEqual([]);
+  expect(new Set(members.map(({ daemon }) => daemon?.certificate?.fingerprint)).size).toBe(1);
   for (const member of members) {
-    expect(member.daemon, member.name).toMatchObject({ phase: 'serving', hasOtherCertificate: false });
+    expect(member.daemon, member.name).toMatchObject({ phase: 'serving' });
     expect(member.daemon?.frozen, member.name).not.toBe(true);
     const { firewalled, addressLost, poolMissing, freeBytes } = member.faults;
     expect([firewalled, addressLost, poolMissing, freeBytes === 0], member.name).not.toContain(true);

@@ -8,6 +8,7 @@ import {
   existsSync,
   linkSync,
   mkdirSync,
+  readdirSync,
   renameSync,
   rmSync,
   symlinkSync,
@@ -17,7 +18,7 @@ import {
 import { dirname, join } from 'node:path';
 import type { Build, SimulatedMember } from '../model/types.ts';
 import type { MemberDisk } from '../model/world.ts';
-import { readText, writeAtomic } from './files.ts';
+import { readBytes, readText } from './files.ts';
 import type { SimulatorLayout } from './layout.ts';
 
 /**
@@ -85,12 +86,17 @@ export function createHostDisk(layout: SimulatorLayout, member: SimulatedMember)
   };
   return {
     read: (path) => readText(join(root, path)),
-    write(path, text, at) {
+    readBytes: (path) => readBytes(join(root, path)),
+    list: (directory) => (existsSync(join(root, directory)) ? readdirSync(join(root, directory)).sort() : []),
+    write(path, content, at) {
+      // The draft is outside the root, so that a script that archives or measures a directory never sees it.
+      const draft = `${root}.draft`;
       const full = preparePath(path);
-      writeAtomic(full, text);
-      if (at !== undefined) utimesSync(full, at / 1000, at / 1000);
+      writeFileSync(draft, content, { mode: 0o600 });
+      if (at !== undefined) utimesSync(draft, at / 1000, at / 1000);
+      renameSync(draft, full);
     },
-    append: (path, text) => appendFileSync(preparePath(path), text, { mode: 0o600 }),
+    append: (path, content) => appendFileSync(preparePath(path), content, { mode: 0o600 }),
     remove: (path) => rmSync(join(root, path), { force: true }),
     link(path, target) {
       const full = preparePath(path);

@@ -2,8 +2,12 @@
 import { chmodSync, existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 
 export function readText(path: string): string | null {
+  return readBytes(path)?.toString() ?? null;
+}
+
+export function readBytes(path: string): Buffer | null {
   try {
-    return readFileSync(path, 'utf8');
+    return readFileSync(path);
   } catch {
     return null;
   }

@@ -10,18 +10,18 @@ import { buildLxdBinary } from '../binary.ts';
 import { allBuilds, getSeriesBuilds } from '../builds.ts';
 import type { Series, SeriesBuilds } from '../builds.ts';
 import { advance } from '../model/advance.ts';
-import { installCertificates } from '../model/certificates.ts';
+import { installCertificates, loadCertificate } from '../model/certificates.ts';
 import { initializeWorld, createClusterState } from '../model/create.ts';
 import { createMemoryDisk } from '../model/memory-disk.ts';
 import type { MemoryDisk } from '../model/memory-disk.ts';
+import { createLogs, updateLeader } from '../model/raft.ts';
 import { writeBootId } from '../model/reboot.ts';
 import { TIMING } from '../model/timing.ts';
 import type { SimulatedCluster, SimulatedMember } from '../model/types.ts';
 import { COMMON_DIR } from '../model/world.ts';
 import type { MemberDisk, Processes, World } from '../model/world.ts';
 import { instanceCmdline, LXCFS_CMDLINE, lxcfsPids, SESSION_CMDLINE } from '../processes.ts';
-import type { Scenario } from '../scenarios.ts';
-import { bootCluster, createScenarioActions } from '../scenario-actions.ts';
+import { bootCluster, createScenarioActions, type Scenario } from '../scenario-actions.ts';
 import { createHostDisk, snapFileName } from './disk.ts';
 import { writeAtomic } from './files.ts';
 import type { SimulatorLayout } from './layout.ts';
@@ -179,6 +179,11 @@ export function attachProcesses(layout: SimulatorLayout, world: World, nowMs: nu
     installCertificates(world, member);
     attachDaemon(world, member);
   }
+  if (state.log.index > 0) return;
+  // The state was saved by a Lockstep version whose simulator had no raft logs and loaded no certificates.
+  createLogs(world);
+  for (const member of state.members) loadCertificate(world, member);
+  updateLeader(world);
 }
 
 function attachDaemon(world: World, member: SimulatedMember): void {

@@ -5,8 +5,8 @@
 import { rmSync } from 'node:fs';
 import type { Series } from '../builds.ts';
 import { hasKeys, parseJsonAs } from '../json.ts';
-import { createHostState } from '../model/create.ts';
-import { createResourceTables, listNodeRows } from '../model/tables.ts';
+import { createHostState, INITIAL_RAFT_STATE } from '../model/create.ts';
+import { createResourceTables, listNodeRows, STORAGE_TABLES } from '../model/tables.ts';
 import type { SimulatedCluster } from '../model/types.ts';
 import type { MemberEndpoint } from './config-files.ts';
 import { readText, writeAtomic } from './files.ts';
@@ -46,6 +46,10 @@ export function loadSimulation(layout: SimulatorLayout): SavedSimulation | null 
   if (saved !== null && saved.state.database['warnings'] === undefined) {
     const nodeIds = listNodeRows(saved.state.database).map(({ id }) => id);
     saved.state.database = { ...saved.state.database, ...createResourceTables(nodeIds) };
+  }
+  // Nor raft logs, volumes and images.
+  if (saved !== null && saved.state.database['images'] === undefined) {
+    Object.assign(saved.state, INITIAL_RAFT_STATE, { database: { ...saved.state.database, ...STORAGE_TABLES } });
   }
   return saved;
 }

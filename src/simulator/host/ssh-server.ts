@@ -5,7 +5,7 @@
  */
 import type { ChildProcess } from 'node:child_process';
 import { createServer } from 'node:net';
-import type { AddressInfo, Server, Socket } from 'node:net';
+import type { Server, Socket } from 'node:net';
 import ssh2 from 'ssh2';
 import type { AuthContext, Connection, ServerChannel } from 'ssh2';
 import { parseEnvelopeLength } from '../../lxd/envelope.ts';
@@ -32,12 +32,11 @@ export interface MemberServerOptions {
   readonly onActivity: () => void;
   /** While the host is off, the server drops each connection on its next use. */
   readonly isOff?: () => boolean;
+  /** While the host is silent, the server accepts new connections and never responds. */
+  readonly isSilent?: () => boolean;
 }
 
-/** The methods that `ssh2.Server` and `net.Server` have in common. */
-type ListeningServer = Pick<Server, 'listen' | 'on' | 'once' | 'off'> & { address(): AddressInfo | string | null };
-
-function listen(server: ListeningServer, host: string, port: number): Promise<number> {
+function listen(server: Server, host: string, port: number): Promise<number> {
   return new Promise((resolve, reject) => {
     const onError = (error: Error & { code?: string }): void => {
       if (error.code === 'EADDRINUSE' && port !== 0) server.listen(0, host);
@@ -88,16 +87,16 @@ export async function openMemberServer(options: MemberServerOptions): Promise<Me
       });
     });
   });
-  const port = await listen(server, options.host, options.port);
+  const listener = await openListener(options.host, options.port, (socket) => {
+    if (options.isSilent?.() !== true) server.injectSocket(socket);
+  });
   return {
-    port,
+    port: listener.port,
     running: () => children.size,
     async close() {
       for (const child of children) killGroup(child);
       for (const client of clients) client.end();
-      await new Promise<void>((resolve) => {
-        server.close(() => resolve());
-      });
+      await listener.close();
     },
   };
 }
@@ -113,7 +112,7 @@ function killGroup(child: ChildProcess): void {
 
 /**
  * Buffers the script that a command from `buildEnvelope` receives on standard input, because the script is inspected
- * before it runs. The standard input of any other command is streamed.
+ * before it runs. Any data after the script is streamed, as is the standard input of any other command.
  */
 function serveExec(
   channel: ServerChannel,
@@ -122,7 +121,7 @@ function serveExec(
   children: Set<ChildProcess>,
 ): void {
   const length = parseEnvelopeLength(command);
-  if (length === null) return startExec(channel, { command, input: null }, options, children);
+  if (length === null) return startExec(channel, { command, input: null, script: null }, options, children);
   let input = Buffer.alloc(0);
   const onData = (chunk: Buffer): void => {
     input = Buffer.concat([input, chunk]);
@@ -130,18 +129,22 @@ function serveExec(
   };
   const begin = (): void => {
     channel.off('data', onData).off('end', begin).pause();
-    startExec(channel, { command, input }, options, children);
+    startExec(channel, { command, input, script: input.toString('utf8', 0, length) }, options, children);
   };
   channel.on('data', onData).on('end', begin);
 }
 
 function startExec(
   channel: ServerChannel,
-  { command, input }: { readonly command: string; readonly input: Buffer | null },
+  {
+    command,
+    input,
+    script,
+  }: { readonly command: string; readonly input: Buffer | null; readonly script: string | null },
   options: MemberServerOptions,
   children: Set<ChildProcess>,
 ): void {
-  const child = options.start(command, input?.toString() ?? null);
+  const child = options.start(command, script);
   if ('refusal' in child) {
     channel.stderr.write(`${child.refusal}\n`);
     channel.exit(126);
@@ -168,12 +171,17 @@ function startExec(
 }
 
 /** Simulates a network partition: the server accepts connections and never responds. */
-export async function openBlackHole(host: string, port: number): Promise<MemberServer> {
+export function openBlackHole(host: string, port: number): Promise<MemberServer> {
+  return openListener(host, port, () => undefined);
+}
+
+async function openListener(host: string, port: number, serve: (socket: Socket) => void): Promise<MemberServer> {
   const sockets = new Set<Socket>();
   const server = createServer((socket) => {
     sockets.add(socket);
     socket.on('error', () => undefined);
     socket.on('close', () => sockets.delete(socket));
+    serve(socket);
   });
   const boundPort = await listen(server, host, port);
   return {

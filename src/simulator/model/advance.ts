@@ -5,7 +5,9 @@
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { onCommit, onConnect, onListen, onReady, runPeriodicTasks, signalDaemon } from './daemon.ts';
 import { onOperation } from './evacuation.ts';
-import { runHeartbeat, electLeader, updateLeader } from './raft.ts';
+import { runHeartbeat } from './heartbeat.ts';
+import { closeLog } from './raft-log.ts';
+import { electLeader, replicateChanges, updateLeader } from './raft.ts';
 import { onPower } from './reboot.ts';
 import { addChange, findChangeInProgress, onChange, buildRefreshSteps, formatRunningAppsError } from './snapd.ts';
 import type { Daemon, DaemonSignal, SimulationEvent, SimulatedMember } from './types.ts';
@@ -16,6 +18,7 @@ import type { World } from './world.ts';
 /** Processes, in order, every event that is due at or before `until`. */
 export function advance(world: World, until: number): void {
   for (;;) {
+    replicateChanges(world);
     const event = takeNextEvent(world, until);
     if (event === null) break;
     handleEvent(world, event);
@@ -39,6 +42,7 @@ function handleEvent(world: World, event: SimulationEvent): void {
       return;
     case 'exit':
       withDaemon(world, event, (_, member, daemon) => {
+        if (daemon.dqliteUp) closeLog(world.disk(member));
         world.processes.endDaemon(member, daemon.pid, event.code);
         onDaemonExit(world, member, event.code);
       });

@@ -1,19 +1,17 @@
-/** The certificates of simulated members. They are valid from 2020 to 2099, and their private keys were discarded. */
-import type { SimulatedMember } from './types.ts';
-import { COMMON_DIR, type World } from './world.ts';
+/** The certificates of simulated members: their files, what a daemon loads from them, and their replacement. */
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { createKeyPair, type KeyPair } from './key-pair.ts';
+import { findConnectionError } from './network.ts';
+import { updateLeader } from './raft.ts';
+import { listNodeRows } from './tables.ts';
+import type { LoadedCertificate, SimulatedMember } from './types.ts';
+import { COMMON_DIR, getGroup, type World } from './world.ts';
 
 export const CLUSTER_CERTIFICATE_FILE = `${COMMON_DIR}/lxd/cluster.crt`;
+const CLUSTER_KEY_FILE = `${COMMON_DIR}/lxd/cluster.key`;
 const SERVER_CERTIFICATE_FILE = `${COMMON_DIR}/lxd/server.crt`;
 
-const CLUSTER_CERTIFICATE = `-----BEGIN CERTIFICATE-----
-MIHhMIGUAgEBMAUGAytlcDAcMRowGAYDVQQDDBFzaW11bGF0ZWQtY2x1c3RlcjAg
-Fw0yMDAxMDEwMDAwMDBaGA8yMDk5MTIzMTAwMDAwMFowHDEaMBgGA1UEAwwRc2lt
-dWxhdGVkLWNsdXN0ZXIwKjAFBgMrZXADIQBFgn3blbm3lZjQxpSDDUs8H0KPHXdR
-I6y/TliA0SYL4TAFBgMrZXADQQBIHA0L4o4FatDoiMGd53QNMm+IjNUu8F/GSkv9
-QJYof6lSXEYa74GADIzl6cwS7uYApovvRJdRhTcQaNMbzNkP
------END CERTIFICATE-----
-`;
-
+/** It is valid from 2020 to 2099, and its private key was discarded. */
 export const SERVER_CERTIFICATE = `-----BEGIN CERTIFICATE-----
 MIHfMIGSAgECMAUGAytlcDAbMRkwFwYDVQQDDBBzaW11bGF0ZWQtc2VydmVyMCAX
 DTIwMDEwMTAwMDAwMFoYDzIwOTkxMjMxMDAwMDAwWjAbMRkwFwYDVQQDDBBzaW11
@@ -23,18 +21,76 @@ gtZhrANtDCnegwSHWA73K3kjUdyY5/VyWx900ZPuXanoCQ==
 -----END CERTIFICATE-----
 `;
 
+export const FIRST_KEY_PAIR = createKeyPair({
+  serial: 1,
+  notBefore: Date.parse('2020-01-01'),
+  notAfter: Date.parse('2099-12-31'),
+});
+
 /** Does nothing if the member has its certificates. A simulation saved by Lockstep 0.1 has only a placeholder. */
 export function installCertificates(world: World, member: SimulatedMember): void {
   const disk = world.disk(member);
-  if (disk.read(SERVER_CERTIFICATE_FILE) !== null) return;
+  if (disk.read(SERVER_CERTIFICATE_FILE) !== null && disk.read(CLUSTER_KEY_FILE)?.startsWith('The ') !== true) return;
   disk.write(SERVER_CERTIFICATE_FILE, SERVER_CERTIFICATE);
-  disk.write(CLUSTER_CERTIFICATE_FILE, CLUSTER_CERTIFICATE);
-  disk.write(`${COMMON_DIR}/lxd/cluster.key`, 'The simulator uses no private key.\n');
+  writeKeyPair(world, member, FIRST_KEY_PAIR);
 }
 
-/** Returns whether most members have a cluster certificate on disk that differs from this member's. */
-export function hasOtherCertificate(world: World, member: SimulatedMember): boolean {
-  const { members } = world.state;
-  const own = world.disk(member).read(CLUSTER_CERTIFICATE_FILE);
-  return members.filter((one) => world.disk(one).read(CLUSTER_CERTIFICATE_FILE) !== own).length * 2 > members.length;
+export function writeKeyPair(world: World, member: SimulatedMember, { certificate, key }: KeyPair): void {
+  world.disk(member).write(CLUSTER_CERTIFICATE_FILE, certificate);
+  world.disk(member).write(CLUSTER_KEY_FILE, key);
+}
+
+/** Parsing is slow compared with the rest of a start, and a crash loop starts thousands of times. */
+const parsedPairs = new Map<string, LoadedCertificate | string>();
+
+/** Returns Go's error instead if the two do not form a pair. As in LXD, the dates are not checked. */
+function parseKeyPair({ certificate, key }: KeyPair): LoadedCertificate | string {
+  const parse = (): LoadedCertificate | string => {
+    try {
+      const parsed = new X509Certificate(certificate);
+      if (!parsed.checkPrivateKey(createPrivateKey(key))) return 'tls: private key does not match public key';
+      const fingerprint = parsed.fingerprint256.replaceAll(':', '').toLowerCase();
+      return { fingerprint, notAfter: Date.parse(parsed.validTo) };
+    } catch {
+      return `tls: failed to find any PEM data in ${key.includes('PRIVATE KEY') ? 'certificate' : 'key'} input`;
+    }
+  };
+  const result = parsedPairs.get(certificate + key) ?? parse();
+  parsedPairs.set(certificate + key, result);
+  return result;
+}
+
+/** Has the member's daemon load its cluster certificate from disk. Returns LXD's error, or null on success. */
+export function loadCertificate(world: World, member: SimulatedMember): string | null {
+  const disk = world.disk(member);
+  const certificate = disk.read(CLUSTER_CERTIFICATE_FILE) ?? '';
+  const loaded = parseKeyPair({ certificate, key: disk.read(CLUSTER_KEY_FILE) ?? '' });
+  if (typeof loaded === 'string') return `failed to load TLS certificate: ${loaded}`;
+  if (member.daemon !== null) member.daemon.certificate = loaded;
+  return null;
+}
+
+/**
+ * Simulates `PUT /1.0/cluster/certificate`, which replaces the pair on every member without a restart. It changes
+ * nothing if a member cannot be reached. Returns LXD's error, or null on success.
+ */
+export function updateClusterCertificate(world: World, member: SimulatedMember, pair: KeyPair): string | null {
+  const { state } = world;
+  const parsed = parseKeyPair(pair);
+  if (typeof parsed === 'string') return parsed;
+  const rows = listNodeRows(getGroup(state, member).database);
+  const others = state.members.filter((one) => one !== member && rows.some(({ address }) => address === one.address));
+  for (const other of others) {
+    const error = findConnectionError(member, other, state.now);
+    if (error === null) continue;
+    world.disk(member).write(`${CLUSTER_CERTIFICATE_FILE}.new`, pair.certificate);
+    return `Put "https://${other.address}/1.0/cluster/certificate": ${error}`;
+  }
+  for (const one of [...others, member]) {
+    writeKeyPair(world, one, pair);
+    world.disk(one).remove(`${CLUSTER_CERTIFICATE_FILE}.new`);
+    loadCertificate(world, one);
+  }
+  updateLeader(world);
+  return null;
 }

@@ -3,7 +3,11 @@
  * and not yet started. Scenarios then change it with the same actions that an operator has.
  */
 import { installCertificates } from './certificates.ts';
-import { createGlobalDatabase, createLocalDatabase } from './tables.ts';
+import { MAX_STAND_BYS, MAX_VOTERS } from './heartbeat.ts';
+import { saveLocalDatabase } from './local-database.ts';
+import { EMPTY_LOG } from './raft-log.ts';
+import { createLogs } from './raft.ts';
+import { createGlobalDatabase, createLocalDatabase, SPARE, STAND_BY, VOTER } from './tables.ts';
 import type { Build, SimulatedCluster, HostState, SimulatedMember } from './types.ts';
 import { COMMON_DIR, schedule } from './world.ts';
 import type { World } from './world.ts';
@@ -26,15 +30,16 @@ export interface ClusterOptions {
  * Linux, which is 2^22.
  */
 const FIRST_RECORD_PID = 5_000_000;
-const VOTERS = 3;
-const STAND_BYS = 2;
 const GIB = 1024 ** 3;
 
 /** Assigns the dqlite role by member index: three voters, then two stand-bys, then spares. */
-function roleAt(index: number): SimulatedMember['role'] {
-  if (index < VOTERS) return 'voter';
-  return index < VOTERS + STAND_BYS ? 'stand-by' : 'spare';
+function roleAt(index: number): number {
+  if (index < MAX_VOTERS) return VOTER;
+  return index < MAX_VOTERS + MAX_STAND_BYS ? STAND_BY : SPARE;
 }
+
+/** The raft state of a cluster whose logs `createLogs` has yet to write. */
+export const INITIAL_RAFT_STATE = { connected: [], term: 1, log: EMPTY_LOG, splits: [] } as const;
 
 export function createClusterState(options: ClusterOptions): SimulatedCluster {
   const build = options.builds.find((one) => one.revision === options.revision);
@@ -56,6 +61,7 @@ export function createClusterState(options: ClusterOptions): SimulatedCluster {
     channelHead: null,
     database: createGlobalDatabase(rows, build.schema, options.nowMs),
     leader: null,
+    ...INITIAL_RAFT_STATE,
     transaction: null,
     agenda: [],
     order: 0,
@@ -70,13 +76,12 @@ function createMember(options: ClusterOptions, build: Build, index: number): Sim
   const raft = Array.from({ length: options.size }, (_, other) => ({
     id: other + 1,
     address: options.addressOf(other),
-    role: ['voter', 'stand-by', 'spare'].indexOf(roleAt(other)),
+    role: roleAt(other),
     name: `m${String(other + 1)}`,
   }));
   return {
     name,
     address,
-    role: roleAt(index),
     revision: build.revision,
     installed: [build.revision],
     tracking: options.tracking,
@@ -132,8 +137,9 @@ export function initializeWorld(world: World): void {
     linkRevision(world, member, member.revision);
     disk.write(`${COMMON_DIR}/state`, '');
     installCertificates(world, member);
-    disk.write(`${COMMON_DIR}/lxd/database/local.db`, JSON.stringify(member.local));
+    saveLocalDatabase(world, member, member.local);
     disk.write(`${COMMON_DIR}/lxd/logs/lxd.log`, '');
   }
+  createLogs(world);
   schedule(world, world.timing.heartbeatMs, { kind: 'heartbeat' });
 }

@@ -4,17 +4,20 @@
  * How systemd reacts to an exit is modeled in `unit.ts`.
  */
 import { instanceCmdline } from '../processes.ts';
-import { hasOtherCertificate } from './certificates.ts';
+import { loadCertificate } from './certificates.ts';
+import { runHeartbeat } from './heartbeat.ts';
+import { getRole, listRaftNodes, loadLocalDatabase } from './local-database.ts';
 import { changeLxcfs } from './lxcfs.ts';
-import { findConnectionError, isConnected } from './network.ts';
-import { runHeartbeat, canWrite, updateLeader } from './raft.ts';
+import { findConnectionError, isConnected, isRejected } from './network.ts';
+import { canWrite, updateLeader } from './raft.ts';
+import { openDatabaseFiles } from './recovery.ts';
 import { runStartupCheck } from './startup-check.ts';
-import { getSchemaVersion, isEvacuated } from './tables.ts';
+import { getSchemaVersion, isEvacuated, VOTER } from './tables.ts';
 import type { Daemon, DaemonSignal, Instance, SimulatedMember } from './types.ts';
 import { mountPool, retryPool } from './warnings.ts';
 import {
   nextRandomInt,
-  DAMAGED_SEGMENT_FILE,
+  getGroup,
   COMMON_DIR,
   DATABASE_DIR,
   writeJournal,
@@ -27,7 +30,6 @@ import {
 } from './world.ts';
 import type { World } from './world.ts';
 import {
-  DAMAGED_SEGMENT_ERROR,
   formatBindError,
   formatDialWarning,
   formatGlobalDatabaseError,
@@ -48,7 +50,6 @@ export function startDaemon(world: World, member: SimulatedMember): void {
     attempts: 0,
     queued: [],
     wasReady: false,
-    hasOtherCertificate: hasOtherCertificate(world, member),
   };
   world.disk(member).write(`${COMMON_DIR}/lxd.pid`, `${String(pid)}\n`);
   schedule(world, timing.listenMs, { kind: 'listen', member: member.name, pid });
@@ -57,25 +58,21 @@ export function startDaemon(world: World, member: SimulatedMember): void {
 /** How long LXD tries to bind its cluster address. It does not answer on its socket in the meantime. */
 const BIND_TIMEOUT_MS = 60_000;
 
-/** Returns why the member's files or host keep LXD from starting, or null if they do not. */
-function findHostError(world: World, member: SimulatedMember): string | null {
-  if (world.disk(member).read(DAMAGED_SEGMENT_FILE) !== null) return DAMAGED_SEGMENT_ERROR;
-  return member.faults.addressLost === true ? formatBindError(member.address) : null;
-}
-
 /**
  * Starts answering on the socket and brings up the dqlite node. Startup fails instead if the local database is too new
- * for this binary, or if the host has a fault.
+ * for this binary, or if the host or the member's files have a fault.
  */
 export function onListen(world: World, member: SimulatedMember, daemon: Daemon): void {
   const build = requireBuild(world.state, daemon.revision);
+  loadLocalDatabase(world, member);
   const local = getSchemaVersion(member.local);
   if (local > build.localSchema) {
     const cause = `schema version '${String(local)}' is more recent than expected '${String(build.localSchema)}'`;
     failStart(world, member, daemon, `Failed to open local database: ${cause}`);
     return;
   }
-  const error = findHostError(world, member);
+  const bindError = member.faults.addressLost === true ? formatBindError(member.address) : null;
+  const error = loadCertificate(world, member) ?? openDatabaseFiles(world, member, daemon) ?? bindError;
   if (error === formatBindError(member.address) && world.state.now - daemon.startedAt < BIND_TIMEOUT_MS) {
     schedule(world, world.timing.retryMs, { kind: 'listen', member: member.name, pid: daemon.pid });
     return;
@@ -109,7 +106,7 @@ export function onConnect(world: World, member: SimulatedMember, daemon: Daemon)
   }
   daemon.phase = 'checking';
   const checked = runStartupCheck({
-    database: state.database,
+    database: getGroup(state, member).database,
     build: requireBuild(state, daemon.revision),
     address: member.address,
     patch: world.disk(member).read(PATCH_FILE),
@@ -121,10 +118,16 @@ export function onConnect(world: World, member: SimulatedMember, daemon: Daemon)
   schedule(world, timing.transactionMs, { kind: 'commit', member: member.name, pid: daemon.pid });
 }
 
+/** Returns the other members that the member's own `raft_nodes` lists as voters. */
+function listOtherVoters({ state }: World, member: SimulatedMember): readonly SimulatedMember[] {
+  const nodes = listRaftNodes(member);
+  return state.members.filter((other) => other !== member && getRole(nodes, other) === VOTER);
+}
+
 /** Logs one failed attempt to reach each voter, as a member does that is cut off or that the others reject. */
 function logFailedDials(world: World, member: SimulatedMember): void {
-  for (const peer of world.state.members.filter((other) => other.role === 'voter' && other !== member)) {
-    const error = findConnectionError(member, peer);
+  for (const peer of listOtherVoters(world, member)) {
+    const error = findConnectionError(member, peer, world.state.now);
     if (error !== null) logFromLxd(world, member, 'warning', formatDialWarning(peer.address, error));
   }
 }
@@ -133,7 +136,7 @@ function logFailedDials(world: World, member: SimulatedMember): void {
 export function runPeriodicTasks(world: World, member: SimulatedMember): void {
   const { daemon, faults } = member;
   if (daemon?.listening !== true || daemon.frozen === true || faults.partitioned) return;
-  if (!isConnected(member)) logFailedDials(world, member);
+  if (!isConnected(member) || isRejected(world.state, member)) logFailedDials(world, member);
   if (daemon.phase !== 'serving' || !canWrite(world.state, member)) return;
   retryPool(world, member);
   if (faults.freeBytes === 0) {
@@ -143,7 +146,7 @@ export function runPeriodicTasks(world: World, member: SimulatedMember): void {
 
 function logNoLeader(world: World, member: SimulatedMember, daemon: Daemon): void {
   if (daemon.attempts === 1) {
-    const peer = world.state.members.find((other) => other.role === 'voter' && other !== member) ?? member;
+    const [peer = member] = listOtherVoters(world, member);
     logFromLxd(world, member, 'warning', `Dqlite: attempt 1: server ${peer.address}: no known leader`);
   }
   if (daemon.attempts === 7 || (daemon.attempts > 15 && daemon.attempts % 5 === 0)) {
@@ -175,7 +178,7 @@ export function onCommit(world: World, member: SimulatedMember, daemon: Daemon):
     schedule(world, timing.retryMs, { kind: 'connect', member: member.name, pid: daemon.pid });
     return;
   }
-  state.database = outcome.database;
+  getGroup(state, member).database = outcome.database;
   if (outcome.kind === 'wait') {
     daemon.phase = 'waiting';
     logFromLxd(world, member, 'warning', formatWaitWarning(build));
@@ -204,20 +207,18 @@ function failStart(world: World, member: SimulatedMember, daemon: Daemon, text: 
 
 function beginExit(world: World, member: SimulatedMember, daemon: Daemon, code: number, afterMs: number): void {
   daemon.phase = 'stopping';
-  dumpDatabase(world, member);
+  dumpDatabase(world, member, daemon);
   schedule(world, afterMs, { kind: 'exit', member: member.name, pid: daemon.pid, code });
 }
 
 /** Only voters dump the database when they exit. Without a leader, the dump is truncated to an empty file. */
-function dumpDatabase(world: World, member: SimulatedMember): void {
-  if (member.role !== 'voter') return;
-  const { state } = world;
-  const file = `${DATABASE_DIR}/global/db.bin`;
+function dumpDatabase(world: World, member: SimulatedMember, daemon: Daemon): void {
+  if (getRole(listRaftNodes(member), member) !== VOTER) return;
   // A daemon that has not reached the other members has nothing newer than its last dump.
-  if (member.daemon?.hasOtherCertificate === true || member.faults.removed === true) return;
-  if (member.daemon?.dqliteUp === false && findHostError(world, member) !== null) return;
-  const rows = state.leader === null || member.faults.freeBytes === 0 ? '' : JSON.stringify(state.database);
-  world.disk(member).write(file, rows);
+  if (!daemon.dqliteUp || isRejected(world.state, member)) return;
+  const { leader, database } = getGroup(world.state, member);
+  const rows = leader === null || member.faults.freeBytes === 0 ? '' : JSON.stringify(database);
+  world.disk(member).write(`${DATABASE_DIR}/global/db.bin`, rows);
 }
 
 export function onReady(world: World, member: SimulatedMember, daemon: Daemon): void {
@@ -225,12 +226,13 @@ export function onReady(world: World, member: SimulatedMember, daemon: Daemon): 
   daemon.phase = 'serving';
   daemon.wasReady = true;
   mountPool(world, member);
-  for (const instance of isEvacuated(world.state.database, member.name) ? [] : member.instances) {
+  const { database, leader } = getGroup(world.state, member);
+  for (const instance of isEvacuated(database, member.name) ? [] : member.instances) {
     if (!instance.autostart || instance.pid !== null) continue;
     startInstance(world, member, instance);
     recordImpact(world, member, `instance-started ${instance.name}`);
   }
-  if (world.state.leader === member.name) runHeartbeat(world);
+  if (leader === member.name) runHeartbeat(world);
   const [signal] = daemon.queued.splice(0);
   if (signal !== undefined) signalDaemon(world, member, signal);
 }

@@ -3,9 +3,9 @@
  * instances are handled one at a time, and a failure resets the state but undoes no move.
  */
 import { endInstances, startInstance } from './daemon.ts';
-import { isEvacuated, mapNodes } from './tables.ts';
+import { isEvacuated, listNodeRows, mapNodes } from './tables.ts';
 import type { Instance, MemberOperation, SimulatedMember } from './types.ts';
-import { recordImpact, requireMember, schedule, type World } from './world.ts';
+import { getGroup, recordImpact, requireMember, schedule, type World } from './world.ts';
 
 const ORIGIN_KEY = 'volatile.evacuate.origin';
 export const POWER_KEY = 'volatile.last_state.power';
@@ -44,6 +44,30 @@ export function runInstanceStart(world: World, member: SimulatedMember, instance
   return operation;
 }
 
+/** Returns the name of the storage pool that holds the instance's root disk. */
+export function getRootPool({ devices }: Instance): string {
+  return devices?.['root']?.['pool'] ?? 'local';
+}
+
+/**
+ * Moves an instance from a member that is down. LXD only changes the record, so the instance must be on shared storage.
+ * The operation has ended when this returns.
+ */
+export function runOfflineMove(
+  world: World,
+  { member, instance }: LocatedInstance,
+  target: SimulatedMember,
+): MemberOperation {
+  const operation = addOperation(world, target, 'move', []);
+  const row = listNodeRows(getGroup(world.state, target).database).find(({ name }) => name === member.name);
+  const isOffline = world.state.now - (row?.heartbeat ?? 0) > world.timing.offlineMs;
+  const isMovable = isOffline && getRootPool(instance) !== 'local';
+  const error = isMovable ? move(member, target, instance) : `Unable to connect to: ${member.address}`;
+  if (error === null) endInstances(world, member, [instance]);
+  endOperation(world, operation, error);
+  return operation;
+}
+
 /** Lists the operations that LXD still knows. Those of a daemon that has exited are gone. */
 export function listMemberOperations({ state }: World): readonly MemberOperation[] {
   return (state.operations ?? []).filter(
@@ -53,10 +77,12 @@ export function listMemberOperations({ state }: World): readonly MemberOperation
   );
 }
 
-export function findInstance(
-  { state }: World,
-  name: string,
-): { readonly member: SimulatedMember; readonly instance: Instance } | null {
+interface LocatedInstance {
+  readonly member: SimulatedMember;
+  readonly instance: Instance;
+}
+
+export function findInstance({ state }: World, name: string): LocatedInstance | null {
   for (const member of state.members) {
     const instance = member.instances.find((one) => one.name === name);
     if (instance !== undefined) return { member, instance };
@@ -102,11 +128,7 @@ function evacuateInstance(world: World, member: SimulatedMember, instance: Insta
   return error;
 }
 
-function restoreInstance(
-  world: World,
-  origin: SimulatedMember,
-  { member, instance }: { readonly member: SimulatedMember; readonly instance: Instance },
-): string | null {
+function restoreInstance(world: World, origin: SimulatedMember, { member, instance }: LocatedInstance): string | null {
   if (member === origin) {
     if (instance.pid === null && instance.config?.[POWER_KEY] === 'RUNNING') start(world, origin, instance);
     return null;

@@ -46,8 +46,10 @@ export function formatStartFailedError(build: Build): string {
   return build.hasFix ? 'Failed starting daemon' : 'Failed to start the daemon';
 }
 
-export const DAMAGED_SEGMENT_ERROR =
-  'Failed to start dqlite server: raft_start(): io: load closed segment 0000000000000001-0000000000000057: entries batch 1 starting at byte 8: header checksum mismatch';
+export function formatExpiredError(nowMs: number, notAfter: number): string {
+  const times = `current time ${formatLogTime(nowMs)} is after ${formatLogTime(notAfter)}`;
+  return `tls: failed to verify certificate: x509: certificate has expired or is not yet valid: ${times}`;
+}
 
 export function formatBindError(address: string): string {
   return `Bind network address: listen tcp ${address}: bind: cannot assign requested address`;

@@ -1,16 +1,20 @@
 /** The cluster network: which members can connect to each other, and what LXD logs when a connection fails. */
 import type { ConnectionResult } from '../../domain/observation/observation.ts';
-import type { SimulatedMember } from './types.ts';
+import { formatExpiredError } from './log-messages.ts';
+import type { SimulatedCluster, SimulatedMember } from './types.ts';
 
-/** Returns whether the member's daemon can reach the other members, and they accept it. */
-export function isConnected({ faults, daemon }: SimulatedMember): boolean {
-  const isCutOff = faults.partitioned || faults.firewalled === true || faults.addressLost === true;
-  return !isCutOff && faults.removed !== true && daemon?.hasOtherCertificate !== true;
+/** Returns whether packets can reach and leave the member's cluster address. */
+export function isConnected({ faults }: SimulatedMember): boolean {
+  return !faults.partitioned && faults.firewalled !== true && faults.addressLost !== true;
+}
+
+export function isPoweredOff({ power }: SimulatedMember): boolean {
+  return power === 'off' || power === 'lost';
 }
 
 /** Opens a TLS connection to a cluster address without verifying the certificate. */
 export function connect(from: SimulatedMember, to: SimulatedMember): ConnectionResult {
-  if (from.faults.addressLost === true || to.faults.addressLost === true) return 'no-route';
+  if (from.faults.addressLost === true || to.faults.addressLost === true || isPoweredOff(to)) return 'no-route';
   const isDropped = [from, to].some(({ faults }) => faults.partitioned || faults.firewalled === true);
   if (isDropped && from !== to) return 'timed-out';
   if (to.daemon?.listening !== true) return 'refused';
@@ -18,7 +22,7 @@ export function connect(from: SimulatedMember, to: SimulatedMember): ConnectionR
 }
 
 /** Returns the innermost error of a failed request from one daemon to another, or null if the request succeeds. */
-export function findConnectionError(from: SimulatedMember, to: SimulatedMember): string | null {
+export function findConnectionError(from: SimulatedMember, to: SimulatedMember, nowMs: number): string | null {
   const result = connect(from, to);
   const dial = `dial tcp ${to.address}`;
   if (result === 'timed-out') return `${dial}: i/o timeout`;
@@ -27,8 +31,27 @@ export function findConnectionError(from: SimulatedMember, to: SimulatedMember):
   if (result === 'no-route') {
     return `${dial}: connect: ${from.faults.addressLost === true ? 'network is unreachable' : 'no route to host'}`;
   }
-  if ((from.daemon?.hasOtherCertificate ?? false) !== (to.daemon?.hasOtherCertificate ?? false)) {
-    return `x509: certificate is valid for ${to.name}, not ${from.name}`;
-  }
-  return from.faults.removed === true ? 'Dialing failed: expected status code 101 got 403' : null;
+  return findRejection(from, to, nowMs);
+}
+
+function findRejection(from: SimulatedMember, to: SimulatedMember, nowMs: number): string | null {
+  const [own, presented] = [from.daemon?.certificate, to.daemon?.certificate];
+  if (presented !== undefined && presented.notAfter < nowMs) return formatExpiredError(nowMs, presented.notAfter);
+  if (own?.fingerprint !== presented?.fingerprint) return `x509: certificate is valid for ${to.name}, not ${from.name}`;
+  return to.distrusted?.includes(from.name) === true ? 'Dialing failed: expected status code 101 got 403' : null;
+}
+
+/**
+ * Returns whether two daemons accept each other's raft connections. These stay open, so they outlast a certificate
+ * that expires after both have started.
+ */
+export function canReplicate(one: SimulatedMember, other: SimulatedMember): boolean {
+  const openedAt = Math.max(one.daemon?.startedAt ?? 0, other.daemon?.startedAt ?? 0);
+  return one === other || (findRejection(one, other, openedAt) ?? findRejection(other, one, openedAt)) === null;
+}
+
+/** Returns whether other daemons run, and none of them accepts this member's. */
+export function isRejected({ members }: SimulatedCluster, member: SimulatedMember): boolean {
+  const others = members.filter((other) => other !== member && other.daemon !== null);
+  return others.length > 0 && !others.some((other) => canReplicate(member, other));
 }

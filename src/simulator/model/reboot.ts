@@ -1,6 +1,7 @@
 /** The reboot of a simulated host: it shuts down, is off for a moment, and starts with a new boot ID. */
 import { clearDaemon, endInstances } from './daemon.ts';
 import { killLxcfs } from './lxcfs.ts';
+import { isPoweredOff } from './network.ts';
 import type { SimulatedMember } from './types.ts';
 import { startSockets, startUnit, stopSockets, stopUnit } from './unit.ts';
 import { recordImpact, schedule, type World } from './world.ts';
@@ -36,9 +37,15 @@ export function onPower(world: World, member: SimulatedMember): void {
   } else if (member.power === 'stopping') {
     powerOff(world, member);
     if (member.faults.failsToBoot !== true) schedule(world, OFF_MS, { kind: 'power', member: member.name });
-  } else {
+  } else if (member.power === 'off') {
     powerOn(world, member);
   }
+}
+
+/** The host stops at once, and stays off until `powerOn`. */
+export function cutPower(world: World, member: SimulatedMember): void {
+  powerOff(world, member);
+  member.power = 'lost';
 }
 
 function powerOff(world: World, member: SimulatedMember): void {
@@ -53,7 +60,7 @@ function powerOff(world: World, member: SimulatedMember): void {
 }
 
 export function powerOn(world: World, member: SimulatedMember): void {
-  if (member.power !== 'off') return;
+  if (!isPoweredOff(member)) return;
   delete member.power;
   member.boots = (member.boots ?? 0) + 1;
   writeBootId(world, member);

@@ -39,13 +39,12 @@ const ALLOWED_STATEMENT = /^(?:SELECT|WITH|UPDATE|DELETE|INSERT|REPLACE)\b/i;
 
 /** Runs all statements in order. If one fails, throws `SqlError` and changes nothing. */
 export function executeSql(database: SqlDatabase, sql: string, nowMs: number): SqlRun {
-  const connection = loadIntoSqlite(database, nowMs);
+  const used = Object.fromEntries(Object.entries(database).filter(([name]) => sql.toLowerCase().includes(name)));
+  const connection = loadIntoSqlite(used, nowMs);
   try {
     const results = splitStatements(sql).map((statement) => runStatement(connection, statement));
-    return {
-      database: results.some(({ kind }) => kind === 'exec') ? readFromSqlite(connection, database) : database,
-      results,
-    };
+    const hasChanged = results.some(({ kind }) => kind === 'exec');
+    return { database: hasChanged ? { ...database, ...readFromSqlite(connection, used) } : database, results };
   } catch (error) {
     throw isSqliteError(error) ? new SqlError(error.message) : error;
   } finally {
@@ -73,10 +72,11 @@ function runStatement(connection: Database, sql: string): SqlResult {
 
 function loadIntoSqlite(database: SqlDatabase, nowMs: number): Database {
   const connection = openDatabase(':memory:');
-  // Override `strftime`, because simulated members have their own clock.
+  // Override the functions that read the time, because simulated members have their own clock.
   connection.function('strftime', { varargs: true }, (format: SqlValue, time: SqlValue = 'now') =>
     toUnixSeconds(format, time, nowMs),
   );
+  connection.function('datetime', (time: SqlValue, offset: SqlValue) => addMinutes(time, offset, nowMs));
   for (const [name, { columns, rows, key }] of Object.entries(database)) {
     const defined = columns.map((column) => (column === 'id' ? 'id INTEGER PRIMARY KEY' : quoteIdentifier(column)));
     const unique = key === null || key === 'id' ? [] : [`UNIQUE (${quoteIdentifier(key)})`];
@@ -106,6 +106,13 @@ function quoteIdentifier(name: string): string {
 /** Binds integers as BigInt. The driver would store a number as a float, which reads `402.0` as text. */
 function toBindValue(value: SqlValue): SqlValue | bigint {
   return Number.isSafeInteger(value) ? BigInt(value ?? 0) : value;
+}
+
+/** Returns the time as LXD's database driver would read it back. */
+function addMinutes(time: SqlValue, offset: SqlValue, nowMs: number): string {
+  const minutes = /^([+-]\d+) minutes$/.exec(String(offset))?.[1];
+  if (time !== 'now' || minutes === undefined) throw new SqlError('unsupported use of datetime');
+  return new Date(nowMs + Number(minutes) * 60_000).toISOString().replace(/\.\d+/, '');
 }
 
 function toUnixSeconds(format: SqlValue, time: SqlValue, nowMs: number): string | null {

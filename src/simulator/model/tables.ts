@@ -4,6 +4,7 @@
  */
 import type { SqlDatabase, SqlRow, SqlTable } from './sql.ts';
 import { formatHeartbeatTime } from './log-messages.ts';
+import type { RaftRow } from './types.ts';
 
 export interface SimulatedNodeRow {
   readonly id: number;
@@ -57,12 +58,21 @@ export function createGlobalDatabase(nodes: readonly SimulatedNodeRow[], schema:
     schema: table(['id', 'version', 'updated_at'], [{ id: 1, version: schema, updated_at: at }], 'version'),
     nodes_config: table(['id', 'node_id', 'key', 'value'], []),
     ...createResourceTables(nodes.map(({ id }) => id)),
+    ...STORAGE_TABLES,
     storage_buckets: table(['id', 'name', 'storage_pool_id'], []),
     instances_config: table(['id', 'key', 'value'], []),
     profiles_config: table(['id', 'key', 'value'], []),
     nodes_roles: table(['node_id', 'role'], []),
   };
 }
+
+/** The custom volumes and images, of which a new cluster has none. */
+export const STORAGE_TABLES: SqlDatabase = {
+  storage_volumes: table(['id', 'name', 'storage_pool_id', 'node_id', 'type', 'project_id'], []),
+  images: table(['id', 'fingerprint', 'project_id'], []),
+  images_aliases: table(['id', 'name', 'image_id'], []),
+  images_nodes: table(['id', 'image_id', 'node_id'], []),
+};
 
 export const POOL_SOURCE = '/srv/lxd';
 
@@ -106,13 +116,9 @@ export function createResourceTables(nodeIds: readonly number[]): SqlDatabase {
   };
 }
 
-export interface RaftRow {
-  readonly id: number;
-  readonly address: string;
-  /** The dqlite role: 0 voter, 1 stand-by, 2 spare. */
-  readonly role: number;
-  readonly name: string;
-}
+export const VOTER = 0;
+export const STAND_BY = 1;
+export const SPARE = 2;
 
 export function createLocalDatabase(
   raft: readonly RaftRow[],

@@ -48,10 +48,49 @@ export interface Daemon {
   queued: DaemonSignal[];
   /** Set by SIGSTOP. The daemon's events are postponed until SIGCONT. */
   frozen?: boolean;
-  /** Whether the cluster certificate that the daemon loaded at its start differs from that of the other members. */
-  hasOtherCertificate?: boolean;
+  /** The cluster certificate that the daemon has loaded. */
+  certificate?: LoadedCertificate;
+  /** The end of its raft log, once the dqlite node is up. */
+  log?: LogHead;
   /** Whether this process has been ready at some point. */
   wasReady: boolean;
+}
+
+export interface LoadedCertificate {
+  readonly fingerprint: string;
+  readonly notAfter: number;
+}
+
+export interface RaftRow {
+  readonly id: number;
+  readonly address: string;
+  /** `VOTER`, `STAND_BY` or `SPARE`. */
+  readonly role: number;
+  readonly name: string;
+}
+
+/** The last entry of a raft log, and the raft configuration at that point. */
+export interface LogHead {
+  readonly term: number;
+  readonly index: number;
+  /** Unique in the whole simulation. After a forced recovery, two different entries can have the same term and index. */
+  readonly id: number;
+  readonly configuration: readonly RaftRow[];
+}
+
+export interface RaftLog extends LogHead {
+  readonly database: SqlDatabase;
+}
+
+/** A raft leader with its database. */
+export interface RaftGroup {
+  leader: string | null;
+  /** The members whose daemons use this leader, including the leader itself. */
+  connected: readonly string[];
+  term: number;
+  log: RaftLog;
+  /** The current database. Changes to it are appended to the log when the simulation next advances. */
+  database: SqlDatabase;
 }
 
 export interface StopJob {
@@ -97,15 +136,15 @@ export interface Instance {
   readonly ephemeral?: true;
   /** LXD's settings, such as `cluster.evacuate`. `volatile.last_state.power` is stored only for a stopped instance. */
   config?: Readonly<Record<string, string>>;
-  readonly devices?: Readonly<Record<string, Readonly<Record<string, string>>>>;
+  devices?: Readonly<Record<string, Readonly<Record<string, string>>>>;
   /** An injected fault: this many attempts to move the instance will fail. */
   failedMoves?: number;
 }
 
-/** An LXD operation that evacuates or restores a member, or starts an instance. */
+/** An LXD operation that evacuates or restores a member, or starts or moves an instance. */
 export interface MemberOperation {
   readonly id: string;
-  readonly action: 'evacuate' | 'restore' | 'start';
+  readonly action: 'evacuate' | 'restore' | 'start' | 'move';
   readonly member: string;
   /** Identifies the daemon that runs the operation. */
   readonly daemonStartedAt: number;
@@ -211,8 +250,6 @@ interface InjectedFaults {
   addressLost?: boolean;
   /** The source directory of the storage pool is missing. LXD notices this only when it starts. */
   poolMissing?: boolean;
-  /** The member was removed from the cluster while it was down, so the other members no longer trust it. */
-  removed?: boolean;
   /** The host stays off after a reboot. */
   failsToBoot?: boolean;
 }
@@ -220,7 +257,6 @@ interface InjectedFaults {
 export interface SimulatedMember {
   readonly name: string;
   readonly address: string;
-  role: 'voter' | 'stand-by' | 'spare';
   revision: string;
   /** All installed snap revisions. */
   installed: string[];
@@ -244,11 +280,13 @@ export interface SimulatedMember {
    */
   impact: { readonly at: number; readonly event: string }[];
   local: SqlDatabase;
+  /** The removed members, whose certificates this member no longer accepts. */
+  distrusted?: readonly string[];
   faults: InjectedFaults;
   lastOutOfDateAt: number;
   host: HostState;
-  /** Absent while the host runs normally. */
-  power?: 'reboot-requested' | 'stopping' | 'off';
+  /** Absent while the host runs normally. `lost` is a power loss, after which connections to the host time out. */
+  power?: 'reboot-requested' | 'stopping' | 'off' | 'lost';
   /** How often the host has been rebooted. */
   boots?: number;
 }
@@ -269,7 +307,8 @@ export type SimulationEvent =
   | { readonly kind: 'elect' }
   | { readonly kind: 'heartbeat' };
 
-export interface SimulatedCluster {
+/** The cluster is itself the first raft group, which keeps its last database while it has no leader. */
+export interface SimulatedCluster extends RaftGroup {
   now: number;
   /** The state of the pseudo-random generator. The same seed gives the same history. */
   random: number;
@@ -278,8 +317,8 @@ export interface SimulatedCluster {
   channelHead: string | null;
   /** The revision in each snap channel other than the tracked one. */
   channels?: Readonly<Record<string, string>>;
-  database: SqlDatabase;
-  leader: string | null;
+  /** The groups of any further leaders. */
+  splits: readonly RaftGroup[];
   /** The open write transaction, if any. There can be only one at a time. */
   transaction: { readonly member: string; readonly pid: number; readonly outcome: StartupOutcome } | null;
   agenda: { readonly at: number; readonly order: number; readonly what: SimulationEvent }[];

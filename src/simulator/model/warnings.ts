@@ -2,8 +2,8 @@
 import { formatHeartbeatTime } from './log-messages.ts';
 import type { SqlRow } from './sql.ts';
 import { listNodeRows, POOL_SOURCE } from './tables.ts';
-import type { SimulatedCluster, SimulatedMember } from './types.ts';
-import { COMMON_DIR, logFromLxd, type World } from './world.ts';
+import type { RaftGroup, SimulatedCluster, SimulatedMember } from './types.ts';
+import { COMMON_DIR, getGroup, logFromLxd, type World } from './world.ts';
 
 /** Identifies a warning: LXD's type code, and the id of the member or pool that it is about. */
 interface WarningKey {
@@ -17,17 +17,17 @@ const NEW = 1;
 const RESOLVED = 3;
 const POOL_RETRY_MS = 60_000;
 
-function listRows(state: SimulatedCluster): readonly SqlRow[] {
-  return state.database['warnings']?.rows ?? [];
+function listRows({ database }: RaftGroup): readonly SqlRow[] {
+  return database['warnings']?.rows ?? [];
 }
 
-function saveRows(state: SimulatedCluster, rows: readonly SqlRow[]): void {
-  const table = state.database['warnings'];
-  if (table !== undefined) state.database = { ...state.database, warnings: { ...table, rows } };
+function saveRows(group: RaftGroup, rows: readonly SqlRow[]): void {
+  const table = group.database['warnings'];
+  if (table !== undefined) group.database = { ...group.database, warnings: { ...table, rows } };
 }
 
 function findNodeId(state: SimulatedCluster, member: SimulatedMember): number | null {
-  return listNodeRows(state.database).find(({ name }) => name === member.name)?.id ?? null;
+  return listNodeRows(getGroup(state, member).database).find(({ name }) => name === member.name)?.id ?? null;
 }
 
 function isAbout(row: SqlRow, key: WarningKey): boolean {
@@ -36,11 +36,11 @@ function isAbout(row: SqlRow, key: WarningKey): boolean {
 
 function findWarning(state: SimulatedCluster, member: SimulatedMember, key: WarningKey): SqlRow | undefined {
   const nodeId = findNodeId(state, member);
-  return listRows(state).find((row) => row['node_id'] === nodeId && isAbout(row, key));
+  return listRows(getGroup(state, member)).find((row) => row['node_id'] === nodeId && isAbout(row, key));
 }
 
 export function raiseWarning(state: SimulatedCluster, member: SimulatedMember, key: WarningKey, message: string): void {
-  const rows = listRows(state);
+  const rows = listRows(getGroup(state, member));
   const previous = findWarning(state, member, key);
   const at = formatHeartbeatTime(state.now);
   const id = Math.max(0, ...rows.map((row) => Number(row['id']))) + 1;
@@ -57,7 +57,7 @@ export function raiseWarning(state: SimulatedCluster, member: SimulatedMember, k
     last_message: message,
     count: Number(previous?.['count'] ?? 0) + 1,
   };
-  saveRows(state, [...rows.filter((one) => one !== previous), row]);
+  saveRows(getGroup(state, member), [...rows.filter((one) => one !== previous), row]);
 }
 
 /** Resolves a warning that this member has raised. */
@@ -65,8 +65,8 @@ export function resolveWarning(state: SimulatedCluster, member: SimulatedMember,
   const warning = findWarning(state, member, key);
   if (warning === undefined || warning['status'] === RESOLVED) return;
   saveRows(
-    state,
-    listRows(state).map((row) => (row === warning ? { ...row, status: RESOLVED } : row)),
+    getGroup(state, member),
+    listRows(getGroup(state, member)).map((row) => (row === warning ? { ...row, status: RESOLVED } : row)),
   );
 }
 

@@ -3,16 +3,19 @@
  * scheduled events. This file provides scheduling and small helpers, and models no LXD behavior. It is deterministic:
  * time moves only through `advance`, and random numbers come from the seed in the state.
  */
-import type { Build, SimulatedCluster, Daemon, SimulationEvent, SimulatedMember } from './types.ts';
+import type { Build, SimulatedCluster, Daemon, RaftGroup, SimulationEvent, SimulatedMember } from './types.ts';
 import type { Timing } from './timing.ts';
 import { formatLxdLogLine } from './log-messages.ts';
 
 /** The files of one member, addressed by paths relative to its root, such as `var/snap/lxd/common/state`. */
 export interface MemberDisk {
   read(path: string): string | null;
+  readBytes(path: string): Buffer | null;
+  /** Returns the sorted names of the files in a directory. */
+  list(directory: string): readonly string[];
   /** `at` is the modification time in ms and defaults to the current time. */
-  write(path: string, text: string, at?: number): void;
-  append(path: string, text: string): void;
+  write(path: string, content: string | Buffer, at?: number): void;
+  append(path: string, content: string | Buffer): void;
   remove(path: string): void;
   /** Creates a symbolic link, replacing any existing one. */
   link(path: string, target: string): void;
@@ -48,8 +51,6 @@ export interface World {
 export const COMMON_DIR = 'var/snap/lxd/common';
 export const DATABASE_DIR = `${COMMON_DIR}/lxd/database`;
 export const PATCH_FILE = `${DATABASE_DIR}/patch.global.sql`;
-/** The oldest segment of the member's Raft log. The simulator writes it only to mark it as damaged. */
-export const DAMAGED_SEGMENT_FILE = `${DATABASE_DIR}/global/0000000000000001-0000000000000057`;
 export const DAEMON_UNIT = 'snap.lxd.daemon.service';
 
 export function schedule(world: World, afterMs: number, what: SimulationEvent): void {
@@ -98,6 +99,11 @@ export function requireMember(state: SimulatedCluster, name: string): SimulatedM
   const member = state.members.find((one) => one.name === name);
   if (member === undefined) throw new Error(`no simulated member is named ${name}`);
   return member;
+}
+
+/** Returns the raft group whose database the member uses. That is the first one unless the cluster is split. */
+export function getGroup(state: SimulatedCluster, { name }: SimulatedMember): RaftGroup {
+  return state.splits.find(({ connected }) => connected.includes(name)) ?? state;
 }
 
 export function requireBuild(state: SimulatedCluster, revision: string): Build {

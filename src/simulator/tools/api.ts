@@ -2,17 +2,18 @@
  * The simulated LXD API on the Unix socket, shared by the fake curl, lxc and lxd. The daemon's phase determines whether
  * a request is answered, hangs, or ends with EOF. Connecting to the socket of a stopped service starts the service.
  */
+import { saveLocalDatabase } from '../model/local-database.ts';
 import { canWrite } from '../model/raft.ts';
 import { executeSql, SqlError, type SqlDatabase, type SqlResult } from '../model/sql.ts';
 import type { Daemon } from '../model/types.ts';
 import { startUnit } from '../model/unit.ts';
-import { writeJournal, requireBuild } from '../model/world.ts';
-import { runAutostartQuery } from './autostart.ts';
+import { getGroup, writeJournal, requireBuild } from '../model/world.ts';
+import { serveDisasterRecovery } from './disaster-api.ts';
 import { serveEvacuation } from './evacuation-api.ts';
 import { findListing } from './listings-api.ts';
 import type { ToolContext } from './tool.ts';
 import { listClusterMembers, buildServerInfo, setConfig } from './cluster-api.ts';
-import { runWorkloadQuery } from './workload.ts';
+import { addWorkloadTables, isWorkloadQuery } from './workload.ts';
 
 export interface ApiRequest {
   readonly method: string;
@@ -88,20 +89,19 @@ function servePublic(context: ToolContext, apiRequest: ApiRequest, path: string,
     if (world.state.now - startedAt < NO_LEADER_TIMEOUT_MS) return null;
     return failure(500, `Failed to begin transaction: context deadline exceeded`);
   }
-  const answer = serveEvacuation(world, apiRequest);
+  const answer = serveDisasterRecovery(context, apiRequest) ?? serveEvacuation(world, apiRequest);
   if (answer?.kind === 'pending') return null;
   if (answer !== null) return answer.kind === 'error' ? failure(answer.status, answer.error) : success(answer.metadata);
   if (path === '/1.0' && apiRequest.method === 'GET') return success(buildServerInfo(context));
   if (path === '/1.0' && (apiRequest.method === 'PATCH' || apiRequest.method === 'PUT')) {
-    const configError = setConfig(world, apiRequest.body);
+    const configError = setConfig(context, apiRequest.body);
     return configError === null ? success({}) : failure(400, configError);
   }
   if (path === '/1.0/cluster/members' && apiRequest.method === 'GET') {
-    const found = listClusterMembers(world);
-    return 'error' in found ? failure(500, found.error) : success(found.members);
+    return success(listClusterMembers(context));
   }
   if (path === '/1.0/cluster') return success({ server_name: member.name, enabled: true, member_config: [] });
-  const listing = findListing(world, path);
+  const listing = findListing(context, path);
   if (listing !== null) return success(listing);
   return serveResource(apiRequest.path) ?? failure(404, 'Not Found');
 }
@@ -122,7 +122,7 @@ function serveSql(context: ToolContext, body: string, daemon: Daemon, startedAt:
   if (sqlRequest === null) return failure(400, 'unexpected end of JSON input');
   if (sqlRequest.database === 'local') {
     return execute(member.local, sqlRequest.query, world.state.now, (changed) => {
-      member.local = changed;
+      if (changed !== member.local) saveLocalDatabase(world, member, changed);
     });
   }
   const build = requireBuild(world.state, daemon.revision);
@@ -135,13 +135,13 @@ function serveSql(context: ToolContext, body: string, daemon: Daemon, startedAt:
   if (!canWrite(world.state, member)) {
     return world.state.now - startedAt < NO_LEADER_TIMEOUT_MS ? null : failure(500, NO_LEADER);
   }
-  const workload = runWorkloadQuery(world, sqlRequest.query);
-  if (workload !== null) return toSqlResponse(workload);
-  const autostart = runAutostartQuery(world, sqlRequest.query);
-  if (autostart !== null) return toSqlResponse([autostart]);
+  const group = getGroup(world.state, member);
+  if (isWorkloadQuery(sqlRequest.query)) {
+    return execute(addWorkloadTables(world.state, group.database), sqlRequest.query, world.state.now, () => undefined);
+  }
   if (world.state.transaction !== null) return null;
-  return execute(world.state.database, sqlRequest.query, world.state.now, (changed) => {
-    world.state.database = changed;
+  return execute(group.database, sqlRequest.query, world.state.now, (changed) => {
+    group.database = changed;
   });
 }
 

@@ -3,10 +3,11 @@
  * configuration. As in LXD, a member's status is derived only from the nodes table and does not show whether the member
  * is actually online.
  */
-import { executeSql } from '../model/sql.ts';
-import { getConfigValue, listNodeRows } from '../model/tables.ts';
+import { getRole } from '../model/local-database.ts';
+import { executeSql, type SqlDatabase } from '../model/sql.ts';
+import { getConfigValue, listNodeRows, VOTER } from '../model/tables.ts';
 import type { SimulatedNodeRow } from '../model/tables.ts';
-import { requireBuild } from '../model/world.ts';
+import { getGroup, requireBuild } from '../model/world.ts';
 import type { World } from '../model/world.ts';
 import type { ToolContext } from './tool.ts';
 
@@ -21,13 +22,14 @@ export function buildServerInfo(context: ToolContext): Readonly<Record<string, u
     public: false,
     auth_methods: ['tls'],
     config: {
-      ...clusterConfig(world),
+      ...clusterConfig(getGroup(world.state, member).database),
       'cluster.https_address': member.address,
       'core.https_address': member.address,
     },
     environment: {
       addresses: [member.address],
       architectures: ['x86_64', 'i686'],
+      certificate_fingerprint: member.daemon?.certificate?.fingerprint,
       driver: 'lxc',
       kernel: 'Linux',
       kernel_architecture: 'x86_64',
@@ -45,8 +47,8 @@ export function buildServerInfo(context: ToolContext): Readonly<Record<string, u
  * Returns the cluster configuration. All daemons share one copy, so a change through the API takes effect everywhere
  * immediately.
  */
-function clusterConfig(world: World): Readonly<Record<string, string>> {
-  const rows = world.state.database['config']?.rows ?? [];
+function clusterConfig(database: SqlDatabase): Readonly<Record<string, string>> {
+  const rows = database['config']?.rows ?? [];
   return Object.fromEntries(rows.map((row) => [String(row['key']), String(row['value'])]));
 }
 
@@ -61,8 +63,9 @@ function formatGoDuration(ms: number): string {
   return minutes === 0 ? `${seconds.toFixed(3)}s` : `${String(minutes)}m${(seconds % 60).toFixed(3)}s`;
 }
 
-function computeMemberStatus(world: World, row: SimulatedNodeRow, rows: readonly SimulatedNodeRow[]): MemberStatus {
-  const threshold = Number(getConfigValue(world.state.database, 'cluster.offline_threshold') ?? 20) * 1000;
+function computeMemberStatus(world: World, row: SimulatedNodeRow, database: SqlDatabase): MemberStatus {
+  const rows = listNodeRows(database);
+  const threshold = Number(getConfigValue(database, 'cluster.offline_threshold') ?? 20) * 1000;
   const age = world.state.now - row.heartbeat;
   if (row.state === 1) return { status: 'Pending', message: 'Member is pending' };
   if (age > threshold) {
@@ -83,29 +86,31 @@ function computeMemberStatus(world: World, row: SimulatedNodeRow, rows: readonly
   return online;
 }
 
-export function listClusterMembers(world: World): { readonly members: readonly object[] } | { readonly error: string } {
-  const rows = listNodeRows(world.state.database);
-  const members = rows.map((row) => {
-    const owner = world.state.members.find((member) => member.name === row.name);
-    const roles = owner?.role === 'voter' ? ['database'] : owner?.role === 'stand-by' ? ['database-standby'] : [];
+/** The API's names for the raft roles, by their number. */
+const API_ROLES = [['database'], ['database-standby']];
+
+export function listClusterMembers({ world, member }: ToolContext): readonly object[] {
+  const { database, leader, log } = getGroup(world.state, member);
+  return listNodeRows(database).map((row) => {
+    const role = getRole(log.configuration, row);
+    const roles = API_ROLES[role] ?? [];
     return {
       server_name: row.name,
       url: `https://${row.address}`,
-      database: owner?.role === 'voter',
-      ...computeMemberStatus(world, row, rows),
+      database: role === VOTER,
+      ...computeMemberStatus(world, row, database),
       architecture: 'x86_64',
       failure_domain: 'default',
       description: '',
       config: {},
       groups: ['default'],
-      roles: world.state.leader === row.name ? ['database-leader', ...roles] : roles,
+      roles: leader === row.name ? ['database-leader', ...roles] : roles,
     };
   });
-  return { members };
 }
 
 /** Applies a PATCH of the server configuration. Returns an error message, or null on success. */
-export function setConfig(world: World, body: string): string | null {
+export function setConfig(context: ToolContext, body: string): string | null {
   let config: unknown;
   try {
     const value: unknown = JSON.parse(body);
@@ -114,12 +119,13 @@ export function setConfig(world: World, body: string): string | null {
     return 'invalid JSON';
   }
   if (typeof config !== 'object' || config === null) return 'no config';
-  for (const [key, value] of Object.entries(config)) setConfigKey(world, key, String(value));
+  for (const [key, value] of Object.entries(config)) setConfigKey(context, key, String(value));
   return null;
 }
 
-function setConfigKey(world: World, key: string, value: string): void {
+function setConfigKey({ world, member }: ToolContext, key: string, value: string): void {
   const quote = (text: string): string => `'${text.replaceAll("'", "''")}'`;
   const sql = `INSERT OR REPLACE INTO config (key, value) VALUES (${quote(key)}, ${quote(value)})`;
-  world.state.database = executeSql(world.state.database, sql, world.state.now).database;
+  const group = getGroup(world.state, member);
+  group.database = executeSql(group.database, sql, world.state.now).database;
 }

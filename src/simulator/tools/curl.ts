@@ -136,7 +136,9 @@ function startTransfer(context: ToolContext, call: ToolCall, transfer: Transfer)
   if (transfer.socket !== `${context.root}/${COMMON_DIR}/lxd/unix.socket`) return () => ({ kind: 'no-socket' });
   const path = (transfer.url ?? '').replace(/^https?:\/\/[^/]*/, '');
   const method = transfer.method ?? (transfer.data === null ? 'GET' : 'POST');
-  return sendApiRequest(context, { method, path, body: transfer.data ?? '', root: call.root });
+  const { data } = transfer;
+  const body = data?.startsWith('@') === true ? context.readFile(data.slice(1)) : data;
+  return sendApiRequest(context, { method, path, body: body ?? '', root: call.root });
 }
 
 /** Completes a transfer with the exit codes and messages of curl 7.88. */

@@ -1,9 +1,12 @@
 /** The part of the simulated API that evacuates and restores a member, and reports on the instances that it moves. */
 import { beginStateChange, findInstance, listMemberOperations, runInstanceStart } from '../model/evacuation.ts';
+import { runOfflineMove } from '../model/evacuation.ts';
 import type { MemberOperation, SimulatedMember } from '../model/types.ts';
 import type { World } from '../model/world.ts';
 
-type EvacuationAnswer =
+export type ApiCall = Readonly<Record<'method' | 'path' | 'body', string>>;
+
+export type ApiAnswer =
   | { readonly kind: 'metadata'; readonly metadata: unknown }
   | { readonly kind: 'error'; readonly status: number; readonly error: string }
   /** The request waits for an operation that is still running. */
@@ -13,15 +16,13 @@ const DESCRIPTIONS = {
   evacuate: 'Evacuating cluster member',
   restore: 'Restoring cluster member',
   start: 'Starting instance',
+  move: 'Migrating instance',
 } as const;
 
 const NO_EVENT_CONNECTION = 'Missing event connection with target cluster member';
 
 /** Returns null for a request that belongs to another part of the API. */
-export function serveEvacuation(
-  world: World,
-  { method, path, body }: Readonly<Record<'method' | 'path' | 'body', string>>,
-): EvacuationAnswer | null {
+export function serveEvacuation(world: World, { method, path, body }: ApiCall): ApiAnswer | null {
   const url = new URL(path, 'http://lxd');
   const [collection, ...names] = url.pathname.split('/').slice(2).map(decodeURIComponent);
   const [first = '', second = '', third] = names;
@@ -29,8 +30,8 @@ export function serveEvacuation(
     return changeMemberState(world, second, body);
   }
   if (collection === 'operations' && second === 'wait') return awaitOperation(world, first);
-  if (collection === 'instances' && first !== '') return serveInstance(world, first, method);
   const target = world.state.members.find(({ name }) => name === url.searchParams.get('target'));
+  if (collection === 'instances' && first !== '') return serveInstance(world, first, method, target);
   return collection === undefined && target !== undefined && !isOnline(target)
     ? refuse(500, NO_EVENT_CONNECTION)
     : null;
@@ -66,7 +67,7 @@ export function listOperationsByStatus(world: World): Readonly<Record<string, re
   return groups;
 }
 
-function changeMemberState(world: World, name: string, body: string): EvacuationAnswer {
+function changeMemberState(world: World, name: string, body: string): ApiAnswer {
   const member = world.state.members.find((one) => one.name === name);
   const action = (['evacuate', 'restore'] as const).find((word) => body.includes(`"${word}"`));
   if (member === undefined) return refuse(404, 'Cluster member not found');
@@ -75,7 +76,7 @@ function changeMemberState(world: World, name: string, body: string): Evacuation
   return { kind: 'metadata', metadata: describeOperation(beginStateChange(world, member, action)) };
 }
 
-function awaitOperation(world: World, id: string): EvacuationAnswer {
+function awaitOperation(world: World, id: string): ApiAnswer {
   const operation = listMemberOperations(world).find((one) => one.id === id);
   if (operation === undefined) return refuse(404, 'Operation not found');
   if (operation.endedAt === null) return { kind: 'pending' };
@@ -84,10 +85,13 @@ function awaitOperation(world: World, id: string): EvacuationAnswer {
     : refuse(500, operation.error);
 }
 
-function serveInstance(world: World, name: string, method: string): EvacuationAnswer {
+function serveInstance(world: World, name: string, method: string, target?: SimulatedMember): ApiAnswer {
   const found = findInstance(world, name);
   if (found === null) return refuse(404, 'Instance not found');
   const { member, instance } = found;
+  if (method === 'POST' && target !== undefined && isOnline(target)) {
+    return { kind: 'metadata', metadata: describeOperation(runOfflineMove(world, found, target)) };
+  }
   if (!isOnline(member)) return refuse(500, NO_EVENT_CONNECTION);
   if (method === 'PUT') {
     return { kind: 'metadata', metadata: describeOperation(runInstanceStart(world, member, instance)) };
@@ -101,6 +105,6 @@ function isOnline({ daemon, faults }: SimulatedMember): boolean {
   return daemon?.phase === 'serving' && !faults.partitioned;
 }
 
-function refuse(status: number, error: string): EvacuationAnswer {
+export function refuse(status: number, error: string): ApiAnswer {
   return { kind: 'error', status, error };
 }

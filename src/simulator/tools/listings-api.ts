@@ -1,13 +1,15 @@
 /** The API's lists of projects, warnings and operations, with LXD's order of fields. */
 import { listNodeRows } from '../model/tables.ts';
 import { OFFLINE_MEMBER } from '../model/warnings.ts';
-import type { World } from '../model/world.ts';
+import type { RaftGroup } from '../model/types.ts';
+import { getGroup, type World } from '../model/world.ts';
 import { listOperationsByStatus } from './evacuation-api.ts';
+import type { ToolContext } from './tool.ts';
 
 /** Returns the response's `metadata`, or null if the path is not one of these lists. */
-export function findListing(world: World, path: string): object | null {
+export function findListing({ world, member }: ToolContext, path: string): object | null {
   if (path === '/1.0/projects') return ['/1.0/projects/default'];
-  if (path === '/1.0/warnings') return listWarnings(world);
+  if (path === '/1.0/warnings') return listWarnings(getGroup(world.state, member));
   return path === '/1.0/operations' ? listOperations(world) : null;
 }
 
@@ -20,7 +22,7 @@ const WARNING_TYPES = new Map<unknown, { readonly name: string; readonly severit
   [24, { name: 'Storage pool unavailable', severity: 'high' }],
 ]);
 
-function listWarnings({ state: { database } }: World): readonly object[] {
+function listWarnings({ database }: RaftGroup): readonly object[] {
   const names = new Map<unknown, string>(listNodeRows(database).map(({ id, name }) => [id, name]));
   return (database['warnings']?.rows ?? []).map((row) => ({
     uuid: row['uuid'],

@@ -1,10 +1,12 @@
-/** A fake `lxd` that supports `version`, `sql`, `waitready` and the read-only `cluster` commands. */
+/** A fake `lxd` that supports `version`, `sql`, `waitready` and `cluster`. */
 import { parseJsonAs } from '../json.ts';
-import { requireBuild } from '../model/world.ts';
+import { getGroup, requireBuild } from '../model/world.ts';
 import { mapReply, toolOutput, toolError } from './tool.ts';
 import type { ToolCall, ToolReply, ToolContext } from './tool.ts';
 import { callApi, formatClientVersion, LXD_SOCKET_PATH } from './client.ts';
 import { isSqlResponse, formatSqlRows } from './format-rows.ts';
+import { lxdCluster } from './lxd-cluster.ts';
+import { addWorkloadTables } from './workload.ts';
 
 function formatSqlOutput(json: string, format: string): string {
   const parsed = parseJsonAs(json, isSqlResponse);
@@ -18,7 +20,7 @@ export function lxd(context: ToolContext, call: ToolCall): ToolReply {
     return toolOutput(`${formatClientVersion(build.release)}\n`);
   if (subcommand === 'sql') return sql(context, call, rest);
   if (subcommand === 'waitready') return waitReady(context, call, rest);
-  if (subcommand === 'cluster') return clusterCommand(context, rest);
+  if (subcommand === 'cluster') return lxdCluster(context, call, rest);
   return toolError(`Error: unknown command "${subcommand}" for "lxd"`);
 }
 
@@ -52,7 +54,9 @@ function dump(context: ToolContext, call: ToolCall, database: 'local' | 'global'
   const reply = callApi(context, call, 'POST', '/internal/sql', JSON.stringify({ database, query: 'SELECT 1' }));
   return mapReply(reply, (result) => {
     if (result.code !== 0) return result;
-    const tables = database === 'local' ? context.member.local : context.world.state.database;
+    const { world, member } = context;
+    const tables =
+      database === 'local' ? member.local : addWorkloadTables(world.state, getGroup(world.state, member).database);
     const lines = Object.entries(tables).flatMap(([name, table]) =>
       table.rows.map((row) => {
         const values = table.columns
@@ -81,33 +85,4 @@ function waitReady(context: ToolContext, call: ToolCall, args: readonly string[]
         : '<nil>';
     return toolError(`Error: LXD still not running after ${String(seconds)}s timeout (${last})`);
   };
-}
-
-function clusterCommand(context: ToolContext, args: readonly string[]): ToolReply {
-  const raft = context.member.local['raft_nodes']?.rows ?? [];
-  if (args[0] === 'list-database') {
-    return toolOutput(
-      formatSqlRows(
-        {
-          Results: [
-            {
-              type: 'select',
-              columns: ['Address'],
-              rows: raft.filter((row) => row['role'] === 0).map((row) => [row['address'] ?? null]),
-            },
-          ],
-        },
-        'table',
-      ),
-    );
-  }
-  if (args[0] === 'show') {
-    const roles = ['voter', 'stand-by', 'spare'];
-    const members = raft.map(
-      (row) =>
-        `- id: ${String(row['id'])}\n  name: ${String(row['name'])}\n  address: ${String(row['address'])}\n  role: ${roles[Number(row['role'])] ?? 'unknown'}\n`,
-    );
-    return toolOutput(`members:\n${members.join('')}\n`);
-  }
-  return toolError(`Error: unknown command "${args.join(' ')}" for "lxd cluster"`);
 }

@@ -4,9 +4,10 @@
  */
 import { executeSql, SqlError, type SqlDatabase, type SqlValue } from '../model/sql.ts';
 import { hasKeys, parseJsonAs } from '../json.ts';
-import { runAutostartQuery } from './autostart.ts';
+import { getGroup } from '../model/world.ts';
 import { toolOutput, toolError } from './tool.ts';
 import type { ToolResult, ToolCall, ToolReply, ToolContext } from './tool.ts';
+import { addWorkloadTables, isWorkloadQuery } from './workload.ts';
 
 interface SqliteSession {
   headers: boolean;
@@ -82,9 +83,9 @@ function dotCommand(session: SqliteSession, line: string): string | null {
 
 function execute(context: ToolContext, session: SqliteSession, database: SqlDatabase, sql: string): string | null {
   try {
-    const autostart = runAutostartQuery(context.world, sql);
-    const results = autostart === null ? executeSql(database, sql, context.world.state.now).results : [autostart];
-    for (const result of results) {
+    const { state } = context.world;
+    const tables = isWorkloadQuery(sql) ? addWorkloadTables(state, getGroup(state, context.member).database) : database;
+    for (const result of executeSql(tables, sql, state.now).results) {
       const lines = session.headers && result.rows.length > 0 ? [result.columns, ...result.rows] : result.rows;
       emit(
         session,

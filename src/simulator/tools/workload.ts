@@ -1,15 +1,16 @@
 /**
- * Answers the stop gate's query for a member's instances, and returns null for any other query. The model keeps
- * instances on the members, so LXD's tables are generated just for this query.
+ * LXD's tables of instances and of everything that belongs to them. The model keeps instances on the members, so these
+ * tables are generated for each query that reads them.
  */
-import { executeSql, type SqlDatabase, type SqlResult, type SqlRow } from '../model/sql.ts';
+import { getRootPool, POWER_KEY } from '../model/evacuation.ts';
+import type { SqlDatabase, SqlRow } from '../model/sql.ts';
 import { listNodeRows } from '../model/tables.ts';
-import type { Instance } from '../model/types.ts';
-import type { World } from '../model/world.ts';
+import type { Instance, SimulatedCluster } from '../model/types.ts';
 
 type Settings = Readonly<Record<string, string>>;
 
 const X86_64 = 2;
+const FIRST_ROOT_VOLUME_ID = 1000;
 /** LXD stores a device's type as its index in this list. */
 const DEVICE_TYPES = ['none', 'nic', 'disk', 'unix-char', 'unix-block', 'usb', 'gpu', 'infiniband', 'proxy'];
 const DEFAULT_DEVICES: Readonly<Record<string, Settings>> = {
@@ -32,16 +33,29 @@ const COLUMNS = {
   profiles_config: 'profile_id key value',
   profiles_devices: 'id profile_id name type',
   profiles_devices_config: 'profile_device_id key value',
-  storage_pools: 'name driver',
-  networks: 'name type',
+  instances_snapshots: 'instance_id name',
+  instances_backups: 'instance_id name',
+  storage_pools: 'id name driver state',
+  storage_volumes: 'id name storage_pool_id node_id type project_id',
+  storage_volumes_snapshots: 'storage_volume_id name',
+  storage_volumes_backups: 'storage_volume_id name',
+  storage_buckets: 'name storage_pool_id node_id project_id',
+  networks: 'id project_id name state type',
+  networks_forwards: 'network_id node_id listen_address',
+  networks_load_balancers: 'network_id node_id listen_address',
 };
 
-/** The rows of LXD's tables, with only the columns that the query reads. A missing table is empty. */
+/** The rows of LXD's tables, with only the columns that Lockstep reads. A missing table is empty. */
 export type WorkloadRows = Readonly<Record<string, readonly SqlRow[]>>;
 
-export function runWorkloadQuery({ state }: World, sql: string): readonly SqlResult[] | null {
-  if (!sql.includes("'cluster.evacuate'")) return null;
-  return executeSql(buildWorkloadDatabase(listRows(state)), sql, state.now).results;
+export function isWorkloadQuery(sql: string): boolean {
+  return /^\s*SELECT\b/.test(sql) && /\b(?:instances|sqlite_master)\b/.test(sql);
+}
+
+/** Returns the database with the generated tables added. */
+export function addWorkloadTables(state: SimulatedCluster, database: SqlDatabase): SqlDatabase {
+  const generated = buildWorkloadDatabase(listRows(state, database));
+  return { ...database, ...generated, ...(database['nodes'] && { nodes: database['nodes'] }) };
 }
 
 export function buildWorkloadDatabase(rows: WorkloadRows): SqlDatabase {
@@ -53,25 +67,36 @@ export function buildWorkloadDatabase(rows: WorkloadRows): SqlDatabase {
   );
 }
 
-function listRows({ members, database }: World['state']): WorkloadRows {
-  const nodes = listNodeRows(database).map(({ id, name }) => ({ id, name, arch: X86_64 }));
+function listRows({ members }: SimulatedCluster, database: SqlDatabase): WorkloadRows {
+  const stored = Object.fromEntries(Object.entries(database).map(([name, { rows }]) => [name, rows]));
+  const nodeIds = new Map(listNodeRows(database).map(({ id, name }) => [name, id]));
+  // Numbered by name, so that an instance keeps its ID when it moves. Those of a removed member have no record.
   const instances = members
-    .flatMap((member) => member.instances.map((one) => ({ ...one, member: member.name })))
-    .map((one, id) => ({ ...one, id }));
+    .flatMap((member) => member.instances.map((one) => ({ ...one, node_id: nodeIds.get(member.name) ?? null })))
+    .sort((a, b) => a.name.localeCompare(b.name))
+    .map((one, index) => ({ ...one, id: index + 1, type: one.kind === 'container' ? 0 : 1 }))
+    .filter(({ node_id }) => node_id !== null);
+  const rootVolumes = instances.map((one) => ({
+    id: FIRST_ROOT_VOLUME_ID + one.id,
+    name: one.name,
+    storage_pool_id: stored['storage_pools']?.find(({ name }) => name === getRootPool(one))?.['id'] ?? null,
+    node_id: getRootPool(one) === 'local' ? one.node_id : null,
+    type: one.type,
+    project_id: 1,
+  }));
   const devices = instances
     .flatMap((one) =>
       Object.entries({ ...DEFAULT_DEVICES, ...one.devices }).map(([name, config]) => ({ name, config, owner: one.id })),
     )
     .map((one, id) => ({ ...one, id }));
   return {
-    nodes,
-    projects: [{ id: 1, name: 'default' }],
-    instances: instances.map(({ id, name, member, kind, ephemeral }) => ({
+    ...stored,
+    instances: instances.map(({ id, name, node_id, type, ephemeral }) => ({
       id,
       name,
-      node_id: nodes.find((node) => node.name === member)?.id ?? null,
+      node_id,
       project_id: 1,
-      type: kind === 'container' ? 0 : 1,
+      type,
       architecture: X86_64,
       ephemeral: ephemeral ? 1 : 0,
     })),
@@ -87,8 +112,8 @@ function listRows({ members, database }: World['state']): WorkloadRows {
     instances_devices_config: devices.flatMap(({ id, config }) =>
       Object.entries(config).map(([key, value]) => ({ instance_device_id: id, key, value })),
     ),
-    storage_pools: [{ name: 'local', driver: 'zfs' }],
-    networks: [{ name: 'lxdbr0', type: 0 }],
+    storage_volumes: [...(stored['storage_volumes'] ?? []), ...rootVolumes],
+    networks: (stored['networks'] ?? []).map((row) => ({ ...row, type: 0 })),
   };
 }
 
@@ -96,6 +121,6 @@ function listSettings({ autostart, pid, config }: Instance): Settings {
   return {
     'boot.autostart': String(autostart),
     ...config,
-    ...(pid === null ? {} : { 'volatile.last_state.power': 'RUNNING' }),
+    ...(pid === null ? {} : { [POWER_KEY]: 'RUNNING' }),
   };
 }
