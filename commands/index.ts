@@ -17,6 +17,7 @@ import { members } from './members.ts';
 import { operations } from './operations.ts';
 import { okToStop } from './ok-to-stop.ts';
 import { recover } from './recover.ts';
+import { renewCertificate } from './renew-certificate.ts';
 import { restart } from './restart.ts';
 import { resume } from './resume.ts';
 import { resync } from './resync.ts';
@@ -56,6 +57,7 @@ export const COMMANDS: readonly Command[] = [
   restore,
   reboot,
   resync,
+  renewCertificate,
   runs,
   incident,
   timeline,

@@ -28,4 +28,5 @@ export const MEMBER_COMMANDS: readonly MemberCommand[] = [
   { name: 'curl', package: 'curl', isNeeded: false },
   { name: 'sqlite3', package: 'sqlite3', isNeeded: false },
   { name: 'logger', package: 'bsdutils', isNeeded: false },
+  { name: 'openssl', package: 'openssl', isNeeded: false },
 ];

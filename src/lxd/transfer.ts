@@ -31,7 +31,11 @@ export function buildRemoveTransfersCall(run: RunId): MemberCall {
 export function listTransferMembers({ stages }: Pick<Plan, 'stages'>): readonly MemberName[] {
   const members = stages
     .flatMap(({ steps }) => steps)
-    .flatMap(({ call, member }) => (call.kind === 'receive-file' ? [call.from, member] : []));
+    .flatMap(({ call, member }) => {
+      if (call.kind === 'receive-file') return [call.from, member];
+      // A cluster of one member has no receiver.
+      return call.kind === 'stage-certificate' ? [member] : [];
+    });
   return [...new Set(members)];
 }
 

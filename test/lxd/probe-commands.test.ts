@@ -29,7 +29,7 @@ describe('commands on a member', () => {
     root.keepOnly(REQUIRED);
     const facts = probe(root);
     expect(facts.failedParts).toEqual([]);
-    expect(facts).toMatchObject({ install: 'snap', ready: 'ready', lacks: ['awk', 'sqlite3', 'logger'] });
+    expect(facts).toMatchObject({ install: 'snap', ready: 'ready', lacks: ['awk', 'sqlite3', 'logger', 'openssl'] });
   });
 
   test("queries the local daemon with lxc if curl is missing, regardless of root's default remote", () => {
@@ -55,7 +55,7 @@ describe('commands on a member', () => {
   test('reports missing commands', () => {
     const root = createMember();
     root.keepOnly([...REQUIRED, 'sqlite3'].filter((name) => name !== 'flock' && name !== 'tar'));
-    expect(probe(root).lacks).toEqual(['tar', 'flock', 'awk']);
+    expect(probe(root).lacks).toEqual(['tar', 'flock', 'awk', 'openssl']);
   });
 });
 

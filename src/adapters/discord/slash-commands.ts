@@ -18,6 +18,7 @@ const OPS_COMMANDS: ReadonlySet<string> = new Set([
   'restore',
   'reboot',
   'resync',
+  'renew-certificate',
   'ok-to-stop',
 ]);
 

@@ -29,6 +29,7 @@ import {
   STEP_LABELS,
 } from '../../messages/cards/values.ts';
 import { listTruncated, splitSentences } from '../../messages/grammar.ts';
+import { getOperationMessages } from '../../messages/operations/index.ts';
 import { formatHostProgress, HOST_PROGRESS_COLUMNS } from '../../messages/operations/reboot.ts';
 import { formatExcludedFollowUp } from '../../messages/plans/index.ts';
 import { formatStageTitle } from '../../messages/plans/stages.ts';
@@ -108,6 +109,7 @@ export function progressBlocks(run: Run, now: number, lines: number = MAX_EXPLAN
     ...scheduleBlocks(run),
     ...explanationBlocks(run, needsManualFollowUp(run) ? Math.max(lines, FOLLOW_UP_EXPLANATION_LINES) : lines),
     ...excludedMemberBlocks(run),
+    ...resultBlocks(run),
     ...abortBlocks(run),
     ...outcomeBlocks(run, now),
   ];
@@ -208,6 +210,7 @@ export function runDetailMessage(run: Run, now: number, prunedAt: number | null 
     text(RUN_CARD.strategy(run.strategy, formatStrategySummary(run.strategy))),
     ...explanationBlocks(run),
     ...excludedMemberBlocks(run),
+    ...resultBlocks(run),
     ...abortBlocks(run),
     stepsTable(run),
     fields([
@@ -300,6 +303,12 @@ export function getRunTone(run: Run): Tone {
 
 function excludedMemberBlocks({ plan }: Run): readonly Block[] {
   return plan.givenUp === undefined ? [] : [text(strong(RUN_CARD.followUp()), formatExcludedFollowUp(plan.givenUp))];
+}
+
+function resultBlocks({ plan: { operation }, state, steps }: Run): readonly Block[] {
+  if (operation === undefined || (state !== 'succeeded' && state !== 'accepted')) return [];
+  const result = getOperationMessages(operation).result?.(operation, steps);
+  return result === undefined ? [] : [text(result)];
 }
 
 function getStateTone(state: RunState): Tone {

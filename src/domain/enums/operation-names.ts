@@ -14,6 +14,7 @@ export const OPERATIONS = [
   'reboot',
   // Disaster recovery
   'resync',
+  'renew-certificate',
 ] as const;
 
 export type Operation = (typeof OPERATIONS)[number];

@@ -1,5 +1,6 @@
 /** Every kind of step, with its parameters. Both are stored in plans and covered by the approval digest. */
 import type { MemberName, RunId } from '../common/ids.ts';
+import type { CertificateStepParams } from './certificate-steps.ts';
 
 /**
  * Parameters of the guarded SQL statement, which updates rows in the nodes table only if they still hold the values
@@ -27,6 +28,7 @@ export interface PatchParams {
 }
 
 export type StepParams =
+  | CertificateStepParams
   /** Hold refreshes of the LXD snap. Planned only for members that have no hold on it yet. */
   | { readonly kind: 'hold-refreshes' }
   /** Release the refresh hold that this run set. */

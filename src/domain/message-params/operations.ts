@@ -4,6 +4,7 @@
  */
 import type { MemberName } from '../common/ids.ts';
 import type { Operation } from '../enums/operation-names.ts';
+import type { CertificateTypes } from './certificate.ts';
 import type { EvacuateTypes, RebootTypes, RestoreTypes } from './evacuation.ts';
 import type { HoldTypes } from './hold.ts';
 import type { RestartTypes } from './restart.ts';
@@ -18,6 +19,7 @@ interface OperationTypes {
   restore: RestoreTypes;
   reboot: RebootTypes;
   resync: ResyncTypes;
+  'renew-certificate': CertificateTypes;
 }
 
 /** The options of a command as typed: `true` for a flag. An omitted option is absent. */

@@ -4,6 +4,7 @@ import type { FindingTitleData } from './finding-params.ts';
 import type { NodeRow, LockFacts } from '../observation/observation.ts';
 import type { ManualCommandParams } from './actions.ts';
 import type { AccessRefusals } from './member-access.ts';
+import type { CertificateRefusals } from './certificate.ts';
 import type { EvacuationRefusals } from './evacuation.ts';
 import type { HoldRefusals } from './hold.ts';
 import type { StopBlocker } from './stop-gate.ts';
@@ -33,6 +34,7 @@ type RefusalParamsByKind = FindingRefusals &
   DeadRowRefusals &
   RollbackRefusals &
   EvacuationRefusals &
+  CertificateRefusals &
   HoldRefusals &
   RestartRefusals &
   ResyncRefusals &

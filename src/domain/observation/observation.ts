@@ -205,6 +205,8 @@ export interface ApiFacts {
   readonly clusterAddress: string | null;
   /** Hex SHA-256 of the certificate that the daemon has loaded. It differs from the file's until LXD is reloaded. */
   readonly certificate?: string;
+  /** `acme.domain`, if it is set. LXD then renews the cluster certificate itself. */
+  readonly acmeDomain?: string;
 }
 
 export interface ClusterListEntry {
@@ -417,6 +419,29 @@ export interface CertificateFacts {
   readonly notAfter: number;
 }
 
+/** The pair that an administrator has put on a member for the next renewal. Contains no key material. */
+export interface SuppliedPairFacts {
+  /** Null if the file is missing or is not a certificate. */
+  readonly certificate:
+    | (CertificateFacts & {
+        readonly fingerprint: string;
+        readonly hasDnsName: boolean;
+        readonly allowsServerAuth: boolean;
+      })
+    | null;
+  readonly hasKey: boolean;
+}
+
+interface MemberCertificates {
+  /** `cluster.crt`, or null if the file is missing or is not a certificate. */
+  readonly cluster: CertificateFacts | null;
+  /** The same for `server.crt`. */
+  readonly server: CertificateFacts | null;
+  /** Set if `cluster.ca` exists, which means that a certificate authority issues the cluster's certificates. */
+  readonly hasAuthority?: true;
+  readonly supplied?: SuppliedPairFacts;
+}
+
 /**
  * The result of connecting to a cluster address.
  *
@@ -513,8 +538,7 @@ export interface MemberFacts {
    * material.
    */
   readonly clusterCertificate: string | null;
-  /** `cluster.crt` and `server.crt`. Each is null if the file is missing or is not a certificate. */
-  readonly certificates?: { readonly cluster: CertificateFacts | null; readonly server: CertificateFacts | null };
+  readonly certificates?: MemberCertificates;
   /**
    * The warnings that this member has raised, and those without a location. Like `pools` and `networks`, they come from
    * the live database: they are absent unless the daemon is ready and its database answers.

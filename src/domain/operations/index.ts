@@ -1,6 +1,7 @@
 /** Registry of the rules of every operation. */
 import type { Operation } from '../enums/operation-names.ts';
 import { type UnmetCondition, type VerificationInput, verifyFinalState } from '../verification/index.ts';
+import { renewCertificate } from './certificate/index.ts';
 import { evacuate } from './evacuate.ts';
 import { hold, unhold } from './hold.ts';
 import { reboot } from './reboot.ts';
@@ -18,6 +19,7 @@ const OPERATION_RULES: { readonly [N in Operation]: OperationRules<N> } = {
   restore,
   reboot,
   resync,
+  'renew-certificate': renewCertificate,
 };
 
 export function getOperationRules<N extends Operation>({ name }: { readonly name: N }): OperationRules<N> {

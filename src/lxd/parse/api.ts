@@ -94,6 +94,7 @@ export function parseApi(parts: ProbeParts): Parsed<ApiFacts> {
   const environment = server['environment'];
   const clustered = isRecord(environment) ? environment['server_clustered'] : undefined;
   const certificate = getString(environment, 'certificate_fingerprint');
+  const acmeDomain = getString(server['config'], 'acme.domain');
   return ok({
     version: getString(environment, 'server_version'),
     extensions,
@@ -101,6 +102,7 @@ export function parseApi(parts: ProbeParts): Parsed<ApiFacts> {
     clustered: typeof clustered === 'boolean' ? clustered : null,
     clusterAddress: getString(server['config'], 'cluster.https_address'),
     ...(certificate === null ? {} : { certificate }),
+    ...(acmeDomain === null ? {} : { acmeDomain }),
   });
 }
 

@@ -12,6 +12,13 @@ import { awaitPeer } from './await-peer.ts';
 import { awaitReady } from './await-ready.ts';
 import { backUp } from './back-up.ts';
 import { awaitCeph, awaitOvn, setNoout, unsetNoout } from './ceph-ovn.ts';
+import {
+  awaitCertificate,
+  installCertificate,
+  prepareCertificate,
+  stageCertificate,
+  updateCertificate,
+} from './certificate.ts';
 import { checkRefreshed } from './check-refreshed.ts';
 import { checkResources } from './check-resources.ts';
 import { checkStaged } from './check-staged.ts';
@@ -65,6 +72,11 @@ export const STEP_TYPES: { readonly [K in StepKind]: StepType<StepParamsOf<K>> }
   reload,
   'restart-snapd': restartSnapd,
   'receive-file': receiveFile,
+  'stage-certificate': stageCertificate,
+  'prepare-certificate': prepareCertificate,
+  'update-certificate': updateCertificate,
+  'install-certificate': installCertificate,
+  'await-certificate': awaitCertificate,
   'await-patch-consumed': awaitPatchConsumed,
   'await-ready': awaitReady,
   'check-resources': checkResources,

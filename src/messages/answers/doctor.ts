@@ -13,6 +13,7 @@ export function formatSnapMissingHint(member: string, install: 'not-a-snap' | 'a
 const OPTIONAL_COMMAND_EFFECTS: Readonly<Record<string, string>> = {
   curl: 'Lockstep queries LXD through the slower command-line client, and cannot test the connections between members',
   logger: "changes are not recorded in the member's journal",
+  openssl: 'Lockstep cannot renew or repair the cluster certificate',
   sqlite3: 'Lockstep cannot read the database tables of a member while its LXD is down',
 };
 

@@ -1,5 +1,6 @@
 /** Registry of the text of every operation. */
 import { isOperation, type Operation } from '../../domain/enums/operation-names.ts';
+import { CERTIFICATE_MESSAGES } from './certificate.ts';
 import { EVACUATE_MESSAGES, RESTORE_MESSAGES } from './evacuation.ts';
 import { HOLD_MESSAGES, UNHOLD_MESSAGES } from './hold.ts';
 import { RESTART_MESSAGES } from './restart.ts';
@@ -15,6 +16,7 @@ const OPERATION_MESSAGES: { readonly [N in Operation]: OperationMessages<N> } = 
   restore: RESTORE_MESSAGES,
   reboot: REBOOT_MESSAGES,
   resync: RESYNC_MESSAGES,
+  'renew-certificate': CERTIFICATE_MESSAGES,
 };
 
 const UNKNOWN = 'Unknown to this Lockstep version.';

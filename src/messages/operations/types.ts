@@ -3,6 +3,7 @@ import type { Operation } from '../../domain/enums/operation-names.ts';
 import type { PlannedOperation } from '../../domain/message-params/operations.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
+import type { StepRecord } from '../../domain/run/run.ts';
 
 /** The lines of the approval card, each as full sentences. */
 export interface OperationImpact {
@@ -29,6 +30,8 @@ export interface OperationMessages<N extends Operation> {
   readonly describe: (plan: Plan, operation: PlannedOperation<N>) => OperationImpact;
   /** States for the timeline what the verification has confirmed. */
   readonly verified: (operation: PlannedOperation<N>) => string;
+  /** What the user needs to know or do after a verified run, which may depend on what the steps reported. */
+  readonly result?: (operation: PlannedOperation<N>, steps: readonly StepRecord[]) => string;
   /** Returns the title of a stage, or null for the title of its step type. */
   readonly stageTitle?: (operation: PlannedOperation<N>, stage: PlanStage) => string | null;
 }

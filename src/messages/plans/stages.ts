@@ -4,6 +4,7 @@ import type { RunType } from '../../domain/enums/operation-names.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
 import { formatUnknownCode } from '../unknown-code.ts';
+import { formatCertificateStepTitle } from '../operations/certificate.ts';
 import { getOperationMessages } from '../operations/index.ts';
 
 export function formatStageTitle(
@@ -81,6 +82,12 @@ export function formatStepTypeTitle(strategy: RunType, call: StepParams): string
       return call.kills ? 'Replace the unresponsive LXD' : 'Reload LXD';
     case 'receive-file':
       return `Copy the ${call.file} from ${call.from}`;
+    case 'stage-certificate':
+    case 'prepare-certificate':
+    case 'update-certificate':
+    case 'install-certificate':
+    case 'await-certificate':
+      return formatCertificateStepTitle(call);
     case 'restart-snapd':
       return 'Restart snapd';
     case 'await-ready':

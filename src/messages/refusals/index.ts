@@ -9,6 +9,7 @@ import { VERSION_CHANGE_REFUSALS, UPGRADE_REFUSALS } from './version-changes.ts'
 import { DEAD_ROW_REFUSALS, STRATEGY_REFUSALS, ROLLBACK_REFUSALS } from './strategies.ts';
 import type { RefusalMessages } from './types.ts';
 import { VERSION_REFUSALS } from './versions.ts';
+import { CERTIFICATE_REFUSALS } from '../operations/certificate.ts';
 import { EVACUATION_REFUSALS } from '../operations/evacuation.ts';
 import { HOLD_REFUSALS } from '../operations/hold.ts';
 import { formatStopBlocker } from '../stop-gate.ts';
@@ -47,6 +48,7 @@ const REFUSAL_MESSAGES: RefusalMessages<RefusalParams['of']> = {
   ...RESTART_REFUSALS,
   ...RESYNC_REFUSALS,
   ...EVACUATION_REFUSALS,
+  ...CERTIFICATE_REFUSALS,
 };
 
 export function formatRefusalReason<K extends RefusalParams['of']>(params: RefusalParams<K>): string {

@@ -2,9 +2,12 @@
  * Explains each `reason=CODE` that a step script can print. These messages are for display only: the engine decides
  * what follows from a step's result.
  */
+import { CERTIFICATE_REASONS } from '../operations/certificate.ts';
+
 const WRITE_FAILED = "could not be written; the member's disk may be full or read-only";
 
 const REASON_MESSAGES: Readonly<Record<string, string>> = {
+  ...CERTIFICATE_REASONS,
   'taken-over': "the run's lock on the member has expired, was removed, or was taken over by another Lockstep",
   ack: 'snapd rejected the assertions of the new snap',
   archive: 'the database backup archive is empty',

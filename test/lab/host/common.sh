@@ -7,7 +7,7 @@ BRIDGE=lk-$TAG
 # The bridge's MAC address is derived from $LAB, so creating the bridge claims the name and records its owner atomically.
 BRIDGE_ADDRESS=02$(realpath -m "$LAB" | sha256sum | cut -c1-10 | sed 's/../:&/g')
 SSH_PORT=22
-PACKAGES='lxd lxd-client openssh-server iproute2 python3 sqlite3 curl sudo procps util-linux rsync'
+PACKAGES='lxd lxd-client openssh-server iproute2 python3 sqlite3 curl sudo procps util-linux rsync openssl'
 
 fail() {
   echo "lab: $*" >&2

@@ -19,7 +19,7 @@ RESOURCES_BODY="{\"database\":\"global\",\"query\":\"$RESOURCES_SQL\"}"
 
 # The only fields of /1.0 that leave the member. The rest includes the server configuration, which can hold credentials
 # such as maas.api.key.
-API_TEXT_FIELDS='"(server_version|server_name|certificate_fingerprint|cluster\.https_address)": *"([^"\\]|\\.)*"'
+API_TEXT_FIELDS='"(server_version|server_name|certificate_fingerprint|cluster\.https_address|acme\.domain)": *"([^"\\]|\\.)*"'
 API_OTHER_FIELDS='"server_clustered": *(true|false)|"api_extensions": *\[[^]]*\]'
 
 # A snap command starts in about 0.25 s, and takes ten times as long on a busy host.

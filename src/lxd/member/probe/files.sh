@@ -5,13 +5,16 @@
 
 # The commands that this program calls, apart from sudo and those that come with snapd and LXD.
 EXPECTED_COMMANDS="base64 cat chmod cksum cp cut date dd du env head id ln ls mkdir mktemp mv od readlink rm \
-sha256sum sleep stat sync tail timeout tr uname wc sh grep journalctl systemctl tar flock awk curl sqlite3 logger"
+sha256sum sleep stat sync tail timeout tr uname wc sh grep journalctl systemctl tar flock awk curl sqlite3 logger openssl"
 
 collect_files() {
   print_file_facts >"$parts_dir/files" 2>/dev/null
   add_part files 0
-  collect_certificate cluster.crt
-  collect_certificate server.crt
+  collect_certificate "$DATA_DIR" cluster.crt
+  collect_certificate "$DATA_DIR" server.crt
+  if [ -e "$LOCKSTEP_DIR/new-cluster.crt" ] || [ -e "$LOCKSTEP_DIR/new-cluster.key" ]; then
+    collect_certificate "$LOCKSTEP_DIR" new-cluster.crt
+  fi
   if [ -e "$DATABASE_DIR/patch.global.sql" ]; then
     capture_part patch 2 head -c 4096 "$DATABASE_DIR/patch.global.sql"
   fi
@@ -39,6 +42,8 @@ print_file_facts() {
     fi
   done
   [ -e "$DATABASE_DIR/lxd_recovery_db.tar.gz" ] && echo recovery-tarball
+  [ -e "$DATA_DIR/cluster.ca" ] && echo cluster-ca
+  [ -f "$LOCKSTEP_DIR/new-cluster.key" ] && echo new-cluster-key
   [ -f "$COMMON_DIR/lxd.debug" ] && [ -x "$COMMON_DIR/lxd.debug" ] && echo lxd-debug
   [ -e "$SNAP_DIR/current" ] && echo current
   for file in state lxd.pid lxcfs.pid; do
@@ -57,11 +62,11 @@ print_file_facts() {
   print_missing_commands
 }
 
-# collect_certificate NAME: adds the first certificate in LXD's PEM file of that name, as Base64. Anything else in the
+# collect_certificate DIRECTORY NAME: adds the first certificate in that PEM file, as Base64. Anything else in the
 # file, such as a private key that was appended to it, is skipped.
 collect_certificate() {
-  add_part "$1" 0
-  [ -f "$DATA_DIR/$1" ] && [ -r "$DATA_DIR/$1" ] || return 0
+  add_part "$2" 0
+  [ -f "$1/$2" ] && [ -r "$1/$2" ] || return 0
   is_certificate=no
   while IFS= read -r line; do
     case $is_certificate:$line in
@@ -69,7 +74,7 @@ collect_certificate() {
       yes:-----*) break ;;
       yes:*) printf '%s' "$line" ;;
     esac
-  done <"$DATA_DIR/$1" >"$parts_dir/$1"
+  done <"$1/$2" >"$parts_dir/$2"
 }
 
 # The lock's expiry time is on the member's clock, so the current time is printed with it.
