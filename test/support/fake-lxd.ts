@@ -40,12 +40,53 @@ export interface FakeLxd {
   healingS: number;
 }
 
+const FAKE_STEP_KINDS = [
+  'hold-refreshes',
+  'release-hold',
+  'set-hold',
+  'stop-serving',
+  'stop-not-ready',
+  'stop-plain',
+  'set-noout',
+  'unset-noout',
+  'await-ceph',
+  'await-ovn',
+  'back-up',
+  'write-patch',
+  'await-patch-consumed',
+  'remove-patch',
+  'run-sql',
+  'end-change',
+  'ask-snapd',
+  'refresh',
+  'check-refreshed',
+  'check-staged',
+  'prepare-upgrade',
+  'tidy-upgrade',
+  'install-staged',
+  'check-resources',
+  'check-upgraded',
+  'start',
+  'reload',
+  'restart-snapd',
+  'await-ready',
+  'healing-off',
+  'healing-back',
+] as const;
+type FakeStep = Extract<StepParams, { kind: (typeof FAKE_STEP_KINDS)[number] }>;
+
+function assertFakeStep(step: StepParams): asserts step is FakeStep {
+  if (FAKE_STEP_KINDS.some((kind) => kind === step.kind)) return;
+  throw new Error(`${step.kind} is tested on the simulator, which has instances, hosts and files`);
+}
+
 function getExtensionCount({ build }: FakeMember): number {
   return BUILDS[build].extensions;
 }
 
 /** Applies a step to a member and returns the exit code of its script. */
 export function applyFakeStep(world: FakeLxd, member: FakeMember, step: StepParams, now: number): number {
+  assertFakeStep(step);
   switch (step.kind) {
     case 'hold-refreshes':
     case 'release-hold':
@@ -118,13 +159,6 @@ export function applyFakeStep(world: FakeLxd, member: FakeMember, step: StepPara
     case 'await-ready':
       runStartupRound(world, now);
       return member.daemon === 'serving' ? 0 : 7;
-    case 'evacuate':
-    case 'reboot':
-    case 'await-online':
-    case 'await-peer':
-    case 'restore':
-    case 'settle':
-      throw new Error(`${step.kind} is tested on the simulator, which has instances and hosts`);
     case 'healing-off':
     case 'healing-back':
       world.healingS = step.kind === 'healing-off' ? 0 : step.thresholdS;
@@ -136,6 +170,7 @@ export function applyFakeStep(world: FakeLxd, member: FakeMember, step: StepPara
 
 /** Whether the postcondition check of a step finds its effect. */
 export function isFakeStepDone(world: FakeLxd, member: FakeMember, step: StepParams, now: number): boolean {
+  assertFakeStep(step);
   switch (step.kind) {
     case 'hold-refreshes':
       return member.held;
@@ -189,13 +224,6 @@ export function isFakeStepDone(world: FakeLxd, member: FakeMember, step: StepPar
     case 'await-ready':
       runStartupRound(world, now);
       return member.daemon === 'serving';
-    case 'evacuate':
-    case 'reboot':
-    case 'await-online':
-    case 'await-peer':
-    case 'restore':
-    case 'settle':
-      throw new Error(`${step.kind} is tested on the simulator, which has instances and hosts`);
     case 'healing-off':
       return world.healingS === 0;
     case 'healing-back':
