@@ -18,6 +18,7 @@ import { operations } from './operations.ts';
 import { okToStop } from './ok-to-stop.ts';
 import { recover } from './recover.ts';
 import { renewCertificate } from './renew-certificate.ts';
+import { remove } from './remove.ts';
 import { restart } from './restart.ts';
 import { resume } from './resume.ts';
 import { resync } from './resync.ts';
@@ -58,6 +59,7 @@ export const COMMANDS: readonly Command[] = [
   reboot,
   resync,
   renewCertificate,
+  remove,
   runs,
   incident,
   timeline,

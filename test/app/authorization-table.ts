@@ -271,6 +271,7 @@ export const LINES: Readonly<Record<string, Row>> = {
   'restore prod m2': { stage: 'none', effect: 'nothing', ...OPERATE_HIDDEN },
   'reboot prod': { stage: 'none', effect: 'nothing', ...OPERATE_HIDDEN },
   'renew-certificate prod': { stage: 'none', effect: 'nothing', ...OPERATE_HIDDEN },
+  'remove prod m3': { stage: 'none', effect: 'nothing', ...OPERATE_HIDDEN },
   'upgrade prod': { stage: 'none', effect: 'nothing', ...OPERATE_HIDDEN },
   approve: { effect: 'approved', ...APPROVE },
   'approve RUN': { effect: 'approved', ...APPROVE, policies: { ...APPROVE.policies, expired: EXPIRED } },

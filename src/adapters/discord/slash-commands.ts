@@ -20,6 +20,7 @@ const OPS_COMMANDS: ReadonlySet<string> = new Set([
   'resync',
   'renew-certificate',
   'ok-to-stop',
+  'remove',
 ]);
 
 export function getSlashCommandName(command: string): string {

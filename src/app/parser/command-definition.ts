@@ -17,9 +17,10 @@ export type ParamType =
   | { readonly kind: 'cluster' }
   /**
    * One member, or one or more. The parameter must directly follow an argument named `cluster`, which may then be omitted
-   * if the member names are unique. The handler receives the cluster and configured member names.
+   * if the member names are unique. The handler receives the cluster and configured member names. With
+   * `mayBeUnconfigured`, any other valid name is passed on if the cluster is known.
    */
-  | { readonly kind: 'member' }
+  | { readonly kind: 'member'; readonly mayBeUnconfigured?: true }
   | { readonly kind: 'members' }
   /** A run ID or ID prefix. With `or`, also a cluster name or the word `last`. */
   | { readonly kind: 'run'; readonly or?: readonly ('cluster' | 'last')[] }

@@ -2,6 +2,7 @@
  * Parses the cluster and member arguments of a command together, because each can imply the other: `logs prod m2`,
  * `logs m2`, `logs m2 on prod` and `logs prod/m2` all name the same member.
  */
+import { MEMBER_NAME_PATTERN } from '../../domain/common/ids.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import { unprefixedCommand } from '../../domain/common/rich-text.ts';
@@ -84,6 +85,11 @@ export function resolveMembers(
   const owners = candidates.filter((cluster) => typed.every((word) => hasMember(cluster, word)));
   const [cluster] = owners;
   if (cluster === undefined) {
+    const name = trimPunctuation(typed.join());
+    const isOpen = param.type.kind === 'member' && param.type.mayBeUnconfigured === true;
+    if (isOpen && candidates.length === 1 && typed.length === 1 && MEMBER_NAME_PATTERN.test(name)) {
+      return ok({ ...values, cluster: candidates[0] ?? null, [key]: name });
+    }
     const partial = candidates.filter((each) => typed.some((word) => hasMember(each, word))).slice(0, 1);
     return err(unknownMemberProblem(typed, partial.length > 0 ? partial : candidates, configured));
   }

@@ -27,6 +27,7 @@ import { inspectCluster, type ClusterInspection } from '../status/inspect-cluste
 import { planningPolicy } from '../status/probe-cluster.ts';
 import { getApprovalTerms } from './approvers.ts';
 import { submitForApproval, activeRunRefusal, type AcceptedPlan } from './draft.ts';
+import { buildPlanFiles } from './plan-files.ts';
 import { resolveStartTime } from './start-time.ts';
 import { expireOverdueRuns } from './visible-runs.ts';
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
@@ -137,5 +138,6 @@ async function showDryRun(
     actions: [],
   };
   const root = await answer({ message: planMessage(view), data: planData(view) });
-  await ctx.post({ message: planDetailMessage(view, listStepSql), data: null }, ctx.address.thread ?? root);
+  const details = { message: planDetailMessage(view, listStepSql), data: null, ...buildPlanFiles(view.plan) };
+  await ctx.post(details, ctx.address.thread ?? root);
 }

@@ -7,6 +7,7 @@ import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { loadPlanView } from './render-card.ts';
 import { chooseRun } from './choose-run.ts';
+import { buildPlanFiles } from './plan-files.ts';
 import { expireOverdueRuns, MAX_RECENT_RUNS, listRecentRuns } from './visible-runs.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
 
@@ -42,12 +43,14 @@ async function showOne(ctx: CommandContext, id: string | null, render: Render): 
 
 async function renderRunDetail(ctx: CommandContext, run: Run): Promise<RenderedMessage> {
   if (isPending(run)) {
-    return { message: planDetailMessage(await loadPlanView(ctx.deps, run), listStepSql), data: runDetailData(run) };
+    const message = planDetailMessage(await loadPlanView(ctx.deps, run), listStepSql);
+    return { message, data: runDetailData(run), ...buildPlanFiles(run.plan) };
   }
   const pruned = await ctx.deps.store.getMeta(META_KEYS.backupsPruned(run.id));
   const prunedAt = pruned === null ? null : Number(pruned);
   return {
     message: runDetailMessage(run, ctx.deps.clock.nowMs(), prunedAt),
     data: runDetailData(run, prunedAt),
+    ...buildPlanFiles(run.plan),
   };
 }

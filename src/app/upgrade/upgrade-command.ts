@@ -3,6 +3,7 @@
  * snap, and submits a plan for approval. None of these steps changes the running LXD.
  */
 import { abortedMessage, previewMessage, stagedMessage, stagingMessage } from '../../chat/views/staging.ts';
+import { listStaleEntries } from '../../domain/diagnosis/health.ts';
 import type { RefusalCode } from '../../domain/enums/refusal-codes.ts';
 import { type MemberName, requireRunId, type RunId } from '../../domain/common/ids.ts';
 import { lxdCommand } from '../../domain/common/rich-text.ts';
@@ -15,6 +16,7 @@ import type { ProbeResult } from '../../domain/planner/inconclusive.ts';
 import { planRecovery } from '../../domain/planner/index.ts';
 import { predictDowntime } from '../../domain/run/downtime.ts';
 import type { Run } from '../../domain/run/run.ts';
+import { withoutMembers, withoutStaleEntries } from '../../domain/strategies/shared/stale-entries.ts';
 import { STEP_TYPES } from '../../lxd/steps/index.ts';
 import { compilePlan } from '../../lxd/compile.ts';
 import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
@@ -161,7 +163,7 @@ interface UpgradeChoice {
 async function prepare(ctx: CommandContext, cluster: ClusterConfig, request: PreparationRequest): Promise<void> {
   const chosen = await chooseUpgrade(ctx, cluster, request.to);
   if (chosen === null) return;
-  await whileStaging(ctx.deps, cluster.name, () => stageAndPlan(ctx, chosen, request));
+  await whileStaging(ctx.deps, cluster.name, () => stageAndPlan(ctx, cluster, chosen, request));
   await saveStagingCard(ctx.deps.store, cluster.name, null);
 }
 
@@ -183,11 +185,19 @@ async function chooseUpgrade(
     await refusePlan(ctx, cluster, refusal, inspection.answer);
     return null;
   }
-  const candidates = await fetchUpgradeCandidates(ctx.deps, inspection, to);
+  const current = omitStaleEntries(inspection);
+  const candidates = await fetchUpgradeCandidates(ctx.deps, current, to);
   const target = chooseTarget(candidates);
-  if (target.ok) return { inspection, candidates, target: target.value };
+  if (target.ok) return { inspection: current, candidates, target: target.value };
   await refusePlan(ctx, cluster, noTargetRefusal(cluster, target.error), inspection.answer);
   return null;
+}
+
+/** Nothing is staged on a member that is no longer in the cluster. */
+function omitStaleEntries(inspection: ClusterInspection): ClusterInspection {
+  const { observation, diagnosis } = withoutStaleEntries(inspection);
+  const cluster = withoutMembers(inspection.cluster, listStaleEntries(inspection.diagnosis));
+  return { ...inspection, cluster, observation, diagnosis: { ...inspection.diagnosis, ...diagnosis } };
 }
 
 function noTargetRefusal(cluster: ClusterConfig, reason: UpgradeTargetError): Refusal {
@@ -240,6 +250,7 @@ function planForTarget(
 
 async function stageAndPlan(
   ctx: CommandContext,
+  configured: ClusterConfig,
   { inspection, candidates, target }: UpgradeChoice,
   request: PreparationRequest,
 ): Promise<void> {
@@ -272,7 +283,7 @@ async function stageAndPlan(
   const tracking = chooseTracking(candidates, target, version, deps.releases);
   if (!tracking.ok) return refusePlan(ctx, cluster, noTargetRefusal(cluster, tracking.error), card.end);
   const run = requireRunId(deps.ids.runId());
-  const planned = await planStaged(ctx, cluster, { to: target.to, ...tracking.value, run });
+  const planned = await planStaged(ctx, configured, { to: target.to, ...tracking.value, run });
   if (planned.kind === 'refusal') return refusePlan(ctx, cluster, withFixHint(cluster, planned.refusal), card.end);
   const plan = startsAt === null ? planned.plan : { ...planned.plan, startsAt };
   const sessions = (await deps.stager?.sessions(cluster)) ?? [];

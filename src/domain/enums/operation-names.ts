@@ -15,6 +15,7 @@ export const OPERATIONS = [
   // Disaster recovery
   'resync',
   'renew-certificate',
+  'remove',
 ] as const;
 
 export type Operation = (typeof OPERATIONS)[number];

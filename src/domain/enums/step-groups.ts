@@ -53,4 +53,8 @@ export const GROUP_BY_STEP: Readonly<Record<StepKind, StepGroup | 'any'>> = {
   'check-upgraded': 'snap',
   'check-resources': 'snap',
   'tidy-upgrade': 'snap',
+  'dump-database': 'disaster',
+  'rescue-instances': 'disaster',
+  'remove-member': 'disaster',
+  'remove-raft-entry': 'disaster',
 };

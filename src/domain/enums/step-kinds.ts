@@ -1,6 +1,7 @@
 /** Every kind of step, with its parameters. Both are stored in plans and covered by the approval digest. */
 import type { MemberName, RunId } from '../common/ids.ts';
 import type { CertificateStepParams } from './certificate-steps.ts';
+import type { RemovalStepParams } from './removal-steps.ts';
 
 /**
  * Parameters of the guarded SQL statement, which updates rows in the nodes table only if they still hold the values
@@ -43,6 +44,7 @@ export type StepParams =
    * false, the daemon may be running and the backup is for diagnosis only.
    */
   | { readonly kind: 'back-up'; readonly run: RunId; readonly consistent: boolean }
+  | RemovalStepParams
   /** Stop an online daemon with SIGTERM. Instances keep running. */
   | { readonly kind: 'stop-serving'; readonly waitS: number }
   /** Stop a daemon that is not ready (crash-looping or waiting). */

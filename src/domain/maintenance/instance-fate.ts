@@ -29,7 +29,9 @@ export function predictFate(instance: MemberInstance, context: EvacuationContext
   const device = isDecidedByDevices(instance) ? instance.devices.find((one) => !canMove(one, context)) : undefined;
   const isMovable = mode !== 'stop' && device === undefined;
   const isLive = isMovable && (mode === 'live-migrate' || (mode !== 'migrate' && isStatefulVm(instance)));
-  const hasTarget = context.workload.members.some((member) => canHost(member, instance, context));
+  const hasTarget = context.workload.members.some(
+    (member) => context.targets.includes(member.name) && canHost(member, instance),
+  );
   if (!instance.isRunning) {
     // LXD starts an instance after moving it, except after a live migration.
     const isStarted = instance.startsAutomatically && !isLive;
@@ -80,9 +82,12 @@ function isRemotePool(pool: string | null, { workload }: EvacuationContext): boo
   return workload.pools.some(({ name, driver }) => name === pool && REMOTE_DRIVERS.includes(driver));
 }
 
-function canHost(member: SchedulerMember, instance: MemberInstance, { targets }: EvacuationContext): boolean {
+/** Whether LXD's scheduler would place the instance on the member. */
+export function canHost(
+  member: SchedulerMember,
+  instance: Pick<MemberInstance, 'architecture' | 'allowedGroups'>,
+): boolean {
   return (
-    targets.includes(member.name) &&
     member.acceptsInstances &&
     [member.architecture, ...(PERSONALITIES[member.architecture] ?? [])].includes(instance.architecture) &&
     (instance.allowedGroups?.some((group) => member.groups.includes(group)) ?? true)

@@ -186,7 +186,7 @@ function toRef({ project, name }: InstanceRef): InstanceRef {
 }
 
 function listReadFacts({ maintenance }: StopGateInput): readonly MaintenanceFacts[] {
-  return maintenance.flatMap(({ facts }) => (facts.ok ? [facts.value] : []));
+  return maintenance.flatMap(({ facts }) => (facts?.ok === true ? [facts.value] : []));
 }
 
 function checkCeph(input: StopGateInput): CheckResult {

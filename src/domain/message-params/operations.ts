@@ -7,6 +7,7 @@ import type { Operation } from '../enums/operation-names.ts';
 import type { CertificateTypes } from './certificate.ts';
 import type { EvacuateTypes, RebootTypes, RestoreTypes } from './evacuation.ts';
 import type { HoldTypes } from './hold.ts';
+import type { RemoveTypes } from './removal.ts';
 import type { RestartTypes } from './restart.ts';
 import type { ResyncTypes } from './resync.ts';
 
@@ -15,6 +16,7 @@ interface OperationTypes {
   restart: RestartTypes;
   hold: HoldTypes;
   unhold: HoldTypes;
+  remove: RemoveTypes;
   evacuate: EvacuateTypes;
   restore: RestoreTypes;
   reboot: RebootTypes;

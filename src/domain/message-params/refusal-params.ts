@@ -7,6 +7,7 @@ import type { AccessRefusals } from './member-access.ts';
 import type { CertificateRefusals } from './certificate.ts';
 import type { EvacuationRefusals } from './evacuation.ts';
 import type { HoldRefusals } from './hold.ts';
+import type { RemovalRefusals } from './removal.ts';
 import type { StopBlocker } from './stop-gate.ts';
 import type { RestartRefusals } from './restart.ts';
 import type { ResyncRefusals } from './resync.ts';
@@ -33,6 +34,7 @@ type RefusalParamsByKind = FindingRefusals &
   StrategyRefusals &
   DeadRowRefusals &
   RollbackRefusals &
+  RemovalRefusals &
   EvacuationRefusals &
   CertificateRefusals &
   HoldRefusals &

@@ -4,6 +4,7 @@
  */
 import type { MemberName } from '../common/ids.ts';
 import type { Result } from '../common/result.ts';
+import type { RemovalFacts } from './removal-facts.ts';
 
 /** The error is at most 500 characters of untrusted member output. */
 export type Reading<T> = Result<T, string>;
@@ -133,8 +134,9 @@ export interface MaintenanceFacts {
   readonly ovn: Reading<readonly OvnDatabase[]>;
 }
 
-/** The facts of each member that was asked. */
+/** The answer of each member that was asked: `removal` for the operation `remove`, and otherwise `facts`. */
 export type MaintenanceObservation = readonly {
   readonly member: MemberName;
-  readonly facts: Reading<MaintenanceFacts>;
+  readonly facts?: Reading<MaintenanceFacts>;
+  readonly removal?: Reading<RemovalFacts>;
 }[];

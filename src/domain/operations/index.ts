@@ -5,6 +5,7 @@ import { renewCertificate } from './certificate/index.ts';
 import { evacuate } from './evacuate.ts';
 import { hold, unhold } from './hold.ts';
 import { reboot } from './reboot.ts';
+import { remove } from './remove/index.ts';
 import { restore } from './restore.ts';
 import type { OperationRules } from './operation.ts';
 import type { OperationRequest } from '../message-params/operations.ts';
@@ -15,6 +16,7 @@ const OPERATION_RULES: { readonly [N in Operation]: OperationRules<N> } = {
   restart,
   hold,
   unhold,
+  remove,
   evacuate,
   restore,
   reboot,

@@ -34,6 +34,7 @@ import { reboot } from './reboot.ts';
 import { refresh } from './refresh.ts';
 import { releaseHold } from './release-hold.ts';
 import { reload } from './reload.ts';
+import { dumpDatabase, removeMember, removeRaftEntry, rescueInstances } from './removal.ts';
 import { removePatch } from './remove-patch.ts';
 import { resetDatabase } from './reset-database.ts';
 import { restore } from './restore.ts';
@@ -90,6 +91,10 @@ export const STEP_TYPES: { readonly [K in StepKind]: StepType<StepParamsOf<K>> }
   'await-peer': awaitPeer,
   restore,
   settle,
+  'dump-database': dumpDatabase,
+  'rescue-instances': rescueInstances,
+  'remove-member': removeMember,
+  'remove-raft-entry': removeRaftEntry,
   'remove-patch': removePatch,
   'release-hold': releaseHold,
   'set-hold': setHold,

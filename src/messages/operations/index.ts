@@ -3,6 +3,7 @@ import { isOperation, type Operation } from '../../domain/enums/operation-names.
 import { CERTIFICATE_MESSAGES } from './certificate.ts';
 import { EVACUATE_MESSAGES, RESTORE_MESSAGES } from './evacuation.ts';
 import { HOLD_MESSAGES, UNHOLD_MESSAGES } from './hold.ts';
+import { REMOVE_MESSAGES } from './removal.ts';
 import { RESTART_MESSAGES } from './restart.ts';
 import { REBOOT_MESSAGES } from './reboot.ts';
 import { RESYNC_MESSAGES } from './resync.ts';
@@ -12,6 +13,7 @@ const OPERATION_MESSAGES: { readonly [N in Operation]: OperationMessages<N> } = 
   restart: RESTART_MESSAGES,
   hold: HOLD_MESSAGES,
   unhold: UNHOLD_MESSAGES,
+  remove: REMOVE_MESSAGES,
   evacuate: EVACUATE_MESSAGES,
   restore: RESTORE_MESSAGES,
   reboot: REBOOT_MESSAGES,

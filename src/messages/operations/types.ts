@@ -28,6 +28,11 @@ export interface OperationMessages<N extends Operation> {
   /** The headline of a successful run, such as `refreshes held`. */
   readonly success: (operation: PlannedOperation<N>) => string;
   readonly describe: (plan: Plan, operation: PlannedOperation<N>) => OperationImpact;
+  /** Returns a text file for the Details view, with a list that may be too long for a message. */
+  readonly attachment?: (
+    plan: Plan,
+    operation: PlannedOperation<N>,
+  ) => { readonly name: string; readonly text: string } | null;
   /** States for the timeline what the verification has confirmed. */
   readonly verified: (operation: PlannedOperation<N>) => string;
   /** What the user needs to know or do after a verified run, which may depend on what the steps reported. */

@@ -5,6 +5,7 @@ import type { Plan } from '../../domain/plan/plan.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
 import { formatUnknownCode } from '../unknown-code.ts';
 import { formatCertificateStepTitle } from '../operations/certificate.ts';
+import { formatRemovalStepTitle } from '../operations/removal.ts';
 import { getOperationMessages } from '../operations/index.ts';
 
 export function formatStageTitle(
@@ -106,6 +107,11 @@ export function formatStepTypeTitle(strategy: RunType, call: StepParams): string
       return 'Wait for the settle time and check the instances';
     case 'healing-off':
       return 'Disable automatic healing';
+    case 'dump-database':
+    case 'rescue-instances':
+    case 'remove-member':
+    case 'remove-raft-entry':
+      return formatRemovalStepTitle(call);
     case 'healing-back':
       return 'Restore automatic healing (after verification)';
     default:

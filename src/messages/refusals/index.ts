@@ -12,6 +12,7 @@ import { VERSION_REFUSALS } from './versions.ts';
 import { CERTIFICATE_REFUSALS } from '../operations/certificate.ts';
 import { EVACUATION_REFUSALS } from '../operations/evacuation.ts';
 import { HOLD_REFUSALS } from '../operations/hold.ts';
+import { REMOVAL_REFUSALS } from '../operations/removal.ts';
 import { formatStopBlocker } from '../stop-gate.ts';
 import { RESTART_REFUSALS } from '../operations/restart.ts';
 import { RESYNC_REFUSALS } from '../operations/resync.ts';
@@ -44,6 +45,7 @@ const REFUSAL_MESSAGES: RefusalMessages<RefusalParams['of']> = {
   ...DEAD_ROW_REFUSALS,
   ...ROLLBACK_REFUSALS,
   ...UPGRADE_REFUSALS,
+  ...REMOVAL_REFUSALS,
   ...HOLD_REFUSALS,
   ...RESTART_REFUSALS,
   ...RESYNC_REFUSALS,

@@ -3,6 +3,7 @@
  * what follows from a step's result.
  */
 import { CERTIFICATE_REASONS } from '../operations/certificate.ts';
+import { REMOVAL_REASONS } from '../operations/removal.ts';
 
 const WRITE_FAILED = "could not be written; the member's disk may be full or read-only";
 
@@ -125,6 +126,7 @@ const REASON_MESSAGES: Readonly<Record<string, string>> = {
   unreadable: 'the lock file is invalid',
   verify: 'the backup failed verification',
   write: `a file of this run ${WRITE_FAILED}`,
+  ...REMOVAL_REASONS,
 };
 
 /** Returns the explanation of a reason code, or null if the code is unknown. */

@@ -134,6 +134,7 @@ const LIST_LABELS: ReadonlyMap<string, string> = new Map([
   ['stopped', 'Left stopped'],
   ['running', 'Running'],
   ['away', 'Not moved back'],
+  ['unmoved', 'Not moved'],
   ['resources', 'Unavailable'],
 ]);
 

@@ -126,7 +126,7 @@ function guardRaft(context: PlannerContext): readonly Reason[] {
 }
 
 /** Each host must be the member that the configuration says it is, and no host may be listed twice. */
-function guardAddresses(context: PlannerContext): readonly Reason[] {
+export function guardAddresses(context: PlannerContext): readonly Reason[] {
   const rows = context.rows?.rows ?? [];
   const addresses = context.reached.map(({ facts }) => facts.clusterAddress).filter((address) => address !== null);
   return [

@@ -99,7 +99,7 @@ export interface PlannerContext {
 }
 
 export function buildPlannerContext(probed: StrategyInput): PlannerContext {
-  const input = { ...probed, ...withoutStaleEntries(probed, probed.releases) };
+  const input = { ...probed, ...withoutStaleEntries(probed) };
   const staleEntries = probed.observation.members.filter((one) => !input.observation.members.includes(one));
   const observation = relabelLostLeaderErrors(input.observation);
   const members = input.diagnosis.members.map((assessment) => joinMemberFacts(observation, assessment));

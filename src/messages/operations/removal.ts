@@ -1,0 +1,249 @@
+/** Text of the operation `remove`: its card, its list of records, its refusals and the results of its steps. */
+import { assertNever } from '../../domain/common/assert-never.ts';
+import type { RemovalStepParams } from '../../domain/enums/removal-steps.ts';
+import type { PlannedOperation } from '../../domain/message-params/operations.ts';
+import type {
+  AbandonedInstance,
+  LifeSign,
+  RemovalRefusals,
+  RemoveTypes,
+  RescuedInstance,
+} from '../../domain/message-params/removal.ts';
+import type { RecordKind } from '../../domain/observation/removal-facts.ts';
+import type { Plan } from '../../domain/plan/plan.ts';
+import { inflect, listAll, listTruncated, plural, quoteOutput } from '../grammar.ts';
+import type { RefusalMessages } from '../refusals/types.ts';
+import { formatInstance } from '../stop-gate.ts';
+import type { OperationImpact, OperationMessages } from './types.ts';
+
+type Details = RemoveTypes['details'];
+
+/** Details names at most this many records or instances per paragraph. The attached file has all of them. */
+const MAX_DETAILED_NAMES = 40;
+
+const RECORD_NOUNS: Readonly<Record<RecordKind, string>> = {
+  instance: 'instance',
+  volume: 'custom volume',
+  bucket: 'storage bucket',
+  image: 'image',
+  forward: 'network forward',
+  'load-balancer': 'load balancer',
+  'instance-snapshot': 'instance snapshot',
+  'instance-backup': 'instance backup',
+  'volume-snapshot': 'volume snapshot',
+  'volume-backup': 'volume backup',
+};
+
+export const REMOVE_MESSAGES: OperationMessages<'remove'> = {
+  summary: 'remove a dead member from the cluster',
+  refusalTitle: (cluster) => `Cannot remove a member of ${cluster}`,
+  noun: ({ members }) => `removal of ${members.join()}`,
+  progress: ({ members }) => `removing ${members.join()}`,
+  success: ({ members }) => `${members.join()} removed`,
+  describe: describeRemoval,
+  verified: ({ members, details }) =>
+    [
+      `${members.join()} is no longer in the nodes table or the raft configuration.`,
+      ...formatRescues(details.rescued, listTruncated),
+      ...(details.lost.length === 0 ? [] : [`Deleted the records of ${listAll(details.lost.map(countRecords))}.`]),
+      formatFollowUp(members.join(), details),
+    ].join(' '),
+  attachment: (plan, operation) =>
+    operation.details.lost.length + operation.details.rescued.length === 0
+      ? null
+      : { name: `${plan.cluster}-remove-${operation.members.join()}.txt`, text: formatRecordList(operation) },
+};
+
+function describeRemoval(plan: Plan, { members, details }: PlannedOperation<'remove'>): OperationImpact {
+  const member = members.join();
+  const { rowId, address, via, rescued, lost } = details;
+  const dump = `/var/snap/lxd/common/lockstep/${plan.run ?? 'RUN'}/global.sql`;
+  const isCut = [...lost.map(({ names }) => names), rescued].some(({ length }) => length > MAX_DETAILED_NAMES);
+  const rescues = formatRescues(rescued, listTruncated);
+  return {
+    action:
+      rowId === null
+        ? `Remove the raft entry ${address}, which is all that is left of ${member}.`
+        : `Remove ${member} (${address}) from the cluster by force. ${formatLosses(lost)}`,
+    downtime: 'None for the LXD API.',
+    instances: [...rescues, `Those on the other members are not affected.`].join(' '),
+    rollback: `None. The host must be reset before it can join again. ${via} keeps a dump of the database.`,
+    warnings: listWarnings(member, details),
+    details: [
+      ...lost.map(({ kind, names }) => `Deleted, ${countRecords({ kind, names })}: ${listDetailed(names)}.`),
+      ...(rescued.length > 0 ? formatRescues(rescued, listDetailed) : []),
+      ...(isCut ? ['The attached file lists every name.'] : []),
+      ...(rowId === null ? [] : [`LXD also deletes the certificate and the settings of ${member}. No data is erased.`]),
+      `The dump is ${dump} on ${via}. It contains secrets, and stays until it is deleted by hand.`,
+    ],
+  };
+}
+
+/** Snapshots and backups are only counted here. */
+function formatLosses(lost: Details['lost']): string {
+  if (lost.length === 0) return 'No instance, volume or image is lost.';
+  const groups = lost.map((group) =>
+    /-(?:snapshot|backup)$/.test(group.kind)
+      ? countRecords(group)
+      : `${countRecords(group)}: ${listTruncated(group.names)}`,
+  );
+  return `This deletes the records of ${groups.join('; ')}. Details lists them all.`;
+}
+
+function countRecords({ kind, names }: Details['lost'][number]): string {
+  return plural(names.length, RECORD_NOUNS[kind]);
+}
+
+function listDetailed(names: readonly string[]): string {
+  const more = names.length - MAX_DETAILED_NAMES;
+  return more > 0 ? `${names.slice(0, MAX_DETAILED_NAMES).join(', ')} and ${more} more` : names.join(', ');
+}
+
+const RESCUE_OUTCOMES: Readonly<Record<RescuedInstance['after'], string>> = {
+  started: 'moved and started',
+  stopped: 'moved, not started',
+  'needs-volume': 'moved, but cannot start without a volume that is lost',
+};
+
+function formatRescues(rescued: Details['rescued'], list: (names: readonly string[]) => string): readonly string[] {
+  return Object.entries(RESCUE_OUTCOMES).flatMap(([after, outcome]) => {
+    const names = rescued.filter((one) => one.after === after).map((one) => `${formatInstance(one)} (to ${one.to})`);
+    return names.length === 0 ? [] : [`${list(names)}: ${outcome}.`];
+  });
+}
+
+const ABANDON_CAUSES: Readonly<Record<AbandonedInstance['why'], string>> = {
+  'no-rescue': '--no-rescue was given',
+  'no-target': 'no online member is eligible (architecture, cluster groups, scheduler.instance, evacuation)',
+  'old-lxd': 'LXD before 5.21.3 and 6.2 can do that only on Ceph',
+};
+
+function listWarnings(member: string, { host, rescued, abandoned, remaining, offline, rowId }: Details): string[] {
+  const risk = rescued.length === 0 ? '' : ' If an instance still runs there, starting it again corrupts its disk.';
+  const hostWarnings: Readonly<Record<Details['host'], readonly string[]>> = {
+    fenced: [],
+    silent: [`Lockstep cannot tell a dead host from one that is cut off. Make sure that ${member} is off.${risk}`],
+    rejecting: [
+      `The cluster port of ${member} rejects connections, so its host may be on. Make sure that it is off.${risk}`,
+    ],
+    unconfigured: [`${member} is not in clusters.yaml, so SSH was not tried. Make sure that it is off.${risk}`],
+  };
+  return [
+    ...hostWarnings[host],
+    ...Object.entries(ABANDON_CAUSES).flatMap(([why, cause]) => {
+      const names = abandoned.filter((one) => one.why === why).map(formatInstance);
+      const verb = inflect(names.length, 'is', 'are');
+      return names.length === 0 ? [] : [`${listTruncated(names)} ${verb} on shared storage but not moved: ${cause}.`];
+    }),
+    ...(offline.length === 0 ? [] : [`Also offline, and not removed by this run: ${listTruncated(offline)}.`]),
+    ...(rowId !== null && remaining === 2 ? ['The 2 remaining members have only 1 database voter.'] : []),
+  ];
+}
+
+function formatFollowUp(member: string, { isConfigured }: Details): string {
+  const reset = `Do not start LXD on ${member} again before it has been reset.`;
+  return isConfigured ? `Delete ${member} from clusters.yaml. ${reset}` : reset;
+}
+
+function formatRecordList({ members, details: { lost, rescued } }: PlannedOperation<'remove'>): string {
+  const sections = [
+    ...lost.map((group) => [`Deleted with ${members.join()}, ${countRecords(group)}:`, ...group.names]),
+    ...Object.entries(RESCUE_OUTCOMES).map(([after, outcome]) => [
+      `On shared storage, ${outcome}:`,
+      ...rescued.filter((one) => one.after === after).map((one) => `${formatInstance(one)} (to ${one.to})`),
+    ]),
+  ];
+  return sections
+    .filter(({ length }) => length > 1)
+    .map((lines) => `${lines.join('\n  ')}\n`)
+    .join('\n');
+}
+
+export function formatRemovalStepTitle({ kind }: RemovalStepParams): string {
+  return STEP_TITLES[kind];
+}
+
+const STEP_TITLES: Readonly<Record<RemovalStepParams['kind'], string>> = {
+  'dump-database': 'Save a dump of the cluster database',
+  'rescue-instances': 'Move the instances on shared storage',
+  'remove-member': 'Remove the member by force',
+  'remove-raft-entry': 'Remove any leftover raft entry',
+};
+
+export const REMOVAL_REASONS: Readonly<Record<string, string>> = {
+  'dump-failed': 'LXD did not return a complete dump of the database',
+  'member-answers': "the dead member's cluster port answers, so it is not dead",
+  'member-gone': 'the dead member is no longer in the nodes table',
+  'member-heartbeat': 'the dead member has a recent heartbeat, so it is not dead',
+  'no-dump': 'this run has no intact dump of the database, so the member was not removed',
+  'port-unknown': "the dead member's cluster port could not be tested, which needs curl",
+  'raft-entry-in-use': 'the raft entry belongs to a member of the cluster',
+  'raft-entry-remains': 'the raft configuration still has the entry',
+  'records-changed':
+    'the member has other records than the plan lists, so it was not removed; abort the run and request a new plan',
+  'removal-failed': 'LXD did not remove the member',
+  'removal-running': 'LXD is still removing the member and copying images',
+  'rescue-failed': 'LXD could not move every instance; retry, or abort the run and request it with --no-rescue',
+};
+
+export const REMOVAL_READ_ERRORS = {
+  notOnline: (): string => 'LXD is not online',
+  noAnswer: (): string => 'LXD did not respond',
+  malformed: (): string => 'the list of records has an unexpected format',
+  changed: (): string => 'the records changed while they were read',
+};
+
+function formatLifeSign(member: string, sign: LifeSign): string {
+  switch (sign.kind) {
+    case 'online':
+      return `${member} is online. Lockstep removes only dead members; evacuate a working one and use lxc cluster remove.`;
+    case 'ssh-answers':
+      return `The host of ${member} accepts SSH connections, and Lockstep could not check that LXD is disabled there.`;
+    case 'lxd-running':
+      return `LXD is running on ${member}.`;
+    case 'lxd-enabled':
+      return `LXD on ${member} is stopped but not disabled, so it could start again.`;
+    case 'unread':
+      return `The host of ${member} answers, and the state of LXD and its instances there could not be read.`;
+    case 'instances':
+      return `${member} still runs ${plural(sign.names.length, 'instance')}: ${listTruncated(sign.names)}.`;
+    case 'heartbeat':
+      return `${member} answered a heartbeat ${sign.ageS} s ago. LXD counts it as offline after ${sign.thresholdS} s.`;
+    case 'port':
+      return `The cluster port of ${member} (${sign.address}) accepts connections from ${listTruncated(sign.from)}.`;
+    default:
+      return assertNever(sign);
+  }
+}
+
+export const REMOVAL_REFUSALS: RefusalMessages<keyof RemovalRefusals> = {
+  'member-alive': ({ member, sign }) => formatLifeSign(member, sign),
+  'removal-needs-leader': ({ member }) =>
+    `Removing ${member} needs a database leader, but no other member is online with a working database.`,
+  'removal-not-read': ({ member }) => `The records of ${member} have not been read.`,
+  'removal-unread': ({ member, reader, error }) =>
+    `${reader} did not report the records of ${member}${error === '' ? '' : `: ${quoteOutput(error)}`}.`,
+  'port-untested': ({ address, from }) =>
+    `${listTruncated(from)} could not test whether ${address} answers. The test needs curl.`,
+  'heartbeats-stalled': ({ member }) =>
+    `The leader has recorded no recent heartbeat of any member, so the old one of ${member} proves nothing.`,
+  'nothing-to-remove': ({ cluster, member, members, orphans }) =>
+    `${cluster} has no member ${member}. Its members are ${listTruncated(members)}.${orphans.length === 0 ? '' : ` To remove a leftover raft entry, name it as ${listTruncated(orphans, 'or')}.`}`,
+  'removal-pending': ({ member }) =>
+    `${member} never finished joining, and LXD's API cannot remove a pending member. Delete its row from the nodes table with lxd sql global.`,
+  'removal-microcloud': ({ member }) =>
+    `This cluster is part of a MicroCloud, whose other services also list ${member}. Run this on an online member: sudo microcloud remove ${member} --force`,
+  'too-many-records': ({ member, limit }) =>
+    `${member} has more than ${limit} records, which a plan cannot list. Run this on an online member: lxc cluster remove ${member} --force`,
+  'too-many-rescues': ({ member, target, limit }) =>
+    `More than ${limit} instances would move from ${member} to ${target}. Move some with lxc move --target first.`,
+  'losses-changed': ({ member, added, gone }) =>
+    [
+      `The records that are deleted with ${member} have changed since the plan was created.`,
+      ...(added.length === 0 ? [] : [`New: ${listTruncated(added)}.`]),
+      ...(gone.length === 0 ? [] : [`No longer deleted: ${listTruncated(gone)}.`]),
+    ].join(' '),
+  'member-rejoined': ({ member }) => `${member} has joined the cluster again since the plan was created.`,
+  'still-listed': ({ member, reader, table }) => `The ${table} table on ${reader} still lists ${member}.`,
+  'rescued-not-running': ({ instances }) => `Moved but not running: ${listTruncated(instances.map(formatInstance))}.`,
+};

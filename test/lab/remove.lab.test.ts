@@ -1,0 +1,275 @@
+/**
+ * `remove` on real daemons, in `restricted` access mode. Every result is read on the members.
+ *
+ * The lab has no Ceph. Its shared pool exists only in the database, which is all that LXD changes when it moves an
+ * instance from an offline member. Such an instance cannot start.
+ */
+import { readFile } from 'node:fs/promises';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
+import type { HoldPoint } from '../matrix/child.ts';
+import { type Lab, startLab } from './lab.ts';
+import { allDaemonsReady, areListedAs, waitForHeartbeats } from './state.ts';
+import { setUpAccess } from './support/access.ts';
+import { cleanUpTest, newDirectory, readMemberPids, writeConfig } from './support/cluster.ts';
+import {
+  type ConsoleOptions,
+  type ConsoleResult,
+  formatConsoleResult,
+  getRunCardJson,
+  holdConsole,
+  requireLastData,
+  runConsole,
+} from './support/console.ts';
+
+const ALL = ['m1', 'm2', 'm3'];
+/** The lowest value that LXD accepts, with a heartbeat every 5.5 s. */
+const OFFLINE_THRESHOLD_S = 11;
+
+let lab: Lab;
+let config: string;
+let data: string;
+
+beforeAll(async () => {
+  lab = await startLab();
+});
+
+beforeEach(async () => {
+  data = newDirectory();
+  await lab.scenario('healthy');
+  config = await setUpAccess(lab, 'restricted', { groups: ['disaster', 'service'] });
+  await lab.must(
+    'm1',
+    `set -e; lxc config set cluster.offline_threshold ${OFFLINE_THRESHOLD_S}
+    for member in m1 m2 m3; do lxc storage create local dir --target $member; done; lxc storage create local dir`,
+  );
+});
+
+afterEach(cleanUpTest);
+
+afterAll(() => lab?.down());
+
+function asAlice(...commands: readonly string[]): ConsoleOptions {
+  return { config, data, as: 'alice', commands };
+}
+
+function approve(member: string): readonly string[] {
+  return ['/as bob', `approve --confirm-dead ${member}`];
+}
+
+async function select(member: string, column: string, from: string, database = 'global'): Promise<readonly string[]> {
+  const { stdout } = await lab.exec(member, [
+    'lxd',
+    'sql',
+    database,
+    `SELECT '<' || ${column} || '>' AS a FROM ${from}`,
+  ]);
+  return [...stdout.matchAll(/<(.*)>/g)].map(([, value = '']) => value).toSorted();
+}
+
+async function runSql(member: string, sql: string): Promise<void> {
+  expect(await lab.exec(member, ['lxd', 'sql', 'global', sql])).toMatchObject({ code: 0 });
+}
+
+function listInstances(member: string): Promise<readonly string[]> {
+  return select(member, "i.name || '@' || n.name", 'instances i JOIN nodes n ON n.id = i.node_id');
+}
+
+function createInstance(name: string, member: string): Promise<string> {
+  return lab.must(member, `lxc init --empty ${name} --storage local --target ${member}`);
+}
+
+/** Records that these instances are on a Ceph pool, and gives LXD's driver the tools that it looks for. */
+async function moveToSharedPool(member: string, ...names: readonly string[]): Promise<void> {
+  const stub = '#!/bin/sh\\n[ "$1" = --version ] && echo ceph version 18.2.0\\n';
+  const install = `for tool in ceph rbd; do printf '${stub}' >/usr/bin/$tool; chmod +x /usr/bin/$tool; done`;
+  await Promise.all(ALL.map((one) => lab.must(one, install)));
+  const list = `('${names.join("','")}')`;
+  await runSql(
+    member,
+    `INSERT INTO storage_pools (id, name, driver, description, state) VALUES (90, 'shared', 'ceph', '', 1);
+    INSERT INTO storage_pools_nodes (storage_pool_id, node_id, state) SELECT 90, id, 1 FROM nodes;
+    UPDATE storage_volumes SET storage_pool_id = 90, node_id = NULL WHERE name IN ${list};
+    UPDATE instances_devices_config SET value = 'shared' WHERE key = 'pool' AND instance_device_id IN
+      (SELECT d.id FROM instances_devices d JOIN instances i ON i.id = d.instance_id WHERE i.name IN ${list})`,
+  );
+}
+
+function waitUntilOffline(member: string, from: string): Promise<void> {
+  return lab.waitUntil(`${member} is offline`, () => areListedAs(lab, from, [member], 'OFFLINE'));
+}
+
+async function fence(member: string, from: string): Promise<void> {
+  await lab.must(member, 'snap stop --disable lxd');
+  await waitUntilOffline(member, from);
+}
+
+function listRefusals(end: ConsoleResult): readonly string[] {
+  return requireLastData(end, 'refusal').reasons.map(({ code, text }) => `${code}: ${text}`);
+}
+
+function expectState(end: ConsoleResult, state: string): void {
+  expect(requireLastData(end, 'run').state, `${formatConsoleResult(end)}\n${getRunCardJson(end)}`).toBe(state);
+}
+
+async function expectOnlyMembers(survivors: readonly string[]): Promise<void> {
+  expect(await allDaemonsReady(lab, survivors)).toBe(true);
+  for (const member of survivors) {
+    expect(await select(member, 'name', 'nodes')).toEqual(survivors);
+    expect(await select(member, 'name', 'raft_nodes', 'local')).toEqual(survivors);
+    expect(await areListedAs(lab, member, survivors, 'ONLINE')).toBe(true);
+  }
+}
+
+/** Kills Lockstep at each point in turn, and then lets it finish. */
+async function runWithKills(commands: readonly string[], points: readonly HoldPoint[]): Promise<ConsoleResult> {
+  for (const [index, point] of points.entries()) {
+    await (await holdConsole(asAlice(...(index === 0 ? commands : [])), point)).kill();
+  }
+  return runConsole(asAlice());
+}
+
+function atStep(step: string, ...failpoints: readonly HoldPoint['failpoint'][]): readonly HoldPoint[] {
+  return failpoints.map((failpoint) => ({ failpoint, step }));
+}
+
+const UNTIL_SENT = ['before-intent', 'after-intent', 'before-look', 'after-exec'] as const;
+
+test('removes the dead leader and rescues its shared instance, although Lockstep is killed at every failpoint', async () => {
+  const survivors = ['m2', 'm3'];
+  await Promise.all([createInstance('lost', 'm1'), createInstance('shared', 'm1'), createInstance('kept', 'm2')]);
+  await lab.must(
+    'm1',
+    `set -e; lxc snapshot lost snap0; lxc snapshot shared snap0; lxc storage volume create local data --target m1
+    lxc query --wait -X POST -d '{"name":"backup0"}' /1.0/instances/shared/backups`,
+  );
+  await moveToSharedPool('m1', 'shared');
+  expect(await lab.must('m2', 'lxc query /1.0/cluster/members/m1')).toContain('database-leader');
+  const workloads = await readMemberPids(lab, survivors);
+  await lab.powerOff('m1');
+  await waitUntilOffline('m1', 'm2');
+  await waitForHeartbeats(lab, survivors);
+
+  const preview = JSON.stringify((await runConsole(asAlice('remove lab m1 --dry-run'))).lines);
+  for (const name of ['lost/snap0', 'data (local)', 'shared/backup0', 'shared (to m3)'])
+    expect(preview).toContain(name);
+  expect(preview).not.toContain('shared/snap0');
+
+  const end = await runWithKills(
+    ['remove lab m1', ...approve('m1')],
+    [
+      ...atStep('dump-database', ...UNTIL_SENT),
+      ...atStep('rescue-instances', ...UNTIL_SENT, 'after-outcome'),
+      ...atStep('remove-member', ...UNTIL_SENT, 'after-outcome'),
+      ...atStep('remove-raft-entry', 'before-intent', 'after-outcome'),
+      { failpoint: 'before-end' },
+    ],
+  );
+  expectState(end, 'succeeded');
+  await expectOnlyMembers(survivors);
+  expect(await listInstances('m2')).toEqual(['kept@m2', 'shared@m3']);
+  expect(await select('m2', 'name', 'instances_snapshots')).toEqual(['snap0']);
+  expect(await readMemberPids(lab, survivors)).toEqual(workloads);
+  const dump = `/var/snap/lxd/common/lockstep/${requireLastData(end, 'run').run}/global.sql`;
+  expect(await lab.must('m2', `stat -c %a ${dump}; grep -c "^INSERT INTO instances VALUES" ${dump}`)).toBe('600\n3');
+
+  // m1 is still configured.
+  const { findings } = requireLastData(await runConsole(asAlice('status lab')), 'status');
+  expect(findings.filter(({ severity }) => severity === 'critical')).toEqual([]);
+  expect(findings.map(({ kind }) => kind)).toContain('stale-entry');
+  const [spare] = await select('m2', 'name', 'raft_nodes WHERE role != 0', 'local');
+  expectState(await runConsole(asAlice(`restart lab ${spare}`, '/as bob', 'approve')), 'succeeded');
+});
+
+test('is refused while the member shows a sign of life, before the run and during it', async () => {
+  await createInstance('lost', 'm3');
+  expect(listRefusals(await runConsole(asAlice('remove lab m3')))).toEqual([expect.stringContaining('m3 is online')]);
+  const withoutM3 = await writeConfig((await readFile(config, 'utf8')).replace(/.*name: m3.*\n/, ''));
+  expect(listRefusals(await runConsole({ ...asAlice('remove lab m3'), config: withoutM3 }))).toEqual([
+    expect.stringMatching(/^member-not-dead: m3 answered a heartbeat/),
+    expect.stringMatching(/^member-not-dead: The cluster port of m3 .* from m1 and m2/),
+  ]);
+  await lab.must('m3', 'systemctl stop snap.lxd.daemon.unix.socket && kill $(cat /var/snap/lxd/common/lxd.pid)');
+  await waitUntilOffline('m3', 'm1');
+  expect(listRefusals(await runConsole(asAlice('remove lab m3')))).toEqual([
+    'member-not-dead: m3 still runs 1 instance: c3.',
+  ]);
+  await lab.must('m3', 'systemctl start snap.lxd.daemon.unix.socket snap.lxd.daemon.service');
+  await waitForHeartbeats(lab, ALL);
+  await fence('m3', 'm1');
+
+  // The gate has passed at this failpoint, so only the member's own check is left.
+  const held = await holdConsole(asAlice('remove lab m3', ...approve('m3')), {
+    failpoint: 'after-intent',
+    step: 'remove-member',
+  });
+  await lab.must('m3', 'snap start --enable lxd');
+  await waitForHeartbeats(lab, ALL);
+  const returned = await held.release();
+  expectState(returned, 'paused');
+  expect(getRunCardJson(returned)).toContain('has a recent heartbeat');
+  const retried = await runConsole({ ...asAlice('resume retry'), as: 'bob' });
+  expectState(retried, 'paused');
+  expect(getRunCardJson(retried)).toContain('m3 is online');
+  await expectOnlyMembers(ALL);
+  expect(await listInstances('m1')).toEqual(['lost@m3']);
+
+  await fence('m3', 'm1');
+  expectState(await runConsole({ ...asAlice('resume retry'), as: 'bob' }), 'succeeded');
+  await expectOnlyMembers(['m1', 'm2']);
+});
+
+test('deletes no record that was not approved, of a member that is not configured', async () => {
+  const addVolume = (name: string): Promise<void> =>
+    runSql(
+      'm1',
+      `INSERT INTO storage_volumes (name, storage_pool_id, node_id, type, description, project_id)
+      SELECT '${name}', id, 3, 2, '', 1 FROM storage_pools WHERE name = 'local'`,
+    );
+  await createInstance('shared', 'm3');
+  await moveToSharedPool('m1', 'shared');
+  await runSql(
+    'm1',
+    "INSERT OR REPLACE INTO instances_config (instance_id, key, value) SELECT id, 'volatile.last_state.power', 'RUNNING' FROM instances",
+  );
+  config = await writeConfig((await readFile(config, 'utf8')).replace(/.*name: m3.*\n/, ''));
+  await lab.powerOff('m3');
+  await waitUntilOffline('m3', 'm1');
+
+  await runConsole(asAlice('remove lab m3'));
+  await addVolume('before-start');
+  const changed = await runConsole(asAlice(...approve('m3')));
+  expectState(changed, 'stale');
+  expect(getRunCardJson(changed)).toContain('before-start');
+
+  const unstarted = await runConsole(asAlice('remove lab m3', ...approve('m3')));
+  expectState(unstarted, 'paused');
+  expect(getRunCardJson(unstarted)).toContain('Left stopped: shared');
+  expect(await listInstances('m1')).toEqual(['shared@m1']);
+  expectState(await runConsole(asAlice('abort')), 'aborted');
+
+  const held = await holdConsole(asAlice('remove lab m3', ...approve('m3')), {
+    failpoint: 'after-outcome',
+    step: 'dump-database',
+  });
+  await addVolume('during-run');
+  const refused = await held.release();
+  expectState(refused, 'paused');
+  expect(getRunCardJson(refused)).toContain('other records than the plan lists');
+  expect(await select('m1', 'name', 'nodes')).toEqual(ALL);
+  await runSql('m1', "DELETE FROM storage_volumes WHERE name = 'during-run'");
+  expectState(await runConsole({ ...asAlice('resume retry'), as: 'bob' }), 'succeeded');
+  await expectOnlyMembers(['m1', 'm2']);
+});
+
+test('removes a raft entry that has lost its row and its name', async () => {
+  await lab.powerOff('m3');
+  await runSql('m1', "DELETE FROM nodes WHERE name = 'm3'");
+  const isNameless = async (): Promise<boolean> => (await select('m2', 'name', 'raft_nodes', 'local')).includes('');
+  await lab.waitUntil('the raft entry has no name', isNameless);
+  const end = await runWithKills(
+    ['remove lab m3', ...approve('m3')],
+    [...atStep('dump-database', 'after-outcome'), ...atStep('remove-raft-entry', ...UNTIL_SENT.slice(1))],
+  );
+  expectState(end, 'succeeded');
+  await expectOnlyMembers(['m1', 'm2']);
+});
