@@ -68,7 +68,7 @@ async function expectResynced(member: string, end: ConsoleResult): Promise<void>
   expect((await readWorkloadPids(lab)).map(({ instances }) => instances)).toEqual(
     workloads.map(({ instances }) => instances),
   );
-  expect(await lab.must(member, `cd ${COMMON}/lockstep/${run.id} && sha256sum -c database.tgz.sha256`)).toMatch(/OK/);
+  expect(await lab.must(member, `cd ${COMMON}/lockstep/${run.run} && sha256sum -c database.tgz.sha256`)).toMatch(/OK/);
   // Without m3, a write needs the member's own log.
   await stopDaemon('m3');
   await lab.must(member, 'lxc project create afterwards');
@@ -77,7 +77,7 @@ async function expectResynced(member: string, end: ConsoleResult): Promise<void>
 
 test('replaces a truncated segment, although Lockstep is killed at each failpoint of the reset', async () => {
   await damage('m2', TRUNCATE);
-  expect(formatConsoleResult(await runConsole(asAlice('status lab')))).toContain('resync lab m2');
+  expect(JSON.stringify(requireLastData(await runConsole(asAlice('status lab')), 'status'))).toContain('resync lab m2');
   let commands = ['resync lab m2', ...APPROVE];
   for (const [failpoint, step] of [
     ['before-intent', 'reset-database'],
