@@ -36,7 +36,7 @@ export default defineConfig({
       { test: { ...EACH_PROJECT, name: 'tagged', include: FILES_WITH_TAGS, tagsFilter: ['long || sampled'] } },
     ],
     tags: TAGS,
-    globalSetup: ['test/support/build.ts'],
+    globalSetup: ['test/matrix/build.ts'],
     reporters: [
       new SummaryReporter({ isExcluded: ({ project, tags }) => project.name === 'tagged' && tags.length === 0 }),
     ],

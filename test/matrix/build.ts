@@ -19,7 +19,7 @@ export function buildPrograms(): void {
   if (built.status !== 0) throw new Error(`the matrix could not be compiled: ${String(built.stdout)}`);
 }
 
-/** Vitest global setup for the lab suites. */
+/** Vitest global setup for the lab suites and the long suite. */
 export function setup(): void {
   buildPrograms();
 }
