@@ -19,8 +19,8 @@ export const RESYNC_MESSAGES: OperationMessages<'resync'> = {
     const { details, skipped = [] } = operation;
     const member = getMember(operation);
     return {
-      action: `Stop LXD on ${member}, set its database files aside, and start it again. It then copies the database from the leader.`,
-      downtime: `None. ${listTruncated(details.online)} ${inflect(details.online.length, 'stays', 'stay')} online.`,
+      action: `Stop LXD on ${member}, set its ${details.isDamaged ? 'damaged ' : ''}database files aside, and start it again. It then copies the database from the leader.`,
+      downtime: `None. ${listTruncated(details.online)} ${inflect(details.online.length, 'has', 'have')} a quorum and the complete database.`,
       instances: formatUnaffectedInstances(plan),
       rollback: `Not needed. The old files stay in the backup on ${member}.`,
       warnings: [
@@ -48,6 +48,8 @@ function formatStageTitle(member: string, { steps, gate }: PlanStage): string | 
       return `Stop LXD on ${member}`;
     case 'back-up':
       return `Back up the database files of ${member}`;
+    case 'reset-database':
+      return `Discard the database files on ${member}`;
     case 'start':
       return `Start LXD on ${member}`;
     case 'await-ready':
