@@ -47,6 +47,7 @@ const ARGUMENTS: Record<string, readonly [string, RegExp]> = {
   installation: ['ops', /^[A-Za-z0-9][A-Za-z0-9.-]*$/],
   'keep-store-blocked': YES,
   kill: YES,
+  leaderless: YES,
   lifetime: ['600', NUMBERS],
   lines: ['200', NUMBERS],
   lock: ['ops:r123abc', OWNERS],

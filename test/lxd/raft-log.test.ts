@@ -43,6 +43,11 @@ test.each<[string, Files, RaftLog]>([
   ['only unused open segments', { 'open-1': Buffer.alloc(64), 'open-2': '' }, { kind: 'empty' }],
   ['closed segments', { ...closed(1, 1, 1), ...closed(3, 2) }, { kind: 'intact', term: 2, index: 3 }],
   [
+    'an entry that a quorum recovery has appended',
+    { ...closed(1, 1, 4), ...closed(3, 1) },
+    { kind: 'intact', term: 4, index: 3 },
+  ],
+  [
     'open segments in numeric order',
     { ...closed(1, 1), 'open-10': open(4), 'open-9': open(2, 3), 'open-11': Buffer.alloc(64) },
     { kind: 'intact', term: 4, index: 4 },
@@ -106,9 +111,10 @@ const logs = fc.record({ older: batches, newer: batches, unusedWords: fc.nat(5) 
   },
 }));
 
-test('finds the last entry of any log', () => {
+test('finds the last index and the highest term of any log', () => {
   const property = fc.property(logs, (log) => {
-    expect(read(log.files)).toEqual({ kind: 'intact', term: log.entries.at(-1).term, index: log.entries.length });
+    const highestTerm = Math.max(...log.entries.map(({ term }) => term));
+    expect(read(log.files)).toEqual({ kind: 'intact', term: highestTerm, index: log.entries.length });
   });
   fc.assert(property, { numRuns: RUNS });
 });

@@ -4,7 +4,7 @@
  */
 import type { RunId } from '../../domain/common/ids.ts';
 import { ok } from '../../domain/common/result.ts';
-import { lxdCommand } from '../../domain/common/rich-text.ts';
+import { lxdCommand, unprefixedCommand } from '../../domain/common/rich-text.ts';
 import { isStrategy, type Strategy } from '../../domain/enums/strategy-names.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { Refusal } from '../../domain/plan/refusal.ts';
@@ -17,13 +17,14 @@ import { diagnose } from '../../domain/planner/triage.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { STEP_TYPES } from '../../lxd/steps/index.ts';
 import { formatOfRequiresRollback } from '../../messages/answers/control.ts';
+import { formatUnknownMember } from '../../messages/answers/parse-errors.ts';
 import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
 import { requireCluster } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
-import { refuse } from '../context/error-replies.ts';
+import { refuse, replyWithProblem } from '../context/error-replies.ts';
 import { buildClusterRefusal } from '../context/role-checks.ts';
 import { buildIncidentDetails } from '../incident/incidents.ts';
-import { planRequestedOperation, requestOperation } from './operation.ts';
+import { type OperationValues, planRequestedOperation, requestOperation } from './operation.ts';
 import { findRecommendation } from './recommendation.ts';
 import { checkBeforeProbe, type PlanOptions, requestPlan } from './request-plan.ts';
 import { findRollbackTarget } from './rollback-target.ts';
@@ -107,6 +108,24 @@ export async function recover(ctx: CommandContext, cluster: ClusterConfig, reque
       return { ...decided, plan: { ...decided.plan, takesOver: holders } };
     },
   });
+}
+
+/** Implements `recover --dead`. The names must be exact, because a guess could declare the wrong member dead. */
+export function recoverQuorum(
+  ctx: CommandContext,
+  cluster: ClusterConfig,
+  dead: string,
+  values: OperationValues,
+): Promise<void> {
+  const configured = cluster.members.map(({ name }) => name);
+  const typed = dead.split(/[\s,]+/).filter((word) => word !== '');
+  const unknown = typed.length === 0 ? dead : typed.find((word) => !configured.some((name) => name === word));
+  if (unknown !== undefined) {
+    const text = formatUnknownMember(unknown, cluster.name, configured);
+    return replyWithProblem(ctx, { code: 'unknown-member', text, next: unprefixedCommand(`status ${cluster.name}`) });
+  }
+  const members = configured.filter((name) => typed.includes(name));
+  return requestOperation(ctx, cluster, { name: 'recover-quorum', members, options: {} }, values);
 }
 
 function isPlainRequest({ strategy, to, instances, takeOver }: RecoverRequest): boolean {

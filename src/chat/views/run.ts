@@ -30,6 +30,7 @@ import {
 } from '../../messages/cards/values.ts';
 import { listTruncated, splitSentences } from '../../messages/grammar.ts';
 import { getOperationMessages } from '../../messages/operations/index.ts';
+import type { FollowUp } from '../../messages/operations/types.ts';
 import { formatHostProgress, HOST_PROGRESS_COLUMNS } from '../../messages/operations/reboot.ts';
 import { formatExcludedFollowUp } from '../../messages/plans/index.ts';
 import { formatStageTitle } from '../../messages/plans/stages.ts';
@@ -125,7 +126,10 @@ const FOLLOW_UP_EXPLANATION_LINES = 10;
 
 function needsManualFollowUp({ explanation }: Run): boolean {
   return (explanation ?? []).some(
-    (event) => (event.code === 'upgrade-split' && event.hasEnded === true) || event.code === 'still-evacuated',
+    (event) =>
+      (event.code === 'upgrade-split' && event.hasEnded === true) ||
+      event.code === 'still-evacuated' ||
+      event.code === 'quorum-unfinished',
   );
 }
 
@@ -260,6 +264,8 @@ export function runsMessage(runs: readonly Run[]): Message {
 
 /** Returns the commands to suggest for a run in its current state. */
 function commandsAfterRun(run: Run): readonly string[] {
+  const followUp = findFollowUp(run);
+  if (followUp !== undefined) return followUp.commands;
   switch (run.state) {
     case 'drafted':
     case 'awaiting-approval':
@@ -301,7 +307,15 @@ export function getRunTone(run: Run): Tone {
   return tone === 'good' ? 'warning' : tone === 'info' ? 'danger' : tone;
 }
 
-function excludedMemberBlocks({ plan }: Run): readonly Block[] {
+function findFollowUp({ cluster, state, plan: { operation } }: Run): FollowUp | undefined {
+  if (operation === undefined || (state !== 'succeeded' && state !== 'accepted')) return undefined;
+  return getOperationMessages(operation).followUp?.(cluster, operation);
+}
+
+function excludedMemberBlocks(run: Run): readonly Block[] {
+  const { plan } = run;
+  const followUp = findFollowUp(run);
+  if (followUp !== undefined) return [text(strong(RUN_CARD.followUp()), ...richTextParts(followUp.text))];
   return plan.givenUp === undefined ? [] : [text(strong(RUN_CARD.followUp()), formatExcludedFollowUp(plan.givenUp))];
 }
 

@@ -16,6 +16,7 @@ export const OPERATIONS = [
   'resync',
   'renew-certificate',
   'remove',
+  'recover-quorum',
 ] as const;
 
 export type Operation = (typeof OPERATIONS)[number];

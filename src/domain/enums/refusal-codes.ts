@@ -75,6 +75,8 @@ export const REFUSAL_CODES = [
   'nothing-to-do',
   'not-ok-to-stop',
   'runs-lockstep',
+  'quorum-not-lost',
+  'no-survivor',
   'confirm-dead',
 ] as const;
 export type RefusalCode = (typeof REFUSAL_CODES)[number];

@@ -47,8 +47,11 @@ export type StepParams =
   | RemovalStepParams
   /** Stop an online daemon with SIGTERM. Instances keep running. */
   | { readonly kind: 'stop-serving'; readonly waitS: number }
-  /** Stop a daemon that is not ready (crash-looping or waiting). */
-  | { readonly kind: 'stop-not-ready' }
+  /**
+   * Stop a daemon that is not ready (crash-looping or waiting). With `isLeaderless`, stop any daemon whose database does
+   * not respond.
+   */
+  | { readonly kind: 'stop-not-ready'; readonly isLeaderless?: true }
   /** Run `snap stop lxd`, which shuts down instances. Used only with `--instances stop`. */
   | { readonly kind: 'stop-plain'; readonly waitS: number }
   /**
@@ -152,6 +155,14 @@ export type StepParams =
   | { readonly kind: 'restart-snapd'; readonly run: RunId; readonly waitS: number }
   /** Discard a stopped member's copy of the cluster database, except for its raft term. Requires the run's backup. */
   | { readonly kind: 'reset-database'; readonly run: RunId }
+  /** Make a stopped member the only voter of its raft configuration. Requires the run's backup. */
+  | { readonly kind: 'rewrite-raft'; readonly run: RunId }
+  /** Archive the rewritten raft log for `receive-file`. */
+  | { readonly kind: 'publish-raft-log'; readonly run: RunId }
+  /** Replace a stopped member's raft log with the received one. Requires the run's backup. */
+  | { readonly kind: 'replace-raft-log'; readonly run: RunId }
+  /** Write a patch file that keeps automatic healing from evacuating these members before their first heartbeat. */
+  | { readonly kind: 'defer-healing'; readonly run: RunId; readonly rowIds: readonly number[] }
   /** Run `systemctl start --no-block` on both LXD sockets and the service. */
   | { readonly kind: 'start' }
   /** Wait up to `waitS` for `/internal/ready` to return 200. With `timed`, also report when the API first responded. */

@@ -3,6 +3,7 @@
  * entries. A list of payloads is rendered in order by `src/messages`. Payloads are stored with runs and hashed with
  * timeline entries, so a code must keep its meaning and fields may only be added.
  */
+import type { UnfinishedQuorumRecovery } from './recover-quorum.ts';
 import type { RefusalCode } from '../enums/refusal-codes.ts';
 import type { RunType } from '../enums/operation-names.ts';
 import type { ClusterName, MemberName, RunId, IncidentId } from '../common/ids.ts';
@@ -230,6 +231,7 @@ interface LeftoverEvents {
     readonly isPartial: boolean;
     readonly isEnding: boolean;
   };
+  'quorum-unfinished': UnfinishedQuorumRecovery;
   'noout-left': { readonly member: MemberName; readonly osds: readonly number[] };
   'healing-left-off': { readonly thresholdS: number };
   /** A partial upgrade: the members that have and lack the new LXD, and the previous revision. */

@@ -8,6 +8,7 @@ import type { CertificateTypes } from './certificate.ts';
 import type { EvacuateTypes, RebootTypes, RestoreTypes } from './evacuation.ts';
 import type { HoldTypes } from './hold.ts';
 import type { RemoveTypes } from './removal.ts';
+import type { RecoverQuorumTypes } from './recover-quorum.ts';
 import type { RestartTypes } from './restart.ts';
 import type { ResyncTypes } from './resync.ts';
 
@@ -22,6 +23,7 @@ interface OperationTypes {
   reboot: RebootTypes;
   resync: ResyncTypes;
   'renew-certificate': CertificateTypes;
+  'recover-quorum': RecoverQuorumTypes;
 }
 
 /** The options of a command as typed: `true` for a flag. An omitted option is absent. */
@@ -42,6 +44,7 @@ export interface PlannedOperation<N extends Operation = Operation> extends Opera
 
 /** Formats the command that requests the operation, as typed after `/lxd`. */
 export function formatOperationCommand(cluster: string, { name, members, options }: OperationRequest): string {
+  if (name === 'recover-quorum') return `recover ${cluster} --dead ${members.join(',')}`;
   const flags = Object.entries(options).map(([key, value]) => (value === true ? `--${key}` : `--${key} ${value}`));
   return [name, cluster, ...members, ...flags].join(' ');
 }

@@ -9,6 +9,7 @@ import type { EvacuationRefusals } from './evacuation.ts';
 import type { HoldRefusals } from './hold.ts';
 import type { RemovalRefusals } from './removal.ts';
 import type { StopBlocker } from './stop-gate.ts';
+import type { RecoverQuorumRefusals } from './recover-quorum.ts';
 import type { RestartRefusals } from './restart.ts';
 import type { ResyncRefusals } from './resync.ts';
 
@@ -40,6 +41,7 @@ type RefusalParamsByKind = FindingRefusals &
   HoldRefusals &
   RestartRefusals &
   ResyncRefusals &
+  RecoverQuorumRefusals &
   UpgradeRefusals;
 
 export type RefusalParams<K extends keyof RefusalParamsByKind = keyof RefusalParamsByKind> = {

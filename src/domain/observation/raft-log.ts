@@ -2,7 +2,10 @@
 import type { MemberName } from '../common/ids.ts';
 
 export interface RaftPosition {
-  /** The term of the last entry, which can be lower than the member's current term. */
+  /**
+   * The highest term in the log, which can be lower than the member's current term. It is that of the last entry, unless
+   * a quorum recovery has appended that entry, which always gets term 1.
+   */
   readonly term: number;
   readonly index: number;
 }

@@ -6,6 +6,7 @@ import { evacuate } from './evacuate.ts';
 import { hold, unhold } from './hold.ts';
 import { reboot } from './reboot.ts';
 import { remove } from './remove/index.ts';
+import { recoverQuorum } from './recover-quorum/index.ts';
 import { restore } from './restore.ts';
 import type { OperationRules } from './operation.ts';
 import type { OperationRequest } from '../message-params/operations.ts';
@@ -22,6 +23,7 @@ const OPERATION_RULES: { readonly [N in Operation]: OperationRules<N> } = {
   reboot,
   resync,
   'renew-certificate': renewCertificate,
+  'recover-quorum': recoverQuorum,
 };
 
 export function getOperationRules<N extends Operation>({ name }: { readonly name: N }): OperationRules<N> {

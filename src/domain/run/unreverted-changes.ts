@@ -4,6 +4,7 @@ import type { MemberName } from '../common/ids.ts';
 import type { RunEvent } from '../message-params/event-payloads.ts';
 import type { Plan } from '../plan/plan.ts';
 import { listHostLeftovers } from './host-progress.ts';
+import { reportUnfinishedQuorumRecovery } from './quorum-progress.ts';
 import type { Run, StepRecord } from './run.ts';
 import { type RunStep, listRunSteps, mayHaveRun } from './steps.ts';
 
@@ -15,6 +16,7 @@ export function listUnrevertedChanges(run: Run, { isEnding }: { readonly isEndin
   const ofKind: StepsOfKind = (kind) => steps.filter(({ call }) => call.kind === kind);
   return [
     ...listHostLeftovers(run, { isEnding }),
+    ...reportUnfinishedQuorumRecovery(run, { isEnding }),
     ...reportRemainingHolds(ofKind, { isEnding }),
     ...reportHealingDisabled(run.plan, ofKind),
     ...reportPartialUpgrade(run.plan, ofKind).map((event) => (isEnding ? { ...event, hasEnded: true } : event)),

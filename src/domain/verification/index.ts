@@ -18,6 +18,7 @@ import type { VerificationInput, StartRecord, UnmetCondition, VerifyHistory } fr
 export type { VerificationInput, StartRecord, UnmetCondition, VerifyHistory } from './types.ts';
 
 const DEFAULT_OFFLINE_THRESHOLD_S = 20;
+const MAX_HEARTBEAT_SETBACK_MS = 60_000;
 const TIMEOUT_MARGIN_MS = 10_000;
 /**
  * A leader that has seen a newer member sends no heartbeats while it tries to refresh itself. It first sleeps for up to
@@ -46,14 +47,22 @@ export function updateVerifyHistory(
 ): VerifyHistory {
   const observed = diagnosis.rows?.source === 'live' ? getHeartbeats(diagnosis) : {};
   const heartbeats = { ...history.heartbeats };
+  const heartbeatsAtReady = { ...history.heartbeatsAtReady };
   for (const [name, value] of Object.entries(observed)) {
     const before = heartbeats[name] ?? [];
-    if (value !== null && value > (before.at(-1) ?? 0)) heartbeats[name] = [...before, value];
+    const last = before.at(-1) ?? 0;
+    if (value === null) continue;
+    if (value > last) heartbeats[name] = [...before, value];
+    // A quorum recovery may date a heartbeat ahead. Counting then starts again at the first real one.
+    if (value < last - MAX_HEARTBEAT_SETBACK_MS) {
+      heartbeats[name] = [value];
+      if (history.allReadyAt !== null) heartbeatsAtReady[name] = value;
+    }
   }
   const affected =
     targets.length === 0 ? diagnosis.members.map(({ member }) => member) : targets.map(({ member }) => member);
   const allReady = affected.every((name) => getPhase(diagnosis, name) === 'serving');
-  if (!allReady || history.allReadyAt !== null) return { ...history, heartbeats };
+  if (!allReady || history.allReadyAt !== null) return { ...history, heartbeats, heartbeatsAtReady };
   return {
     ...history,
     heartbeats,

@@ -1,7 +1,7 @@
 /**
- * Automatic cleanup on the members: removes the run's unconsumed patch file, reverts upgrade preparations, and releases
- * the lease. The only steps sent are the plan's own approved `remove-patch` and `tidy-upgrade` steps. `remove-patch`
- * deletes only a file with this run's header.
+ * Automatic cleanup on the members: removes the run's unconsumed patch file and its copied files, reverts upgrade
+ * preparations, and releases the lease. The only steps sent are the plan's own approved `remove-patch`, `defer-healing`
+ * and `tidy-upgrade` steps. A patch file is deleted only if it has this run's header.
  */
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { isPartlyInstalled, listCleanupLeftovers } from '../../domain/run/unreverted-changes.ts';
@@ -51,7 +51,7 @@ async function removePatchOnMember(
 }
 
 /**
- * Waits until a `write-patch` step with an unknown outcome has timed out. After a crash, its script may still be
+ * Waits until a step that writes a patch file and has an unknown outcome has timed out. After a crash, its script may still be
  * running and could create the file.
  */
 async function waitForStepTimeout(context: RunContext, step: RunStep): Promise<void> {
@@ -84,6 +84,19 @@ async function cleanUpUpgrade(context: RunContext, run: Run): Promise<readonly R
   ];
 }
 
+/**
+ * Removes the patch file of a quorum recovery that ends before its start, because it would block the next plan. Once the
+ * start was sent, LXD may be about to apply it.
+ */
+async function removeHealingPatch(context: RunContext, run: Run): Promise<readonly RunEvent[]> {
+  const sent = listRunSteps(run).filter(({ record }) => mayHaveRun(record));
+  const step = sent.find(({ call }) => call.kind === 'defer-healing');
+  if (step === undefined || sent.some(({ call, member }) => call.kind === 'start' && member === step.member)) return [];
+  await waitForStepTimeout(context, step);
+  const { kind, note } = await sendCleanup(context, run, step, {});
+  return kind === 'done' ? [] : [{ code: 'patch-unsure', run: run.id, member: step.member, why: note }];
+}
+
 /** Checks the postcondition before sending the step, because a previous process may have sent it before crashing. */
 async function sendUnlessDone(
   context: RunContext,
@@ -104,6 +117,7 @@ async function sendUnlessDone(
 export async function releaseMembers(context: RunContext, run: Run): Promise<readonly RunEvent[]> {
   return [
     ...(await cleanUpUpgrade(context, run)),
+    ...(await removeHealingPatch(context, run)),
     ...(await removeTransferFiles(context, run)),
     ...(await releaseLease(context, run)),
   ];

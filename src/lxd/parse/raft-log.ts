@@ -70,11 +70,11 @@ function findLastEntry({ segments, snapshots }: Listing): RaftLog {
   const open = segments
     .filter(({ name }) => name.startsWith('open-'))
     .toSorted((a, b) => Number(a.name.slice('open-'.length)) - Number(b.name.slice('open-'.length)));
-  let last: RaftPosition = oldest === undefined ? snapshot : { term: 0, index: oldest.first - 1 };
+  let last: RaftPosition = oldest === undefined ? snapshot : { term: snapshot.term, index: oldest.first - 1 };
   for (const segment of [...closed, ...open]) {
     const terms = readTerms(segment);
     if (terms === null) return { kind: 'damaged', file: segment.name, damage: 'corrupt' };
-    last = { term: terms.at(-1) ?? last.term, index: last.index + terms.length };
+    last = { term: terms.reduce((a, b) => Math.max(a, b), last.term), index: last.index + terms.length };
     if ('last' in segment && segment.last !== last.index)
       return { kind: 'damaged', file: segment.name, damage: 'entry-count' };
   }

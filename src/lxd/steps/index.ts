@@ -31,6 +31,7 @@ import { holdRefreshes } from './hold-refreshes.ts';
 import { installStaged } from './install-staged.ts';
 import { prepareUpgrade } from './prepare-upgrade.ts';
 import { reboot } from './reboot.ts';
+import { deferHealing, publishRaftLog, replaceRaftLog, rewriteRaft } from './recover-quorum.ts';
 import { refresh } from './refresh.ts';
 import { releaseHold } from './release-hold.ts';
 import { reload } from './reload.ts';
@@ -69,6 +70,10 @@ export const STEP_TYPES: { readonly [K in StepKind]: StepType<StepParamsOf<K>> }
   'run-sql': runSql,
   'write-patch': writePatch,
   'reset-database': resetDatabase,
+  'rewrite-raft': rewriteRaft,
+  'publish-raft-log': publishRaftLog,
+  'replace-raft-log': replaceRaftLog,
+  'defer-healing': deferHealing,
   start,
   reload,
   'restart-snapd': restartSnapd,

@@ -9,7 +9,7 @@ export const stopNotReady: StepType<StopNotReadyParams> = {
   effect: 'idempotent',
   timeoutMs: (params, member) => (member.phase === 'stopped' ? shortTimeoutMs() : KILL_TIMEOUT_MS),
   proves: 'stopped',
-  buildArguments: () => ({}),
+  buildArguments: ({ isLeaderless }) => ({ leaderless: isLeaderless ? 'yes' : undefined }),
 };
 
 const KILL_TIMEOUT_MS = 120_000;

@@ -6,6 +6,7 @@ import { HOLD_MESSAGES, UNHOLD_MESSAGES } from './hold.ts';
 import { REMOVE_MESSAGES } from './removal.ts';
 import { RESTART_MESSAGES } from './restart.ts';
 import { REBOOT_MESSAGES } from './reboot.ts';
+import { RECOVER_QUORUM_MESSAGES } from './recover-quorum.ts';
 import { RESYNC_MESSAGES } from './resync.ts';
 import type { OperationMessages } from './types.ts';
 
@@ -19,6 +20,7 @@ const OPERATION_MESSAGES: { readonly [N in Operation]: OperationMessages<N> } = 
   reboot: REBOOT_MESSAGES,
   resync: RESYNC_MESSAGES,
   'renew-certificate': CERTIFICATE_MESSAGES,
+  'recover-quorum': RECOVER_QUORUM_MESSAGES,
 };
 
 const UNKNOWN = 'Unknown to this Lockstep version.';

@@ -1,4 +1,5 @@
 /** The text that every operation provides for its cards. */
+import type { RichText } from '../../domain/common/rich-text.ts';
 import type { Operation } from '../../domain/enums/operation-names.ts';
 import type { PlannedOperation } from '../../domain/message-params/operations.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
@@ -14,6 +15,11 @@ export interface OperationImpact {
   readonly warnings?: readonly string[];
   /** Paragraphs that only the Details view shows. */
   readonly details?: readonly string[];
+}
+
+export interface FollowUp {
+  readonly text: RichText;
+  readonly commands: readonly string[];
 }
 
 export interface OperationMessages<N extends Operation> {
@@ -37,6 +43,8 @@ export interface OperationMessages<N extends Operation> {
   readonly verified: (operation: PlannedOperation<N>) => string;
   /** What the user needs to know or do after a verified run, which may depend on what the steps reported. */
   readonly result?: (operation: PlannedOperation<N>, steps: readonly StepRecord[]) => string;
+  /** The Lockstep commands that must follow a verified run. */
+  readonly followUp?: (cluster: string, operation: PlannedOperation<N>) => FollowUp;
   /** Returns the title of a stage, or null for the title of its step type. */
   readonly stageTitle?: (operation: PlannedOperation<N>, stage: PlanStage) => string | null;
 }

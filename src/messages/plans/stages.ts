@@ -43,6 +43,14 @@ export function formatStepTypeTitle(strategy: RunType, call: StepParams): string
       return 'Write the database patch';
     case 'reset-database':
       return "Discard the member's copy of the database";
+    case 'rewrite-raft':
+      return 'Make the member the only voter';
+    case 'publish-raft-log':
+      return 'Archive the rewritten database';
+    case 'replace-raft-log':
+      return 'Replace the database with the copy';
+    case 'defer-healing':
+      return 'Keep automatic healing from evacuating the survivors';
     case 'await-patch-consumed':
       return 'Wait for LXD to apply the patch';
     case 'remove-patch':

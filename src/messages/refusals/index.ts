@@ -14,6 +14,7 @@ import { EVACUATION_REFUSALS } from '../operations/evacuation.ts';
 import { HOLD_REFUSALS } from '../operations/hold.ts';
 import { REMOVAL_REFUSALS } from '../operations/removal.ts';
 import { formatStopBlocker } from '../stop-gate.ts';
+import { RECOVER_QUORUM_REFUSALS } from '../operations/recover-quorum.ts';
 import { RESTART_REFUSALS } from '../operations/restart.ts';
 import { RESYNC_REFUSALS } from '../operations/resync.ts';
 
@@ -49,6 +50,7 @@ const REFUSAL_MESSAGES: RefusalMessages<RefusalParams['of']> = {
   ...HOLD_REFUSALS,
   ...RESTART_REFUSALS,
   ...RESYNC_REFUSALS,
+  ...RECOVER_QUORUM_REFUSALS,
   ...EVACUATION_REFUSALS,
   ...CERTIFICATE_REFUSALS,
 };

@@ -4,11 +4,13 @@
  */
 import { CERTIFICATE_REASONS } from '../operations/certificate.ts';
 import { REMOVAL_REASONS } from '../operations/removal.ts';
+import { RECOVER_QUORUM_REASONS } from '../operations/recover-quorum.ts';
 
 const WRITE_FAILED = "could not be written; the member's disk may be full or read-only";
 
 const REASON_MESSAGES: Readonly<Record<string, string>> = {
   ...CERTIFICATE_REASONS,
+  ...RECOVER_QUORUM_REASONS,
   'taken-over': "the run's lock on the member has expired, was removed, or was taken over by another Lockstep",
   ack: 'snapd rejected the assertions of the new snap',
   archive: 'the database backup archive is empty',

@@ -21,6 +21,7 @@ import { BREAK_GLASS_PREFIX, type TimelineEntry } from '../../domain/timeline/ti
 import { formatAccessDenied, formatValidApprovalCount } from '../access.ts';
 import { buildHealingCommand } from '../manual-fixes.ts';
 import { clockTime, shortTime } from '../cards/values.ts';
+import { formatUnfinishedRecovery } from '../operations/recover-quorum.ts';
 import { formatPlanChange, formatPlanMismatch } from '../plan-changes.ts';
 import { listTruncated, plural } from '../grammar.ts';
 import { formatStrategyName } from '../strategies.ts';
@@ -336,6 +337,7 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
       ? richText`${state} Return its instances with ${lxdCommand(`restore ${cluster} ${member}`)}.`
       : state;
   },
+  'quorum-unfinished': formatUnfinishedRecovery,
   'noout-left': ({ member, osds }) =>
     `Ceph's noout flag is still set for ${member}. To clear it, run "sudo ceph osd unset-group noout ${osds.map((id) => `osd.${id}`).join(' ')}".`,
   'healing-left-off': ({ thresholdS }) =>

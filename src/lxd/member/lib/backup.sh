@@ -12,3 +12,8 @@ is_backup_intact() {
   [ "$backup_size" = "$(first_line "$1/database.size")" ] || return 1
   (cd "$1" && sha256sum --status -c database.tgz.sha256 2>/dev/null)
 }
+
+# Prints the name, size and time of every database file. The backup keeps this as database.listing.
+print_database_listing() {
+  (cd "$DATA_DIR" && ls -lAR --time-style=+%s.%N database)
+}

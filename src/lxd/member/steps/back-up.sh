@@ -70,10 +70,6 @@ require_space_for_backup() {
   [ "$free_bytes" -gt "$needed_bytes" ] || refused reason=disk-low "need=$needed_bytes" "free=$free_bytes"
 }
 
-print_database_listing() {
-  (cd "$DATA_DIR" && ls -lAR --time-style=+%s.%N database)
-}
-
 # Writes the draft archive. Sets $attempts, $listing_before, and $unchanged to whether the files stayed the same.
 archive_database() {
   attempts=0 max_attempts=1 unchanged=no

@@ -14,8 +14,12 @@
 # An interrupted attempt can leave two situations: `crashed` in the state file of a live daemon, and a frozen daemon
 # with a recorded PID whose unit is down. Any other daemon is killed only if it has just started, reports that it is not
 # ready, or refuses the connection.
+#
+#   leaderless=yes   also kill a daemon that is ready or hung, unless its database responds. Without a leader, LXD cannot
+#                    complete a clean shutdown.
 . lib/daemon.sh
 . lib/processes.sh
+. lib/sql.sh
 . lib/stopping.sh
 . lib/units.sh
 
@@ -28,13 +32,17 @@ KILL_WAIT_S=90
 
 define_stop_not_ready() {
   describe service change
+  optional leaderless is_one_of yes; leaderless=${value:-no}
 }
 
 run_stop_not_ready() {
   read_unit_state || failed reason=systemctl
   case $state in inactive | failed) finish_with_unit_down ;; esac
   grep -q crashed "$SNAP_DIR/current/commands/daemon.stop" || refused reason=stop-script
-  [ "$state" = active ] && query_readiness && refused reason=serving
+  if [ "$state" = active ] && query_readiness; then
+    [ "$leaderless" = yes ] || refused reason=serving
+    if count_rows nodes 1 2>/dev/null; then refused reason=has-leader; fi
+  fi
   lxcfs_before=$(print_lxcfs_pid)
   stop_socket_activation || failed reason=sockets
   mkdir -p "$LOCKSTEP_DIR" || failed reason=folder
@@ -82,6 +90,7 @@ read_running_daemon_pid() {
 # Tests that there is a daemon and that it is not online. Ends the step if the daemon has become ready.
 is_safe_to_kill() {
   read_running_daemon_pid || return 1
+  [ "$leaderless" = no ] || return 0
   query_readiness
   case $? in 0) refused reason=became-ready "killed=$killed" ;; 1) return 0 ;; esac
   # The daemon did not answer, which is expected only of one that is frozen or starting.

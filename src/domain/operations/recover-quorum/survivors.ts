@@ -1,0 +1,78 @@
+/** Separates the survivors from the members that were named as dead, and selects the survivor with the newest log. */
+import type { MemberName } from '../../common/ids.ts';
+import { runDiagnosisRules } from '../../diagnosis/index.ts';
+import { normalizeAddress } from '../../diagnosis/rule-helpers.ts';
+import type { MemberObservation, RaftNode } from '../../observation/observation.ts';
+import { compareRaftPositions, type RaftLog, type RaftPosition } from '../../observation/raft-log.ts';
+import {
+  buildPlannerContext,
+  type PlannerContext,
+  type ReachedMember,
+  selectApprovedOrFirst,
+} from '../../strategies/shared/planner-context.ts';
+
+/** Returns a context with only the survivors. What a fenced host still reports has no bearing on its findings. */
+export function selectSurvivors(context: PlannerContext, dead: readonly MemberName[]): PlannerContext {
+  const isSurvivor = ({ member }: { readonly member: MemberName }): boolean => !dead.includes(member);
+  const silenced = context.reached.every(isSurvivor) ? context : silenceMembers(context, dead);
+  return { ...silenced, members: silenced.members.filter(isSurvivor), reached: silenced.reached.filter(isSurvivor) };
+}
+
+function silenceMembers({ input }: PlannerContext, names: readonly MemberName[]): PlannerContext {
+  const members = input.observation.members.map(
+    (one): MemberObservation =>
+      names.includes(one.member) ? { ...one, reach: { kind: 'unreachable', text: '' }, facts: null } : one,
+  );
+  const observation = { ...input.observation, members };
+  return buildPlannerContext({ ...input, observation, diagnosis: runDiagnosisRules(observation, input.releases) });
+}
+
+/** A member that does not report its address is matched by name. */
+export function isRaftNodeOf({ member, facts, row }: PlannerContext['members'][number], node: RaftNode): boolean {
+  const own = normalizeAddress(facts?.clusterAddress ?? null);
+  if (own !== null) return normalizeAddress(node.address) === own;
+  return (
+    node.name === member || (!node.name && normalizeAddress(node.address) === normalizeAddress(row?.address ?? null))
+  );
+}
+
+/** Returns the member's entry in its own `raft_nodes`. */
+export function findOwnRaftNode(member: ReachedMember): RaftNode | null {
+  return member.facts.raft?.find((node) => isRaftNodeOf(member, node)) ?? null;
+}
+
+/** Whether an earlier recovery has already made this member the only one in its raft configuration. */
+export function isRewritten({ facts }: ReachedMember): boolean {
+  return facts.raft?.length === 1;
+}
+
+/** Lists the voters and stand-bys. A spare receives no entries, so its log is old or empty. */
+export function listLogHolders({ reached }: PlannerContext): readonly ReachedMember[] {
+  return reached.filter((member) => ['voter', 'stand-by'].includes(findOwnRaftNode(member)?.role ?? ''));
+}
+
+export function findRaftLog({ input }: PlannerContext, member: MemberName): RaftLog | null {
+  return input.raftLogs?.find((one) => one.member === member)?.log ?? null;
+}
+
+export function findPosition(survivors: PlannerContext, member: ReachedMember): RaftPosition | null {
+  const log = listLogHolders(survivors).includes(member) ? findRaftLog(survivors, member.member) : null;
+  return log?.kind === 'intact' ? { term: log.term, index: log.index } : null;
+}
+
+/** Lists the survivors whose log is at least as new as every other. */
+export function listNewest(survivors: PlannerContext): readonly ReachedMember[] {
+  const logs = survivors.reached.flatMap((member) => {
+    const position = findPosition(survivors, member);
+    return position === null ? [] : [{ member, position }];
+  });
+  return logs
+    .filter(({ position }) => logs.every((other) => compareRaftPositions(position, other.position) >= 0))
+    .map(({ member }) => member);
+}
+
+/** A member that was rewritten before has to stay the source, because it no longer knows the others' addresses. */
+export function findSource(survivors: PlannerContext): ReachedMember | null {
+  const newest = listNewest(survivors);
+  return newest.find(isRewritten) ?? selectApprovedOrFirst(survivors, 'rewrite-raft', newest);
+}

@@ -1,0 +1,249 @@
+/**
+ * `recover --dead` on real daemons, in `restricted` mode. Every result is read on the members. The file runs on any LXD
+ * build: see LOCKSTEP_LAB_BASE.
+ */
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import type { HoldPoint } from '../matrix/child.ts';
+import { type Lab, startLab } from './lab.ts';
+import { DATABASE } from './machines.ts';
+import { allDaemonsReady, areListedAs, setHealing, withShortStops } from './state.ts';
+import { setUpAccess } from './support/access.ts';
+import { cleanUpTest, newDirectory, readMemberPids, type WorkloadPids } from './support/cluster.ts';
+import {
+  type ConsoleOptions,
+  type ConsoleResult,
+  formatConsoleResult,
+  getRunCardJson,
+  holdConsole,
+  requireLastData,
+  runConsole,
+} from './support/console.ts';
+
+const COMMON = '/var/snap/lxd/common';
+
+let lab: Lab;
+let config: string;
+let data: string;
+let survivors: readonly string[];
+let dead: readonly string[];
+let workloads: readonly WorkloadPids[];
+
+function useLab(members: number): void {
+  beforeAll(async () => {
+    lab = await startLab({ members });
+  });
+  beforeEach(async () => {
+    data = newDirectory();
+    await lab.scenario('healthy');
+    config = await setUpAccess(lab, 'restricted', { groups: ['service', 'disaster'] });
+  });
+  afterEach(cleanUpTest);
+  afterAll(() => lab?.down());
+}
+
+function asAlice(...commands: readonly string[]): ConsoleOptions {
+  return { config, data, as: 'alice', commands };
+}
+
+function recover(): ConsoleOptions {
+  return asAlice(`recover lab --dead ${dead.join(',')}`, '/as bob', `approve --confirm-dead ${dead.join(',')}`);
+}
+
+async function killMembers(...names: readonly string[]): Promise<void> {
+  await Promise.all(names.map((name) => lab.powerOff(name)));
+  dead = names;
+  survivors = lab.members.map(({ name }) => name).filter((name) => !names.includes(name));
+  const isSilent = async (member: string): Promise<boolean> =>
+    (await lab.sh(member, 'timeout 3 lxd sql global "SELECT 1"')).code !== 0;
+  await lab.waitUntil(
+    'no survivor has a leader',
+    async () => !(await Promise.all(survivors.map(isSilent))).includes(false),
+  );
+  workloads = await readMemberPids(lab, survivors);
+}
+
+async function powerOn(...names: readonly string[]): Promise<void> {
+  await Promise.all(names.map((name) => lab.powerOn(name)));
+  for (const name of names) {
+    const isRunning = async (): Promise<boolean> => (await lab.sh(name, 'ss -Hltn | grep -q :8443')).code === 0;
+    await lab.waitUntil(`LXD on ${name} listens`, isRunning);
+  }
+}
+
+function readDaemonPids(): Promise<readonly string[]> {
+  return Promise.all(survivors.map((member) => lab.must(member, `cat ${COMMON}/lxd.pid`)));
+}
+
+function hashDatabase(member: string): Promise<string> {
+  return lab.must(member, `cd ${DATABASE} && sha256sum local.db global/*`);
+}
+
+async function readVoters(member: string): Promise<readonly string[]> {
+  const shown = await lab.must(member, 'lxd cluster show');
+  return [...shown.matchAll(/name: (\S+)\n.*\n\s*role: voter/g)].map(([, name = '']) => name);
+}
+
+function listRefusals(end: ConsoleResult): readonly string[] {
+  return requireLastData(end, 'refusal').reasons.map(({ code }) => code);
+}
+
+/** Returns the run's ID. */
+function expectState(end: ConsoleResult, state: string, onCard = ''): string {
+  const run = requireLastData(end, 'run');
+  expect(run.state, `${formatConsoleResult(end)}\n${getRunCardJson(end)}`).toBe(state);
+  expect(getRunCardJson(end)).toContain(onCard);
+  return run.run;
+}
+
+async function expectRecovered(end: ConsoleResult): Promise<void> {
+  const run = expectState(end, 'succeeded');
+  for (const member of dead) expect(getRunCardJson(end)).toContain(`remove lab ${member}`);
+  expect(await allDaemonsReady(lab, survivors)).toBe(true);
+  expect((await readMemberPids(lab, survivors)).map(({ instances }) => instances)).toEqual(
+    workloads.map(({ instances }) => instances),
+  );
+  for (const member of survivors) {
+    expect(await areListedAs(lab, member, survivors, 'ONLINE')).toBe(true);
+    expect((await readVoters(member)).filter((name) => dead.includes(name))).toEqual([]);
+    expect((await lab.impact(member)).filter((event) => !event.includes('daemon-killed'))).toEqual([]);
+    await lab.must(member, `lxc profile create written-on-${member}`);
+    expect(await lab.must(member, `cd ${COMMON}/lockstep/${run} && sha256sum -c database.tgz.sha256`)).toMatch(/OK/);
+    expect(await lab.must(member, `find ${COMMON}/lockstep ${DATABASE} -name 'transfer-*' -o -name '*.sql'`)).toBe('');
+  }
+}
+
+/** Kills Lockstep at each of the points in turn, and then lets it finish. */
+async function killAt(first: ConsoleOptions, points: readonly HoldPoint[]): Promise<ConsoleResult> {
+  for (const [index, point] of points.entries())
+    await (await holdConsole(index === 0 ? first : asAlice(), point)).kill();
+  return runConsole(asAlice());
+}
+
+describe('three members', () => {
+  useLab(3);
+
+  test('refuses while the quorum is intact, or a restart would bring it back', async () => {
+    expect(listRefusals(await runConsole(asAlice('recover lab --dead m2,m3')))).toEqual(['quorum-not-lost']);
+    await killMembers('m2', 'm3');
+    expect(listRefusals(await runConsole(asAlice('recover lab --dead m3')))).toEqual(['member-unreachable']);
+    expect(requireLastData(await runConsole(asAlice('recover lab')), 'refusal').reasons).not.toEqual([]);
+    await lab.partition('m1');
+    await powerOn('m2');
+    await lab.must('m2', `systemctl stop snap.lxd.daemon.unix.socket && kill -STOP $(cat ${COMMON}/lxd.pid)`);
+    await lab.heal('m1');
+    const end = await runConsole(asAlice('recover lab --dead m2,m3'));
+    expect(listRefusals(end)).toEqual(['quorum-not-lost', 'member-not-dead']);
+    expect(JSON.stringify(requireLastData(end, 'refusal'))).toMatch(/snap stop --disable lxd.*restart lab m/);
+  });
+
+  test('recovers raft ID 1, although Lockstep is killed, and reports the dead when they return afterwards', async () => {
+    await killMembers('m2', 'm3');
+    const points = ['rewrite-raft', 'defer-healing'].flatMap((step) =>
+      (['before-intent', 'after-exec', 'before-look'] as const).map((failpoint) => ({ failpoint, step })),
+    );
+    const end = await killAt(recover(), points);
+    await expectRecovered(end);
+    expect(await lab.must('m1', "journalctl -t lockstep-member | grep -c ' rewrite-raft '")).toBe('1');
+
+    await powerOn('m2', 'm3');
+    const { findings } = requireLastData(await runConsole(asAlice('status lab')), 'status');
+    expect(findings).toContainEqual(expect.objectContaining({ kind: 'dead-member-running', severity: 'critical' }));
+  });
+
+  test('changes nothing if a dead member returns before the run starts', async () => {
+    await killMembers('m2', 'm3');
+    const pids = await readDaemonPids();
+    const held = await holdConsole(recover(), { failpoint: 'after-marker' });
+    await powerOn('m2');
+    expectState(await held.release(), 'stale');
+    expect(await readDaemonPids()).toEqual(pids);
+    await lab.waitUntil('m1 and m2 are online', () => areListedAs(lab, 'm1', ['m1', 'm2'], 'ONLINE'));
+  });
+
+  test('recovers another raft ID, and pauses before the rewrite and the start if a dead member returns', async () => {
+    await killMembers('m1', 'm2');
+    const beforeRewrite = await holdConsole(recover(), { failpoint: 'after-outcome', step: 'back-up' });
+    const files = await hashDatabase('m3');
+    await powerOn('m1');
+    const run = expectState(await beforeRewrite.release(), 'paused', 'm1 is not dead');
+    expect(await hashDatabase('m3')).toBe(files);
+    await lab.powerOff('m1');
+
+    const retry = asAlice(`resume ${run} retry`);
+    const beforeStart = await holdConsole(retry, { failpoint: 'after-outcome', step: 'defer-healing' });
+    await powerOn('m1');
+    expectState(await beforeStart.release(), 'paused', 'm1 is not dead');
+    expect((await lab.sh('m3', 'systemctl is-active snap.lxd.daemon.service')).code).not.toBe(0);
+    await withShortStops(lab, ['m1'], async () => void (await lab.must('m1', 'snap stop --disable lxd')));
+    await lab.must('m1', 'labctl instances-stop');
+    await expectRecovered(await runConsole(retry));
+  });
+
+  test('can be undone after an abort, with the command on the card', async () => {
+    await killMembers('m2', 'm3');
+    const held = await holdConsole(recover(), { failpoint: 'after-outcome', step: 'defer-healing' });
+    await powerOn('m2');
+    const run = expectState(await held.release(), 'paused');
+    const aborted = await runConsole(asAlice(`abort ${run}`));
+    expectState(aborted, 'aborted', 'recover lab --dead m2,m3');
+    expect(await lab.must('m1', `ls ${DATABASE}`)).not.toContain('patch.global.sql');
+    await lab.must('m1', /sudo (sh -c '[^']+')/.exec(getRunCardJson(aborted))?.[1] ?? 'false');
+    await lab.must('m1', 'systemctl start --no-block snap.lxd.daemon.unix.socket snap.lxd.daemon.service');
+    await lab.waitUntil('m1 and m2 are online', () => areListedAs(lab, 'm2', ['m1', 'm2'], 'ONLINE'));
+    expect(await readVoters('m1')).toEqual(expect.arrayContaining(['m1', 'm2']));
+  });
+});
+
+describe('five members', () => {
+  useLab(5);
+
+  /** Only m5 survives with the profile `newest`. Its random content makes the copy longer than one chunk. */
+  async function leaveBehind(lagging: string, ...others: readonly string[]): Promise<void> {
+    const [writer = ''] = others;
+    await setHealing(lab, writer, 30);
+    await lab.partition(lagging);
+    const hasLeader = async (): Promise<boolean> =>
+      (await lab.sh(writer, 'timeout 3 lxd sql global "SELECT 1"')).code === 0;
+    await lab.waitUntil('the others have a leader', hasLeader);
+    const insert =
+      "INSERT INTO profiles (name, description, project_id) VALUES ('newest', hex(randomblob(5000000)), 1)";
+    await lab.must(writer, `lxd sql global "${insert}"`);
+    // A commit does not wait for a stand-by.
+    const hasEntry = async (): Promise<boolean> =>
+      (await lab.sh('m5', `cat ${DATABASE}/global/* | tr -d '\\0' | wc -c`)).stdout.trim().length >= 8;
+    await lab.waitUntil('m5 has the entry', hasEntry);
+    await killMembers(...others);
+    await lab.heal(lagging);
+  }
+
+  async function expectNewestEverywhere(): Promise<void> {
+    const query = "SELECT 'bytes=' || length(description) FROM profiles WHERE name='newest'";
+    for (const member of survivors)
+      expect(await lab.must(member, `lxd sql global "${query}"`)).toContain('bytes=10000000');
+    await lab.waitUntil('both survivors vote', async () => (await readVoters('m5')).length === 2);
+  }
+
+  test('copies the newest log to raft ID 1, although Lockstep is killed at each failpoint', async () => {
+    await leaveBehind('m1', 'm2', 'm3', 'm4');
+    const steps = ['rewrite-raft', 'publish-raft-log', 'receive-file', 'replace-raft-log', 'defer-healing'];
+    const points = steps.flatMap((step): readonly HoldPoint[] => [
+      { failpoint: step === 'receive-file' ? 'mid-transfer' : 'after-intent', step },
+      { failpoint: 'after-exec', step },
+      { failpoint: 'after-outcome', step },
+    ]);
+    await expectRecovered(await killAt(recover(), points));
+    await expectNewestEverywhere();
+  });
+
+  test('pauses on a copy that was cut off, and finishes with a new plan after an abort', async () => {
+    await leaveBehind('m4', 'm1', 'm2', 'm3');
+    const held = await holdConsole(recover(), { failpoint: 'mid-transfer' });
+    const files = await hashDatabase('m4');
+    await lab.must('m4', `truncate -s 1000 ${COMMON}/lockstep/*/transfer-database.draft`);
+    const run = expectState(await held.release(), 'paused', 'Do not start LXD by hand');
+    expect(await hashDatabase('m4')).toBe(files);
+    expectState(await runConsole(asAlice(`abort ${run}`)), 'aborted', 'recover lab --dead m1,m2,m3');
+    await expectRecovered(await runConsole(recover()));
+    await expectNewestEverywhere();
+  });
+});
