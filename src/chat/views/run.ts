@@ -173,12 +173,14 @@ function elapsedParts({ startedAt, state }: Run, now: number): readonly Part[] {
 function outcomeBlocks(run: Run, now: number): readonly Block[] {
   if (!isEnded(run.state)) return [];
   const took = formatRunDuration(run, now);
+  // A removal stops nothing, but starts the instances that it has rescued.
+  const isUntouched = run.plan.instancesStopped === 0 && run.strategy !== 'remove';
   const parts = [
     formatRecordedCountChange(run),
     run.approvals.length === 0 ? null : `${formatRunDecision(run, '')}.`,
     took === null ? null : RUN_CARD.took(took),
     formatMeasuredDowntime(run),
-    run.state === 'succeeded' && run.plan.instancesStopped === 0 ? RUN_CARD.untouched() : null,
+    run.state === 'succeeded' && isUntouched ? RUN_CARD.untouched() : null,
   ].filter((part) => part !== null);
   // After a rollback the card names two runs, so it says which one the summary is about.
   const label = run.state === 'rolled-back' ? RUN_CARD.originalRun() : '';
