@@ -89,7 +89,7 @@ const MANUAL_TASKS: Readonly<Record<ManualTask, RichText>> = {
     'If the member is lost for good, power its host off, or stop LXD and its instances there: sudo snap stop --disable lxd.',
   'remove-by-hand': 'Do this by hand as described above.',
   'update-zfs': 'Boot those members into a kernel with a ZFS version that the new LXD supports.',
-  'renew-certificate': 'Renew the certificate: lxc cluster update-certificate.',
+  'renew-certificate': 'Renew the cluster certificate with the renew-certificate command.',
 };
 
 /** Formats the next step as it appears in a refusal. `command` is the Lockstep command to run next. */

@@ -18,7 +18,7 @@ export function formatManualFix(fix: ManualCommandParams): RichText {
       return `${fix.isFirst ? 'Before anything else, run' : 'Run'} this on ${fix.member}: ${commands.join(' && ')}`;
     }
     case 'remove-dead':
-      return `Bring ${fix.dead} back. If it is permanently lost, run this on ${fix.serving} instead: lxc cluster remove --force ${fix.dead}`;
+      return `Bring ${fix.dead} back. Only if it is gone for good, take it out of the cluster with the remove command`;
     case 'start':
       return `Start LXD on ${listAll(fix.members)}${formatAllAtOnce(fix.members)}: ${fix.isReset ? RESET_AND_START_LXD_COMMAND : START_LXD_COMMAND}`;
     case 'end-other-run':

@@ -3,6 +3,7 @@ import { assertNever } from '../domain/common/assert-never.ts';
 import { type RichText, richText } from '../domain/common/rich-text.ts';
 import type { Need, RemediationAction } from '../domain/enums/remediation-actions.ts';
 import type { NeedResult } from '../domain/finding/remediation-step.ts';
+import type { NamedOperation } from '../domain/finding/remediation.ts';
 import type {
   HostAddress,
   Inspection,
@@ -19,7 +20,7 @@ import {
   RESET_AND_START_LXD_COMMAND,
   START_LXD_COMMAND,
 } from './findings/shell-commands.ts';
-import { listAll, listTruncated, lowercaseFirst, plural } from './grammar.ts';
+import { inflect, listAll, listTruncated, lowercaseFirst, plural } from './grammar.ts';
 import { buildRefreshCommand, buildSqlCommand } from './manual-fixes.ts';
 
 /** `on` is ` on m1 and m2`, or empty for a step without members. */
@@ -37,7 +38,7 @@ const STEP_TITLES: Readonly<Record<RemediationAction, (on: string, names: string
   'remove-leftover': (on) => `Review what was left behind${on}`,
   'stop-other-lxd': (on) => `Identify the other LXD process${on}`,
   'fix-startup-failure': (on) => `Fix the startup failure${on}`,
-  'reset-database-copy': (on) => `Move the damaged database copy aside${on}`,
+  'reset-database-copy': (on) => `Replace the damaged database copy${on}`,
   'start-daemon': (on) => `Start LXD${on}`,
   'reload-daemon': (on) => `Reload LXD${on}`,
   'restart-daemon': (on) => `Restart LXD${on}`,
@@ -53,7 +54,7 @@ const STEP_TITLES: Readonly<Record<RemediationAction, (on: string, names: string
   'resolve-split': () => 'Stop LXD on one side of the split',
   'fence-member': (on) => `Stop and disable LXD${on}`,
   'remove-member': (_on, names) => `Remove ${names} from the cluster`,
-  'recover-quorum': (on) => `Run LXD's quorum loss recovery${on}`,
+  'recover-quorum': () => 'Recover the quorum without the lost members',
   recover: () => 'Plan the recovery',
   'change-version': (on) => `Change the LXD version${on}`,
   'correct-counts': (on) => `Correct the recorded API extension counts${on}`,
@@ -81,6 +82,15 @@ export function formatStepTitle(step: RemediationStepParams): string {
 export function formatShortStepTitle({ action, members }: RemediationStepParams): string {
   const names = members.length === 0 ? 'the members' : listTruncated(members);
   return STEP_TITLES[action](members.length === 0 ? '' : ` on ${names}`, names);
+}
+
+/** Returns the words that introduce the command of an operation. */
+export function formatOperationLead({ kind, command, members }: NamedOperation): string {
+  const names = listTruncated(members);
+  if (kind !== 'repair') return `Only if ${names} ${inflect(members.length, 'is', 'are')} gone for good`;
+  return command.name === 'resync'
+    ? `Set the damaged files aside and copy the database from the leader${members.length === 1 ? '' : ', one member at a time'}`
+    : 'Put one valid cluster certificate on all members';
 }
 
 const COMMON_DIR = '/var/snap/lxd/common';

@@ -8,7 +8,7 @@ import { requireIncidentId } from '../../domain/common/ids.ts';
 import { CHATS } from '../../domain/common/person.ts';
 import { truncate } from '../../domain/common/truncate.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
-import { formatNextCommand } from '../../domain/finding/remediation.ts';
+import { findLastCommand, formatNextCommand } from '../../domain/finding/remediation.ts';
 import {
   INCIDENT_SEVERITIES,
   REOPEN_GRACE_MS,
@@ -211,7 +211,8 @@ async function publishAllClear(
 }
 
 function buildPayload(code: WatchEvent['code'], { way }: Finding): WatchEvent {
-  return way.command === null ? { code } : { code, advises: formatNextCommand(way.command) };
+  const command = findLastCommand(way);
+  return command === null ? { code } : { code, advises: formatNextCommand(command) };
 }
 
 function buildEntry(

@@ -6,6 +6,7 @@ import type { ClusterName } from '../../domain/common/ids.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
 import { withReadOnlyAdvice } from '../../domain/planner/access.ts';
+import { dropRefusedOperation } from '../../domain/planner/adapt-advice.ts';
 import { diagnose } from '../../domain/planner/triage.ts';
 import { isRunInProgress } from '../../domain/run/run.ts';
 import { type Assessment, assessDiagnosis, type Alert } from '../../domain/watch/assessment.ts';
@@ -59,7 +60,7 @@ export async function watchOnce(
   const updateState = updateChecker === null ? {} : await updateChecker.loadState(cluster.name);
   const updates = listUpdateFindings({ observation, diagnosis, updateChecks: updateState, releases });
   const advise = (finding: Finding): Finding =>
-    withReadOnlyAdvice(finding, { cluster, observation, diagnosis, releases });
+    withReadOnlyAdvice(dropRefusedOperation(finding, cluster, null), { cluster, observation, diagnosis, releases });
   const assessment = withUpdateWarnings(
     assessDiagnosis({ ...diagnosis, findings: diagnosis.findings.map(advise) }, observation.endedAt),
     updates.map((update) => ({ ...update, finding: advise(update.finding) })),

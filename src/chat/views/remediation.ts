@@ -6,6 +6,7 @@ import type { RemediationStepData } from '../../domain/json-output.ts';
 import { formatRemediation } from '../../messages/findings/index.ts';
 import { lowercaseFirst } from '../../messages/grammar.ts';
 import {
+  formatOperationLead,
   formatShellCommand,
   formatShortStepTitle,
   formatStepTitle,
@@ -53,12 +54,15 @@ export function remediationSummaryBlocks(steps: readonly RemediationStep[]): rea
   return [
     text(label, ...titleParts(first)),
     ...(lines.length <= MAX_SUMMARY_COMMANDS ? commandBlocks(first) : []),
+    ...lastResortBlocks(first),
     ...later,
   ];
 }
 
 /** If no command fixes the problem, the title says too little, so the instructions replace it if they fit. */
 function findShortInstructions(step: RemediationStep): readonly Part[] | null {
+  // The title is followed by the command of an operation that performs the step.
+  if (step.lockstep !== null || step.way.operation?.kind === 'next') return null;
   if (!step.isManual || step.commands.some(({ run }) => run.of !== 'inspect')) return null;
   const instructions = formatRemediation(step, lxdCommand);
   return countPhoneLines(richTextToString(instructions)) <= MAX_INSTRUCTION_LINES ? richTextParts(instructions) : null;
@@ -85,7 +89,7 @@ export function remediationListBlocks(steps: readonly RemediationStep[]): readon
       const unmet = formatUnmetNeeds(step.needs);
       return [
         text(strong(REMEDIATION_CARD[label]()), ...titleParts(step), ...(unmet === null ? [] : [`. It ${unmet}.`])),
-        ...(step.isReady ? commandBlocks(step) : []),
+        ...(step.isReady ? [...commandBlocks(step), ...lastResortBlocks(step)] : []),
       ];
     }),
     ...(more > 0 ? [note(REMEDIATION_CARD.moreSteps(more))] : []),
@@ -94,8 +98,15 @@ export function remediationListBlocks(steps: readonly RemediationStep[]): readon
 
 function titleParts(step: RemediationStep): readonly Part[] {
   const title = formatStepTitle(step);
-  if (step.lockstep === null || !step.isReady || step.way.readOnly !== undefined) return [title];
-  return [`${title}: `, mono(`/lxd ${formatNextCommand(step.lockstep)}`)];
+  const { operation, readOnly } = step.way;
+  const command = operation?.kind === 'next' ? operation.command : step.lockstep;
+  if (command === null || !step.isReady || readOnly !== undefined) return [title];
+  return [`${title}: `, mono(`/lxd ${formatNextCommand(command)}`)];
+}
+
+function lastResortBlocks({ way: { operation } }: RemediationStep): readonly Block[] {
+  if (operation?.kind !== 'last-resort') return [];
+  return [text(`${formatOperationLead(operation)}: `, mono(`/lxd ${formatNextCommand(operation.command)}`))];
 }
 
 function commandBlocks({ commands, lockstep }: RemediationStep): readonly Block[] {

@@ -116,12 +116,13 @@ const SETUP_KINDS: ReadonlySet<FindingKind> = new Set(['not-root', 'program-miss
 
 /**
  * Returns the headline for members that are not known to be online. Returns null if there are none, or if the most
- * severe finding makes the better headline: a setup problem that accounts for all of them, or a dead member's return.
+ * severe finding makes the better headline: one about dead members, or a setup problem that accounts for all of them.
  */
 function findOutageHeadline(diagnosis: Diagnosis): string | null {
-  const stale: readonly string[] = listStaleEntries(diagnosis);
-  const states = listMemberStates(diagnosis).filter(({ member }) => !stale.includes(member));
   const worst = findHeadlineFinding(diagnosis);
+  const dead = diagnosis.findings.flatMap(({ kind, members }) => (kind === 'declared-dead' ? members : []));
+  const gone: readonly string[] = [...listStaleEntries(diagnosis), ...(worst?.kind === 'declared-dead' ? dead : [])];
+  const states = listMemberStates(diagnosis).filter(({ member }) => !gone.includes(member));
   if (worst?.kind === 'dead-member-running') return null;
   const explained: readonly string[] = worst !== null && SETUP_KINDS.has(worst.kind) ? worst.members : [];
   const isExplained = states.every(
@@ -227,7 +228,8 @@ function formatCommonBuild({ members }: Diagnosis): string | null {
   return builds.size === 1 && only !== undefined ? only : null;
 }
 
-function formatRunningInstances({ members }: Diagnosis): string | null {
+function formatRunningInstances(diagnosis: Diagnosis): string | null {
+  const members = diagnosis.members.filter(({ member }) => !listStaleEntries(diagnosis).includes(member));
   const counts = members.flatMap(({ instances }) => (instances === null ? [] : [instances]));
   const total = counts.reduce((sum, each) => sum + each, 0);
   if (counts.length === 0 || (total === 0 && counts.length < members.length)) return null;

@@ -55,11 +55,14 @@ function hasLeft(context: DiagnosisContext, node: MemberContext): boolean {
 function isUnlisted(context: DiagnosisContext, node: MemberContext): boolean {
   const configured: readonly (string | null)[] = memberNames(context.members);
   const listed =
-    context.rows === null
-      ? context.reached.flatMap(({ facts }) => (facts.raft ?? []).map(({ name }) => name))
-      : context.rows.rows.map(({ name }) => name);
+    context.rows === null ? context.reached.flatMap(listRaftNames) : context.rows.rows.map(({ name }) => name);
   if (listed.length === 0 || listed.includes(node.member)) return false;
   return listed.every((name) => configured.includes(name)) && (context.rows === null || isTableUndisputed(context));
+}
+
+/** Until the first heartbeat after a quorum recovery, a survivor's table lists only one member, so that proves nothing. */
+function listRaftNames({ facts: { raft } }: ReachableMember): readonly (string | null)[] {
+  return raft === null || raft.length < 2 ? [] : raft.map(({ name }) => name);
 }
 
 export function deadMemberRules(context: DiagnosisContext): readonly Finding[] {

@@ -234,12 +234,15 @@ function listUnconfiguredRows(context: DiagnosisContext): readonly NodeRow[] {
 }
 
 /**
- * Reports raft nodes that have no row in the nodes table but are still part of the raft configuration. Only the raft
- * list of the member that supplied the live table is used, because the lists of other members may lag.
+ * Reports raft nodes that have no row in the nodes table but are still part of the raft configuration. Heartbeats do
+ * not carry such a node, so only the leader's list keeps it. If the leader is unknown, the list of the member that
+ * supplied the live table is used.
  */
 function checkOrphanedRaftNodes(context: DiagnosisContext): readonly Finding[] {
   const rows = context.rows;
-  const reader = context.reached.find((memberContext) => memberContext.member === rows?.member);
+  const supplier = context.reached.find(({ member }) => member === rows?.member);
+  const leader = supplier?.facts.clusterList?.find(({ isLeader }) => isLeader === true)?.name;
+  const reader = context.reached.find(({ member, facts }) => member === leader && facts.raft !== null) ?? supplier;
   if (rows === null || rows.source !== 'live' || reader === undefined) return [];
   const rowAddresses = new Set(rows.rows.map((row) => normalizeAddress(row.address)));
   const orphans = (reader.facts.raft ?? []).filter((raftNode) => !rowAddresses.has(normalizeAddress(raftNode.address)));

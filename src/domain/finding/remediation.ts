@@ -2,7 +2,7 @@
  * A remediation is the suggested next step: an action, and the command that performs it or follows it. The renderer
  * decides how the command is displayed on each platform.
  */
-import type { ClusterName } from '../common/ids.ts';
+import type { ClusterName, MemberName } from '../common/ids.ts';
 import type {
   CommandName,
   ManualCommandParams,
@@ -19,6 +19,25 @@ export interface Remediation<Action = string> {
   readonly first?: readonly RemediationStepParams[];
   /** Set if `command` would be refused because the cluster is read-only. `byHand` has the same effect. */
   readonly readOnly?: { readonly problem: AccessProblem<'read-only'>; readonly byHand: ManualCommandParams | null };
+  readonly operation?: NamedOperation;
+}
+
+/**
+ * An operation of disaster recovery that the planner would accept for `members`.
+ *
+ * - `repair`: it replaces the manual procedure in `act`.
+ * - `last-resort`: it gives the members up, and applies only if `act` does not bring them back.
+ * - `next`: it follows `act`, because a run has already declared the members dead.
+ */
+export interface NamedOperation {
+  readonly kind: 'repair' | 'last-resort' | 'next';
+  readonly command: NextCommand;
+  readonly members: readonly MemberName[];
+}
+
+/** Returns the command with which the remediation's text ends. */
+export function findLastCommand({ operation, command }: Remediation<unknown>): NextCommand | null {
+  return operation?.command ?? command;
 }
 
 export function buildNextCommand(

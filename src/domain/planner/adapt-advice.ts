@@ -13,9 +13,25 @@ interface Snapshot extends Pick<StrategyInput, 'observation' | 'releases'> {
   readonly diagnosis: Triage;
 }
 
+/**
+ * A read-only cluster gets the manual procedure instead of a repair. An operation that gives members up has none, so it
+ * stays, and its refusal says what to allow.
+ */
+export function dropRefusedOperation<T extends Pick<Finding, 'way'>>(
+  advised: T,
+  cluster: ClusterAccess,
+  run: StartedRun | null,
+): T {
+  const { operation, ...way } = advised.way;
+  if (operation === undefined) return advised;
+  return run !== null || (operation.kind === 'repair' && isReadOnly(cluster)) ? { ...advised, way } : advised;
+}
+
 /** A recovery or an operation would be refused while `run` is active, or if the cluster is read-only. */
 export function adaptAdvice(snapshot: Snapshot, run: StartedRun | null): Triage {
-  const { findings, remediation } = snapshot.diagnosis;
+  const drop = <T extends Pick<Finding, 'way'>>(one: T): T => dropRefusedOperation(one, snapshot.cluster, run);
+  const findings = snapshot.diagnosis.findings.map(drop);
+  const remediation = snapshot.diagnosis.remediation.map(drop);
   const followRun: FindingRemediation | null = run === null ? null : { act: { of: 'follow-run', run }, command: null };
   const adaptFinding = (finding: Finding): Finding =>
     followRun !== null && suggestsRecovery(finding)

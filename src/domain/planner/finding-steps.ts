@@ -8,7 +8,6 @@ import type { Finding } from '../finding/finding.ts';
 import type { Inspection, ShellCommand } from '../message-params/actions.ts';
 import type { FindingData } from '../message-params/finding-params.ts';
 import { buildManualUnlock } from '../strategies/shared/guard-members.ts';
-import { buildManualMemberRemoval } from '../strategies/shared/manual-commands.ts';
 import { type PlannerContext } from '../strategies/shared/planner-context.ts';
 import { draftCertificateCopy, draftLinkRepair, draftQuorumRepair } from './connection-steps.ts';
 import {
@@ -232,7 +231,7 @@ function draftDeadRow(
     return suggestsRecovery(finding) ? draftRecovery(context, finding) : [draftManual('remove-member', members)];
   }
   const bringBack = { ...draftManual('reach-host', members), isPreferred: true } as const;
-  if (!suggestsRecovery(finding)) return [withManualFix(context, bringBack, buildManualMemberRemoval(context))];
+  if (!suggestsRecovery(finding)) return [bringBack];
   const [recovery] = draftRecovery(context, finding);
   const isAvailable = recovery?.action === 'recover' && recovery.blockedBy === undefined && recovery.way === undefined;
   return [

@@ -31,11 +31,11 @@ export function diagnose(observation: ClusterObservation, releases: ReleaseTable
     confirmStop: 'at-approval',
     run: null,
   });
-  const { steps, findings } = buildRemediationList(context);
+  const { steps, findings } = offerOperations(context, buildRemediationList(context));
   return {
     ...diagnosis,
     findings: isHealthy(diagnosis) ? findings.map(markOtherwiseHealthy) : sortByCause(findings),
-    remediation: offerOperations(context, steps),
+    remediation: steps,
   };
 }
 

@@ -85,7 +85,7 @@ export const PLAN_CARD = {
   cannotBeUndone: () => 'This run cannot be undone.',
   declaresDead: (members: readonly string[]) =>
     ` It declares ${listAll(members)} dead, and ${inflect(members.length, 'that host', 'those hosts')} must not run LXD again.`,
-  typeNames: () => 'To approve, type the names of the dead members: ',
+  typeNames: () => 'To approve, type the names of the dead members, separated by commas: ',
   neverRecommended: () => ' Lockstep never recommends this strategy.',
   change: () => 'Database change: the recorded API extension count is set to ',
   stepColumns: () => ['', 'step', 'members', 'timeout'],

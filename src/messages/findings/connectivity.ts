@@ -2,7 +2,6 @@
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { listTruncated, joinSentences, inflect } from '../grammar.ts';
 import { formatSeconds } from '../time.ts';
-import { formatRemoval } from './membership.ts';
 import type { FindingMessages } from './types.ts';
 
 export const CONNECTIVITY_FINDING_MESSAGES: FindingMessages<
@@ -26,6 +25,7 @@ export const CONNECTIVITY_FINDING_MESSAGES: FindingMessages<
             ? `The cluster has had no heartbeat from ${member} for ${formatSeconds(agoS)} either.`
             : `The cluster had a heartbeat from ${member} ${formatSeconds(agoS)} before this check, so LXD is running there and only the route from the Lockstep host is broken.`,
         ),
+        longGone === null ? null : `The next upgrade would wait for ${listTruncated(longGone.members)}.`,
         isEverybody
           ? null
           : `The other findings cover only the reachable members, and Lockstep makes no changes while a member is unreachable.`,
@@ -33,8 +33,7 @@ export const CONNECTIVITY_FINDING_MESSAGES: FindingMessages<
       act:
         longGone === null
           ? 'Check the SSH error in the evidence, the hosts and the network. Then run'
-          : `Check the power and network of ${names}. Once ${listTruncated(longGone.members)} ${inflect(longGone.members.length, 'is', 'are')} known to be off, instances on shared storage can be moved: lxc move NAME --target ${longGone.target}. ` +
-            `If a host will never return, remove it before the next upgrade, which would wait for it: ${formatRemoval(longGone.members)}. This deletes the records of the instances that are still there. Then run`,
+          : `Check the power and network of ${names}. Once ${listTruncated(longGone.members)} ${inflect(longGone.members.length, 'is', 'are')} known to be off, instances on shared storage can be moved: lxc move NAME --target ${longGone.target}. Then run`,
     };
   },
 

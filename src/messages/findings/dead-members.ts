@@ -55,12 +55,9 @@ export const DEAD_MEMBER_FINDING_MESSAGES: FindingMessages<'dead-member-running'
         `Run ${run} gave up ${names}, but the cluster still lists ${them}.`,
         HOST_STATES[host](names),
         RETURN_RISK,
-        `Lockstep keeps probing ${them}.`,
+        `Lockstep keeps probing ${them}. The remove command takes a dead member out of the cluster.`,
       ),
-      act: joinSentences(
-        formatKeepOff(names, host),
-        `Use the remove command to take ${them} out of the cluster. Then run`,
-      ),
+      act: `${formatKeepOff(names, host)} Then run`,
     };
   },
 
@@ -88,7 +85,9 @@ export const DEAD_MEMBER_FINDING_MESSAGES: FindingMessages<'dead-member-running'
   },
 };
 
-function formatKeepOff(names: string, host: DeadHostState): string | null {
+function formatKeepOff(names: string, host: DeadHostState): string {
   if (host === 'stopped') return `Disable LXD on ${names}: ${FENCE_LXD_COMMAND}.`;
-  return host === 'uninstalled' || host === 'reinstalled' ? null : `Keep LXD on ${names} off.`;
+  return host === 'uninstalled' || host === 'reinstalled'
+    ? `Do not restore the old LXD on ${names}.`
+    : `Keep LXD on ${names} off.`;
 }

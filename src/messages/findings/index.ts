@@ -3,11 +3,12 @@
  * displayed.
  */
 import type { Finding } from '../../domain/finding/finding.ts';
+import type { NextCommand } from '../../domain/message-params/actions.ts';
 import type { FindingData, FindingTitleData } from '../../domain/message-params/finding-params.ts';
 import { formatAction } from '../actions.ts';
 import { formatManualFix } from '../manual-fixes.ts';
 import { formatAccessFixes } from '../member-access.ts';
-import { withPrerequisites } from '../remediation-steps.ts';
+import { formatOperationLead, withPrerequisites } from '../remediation-steps.ts';
 import { CERTIFICATE_FINDING_MESSAGES } from './certificates.ts';
 import { RESOURCE_FINDING_MESSAGES } from './resources.ts';
 import { DAEMON_FINDING_MESSAGES } from './daemon.ts';
@@ -81,8 +82,13 @@ export function formatRemediation(
   { way }: Pick<Finding, 'way'>,
   renderCommand: (line: string) => RichText = unprefixedCommand,
 ): RichText {
-  const action = formatFindingAction({ way });
-  const step = way.command === null ? action : richText`${action}: ${renderCommand(formatNextCommand(way.command))}`;
+  const { operation } = way;
+  const follow = (lead: RichText, command: NextCommand | null): RichText =>
+    command === null ? lead : richText`${lead}: ${renderCommand(formatNextCommand(command))}`;
+  if (operation?.kind === 'repair') return follow(formatOperationLead(operation), operation.command);
+  const step = follow(formatFindingAction({ way }), operation?.kind === 'next' ? operation.command : way.command);
+  if (operation?.kind === 'last-resort')
+    return richText`${step}. ${follow(formatOperationLead(operation), operation.command)}`;
   if (way.readOnly === undefined) return step;
   const { problem, byHand } = way.readOnly;
   const manual = byHand === null ? '' : richText`. Or do it manually. ${formatManualFix(byHand)}`;

@@ -32,7 +32,7 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
       `${listTruncated(members)} ${inflect(members.length, 'is', 'are')} reachable, but no LXD is installed there, either as a snap or otherwise. ` +
       `Either the snap was removed, or the configuration points to the wrong host.`,
     act: isListed
-      ? `Check that this is the right host. If it was reinstalled, remove the old member on an online one (${formatRemoval(members)}), install the same LXD version as the others, and join it again (${formatJoinTokens(members)}). Then run`
+      ? `Check that this is the right host. If it was reinstalled, remove the old member, install the same LXD version as the others, and join it again (${formatJoinTokens(members)}). Then run`
       : 'Check that the configuration points to the right host. Then run',
   }),
 
@@ -117,7 +117,7 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
         stuck.length === 0
           ? `When the maintenance is over, restore ${inflect(count, 'it', 'them')} from any online member: ${restore}. Then run`
           : `Once LXD is online on ${listTruncated(stuck)} and the maintenance is over, restore ${inflect(count, 'it', 'them')}: ${restore}. ` +
-            `If a member stays away, remove it instead: ${formatRemoval(stuck)}. Then run`,
+            `If a member is gone for good, use the remove command instead. Then run`,
     };
   },
 
@@ -193,10 +193,6 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
     };
   },
 };
-
-export function formatRemoval(members: readonly string[]): string {
-  return members.map((member) => `lxc cluster remove ${member} --force`).join(' && ');
-}
 
 function formatJoinTokens(members: readonly string[]): string {
   return members.map((member) => `lxc cluster add ${member}`).join(' && ');

@@ -6,14 +6,7 @@ import type { DialErrorKind, FindingData } from '../../domain/message-params/fin
 import { listTruncated, quoteOutput, joinSentences, inflect, lowercaseFirst, plural } from '../grammar.ts';
 import { formatDuration } from '../time.ts';
 import { formatReported } from './member-output.ts';
-import { formatRemoval } from './membership.ts';
-import {
-  FENCE_LXD_COMMAND,
-  KILL_LXD_COMMAND,
-  LXD_DIRECTORY,
-  RELOAD_LXD_COMMAND,
-  STOP_LXD_COMMAND,
-} from './shell-commands.ts';
+import { FENCE_LXD_COMMAND, KILL_LXD_COMMAND, LXD_DIRECTORY, RELOAD_LXD_COMMAND } from './shell-commands.ts';
 import type { FindingText, FindingMessages } from './types.ts';
 
 interface DialErrorText {
@@ -244,7 +237,7 @@ function formatMissingVoters(members: readonly string[], says: MissingVoters): F
       `This is not version skew.`,
       survivor === null || (unseen.length === 0 && erased.length + dead.length > 0)
         ? null
-        : `If ${unseen.length === 0 ? 'the missing voters are' : isOrAre(unseen)} permanently lost, LXD's quorum loss recovery can make one surviving member the only voter, ` +
+        : `If ${unseen.length === 0 ? 'the missing voters are' : isOrAre(unseen)} permanently lost, a quorum recovery (recover --dead) lets the surviving members continue alone, ` +
             `discarding any data that only the lost members had. Do not use it if they might come back, because that would split the cluster.`,
     ),
     act: `${formatMissingVotersAction({ ...says, unseen, erased: [...erased, ...dead] })}. Then run`,
@@ -277,14 +270,14 @@ function formatMissingVotersAction({
   const steps = [start, repair].filter((step) => step !== null);
   if (running + stopped.length + failing.length >= needed) return steps.join('. ');
   if (unseen.length === 0 && erased.length > 0 && survivor !== null) {
-    return [...steps, `Use LXD's quorum loss recovery: ${formatQuorumLossRecovery(survivor, erased)}`].join('. ');
+    return [
+      ...steps,
+      `The quorum can only be recovered without ${listTruncated(erased)}, which recover --dead does`,
+    ].join('. ');
   }
   const lost = unseen.length === 0 ? 'the missing voters' : listTruncated(unseen);
-  const lastResort =
-    survivor === null
-      ? `No other running member holds a copy of the database, so a quorum loss recovery is not possible`
-      : `Only if ${unseen.length === 1 ? 'it is' : 'they are'} permanently lost: ${formatQuorumLossRecovery(survivor, unseen)}`;
-  return [...steps, `Bring ${lost} back if at all possible`, lastResort].join('. ');
+  const noSurvivor = `No other running member holds a copy of the database, so a quorum recovery is not possible`;
+  return [...steps, `Bring ${lost} back if at all possible`, ...(survivor === null ? [noSurvivor] : [])].join('. ');
 }
 
 /** Formats the case where enough voters are running for a quorum but cannot communicate with each other. */
@@ -323,15 +316,4 @@ function formatDisconnectedVoters({
     cause: `${intro}The evidence shows the connection errors that each member logs. Until they are fixed, nothing can be read or changed, but instances keep running.`,
     act: `${action}. ${needsRestart ? `${formatRestart(names, { isReady })}. ` : ''}Then run`,
   };
-}
-
-/**
- * LXD's documented procedure for recovering from quorum loss. The survivor is not online, so stopping its daemon adds
- * no downtime.
- */
-function formatQuorumLossRecovery(survivor: string, lost: readonly string[]): string {
-  return (
-    `on ${survivor}, stop LXD without stopping its instances (${STOP_LXD_COMMAND}), run sudo /snap/bin/lxd cluster recover-from-quorum-loss, ` +
-    `start LXD (sudo systemctl start --no-block snap.lxd.daemon.unix.socket snap.lxd.daemon)${lost.length === 0 ? '' : `, and run ${formatRemoval(lost)}`}`
-  );
 }

@@ -18,7 +18,7 @@ export const RESOURCE_FINDING_MESSAGES: FindingMessages<'pool-unavailable' | 'ne
       return {
         title: `LXD on ${names} could not update the cluster certificate: ${quoteOutput(said)}`,
         cause: `LXD has an open warning that a certificate update failed. It keeps the old certificate, which will still expire.`,
-        act: `Fix that error, and repeat the update while all members are online: lxc cluster update-certificate NEW.crt NEW.key. ${acknowledge}. Then run`,
+        act: `Fix that error, and repeat the update while all members are online, with the renew-certificate command or with lxc cluster update-certificate NEW.crt NEW.key. ${acknowledge}. Then run`,
       };
     }
     const instances = entities.length === 0 ? 'an instance' : listTruncated(entities.map(formatReported));

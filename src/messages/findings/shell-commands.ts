@@ -13,8 +13,5 @@ export const LXD_DIRECTORY = '/var/snap/lxd/common/lxd';
 /** Ends a daemon that does not react to a reload. systemd restarts it, and instances keep running. */
 export const KILL_LXD_COMMAND = 'sudo kill -9 $(sudo cat /var/snap/lxd/common/lxd.pid)';
 
-/** Stops a daemon that is not ready. The word in the state file keeps the snap from shutting down the instances. */
-export const STOP_LXD_COMMAND = `sudo systemctl stop snap.lxd.daemon.unix.socket; echo crashed | sudo tee /var/snap/lxd/common/state; sudo systemctl stop --no-block snap.lxd.daemon; ${KILL_LXD_COMMAND}`;
-
 /** Stops LXD and its instances, and keeps it from starting after a reboot. */
 export const FENCE_LXD_COMMAND = 'sudo snap stop --disable lxd';

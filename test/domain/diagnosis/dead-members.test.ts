@@ -167,10 +167,33 @@ describe('a stale entry', () => {
     ]);
   });
 
+  test('is not assumed from the raft configuration that a quorum recovery has just rewritten', () => {
+    const members = [
+      { name: 'm1', daemon: 'stopped', facts: { raft: buildRaft('voter') } },
+      { name: 'm2', ...SILENT },
+    ] as const;
+    expect(listStaleEntries(diagnoseWithText(buildObservation({ members, rows: null })))).toEqual([]);
+  });
+
   test('is not assumed if the entry may be a member under a wrong name', () => {
     const observation = buildRecovered({}, SILENT, { m3: { name: 'node3' } });
     expect(summarize(observation)[0]).toBe('critical inventory-mismatch m3');
   });
+});
+
+test('a raft entry that a removal left behind is found in the list of the leader, which alone keeps it', () => {
+  const clusterList = ['m1', 'm2'].map((name) => ({
+    name,
+    url: null,
+    status: 'Online',
+    message: '',
+    ...(name === 'm2' && { isLeader: true }),
+  }));
+  const members = [
+    { name: 'm1', facts: { clusterList, raft: buildRaft('voter', 'voter') } },
+    { name: 'm2', facts: { clusterList, raft: buildRaft('voter', 'voter', 'spare') } },
+  ];
+  expect(summarize(buildObservation({ members }))).toEqual(['warning raft-node-left-over m2']);
 });
 
 describe('a declaration', () => {

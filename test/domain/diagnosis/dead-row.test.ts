@@ -50,7 +50,7 @@ describe('nodes table row of an unreachable member', () => {
     );
     expect(finding).toMatchObject({
       severity: 'warning',
-      next: expect.stringMatching(/^Bring m3 back.*: status prod$/),
+      next: expect.stringMatching(/^Bring m3 back.*: status prod\. Only if m3 is gone for good: remove prod m3$/),
     });
     expect(finding.cause).toMatch(/Any member that restarts .* exits\./);
     const oneCrashing = threeMemberSpecs({}, { m2: { daemon: 'crash-looping' }, m3: UNREACHABLE_MEMBER });

@@ -43,13 +43,13 @@ testFaults('quorum arithmetic', [
     'the voter of two is gone and the other is a spare',
     cluster(['voter', 'spare'], { reach: UNREACHABLE }, NO_LEADER),
     ['critical quorum-lost m2', 'critical member-unreachable m1'],
-    /^(?!.*recover-from-quorum-loss).*Bring m1 back/s,
+    /^(?!.*recover --dead).*Bring m1 back/s,
   ],
   [
     'the voter of two is gone and the other is a stand-by',
     cluster(['voter', 'stand-by'], { reach: UNREACHABLE }, NO_LEADER),
     ['critical quorum-lost m2', 'critical member-unreachable m1'],
-    /on m2, stop LXD.*recover-from-quorum-loss/,
+    /If m1 is permanently lost, a quorum recovery \(recover --dead\)/,
   ],
   [
     'the spare of two is stopped',
@@ -263,7 +263,7 @@ testFaults('certificates', [
     '30 days are left',
     { members: threeMemberSpecs(validFor(30)) },
     ['warning certificate-expiring m1,m2,m3'],
-    /cluster certificate expires in 30 d \(2026-12-23\).*update-certificate/s,
+    /cluster certificate expires in 30 d \(2026-12-23\).*: renew-certificate prod/s,
   ],
   [
     'a server certificate is due',

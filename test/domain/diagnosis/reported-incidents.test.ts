@@ -455,17 +455,24 @@ describe('no leader although voters are running', () => {
     expect(all).not.toContain('voters are back');
   });
 
-  test("suggests LXD's quorum loss recovery only if the unreachable member of two is permanently lost", () => {
+  test('suggests a quorum recovery only if the unreachable member of two is gone for good', () => {
+    const connectivity = {
+      ownAddress: 'present',
+      peers: [{ name: 'm1', address: '10.0.0.1:8443', result: 'no-route' }],
+    };
     const members = [
-      { name: 'm1', reach: UNREACHABLE },
-      { name: 'm2', build: '5.21.4', daemon: 'waiting', facts: { log: dialFailureLog('connect: no route to host') } },
+      { name: 'm1', build: '5.21.4', reach: UNREACHABLE },
+      {
+        name: 'm2',
+        build: '5.21.4',
+        daemon: 'waiting',
+        facts: { connectivity, log: dialFailureLog('connect: no route to host') },
+      },
     ];
     const { titles, ways, all } = diagnoseAndPlan({ members, source: 'disk' });
     expect(titles[0]).toMatch(/on m2: 1 of 2 voters .* 2 are required/);
     expect(all).toContain('If m1 is permanently lost');
-    expect(ways[0]).toMatch(
-      /^Bring m1 back.*Only if it is permanently lost:.*recover-from-quorum-loss.*lxc cluster remove m1 --force/,
-    );
+    expect(ways[0]).toMatch(/^Bring m1 back.*Only if m1 is gone for good: recover prod --dead m1$/);
   });
 
   test('does not report quorum loss for a leader search while other members crash-loop', () => {

@@ -183,9 +183,9 @@ test.each<[RefusalCode, string, ClusterObservation]>([
   expect(getPlannedRefusalCodes(planAndFormat(observation, REQUEST))).toContain(code);
 });
 
-test('suggests removing the dead member through LXD if a member is online', () => {
+test('suggests removing the dead member if a member is online', () => {
   const planned = planAndFormat(deadMemberAhead({ m1: { daemon: 'serving' } }), REQUEST);
-  expect(planned.kind === 'refusal' && planned.refusal.next).toContain('lxc cluster remove --force m3');
+  expect(planned.kind === 'refusal' && planned.refusal.next).toContain('/lxd remove prod m3');
 });
 
 function deadSpecs(): readonly MemberSpec[] {

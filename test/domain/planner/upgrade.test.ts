@@ -216,7 +216,7 @@ describe('upgrade preconditions', () => {
 
 test.each<[Partial<StagedFacts>, RegExp]>([
   [{ hasBase: false }, /^Install the required snap .* \/lxd status prod$/],
-  [{ certificateUntil: NOW - 1 }, /lxc cluster update-certificate\. .* \/lxd status prod$/],
+  [{ certificateUntil: NOW - 1 }, /the renew-certificate command\. .* \/lxd status prod$/],
 ])('gives a next step for the refusal caused by %j', (other, next) => {
   const result = planUpgrade(stagedCluster('5.21.3', '5.21.4', { m2: stagedMemberSpec('5.21.4', other) }));
   expect(result.kind === 'refusal' && result.refusal.next).toMatch(next);
