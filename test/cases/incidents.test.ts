@@ -27,7 +27,7 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
     says: [
       /offline for 1 d/,
       /changes that need every member fail/,
-      /start LXD on m2.*lxc cluster restore m2.*lxc cluster remove m2/,
+      /start LXD on m2.*lxc cluster restore m2.*the remove command/,
     ],
     next: /^(?!.*restore).*start/i,
   },
@@ -44,7 +44,7 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
   'dqlite190-one-damaged-two-serve': {
     findings: ['critical raft-damaged m2'],
     says: [/nothing is lost/, /found 185 entries/],
-    next: /stop.*mv .*database\/global .*start/s,
+    next: /: resync prod m2$/,
   },
   'dqlite283-disk-full-and-database-silent': {
     findings: ['critical disk-low m2,m3', 'critical database-silent m1,m2,m3'],
@@ -63,8 +63,8 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
   },
   'microcloud272-host-dead': {
     findings: ['warning member-unreachable m2'],
-    says: [/no heartbeat for 3 h/],
-    next: /known to be off.*lxc move NAME --target m1.*before the next upgrade.*lxc cluster remove m2 --force/,
+    says: [/no heartbeat for 3 h/, /next upgrade would wait for m2/],
+    next: /known to be off.*lxc move NAME --target m1.*Only if m2 is gone for good: remove prod m2$/,
   },
 };
 
