@@ -20,6 +20,9 @@ import {
 } from './support/console.ts';
 
 const COMMON = '/var/snap/lxd/common';
+/** One run cannot reach all failpoints of a step, so each new step is killed at both lists in different tests. */
+const AROUND_A_SENT_STEP = ['before-intent', 'after-exec', 'before-look'] as const;
+const AROUND_AN_UNSENT_STEP = ['after-intent', 'after-outcome'] as const;
 
 let lab: Lab;
 let config: string;
@@ -112,6 +115,10 @@ async function expectRecovered(end: ConsoleResult): Promise<void> {
   }
 }
 
+function listPoints(failpoints: readonly HoldPoint['failpoint'][], ...steps: readonly string[]): readonly HoldPoint[] {
+  return steps.flatMap((step) => failpoints.map((failpoint) => ({ failpoint, step })));
+}
+
 /** Kills Lockstep at each of the points in turn, and then lets it finish. */
 async function killAt(first: ConsoleOptions, points: readonly HoldPoint[]): Promise<ConsoleResult> {
   for (const [index, point] of points.entries())
@@ -138,10 +145,7 @@ describe('three members', () => {
 
   test('recovers raft ID 1, although Lockstep is killed, and reports the dead when they return afterwards', async () => {
     await killMembers('m2', 'm3');
-    const points = ['rewrite-raft', 'defer-healing'].flatMap((step) =>
-      (['before-intent', 'after-exec', 'before-look'] as const).map((failpoint) => ({ failpoint, step })),
-    );
-    const end = await killAt(recover(), points);
+    const end = await killAt(recover(), listPoints(AROUND_A_SENT_STEP, 'rewrite-raft', 'defer-healing'));
     await expectRecovered(end);
     expect(await lab.must('m1', "journalctl -t lockstep-member | grep -c ' rewrite-raft '")).toBe('1');
 
@@ -220,22 +224,22 @@ describe('five members', () => {
     const query = "SELECT 'bytes=' || length(description) FROM profiles WHERE name='newest'";
     for (const member of survivors)
       expect(await lab.must(member, `lxd sql global "${query}"`)).toContain('bytes=10000000');
+    expect(await areListedAs(lab, 'm5', survivors, 'ONLINE')).toBe(true);
     await lab.waitUntil('both survivors vote', async () => (await readVoters('m5')).length === 2);
   }
 
-  test('copies the newest log to raft ID 1, although Lockstep is killed at each failpoint', async () => {
+  test('copies the newest log to raft ID 1, although Lockstep is killed', async () => {
     await leaveBehind('m1', 'm2', 'm3', 'm4');
-    const steps = ['rewrite-raft', 'publish-raft-log', 'receive-file', 'replace-raft-log', 'defer-healing'];
-    const points = steps.flatMap((step): readonly HoldPoint[] => [
-      { failpoint: step === 'receive-file' ? 'mid-transfer' : 'after-intent', step },
-      { failpoint: 'after-exec', step },
-      { failpoint: 'after-outcome', step },
-    ]);
+    const points = [
+      ...listPoints(AROUND_AN_UNSENT_STEP, 'rewrite-raft'),
+      ...listPoints(AROUND_A_SENT_STEP, 'publish-raft-log', 'receive-file', 'replace-raft-log'),
+      ...listPoints(AROUND_AN_UNSENT_STEP, 'defer-healing'),
+    ];
     await expectRecovered(await killAt(recover(), points));
     await expectNewestEverywhere();
   });
 
-  test('pauses on a copy that was cut off, and finishes with a new plan after an abort', async () => {
+  test('pauses on a copy that was cut off, and finishes with a new plan although Lockstep is killed', async () => {
     await leaveBehind('m4', 'm1', 'm2', 'm3');
     const held = await holdConsole(recover(), { failpoint: 'mid-transfer' });
     const files = await hashDatabase('m4');
@@ -243,7 +247,12 @@ describe('five members', () => {
     const run = expectState(await held.release(), 'paused', 'Do not start LXD by hand');
     expect(await hashDatabase('m4')).toBe(files);
     expectState(await runConsole(asAlice(`abort ${run}`)), 'aborted', 'recover lab --dead m1,m2,m3');
-    await expectRecovered(await runConsole(recover()));
+    const points = [
+      ...listPoints(AROUND_AN_UNSENT_STEP, 'publish-raft-log'),
+      ...listPoints(['after-intent', 'mid-transfer', 'after-outcome'], 'receive-file'),
+      ...listPoints(AROUND_AN_UNSENT_STEP, 'replace-raft-log'),
+    ];
+    await expectRecovered(await killAt(recover(), points));
     await expectNewestEverywhere();
   });
 });

@@ -47,7 +47,7 @@ export interface RecoverQuorumRefusals {
   'quorum-log-unread': { readonly member: MemberName; readonly error: string | null };
   'quorum-log-damaged': { readonly member: MemberName; readonly file: string; readonly damage: RaftDamage };
   'quorum-logs-empty': { readonly members: Members };
-  'quorum-source-outdated': { readonly source: MemberName; readonly newest: MemberName };
+  'quorum-source-outdated': { readonly source: MemberName; readonly newest: MemberName; readonly isRewritten: boolean };
   'quorum-not-rejoined': { readonly member: MemberName };
   'quorum-leader-unclear': Record<never, never>;
 }

@@ -9,11 +9,13 @@ const MIN_TIMEOUT_MS = 30_000;
 const MAX_TIMEOUT_MS = 1_800_000;
 /** Each of these steps verifies, archives or unpacks the database several times. */
 const DATABASE_PASSES = 3;
+/** The rewrite runs three snap commands, which start slowly on a busy host. */
+const LXD_COMMANDS_MS = 15_000;
 const MAX_ROW_ID = 999_999_999;
 
 export const rewriteRaft: StepType<StepParamsOf<'rewrite-raft'>> = {
   effect: 'once',
-  timeoutMs: getFileTimeoutMs,
+  timeoutMs: (params, member) => getFileTimeoutMs(params, member) + LXD_COMMANDS_MS,
   trustsEarlyCheck: true,
   leavesRunArtifacts: true,
   buildArguments: buildRunArgument,

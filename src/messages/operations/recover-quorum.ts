@@ -56,16 +56,15 @@ function describe(plan: Plan, { members, details }: Recovery): OperationImpact {
     warnings: [
       `Changes that only ${dead} recorded are lost. If LXD starts there again, it can form a second cluster or overwrite this one.`,
       ...(isHealingEnabled === true ? [`Automatic healing is enabled, so ${healing}.`] : []),
+      ...(isHealingEnabled === null ? [`If automatic healing is enabled, ${healing}.`] : []),
     ],
     downtime: 'No additional downtime. The API is usually back within two minutes.',
-    instances: `${formatUnaffectedInstances(plan)} Those of ${dead} stay in the database.`,
-    rollback: 'Only from the backups, and only until LXD starts.',
+    instances: `${formatUnaffectedInstances(plan)} The records of those on ${dead} are kept.`,
+    rollback: 'None once LXD has started. Until then, the backups can be restored by hand.',
     details: [
       `Last raft log entries: ${details.survivors.map(formatPosition).join('; ')}. The logs are read again after the stop.`,
       `After the start, LXD adds the other members as spares and promotes those that are online. It does not remove ${dead}.`,
-      ...(isHealingEnabled === null
-        ? [`cluster.healing_threshold cannot be read without a leader. If it is set, ${healing}.`]
-        : []),
+      `cluster.healing_threshold cannot be read without a leader. If it is set, a patch.global.sql on ${source} dates the survivors' heartbeats five minutes ahead, so that LXD does not evacuate them.`,
     ],
   };
 }
@@ -77,6 +76,7 @@ function formatPosition({ member, position }: RecoverQuorumDetails['survivors'][
 function formatStageTitle({ steps }: PlanStage): string | null {
   const kind = steps[0]?.call.kind;
   const where = listTruncated(steps.map(({ member }) => member));
+  if (kind === 'back-up') return 'Back up the database directory';
   if (kind === 'rewrite-raft') return `Make ${where} the only voter`;
   if (kind === 'start') return `Start LXD on ${where}`;
   return kind === 'await-ready' ? `Wait for LXD on ${where} to be ready` : null;
@@ -161,8 +161,8 @@ export const RECOVER_QUORUM_REFUSALS: RefusalMessages<keyof RecoverQuorumRefusal
   'quorum-log-damaged': ({ member, file, damage }) =>
     `The raft log on ${member} is damaged: database/global/${file} ${DAMAGE[damage]}. It may hold the newest data. To recover without it, fence ${member} with "${FENCE_LXD_COMMAND}", which shuts down its instances, and add it to --dead.`,
   'quorum-logs-empty': ({ members }) => `The raft log is empty on ${listTruncated(members)}. Restore a backup.`,
-  'quorum-source-outdated': ({ source, newest }) =>
-    `${newest} has a newer raft log than ${source}, so a recovery from ${source} would lose data.`,
+  'quorum-source-outdated': ({ source, newest, isRewritten }) =>
+    `${newest} has a newer raft log than ${source}, so a recovery from ${source} would lose data. ${isRewritten ? `An earlier recovery has rewritten ${source}. Restore its backup first.` : 'Abort this run and plan again.'}`,
   'quorum-not-rejoined': ({ member }) =>
     `The raft configuration on ${member} lacks a survivor, or still has a dead member as a voter or stand-by.`,
   'quorum-leader-unclear': () => 'The survivors do not report the same survivor as their leader.',

@@ -251,5 +251,10 @@ function guardSource(survivors: PlannerContext): readonly Reason[] {
 function guardIsNewest(survivors: PlannerContext, source: MemberName): readonly Reason[] {
   const newest = memberNames(listNewest(survivors));
   const [first = source] = newest;
-  return refuseIf(!newest.includes(source), 'stale', { of: 'quorum-source-outdated', source, newest: first });
+  return refuseIf(!newest.includes(source), 'stale', {
+    of: 'quorum-source-outdated',
+    source,
+    newest: first,
+    isRewritten: survivors.reached.some((one) => one.member === source && isRewritten(one)),
+  });
 }
