@@ -13,6 +13,7 @@ import { revalidatePlan } from '../../../src/domain/planner/revalidate.ts';
 import { diagnose } from '../../../src/domain/planner/triage.ts';
 import { STEP_TYPES } from '../../../src/lxd/steps/index.ts';
 import { summarizePlan } from '../../../src/messages/cards/plan-summary.ts';
+import { buildRecovered, withDeclared } from '../../support/dead-members.ts';
 import { buildMaintenance, buildRaft } from '../../support/maintenance.ts';
 import { NO_LEFTOVERS } from '../../support/member-facts.ts';
 import type { MemberSpec, ObservationSpec } from '../../support/observation-spec.ts';
@@ -229,6 +230,20 @@ describe('the gates', () => {
     const approved = requirePlan(plan(observe([ONLINE, HUNG, ONLINE]), ['m2']));
     expect(askGate(approved, observe([ONLINE, HUNG, ONLINE]))).toEqual([]);
     expect(askGate(approved, observe([ONLINE, ONLINE, ONLINE]))).toEqual(['restart-recovered']);
+  });
+});
+
+describe('a member that was declared dead', () => {
+  const recovered = (m2: State): ClusterObservation => withDeclared(buildRecovered(m2), ['m2', 'm3']);
+
+  test.each([[[]], [['m1']]])('is left out of a restart of %j, whether it is fenced or silent', (members) => {
+    const result = plan(recovered(STOPPED), members);
+    expect(listStages(result)).toEqual(reloads('m1'));
+    expect(requirePlan(result).operation?.skipped).toEqual(['m2', 'm3']);
+  });
+
+  test.each([STOPPED, NOT_READY])('is not started, even by name (%#)', (state) => {
+    expect(listStages(plan(recovered(state), ['m2']))).toEqual(['inventory-mismatch']);
   });
 });
 

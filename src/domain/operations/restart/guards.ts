@@ -19,6 +19,7 @@ import {
   hasDatabase,
   hasFinding,
   isDeadlocked,
+  isDeclaredDead,
   listRevived,
   readsDatabase,
   type RestartSelection,
@@ -51,17 +52,26 @@ const START_HAZARDS: Readonly<Partial<Record<FindingKind, RefusalCode>>> = {
 
 /** The same, but only for a start of the members that the finding names. */
 const OWN_START_HAZARDS: Readonly<Partial<Record<FindingKind, RefusalCode>>> = {
+  'declared-dead': 'inventory-mismatch',
+  'dead-member-running': 'inventory-mismatch',
   'raft-damaged': 'raft-damaged',
   'own-row-missing': 'own-row-missing',
   'member-pending': 'member-pending',
   'address-missing': 'strategy-not-available',
 };
 
-/** A request that names its members does not need the others to be reachable, so that it can restore the quorum. */
+/**
+ * A request that names its members does not need the others to be reachable, so that it can restore the quorum. A member
+ * that was declared dead is never needed.
+ */
 export function listSkippedMembers(context: PlannerContext, { members }: OperationRequest): readonly MemberName[] {
   const isSkipped = (member: MemberName): boolean =>
     members.length > 0 && !members.includes(member) && hasFinding(context, member, 'member-unreachable');
-  return memberNames(context.members.filter(({ member, facts }) => facts === null && isSkipped(member)));
+  return memberNames(
+    context.members.filter(({ member, facts }) =>
+      isDeclaredDead(context, member) ? !members.includes(member) : facts === null && isSkipped(member),
+    ),
+  );
 }
 
 export function guardRequestedHosts(context: PlannerContext, request: OperationRequest): readonly Reason[] {

@@ -18,7 +18,14 @@ export type RestartSelection = Readonly<Record<DaemonState, readonly ReachedMemb
 const STARTUP_MS = 60_000;
 
 export function listRequestedMembers(context: PlannerContext, { members }: OperationRequest): readonly ReachedMember[] {
-  return context.reached.filter(({ member }) => members.length === 0 || members.includes(member));
+  return context.reached.filter(({ member }) =>
+    members.length === 0 ? !isDeclaredDead(context, member) : members.includes(member),
+  );
+}
+
+/** Starting LXD on such a member could form a second cluster. */
+export function isDeclaredDead(context: PlannerContext, member: MemberName): boolean {
+  return hasFinding(context, member, 'declared-dead', 'dead-member-running');
 }
 
 export function selectDaemons(context: PlannerContext, request: OperationRequest): RestartSelection {
