@@ -194,9 +194,12 @@ test('installs a supplied pair from a member without curl, with OpenSSH and kill
 
 test('replaces a certificate that expired while the daemons were running, in shell access mode', async () => {
   config = lab.configPath;
-  await putPair('m1', '/tmp/short', createPair({ validUntil: 20_000 }));
-  await lab.must('m1', 'lxc cluster update-certificate /tmp/short.crt /tmp/short.key');
-  await lab.waitUntil('the heartbeats have failed', () => journalContains(lab, 'm1', 'certificate has expired'));
+  // LXD does not check the dates of a new certificate, and keeps the connections that it has.
+  await putPair('m1', '/tmp/expired', createPair({ validUntil: -DAY_MS }));
+  await lab.must('m1', 'lxc cluster update-certificate /tmp/expired.crt /tmp/expired.key');
+  const haveFailed = async (): Promise<boolean> =>
+    (await Promise.all(ALL.map((member) => journalContains(lab, member, 'certificate has expired')))).includes(true);
+  await lab.waitUntil('a connection has failed', haveFailed);
   const end = await runWithKills(RENEW, around('install-certificate'));
   await expectHealthy(end);
   await expectKeyKeptSecret(end);

@@ -59,6 +59,14 @@ describe('reload', () => {
     expect(runStep(root, { ...RELOAD, kills: true })).toMatchObject({ status: 'refused', values: { reason: 'pid' } });
   });
 
+  test('replaces the next daemon of a service that systemd is about to restart', () => {
+    const root = createMember(WRITE_STATE + END_DAEMON);
+    root.answer('systemctl.show', 'ActiveState=activating\n');
+    root.standIn('sleep', '#!/bin/sh\necho ActiveState=active >"$LOCKSTEP_ROOT/answers/systemctl.show"\n');
+    expect(runStep(root, RELOAD)).toMatchObject({ status: 'refused', values: { reason: 'unit' } });
+    expect(runStep(root, { ...RELOAD, kills: true })).toMatchObject({ status: 'done' });
+  });
+
   test("empties the snap's state file if the reload fails", () => {
     const root = createMember(`${WRITE_STATE}exit 1\n`);
     expect(runStep(root, RELOAD)).toMatchObject({ status: 'failed', values: { reason: 'systemctl-reload' } });

@@ -19,6 +19,8 @@ export interface CertificateDetails {
   readonly members: Members;
   /** The certificate that they get, or null if it is yet to be generated. */
   readonly certificate: { readonly fingerprint: string; readonly notAfter: number } | null;
+  /** The members whose online daemon is restarted. */
+  readonly interrupted: Members;
   /** As for a restart. */
   readonly outage: 'none' | 'brief' | 'already-down';
   /** `cluster.healing_threshold` if it is on during a restart, because LXD cannot change it without its certificate. */

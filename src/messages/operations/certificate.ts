@@ -3,6 +3,7 @@ import type { CertificateStepParams } from '../../domain/enums/certificate-steps
 import type {
   CertificateDetails,
   CertificateRefusals,
+  RenewalMethod,
   SuppliedPairProblem,
 } from '../../domain/message-params/certificate.ts';
 import type { PlannedOperation } from '../../domain/message-params/operations.ts';
@@ -46,26 +47,31 @@ function formatDate(at: number): string {
   return new Date(at).toISOString().slice(0, 10);
 }
 
+const ROLLBACKS: Readonly<Record<RenewalMethod, string>> = {
+  api: 'Each member keeps a copy of the old certificate and key, which can be installed again while it is valid.',
+  files: 'Not needed. Each member keeps a copy of the expired certificate and key.',
+  repair: 'Not needed. A copy of the replaced certificate and key is kept.',
+};
+
 function describe(plan: Plan, { details }: Renewal): OperationImpact {
-  const { method, members, healingS } = details;
+  const { method, interrupted, healingS } = details;
   const kept = `${LOCKSTEP_DIRECTORY}/${plan.run ?? 'RUN'}/previous-certificate`;
   return {
     action: formatAction(details),
     downtime: formatDowntime(details),
     instances: formatUnaffectedInstances(plan),
-    rollback:
-      method === 'api'
-        ? 'Renew again with the old pair, which each member keeps, while it is valid.'
-        : `None. ${method === 'files' ? 'Each member keeps its' : `${listTruncated(members)} ${inflect(members.length, 'keeps its', 'keep their')}`} old pair.`,
+    rollback: ROLLBACKS[method],
     warnings: [
       ...(method === 'repair' ? [] : ['Clients that pinned the old certificate must trust the new one.']),
-      ...(method === 'api' ? [] : [`Operations and sessions on ${listTruncated(members)} are interrupted.`]),
+      ...(interrupted.length === 0
+        ? []
+        : [`Operations and sessions on ${listTruncated(interrupted)} are interrupted.`]),
       ...(healingS === null
         ? []
         : [`Automatic healing stays on, and may move instances of a member that is offline for ${healingS} s.`]),
     ],
     details: [
-      `The old pair is kept in ${kept}. To install a pair of your own, put it on one member as ${SUPPLIED_PAIR}, and request the renewal again.`,
+      `The old certificate and key are kept in ${kept}. To install your own, put them on one member as ${SUPPLIED_PAIR}, and request the renewal again.`,
       ...(details.certificate === null ? [] : [`Fingerprint to install: ${details.certificate.fingerprint}`]),
     ],
   };
@@ -123,14 +129,14 @@ export function formatCertificateStepTitle(call: CertificateStepParams): string 
 }
 
 const STEP_TITLES = {
-  'prepare-certificate': 'Check the copy and keep the old pair',
+  'prepare-certificate': 'Verify the certificate and back up the old one',
   'update-certificate': "Update the certificate through LXD's API",
   'install-certificate': 'Replace the certificate files',
   'await-certificate': 'Check that LXD has loaded the certificate',
 } as const;
 
 const SUPPLIED_PROBLEMS: Readonly<Record<SuppliedPairProblem, string>> = {
-  'no-certificate': 'has no PEM certificate',
+  'no-certificate': 'is missing or not in PEM format',
   'no-key': 'has no key file',
   dates: 'has expired or is not valid yet',
   'no-dns-name': 'has no DNS name, which the members need to verify each other',
@@ -149,15 +155,15 @@ export const CERTIFICATE_REFUSALS: RefusalMessages<keyof CertificateRefusals> = 
   'certificate-server-expired': ({ members }) =>
     `The server certificate (server.crt) of ${listTruncated(members)} has expired, which a new cluster certificate does not fix.`,
   'certificate-authority': ({ members }) =>
-    `cluster.ca exists on ${listTruncated(members)}, so a certificate authority issues this cluster's certificates. Get a new pair from it, and install that by hand.`,
+    `cluster.ca exists on ${listTruncated(members)}, so a certificate authority issues this cluster's certificates. Get a new one from it, and install that by hand.`,
   'certificate-acme': ({ domain, error }) =>
     `acme.domain is set to ${quoteOutput(domain)}, so LXD renews the certificate itself, 30 days before it expires. ${
       error === null ? "If it has not, the leader's log shows why." : `Its last attempt failed: ${quoteOutput(error)}.`
     } To use another certificate, run: lxc config unset acme.domain.`,
   'certificate-supplied': ({ member, problem }) =>
-    `The pair supplied on ${member} ${SUPPLIED_PROBLEMS[problem]}. Replace ${SUPPLIED_PAIR}, or remove both to have a pair generated.`,
+    `The certificate supplied on ${member} ${SUPPLIED_PROBLEMS[problem]}. Replace ${SUPPLIED_PAIR}, or remove both to have one generated.`,
   'certificate-supplied-differ': ({ members }) =>
-    `Different pairs are supplied on ${listTruncated(members)}. Keep ${SUPPLIED_PAIR} on only one member.`,
+    `Different certificates are supplied on ${listTruncated(members)}. Keep ${SUPPLIED_PAIR} on only one member.`,
   'certificate-in-place': ({ member }) =>
     `${member} already uses the same valid certificate as the other members. To renew it, name no member.`,
   'certificate-not-only': ({ member, members }) =>

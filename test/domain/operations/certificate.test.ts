@@ -94,7 +94,7 @@ describe('plans', () => {
   });
 
   test('the files and one restart of all members after expiry', () => {
-    const result = plan([LOCKED_OUT, LOCKED_OUT, { daemon: 'stopped', file: EXPIRED }]);
+    const result = plan([LOCKED_OUT, { daemon: 'crash-looping', file: EXPIRED }, { daemon: 'stopped', file: EXPIRED }]);
     expect(listStages(result).slice(2, 7)).toEqual([
       'prepare-certificate m1,m2,m3',
       'install-certificate m1,m2,m3',

@@ -103,7 +103,7 @@ function guardRestart(context: PlannerContext, { source, members }: Renewal): re
     ),
     ...refuseMembersIf(
       members,
-      (one) => !needsStart(one) && (one.facts.unit?.activeState !== 'active' || one.facts.process === null),
+      (one) => !hasKnownDaemon(one),
       'probe-incomplete',
       (names) => ({ of: 'daemon-unclear', members: names }),
     ),
@@ -116,9 +116,9 @@ function guardRestart(context: PlannerContext, { source, members }: Renewal): re
   ];
 }
 
-/** A crash-looping daemon reads the files again at its next start, so it needs no signal. */
-export function needsStart({ phase }: ReachedMember): boolean {
-  return phase === 'stopped' || phase === 'crash-looping';
+function hasKnownDaemon({ phase, facts }: ReachedMember): boolean {
+  if (phase === 'stopped' || phase === 'crash-looping') return true;
+  return facts.unit?.activeState === 'active' && facts.process !== null;
 }
 
 /** The guards of a restart, except those about the faults that this operation fixes. */

@@ -67,6 +67,7 @@ function buildDetails(context: PlannerContext, request: OperationRequest): Certi
     source: source.member,
     members: memberNames(members),
     certificate: findNewCertificate(renewal),
+    interrupted: memberNames(listRestarted(renewal).filter(({ phase }) => phase === 'serving')),
     outage: method === 'api' ? 'none' : predictOutage(context, members),
     healingS: method === 'api' ? null : findHealingThreshold(context),
   };

@@ -10,7 +10,6 @@ import {
   READY_AFTER_START_TIMEOUT_S,
   type StageDraft,
 } from '../../strategies/shared/stage-drafts.ts';
-import { needsStart } from './guards.ts';
 import { findNewCertificate, type Renewal } from './selection.ts';
 
 const GATE_WAIT_S = 30;
@@ -41,16 +40,23 @@ export function buildCertificateStages(context: PlannerContext, renewal: Renewal
   ];
 }
 
-/** The members restart together, because none may be able to become ready before the others have the certificate. */
+/**
+ * The members restart together, because none may be able to become ready before the others have the certificate. A
+ * crash-looping daemon is replaced too, because its latest start may wait indefinitely with the old one.
+ */
 function buildRestart(run: RunId, members: readonly ReachedMember[]): readonly StageDraft[] {
   return [
     buildGatedStage(
-      members.filter((one) => !needsStart(one)),
+      members.filter(({ phase }) => phase !== 'stopped'),
       'ok-to-start',
       // A daemon that is not ready defers SIGTERM, so there is nothing to wait for.
       ({ phase }) => ({ kind: 'reload', run, waitS: phase === 'serving' ? KILL_AFTER_S : 1, kills: true }),
     ),
-    buildGatedStage(members.filter(needsStart), 'ok-to-start', () => ({ kind: 'start' })),
+    buildGatedStage(
+      members.filter(({ phase }) => phase === 'stopped'),
+      'ok-to-start',
+      () => ({ kind: 'start' }),
+    ),
     buildAwaitReadyStage(members, READY_AFTER_START_TIMEOUT_S),
   ];
 }

@@ -58,6 +58,7 @@ is_reload_pending() {
 # If the PID file were stale, `reload` would stay in the state file, and the host's next shutdown would skip stopping
 # the instances. The PID is therefore checked first, and the file is emptied if the reload fails.
 send_reload() {
+  [ "$may_kill" = no ] || await_next_daemon
   read_unit_state || failed reason=systemctl
   [ "$state" = active ] || refused reason=unit "state=$state"
   read_daemon_pid || refused reason=pid
@@ -70,6 +71,16 @@ send_reload() {
   [ "$may_kill" = no ] || return 0
   if is_reload_pending; then : >"$SNAP_STATE_FILE"; fi
   failed reason=systemctl-reload
+}
+
+# Waits for about 10 seconds while a crash-looping service is between two daemons.
+await_next_daemon() {
+  polls_left=50
+  while [ "$polls_left" -gt 0 ] && read_unit_state; do
+    polls_left=$((polls_left - 1))
+    case $state in inactive | failed) return 0 ;; active) read_daemon_pid && return 0 ;; esac
+    sleep 0.2
+  done
 }
 
 # await_old_daemon_exit SECONDS
