@@ -148,7 +148,9 @@ async function expectHealthy(end: ConsoleResult): Promise<string> {
   );
   expect((await readImpact(lab)).filter((event) => !event.includes('daemon-killed'))).toEqual([]);
   const status = await runConsole(asAlice('status lab'));
-  expect(requireLastData(status, 'status').findings.filter(({ severity }) => severity !== 'info')).toEqual([]);
+  // The lab's snap tracks 5.0, whichever build it runs.
+  const findings = requireLastData(status, 'status').findings.filter(({ kind }) => kind !== 'channel-mismatch');
+  expect(findings.filter(({ severity }) => severity !== 'info')).toEqual([]);
   return fingerprint;
 }
 
@@ -236,7 +238,7 @@ test('repairs a member that missed a renewal after a transfer was cut halfway, w
   await lab.must('m3', `truncate -s 500 ${COMMON}/lockstep/*/transfer-certificate.draft`);
   expect(requireLastData(await held.release(), 'run').state).toBe('paused');
   expect(await readFingerprints()).toEqual([current, current, missed.fingerprint]);
-  const end = await runConsole(asAlice('/as bob', 'resume retry'));
+  const end = await runConsole(asAlice('resume retry'));
   expect(await expectHealthy(end)).toBe(current);
   expect((await readDaemonPids()).slice(0, 2)).toEqual(pids.slice(0, 2));
   await expectKeyKeptSecret(end);
