@@ -40,6 +40,8 @@ export interface RestartRefusals {
   'restart-no-majority': { readonly running: number; readonly needed: number; readonly stopped: Members };
   /** The database responds on no member, so these members must be restarted too. */
   'restart-all-together': { readonly members: Members };
+  /** `members` have a rewritten raft configuration. */
+  'restart-recovery-unfinished': { readonly members: Members; readonly cluster: string; readonly dead: Members };
   'restart-recovered': { readonly member: MemberName };
   'restart-no-heartbeat': { readonly members: Members };
   'snapd-silent': { readonly member: MemberName };

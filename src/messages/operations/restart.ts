@@ -120,6 +120,8 @@ export const RESTART_REFUSALS: RefusalMessages<keyof RestartRefusals> = {
     `LXD would not become ready: the quorum needs ${plural(needed, 'voter')}, and only ${running} would be running.${stopped.length === 0 ? '' : ` Include ${listTruncated(stopped)}, where LXD is stopped too.`}`,
   'restart-all-together': ({ members }) =>
     `The cluster database responds on no member, so all members must restart together. Include ${listTruncated(members)}.`,
+  'restart-recovery-unfinished': ({ members, cluster, dead }) =>
+    `A quorum recovery has rewritten the raft log on ${listTruncated(members)}, and the other survivors may still have the old one. Finish it with "recover ${cluster} --dead ${dead.join(',')}".`,
   'restart-recovered': ({ member }) => `LXD on ${member} responds again, so it is not killed. Abort this run.`,
   'restart-no-heartbeat': ({ members }) =>
     `The leader has recorded no heartbeat of ${listTruncated(members)} since LXD started there.`,

@@ -242,6 +242,13 @@ describe('a member that was declared dead', () => {
     expect(requirePlan(result).operation?.skipped).toEqual(['m2', 'm3']);
   });
 
+  test('keeps survivors from starting while only one of them has the rewritten log', () => {
+    const source: State = { daemon: 'stopped', facts: { raft: buildRaft('voter') } };
+    const observation = withDeclared(observe([source, STOPPED, UNREACHED, UNREACHED]), ['m3', 'm4']);
+    expect(listReasons(plan(observation))).toEqual(['restart-recovery-unfinished']);
+    expect(listReasons(plan(observation, ['m1']))).toEqual(['restart-recovery-unfinished']);
+  });
+
   test.each([STOPPED, NOT_READY])('is not started, even by name (%#)', (state) => {
     expect(listStages(plan(recovered(state), ['m2']))).toEqual(['inventory-mismatch']);
   });

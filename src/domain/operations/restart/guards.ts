@@ -85,7 +85,7 @@ export function findRestartBlockers(context: PlannerContext, request: OperationR
   const selection = selectDaemons(context, request);
   const hazards = guardStart(context, memberNames(Object.values(selection).flat()));
   if (hazards.length > 0) return hazards;
-  const unfit = guardDaemons(context, selection);
+  const unfit = [...guardUnfinishedRecovery(context), ...guardDaemons(context, selection)];
   if (unfit.length > 0) return unfit;
   return hasDatabase(context) ? guardReloads(context, selection) : guardMajority(context, selection);
 }
@@ -110,6 +110,22 @@ export function guardStart(context: PlannerContext, members: readonly MemberName
       (expired) => ({ of: 'restart-certificate-expired', members: expired }),
     ),
   ]);
+}
+
+/**
+ * A quorum recovery leaves one member alone in its raft configuration, and then gives the other survivors its log. If it
+ * ended in between, their logs disagree.
+ */
+function guardUnfinishedRecovery(context: PlannerContext): readonly Reason[] {
+  const survivors = context.reached.filter(({ member }) => !isDeclaredDead(context, member));
+  if (hasDatabase(context) || survivors.length < 2) return [];
+  const dead = memberNames(context.members.filter(({ member }) => !memberNames(survivors).includes(member)));
+  return refuseMembersIf(
+    survivors,
+    ({ facts }) => facts.raft?.length === 1 && dead.length > 0,
+    'quorum-lost',
+    (members) => ({ of: 'restart-recovery-unfinished', members, cluster: context.input.cluster.name, dead }),
+  );
 }
 
 function guardDaemons(context: PlannerContext, selection: RestartSelection): readonly Reason[] {
