@@ -119,11 +119,10 @@ function listPoints(failpoints: readonly HoldPoint['failpoint'][], ...steps: rea
   return steps.flatMap((step) => failpoints.map((failpoint) => ({ failpoint, step })));
 }
 
-/** Kills Lockstep at each of the points in turn, and then lets it finish. */
-async function killAt(first: ConsoleOptions, points: readonly HoldPoint[]): Promise<ConsoleResult> {
+/** Kills Lockstep at each of the points in turn. A run resumes by itself only three times within one step. */
+async function killAt(first: ConsoleOptions, points: readonly HoldPoint[]): Promise<void> {
   for (const [index, point] of points.entries())
     await (await holdConsole(index === 0 ? first : asAlice(), point)).kill();
-  return runConsole(asAlice());
 }
 
 describe('three members', () => {
@@ -145,8 +144,8 @@ describe('three members', () => {
 
   test('recovers raft ID 1, although Lockstep is killed, and reports the dead when they return afterwards', async () => {
     await killMembers('m2', 'm3');
-    const end = await killAt(recover(), listPoints(AROUND_A_SENT_STEP, 'rewrite-raft', 'defer-healing'));
-    await expectRecovered(end);
+    await killAt(recover(), listPoints(AROUND_A_SENT_STEP, 'rewrite-raft', 'defer-healing'));
+    await expectRecovered(await runConsole(asAlice()));
     expect(await lab.must('m1', "journalctl -t lockstep-member | grep -c ' rewrite-raft '")).toBe('1');
 
     await powerOn('m2', 'm3');
@@ -183,16 +182,17 @@ describe('three members', () => {
     await expectRecovered(await runConsole(retry));
   });
 
-  test('can be undone after an abort, with the command on the card', async () => {
+  test('can be undone after an abort, with the command in Details', async () => {
     await killMembers('m2', 'm3');
-    const held = await holdConsole(recover(), { failpoint: 'after-outcome', step: 'defer-healing' });
+    await killAt(recover(), listPoints(AROUND_AN_UNSENT_STEP, 'rewrite-raft'));
+    const held = await holdConsole(asAlice(), { failpoint: 'after-outcome', step: 'defer-healing' });
     await powerOn('m2');
     const run = expectState(await held.release(), 'paused');
-    const aborted = await runConsole(asAlice(`abort ${run}`));
-    expectState(aborted, 'aborted', 'recover lab --dead m2,m3');
+    expectState(await runConsole(asAlice(`abort ${run}`)), 'aborted', `runs ${run}`);
+    const details = await runConsole(asAlice(`runs ${run}`));
     expect(await lab.must('m1', `ls ${DATABASE}`)).not.toContain('patch.global.sql');
-    await lab.must('m1', /sudo (sh -c '[^']+')/.exec(getRunCardJson(aborted))?.[1] ?? 'false');
-    await lab.must('m1', 'systemctl start --no-block snap.lxd.daemon.unix.socket snap.lxd.daemon.service');
+    await lab.must('m1', /sudo (sh -c '[^']+')/.exec(JSON.stringify(details.lines))?.[1] ?? 'false');
+    expectState(await runConsole(asAlice('restart lab m1', '/as bob', 'approve')), 'succeeded');
     await lab.waitUntil('m1 and m2 are online', () => areListedAs(lab, 'm2', ['m1', 'm2'], 'ONLINE'));
     expect(await readVoters('m1')).toEqual(expect.arrayContaining(['m1', 'm2']));
   });
@@ -231,11 +231,11 @@ describe('five members', () => {
   test('copies the newest log to raft ID 1, although Lockstep is killed', async () => {
     await leaveBehind('m1', 'm2', 'm3', 'm4');
     const points = [
-      ...listPoints(AROUND_AN_UNSENT_STEP, 'rewrite-raft'),
       ...listPoints(AROUND_A_SENT_STEP, 'publish-raft-log', 'receive-file', 'replace-raft-log'),
       ...listPoints(AROUND_AN_UNSENT_STEP, 'defer-healing'),
     ];
-    await expectRecovered(await killAt(recover(), points));
+    await killAt(recover(), points);
+    await expectRecovered(await runConsole(asAlice()));
     await expectNewestEverywhere();
   });
 
@@ -252,7 +252,8 @@ describe('five members', () => {
       ...listPoints(['after-intent', 'mid-transfer', 'after-outcome'], 'receive-file'),
       ...listPoints(AROUND_AN_UNSENT_STEP, 'replace-raft-log'),
     ];
-    await expectRecovered(await killAt(recover(), points));
+    await killAt(recover(), points);
+    await expectRecovered(await runConsole(asAlice()));
     await expectNewestEverywhere();
   });
 });

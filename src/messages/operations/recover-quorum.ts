@@ -98,7 +98,7 @@ export function formatUnfinishedRecovery(state: UnfinishedQuorumRecovery): RichT
       const text = `LXD is stopped on ${listTruncated(stopped)}, and the raft log on ${listTruncated(changed)} may already be rewritten. Do not start LXD by hand.`;
       const restore = `cd /var/snap/lxd/common/lxd && mv database database.${run} && tar -xzf ../lockstep/${run}/database.tgz`;
       return isEnding
-        ? richText`${text} To finish the recovery, run ${again}. To undo it instead, run "sudo sh -c '${restore}'" on ${listAll(changed)}.`
+        ? richText`${text} Finish with ${again}, or undo it as ${lxdCommand(`runs ${run}`)} describes. To undo it, run "sudo sh -c '${restore}'" on ${listAll(changed)}, and then ${restart}.`
         : text;
     }
     case 'start': {
