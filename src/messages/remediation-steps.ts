@@ -74,6 +74,7 @@ const STEP_TITLES: Readonly<Record<RemediationAction, (on: string, names: string
 export function formatStepTitle(step: RemediationStepParams): string {
   const title = formatShortStepTitle(step);
   if (step.action === 'reload-daemon' || step.action === 'restart-daemon') return `${title} (instances keep running)`;
+  if (step.action === 'remove-member' && step.members.length > 1) return `${title}, one at a time`;
   if (step.action === 'fence-member') return `${title} (shuts down the instances there)`;
   if (step.commands.some(({ run }) => run.of === 'rewrite-units')) return `${title} (can shut down its instances)`;
   return step.action === 'start-daemon' && step.members.length > 1 ? `${title}, all at the same time` : title;

@@ -111,11 +111,13 @@ function handleAlerts(before: WatchState, assessment: Assessment, conditions: Wa
   const isConfirmed = stuck !== null || (before.suspicion !== null && confirmsSuspicion(before.suspicion, fresh));
   if (isConfirmed && quiet !== 'muted' && !isAlsoMuted) {
     const notified = [...new Set([...before.told, ...out.map(({ key }) => key)])];
+    // An urgent alert can recur within one outage, and an earlier date would make it a duplicate of the last one.
+    const isUrgent = fresh.some(({ kind }) => URGENT_KINDS.includes(kind));
     const notification: WatchNotification = {
       kind: 'trouble',
       alerts: quiet === 'run' ? fresh : withSteps(fresh, assessment),
       lastGood: before.lastGood,
-      badSince,
+      badSince: isUrgent ? (before.suspicion?.at ?? badSince) : badSince,
       stuck,
       anyServes: assessment.anyServes,
     };

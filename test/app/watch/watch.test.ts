@@ -16,6 +16,7 @@ import type { ChatPort } from '../../../src/ports/chat.ts';
 import type { Store } from '../../../src/ports/store.ts';
 import { aRun } from '../../contract/store-fixtures.ts';
 import { aCluster } from '../../support/cluster.ts';
+import { buildRecovered, withDeclared } from '../../support/dead-members.ts';
 import { createFakeTime } from '../../support/fake-clock.ts';
 import { createMemoryStore } from '../../support/memory-store.ts';
 import { buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
@@ -125,6 +126,20 @@ test('opens one incident at the second failed probe, explains it in the thread a
   expect(await store.findOpenIncident(CLUSTER.name)).not.toBeNull();
   await fixture.probe();
   expect(await store.findIncident(incident!.id)).toMatchObject({ state: 'resolved', resolved: { by: 'lockstep' } });
+  expect(await store.listIncidents({})).toHaveLength(1);
+});
+
+test('posts each return of a dead member, even during a run', async () => {
+  const fixture = createFixture();
+  const { store } = fixture;
+  store.findActiveRun = async () => aRun({ state: 'running' });
+  const returned = buildRecovered({ daemon: 'waiting' });
+  for (const observation of [returned, returned, returned, buildRecovered(), returned, returned]) {
+    fixture.observation = withDeclared(observation, ['m2', 'm3'], { at: Number.MAX_SAFE_INTEGER });
+    await fixture.probe();
+  }
+  const alert = { finding: 'dead-member-running', text: expect.stringContaining('sudo snap stop --disable lxd') };
+  expect(await store.listTimeline({ kind: 'watch-said' })).toMatchObject([alert, alert]);
   expect(await store.listIncidents({})).toHaveLength(1);
 });
 
