@@ -7,7 +7,7 @@
 import { asJson, asList, asText } from '../chat-http.ts';
 import type { Json } from '../chat-http.ts';
 import { listInputs } from './check-forms.ts';
-import { findCommand, buildCommandOptions } from './options.ts';
+import { findCommand, findSlashCommand, buildCommandOptions } from './options.ts';
 import type { OptionValues } from './options.ts';
 import { toApiChannel, toApiMember, toApiMessage } from './shapes.ts';
 import type {
@@ -167,7 +167,7 @@ export function createControls(world: World, options: ControlOptions): DiscordCo
 
   return {
     slash(user, channel, sub, values = {}) {
-      const command = findCommand(world, 1, options.commandName);
+      const command = findSlashCommand(world, options.commandName, sub);
       return send(
         2,
         user,
@@ -177,7 +177,7 @@ export function createControls(world: World, options: ControlOptions): DiscordCo
       );
     },
     autocomplete(user, channel, sub, option, typed, others = {}) {
-      const command = findCommand(world, 1, options.commandName);
+      const command = findSlashCommand(world, options.commandName, sub);
       const values = { ...others, [option]: typed };
       return send(
         4,

@@ -24,6 +24,15 @@ export function findCommand(world: World, type: number, name: string): Json {
   return found;
 }
 
+/** Finds the slash command that offers `sub`, as a user would in Discord's command picker. Falls back to `name`. */
+export function findSlashCommand(world: World, name: string, sub: string): Json {
+  const all = [...(world.commands.get(GUILD_ID) ?? []), ...(world.commands.get('global') ?? [])];
+  const [first] = sub.split(' ');
+  const offers = (command: Json): boolean => asList(command['options']).some((one) => asJson(one)['name'] === first);
+  const own = findCommand(world, 1, name);
+  return offers(own) ? own : (all.find((command) => command['type'] === 1 && offers(command)) ?? own);
+}
+
 /**
  * Whether a value matches the option type: string (3), integer (4), boolean (5) or number (10). Other types require a
  * string.
