@@ -4,6 +4,7 @@ import type { MemberName } from '../common/ids.ts';
 import type { FindingKind } from '../finding/finding-kinds.ts';
 import type { MemberCommand } from '../message-params/actions.ts';
 import type { DialErrorKind, FindingData } from '../message-params/finding-params.ts';
+import { isRewritten } from '../operations/recover-quorum/survivors.ts';
 import { inPhase, type PlannerContext } from '../strategies/shared/planner-context.ts';
 import {
   buildRestartCommands,
@@ -44,6 +45,18 @@ export function draftQuorumRepair(
     ? draftFix('wait', says.running, [])
     : withOwnInstructions(context, draftRestart(context, says.running));
   return [{ ...draft, isSymptom: true }];
+}
+
+/**
+ * A quorum recovery that ended after it rewrote one survivor's raft configuration has to be finished. Started as they
+ * are, that survivor and the others would have different logs.
+ */
+export function withoutUnsafeStart(context: PlannerContext, draft: StepDraft): StepDraft {
+  if (draft.action !== 'start-daemon' || context.members.length < 2) return draft;
+  const isHalfDone = context.reached.some(
+    (member) => member.phase !== 'serving' && member.facts.clustered !== false && isRewritten(member),
+  );
+  return isHalfDone ? withOwnInstructions(context, draftManual('recover-quorum', draft.members)) : draft;
 }
 
 /** These findings come from a measurement, which is more precise than the error that a peer logs about it. */

@@ -9,7 +9,7 @@ import type { Inspection, ShellCommand } from '../message-params/actions.ts';
 import type { FindingData } from '../message-params/finding-params.ts';
 import { buildManualUnlock } from '../strategies/shared/guard-members.ts';
 import { type PlannerContext } from '../strategies/shared/planner-context.ts';
-import { draftCertificateCopy, draftLinkRepair, draftQuorumRepair } from './connection-steps.ts';
+import { draftCertificateCopy, draftLinkRepair, draftQuorumRepair, withoutUnsafeStart } from './connection-steps.ts';
 import {
   draftDaemonDown,
   draftDatabaseReset,
@@ -200,7 +200,7 @@ const STEP_RULES: { readonly [K in FindingKind]: StepRule<K> } = {
 };
 
 export function draftFindingSteps(context: PlannerContext, finding: Finding): readonly StepDraft[] {
-  return applyRule(finding, context, finding);
+  return applyRule(finding, context, finding).map((draft) => withoutUnsafeStart(context, draft));
 }
 
 function applyRule<K extends FindingKind>(data: FindingData<K>, context: PlannerContext, finding: Finding) {

@@ -70,11 +70,11 @@ function nameOperation(
     const command = step?.isReady === true ? findCommand(context, repair) : null;
     return command === null ? null : { kind: 'repair', command, members: finding.members };
   }
-  const request = findLastResort(context, finding);
+  const isRecoveryDue = steps.some((step) => step.action === 'recover-quorum' && resolves(step, finding));
+  const request = findLastResort(context, finding) ?? (isRecoveryDue ? buildQuorumRecovery(context, []) : null);
   const command = request === null ? null : findCommand(context, request);
   if (request === null || command === null) return null;
-  const declared = (context.input.observation.declaredDead ?? []).map(({ member }) => member);
-  const isDecided = request.members.every((member) => declared.includes(member));
+  const isDecided = request.members.every((member) => isDeclaredDead(context, member));
   return { kind: isDecided ? 'next' : 'last-resort', command, members: request.members };
 }
 
@@ -100,10 +100,19 @@ function findLastResort(context: PlannerContext, finding: FindingData): Operatio
   }
   const { says } = finding;
   if (says.of !== 'missing' || says.survivor === null) return null;
-  // Every member must be either a survivor or dead, whether or not it is a voter.
-  const lost = [...says.unseen, ...says.erased];
-  const dead = context.members.filter(({ member, reachable }) => !reachable || lost.includes(member));
-  return { name: 'recover-quorum', members: dead.map(({ member }) => member), options: {} };
+  return buildQuorumRecovery(context, says.erased);
+}
+
+/** Every member must be either a survivor or dead, whether or not it is a voter. */
+function buildQuorumRecovery(context: PlannerContext, erased: readonly MemberName[]): OperationRequest | null {
+  const members = context.members
+    .filter(({ member, reachable }) => !reachable || erased.includes(member) || isDeclaredDead(context, member))
+    .map(({ member }) => member);
+  return members.length === 0 ? null : { name: 'recover-quorum', members, options: {} };
+}
+
+function isDeclaredDead({ input }: PlannerContext, member: MemberName): boolean {
+  return input.observation.declaredDead?.some((declaration) => declaration.member === member) === true;
 }
 
 function listLostMembers(finding: FindingData): readonly MemberName[] {

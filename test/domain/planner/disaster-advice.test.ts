@@ -63,6 +63,23 @@ describe('an operation that gives members up', () => {
     expect(nameOperations(withDeclared(TWO_DEAD, ['m2', 'm3']))).toEqual(['next: recover prod --dead m2,m3']);
   });
 
+  test.for(['stopped', 'failed'] as const)(
+    'replaces the start of %s survivors after an abort that followed the rewrite',
+    (daemon) => {
+      const survivor = (raft: ReturnType<typeof buildRaft>) => ({
+        daemon,
+        facts: { raft, connectivity: CUT_OFF, log: [] },
+      });
+      const source = survivor(buildRaft(null, null, 'voter'));
+      const other = survivor(buildRaft('voter', 'voter', 'voter', 'stand-by', 'stand-by'));
+      const members = [SILENT, SILENT, source, other, SILENT].map((one, index) => ({ ...one, name: `m${index + 1}` }));
+      const triage = diagnose(withDeclared(buildObservation({ members }), ['m1', 'm2', 'm5']), RELEASES);
+      expect(triage.remediation.map(({ action }) => action)).toEqual(['recover-quorum', 'remove-member']);
+      expect(listNamed(triage)).toEqual(['next: recover prod --dead m1,m2,m5']);
+      expect(findFirstStepOperation(triage.remediation)).toBeNull();
+    },
+  );
+
   test('is not named for a member that still sends heartbeats', () => {
     expect(nameOperations(buildObservation({ members: threeMemberSpecs({}, { m3: SILENT }) }))).toEqual([]);
   });
