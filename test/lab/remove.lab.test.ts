@@ -46,14 +46,18 @@ beforeEach(async () => {
 
 afterEach(cleanUpTest);
 
+afterEach(() => Promise.all(ALL.map((name) => lab.sh(name, 'ip route flush type unreachable'))));
+
 afterAll(() => lab?.down());
 
 function asAlice(...commands: readonly string[]): ConsoleOptions {
   return { config, data, as: 'alice', commands };
 }
 
-function approve(member: string): readonly string[] {
-  return ['/as bob', `approve --confirm-dead ${member}`];
+/** Requests the removal, and returns the console in which bob approves it. */
+async function requestRemoval(member: string): Promise<ConsoleOptions> {
+  const { run } = requireLastData(await runConsole(asAlice(`remove lab ${member}`)), 'plan');
+  return { ...asAlice(`approve ${run} --confirm-dead ${member}`), as: 'bob' };
 }
 
 async function select(member: string, column: string, from: string, database = 'global'): Promise<readonly string[]> {
@@ -80,9 +84,11 @@ function createInstance(name: string, member: string): Promise<string> {
 
 /** Records that these instances are on a Ceph pool, and gives LXD's driver the tools that it looks for. */
 async function moveToSharedPool(member: string, ...names: readonly string[]): Promise<void> {
-  const stub = '#!/bin/sh\\n[ "$1" = --version ] && echo ceph version 18.2.0\\n';
-  const install = `for tool in ceph rbd; do printf '${stub}' >/usr/bin/$tool; chmod +x /usr/bin/$tool; done`;
-  await Promise.all(ALL.map((one) => lab.must(one, install)));
+  // `rbd unmap` exits with 22 if the volume is not mapped.
+  const stub = '#!/bin/sh\ncase $* in --version) echo ceph version 18.2.0 ;; *unmap*) exit 22 ;; *) exit 1 ;; esac\n';
+  const install = `tee /usr/bin/ceph >/usr/bin/rbd && chmod +x /usr/bin/ceph /usr/bin/rbd &&
+    cd /var/snap/lxd/common/lxd/storage-pools && mkdir -p shared/containers shared/containers-snapshots`;
+  for (const one of ALL) expect(await lab.exec(one, ['sh', '-c', install], stub)).toMatchObject({ code: 0 });
   const list = `('${names.join("','")}')`;
   await runSql(
     member,
@@ -92,6 +98,19 @@ async function moveToSharedPool(member: string, ...names: readonly string[]): Pr
     UPDATE instances_devices_config SET value = 'shared' WHERE key = 'pool' AND instance_device_id IN
       (SELECT d.id FROM instances_devices d JOIN instances i ON i.id = d.instance_id WHERE i.name IN ${list})`,
   );
+}
+
+async function writeConfigWithout(member: string): Promise<string> {
+  return writeConfig((await readFile(config, 'utf8')).replace(new RegExp(`.*name: ${member}.*\n`), ''));
+}
+
+/** The others get an error at once when they connect to the member, so that no probe waits for a timeout. */
+async function powerOff(member: string): Promise<void> {
+  await lab.powerOff(member);
+  const others = ALL.filter((name) => name !== member);
+  const host = lab.members.find(({ name }) => name === member)?.host;
+  await Promise.all(others.map((name) => lab.must(name, `ip route replace unreachable ${host}/32`)));
+  await waitUntilOffline(member, others[0] ?? '');
 }
 
 function waitUntilOffline(member: string, from: string): Promise<void> {
@@ -120,12 +139,12 @@ async function expectOnlyMembers(survivors: readonly string[]): Promise<void> {
   }
 }
 
-/** Kills Lockstep at each point in turn, and then lets it finish. */
-async function runWithKills(commands: readonly string[], points: readonly HoldPoint[]): Promise<ConsoleResult> {
+/** Kills Lockstep at each point in turn, and then lets it finish. After three kills in a step, it waits to be resumed. */
+async function runWithKills(approval: ConsoleOptions, points: readonly HoldPoint[]): Promise<ConsoleResult> {
   for (const [index, point] of points.entries()) {
-    await (await holdConsole(asAlice(...(index === 0 ? commands : [])), point)).kill();
+    await (await holdConsole(index === 0 ? approval : asAlice('resume retry'), point)).kill();
   }
-  return runConsole(asAlice());
+  return runConsole(asAlice('resume retry'));
 }
 
 function atStep(step: string, ...failpoints: readonly HoldPoint['failpoint'][]): readonly HoldPoint[] {
@@ -134,7 +153,7 @@ function atStep(step: string, ...failpoints: readonly HoldPoint['failpoint'][]):
 
 const UNTIL_SENT = ['before-intent', 'after-intent', 'before-look', 'after-exec'] as const;
 
-test('removes the dead leader and rescues its shared instance, although Lockstep is killed at every failpoint', async () => {
+test('removes the dead leader, which is not configured, although Lockstep is killed at every failpoint', async () => {
   const survivors = ['m2', 'm3'];
   await Promise.all([createInstance('lost', 'm1'), createInstance('shared', 'm1'), createInstance('kept', 'm2')]);
   await lab.must(
@@ -145,25 +164,23 @@ test('removes the dead leader and rescues its shared instance, although Lockstep
   await moveToSharedPool('m1', 'shared');
   expect(await lab.must('m2', 'lxc query /1.0/cluster/members/m1')).toContain('database-leader');
   const workloads = await readMemberPids(lab, survivors);
-  await lab.powerOff('m1');
-  await waitUntilOffline('m1', 'm2');
+  await powerOff('m1');
   await waitForHeartbeats(lab, survivors);
+  const withM1 = config;
+  config = await writeConfigWithout('m1');
 
   const preview = JSON.stringify((await runConsole(asAlice('remove lab m1 --dry-run'))).lines);
   for (const name of ['lost/snap0', 'data (local)', 'shared/backup0', 'shared (to m3)'])
     expect(preview).toContain(name);
   expect(preview).not.toContain('shared/snap0');
 
-  const end = await runWithKills(
-    ['remove lab m1', ...approve('m1')],
-    [
-      ...atStep('dump-database', ...UNTIL_SENT),
-      ...atStep('rescue-instances', ...UNTIL_SENT, 'after-outcome'),
-      ...atStep('remove-member', ...UNTIL_SENT, 'after-outcome'),
-      ...atStep('remove-raft-entry', 'before-intent', 'after-outcome'),
-      { failpoint: 'before-end' },
-    ],
-  );
+  const end = await runWithKills(await requestRemoval('m1'), [
+    ...atStep('dump-database', ...UNTIL_SENT),
+    ...atStep('rescue-instances', ...UNTIL_SENT, 'after-outcome'),
+    ...atStep('remove-member', ...UNTIL_SENT, 'after-outcome'),
+    ...atStep('remove-raft-entry', 'before-intent', 'after-outcome'),
+    { failpoint: 'before-end' },
+  ]);
   expectState(end, 'succeeded');
   await expectOnlyMembers(survivors);
   expect(await listInstances('m2')).toEqual(['kept@m2', 'shared@m3']);
@@ -172,7 +189,7 @@ test('removes the dead leader and rescues its shared instance, although Lockstep
   const dump = `/var/snap/lxd/common/lockstep/${requireLastData(end, 'run').run}/global.sql`;
   expect(await lab.must('m2', `stat -c %a ${dump}; grep -c "^INSERT INTO instances VALUES" ${dump}`)).toBe('600\n3');
 
-  // m1 is still configured.
+  config = withM1;
   const { findings } = requireLastData(await runConsole(asAlice('status lab')), 'status');
   expect(findings.filter(({ severity }) => severity === 'critical')).toEqual([]);
   expect(findings.map(({ kind }) => kind)).toContain('stale-entry');
@@ -183,7 +200,7 @@ test('removes the dead leader and rescues its shared instance, although Lockstep
 test('is refused while the member shows a sign of life, before the run and during it', async () => {
   await createInstance('lost', 'm3');
   expect(listRefusals(await runConsole(asAlice('remove lab m3')))).toEqual([expect.stringContaining('m3 is online')]);
-  const withoutM3 = await writeConfig((await readFile(config, 'utf8')).replace(/.*name: m3.*\n/, ''));
+  const withoutM3 = await writeConfigWithout('m3');
   expect(listRefusals(await runConsole({ ...asAlice('remove lab m3'), config: withoutM3 }))).toEqual([
     expect.stringMatching(/^member-not-dead: m3 answered a heartbeat/),
     expect.stringMatching(/^member-not-dead: The cluster port of m3 .* from m1 and m2/),
@@ -198,7 +215,7 @@ test('is refused while the member shows a sign of life, before the run and durin
   await fence('m3', 'm1');
 
   // The gate has passed at this failpoint, so only the member's own check is left.
-  const held = await holdConsole(asAlice('remove lab m3', ...approve('m3')), {
+  const held = await holdConsole(await requestRemoval('m3'), {
     failpoint: 'after-intent',
     step: 'remove-member',
   });
@@ -207,18 +224,18 @@ test('is refused while the member shows a sign of life, before the run and durin
   const returned = await held.release();
   expectState(returned, 'paused');
   expect(getRunCardJson(returned)).toContain('has a recent heartbeat');
-  const retried = await runConsole({ ...asAlice('resume retry'), as: 'bob' });
+  const retried = await runConsole(asAlice('resume retry'));
   expectState(retried, 'paused');
   expect(getRunCardJson(retried)).toContain('m3 is online');
   await expectOnlyMembers(ALL);
   expect(await listInstances('m1')).toEqual(['lost@m3']);
 
   await fence('m3', 'm1');
-  expectState(await runConsole({ ...asAlice('resume retry'), as: 'bob' }), 'succeeded');
+  expectState(await runConsole(asAlice('resume retry')), 'succeeded');
   await expectOnlyMembers(['m1', 'm2']);
 });
 
-test('deletes no record that was not approved, of a member that is not configured', async () => {
+test('deletes no record that was not approved', async () => {
   const addVolume = (name: string): Promise<void> =>
     runSql(
       'm1',
@@ -231,23 +248,21 @@ test('deletes no record that was not approved, of a member that is not configure
     'm1',
     "INSERT OR REPLACE INTO instances_config (instance_id, key, value) SELECT id, 'volatile.last_state.power', 'RUNNING' FROM instances",
   );
-  config = await writeConfig((await readFile(config, 'utf8')).replace(/.*name: m3.*\n/, ''));
-  await lab.powerOff('m3');
-  await waitUntilOffline('m3', 'm1');
+  await powerOff('m3');
 
-  await runConsole(asAlice('remove lab m3'));
+  const approval = await requestRemoval('m3');
   await addVolume('before-start');
-  const changed = await runConsole(asAlice(...approve('m3')));
+  const changed = await runConsole(approval);
   expectState(changed, 'stale');
   expect(getRunCardJson(changed)).toContain('before-start');
 
-  const unstarted = await runConsole(asAlice('remove lab m3', ...approve('m3')));
+  const unstarted = await runConsole(await requestRemoval('m3'));
   expectState(unstarted, 'paused');
-  expect(getRunCardJson(unstarted)).toContain('Left stopped: shared');
+  expect(getRunCardJson(unstarted)).toContain('an instance that ran before is not running');
   expect(await listInstances('m1')).toEqual(['shared@m1']);
   expectState(await runConsole(asAlice('abort')), 'aborted');
 
-  const held = await holdConsole(asAlice('remove lab m3', ...approve('m3')), {
+  const held = await holdConsole(await requestRemoval('m3'), {
     failpoint: 'after-outcome',
     step: 'dump-database',
   });
@@ -257,19 +272,22 @@ test('deletes no record that was not approved, of a member that is not configure
   expect(getRunCardJson(refused)).toContain('other records than the plan lists');
   expect(await select('m1', 'name', 'nodes')).toEqual(ALL);
   await runSql('m1', "DELETE FROM storage_volumes WHERE name = 'during-run'");
-  expectState(await runConsole({ ...asAlice('resume retry'), as: 'bob' }), 'succeeded');
+  expectState(await runConsole(asAlice('resume retry')), 'succeeded');
   await expectOnlyMembers(['m1', 'm2']);
 });
 
 test('removes a raft entry that has lost its row and its name', async () => {
-  await lab.powerOff('m3');
+  await powerOff('m3');
   await runSql('m1', "DELETE FROM nodes WHERE name = 'm3'");
-  const isNameless = async (): Promise<boolean> => (await select('m2', 'name', 'raft_nodes', 'local')).includes('');
+  const isNameless = async (): Promise<boolean> =>
+    (await Promise.all(['m1', 'm2'].map((member) => select(member, 'name', 'raft_nodes', 'local'))))
+      .flat()
+      .includes('');
   await lab.waitUntil('the raft entry has no name', isNameless);
-  const end = await runWithKills(
-    ['remove lab m3', ...approve('m3')],
-    [...atStep('dump-database', 'after-outcome'), ...atStep('remove-raft-entry', ...UNTIL_SENT.slice(1))],
-  );
+  const end = await runWithKills(await requestRemoval('m3'), [
+    ...atStep('dump-database', 'after-outcome'),
+    ...atStep('remove-raft-entry', ...UNTIL_SENT.slice(1)),
+  ]);
   expectState(end, 'succeeded');
   await expectOnlyMembers(['m1', 'm2']);
 });

@@ -11,7 +11,7 @@ import type {
 } from '../../domain/message-params/removal.ts';
 import type { RecordKind } from '../../domain/observation/removal-facts.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
-import { inflect, listAll, listTruncated, plural, quoteOutput } from '../grammar.ts';
+import { inflect, joinSentences, listAll, listTruncated, plural, quoteOutput } from '../grammar.ts';
 import type { RefusalMessages } from '../refusals/types.ts';
 import { formatInstance } from '../stop-gate.ts';
 import type { OperationImpact, OperationMessages } from './types.ts';
@@ -42,12 +42,10 @@ export const REMOVE_MESSAGES: OperationMessages<'remove'> = {
   success: ({ members }) => `${members.join()} removed`,
   describe: describeRemoval,
   verified: ({ members, details }) =>
-    [
-      `${members.join()} is no longer in the nodes table or the raft configuration.`,
-      ...formatRescues(details.rescued, listTruncated),
-      ...(details.lost.length === 0 ? [] : [`Deleted the records of ${listAll(details.lost.map(countRecords))}.`]),
-      formatFollowUp(members.join(), details),
-    ].join(' '),
+    `${members.join()} is no longer in the nodes table or the raft configuration. ${formatResult(members.join(), details)}`,
+  result: ({ members, details }) => formatResult(members.join(), details),
+  stageTitle: ({ members }, { steps: [step] }) =>
+    step?.call.kind === 'remove-member' ? `Remove ${members.join()} by force` : null,
   attachment: (plan, operation) =>
     operation.details.lost.length + operation.details.rescued.length === 0
       ? null
@@ -66,14 +64,14 @@ function describeRemoval(plan: Plan, { members, details }: PlannedOperation<'rem
         ? `Remove the raft entry ${address}, which is all that is left of ${member}.`
         : `Remove ${member} (${address}) from the cluster by force. ${formatLosses(lost)}`,
     downtime: 'None for the LXD API.',
-    instances: [...rescues, `Those on the other members are not affected.`].join(' '),
-    rollback: `None. The host must be reset before it can join again. ${via} keeps a dump of the database.`,
+    instances: [...rescues, 'Instances on the other members are not affected.'].join(' '),
+    rollback: `None. The host can only join again after its LXD has been wiped. ${via} keeps a dump of the database.`,
     warnings: listWarnings(member, details),
     details: [
-      ...lost.map(({ kind, names }) => `Deleted, ${countRecords({ kind, names })}: ${listDetailed(names)}.`),
-      ...(rescued.length > 0 ? formatRescues(rescued, listDetailed) : []),
+      ...lost.map(({ kind, names }) => `Records to delete, ${countRecords({ kind, names })}: ${listDetailed(names)}.`),
+      ...(rescued.length > 1 ? formatRescues(rescued, listDetailed) : []),
       ...(isCut ? ['The attached file lists every name.'] : []),
-      ...(rowId === null ? [] : [`LXD also deletes the certificate and the settings of ${member}. No data is erased.`]),
+      ...(rowId === null ? [] : [`LXD also deletes the certificate and the settings of ${member}.`]),
       `The dump is ${dump} on ${via}. It contains secrets, and stays until it is deleted by hand.`,
     ],
   };
@@ -83,11 +81,14 @@ function describeRemoval(plan: Plan, { members, details }: PlannedOperation<'rem
 function formatLosses(lost: Details['lost']): string {
   if (lost.length === 0) return 'No instance, volume or image is lost.';
   const groups = lost.map((group) =>
-    /-(?:snapshot|backup)$/.test(group.kind)
-      ? countRecords(group)
-      : `${countRecords(group)}: ${listTruncated(group.names)}`,
+    isDependent(group) ? countRecords(group) : `${countRecords(group)}: ${listTruncated(group.names)}`,
   );
-  return `This deletes the records of ${groups.join('; ')}. Details lists them all.`;
+  const isCut = lost.some((group) => isDependent(group) || listTruncated(group.names) !== listAll(group.names));
+  return `This deletes the records of ${groups.join('; ')}.${isCut ? ' Details has every name.' : ''} No data is erased.`;
+}
+
+function isDependent({ kind }: Details['lost'][number]): boolean {
+  return kind.endsWith('-snapshot') || kind.endsWith('-backup');
 }
 
 function countRecords({ kind, names }: Details['lost'][number]): string {
@@ -99,17 +100,25 @@ function listDetailed(names: readonly string[]): string {
   return more > 0 ? `${names.slice(0, MAX_DETAILED_NAMES).join(', ')} and ${more} more` : names.join(', ');
 }
 
-const RESCUE_OUTCOMES: Readonly<Record<RescuedInstance['after'], string>> = {
-  started: 'moved and started',
-  stopped: 'moved, not started',
-  'needs-volume': 'moved, but cannot start without a volume that is lost',
+const RESCUE_LABELS: Readonly<Record<RescuedInstance['after'], string>> = {
+  started: 'To move and start',
+  stopped: 'To move and leave stopped, as last recorded',
+  'needs-volume': 'To move but not start, because an attached volume is lost',
 };
 
+/** Groups the rescued instances by what happens to them. */
+function groupRescues(rescued: Details['rescued']): readonly (readonly [label: string, names: readonly string[]])[] {
+  return Object.entries(RESCUE_LABELS)
+    .map(([after, label]) => [label, rescued.filter((one) => one.after === after).map(formatMove)] as const)
+    .filter(([, names]) => names.length > 0);
+}
+
+function formatMove(instance: RescuedInstance): string {
+  return `${formatInstance(instance)} (to ${instance.to})`;
+}
+
 function formatRescues(rescued: Details['rescued'], list: (names: readonly string[]) => string): readonly string[] {
-  return Object.entries(RESCUE_OUTCOMES).flatMap(([after, outcome]) => {
-    const names = rescued.filter((one) => one.after === after).map((one) => `${formatInstance(one)} (to ${one.to})`);
-    return names.length === 0 ? [] : [`${list(names)}: ${outcome}.`];
-  });
+  return groupRescues(rescued).map(([label, names]) => `${label}: ${list(names)}.`);
 }
 
 const ABANDON_CAUSES: Readonly<Record<AbandonedInstance['why'], string>> = {
@@ -136,26 +145,31 @@ function listWarnings(member: string, { host, rescued, abandoned, remaining, off
       return names.length === 0 ? [] : [`${listTruncated(names)} ${verb} on shared storage but not moved: ${cause}.`];
     }),
     ...(offline.length === 0 ? [] : [`Also offline, and not removed by this run: ${listTruncated(offline)}.`]),
-    ...(rowId !== null && remaining === 2 ? ['The 2 remaining members have only 1 database voter.'] : []),
+    ...(rowId !== null && remaining === 2
+      ? ['The 2 remaining members will have 1 database voter. Whenever it is down, so is the LXD API.']
+      : []),
   ];
 }
 
-function formatFollowUp(member: string, { isConfigured }: Details): string {
-  const reset = `Do not start LXD on ${member} again before it has been reset.`;
-  return isConfigured ? `Delete ${member} from clusters.yaml. ${reset}` : reset;
+function formatResult(member: string, { rescued, lost, via, isConfigured }: Details): string {
+  const started = rescued.filter(({ after }) => after === 'started').map(formatMove);
+  const stopped = rescued.filter(({ after }) => after !== 'started').map(formatMove);
+  return joinSentences(
+    started.length === 0 ? null : `Moved and started: ${listTruncated(started)}.`,
+    stopped.length === 0 ? null : `Moved, not started: ${listTruncated(stopped)}.`,
+    lost.length === 0
+      ? null
+      : `The records of ${listAll(lost.map(countRecords))} were deleted; ${via} has the dump from before.`,
+    `Keep ${member} off until its LXD has been wiped${isConfigured ? ', and delete it from clusters.yaml' : ''}.`,
+  );
 }
 
 function formatRecordList({ members, details: { lost, rescued } }: PlannedOperation<'remove'>): string {
-  const sections = [
-    ...lost.map((group) => [`Deleted with ${members.join()}, ${countRecords(group)}:`, ...group.names]),
-    ...Object.entries(RESCUE_OUTCOMES).map(([after, outcome]) => [
-      `On shared storage, ${outcome}:`,
-      ...rescued.filter((one) => one.after === after).map((one) => `${formatInstance(one)} (to ${one.to})`),
-    ]),
-  ];
-  return sections
-    .filter(({ length }) => length > 1)
-    .map((lines) => `${lines.join('\n  ')}\n`)
+  return [
+    ...lost.map((group) => [`Records to delete with ${members.join()}, ${countRecords(group)}`, group.names] as const),
+    ...groupRescues(rescued),
+  ]
+    .map(([label, names]) => `${label}:\n  ${names.join('\n  ')}\n`)
     .join('\n');
 }
 
@@ -183,7 +197,7 @@ export const REMOVAL_REASONS: Readonly<Record<string, string>> = {
     'the member has other records than the plan lists, so it was not removed; abort the run and request a new plan',
   'removal-failed': 'LXD did not remove the member',
   'removal-running': 'LXD is still removing the member and copying images',
-  'rescue-failed': 'LXD could not move every instance; retry, or abort the run and request it with --no-rescue',
+  'rescue-failed': 'LXD could not move every instance (a plan with --no-rescue gives them up)',
 };
 
 export const REMOVAL_READ_ERRORS = {

@@ -29,6 +29,7 @@ import {
   buildRemovalFacts,
   instanceEntries,
   memberEntry,
+  parseRemovalText,
   recordEntry,
   type RemovalSpec,
 } from '../../support/removal.ts';
@@ -214,6 +215,17 @@ describe('a raft entry without a row', () => {
     const result = plan({ observation: observeOrphan(name), ageS: null }, typed);
     expect(listStages(result)).toEqual(['dump-database m1', 'remove-raft-entry m1 m2 gated']);
     expect(findCalls(result, 'remove-raft-entry')[0]).toMatchObject({ address: '10.0.0.3:8443' });
+  });
+
+  test('is removed if only the leader knows it', () => {
+    const { members, ...rest } = observeOrphan('m3');
+    const follower = { ...members[0], facts: { ...members[0].facts, raft: buildRaft('voter', 'voter') } };
+    const maintenance = [
+      { member: 'm1', removal: parseRemovalText('microcloud:0') },
+      { member: 'm2', removal: buildRemovalFacts({ ageS: null }) },
+    ];
+    const result = plan({ observation: { ...rest, members: members.with(0, follower) }, input: { maintenance } });
+    expect(listStages(result)).toEqual(['dump-database m1', 'remove-raft-entry m1 m2 gated']);
   });
 
   test('is refused while its port answers', () => {

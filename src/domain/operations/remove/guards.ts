@@ -68,13 +68,19 @@ function guardHeartbeat(context: PlannerContext, { member, survivors }: RemovalS
   return reasons.slice(0, 1);
 }
 
-/** Lists the survivors that found the member's cluster port in this state. */
+/**
+ * Lists the survivors that found the member's cluster port in this state. Heartbeats do not carry a raft entry without a
+ * row, so soon only the leader knows its address and can test it.
+ */
 export function listPortReaders(
   context: PlannerContext,
-  { address, survivors }: RemovalSubject,
+  { row, address, survivors }: RemovalSubject,
   state: PortState,
 ): readonly MemberName[] {
-  return memberNames(survivors).filter((reader) => {
+  const informed = survivors.filter(
+    ({ facts }) => row !== null || facts.raft?.some((entry) => isSameAddress(address, entry.address)) === true,
+  );
+  return memberNames(informed).filter((reader) => {
     const test = findRemovalFacts(context, reader)?.ports.find((port) => isSameAddress(address, port.address));
     return (test?.state ?? 'unknown') === state;
   });

@@ -1,6 +1,6 @@
 # Removes an address that no member has from the raft configuration, as `lxd cluster remove-raft-node` does. Only the
 # leader can, and the leader may change, so the step runs on every online member. It is done when the member's own copy
-# of the configuration, which the leader's heartbeats update, no longer has the address.
+# of the configuration no longer has the address. The other members drop it with the leader's next heartbeat.
 #
 #   address=HOST:PORT  with the brackets of an IPv6 address as %5B and %5D
 . lib/dead-member.sh
