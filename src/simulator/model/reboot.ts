@@ -1,5 +1,6 @@
 /** The reboot of a simulated host: it shuts down, is off for a moment, and starts with a new boot ID. */
 import { clearDaemon, endInstances } from './daemon.ts';
+import { POWER_KEY } from './evacuation.ts';
 import { killLxcfs } from './lxcfs.ts';
 import { isPoweredOff } from './network.ts';
 import type { SimulatedMember } from './types.ts';
@@ -44,6 +45,9 @@ export function onPower(world: World, member: SimulatedMember): void {
 
 /** The host stops at once, and stays off until `powerOn`. */
 export function cutPower(world: World, member: SimulatedMember): void {
+  for (const instance of member.instances) {
+    if (instance.pid !== null) instance.config = { ...instance.config, [POWER_KEY]: 'RUNNING' };
+  }
   powerOff(world, member);
   member.power = 'lost';
 }
