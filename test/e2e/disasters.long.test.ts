@@ -55,7 +55,7 @@ describe.skipIf(process.platform !== 'linux')('on the simulator', () => {
     await resolveDisaster(cluster, RECOVERY_OF_THREE);
     for (const member of ['m2', 'm3']) {
       const { remediation } = requireLastData(await typeAs(cluster, 'alice', 'status'), 'status');
-      expect(remediation.map(({ lockstep }) => lockstep)).toContain(`remove rehearsal ${member}`);
+      expect(remediation.map(({ instructions }) => instructions).join()).toContain(`remove rehearsal ${member}`);
       await typeAs(cluster, 'alice', `remove rehearsal ${member}`);
       expectRunState(await typeAs(cluster, 'bob', `approve --confirm-dead ${member}`), 'succeeded');
     }

@@ -1,6 +1,6 @@
 /**
- * Kills Lockstep with SIGKILL during each disaster operation: before and after every step that changes a member, and in
- * the middle of a file transfer. The run must still reach its verified end.
+ * Kills Lockstep with SIGKILL during each disaster operation: after every step that changes a member, before the step
+ * that must not be repeated blindly, and in the middle of a file transfer. The run must still reach its verified end.
  */
 import { randomBytes } from 'node:crypto';
 import { existsSync, statSync, truncateSync, writeFileSync } from 'node:fs';
@@ -17,10 +17,22 @@ import type { HoldPoint } from './child.ts';
 /** Lockstep continues an interrupted run by itself only three times. Otherwise this is refused, and changes nothing. */
 const RESUME = 'resume retry';
 
+/**
+ * After these kills, Lockstep waits for the step's timeout before it concludes that the step did not run. They are
+ * therefore limited to the steps that matter most.
+ */
+const SLOW_KILLS: readonly HoldPoint[] = [
+  { failpoint: 'after-intent', step: '3-rewrite-raft' },
+  { failpoint: 'mid-transfer', step: '5-receive-file' },
+  { failpoint: 'after-intent', step: '3-remove-member' },
+  { failpoint: 'after-intent', step: '3-reset-database' },
+  { failpoint: 'after-intent', step: '4-install-certificate' },
+];
+
 function listKillPoints({ steps }: DataOf<'plan'>): readonly HoldPoint[] {
   const changing = new Set(steps.filter(({ effect }) => effect !== 'read').map(({ id }) => id));
   return [...changing].flatMap((step): readonly HoldPoint[] => [
-    { failpoint: step.endsWith('receive-file') ? 'mid-transfer' : 'after-intent', step },
+    ...SLOW_KILLS.filter((point) => point.step === step),
     { failpoint: 'after-exec', step },
   ]);
 }
@@ -29,15 +41,16 @@ afterEach(killConsoles);
 
 describe.skipIf(process.platform !== 'linux')('on the simulator', () => {
   test.each([
-    { access: 'restricted', ...REMOVAL },
-    { access: 'shell', ...RECOVERY_OF_FIVE },
-    { access: 'restricted', ...RESYNC },
-    { access: 'shell', ...RENEWAL_IN_TIME },
-    { access: 'restricted', ...RENEWAL_AFTER_EXPIRY },
-  ] as const)('$scenario is resolved in $access mode despite a kill at every step', async ({ access, ...disaster }) => {
+    { access: 'restricted', kills: 6, ...REMOVAL },
+    { access: 'shell', kills: 11, ...RECOVERY_OF_FIVE },
+    { access: 'restricted', kills: 6, ...RESYNC },
+    { access: 'shell', kills: 5, ...RENEWAL_IN_TIME },
+    { access: 'restricted', kills: 7, ...RENEWAL_AFTER_EXPIRY },
+  ] as const)('$scenario is resolved in $access mode despite $kills kills', async ({ access, kills, ...disaster }) => {
     const cluster = await openSimulatedConsole(access, disaster.scenario);
     const run = await requestRun(cluster, disaster);
     const points = [...listKillPoints(run.plan), { failpoint: 'before-verify' } as const];
+    expect(points).toHaveLength(kills);
     for (const [index, point] of points.entries()) {
       const held = await holdAt(cluster, point, index === 0 ? disaster.approval : RESUME);
       await held.kill();
