@@ -57,15 +57,29 @@ export function listClosedSegments(disk: MemberDisk): readonly string[] {
   return disk.list(GLOBAL_DIR).filter((name) => CLOSED_SEGMENT_NAME.test(name));
 }
 
+/** A daemon in a crash loop reads the same files at every start, and decoding them is most of its work. */
+const lastRead = new WeakMap<MemberDisk, { readonly content: string; readonly log: RaftLog | string }>();
+
 /** Reads the snapshot and the closed segments. Returns dqlite's error instead if one of them is damaged. */
 function readClosedLog(disk: MemberDisk): RaftLog | string {
-  const snapshot = disk.list(GLOBAL_DIR).findLast((name) => SNAPSHOT_NAME.test(name));
-  let log = snapshot === undefined ? EMPTY_LOG : parseJsonAs(disk.read(`${GLOBAL_DIR}/${snapshot}`), isLog);
+  const names = disk.list(GLOBAL_DIR).filter((name) => CLOSED_SEGMENT_NAME.test(name) || SNAPSHOT_NAME.test(name));
+  const files = new Map(names.map((name) => [name, disk.readBytes(`${GLOBAL_DIR}/${name}`) ?? Buffer.alloc(0)]));
+  const content = [...files].map(([name, bytes]) => name + bytes.toString('latin1')).join();
+  const last = lastRead.get(disk);
+  const log = last?.content === content ? last.log : decodeLog(files);
+  lastRead.set(disk, { content, log });
+  return log;
+}
+
+function decodeLog(files: ReadonlyMap<string, Buffer>): RaftLog | string {
+  const snapshot = [...files.keys()].findLast((name) => SNAPSHOT_NAME.test(name));
+  let log = snapshot === undefined ? EMPTY_LOG : parseJsonAs(files.get(snapshot)?.toString() ?? null, isLog);
   if (log === null) return `load snapshot ${snapshot ?? ''}: decompress failed`;
-  for (const name of listClosedSegments(disk)) {
+  for (const [name, bytes] of files) {
+    if (!CLOSED_SEGMENT_NAME.test(name)) continue;
     const [first = 0, last = 0] = name.split('-').map(Number);
     if (first > log.index + 1) return `closed segment ${name} is past last snapshot ${snapshot ?? 'snapshot-0-0-0'}`;
-    const { entries, error } = decodeSegment(disk.readBytes(`${GLOBAL_DIR}/${name}`) ?? Buffer.alloc(0));
+    const { entries, error } = decodeSegment(bytes);
     if (error !== null) return `load closed segment ${name}: ${error}`;
     const expected = last - first + 1;
     if (entries.length !== expected) {
