@@ -8,7 +8,14 @@ import { CERTIFICATE_REPAIR, RENEWAL_AFTER_EXPIRY, RENEWAL_IN_TIME } from './sup
 import { RECOVERY_OF_FIVE, RECOVERY_OF_THREE, REMOVAL, RESYNC } from './support/disasters.ts';
 import { countImpacts, expectMembers, expectRunState, listInstancePids, listProblems } from './support/disasters.ts';
 import { requestRun, resolveDisaster, typeAs } from './support/disasters.ts';
-import { openSimulatedConsole } from './support/simulated-console.ts';
+import { openSimulatedConsole, type SimulatedConsole } from './support/simulated-console.ts';
+
+/** A command that gives members up is named in the instructions, but is never the step's own command or button. */
+async function expectLastResort(cluster: SimulatedConsole, request: string): Promise<void> {
+  const { remediation } = requireLastData(await typeAs(cluster, 'alice', 'status'), 'status');
+  expect(remediation.map(({ instructions }) => instructions).join('\n')).toContain(request);
+  expect(remediation.map(({ lockstep }) => lockstep)).not.toContain(request);
+}
 
 describe.skipIf(process.platform !== 'linux')('on the simulator', () => {
   // The kill tests in test/matrix run the same operations, each in the other access mode.
@@ -37,6 +44,7 @@ describe.skipIf(process.platform !== 'linux')('on the simulator', () => {
 
   test('remove needs the name of the dead member, and leaves only its entry in clusters.yaml', async () => {
     const cluster = await openSimulatedConsole('shell', REMOVAL.scenario);
+    await expectLastResort(cluster, REMOVAL.request);
     const run = await requestRun(cluster, REMOVAL);
     const refusal = requireLastData(await typeAs(cluster, 'bob', 'approve'), 'refusal');
     expect(refusal.reasons).toMatchObject([{ code: 'confirm-dead' }]);
@@ -47,15 +55,16 @@ describe.skipIf(process.platform !== 'linux')('on the simulator', () => {
   });
 
   test('the survivor with the newest log is recovered, and the other gets a copy', async () => {
-    await resolveDisaster(await openSimulatedConsole('restricted', RECOVERY_OF_FIVE.scenario), RECOVERY_OF_FIVE);
+    const cluster = await openSimulatedConsole('restricted', RECOVERY_OF_FIVE.scenario);
+    await expectLastResort(cluster, RECOVERY_OF_FIVE.request);
+    await resolveDisaster(cluster, RECOVERY_OF_FIVE);
   });
 
   test('after a quorum recovery, both dead members are removed and the survivor is healthy', async () => {
     const cluster = await openSimulatedConsole('restricted', RECOVERY_OF_THREE.scenario);
     await resolveDisaster(cluster, RECOVERY_OF_THREE);
     for (const member of ['m2', 'm3']) {
-      const { remediation } = requireLastData(await typeAs(cluster, 'alice', 'status'), 'status');
-      expect(remediation.map(({ instructions }) => instructions).join()).toContain(`remove rehearsal ${member}`);
+      await expectLastResort(cluster, `remove rehearsal ${member}`);
       await typeAs(cluster, 'alice', `remove rehearsal ${member}`);
       expectRunState(await typeAs(cluster, 'bob', `approve --confirm-dead ${member}`), 'succeeded');
     }

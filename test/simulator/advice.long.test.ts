@@ -33,6 +33,7 @@ import { type AdvisedCluster, type CommandResult, followAdvice } from '../contra
 import { formatConsoleResult, requireLastData, runConsole } from '../lab/support/console.ts';
 import { SILENT_LOG } from '../support/silent-log.ts';
 import { expectWorking, FAULT_CASES, injectFaults, INSPECTION, listRepairs, type PlacedFault } from './faults.ts';
+import { OPERATION_CASES } from './faults.ts';
 
 /** How much simulated time a daemon that can start needs to become ready, including a retry to find a leader. */
 const START_MS = 5000;
@@ -147,7 +148,9 @@ async function withFaults<T>(
   }
 }
 
-test.for(FAULT_CASES.filter(([, faults]) => faults.length === 1))('the advice resolves %s', ([, faults]) =>
+const CASES = [...FAULT_CASES.filter(([, faults]) => faults.length === 1), ...OPERATION_CASES];
+
+test.for(CASES)('the advice resolves %s', ([, faults]) =>
   withFaults(faults, async (cluster, world) => {
     expect(await followAdvice(cluster, 'lockstep')).not.toEqual([]);
     expectWorking(world);

@@ -10,6 +10,7 @@ import type { SimulatedMember } from '../../src/simulator/model/types.ts';
 import { startSockets, startUnit } from '../../src/simulator/model/unit.ts';
 import { requireMember, type World } from '../../src/simulator/model/world.ts';
 import type { ScenarioActions } from '../../src/simulator/scenario-actions.ts';
+import { findScenario } from '../../src/simulator/scenarios.ts';
 import { FAULTS, type Fault, type ManualRepair } from '../contract/follow-advice.ts';
 
 type FaultInjector = (actions: ScenarioActions, member: SimulatedMember) => void;
@@ -72,7 +73,7 @@ function removeStoppedMember(actions: ScenarioActions, member: SimulatedMember):
   });
 }
 
-type SimulatedFault = Fault | 'version skew';
+type SimulatedFault = Fault | 'version skew' | 'expired certificate';
 export type PlacedFault = readonly [fault: SimulatedFault, member: string];
 
 interface FaultModel {
@@ -100,6 +101,12 @@ const MODELS: Readonly<Record<SimulatedFault, FaultModel>> = {
     repair: ['fix-storage-pool', { poolMissing: false }],
   },
   'wrong certificate': { inject: replaceCertificate },
+  'expired certificate': {
+    inject(actions) {
+      findScenario('certificate-expired')?.play(actions);
+      actions.advanceSeconds(5);
+    },
+  },
   'damaged raft segment': { inject: damageRaftSegment },
   'full disk': { inject: fillDisk, repair: ['free-disk-space', { freeBytes: 2 ** 35 }] },
   firewall: { inject: blockClusterPort, repair: ['open-cluster-port', { firewalled: false }] },
@@ -124,9 +131,13 @@ const EXCLUSIVE: readonly (readonly [SimulatedFault, SimulatedFault])[] = [
   ['stopped daemon', 'frozen daemon'],
 ];
 
+function nameCase(faults: readonly PlacedFault[]): readonly [string, readonly PlacedFault[]] {
+  return [faults.map(([fault, member]) => `${fault} on ${member}`).join(', '), faults];
+}
+
 /** Each fault on the leader, and each pair on one member and on two. The latter usually costs the cluster its quorum. */
 export const FAULT_CASES = ALL_FAULTS.flatMap((first, index): readonly (readonly PlacedFault[])[] => [
-  // LXD's first member cannot simply discard its database, so that repair is left to a person.
+  // LXD's first member cannot simply discard its database, so only `resync` repairs it.
   [[first, first === 'damaged raft segment' ? 'm2' : 'm1']],
   ...ALL_FAULTS.slice(index + 1).flatMap((second) => {
     const isExclusive = EXCLUSIVE.some(([a, b]) => a === first && b === second);
@@ -135,7 +146,27 @@ export const FAULT_CASES = ALL_FAULTS.flatMap((first, index): readonly (readonly
       [second, member],
     ]);
   }),
-]).map((faults) => [faults.map(([fault, member]) => `${fault} on ${member}`).join(', '), faults] as const);
+]).map(nameCase);
+
+/** Faults for which the advice has no shell commands but names an operation, and pairs that need two operations. */
+export const OPERATION_CASES = (
+  [
+    [['damaged raft segment', 'm1']],
+    [['expired certificate', 'm1']],
+    [
+      ['expired certificate', 'm1'],
+      ['stopped daemon', 'm2'],
+    ],
+    [
+      ['wrong certificate', 'm3'],
+      ['damaged raft segment', 'm3'],
+    ],
+    [
+      ['damaged raft segment', 'm3'],
+      ['stopped daemon', 'm2'],
+    ],
+  ] satisfies (readonly PlacedFault[])[]
+).map(nameCase);
 
 export function injectFaults(actions: ScenarioActions, faults: readonly PlacedFault[]): void {
   for (const [fault, name] of faults) MODELS[fault].inject(actions, actions.member(name));
