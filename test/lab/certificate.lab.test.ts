@@ -42,8 +42,9 @@ const API_STEPS = [
   'update-certificate',
   'await-certificate',
 ];
+/** A step is sent at most three times, so a run would pause if a third attempt were interrupted. */
 const FAILPOINTS_DURING: Readonly<Record<string, readonly HoldPoint['failpoint'][]>> = {
-  'receive-file': ['after-intent', 'mid-transfer', 'after-exec'],
+  'receive-file': ['after-intent', 'mid-transfer'],
   'update-certificate': ['after-intent', 'after-exec', 'before-look'],
   'await-certificate': ['after-exec', 'before-look'],
 };
@@ -202,7 +203,10 @@ test('replaces a certificate that expired while the daemons were running, in she
   const haveFailed = async (): Promise<boolean> =>
     (await Promise.all(ALL.map((member) => journalContains(lab, member, 'certificate has expired')))).includes(true);
   await lab.waitUntil('a connection has failed', haveFailed);
-  const end = await runWithKills(RENEW, around('install-certificate'));
+  const end = await runWithKills(RENEW, [
+    { failpoint: 'after-exec', step: 'receive-file' },
+    ...around('install-certificate'),
+  ]);
   await expectHealthy(end);
   await expectKeyKeptSecret(end);
 });
