@@ -9,7 +9,7 @@ import { mayHaveRun, requireStepRecord, type Step } from '../../domain/run/steps
 import { formatStageTitle } from '../../messages/plans/stages.ts';
 import { formatRefusalReason } from '../../messages/refusals/index.ts';
 import { checkPermission } from '../admission/permission.ts';
-import { buildPlanInput, reprobeForPlan } from '../reprobe.ts';
+import { buildPlanInput, reprobeForPlan, type RunSnapshot } from '../reprobe.ts';
 import type { RunContext } from '../run-context.ts';
 
 const PROBE_INTERVAL_MS = 1_000;
@@ -21,6 +21,19 @@ export interface ClosedGate {
 
 /** `interrupted` means that an abort was requested or the process is shutting down. */
 type GateResult = { readonly kind: 'open' | 'interrupted' } | ClosedGate;
+
+const PROBES_IN_PROGRESS = new WeakMap<RunContext, Promise<RunSnapshot>>();
+
+/**
+ * The parallel steps of a stage share one probe. A member runs one command at a time, so with a probe for each, the first
+ * step would wait behind the other steps' probes until it is too late to send it.
+ */
+function joinProbe(context: RunContext, run: Run): Promise<RunSnapshot> {
+  const probe =
+    PROBES_IN_PROGRESS.get(context) ?? reprobeForPlan(context, run).finally(() => PROBES_IN_PROGRESS.delete(context));
+  PROBES_IN_PROGRESS.set(context, probe);
+  return probe;
+}
 
 /** Probes until the gate of the step's stage is open, or its time is up. */
 export async function awaitGate(context: RunContext, run: Run, step: Step): Promise<GateResult> {
@@ -36,7 +49,7 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
   }
   const deadline = deps.clock.monotonicMs() + gate.waitS * 1000;
   for (;;) {
-    const input = { ...buildPlanInput(context, run, await reprobeForPlan(context, run)), approved: run.plan };
+    const input = { ...buildPlanInput(context, run, await joinProbe(context, run)), approved: run.plan };
     if (draining.aborted || (await journal.read()).abortRequestedBy !== null) return { kind: 'interrupted' };
     const blockers = checkStageGate(input, operation, gate, member);
     if (blockers.length === 0) return { kind: 'open' };

@@ -1,0 +1,33 @@
+/** Tests how often a gated stage with several members probes the cluster. */
+import { expect, test } from 'vitest';
+import { createEngineFixture } from '../support/engine-fixture.ts';
+import { buildRaft } from '../support/maintenance.ts';
+import { RUN } from '../support/planning.ts';
+
+test("the steps of a stage share one probe, so that none waits on its member behind the others' probes", async () => {
+  const { runner, world, failpoints, time, run } = await createEngineFixture({
+    daemon: 'stopped',
+    operation: { name: 'restart', members: [], options: {} },
+    prepare(cluster) {
+      for (const member of cluster.members)
+        Object.assign(member, { row: 387, facts: { raft: buildRaft('voter', 'voter', 'voter') } });
+    },
+  });
+  const { probe } = world.prober;
+  let probes = 0;
+  world.prober.probe = async () => {
+    probes += 1;
+    await time.timers.sleep(1_000);
+    return probe();
+  };
+  const probesBeforeStart: number[] = [];
+  failpoints.arm('before-running', () => {
+    probes = 0;
+  });
+  failpoints.arm('before-intent', (step) => {
+    if (step.id.endsWith('start')) probesBeforeStart.push(probes);
+  });
+  await runner.start(RUN);
+  expect((await run()).state).toBe('succeeded');
+  expect(probesBeforeStart).toEqual([1, 1, 1]);
+});
