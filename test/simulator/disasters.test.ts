@@ -145,7 +145,7 @@ test('a forced removal deletes the records of the member, which is rejected when
   expect(removeMember(simulation.world, state, 'm3')).toBe(true);
   expect(listNodeRows(state.database).map(({ name }) => name)).toEqual(['m1', 'm2']);
   for (const table of ['storage_volumes', 'images']) expect(state.database[table]?.rows).toEqual([]);
-  expect(listRoles(simulation, 'm2').toSorted()).toEqual([VOTER, SPARE]);
+  expect(listRoles(simulation, 'm2').toSorted((a, b) => a - b)).toEqual([VOTER, SPARE]);
 
   powerOn(simulation.world, simulation.member('m3'));
   simulation.advanceSeconds(30);

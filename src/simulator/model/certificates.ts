@@ -21,7 +21,7 @@ gtZhrANtDCnegwSHWA73K3kjUdyY5/VyWx900ZPuXanoCQ==
 -----END CERTIFICATE-----
 `;
 
-export const FIRST_KEY_PAIR = createKeyPair({
+const FIRST_KEY_PAIR = createKeyPair({
   serial: 1,
   notBefore: Date.parse('2020-01-01'),
   notAfter: Date.parse('2099-12-31'),

@@ -17,7 +17,7 @@ export function serveDisasterRecovery(context: ToolContext, { method, path, body
   if (method === 'PUT' && url.pathname === '/1.0/cluster/certificate') return putCertificate(context, body);
   if (method !== 'DELETE') return null;
   if (url.pathname.startsWith('/1.0/cluster/members/')) {
-    if (url.searchParams.get('force') !== '1') return refuse(500, `Node still has the following instances`);
+    if (url.searchParams.get('force') !== '1') return refuse(500, 'The simulator removes a member only by force');
     return removeMember(world, group, name) ? DONE : refuse(404, 'Cluster member not found');
   }
   if (!url.pathname.startsWith('/internal/cluster/raft-node/')) return null;
