@@ -96,7 +96,10 @@ function buildPlan(context: PlannerContext, request: OperationRequest, stepTypes
     instancesStopped: rules.instancesStopped?.(context, request) ?? 0,
     warnings: rules.warnings?.(context, request) ?? [],
     around: { keep, olderThanMs },
-    facts: collectPlanFacts(input.observation, input.diagnosis),
+    // A dump on disk can predate the last join, so its member list may differ as soon as the run has started LXD.
+    facts: collectPlanFacts(input.observation, input.diagnosis).filter(
+      ({ of }) => of !== 'rows' || input.diagnosis.rows?.source === 'live',
+    ),
   };
 }
 

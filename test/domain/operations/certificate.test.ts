@@ -219,6 +219,12 @@ describe('after approval', () => {
     ]);
   });
 
+  test('is bound to the member list only if that was read live, because a dump on disk may be outdated', () => {
+    const hasMemberList = (state: State) =>
+      requirePlan(plan(Array(3).fill(state))).facts.some(({ of }) => of === 'rows');
+    expect([{}, LOCKED_OUT].map(hasMemberList)).toEqual([true, false]);
+  });
+
   test('uses the API only while all members are online with one certificate', () => {
     const approved = requirePlan(plan([{}, {}, {}]));
     expect(listGateReasons(approved, 'update-certificate', [{}, {}, {}])).toEqual([]);
