@@ -66,7 +66,7 @@ test.each([
     expect(entries.some((text) => text.startsWith('BREAK-GLASS') && text.includes('the board of m3 is burnt'))).toBe(
       true,
     );
-    expect(entries.some((text) => text.includes('lxc cluster remove --force m3'))).toBe(true);
+    expect(entries.some((text) => text.includes('with the remove command'))).toBe(true);
 
     expect(await readNodeRows(lab, 'm1')).toEqual(
       ['m1', 'm2', 'm3'].map((name) => ({ name, schema: 60, extensions: testCase.count })),
