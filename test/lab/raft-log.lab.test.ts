@@ -40,7 +40,7 @@ async function askDqliteForLastIndex(member: string): Promise<number> {
   const newest = await lab.must(
     member,
     `set -e; mkdir /tmp/copy; cp -a --sparse=always ${DATA}/database /tmp/copy/
-    echo yes | LXD_DIR=/tmp/copy /snap/lxd/current/bin/lxd cluster recover-from-quorum-loss >/dev/null
+    echo yes | LXD_DIR=/tmp/copy /lab/commands/run-lxd cluster recover-from-quorum-loss >/dev/null
     ls /tmp/copy/database/global | grep '^[0-9]' | tail -n 1; rm -r /tmp/copy`,
   );
   return Number(newest.slice(0, 16)) - 1;

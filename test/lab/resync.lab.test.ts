@@ -50,10 +50,15 @@ async function stopDaemon(member: string): Promise<void> {
   await lab.waitUntil(`LXD on ${member} has stopped`, isStopped);
 }
 
+/** LXD 6 creates a project through the API only if it reaches every member. */
+async function addProject(member: string, name: string): Promise<void> {
+  await lab.must(member, `lxd sql global "INSERT INTO projects (name, description) VALUES ('${name}', '')"`);
+}
+
 /** Leaves the daemon crash-looping. The project `meanwhile` exists only on the other members. */
 async function damage(member: string, command: string): Promise<void> {
   await stopDaemon(member);
-  await lab.must('m3', 'lxc project create meanwhile');
+  await addProject('m3', 'meanwhile');
   await lab.must(member, `cd ${DATABASE}/global && ${command}`);
   await lab.must(member, 'systemctl start snap.lxd.daemon.unix.socket snap.lxd.daemon.service');
   const hasFailed = async (): Promise<boolean> =>
@@ -71,8 +76,8 @@ async function expectResynced(member: string, end: ConsoleResult): Promise<void>
   expect(await lab.must(member, `cd ${COMMON}/lockstep/${run.run} && sha256sum -c database.tgz.sha256`)).toMatch(/OK/);
   // Without m3, a write needs the member's own log.
   await stopDaemon('m3');
-  await lab.must(member, 'lxc project create afterwards');
-  expect(await lab.must(member, 'lxc project list -f csv')).toContain('meanwhile');
+  await addProject(member, 'afterwards');
+  expect(await lab.must(member, 'lxd sql global "SELECT name FROM projects"')).toContain('meanwhile');
 }
 
 test('replaces a truncated segment, although Lockstep is killed at each failpoint of the reset', async () => {
