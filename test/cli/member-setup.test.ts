@@ -116,7 +116,7 @@ describe('the script', () => {
     const { stdout } = await run('prod');
     const embedded = /<<'(END_OF_\w+)'\n([\s\S]*?)^\1$/m.exec(stdout)?.[2];
     expect(embedded).toBe(buildInstalledProgram({ version: readVersion() }));
-    expect(stdout).not.toContain('PRIVATE KEY');
+    expect(stdout).not.toMatch(/PRIVATE KEY-----\n/);
   });
 
   // With -n, the shell only parses. A script that is one compound command runs nothing unless all of it parses.

@@ -42,7 +42,10 @@ describe('cluster certificate', () => {
     expect(probe(root).clusterCertificate).toBeNull();
     root.put(`${SNAP_COMMON_DIR}/lxd/cluster.crt`, '');
     expect(probe(root).clusterCertificate).toBeNull();
-    expect(buildCallScript(PROBE_CALL)).not.toContain('cluster.key');
+    // The probe only tests whether a supplied key exists.
+    expect(buildCallScript(PROBE_CALL).replaceAll(/\[ -[ef] "\$LOCKSTEP_DIR\/new-cluster\.key" \]/g, '')).not.toContain(
+      'cluster.key',
+    );
   });
 });
 
