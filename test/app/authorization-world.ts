@@ -294,7 +294,11 @@ const LETTERS: Readonly<Record<string, string>> = {
   'unknown-member': 'h',
   'unknown-run': 'h',
   'unknown-incident': 'h',
+  // The planner's refusals show that the request was authorized.
   'nothing-to-do': 'y',
+  'quorum-lost': 'y',
+  'quorum-not-lost': 'y',
+  'probe-incomplete': 'y',
   'missing-argument': 'h',
   'bad-argument': 'h',
 };

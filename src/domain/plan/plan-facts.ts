@@ -19,6 +19,24 @@ export function collectPlanFacts(observation: ClusterObservation, diagnosis: Dia
 }
 
 /**
+ * An operation takes no facts from a dump on disk. A dump can predate the last join, so it would differ from the live
+ * database as soon as that stops or starts responding.
+ */
+export function collectOperationFacts(observation: ClusterObservation, diagnosis: Diagnosis): readonly PlanFact[] {
+  return collectPlanFacts(observation, diagnosis.rows?.source === 'live' ? diagnosis : { ...diagnosis, rows: null });
+}
+
+/** Lists those of a plan's facts that have changed. */
+export function listChangedPlanFacts(
+  { operation }: { readonly operation?: unknown },
+  facts: readonly PlanFact[],
+  { observation, diagnosis }: { readonly observation: ClusterObservation; readonly diagnosis: Diagnosis },
+): readonly ChangedFact[] {
+  const collect = operation === undefined ? collectPlanFacts : collectOperationFacts;
+  return listChangedFacts(facts, collect(observation, diagnosis));
+}
+
+/**
  * Returns a plan's stored facts. The list is empty for plans from older Lockstep versions, which stored facts as text
  * or not at all.
  */

@@ -6,7 +6,7 @@ import type { AccessProblem } from '../message-params/member-access.ts';
 import type { OperationRequest, PlannedOperation } from '../message-params/operations.ts';
 import { getOperationRules } from '../operations/index.ts';
 import type { Baseline } from '../plan/baseline.ts';
-import { collectPlanFacts } from '../plan/plan-facts.ts';
+import { collectOperationFacts } from '../plan/plan-facts.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { StepTraitsByKind } from '../plan/step-type.ts';
 import type { StageGate } from '../plan/step.ts';
@@ -96,10 +96,7 @@ function buildPlan(context: PlannerContext, request: OperationRequest, stepTypes
     instancesStopped: rules.instancesStopped?.(context, request) ?? 0,
     warnings: rules.warnings?.(context, request) ?? [],
     around: { keep, olderThanMs },
-    // A dump on disk can predate the last join, so its member list may differ as soon as the run has started LXD.
-    facts: collectPlanFacts(input.observation, input.diagnosis).filter(
-      ({ of }) => of !== 'rows' || input.diagnosis.rows?.source === 'live',
-    ),
+    facts: collectOperationFacts(input.observation, input.diagnosis),
   };
 }
 

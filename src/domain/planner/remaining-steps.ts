@@ -7,7 +7,7 @@ import type { PatchParams, StepKind } from '../enums/step-kinds.ts';
 import type { MemberAssessment } from '../diagnosis/types.ts';
 import type { PlanFact } from '../message-params/plan.ts';
 import type { StepMismatchParams } from '../message-params/run-details.ts';
-import { listChangedFacts, getStoredFacts, collectPlanFacts } from '../plan/plan-facts.ts';
+import { getStoredFacts, listChangedPlanFacts } from '../plan/plan-facts.ts';
 import type { Run } from '../run/run.ts';
 import { type RunStep, listRunSteps } from '../run/steps.ts';
 import type { ProbeResult } from './inconclusive.ts';
@@ -87,7 +87,7 @@ function checkFacts({ run, steps, observation, diagnosis }: RemainingStepsContex
   const expected = getStoredFacts(run.plan)
     .filter(({ of, about }) => FIXED_FACTS.has(of) || (BUILD_FACTS.has(of) && !changingMembers.has(about)))
     .filter(({ of }) => of !== 'rows' || !mayRowsDiffer);
-  const [changed] = listChangedFacts(expected, collectPlanFacts(observation, diagnosis));
+  const [changed] = listChangedPlanFacts(run.plan, expected, { observation, diagnosis });
   return changed === undefined ? null : { of: 'fact', ...changed };
 }
 

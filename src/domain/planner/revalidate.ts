@@ -5,7 +5,7 @@
 import { canonicalJson } from '../common/canonical-json.ts';
 import type { Diagnosis } from '../diagnosis/types.ts';
 import type { PlanChangeParams } from '../message-params/run-details.ts';
-import { listChangedFacts, getStoredFacts, collectPlanFacts } from '../plan/plan-facts.ts';
+import { getStoredFacts, listChangedPlanFacts } from '../plan/plan-facts.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { StepTraitsByKind } from '../plan/step-type.ts';
 import type { PlanStep } from '../plan/step.ts';
@@ -37,8 +37,8 @@ export function mayRowsBeStale(diagnosis: Diagnosis): boolean {
 
 /** `input` must combine the plan's original request with a fresh probe. */
 export function revalidatePlan(approved: Plan, input: PlanInput, stepTypes: StepTraitsByKind): RevalidationResult {
-  const { observation, diagnosis } = input;
-  const [changed] = listChangedFacts(getStoredFacts(approved), collectPlanFacts(observation, diagnosis));
+  const { diagnosis } = input;
+  const [changed] = listChangedPlanFacts(approved, getStoredFacts(approved), input);
   if (changed !== undefined) {
     const mayBeTransient = FROM_DATABASE.has(changed.was.of) && mayRowsBeStale(diagnosis);
     return { kind: 'changed', what: { of: 'other-fact', ...changed }, mayBeTransient };

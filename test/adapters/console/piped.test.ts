@@ -49,7 +49,7 @@ describe('tab completion', () => {
     ['recover prod --strategy patch', ['patch-in-place ']],
     [
       'recover prod --dry-run --',
-      ['--strategy ', '--to ', '--of ', '--instances ', '--at ', '--reason ', '--take-over '],
+      ['--strategy ', '--to ', '--of ', '--instances ', '--dead ', '--at ', '--reason ', '--take-over '],
     ],
     ['help wa', ['warnings ', 'wait ', 'watch ']],
     ['nonsense x', []],

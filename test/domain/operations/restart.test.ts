@@ -5,6 +5,7 @@ import { ok } from '../../../src/domain/common/result.ts';
 import type { OperationRequest } from '../../../src/domain/message-params/operations.ts';
 import type { MaintenanceObservation } from '../../../src/domain/observation/maintenance-facts.ts';
 import type { ClusterObservation, MemberFacts } from '../../../src/domain/observation/observation.ts';
+import { getStoredFacts, listChangedPlanFacts } from '../../../src/domain/plan/plan-facts.ts';
 import type { Plan } from '../../../src/domain/plan/plan.ts';
 import { findFirstStepOperation } from '../../../src/domain/planner/first-step.ts';
 import { checkStageGate, planOperation } from '../../../src/domain/planner/plan-operation.ts';
@@ -231,6 +232,18 @@ describe('the gates', () => {
     expect(askGate(approved, observe([ONLINE, HUNG, ONLINE]))).toEqual([]);
     expect(askGate(approved, observe([ONLINE, ONLINE, ONLINE]))).toEqual(['restart-recovered']);
   });
+});
+
+test('an operation is compared with the live member list, and not with a dump on disk', () => {
+  const observation = observe([ONLINE, ONLINE, ONLINE]);
+  const approved = requirePlan(plan(observation));
+  const diagnosis = diagnose(observation, RELEASES);
+  const listChanges = (source: 'live' | 'disk') => {
+    const rows = { ...diagnosis.rows!, source, rows: diagnosis.rows!.rows.slice(0, 1) };
+    return listChangedPlanFacts(approved, getStoredFacts(approved), { observation, diagnosis: { ...diagnosis, rows } });
+  };
+  expect(listChanges('live').map(({ was }) => was.of)).toEqual(['rows']);
+  expect(listChanges('disk')).toEqual([]);
 });
 
 describe('a member that was declared dead', () => {
