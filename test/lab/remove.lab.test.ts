@@ -78,8 +78,14 @@ function listInstances(member: string): Promise<readonly string[]> {
   return select(member, "i.name || '@' || n.name", 'instances i JOIN nodes n ON n.id = i.node_id');
 }
 
+/** The lab's `lxc` is that of LXD 5.0, whose subcommands do not understand every answer of LXD 6. */
+function post(member: string, path: string, body: object): Promise<string> {
+  return lab.must(member, `lxc query --wait -X POST -d '${JSON.stringify(body)}' '/1.0/${path}'`);
+}
+
 function createInstance(name: string, member: string): Promise<string> {
-  return lab.must(member, `lxc init --empty ${name} --storage local --target ${member}`);
+  const devices = { root: { type: 'disk', path: '/', pool: 'local' } };
+  return post(member, `instances?target=${member}`, { name, source: { type: 'none' }, devices });
 }
 
 /** Records that these instances are on a Ceph pool, and gives LXD's driver the tools that it looks for. */
@@ -156,11 +162,10 @@ const UNTIL_SENT = ['before-intent', 'after-intent', 'before-look', 'after-exec'
 test('removes the dead leader, which is not configured, although Lockstep is killed at every failpoint', async () => {
   const survivors = ['m2', 'm3'];
   await Promise.all([createInstance('lost', 'm1'), createInstance('shared', 'm1'), createInstance('kept', 'm2')]);
-  await lab.must(
-    'm1',
-    `set -e; lxc snapshot lost snap0; lxc snapshot shared snap0; lxc storage volume create local data --target m1
-    lxc query --wait -X POST -d '{"name":"backup0"}' /1.0/instances/shared/backups`,
-  );
+  await post('m1', 'instances/lost/snapshots', { name: 'snap0' });
+  await post('m1', 'instances/shared/snapshots', { name: 'snap0' });
+  await post('m1', 'instances/shared/backups', { name: 'backup0' });
+  await post('m1', 'storage-pools/local/volumes/custom?target=m1', { name: 'data' });
   await moveToSharedPool('m1', 'shared');
   expect(await lab.must('m2', 'lxc query /1.0/cluster/members/m1')).toContain('database-leader');
   const workloads = await readMemberPids(lab, survivors);
@@ -290,4 +295,21 @@ test('removes a raft entry that has lost its row and its name', async () => {
   ]);
   expectState(end, 'succeeded');
   await expectOnlyMembers(['m1', 'm2']);
+});
+
+test('removes both dead members after a quorum recovery', async () => {
+  await Promise.all(ALL.map((member) => createInstance(`on-${member}`, member)));
+  const [before] = await readMemberPids(lab, ['m1']);
+  await Promise.all([lab.powerOff('m2'), lab.powerOff('m3')]);
+  const hasNoLeader = async (): Promise<boolean> =>
+    (await lab.sh('m1', 'timeout 3 lxd sql global "SELECT 1"')).code !== 0;
+  await lab.waitUntil('m1 has no leader', hasNoLeader);
+  const recovery = asAlice('recover lab --dead m2,m3', '/as bob', 'approve --confirm-dead m2,m3');
+  expectState(await runConsole(recovery), 'succeeded');
+  expectState(await runConsole(await requestRemoval('m2')), 'succeeded');
+  expect(await listInstances('m1')).toEqual(['on-m1@m1', 'on-m3@m3']);
+  expectState(await runConsole(await requestRemoval('m3')), 'succeeded');
+  await expectOnlyMembers(['m1']);
+  expect(await listInstances('m1')).toEqual(['on-m1@m1']);
+  expect(await readMemberPids(lab, ['m1'])).toMatchObject([{ instances: before?.instances }]);
 });
