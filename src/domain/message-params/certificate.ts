@@ -28,7 +28,7 @@ export interface CertificateDetails {
 }
 
 export interface CertificateTypes {
-  readonly options: Record<never, never>;
+  readonly options: object;
   readonly details: CertificateDetails;
 }
 
@@ -50,6 +50,6 @@ export interface CertificateRefusals {
   'certificate-not-only': { readonly member: MemberName; readonly members: Members };
   /** Nothing shows that these hosts, which would receive the private key, belong to the source's cluster. */
   'certificate-stranger': { readonly members: Members; readonly source: MemberName };
-  'certificate-mixed': Record<never, never>;
+  'certificate-mixed': object;
   'certificate-not-in-use': { readonly member: MemberName };
 }

@@ -14,7 +14,7 @@ export interface RecoverQuorumDetails {
 }
 
 export interface RecoverQuorumTypes {
-  readonly options: Record<never, never>;
+  readonly options: object;
   readonly details: RecoverQuorumDetails;
 }
 
@@ -22,7 +22,7 @@ export interface RecoverQuorumTypes {
 export type DeadMemberSign = 'ssh-answers' | 'lxd-running' | 'lxd-enabled' | 'instances' | 'unread';
 
 export interface RecoverQuorumRefusals {
-  'quorum-no-survivor': Record<never, never>;
+  'quorum-no-survivor': object;
   'quorum-unnamed': { readonly members: Members };
   /** Raft members that are not in the configuration, by name or address. Untrusted member output. */
   'quorum-unconfigured': { readonly names: readonly string[] };
@@ -49,7 +49,7 @@ export interface RecoverQuorumRefusals {
   'quorum-logs-empty': { readonly members: Members };
   'quorum-source-outdated': { readonly source: MemberName; readonly newest: MemberName; readonly isRewritten: boolean };
   'quorum-not-rejoined': { readonly member: MemberName };
-  'quorum-leader-unclear': Record<never, never>;
+  'quorum-leader-unclear': object;
 }
 
 /** Where the survivors stand in a quorum recovery that has paused or ended early. */

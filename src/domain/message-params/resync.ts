@@ -2,7 +2,7 @@
 import type { MemberName } from '../common/ids.ts';
 
 export interface ResyncTypes {
-  readonly options: { readonly [name: string]: never };
+  readonly options: object;
   readonly details: {
     /** The online members, which keep the database available. */
     readonly online: readonly MemberName[];

@@ -43,22 +43,13 @@ function getMember({ members }: Resync): string {
 }
 
 function formatStageTitle(member: string, { steps, gate }: PlanStage): string | null {
-  switch (steps[0]?.call.kind) {
-    case 'stop-not-ready':
-      return `Stop LXD on ${member}`;
-    case 'back-up':
-      return `Back up the database files of ${member}`;
-    case 'reset-database':
-      return `Discard the database files on ${member}`;
-    case 'start':
-      return `Start LXD on ${member}`;
-    case 'await-ready':
-      return gate === undefined
-        ? `Wait for LXD on ${member} to be ready`
-        : `Check that ${member} has copied the database`;
-    default:
-      return null;
-  }
+  const kind = steps[0]?.call.kind;
+  if (kind === 'stop-not-ready') return `Stop LXD on ${member}`;
+  if (kind === 'back-up') return `Back up the database files of ${member}`;
+  if (kind === 'reset-database') return `Discard the database files on ${member}`;
+  if (kind === 'start') return `Start LXD on ${member}`;
+  if (kind !== 'await-ready') return null;
+  return gate === undefined ? `Wait for LXD on ${member} to be ready` : `Check that ${member} has copied the database`;
 }
 
 export const RESYNC_REFUSALS: RefusalMessages<keyof ResyncRefusals> = {

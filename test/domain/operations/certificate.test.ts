@@ -69,7 +69,9 @@ function plan(states: readonly State[], ...members: readonly string[]): PlannerR
 }
 
 function listStages(result: PlannerResult): readonly string[] {
-  return requirePlan(result).stages.map(({ steps }) => `${steps[0].call.kind} ${steps.map(({ member }) => member)}`);
+  return requirePlan(result).stages.map(
+    ({ steps }) => `${steps[0].call.kind} ${steps.map(({ member }) => member).join()}`,
+  );
 }
 
 const getDetails = (result: PlannerResult) => requirePlan(result).operation.details;

@@ -121,26 +121,19 @@ function suggest(
   const cluster = context.input.cluster.name;
   const again = { name: 'remove', cluster, members: request.members, options: request.options } as const;
   const says = reasons[0]?.says;
-  switch (says?.of) {
-    case 'member-alive':
-      if (says.sign.kind === 'online') return { act: { of: 'nothing' }, command: buildNextCommand('status', cluster) };
-      if (says.sign.kind === 'heartbeat' && reasons.length === 1) {
-        return { act: { of: 'chore', chore: 'wait-minute' }, command: again };
-      }
-      return { act: { of: 'chore', chore: 'fence-member' }, command: again };
-    case 'removal-unread':
-    case 'heartbeats-stalled':
-      return { act: { of: 'chore', chore: 'wait-minute' }, command: again };
-    case 'port-untested':
-      return { act: { of: 'see-measurement' }, command: buildNextCommand('doctor', cluster) };
-    case 'removal-pending':
-    case 'removal-microcloud':
-    case 'too-many-records':
-    case 'too-many-rescues':
-      return { act: { of: 'chore', chore: 'remove-by-hand' }, command: buildNextCommand('status', cluster) };
-    default:
-      return null;
+  if (says === undefined) return null;
+  const wait = { act: { of: 'chore', chore: 'wait-minute' }, command: again } as const;
+  if (says.of === 'member-alive') {
+    if (says.sign.kind === 'online') return { act: { of: 'nothing' }, command: buildNextCommand('status', cluster) };
+    if (says.sign.kind === 'heartbeat' && reasons.length === 1) return wait;
+    return { act: { of: 'chore', chore: 'fence-member' }, command: again };
   }
+  if (says.of === 'removal-unread' || says.of === 'heartbeats-stalled') return wait;
+  if (says.of === 'port-untested')
+    return { act: { of: 'see-measurement' }, command: buildNextCommand('doctor', cluster) };
+  return ['removal-pending', 'removal-microcloud', 'too-many-records', 'too-many-rescues'].includes(says.of)
+    ? { act: { of: 'chore', chore: 'remove-by-hand' }, command: buildNextCommand('status', cluster) }
+    : null;
 }
 
 interface Removal extends RemovalSubject {

@@ -12,7 +12,7 @@ import {
 } from '../../observation/removal-facts.ts';
 import type { PlannerContext, ReachedMember } from '../../strategies/shared/planner-context.ts';
 
-export interface Rescue extends RescuedInstance {
+interface Rescue extends RescuedInstance {
   readonly id: number;
   readonly hasBackups: boolean;
 }
