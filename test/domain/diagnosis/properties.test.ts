@@ -73,7 +73,9 @@ describe('diagnosis of any observation', () => {
           // Never suggest these commands: `snap start lxd.daemon` only opens the socket, and `snap revert` stops the
           // instances.
           expect(next).not.toMatch(/snap (?:start|revert)/);
-          expect(next).toMatch(/(?:: |^)(?:doctor|(?:status|recover|explain|check) prod(?: --\S+(?: \S+)?)?)$/);
+          expect(next).toMatch(
+            /(?:: |^)(?:doctor|(?:status|recover|explain|check) prod(?: --\S+(?: \S+)?)?|(?:remove|resync) prod m\d+|renew-certificate prod(?: m\d+)?)$/,
+          );
           for (const { text } of evidence) expect(text.length).toBeLessThanOrEqual(500);
         }
       }),
