@@ -219,7 +219,10 @@ describe.skipIf(!HAS_OPENSSL)(HAS_OPENSSL ? 'with openssl' : 'with openssl (skip
     });
     putPair(root, SUPPLIED, other);
     root.put(`${LXD}/cluster.ca`, '');
-    root.answer('curl.api', JSON.stringify({ api_extensions: [], config: { 'acme.domain': 'lxd.example.com' } }));
+    root.answer(
+      'curl.api',
+      JSON.stringify({ metadata: { api_extensions: [], config: { 'acme.domain': 'lxd.example.com' } } }),
+    );
     expect(probe(root)).toMatchObject({
       api: { acmeDomain: 'lxd.example.com' },
       certificates: {

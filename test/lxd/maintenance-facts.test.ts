@@ -5,6 +5,7 @@ import { buildWorkloadDatabase, type WorkloadRows } from '../../src/simulator/to
 import { MAINTENANCE_CALL, readMaintenanceFacts } from '../support/maintenance-member.ts';
 import type { FakeMemberRoot } from '../support/member-root.ts';
 import { createStepMembers } from '../support/step-members.ts';
+import { parseRunningOperations } from '../../src/lxd/parse/workload.ts';
 
 const members = createStepMembers();
 afterEach(() => members.dispose());
@@ -88,17 +89,23 @@ test("lists this member's unfinished tasks and sessions, and sends no secret", (
 });
 
 test.each([
-  ['a new field before the metadata', { extra: 1 }, /"class"/],
-  ['a new field after the metadata', { extra: 1 }, /"location":"m1"/],
-])('does not take an operation with %s for no operation', (_, field, before) => {
+  ['an operation without a location', { running: [buildOperation('task', { location: undefined })] }],
+  ['a list that is not grouped by status', [buildOperation('task')]],
+  ['a list of URLs', { running: ['/1.0/operations/task'] }],
+  ['a response without a list', undefined],
+])('does not take %s for no operation', (_, list) => {
   const root = createMember();
-  respond(root, ALL_OPERATIONS, { running: [buildOperation('task')] });
-  const text = root.read(`answers/${ALL_OPERATIONS}`);
-  root.answer(
-    ALL_OPERATIONS,
-    text.replace(before, (match) => `${JSON.stringify(field).slice(1, -1)},${match}`),
-  );
+  respond(root, ALL_OPERATIONS, list);
   expect(readMaintenanceFacts(root).operations.ok).toBe(false);
+  expect(root.call(MAINTENANCE_CALL).stdout.toString()).not.toContain('SECRET');
+});
+
+test('reads the operations that the member program of 0.2 sends', () => {
+  const head = '"id":"a",\n\t"class":"task","description":"Creating instance","status_code":103\0';
+  expect(parseRunningOperations(`${head}"may_cancel":false,"err":"","location":"m1"\0`, 'm1')).toMatchObject({
+    value: [{ id: 'a', description: 'Creating instance' }],
+  });
+  expect(parseRunningOperations(`${head}"may_cancel":false\0`, 'm1').ok).toBe(false);
 });
 
 test('asks LXD before 5.0.3 for the operations of each project', () => {

@@ -29,17 +29,18 @@ describe('commands on a member', () => {
     root.keepOnly(REQUIRED);
     const facts = probe(root);
     expect(facts.failedParts).toEqual([]);
-    expect(facts).toMatchObject({ install: 'snap', ready: 'ready', lacks: ['awk', 'sqlite3', 'logger', 'openssl'] });
+    expect(facts).toMatchObject({ install: 'snap', ready: 'ready', lacks: ['sqlite3', 'logger', 'openssl'] });
   });
 
   test("queries the local daemon with lxc if curl is missing, regardless of root's default remote", () => {
     const root = createMember();
     root.remove('bin/curl');
     root.keepOnly([...REQUIRED, 'sqlite3']);
-    const server = (name: string) => JSON.stringify({ api_extensions: ['a'], environment: { server_name: name } });
+    const server = (name: string) =>
+      JSON.stringify({ metadata: { api_extensions: ['a'], environment: { server_name: name } } });
     root.answer(
       'lxc.query.sh',
-      `case $2 in local:/1.0) echo '${server('m1')}' ;; /*) echo '${server('other')}' ;; esac\n`,
+      `case $3 in local:/1.0) echo '${server('m1')}' ;; /*) echo '${server('other')}' ;; esac\n`,
     );
     expect(probe(root).api).toMatchObject({ serverName: 'm1' });
   });
@@ -55,7 +56,7 @@ describe('commands on a member', () => {
   test('reports missing commands', () => {
     const root = createMember();
     root.keepOnly([...REQUIRED, 'sqlite3'].filter((name) => name !== 'flock' && name !== 'tar'));
-    expect(probe(root).lacks).toEqual(['tar', 'flock', 'awk', 'openssl']);
+    expect(probe(root).lacks).toEqual(['tar', 'flock', 'openssl']);
   });
 });
 
@@ -74,7 +75,7 @@ describe("LXD's server configuration", () => {
     const root = createMember();
     root.answer('curl.api', response);
 
-    root.answer('lxc.query.sh', 'case $2 in local:/1.0) cat "$LOCKSTEP_ROOT/answers/curl.api" ;; esac\n');
+    root.answer('lxc.query.sh', 'case $3 in local:/1.0) cat "$LOCKSTEP_ROOT/answers/curl.api" ;; esac\n');
     if (client === 'lxc') root.remove('bin/curl');
     root.keepOnly(MEMBER_COMMANDS.map(({ name }) => name).filter((name) => name !== 'curl'));
     return root;
@@ -82,7 +83,7 @@ describe("LXD's server configuration", () => {
 
   test.each([
     ['curl', JSON.stringify({ metadata: SERVER })],
-    ['lxc', JSON.stringify(SERVER, null, '\t')],
+    ['lxc', JSON.stringify({ metadata: SERVER }, null, '\t')],
   ])('stays on the member, apart from the cluster address (%s)', (client, response) => {
     const { stdout } = createMemberWith(client, response).call(PROBE_CALL);
     expect(stdout.toString()).not.toContain('SECRET');
@@ -96,7 +97,7 @@ describe("LXD's server configuration", () => {
   });
 
   test('is not quoted in the error for a truncated response', () => {
-    const { stdout } = createMemberWith('curl', JSON.stringify(SERVER).slice(0, 90)).call(PROBE_CALL);
+    const { stdout } = createMemberWith('curl', JSON.stringify({ metadata: SERVER }).slice(0, 90)).call(PROBE_CALL);
     expect(stdout.toString()).not.toContain('SECRET');
     expect(parseProbeOutput(stdout)).toMatchObject({ api: null, failedParts: [{ part: 'api', reason: 'unparsable' }] });
   });

@@ -14,8 +14,9 @@ const REBOOT: StepParams = { kind: 'reboot', run: RUN, bootId: BOOT, waitS: 60 }
 const EVACUATED_LXD = `#!/bin/sh
 case $* in
   *http_code*) printf 200 ;;
-  *'FROM nodes WHERE'*) echo '{"rows":[["state:2"]]}' ;;
-  *) echo '{"server_name":"m1"}' ;;
+  *'FROM nodes WHERE'*) echo '{"metadata":{"Results":[{"rows":[["state:2"]]}]}}' ;;
+  */internal/sql) echo '{"metadata":{"Results":[{"rows":null}]}}' ;;
+  *) echo '{"metadata":{"environment":{"server_name":"m1"}}}' ;;
 esac
 `;
 

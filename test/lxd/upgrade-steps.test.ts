@@ -421,9 +421,10 @@ case $name in
   ready) printf 200 ;;
   storage-pools) echo '{"metadata":["/1.0/storage-pools/local","/1.0/storage-pools/ceph"]}' ;;
   networks) echo '{"metadata":["/1.0/networks/br1"]}' ;;
-  *'?target=m1')
+  *'?target='*)
     [ -e "fails-\${name%\\?*}" ] && { echo 'curl: (22) The requested URL returned error: 500'; exit 22; }
-    if [ -e "down-\${name%\\?*}" ]; then echo '{"status":"Unavailable"}'; else echo '{"status":"Created"}'; fi ;;
+    if [ -e "down-\${name%\\?*}" ]; then status=Unavailable; else status=Created; fi
+    printf '{"status":"Success","metadata":{"status":"%s"}}' "$status" ;;
 esac
 `;
 

@@ -140,7 +140,7 @@ describe('operations', () => {
   });
 
   test('in an unknown format are an error, not an empty list', async () => {
-    respond('operations', { running: [{ kind: 'new', ...operation('a1') }] });
+    respond('operations', { running: [{ operation: operation('a1') }] });
     expect(await reader.operations(target, 'all-projects')).toMatchObject({ error: { kind: 'failed' } });
     expect(sent).not.toContain(SECRET);
   });

@@ -69,8 +69,8 @@ function getString(record: unknown, key: string): string | null {
 }
 
 /**
- * Returns `/1.0` as JSON. The probe sends only selected `"name": value` pairs, each followed by NUL, which are put back
- * into the shape of a response. Output that was recorded by Lockstep 0.1 has the whole response.
+ * Returns `/1.0` as JSON. The probe sends only selected `"name": value` pairs, which are put back into the shape of a
+ * response. The member program of 0.2 ends each pair with NUL, and output recorded by 0.1 has the whole response.
  */
 function getServerResponse(parts: ProbeParts): Parsed<string> {
   const response = getResponseBody(parts, 'api');

@@ -119,7 +119,7 @@ export function parseWarningListing(output: ListingOutput): ReadResult<Listing<W
   }
   const text = getRecordsText(output);
   if (!text.ok) return text;
-  // Without any warning, the response itself is the only object.
+  // Without any warning, the member program of 0.2 sends the response itself.
   const objects = splitLines(text.value)
     .map(parseJson)
     .filter((object) => !isRecord(object) || !('status_code' in object));
@@ -161,13 +161,14 @@ function toWarning(object: unknown, output: ListingOutput): WarningRecord | null
   };
 }
 
-/** Each operation is two lines: the fields before its `metadata`, and those after it. */
+/** There is one operation per line. The member program of 0.2 sends two: the fields before `metadata`, and the rest. */
 export function parseOperationListing(output: ListingOutput): ReadResult<Listing<OperationRecord>> {
   const text = getRecordsText(output);
   if (!text.ok) return text;
   const lines = splitLines(text.value);
   const parsed = lines.flatMap((line, index) => {
-    if (line.startsWith('{')) return [toOperation(parseJson(`${line},${lines[index + 1] ?? ''}}`), output)];
+    if (line.startsWith('{'))
+      return [toOperation(parseJson(line) ?? parseJson(`${line},${lines[index + 1] ?? ''}}`), output)];
     return lines[index - 1]?.startsWith('{') === true ? [] : [null];
   });
   // With one request per project, an operation without a project is in every response.

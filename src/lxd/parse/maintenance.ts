@@ -37,8 +37,7 @@ function readOperations(parts: ProbeParts): MaintenanceFacts['operations'] {
   const [server, operations] = [readPart(parts, 'server'), readPart(parts, 'operations')];
   if (!server.ok) return server;
   if (!operations.ok) return operations;
-  const fragments = new TextDecoder().decode(parts.get('operations')?.bytes).split('\0').slice(0, -1);
-  return parseRunningOperations(fragments, server.value);
+  return parseRunningOperations(new TextDecoder().decode(parts.get('operations')?.bytes), server.value);
 }
 
 function readWorkload(parts: ProbeParts): MaintenanceFacts['workload'] {

@@ -9,23 +9,25 @@ import type {
   Workload,
 } from '../../domain/observation/maintenance-facts.ts';
 import { MAINTENANCE_READ_ERRORS } from '../../messages/stop-gate.ts';
-import { clipText } from './bytes.ts';
+import { clipText, splitLines } from './bytes.ts';
 import { parseSqlJson, type ResultTable } from './tables.ts';
 
 /** LXD's status codes below this one mean that an operation has not ended. */
 const FIRST_FINAL_STATUS = 200;
 
-/**
- * Parses pairs of JSON fragments, the fields before and after each operation's metadata. LXD lists the operations of
- * the whole cluster, and `none` is the location on a standalone server.
- */
-export function parseRunningOperations(
-  fragments: readonly string[],
-  server: string,
-): Reading<readonly RunningOperation[]> {
+/** There is one operation per line. The member program of 0.2 sends each as two halves that end with NUL. */
+function splitOperations(text: string): readonly string[] {
+  return splitLines(text.includes('\0') ? joinHalves(text.replaceAll('\n', '').split('\0').slice(0, -1)) : text);
+}
+
+function joinHalves(halves: readonly string[]): string {
+  return halves.map((half, index) => (index % 2 === 0 ? `{${half},` : `${half}}\n`)).join('');
+}
+
+/** LXD lists the operations of the whole cluster, and `none` is the location on a standalone server. */
+export function parseRunningOperations(text: string, server: string): Reading<readonly RunningOperation[]> {
   const operations = new Map<string, RunningOperation>();
-  for (let index = 0; index < fragments.length; index += 2) {
-    const fields = parseJson(`{${fragments[index]},${fragments[index + 1]}}`);
+  for (const fields of splitOperations(text).map(parseJson)) {
     if (!isRecord(fields)) return err(MAINTENANCE_READ_ERRORS.operations());
     const { id, description, location, status_code: status, created_at: createdAt } = fields;
     if (typeof id !== 'string' || typeof location !== 'string' || typeof status !== 'number') {

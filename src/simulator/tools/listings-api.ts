@@ -1,4 +1,4 @@
-/** The API's lists of projects, warnings and operations, with LXD's order of fields. */
+/** The API's lists of projects, warnings and operations, with the fields of LXD 6.10. */
 import { listNodeRows } from '../model/tables.ts';
 import { OFFLINE_MEMBER } from '../model/warnings.ts';
 import type { RaftGroup } from '../model/types.ts';
@@ -58,6 +58,8 @@ function listOperations(world: World): object {
         metadata: { command: ['bash'], fds: { control: `simulated-secret-${String(pid)}` } },
         may_cancel: false,
         err: '',
+        err_code: 0,
+        child_count: 0,
         location: name,
       }));
   });

@@ -2,18 +2,9 @@
 #
 #   per-project=yes   send one request per project, for LXD before 5.0.3, which ignores `all-projects`
 #
-# An operation's `metadata` holds the secrets of join tokens and `exec` sessions, and must never leave the member. LXD
-# writes an operation's fields in a fixed order, so this command selects the fields before `metadata` and those after
-# it, as two lines. Nothing inside `metadata` can match: its keys are sorted, and the quotes in its strings are escaped.
+# An operation's `metadata` holds the secrets of join tokens and `exec` sessions, and must never leave the member. The
+# result has one JSON object per line.
 . lib/listing.sh
-
-OPERATION_RESOURCES="(null|\\{($JSON_STRING|[^{}\"])*\\})"
-OPERATION_START="\\{\"id\": ?\"[0-9a-z-]+\",\"class\": ?\"[a-z]*\",\"description\": ?$JSON_STRING,\
-\"created_at\": ?\"[^\"]*\",\"updated_at\": ?\"[^\"]*\",\"status\": ?\"[A-Za-z ]*\",\"status_code\": ?[0-9]+,\
-\"resources\": ?$OPERATION_RESOURCES"
-# `may_cancel` also matches alone, so that Lockstep notices an operation in a format that it does not know.
-OPERATION_END="\"may_cancel\": ?(true|false)\
-(,\"err\": ?$JSON_STRING,(\"err_code\": ?[0-9]+,)?\"location\": ?$JSON_STRING)?"
 
 MAX_PROJECT_SECONDS=15
 
@@ -34,16 +25,14 @@ collect_operation_records() {
 
 # print_operations QUERY_PARAMETER
 print_operations() {
-  fetch_response "/1.0/operations?recursion=1&$1" || return 1
-  grep -aoE "$OPERATION_START|$OPERATION_END" "$parts_dir/response"
-  return 0
+  fetch_selection "/1.0/operations?recursion=1&$1" 'metadata/*/*' \
+    id class description created_at status resources may_cancel err location
 }
 
 # The list of projects has URLs, in which the names are already escaped.
 print_operations_by_project() {
-  fetch_response /1.0/projects || return 0
+  fetch_selection /1.0/projects 'metadata/*' >"$parts_dir/projects" || return 0
   projects_deadline=$(($(date +%s) + MAX_PROJECT_SECONDS))
-  grep -aoE '/1\.0/projects/[^"]+' "$parts_dir/response" >"$parts_dir/projects"
   while IFS=/ read -r _ _ _ project_name; do
     case $project_name in
       *[!A-Za-z0-9._~%-]*)

@@ -4,9 +4,6 @@
 #   source=disk   read the database dump on this member's disk
 . lib/listing.sh
 
-# A warning is an object without nested objects.
-WARNING_OBJECT="\\{($JSON_STRING|[^{}\"])*\\}"
-
 # The first row is always empty, which distinguishes "no warnings" from "nothing was read". Status 3 means resolved.
 UNRESOLVED_WARNINGS_SQL="SELECT '' AS uuid, '' AS member, '' AS project, '' AS code, '' AS status, '' AS count, \
 '' AS first_seen, '' AS last_seen, '' AS message UNION ALL SELECT * FROM ( \
@@ -28,7 +25,9 @@ run_list_warnings() {
 collect_warning_records() {
   if [ "$listing_source" = disk ]; then
     add_records_from_disk "$UNRESOLVED_WARNINGS_SQL"
-  elif require_online && fetch_response '/1.0/warnings?recursion=1'; then
-    grep -aoE "$WARNING_OBJECT" "$parts_dir/response" | grep -avE '"status": ?"resolved"' | add_records
+  elif require_online; then
+    fetch_selection '/1.0/warnings?recursion=1' 'metadata/*' \
+      status uuid location project type severity entity_url count first_seen_at last_seen_at last_message |
+      grep -av '^{"status":"resolved"' | add_records
   fi
 }

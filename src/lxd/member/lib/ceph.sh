@@ -1,4 +1,5 @@
 # The Ceph daemons on this host, read with Ceph's own client. MicroCeph ships that client as microceph.ceph.
+. lib/json.sh
 
 CEPH_TIMEOUT_S=15
 
@@ -39,13 +40,9 @@ read_ceph_daemons() {
 # print_ceph_ids TYPE: reads $ceph_nodes, which has the form {"mon":{"HOST":["ID"]},"osd":{"HOST":[0,1]}}. Ceph records
 # either the full or the short host name.
 print_ceph_ids() {
-  case $ceph_nodes in *"\"$1\":{"*) ;; *) return 0 ;; esac
-  ceph_hosts=${ceph_nodes#*"\"$1\":{"}
-  ceph_hosts=${ceph_hosts%%\}*}
   for ceph_name in "$ceph_host" "${ceph_host%%.*}"; do
-    case $ceph_hosts in *"\"$ceph_name\":["*) ;; *) continue ;; esac
-    ceph_ids=${ceph_hosts#*"\"$ceph_name\":["}
-    printf '%s' "${ceph_ids%%]*}" | tr -d '"' | tr , ' '
+    ceph_ids=$(select_json_in "$ceph_nodes" "$1/$ceph_name/*") || continue
+    printf '%s' "$ceph_ids" | tr '\n' ' '
     return 0
   done
 }

@@ -10,13 +10,6 @@ MAX_LISTED_RECORDS=20001
 
 is_row_id() { is_integer 1 999999999; }
 
-# print_entries QUERY PATTERN: prints the words in the result that match the pattern, one per line.
-print_entries() {
-  response=$(send_sql "$1") || return 1
-  printf '%s' "$response" | grep -aoE "$2"
-  [ $? -le 1 ]
-}
-
 # read_member_row CONDITION: sets $row_entry to `row:ID:AGE:THRESHOLD:NAME:ADDRESS` and the variables below to its
 # fields, or empties it if there is no such row. The leader evaluates the query, so the age of the heartbeat is measured
 # with the clock that wrote it. An unreadable heartbeat has the age 0.
@@ -111,7 +104,7 @@ FROM networks_load_balancers f $of_networks" ;;
 print_raft_addresses() {
   call_lxd_api 10 POST /internal/sql \
     "{\"database\":\"local\",\"query\":\"SELECT 'raft:' || address AS entry FROM raft_nodes\"}" || return 1
-  printf '%s' "$lxd_response" | grep -aoE "raft:$ADDRESS_CHARACTERS+"
+  select_json_in "$lxd_response" 'metadata/Results/0/rows/*/0' | grep -aoE "raft:$ADDRESS_CHARACTERS+"
 }
 
 # Prints the addresses of the raft configuration that no row of the nodes table has.

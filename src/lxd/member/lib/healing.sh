@@ -5,6 +5,7 @@
 #
 # The functions change the setting from $threshold_from to $threshold_to, which must be validated numbers.
 . lib/daemon.sh
+. lib/server-info.sh
 . lib/sql.sh
 
 HEALING_KEY=cluster.healing_threshold
@@ -28,7 +29,7 @@ change_healing_threshold() {
       echo
     else
       patch_healing_threshold || outcome_unknown reason=no-answer
-      case $patch_response in *'"status_code":200'*) ;; *) sleep 2 ;; esac
+      [ "$(select_json_in "$patch_response" status_code)" = 200 ] || sleep 2
     fi
   done
   failed reason=not-taken "row=$threshold_row" "copy=$threshold_copy"
@@ -57,21 +58,13 @@ read_healing_threshold() {
   [ "$rows_with_to" = 1 ] && threshold_row=to
 
   server_config=$(print_server_config) || return 1
-  case $server_config in *'"config"'*) ;; *) return 1 ;; esac
-  cached_threshold=0
-  case $server_config in
-    *"\"$HEALING_KEY\""*)
-      # The value is the next JSON string after the key.
-      cached_threshold=${server_config#*"\"$HEALING_KEY\""}
-      cached_threshold=${cached_threshold#*\"}
-      cached_threshold=${cached_threshold%%\"*}
-      ;;
-  esac
-  threshold_copy=$(classify_threshold "$cached_threshold")
-  case $server_config in
-    *'"cluster_healing"'*) supports_healing=yes ;;
-    *) supports_healing=no threshold_copy=$threshold_row ;;
-  esac
+  select_json_in "$server_config" metadata/config >/dev/null || return 1
+  cached_threshold=$(select_json_in "$server_config" "metadata/config/$HEALING_KEY") || cached_threshold=0
+  if has_api_extension "$server_config" cluster_healing; then
+    supports_healing=yes threshold_copy=$(classify_threshold "$cached_threshold")
+  else
+    supports_healing=no threshold_copy=$threshold_row
+  fi
 }
 
 # classify_threshold SECONDS: prints `from`, `to` or `other`.
@@ -84,7 +77,7 @@ print_server_config() {
   if command -v curl >/dev/null; then
     timeout -k 1 8 curl -q -sS -m 7 --unix-socket "$LXD_SOCKET" http://lxd/1.0 </dev/null
   else
-    timeout -k 1 8 lxc query local:/1.0 </dev/null
+    timeout -k 1 8 lxc query --raw local:/1.0 </dev/null
   fi
 }
 
@@ -95,8 +88,7 @@ patch_healing_threshold() {
     patch_response=$(timeout -k 1 18 curl -q -sS -m 17 --unix-socket "$LXD_SOCKET" -X PATCH -d "$patch_body" \
       http://lxd/1.0 </dev/null)
   else
-    patch_response=$(timeout -k 1 18 lxc query -X PATCH -d "$patch_body" local:/1.0 </dev/null 2>&1) &&
-      patch_response='"status_code":200'
+    patch_response=$(timeout -k 1 18 lxc query --raw -X PATCH -d "$patch_body" local:/1.0 </dev/null 2>&1)
   fi
   printf '%s\n' "$patch_response"
   [ -n "$patch_response" ]

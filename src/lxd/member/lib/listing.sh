@@ -7,15 +7,13 @@
 #
 # A response of LXD's API stays in the command's private temporary directory. Only selected fields are sent.
 . lib/daemon.sh
+. lib/json.sh
 . probe/frame.sh
 . probe/database-files.sh
 
 MAX_RESPONSE_BYTES=33554432
 MAX_RECORDS_BYTES=4194304
 API_TIMEOUT_S=15
-
-# Any JSON string, as an extended regular expression.
-JSON_STRING='"([^"\\]|\\.)*"'
 
 # serve_listing FUNCTION: runs the function, which adds the parts, and prints them.
 serve_listing() {
@@ -34,9 +32,9 @@ require_online() {
   return 1
 }
 
-# fetch_response PATH: writes the response to $parts_dir/response, on one line. Fails after adding the part `error`.
-# `lxc query` keeps the order of the fields only with --raw.
-fetch_response() {
+# fetch_selection URL JSON_PATH [FIELD...]: prints what select_json finds in LXD's response. Fails after adding the part
+# `error`.
+fetch_selection() {
   {
     if command -v curl >/dev/null; then
       timeout -k 1 $((API_TIMEOUT_S + 2)) curl -q -sS -m "$API_TIMEOUT_S" --unix-socket "$LXD_SOCKET" "http://lxd$1"
@@ -44,17 +42,25 @@ fetch_response() {
       timeout -k 1 "$API_TIMEOUT_S" lxc query --raw "local:$1"
     fi 2>"$parts_dir/error" </dev/null
     echo $? >"$parts_dir/request-status"
-  } | tr -d '\n\t' | head -c "$MAX_RESPONSE_BYTES" >"$parts_dir/response"
+  } | head -c "$MAX_RESPONSE_BYTES" >"$parts_dir/response"
+  shift
   request_status=$(first_line "$parts_dir/request-status")
   if has_size response "$MAX_RESPONSE_BYTES"; then
     # The client has failed only because the rest of the response was not read.
     add_part truncated 0
+    select_json "$@" <"$parts_dir/response"
+    return 0
   elif [ "$request_status" != 0 ]; then
     add_part error "${request_status:-1}"
     return 1
   fi
-  head -c 100 "$parts_dir/response" | grep -aqE '^\{"type": ?"sync"' && return 0
-  head -c 2000 "$parts_dir/response" | grep -aoE "\"error\": ?$JSON_STRING" >"$parts_dir/error"
+  # The response to a failed request is short.
+  api_error=$(head -c 65536 "$parts_dir/response" | select_json error)
+  if [ -z "$api_error" ] && select_json "$@" <"$parts_dir/response" >"$parts_dir/selection"; then
+    cat "$parts_dir/selection"
+    return 0
+  fi
+  printf '"error":"%s"' "${api_error:-LXD sent an unexpected response}" >"$parts_dir/error"
   add_part error 1
   return 1
 }

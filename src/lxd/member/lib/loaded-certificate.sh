@@ -5,7 +5,7 @@
 # Sets $loaded_fingerprint. Fails unless LXD is online.
 read_loaded_fingerprint() {
   is_ready && call_lxd_api 10 GET /1.0 || return 1
-  loaded_fingerprint=$(printf '%s' "$lxd_response" | grep -oE '"certificate_fingerprint": ?"[0-9a-f]{64}"' |
-    tail -n 1 | cut -d '"' -f 4)
+  loaded_fingerprint=$(select_json_in "$lxd_response" metadata/environment/certificate_fingerprint |
+    grep -xE '[0-9a-f]{64}')
   [ -n "$loaded_fingerprint" ]
 }

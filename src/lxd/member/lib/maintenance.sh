@@ -5,6 +5,7 @@
 # The work of these steps outlasts one call. A call waits for at most $POLL_WAIT_SECONDS, and Lockstep then repeats the
 # postcondition check, which may also end with `failed`.
 . lib/daemon.sh
+. lib/server-info.sh
 . lib/sql.sh
 
 MAINTENANCE_DIR="$LOCKSTEP_DIR/maintenance"
@@ -15,8 +16,8 @@ still_pending() {
   if [ "$MODE" = check ]; then cannot_tell "$@"; else waiting "$@"; fi
 }
 
-# call_lxd_api SECONDS METHOD PATH [BODY]: sets $lxd_response to LXD's JSON on one line. Returns 1 and sets $lxd_error if
-# the request or the operation that it describes has failed, and 2 after the time limit.
+# call_lxd_api SECONDS METHOD PATH [BODY]: sets $lxd_response to LXD's JSON. Returns 1 and sets $lxd_error if the
+# request or the operation that it describes has failed, and 2 after the time limit.
 call_lxd_api() {
   if command -v curl >/dev/null; then
     lxd_response=$(timeout -k 1 $(($1 + 2)) curl -q -sS -m "$1" --unix-socket "$LXD_SOCKET" -X "$2" ${4:+-d "$4"} \
@@ -25,16 +26,13 @@ call_lxd_api() {
     lxd_response=$(timeout -k 1 "$1" lxc query --raw -X "$2" ${4:+-d "$4"} "local:$3" 2>&1)
   fi
   request_status=$? lxd_error=
-  lxd_response=$(printf '%s' "$lxd_response" | tr -d '\n\t')
   case $request_status in
     0) ;;
     28 | 124 | 125 | 137) lxd_error='LXD did not respond in time'; return 2 ;;
     *) lxd_error=${lxd_response#Error: }; return 1 ;;
   esac
-  # A list of operations contains the errors of other requests.
-  case $3:$lxd_response in */wait*:* | *'"type":"error"'*) ;; *) return 0 ;; esac
-  lxd_error=$(printf '%s' "$lxd_response" | grep -oE '"err(or)?": ?"([^"\]|\\.)+"' | head -n 1 | cut -d '"' -f 4-)
-  lxd_error=${lxd_error%\"}
+  lxd_error=$(select_json_in "$lxd_response" error)
+  case $lxd_error:$3 in :/1.0/operations/*/wait*) lxd_error=$(select_json_in "$lxd_response" metadata/err) ;; esac
   [ -z "$lxd_error" ]
 }
 
@@ -57,13 +55,11 @@ percent_encode_hex() {
 # Sets $own_name_hex to this member's name in hexadecimal, which is safe in SQL and in a URL, and $is_evacuated to `yes`
 # or `no`. That state changes when an evacuation or a restore begins, so it does not show that either has finished.
 read_own_member() {
-  is_ready && call_lxd_api 10 GET /1.0 || return 1
-  own_name_hex=$(printf '%s' "$lxd_response" | grep -oE '"server_name": ?"[^"\]+"' | tail -n 1 | cut -d '"' -f 4 |
-    tr -d '\n' | od -An -v -tx1 | tr -d ' \n' | tr a-f A-F)
-  response=$(send_sql "SELECT 'state:' || state AS entry FROM nodes WHERE hex(name)='$own_name_hex'") || return 1
-  case $response in
-    *state:0*) is_evacuated=no ;;
-    *state:2*) is_evacuated=yes ;;
+  is_ready && call_lxd_api 10 GET /1.0 && read_name_from "$lxd_response" || return 1
+  own_name_hex=$server_name_hex
+  case $(print_column "SELECT 'state:' || state AS entry FROM nodes WHERE hex(name)='$own_name_hex'") in
+    state:0) is_evacuated=no ;;
+    state:2) is_evacuated=yes ;;
     *) return 1 ;;
   esac
 }
@@ -76,16 +72,15 @@ read_own_member() {
 # if LXD has recorded that it should run, `moving` if an evacuation has also begun to move it, and otherwise `off`.
 # PROJECT and NAME are hexadecimal, and LABEL is for people.
 list_instance_entries() {
-  response=$(send_sql "SELECT CASE WHEN hex(n.name)='$own_name_hex' THEN 'here' \
+  instance_entries=$(print_entries "SELECT CASE WHEN hex(n.name)='$own_name_hex' THEN 'here' \
 WHEN hex(o.value)='$own_name_hex' THEN 'away' ELSE 'other' END || ':' || \
 CASE WHEN s.value IS NOT 'RUNNING' THEN 'off' WHEN o.value IS NULL THEN 'on' ELSE 'moving' END || ':' || \
 hex(p.name) || ':' || hex(i.name) || ':' || CASE p.name WHEN 'default' THEN '' ELSE p.name || '/' END || i.name \
 AS entry FROM instances i JOIN projects p ON p.id=i.project_id JOIN nodes n ON n.id=i.node_id \
 LEFT JOIN instances_config o ON o.instance_id=i.id AND o.key='volatile.evacuate.origin' \
 LEFT JOIN instances_config s ON s.instance_id=i.id AND s.key='volatile.last_state.power' \
-WHERE hex(n.name)='$own_name_hex' OR o.value IS NOT NULL ORDER BY p.name, i.name") || return 1
-  instance_entries=$(printf '%s' "$response" | grep -oE '(here|away|other):[a-z]+:[0-9A-F]+:[0-9A-F]+:[A-Za-z0-9./_-]*')
-  [ $? -le 1 ]
+WHERE hex(n.name)='$own_name_hex' OR o.value IS NOT NULL ORDER BY p.name, i.name" \
+    '(here|away|other):[a-z]+:[0-9A-F]+:[0-9A-F]+:[A-Za-z0-9./_-]*')
 }
 
 # select_instance ENTRY: sets $instance_place, $instance_power, $instance_key and $instance_label, and the two parts of
@@ -104,11 +99,9 @@ select_instance() {
 # frozen instance counts as running. Fails if the status is unknown.
 read_instance_status() {
   call_lxd_api 15 GET "$instance_path$instance_query" || return 1
-  case $lxd_response in
-    *'"status_code":102'* | *'"status_code": 102'*) instance_status=stopped ;;
-    *'"status_code":1'[01]3* | *'"status_code": 1'[01]3* | *'"status_code":110'* | *'"status_code": 110'*)
-      instance_status=running
-      ;;
+  case $(select_json_in "$lxd_response" metadata/status_code) in
+    102) instance_status=stopped ;;
+    103 | 110 | 113) instance_status=running ;;
     *) lxd_error="the status of $instance_label is unknown"; return 1 ;;
   esac
 }

@@ -70,13 +70,19 @@ fail_state_change() {
   save_state_result failed "$@"
 }
 
+# Sets $state_operations to the cluster's evacuations and restores that have not ended.
+read_state_operations() {
+  call_lxd_api 40 GET '/1.0/operations?recursion=1' &&
+    state_operations=$(select_json_in "$lxd_response" 'metadata/*/*' description status) || return 1
+  state_operations=$(printf '%s' "$state_operations" |
+    grep -E '"(Evacuating|Restoring) cluster member","status":"(Running|Pending)"')
+  [ $? -le 1 ]
+}
+
 change_member_state() {
   # LXD before 5.21.4 would start a restore during an evacuation.
-  call_lxd_api 40 GET '/1.0/operations?recursion=1' || fail_state_change no-answer
-  if printf '%s' "$lxd_response" |
-    grep -qE '"(Evacuating|Restoring) cluster member",[^{}]*"status": ?"(Running|Pending)"'; then
-    save_state_result failed reason=maintenance-running
-  fi
+  read_state_operations || fail_state_change no-answer
+  [ -z "$state_operations" ] || save_state_result failed reason=maintenance-running
   collect_expected_instances || fail_state_change no-answer
   case $state_action:$is_evacuated in
     evacuate:no | restore:yes)
@@ -110,7 +116,7 @@ collect_expected_instances() {
 # forgotten the operation, because the caller checks the effect.
 run_lxd_operation() {
   call_lxd_api 60 "$@" || return 1
-  operation_id=$(printf '%s' "$lxd_response" | grep -oE '"id": ?"[0-9a-f-]{36}"' | head -n 1 | cut -d '"' -f 4)
+  operation_id=$(select_json_in "$lxd_response" metadata/id | grep -xE '[0-9a-f-]{36}')
   [ -n "$operation_id" ] || { lxd_error='LXD did not start an operation'; return 1; }
   missed_answers=0
   while [ "$missed_answers" -lt 3 ]; do

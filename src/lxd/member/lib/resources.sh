@@ -1,4 +1,5 @@
 # Finds the storage pools and networks that LXD could not bring up on this member.
+. lib/json.sh
 
 # Validates a URL-encoded member name: up to 255 characters of up to four bytes each.
 is_encoded_member_name() {
@@ -12,7 +13,7 @@ fetch_api_resource() {
   if command -v curl >/dev/null; then
     answer=$(timeout -k 1 12 curl -q -sS -f -m 10 --unix-socket "$LXD_SOCKET" "http://lxd$1" 2>&1)
   else
-    answer=$(timeout -k 1 12 lxc query "local:$1" 2>&1)
+    answer=$(timeout -k 1 12 lxc query --raw "local:$1" 2>&1)
   fi
 }
 
@@ -21,10 +22,10 @@ fetch_api_resource() {
 find_unavailable_resources() {
   unavailable=,
   for collection in storage-pools networks; do
-    fetch_api_resource "/1.0/$collection" || return 1
-    for resource_url in $(printf '%s' "$answer" | grep -oE "/1[.]0/$collection/[A-Za-z0-9%._:@+~-]+"); do
+    fetch_api_resource "/1.0/$collection" && resource_urls=$(select_json_in "$answer" 'metadata/*') || return 1
+    for resource_url in $(printf '%s' "$resource_urls" | grep -oE "/1[.]0/$collection/[A-Za-z0-9%._:@+~-]+"); do
       if fetch_api_resource "$resource_url?target=$1"; then
-        case $answer in *'"status":"Unavailable"'* | *'"status": "Unavailable"'*) ;; *) continue ;; esac
+        case $(select_json_in "$answer" metadata/status) in Unavailable | '') ;; *) continue ;; esac
       else
         case $answer in *'error: 404'* | *' not found'*) continue ;; esac
       fi

@@ -3,6 +3,7 @@
 # discarded, so the peer's certificate is not verified.
 #
 # The part `connectivity` has one line per test: `peer|own ADDRESS EXIT_CODE TCP_SECONDS TLS_SECONDS ERROR`.
+. lib/json.sh
 . probe/frame.sh
 
 CLUSTER_ADDRESS_PATTERN='(\[[0-9A-Fa-f:.]{2,45}\]|[A-Za-z0-9][A-Za-z0-9.-]{0,252}):[0-9]{1,5}'
@@ -12,13 +13,18 @@ CONNECT_TIMEOUT_S=2
 
 # lists_offline_member: tests whether the daemon's list of cluster members has one that is offline.
 lists_offline_member() {
-  grep -qsE '"status": *"Offline"' "$parts_dir/members"
+  [ -s "$parts_dir/members" ] || return 1
+  case $(select_json 'metadata/*/status' <"$parts_dir/members") in *Offline*) ;; *) return 1 ;; esac
 }
 
 # The local tables must have been collected, either live or from disk.
 collect_connectivity() {
+  if [ -s "$parts_dir/local" ]; then
+    select_json 'metadata/Results/*/rows/*' <"$parts_dir/local" >"$parts_dir/local-rows"
+  fi
   grep -ahosE "(cluster\\.https_address[\", |]+)?$CLUSTER_ADDRESS_PATTERN" \
-    "$parts_dir/local" "$parts_dir/local-text" "$parts_dir/disk-raft" "$parts_dir/disk-address" >"$parts_dir/addresses"
+    "$parts_dir/local-rows" "$parts_dir/local-text" "$parts_dir/disk-raft" "$parts_dir/disk-address" \
+    >"$parts_dir/addresses"
   [ -s "$parts_dir/addresses" ] || return 0
   if ! command -v curl >/dev/null; then
     add_part connectivity 127

@@ -6,6 +6,7 @@
 # - Readiness is requested first, because on a waiting member the public API hangs while /internal responds.
 # - The global database is queried only after LXD has opened it, because each earlier query causes a panic and a stack
 #   trace in the journal.
+. lib/json.sh
 . probe/frame.sh
 . probe/queries.sh
 . probe/logs.sh
@@ -16,11 +17,6 @@ LOCAL_TABLES_BODY="{\"database\":\"local\",\"query\":\"$LOCAL_TABLES_SQL\"}"
 GLOBAL_TABLES_BODY="{\"database\":\"global\",\"query\":\"$GLOBAL_TABLES_SQL\"}"
 AUTOSTART_BODY="{\"database\":\"global\",\"query\":\"$AUTOSTART_SQL\"}"
 RESOURCES_BODY="{\"database\":\"global\",\"query\":\"$RESOURCES_SQL\"}"
-
-# The only fields of /1.0 that leave the member. The rest includes the server configuration, which can hold credentials
-# such as maas.api.key.
-API_TEXT_FIELDS='"(server_version|server_name|certificate_fingerprint|cluster\.https_address|acme\.domain)": *"([^"\\]|\\.)*"'
-API_OTHER_FIELDS='"server_clustered": *(true|false)|"api_extensions": *\[[^]]*\]'
 
 # A snap command starts in about 0.25 s, and takes ten times as long on a busy host.
 PROBE_CLI_TIMEOUT_S=5
@@ -59,10 +55,15 @@ collect_uptime() {
   add_part uptime 0
 }
 
-# Empties the part `api`, which keeps its exit code and errors, and adds the selected fields, each followed by NUL.
+# Empties the part `api`, which keeps its exit code and errors, and adds the only fields of /1.0 that leave the member,
+# without braces. The rest includes the server configuration, which can hold credentials such as maas.api.key.
 filter_api_response() {
   [ -s "$parts_dir/api" ] || return 0
-  grep -aozE "$API_TEXT_FIELDS|$API_OTHER_FIELDS" "$parts_dir/api" >"$parts_dir/api-fields"
+  api_fields=$(select_json metadata api_extensions config/cluster.https_address config/acme.domain \
+    environment/server_version environment/server_name environment/server_clustered \
+    environment/certificate_fingerprint <"$parts_dir/api")
+  api_fields=${api_fields#?}
+  printf '%s' "${api_fields%?}" >"$parts_dir/api-fields"
   add_part api-fields 0
   : >"$parts_dir/api"
 }
@@ -142,8 +143,8 @@ collect_api_with_cli() {
     capture_part autostart-text "$PROBE_CLI_TIMEOUT_S" lxd sql global "$AUTOSTART_SQL" &
   fi
   if [ "$ready_code" = 200 ]; then
-    capture_part api "$PROBE_CLI_TIMEOUT_S" lxc query local:/1.0 &
-    capture_part members "$PROBE_CLI_TIMEOUT_S" lxc query 'local:/1.0/cluster/members?recursion=1' &
+    capture_part api "$PROBE_CLI_TIMEOUT_S" lxc query --raw local:/1.0 &
+    capture_part members "$PROBE_CLI_TIMEOUT_S" lxc query --raw 'local:/1.0/cluster/members?recursion=1' &
     capture_part resources-text "$PROBE_CLI_TIMEOUT_S" lxd sql global "$RESOURCES_SQL" &
   fi
   wait

@@ -1,16 +1,9 @@
 # This member's running operations and instances, from the local daemon. Operation metadata and instance configuration
 # hold secrets, such as join tokens and cloud-init data, so only the fields that are named here leave the member.
 . lib/daemon.sh
+. lib/server-info.sh
 . probe/frame.sh
 . probe/queries.sh
-
-# An operation's fields before and after its resources and metadata. Quotes inside a JSON string are escaped, so no
-# text can imitate them.
-JSON_TEXT='"([^"\\]|\\.)*"'
-OPERATION_HEAD="\"id\": *$JSON_TEXT,\\s*\"class\": *$JSON_TEXT,\\s*\"description\": *$JSON_TEXT,\\s*\
-\"created_at\": *$JSON_TEXT,\\s*\"updated_at\": *$JSON_TEXT,\\s*\"status\": *$JSON_TEXT,\\s*\"status_code\": *[0-9]+"
-OPERATION_TAIL="\"may_cancel\": *(true|false),\\s*\"err\": *$JSON_TEXT,\\s*(\"err_code\": *[0-9]+,\\s*)?\
-\"location\": *$JSON_TEXT"
 
 collect_workload() {
   if ! read_server_name 2>"$parts_dir/server.err"; then
@@ -41,32 +34,35 @@ request_lxd() {
 read_server_name() {
   is_ready || { echo 'LXD is not ready' >&2; return 1; }
   server_info=$(request_lxd /1.0) || return 1
-  server_name=$(printf '%s' "$server_info" | grep -aoE '"server_name": *"[^"\]+"' | tail -n 1 | cut -d '"' -f 4)
-  [ -n "$server_name" ] || { echo 'LXD reports no usable member name' >&2; return 1; }
-  server_name_hex=$(printf '%s' "$server_name" | od -An -v -tx1 | tr -d ' \n' | tr a-f A-F)
+  read_name_from "$server_info" || { echo 'LXD reports no usable member name' >&2; return 1; }
 }
 
-# The part `operations` gets the selected fields of each operation, each group followed by NUL.
+# The part `operations` gets one JSON object per line.
 collect_running_operations() {
-  if print_operation_lists >"$parts_dir/all-operations" 2>"$parts_dir/operations.err"; then
-    # A bare "may_cancel" means that an operation has another format than expected, which the parser then rejects.
-    grep -aozE "$OPERATION_HEAD|$OPERATION_TAIL|\"may_cancel\": *(true|false)" "$parts_dir/all-operations" \
-      >"$parts_dir/operations"
-    add_part operations $(($? > 1))
+  if print_operation_lists >"$parts_dir/operations" 2>"$parts_dir/operations.err"; then
+    add_part operations 0
   else
+    : >"$parts_dir/operations"
     add_part operations 1
   fi
 }
 
 # LXD before 5.0.3 ignores all-projects, so each project is requested separately. The names in its list are URL-encoded.
 print_operation_lists() {
-  case $server_info in
-    *'"operations_get_query_all_projects"'*) request_lxd '/1.0/operations?recursion=1&all-projects=true'; return ;;
-  esac
-  project_urls=$(request_lxd /1.0/projects) || return 1
-  for project_url in $(printf '%s' "$project_urls" | grep -aoE '/1\.0/projects/[A-Za-z0-9%._~-]+'); do
-    request_lxd "/1.0/operations?recursion=1&project=${project_url##*/}" || return 1
-  done
+  if has_api_extension "$server_info" operations_get_query_all_projects; then
+    print_operation_list all-projects=true
+    return
+  fi
+  request_lxd /1.0/projects | select_json 'metadata/*' >"$parts_dir/projects" || return 1
+  while read -r project_url; do
+    print_operation_list "project=${project_url##*/}" || return 1
+  done <"$parts_dir/projects"
+}
+
+# print_operation_list QUERY_PARAMETER: LXD groups the operations by their status.
+print_operation_list() {
+  request_lxd "/1.0/operations?recursion=1&$1" |
+    select_json 'metadata/*/*' id class description created_at status_code location
 }
 
 # print_setting_sql KEY: a column with the instance's value of the key, after its profiles are applied.

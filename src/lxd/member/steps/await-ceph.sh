@@ -34,7 +34,7 @@ has_ceph_recovered() {
     done
   fi
   ceph_problem=ceph-monitor-down
-  [ -z "$ceph_monitors" ] || ceph_quorum=$(call_ceph quorum_status -f json | grep -aoE '"quorum_names":\[[^]]*')
+  [ -z "$ceph_monitors" ] || ceph_quorum=$(call_ceph quorum_status -f json | select_json quorum_names)
   for monitor_id in $ceph_monitors; do
     case $ceph_quorum in *"\"$monitor_id\""*) ;; *) return 1 ;; esac
   done
