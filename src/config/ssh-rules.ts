@@ -7,10 +7,10 @@ import { YAML_ERRORS } from '../messages/configuration/yaml.ts';
 import { type BaseDirs, JUMP, pathSchema, PORT, SSH_CLIENT } from './clusters-schema.ts';
 import type { ConfigFiles } from './files.ts';
 import { findKeyProblem } from './key-file.ts';
-import { LXD_API_PORT } from './values.ts';
 import { type ParseContext, reportError, reportMissing, reportWarning } from './yaml-document.ts';
 import { type Field, findField } from './yaml-fields.ts';
 import { FLAG, TEXT, tryParseField } from './yaml-schema.ts';
+import { LXD_API_PORT } from '../domain/observation/cluster-address.ts';
 
 export interface HostContext extends BaseDirs {
   readonly files: ConfigFiles;

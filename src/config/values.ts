@@ -12,6 +12,7 @@ import type { Member, Weekday } from '../domain/observation/cluster-config.ts';
 import { parseHop } from '../domain/observation/ssh-route.ts';
 import { MEMBER_NAME_PATTERN, requireMemberName, type MemberName } from '../domain/common/ids.ts';
 import { CLUSTER_CONFIG_ERRORS } from '../messages/configuration/clusters.ts';
+import { LXD_API_PORT } from '../domain/observation/cluster-address.ts';
 
 export interface DurationBounds {
   /** Bounds are written as in the configuration, such as `1s` or `5m`. */
@@ -49,8 +50,6 @@ export function parseHost(text: string): Result<string, Hint> {
   if (text.includes('@')) return err(CONFIG_VALUE_ERRORS.host(text, 'user'));
   return err(CONFIG_VALUE_ERRORS.host(text, /:\d+$/.test(text) ? 'port' : 'other'));
 }
-
-export const LXD_API_PORT = 8443;
 
 /** Returns the host of an address of LXD's API, such as `https://10.0.0.1:8443`, or null for any other text. */
 function findLxdApiHost(text: string): string | null {

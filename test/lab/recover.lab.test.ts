@@ -26,6 +26,7 @@ import {
   runConsole,
 } from './support/console.ts';
 import { expectNothingLeft } from './support/leftovers.ts';
+import { DATABASE } from './machines.ts';
 
 const ALL = ['m1', 'm2', 'm3'];
 
@@ -58,6 +59,20 @@ function lastRun(end: ConsoleResult): DataOf<'run'> {
 }
 
 describe('after all members were downgraded', () => {
+  test('recovers a cluster whose cluster.https_address has no port, and then allows a member to stop', async () => {
+    await begin('downgraded-all');
+    // LXD accepts a change of this setting only before the member joins. Each start of the daemon reads it again.
+    const removePort = "UPDATE config SET value = replace(value, ':8443', '') WHERE key LIKE '%.https_address'";
+    for (const member of ALL) {
+      const edit = await lab.sh(member, `sqlite3 -cmd '.timeout 10000' ${DATABASE}/local.db "${removePort}"`);
+      expect(edit.code).toBe(0);
+    }
+    expect(requireLastData(await runAs('alice', 'recover lab'), 'plan').strategy).toBe('patch-in-place');
+    expect(lastRun(await runAs('bob', 'approve')).state).toBe('succeeded');
+    expect((await lab.sh('m1', 'lxc config get cluster.https_address')).stdout).toMatch(/^[\d.]+\n$/);
+    expect(requireLastData(await runAs('alice', 'restart lab m2'), 'plan').run).toEqual(expect.any(String));
+  });
+
   test('patches in place without affecting instances when the request and the approval come from separate processes', async () => {
     await begin('downgraded-all');
     const pids = await readWorkloadPids(lab);

@@ -9,12 +9,12 @@ import type { NodeRow } from '../observation/observation.ts';
 import { getOfflineThresholdMs } from './connectivity.ts';
 import type { DiagnosisContext, ReachableMember } from './diagnosis-context.ts';
 import { listFailedDials } from './dial-errors.ts';
-import { apiEvidence, logEvidence, memberNames, normalizeAddress, rowEvidence, toSingleLine } from './rule-helpers.ts';
+import { apiEvidence, logEvidence, memberNames, rowEvidence, toSingleLine } from './rule-helpers.ts';
 import { getOutageSeverity, hasLiveDatabase } from './version-skew.ts';
 
 /** Returns the addresses of the members that this member knows, from its raft configuration. */
 function listKnownAddresses({ facts }: ReachableMember): readonly (string | null)[] {
-  return (facts.raft ?? []).map(({ address }) => normalizeAddress(address));
+  return (facts.raft ?? []).map(({ address }) => address);
 }
 
 function hasOtherCertificate(a: ReachableMember, b: ReachableMember): boolean {
@@ -117,14 +117,14 @@ export function checkSplit(context: DiagnosisContext): readonly Finding[] {
  */
 export function listRemovedMembers(context: DiagnosisContext): readonly ReachableMember[] {
   if (context.rows?.source !== 'live') return [];
-  const recorded = context.rows.rows.map(({ address }) => normalizeAddress(address));
+  const recorded: readonly (string | null)[] = context.rows.rows.map(({ address }) => address);
   const foreign = listForeignMembers(context);
   return context.reached.filter(
     (node) =>
       node.row === null &&
       node.facts.clustered === true &&
       !foreign.includes(node) &&
-      !recorded.includes(normalizeAddress(node.facts.clusterAddress)) &&
+      !recorded.includes(node.facts.clusterAddress) &&
       listKnownAddresses(node).some((address) => recorded.includes(address)),
   );
 }

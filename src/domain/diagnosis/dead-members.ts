@@ -13,7 +13,7 @@ import { isDisabled } from './daemon.ts';
 import type { DiagnosisContext, MemberContext, ReachableMember } from './diagnosis-context.ts';
 import { isTableUndisputed } from './inventory.ts';
 import { isStandalone } from './membership.ts';
-import { groupBy, memberNames, normalizeAddress, rowEvidence, sshEvidence, unitEvidence } from './rule-helpers.ts';
+import { groupBy, memberNames, rowEvidence, sshEvidence, unitEvidence } from './rule-helpers.ts';
 
 const SILENT: ReadonlySet<Reachability['kind']> = new Set(['unreachable', 'timed-out', 'lost']);
 
@@ -96,13 +96,10 @@ function isHeardBySurvivors(context: DiagnosisContext, node: MemberContext): boo
   const ageMs = getHeartbeatAgeMs(context, node);
   const declaredAt = findDeclaration(context, node.member)?.at ?? 0;
   if (ageMs !== null && findSilenceMs(context, node) === null && node.observation.at - ageMs > declaredAt) return true;
-  const address = normalizeAddress(node.row?.address ?? null);
+  const address = node.row?.address ?? null;
   return context.reached
     .flatMap(({ facts }) => facts.connectivity?.peers ?? [])
-    .some(
-      (peer) =>
-        peer.result === 'connected' && (peer.name === node.member || normalizeAddress(peer.address) === address),
-    );
+    .some((peer) => peer.result === 'connected' && (peer.name === node.member || peer.address === address));
 }
 
 function getHostState(context: DiagnosisContext, node: MemberContext): DeadHostState {

@@ -7,8 +7,9 @@ import type { DialErrorKind } from '../message-params/finding-params.ts';
 import type { ConnectionResult, LogFact } from '../observation/observation.ts';
 import { getMemberTime, type DiagnosisContext, type ReachableMember } from './diagnosis-context.ts';
 import { isRecentLine, pickNewestLine } from './log-analysis.ts';
-import { apiEvidence, logEvidence, normalizeAddress, toSingleLine } from './rule-helpers.ts';
+import { apiEvidence, logEvidence, toSingleLine } from './rule-helpers.ts';
 import { hasLiveDatabase, isMemberOnline } from './version-skew.ts';
+import { normalizeAddress } from '../observation/cluster-address.ts';
 
 /** Dial error categories in order of precedence: the first match wins. */
 const DIAL_ERROR_PATTERNS: readonly (readonly [DialErrorKind, RegExp])[] = [
@@ -49,7 +50,7 @@ export function listFailedDials(node: ReachableMember): readonly FailedDial[] {
   const servers = [...new Set(attempts.map((line) => line.captures[1] ?? ''))];
   return servers.flatMap((server) => {
     const line = pickNewestLine(attempts.filter((one) => one.captures[1] === server));
-    return line === null || !/server \S+: dial: /.test(line.text) ? [] : [{ line, server }];
+    return line === null || !/server \S+: dial: /.test(line.text) ? [] : [{ line, server: normalizeAddress(server) }];
   });
 }
 
@@ -59,7 +60,7 @@ function listFailedHeartbeats(node: ReachableMember): readonly FailedDial[] {
     .filter(({ pattern, at }) => pattern === 'heartbeat_failed' && at !== null && now - at < HEARTBEAT_ERROR_MAX_AGE_MS)
     .map((line) => ({
       line,
-      server: /https:\/\/([^/\s]+)\/|remote="?([^"\s]+)/.exec(line.text)?.findLast(Boolean) ?? '',
+      server: normalizeAddress(/https:\/\/([^/\s]+)\/|remote="?([^"\s]+)/.exec(line.text)?.findLast(Boolean) ?? ''),
     }))
     .toReversed();
 }
@@ -91,10 +92,10 @@ export function listBrokenLinks(context: DiagnosisContext): readonly BrokenLink[
 }
 
 function findBrokenLink(from: ReachableMember, to: ReachableMember): BrokenLink | null {
-  const address = normalizeAddress(to.facts.clusterAddress ?? to.row?.address ?? null);
+  const address = to.facts.clusterAddress ?? to.row?.address ?? null;
   if (address === null) return null;
   const logged = findLoggedFailure(from, to, address);
-  const peer = from.facts.connectivity?.peers?.find((one) => normalizeAddress(one.address) === address);
+  const peer = from.facts.connectivity?.peers?.find((one) => one.address === address);
   if (peer === undefined || peer.result === 'unknown') return logged;
   const trouble = MEASURED_ERRORS[peer.result];
   // A daemon that is still starting may not listen yet.
@@ -108,7 +109,7 @@ function findBrokenLink(from: ReachableMember, to: ReachableMember): BrokenLink 
 function findLoggedFailure(from: ReachableMember, to: ReachableMember, address: string): BrokenLink | null {
   // A member that reads the database has got past its failed dials.
   const failures = hasLiveDatabase(from) ? listFailedHeartbeats(from) : listFailedDials(from);
-  const line = failures.find(({ server }) => normalizeAddress(server) === address)?.line;
+  const line = failures.find(({ server }) => server === address)?.line;
   if (line === undefined) return null;
   const trouble = DIAL_ERROR_PATTERNS.find(([, pattern]) => pattern.test(line.said ?? line.text))?.[0] ?? null;
   return { from, to, trouble, said: getInnermostError(line), evidence: logEvidence(from.member, line) };

@@ -11,6 +11,7 @@ import { findSilenceMs, MAX_CLOCK_SKEW_MS } from './connectivity.ts';
 import { getMemberTime, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
 import { getOutageSeverity, hasLiveDatabase, isMemberOnline } from './version-skew.ts';
 import { apiEvidence, logEvidence, memberNames, toSingleLine } from './rule-helpers.ts';
+import { normalizeAddress } from '../observation/cluster-address.ts';
 
 /** Required free space as a multiple of the database size: room for the backup, the database and one more copy. */
 const DISK_FACTOR = 3;
@@ -189,7 +190,7 @@ function findAddressError(node: ReachableMember): LogFact | null {
   const bind = facts.log.filter(
     (line) =>
       line.pattern === 'bind_failed' &&
-      line.captures[0] === facts.clusterAddress &&
+      normalizeAddress(line.captures[0] ?? '') === facts.clusterAddress &&
       /cannot assign requested address/.test(line.text) &&
       (line.at ?? since) >= since &&
       isRecentLine(line, getMemberTime(observation)),

@@ -18,15 +18,7 @@ import {
   type ReachableMember,
   type DiagnosisContext,
 } from './diagnosis-context.ts';
-import {
-  apiEvidence,
-  logEvidence,
-  memberNames,
-  normalizeAddress,
-  rowEvidence,
-  sshEvidence,
-  toSingleLine,
-} from './rule-helpers.ts';
+import { apiEvidence, logEvidence, memberNames, rowEvidence, sshEvidence, toSingleLine } from './rule-helpers.ts';
 
 export function inventoryRules(context: DiagnosisContext): readonly Finding[] {
   return [...checkInventory(context), ...checkOrphanedRaftNodes(context), ...checkOwnRow(context)];
@@ -76,7 +68,7 @@ export function isTableUndisputed(context: DiagnosisContext): boolean {
   if (rows === null) return false;
   const toKey = (nodes: readonly { readonly address: string }[]): string =>
     nodes
-      .map(({ address }) => normalizeAddress(address) ?? '')
+      .map(({ address }) => address)
       .toSorted()
       .join(' ');
   if (rows.source === 'disk') {
@@ -105,9 +97,7 @@ function findDuplicateHosts(context: DiagnosisContext): readonly MismatchWithEvi
 
 /** Finds configured members that are really the same host, because they report the same cluster address. */
 function findDuplicateAddresses(context: DiagnosisContext): readonly MismatchWithEvidence[] {
-  const groups = findDuplicates(context.reached, (memberContext) =>
-    normalizeAddress(memberContext.facts.clusterAddress),
-  );
+  const groups = findDuplicates(context.reached, (memberContext) => memberContext.facts.clusterAddress);
   return groups.map((group) => ({
     mismatch: { of: 'same-address', members: memberNames(group) },
     evidence: group.flatMap((memberContext) => ownAddressEvidence(memberContext)),
@@ -137,9 +127,7 @@ function findNameMismatches(context: DiagnosisContext): readonly MismatchWithEvi
 function getReportedName(memberContext: ReachableMember): string | null {
   const { api, clusterAddress, raft } = memberContext.facts;
   if (api?.clustered === true && api.serverName !== null && api.serverName !== '') return api.serverName;
-  const key = normalizeAddress(clusterAddress);
-  const name =
-    key === null ? null : (raft?.find((raftNode) => normalizeAddress(raftNode.address) === key)?.name ?? null);
+  const name = raft?.find(({ address }) => address === clusterAddress)?.name ?? null;
   return name === '' ? null : name;
 }
 
@@ -149,10 +137,10 @@ function getReportedName(memberContext: ReachableMember): string | null {
  */
 function findAddressMismatches(context: DiagnosisContext): readonly MismatchWithEvidence[] {
   return context.reached.flatMap((memberContext) => {
-    const reported = normalizeAddress(memberContext.facts.clusterAddress);
+    const reported = memberContext.facts.clusterAddress;
     const { row } = memberContext;
-    if (reported === null || row === null || normalizeAddress(row.address) === reported) return [];
-    const addressRow = context.rows?.rows.find((one) => normalizeAddress(one.address) === reported);
+    if (reported === null || row === null || row.address === reported) return [];
+    const addressRow = context.rows?.rows.find((one) => one.address === reported);
     // An address that is in no row of the nodes table is reported as `own-row-missing`.
     if (addressRow === undefined) return [];
     return [
@@ -244,8 +232,8 @@ function checkOrphanedRaftNodes(context: DiagnosisContext): readonly Finding[] {
   const leader = supplier?.facts.clusterList?.find(({ isLeader }) => isLeader === true)?.name;
   const reader = context.reached.find(({ member, facts }) => member === leader && facts.raft !== null) ?? supplier;
   if (rows === null || rows.source !== 'live' || reader === undefined) return [];
-  const rowAddresses = new Set(rows.rows.map((row) => normalizeAddress(row.address)));
-  const orphans = (reader.facts.raft ?? []).filter((raftNode) => !rowAddresses.has(normalizeAddress(raftNode.address)));
+  const rowAddresses = new Set(rows.rows.map((row) => row.address));
+  const orphans = (reader.facts.raft ?? []).filter((raftNode) => !rowAddresses.has(raftNode.address));
   if (orphans.length === 0) return [];
   const hasVote = orphans.some(({ role }) => role === 'voter');
   return [
@@ -322,11 +310,11 @@ function addressFailureEvidence(memberContext: ReachableMember): readonly Eviden
 }
 
 function isAddressUnrecorded(context: DiagnosisContext, memberContext: ReachableMember): boolean {
-  const reported = normalizeAddress(memberContext.facts.clusterAddress);
+  const reported = memberContext.facts.clusterAddress;
   const { rows } = context;
   if (reported === null || rows === null || rows.source !== 'live' || memberContext.facts.clustered === false)
     return false;
-  return isTableUndisputed(context) && rows.rows.every((row) => normalizeAddress(row.address) !== reported);
+  return isTableUndisputed(context) && rows.rows.every((row) => row.address !== reported);
 }
 
 function ownAddressEvidence(memberContext: ReachableMember): readonly Evidence[] {

@@ -6,8 +6,7 @@
 import type { MemberName } from '../common/ids.ts';
 import type { ClusterObservation, NodeRow, NodesTable } from '../observation/observation.ts';
 import type { ChosenNodesTable } from './types.ts';
-
-const STANDALONE_ADDRESS = '0.0.0.0';
+import { STANDALONE_ADDRESS } from '../observation/cluster-address.ts';
 
 interface Candidate {
   readonly member: MemberName;

@@ -119,16 +119,6 @@ export function getErrorKey(line: LogFact): string {
   return `${line.pattern} ${(line.said ?? '').replace(/[\d.:]+/g, '#')}`;
 }
 
-/**
- * Normalizes an address for comparison: lowercase, with LXD's default port if it has none. Returns null for a missing
- * or empty address.
- */
-export function normalizeAddress(address: string | null): string | null {
-  if (address === null || address === '') return null;
-  const text = address.toLowerCase();
-  return /(?:^[^:]+|\]):\d+$/.test(text) ? text : `${text}:8443`;
-}
-
 export function unitEvidence(node: ReachableMember): Evidence {
   const { unit, stateFile, ready } = node.facts;
   return snapEvidence(node, {

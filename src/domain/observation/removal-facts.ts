@@ -64,7 +64,12 @@ export interface RemovalFacts {
   /** Null if the nodes table has no such member. The ages of heartbeats are measured on the leader's clock. */
   readonly row: { readonly id: number; readonly heartbeatAgeS: number; readonly offlineThresholdS: number } | null;
   /** The member's cluster address or, if it has no row, each address in the raft configuration that has none. */
-  readonly ports: readonly { readonly address: string; readonly state: PortState }[];
+  readonly ports: readonly {
+    readonly address: string;
+    /** The address as LXD's database spells it. LXD finds a raft entry only by this text. */
+    readonly recordedAs: string;
+    readonly state: PortState;
+  }[];
   /** Sorted by `entry`. One more than `MAX_MEMBER_RECORDS` means that the list is incomplete. */
   readonly records: readonly MemberRecord[];
   readonly instances: readonly StrandedInstance[];

@@ -13,6 +13,7 @@ import { clipText, decodeText, splitLines } from './bytes.ts';
 import { failedPart, getPartText, unparsable, type Parsed, type ProbeParts } from './part.ts';
 import { isRecord, parseJson } from '../../domain/common/json.ts';
 import { PROBE_READ_ERRORS } from '../../messages/probe-errors.ts';
+import { normalizeAddress } from '../../domain/observation/cluster-address.ts';
 
 const MAX_EXTENSIONS = 5000;
 const MAX_MEMBERS = 2000;
@@ -100,7 +101,7 @@ export function parseApi(parts: ProbeParts): Parsed<ApiFacts> {
     extensions,
     serverName: getString(environment, 'server_name'),
     clustered: typeof clustered === 'boolean' ? clustered : null,
-    clusterAddress: getString(server['config'], 'cluster.https_address'),
+    clusterAddress: normalizeAddress(getString(server['config'], 'cluster.https_address') ?? '') || null,
     ...(certificate === null ? {} : { certificate }),
     ...(acmeDomain === null ? {} : { acmeDomain }),
   });
@@ -113,7 +114,8 @@ function toClusterListEntry(value: unknown): ClusterListEntry | null {
   const roles = isRecord(value) ? value['roles'] : undefined;
   const isLeaderRole = Array.isArray(roles) && roles.includes('database-leader');
   const message = getString(value, 'message') ?? '';
-  return { name, url: getString(value, 'url'), status, message, ...(isLeaderRole ? { isLeader: true } : {}) };
+  const url = getString(value, 'url')?.replace(/(?<=^https:\/\/)[^/]+/, normalizeAddress) ?? null;
+  return { name, url, status, message, ...(isLeaderRole ? { isLeader: true } : {}) };
 }
 
 export function parseClusterList(parts: ProbeParts): Parsed<readonly ClusterListEntry[]> {

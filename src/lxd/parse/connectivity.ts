@@ -5,6 +5,7 @@
 import type { ConnectionResult, ConnectivityFacts, RaftNode } from '../../domain/observation/observation.ts';
 import { decodeText, splitLines } from './bytes.ts';
 import type { ProbeParts } from './part.ts';
+import { normalizeAddress } from '../../domain/observation/cluster-address.ts';
 
 interface ConnectionTest {
   readonly kind: string;
@@ -21,7 +22,7 @@ const CONNECT_ERRORS = ['refused', 'no-route', 'unresolved', 'no-handshake'] as 
 
 function parseTest(line: string): ConnectionTest {
   const [kind = '', address = '', exitCode = '', tcpSeconds, tlsSeconds, error] = line.split(' ');
-  const test = { kind, address, exitCode };
+  const test = { kind, address: normalizeAddress(address), exitCode };
   if (exitCode === '0' || Number(tlsSeconds) > 0) return { ...test, result: 'connected' };
   if (Number(tcpSeconds) > 0) return { ...test, result: 'no-handshake' };
   if (exitCode === CURL_UNRESOLVED) return { ...test, result: 'unresolved' };

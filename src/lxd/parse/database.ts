@@ -9,6 +9,7 @@ import { parseConfigTable, parseNodesTable, parseRaftTable, toClusterSettings, p
 import { failedPart, getPartText, type ProbeParts } from './part.ts';
 import { parseCsv, parseAsciiTables, parseSqlJson, type ResultTable } from './tables.ts';
 import { PROBE_READ_ERRORS } from '../../messages/probe-errors.ts';
+import { normalizeAddress } from '../../domain/observation/cluster-address.ts';
 
 export interface DatabaseFacts {
   readonly nodes: NodesTable | null;
@@ -96,7 +97,7 @@ function parseLocalDatabase(parts: ProbeParts): Pick<DatabaseFacts, 'raft' | 'cl
   );
   return {
     raft: raft === undefined ? (wasRead ? [] : null) : parseRaftTable(raft),
-    clusterAddress: wasRead ? (address ?? null) : undefined,
+    clusterAddress: wasRead ? normalizeAddress(address ?? '') || null : undefined,
     localSchema: parseSchemaVersion(live === null ? parseDiskTable(parts, 'disk-local-schema') : live[1]),
   };
 }

@@ -6,6 +6,7 @@ import type { ClusterSettings, NodeRow, RaftNode, RowState } from '../../domain/
 import { clipText, parseCount } from './bytes.ts';
 import type { Cell, ResultTable } from './tables.ts';
 import { parseTime } from './times.ts';
+import { normalizeAddress } from '../../domain/observation/cluster-address.ts';
 
 type Row = ReadonlyMap<string, Cell>;
 
@@ -38,7 +39,15 @@ function toNodeRow(row: Row): NodeRow | null {
   const address = getText(row, 'address');
   if (id === null || schema === null || apiExtensions === null || name === null || address === null) return null;
   const heartbeatMs = parseTime(getText(row, 'heartbeat') ?? '');
-  return { id, name, address, schema, apiExtensions, heartbeatMs, state: parseRowState(row) };
+  return {
+    id,
+    name,
+    address: normalizeAddress(address),
+    schema,
+    apiExtensions,
+    heartbeatMs,
+    state: parseRowState(row),
+  };
 }
 
 export function parseNodesTable(table: ResultTable): readonly NodeRow[] | null {
@@ -60,7 +69,7 @@ export function parseRaftTable(table: ResultTable): readonly RaftNode[] | null {
     if (id === null || address === null) return null;
     const name = getText(row, 'name');
     const role = (['voter', 'stand-by', 'spare'] as const)[getCount(row, 'role') ?? -1] ?? 'unknown';
-    return { id, address, name: name === '' ? null : name, role };
+    return { id, address: normalizeAddress(address), name: name === '' ? null : name, role };
   });
   const valid = nodes.filter((node) => node !== null);
   return valid.length === nodes.length ? valid : null;

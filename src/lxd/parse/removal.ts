@@ -11,6 +11,7 @@ import {
 import { REMOVAL_READ_ERRORS } from '../../messages/operations/removal.ts';
 import { clipText, decodeText } from './bytes.ts';
 import type { ProbeParts } from './part.ts';
+import { normalizeAddress } from '../../domain/observation/cluster-address.ts';
 
 const HEX = '(?:[0-9A-F]{2})*';
 const ENTRY = new RegExp(
@@ -54,7 +55,8 @@ export function parseRemovalFacts(parts: ProbeParts): Reading<RemovalFacts> {
   return ok({
     row: row ?? null,
     ports: select('port').map(([state, ...address]) => ({
-      address: clipText(address.join(':')),
+      address: normalizeAddress(clipText(address.join(':'))),
+      recordedAs: clipText(address.join(':')),
       state: PORT_STATES.find((known) => known === state) ?? 'unknown',
     })),
     records,

@@ -12,6 +12,7 @@ import type {
 import { diagnoseWithText, listFindingKinds } from '../../support/diagnosis.ts';
 import { memberAddressAt, type ObservationSpec } from '../../support/observation-spec.ts';
 import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation.ts';
+import { normalizeAddress } from '../../../src/domain/observation/cluster-address.ts';
 
 function findMismatch(observation: ClusterObservation) {
   return diagnoseWithText(observation).findings.find(({ kind }) => kind === 'inventory-mismatch');
@@ -72,12 +73,12 @@ describe('configured hosts', () => {
 
 describe('host identity', () => {
   test('detects one host configured twice by its cluster address', () => {
-    const facts = { clusterAddress: '10.0.0.1', api: null, raft: null };
+    const facts = { clusterAddress: '10.0.0.1:8443', api: null, raft: null };
     const finding = findMismatch(buildObservation({ members: threeMemberSpecs({}, { m2: { facts } }) }));
     expect(mismatchText(finding)).toMatch(/^m1 and m2 .* same cluster address/);
     expect(finding?.evidence.map(({ text }) => text).slice(0, 2)).toEqual([
       'local cluster address 10.0.0.1:8443',
-      'local cluster address 10.0.0.1',
+      'local cluster address 10.0.0.1:8443',
     ]);
     expect(mismatchTextForM2({ clusterAddress: '', api: null, raft: null })).toBe('none');
   });
@@ -150,9 +151,12 @@ describe('cluster address', () => {
     ['Host.Example:8443', 'host.example', true],
     ['10.0.0.2:8443', '10.0.0.2:9443', false],
   ])('decides whether %s and %s are the same address: %j', (own, recorded, isSame) => {
-    const row = { m2: { address: recorded } };
+    const row = { m2: { address: normalizeAddress(recorded) } };
     const kinds = listFindingKinds({
-      members: threeMemberSpecs({}, { m2: { facts: { clusterAddress: own, raft: null, api: null } } }),
+      members: threeMemberSpecs(
+        {},
+        { m2: { facts: { clusterAddress: normalizeAddress(own), raft: null, api: null } } },
+      ),
       row,
       source: 'live',
     });

@@ -48,12 +48,6 @@ describe('inventory', () => {
     expect(listFindingKinds({ members: threeMemberSpecs({ facts: { raft } }) })).toEqual(['raft-node-left-over']);
   });
 
-  test('accepts a cluster address without a port as the same address', () => {
-    expect(
-      listFindingKinds({ members: threeMemberSpecs({}, { m1: { facts: { clusterAddress: '10.0.0.1' } } }) }),
-    ).toEqual(['in-step']);
-  });
-
   test('skips the comparison if the nodes table could not be read', () => {
     expect(listFindingKinds({ members: threeMemberSpecs({}), rows: null })).toEqual(['probe-incomplete']);
   });

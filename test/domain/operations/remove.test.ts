@@ -228,6 +228,13 @@ describe('a raft entry without a row', () => {
     expect(listStages(result)).toEqual(['dump-database m1', 'remove-raft-entry m1 m2 gated']);
   });
 
+  test("is removed under the spelling in LXD's database", () => {
+    const removal = parseRemovalText('port:silent:[FD00:0::3]:8443\nmicrocloud:0');
+    const maintenance = ['m1', 'm2'].map((member) => ({ member, removal }));
+    const result = plan({ observation: observeOrphan('m3', '[fd00::3]:8443'), input: { maintenance } });
+    expect(findCalls(result, 'remove-raft-entry')[0]).toMatchObject({ address: '[FD00:0::3]:8443' });
+  });
+
   test('is refused while its port answers', () => {
     expect(listReasons(plan({ observation: observeOrphan('m3'), ageS: null, port: 'answers' }))).toEqual(['port']);
   });

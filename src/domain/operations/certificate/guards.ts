@@ -1,5 +1,5 @@
 /** The reasons against replacing the cluster certificate, at planning and again before each change. */
-import { memberNames, normalizeAddress } from '../../diagnosis/rule-helpers.ts';
+import { memberNames } from '../../diagnosis/rule-helpers.ts';
 import type { SuppliedPairProblem } from '../../message-params/certificate.ts';
 import type { OperationRequest, PlannedOperation } from '../../message-params/operations.ts';
 import type { StageGate } from '../../plan/step.ts';
@@ -131,7 +131,7 @@ function guardStartHazards(context: PlannerContext, members: readonly ReachedMem
 /** The private key goes only to a host that has the source's certificate, or that knows the source and is known to it. */
 function isSameCluster(source: ReachedMember, other: ReachedMember): boolean {
   const knows = ({ facts }: ReachedMember, peer: ReachedMember): boolean =>
-    (facts.raft ?? []).some(({ address }) => normalizeAddress(address) === normalizeAddress(peer.facts.clusterAddress));
+    (facts.raft ?? []).some(({ address }) => address === peer.facts.clusterAddress);
   const { clusterCertificate } = source.facts;
   const hasSameCertificate = clusterCertificate !== null && clusterCertificate === other.facts.clusterCertificate;
   return other === source || hasSameCertificate || (knows(source, other) && knows(other, source));

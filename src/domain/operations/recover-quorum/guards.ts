@@ -1,6 +1,6 @@
 /** The reasons against a quorum recovery, at planning and again before each of its stages. */
 import type { MemberName } from '../../common/ids.ts';
-import { memberNames, normalizeAddress, toSingleLine } from '../../diagnosis/rule-helpers.ts';
+import { memberNames, toSingleLine } from '../../diagnosis/rule-helpers.ts';
 import { findHostLife } from '../../maintenance/signs-of-life.ts';
 import type { OperationRequest, PlannedOperation } from '../../message-params/operations.ts';
 import type { ConnectionResult, MemberObservation, RaftNode } from '../../observation/observation.ts';
@@ -110,9 +110,7 @@ function guardRaftNodes({ members: configured }: PlannerContext, { reached }: Pl
 }
 
 function formatRaftNodes(nodes: readonly RaftNode[]): string {
-  return JSON.stringify(
-    nodes.toSorted((a, b) => a.id - b.id).map(({ id, name, address }) => [id, name, normalizeAddress(address)]),
-  );
+  return JSON.stringify(nodes.toSorted((a, b) => a.id - b.id).map(({ id, name, address }) => [id, name, address]));
 }
 
 /**

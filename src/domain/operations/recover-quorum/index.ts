@@ -3,7 +3,7 @@
  * with the newest raft log becomes the only voter, and the other survivors get a copy of that log. LXD then adds them to
  * the raft configuration again. The procedure is the same for every LXD release and any number of survivors.
  */
-import { memberNames, normalizeAddress } from '../../diagnosis/rule-helpers.ts';
+import { memberNames } from '../../diagnosis/rule-helpers.ts';
 import type { FindingRemediation } from '../../finding/finding.ts';
 import { buildNextCommand } from '../../finding/remediation.ts';
 import type { OperationRequest, PlannedOperation } from '../../message-params/operations.ts';
@@ -120,9 +120,9 @@ function verify(
  * start, they list only the source, and a survivor that restarted then would not join the database.
  */
 function checkRaftNodes(survivors: readonly MemberObservation[]): readonly UnmetCondition[] {
-  const addresses = survivors.map(({ facts }) => normalizeAddress(facts?.clusterAddress ?? null));
+  const addresses = survivors.map(({ facts }) => facts?.clusterAddress ?? null);
   return survivors.flatMap(({ member, facts }): readonly UnmetCondition[] => {
-    const nodes = (facts?.raft ?? []).map(({ address, role }) => ({ address: normalizeAddress(address), role }));
+    const nodes = facts?.raft ?? [];
     const isMet =
       addresses.every((address) => nodes.some((node) => node.address === address)) &&
       nodes.every(({ address, role }) => role === 'spare' || addresses.includes(address));

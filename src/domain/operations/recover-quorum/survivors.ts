@@ -1,7 +1,6 @@
 /** Separates the survivors from the members that were named as dead, and selects the survivor with the newest log. */
 import type { MemberName } from '../../common/ids.ts';
 import { runDiagnosisRules } from '../../diagnosis/index.ts';
-import { normalizeAddress } from '../../diagnosis/rule-helpers.ts';
 import type { MemberObservation, RaftNode } from '../../observation/observation.ts';
 import { compareRaftPositions, type RaftLog, type RaftPosition } from '../../observation/raft-log.ts';
 import {
@@ -29,11 +28,9 @@ function silenceMembers({ input }: PlannerContext, names: readonly MemberName[])
 
 /** A member that does not report its address is matched by name. */
 export function isRaftNodeOf({ member, facts, row }: PlannerContext['members'][number], node: RaftNode): boolean {
-  const own = normalizeAddress(facts?.clusterAddress ?? null);
-  if (own !== null) return normalizeAddress(node.address) === own;
-  return (
-    node.name === member || (!node.name && normalizeAddress(node.address) === normalizeAddress(row?.address ?? null))
-  );
+  const own = facts?.clusterAddress ?? null;
+  if (own !== null) return node.address === own;
+  return node.name === member || (!node.name && node.address === row?.address);
 }
 
 /** Returns the member's entry in its own `raft_nodes`. */

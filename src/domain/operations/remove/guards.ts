@@ -7,7 +7,7 @@ import type { PortState } from '../../observation/removal-facts.ts';
 import { guardAddresses, guardCertificates, guardHosts } from '../../strategies/shared/guard-members.ts';
 import type { PlannerContext, ReachedMember } from '../../strategies/shared/planner-context.ts';
 import { type Reason, refuseIf } from '../../strategies/shared/reasons.ts';
-import { findRemovalFacts, isSameAddress, type RemovalSubject } from './subject.ts';
+import { findRemovalFacts, type RemovalSubject } from './subject.ts';
 
 /** Returns the context in which only the survivors are configured. Other members may be dead as well. */
 export function toSurvivorContext(context: PlannerContext, survivors: readonly ReachedMember[]): PlannerContext {
@@ -78,10 +78,10 @@ export function listPortReaders(
   state: PortState,
 ): readonly MemberName[] {
   const informed = survivors.filter(
-    ({ facts }) => row !== null || facts.raft?.some((entry) => isSameAddress(address, entry.address)) === true,
+    ({ facts }) => row !== null || facts.raft?.some((entry) => address === entry.address) === true,
   );
   return memberNames(informed).filter((reader) => {
-    const test = findRemovalFacts(context, reader)?.ports.find((port) => isSameAddress(address, port.address));
+    const test = findRemovalFacts(context, reader)?.ports.find((port) => address === port.address);
     return (test?.state ?? 'unknown') === state;
   });
 }

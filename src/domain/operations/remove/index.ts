@@ -158,9 +158,11 @@ function buildStages(context: PlannerContext, request: RemoveRequest): readonly 
   const run = getPlanRunId(context);
   const gate = { check: 'member-dead', member, waitS: GATE_WAIT_S };
   const dump: StageDraft = { members: [via], paramsFor: () => ({ kind: 'dump-database', run }) };
+  const ports = survivors.flatMap((one) => findRemovalFacts(context, one.member)?.ports ?? []);
+  const recordedAs = ports.find((port) => port.address === address)?.recordedAs ?? address;
   const cleanUp: StageDraft = {
     members: survivors,
-    paramsFor: () => ({ kind: 'remove-raft-entry', address, waitS: RAFT_WAIT_S }),
+    paramsFor: () => ({ kind: 'remove-raft-entry', address: recordedAs, waitS: RAFT_WAIT_S }),
   };
   if (row === null) return [dump, { ...cleanUp, gate }];
   const { rescues, recordsSha256 } = losses;

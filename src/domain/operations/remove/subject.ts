@@ -1,6 +1,5 @@
 /** Finds what the cluster still knows about the member that is to be removed, and the members that can remove it. */
 import type { MemberName } from '../../common/ids.ts';
-import { normalizeAddress } from '../../diagnosis/rule-helpers.ts';
 import type { MemberObservation, NodeRow, RaftNode } from '../../observation/observation.ts';
 import type { RemovalFacts } from '../../observation/removal-facts.ts';
 import type { PlannerContext, ReachedMember } from '../../strategies/shared/planner-context.ts';
@@ -25,7 +24,7 @@ export function findSubject(context: PlannerContext, member: MemberName): Remova
   const row = survivors[0]?.facts.nodes?.rows.find(({ name }) => name === member) ?? null;
   const address = row?.address ?? listOrphans(survivors).find((one) => isEntryOf(one, member, named))?.address ?? null;
   const hosts = configured.filter(
-    (one) => one === named || (address !== null && isSameAddress(one.facts?.clusterAddress ?? null, address)),
+    (one) => one === named || (address !== null && one.facts?.clusterAddress === address),
   );
   return { member, row, address, hosts, survivors };
 }
@@ -33,7 +32,7 @@ export function findSubject(context: PlannerContext, member: MemberName): Remova
 /** Lists the entries of the raft configuration that have no row in the nodes table. */
 export function listOrphans(survivors: readonly ReachedMember[]): readonly RaftNode[] {
   return survivors.flatMap(({ facts: { raft, nodes } }) =>
-    (raft ?? []).filter((entry) => !nodes?.rows.some(({ address }) => isSameAddress(address, entry.address))),
+    (raft ?? []).filter((entry) => !nodes?.rows.some(({ address }) => address === entry.address)),
   );
 }
 
@@ -43,7 +42,7 @@ function isEntryOf(entry: RaftNode, member: MemberName, named: MemberObservation
   return (
     [name, nameOrphan(entry)].includes(member) ||
     named?.host === getHost(address) ||
-    isSameAddress(named?.facts?.clusterAddress ?? null, address)
+    named?.facts?.clusterAddress === address
   );
 }
 
@@ -54,10 +53,6 @@ export function nameOrphan({ id, address }: RaftNode): string {
 
 function getHost(address: string): string {
   return address.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1');
-}
-
-export function isSameAddress(a: string | null, b: string): boolean {
-  return a !== null && normalizeAddress(a) === normalizeAddress(b);
 }
 
 /** Returns what a survivor has reported about the removal, or null if that could not be read. */

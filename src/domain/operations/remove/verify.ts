@@ -5,7 +5,6 @@ import { checkHost } from '../../verification/host.ts';
 import { checkMember } from '../../verification/member.ts';
 import type { UnmetCondition, VerificationInput } from '../../verification/types.ts';
 import { requireOnlyMember } from '../evacuation.ts';
-import { isSameAddress } from './subject.ts';
 
 export function verifyRemoval(
   input: VerificationInput,
@@ -33,7 +32,7 @@ function checkUnlisted(
   return observation.members.flatMap(({ member: reader, facts }) => {
     if (facts === null) return [];
     const hasRow = facts.nodes?.rows.some(({ id }) => id === rowId) === true;
-    const hasEntry = facts.raft?.some((entry) => isSameAddress(entry.address, address)) ?? true;
+    const hasEntry = facts.raft?.some((entry) => entry.address === address) ?? true;
     if (!hasRow && !hasEntry) return [];
     const table = hasRow ? 'nodes' : 'raft_nodes';
     const says = { of: 'still-listed', member: requireOnlyMember(operation), reader, table } as const;

@@ -22,7 +22,7 @@ collect_connectivity() {
   if [ -s "$parts_dir/local" ]; then
     select_json 'metadata/Results/*/rows/*' <"$parts_dir/local" >"$parts_dir/local-rows"
   fi
-  grep -ahosE "(cluster\\.https_address[\", |]+)?$CLUSTER_ADDRESS_PATTERN" \
+  grep -ahosE "cluster\\.https_address[\", |]+[[A-Za-z0-9:][]A-Za-z0-9.:-]{0,258}|$CLUSTER_ADDRESS_PATTERN" \
     "$parts_dir/local-rows" "$parts_dir/local-text" "$parts_dir/disk-raft" "$parts_dir/disk-address" \
     >"$parts_dir/addresses"
   [ -s "$parts_dir/addresses" ] || return 0
@@ -36,6 +36,14 @@ collect_connectivity() {
     case $address in
       cluster.https_address*)
         address=${address##*[\", |]}
+        # LXD accepts this setting without a port, and then also an IPv6 address without brackets.
+        case $address in
+          *\] | *[!:]:) address=${address%:}:8443 ;;
+          \[*) ;;
+          *:*:*) address="[$address]:8443" ;;
+          *:*) ;;
+          *) address=$address:8443 ;;
+        esac
         own_host=${address%:*}
         own_host=${own_host#\[}
         # curl exits with 45 if it cannot bind to the address.
