@@ -190,7 +190,7 @@ test('an accepted name reaches the tools as one unchanged word and adds no comma
     root.put('var/lib/snapd/snaps/lxd_30131.snap', 'snap');
     root.standIn(
       'curl',
-      '#!/bin/sh\necho "curl $*" >>"$LOCKSTEP_ROOT/calls"\ncase $* in *http_code*) printf 200 ;; *) echo /1.0/networks/br0 ;; esac\n',
+      '#!/bin/sh\necho "curl $*" >>"$LOCKSTEP_ROOT/calls"\ncase $* in *http_code*) printf 200 ;; *) echo \'{"metadata":["/1.0/networks/br0"]}\' ;; esac\n',
     );
     runAsRoot(root, 'prepare-upgrade', { revision: '33000', member, channel });
     return root.calls().map((line) => line.replaceAll(root.path, ''));

@@ -187,7 +187,10 @@ describe('defer-healing', () => {
 
 test('stop-not-ready leaves a daemon running that has found a leader', () => {
   const root = members.serving();
-  root.standIn('curl', `#!/bin/sh\ncase $* in *internal/sql*) echo '{"rows":[[3]]}' ;; *) printf 200 ;; esac\n`);
+  root.standIn(
+    'curl',
+    `#!/bin/sh\ncase $* in *internal/sql*) echo '{"metadata":{"Results":[{"rows":[[3]]}]}}' ;; *) printf 200 ;; esac\n`,
+  );
   const result = runStep(root, { kind: 'stop-not-ready', isLeaderless: true });
   expect(result).toMatchObject({ status: 'refused', values: { reason: 'has-leader' } });
   expect(root.calls().filter((call) => /^(kill|systemctl stop)/.test(call))).toEqual([]);

@@ -41,7 +41,8 @@ run_stop_not_ready() {
   grep -q crashed "$SNAP_DIR/current/commands/daemon.stop" || refused reason=stop-script
   if [ "$state" = active ] && query_readiness; then
     [ "$leaderless" = yes ] || refused reason=serving
-    if count_rows nodes 1 2>/dev/null; then refused reason=has-leader; fi
+    # Any successful answer shows a leader, even one that cannot be parsed.
+    if send_sql 'SELECT COUNT(*) FROM nodes' >/dev/null 2>&1; then refused reason=has-leader; fi
   fi
   lxcfs_before=$(print_lxcfs_pid)
   stop_socket_activation || failed reason=sockets
