@@ -52,6 +52,11 @@ export function code(content: string, title: string | null = null): Block {
   return { kind: 'code', text: content, title };
 }
 
+/** Builds a block of commands or configuration that the user copies. Never use it for output from a member. */
+export function verbatim(content: string, title: string | null = null): Block {
+  return { kind: 'code', text: content, title, isVerbatim: true };
+}
+
 /** Builds a code block that a renderer may collapse to its first lines. */
 export function foldedCode(content: string, title: string): Block {
   return { kind: 'code', text: content, title, fold: true };

@@ -35,6 +35,8 @@ export type Block =
       readonly title: string | null;
       /** The renderer may show only the first lines, because another command shows the full text. */
       readonly fold?: true;
+      /** Lockstep wrote these lines to be pasted, so a renderer must not wrap or prefix them. */
+      readonly isVerbatim?: true;
     }
   /** Secondary text in a small font. */
   | { readonly kind: 'note'; readonly parts: readonly Inline[] }

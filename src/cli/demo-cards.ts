@@ -1,11 +1,9 @@
 /**
- * Trims the replies in the demo so that each step fits on one screen. Only the main card is shown, without evidence or
+ * Trims the replies in the demo so that each step fits on one screen. Only the main card is shown, without details or
  * buttons, and its wording is unchanged.
  */
 import type { RenderedMessage } from '../ports/chat.ts';
-
-/** Number of blocks to keep from an `explain` card: what happened, why and what to do. The later blocks are details. */
-const EXPLANATION_BLOCKS = 3;
+import type { Block } from '../chat/message.ts';
 
 interface MessagePosition {
   readonly thread: string | null;
@@ -26,8 +24,19 @@ export function trimForDemo(
   if (isIncident || isThreadExplanation || (interim === true && !isEdit)) return null;
   const isInProgress =
     data?.kind === 'run' && (data.state === 'running' || (data.state === 'approved' && data.startsAt === null));
-  const blocks = message.blocks
-    .filter(({ kind }) => kind !== 'code')
-    .slice(0, data?.kind === 'explanation' ? EXPLANATION_BLOCKS : undefined);
+  const blocks =
+    data?.kind === 'explanation'
+      ? trimExplanation(message.blocks)
+      : message.blocks.filter(({ kind }) => kind !== 'code');
   return { ...rendered, message: { ...message, blocks, actions: [] }, data: isInProgress && !isScreen ? null : data };
+}
+
+const EVIDENCE_LINES = 2;
+
+/** Keeps the whole answer, and the start of its evidence. */
+function trimExplanation(blocks: readonly Block[]): readonly Block[] {
+  const evidence = blocks.find((block) => block.kind === 'code' && block.isVerbatim !== true);
+  if (evidence?.kind !== 'code') return blocks;
+  const text = evidence.text.split('\n').slice(0, EVIDENCE_LINES).join('\n');
+  return [...blocks.slice(0, blocks.indexOf(evidence)), { ...evidence, text }];
 }

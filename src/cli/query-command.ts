@@ -106,7 +106,7 @@ async function printReport(report: Report, format: 'json' | 'text', warnings: st
   const layout = outputLayout();
   // In a pipe, a row stays on one line for `grep`.
   const width = LISTS.has(report.command) && !process.stdout.isTTY ? Infinity : layout.width;
-  const text = formatTextReport(report, { ...layout, width, keepsCommandsWhole: true });
+  const text = formatTextReport(report, { ...layout, width });
   if (report.error === null || isPlugin(report.command)) return writeStdout(text);
   process.stderr.write(text);
   return true;

@@ -11,7 +11,7 @@ import type { Problem, ProblemCode } from '../domain/common/problem.ts';
 import { joinRichText, richTextToString, toSegments } from '../domain/common/rich-text.ts';
 import { selectWorstHealth, type Health } from '../domain/diagnosis/health.ts';
 import type { CheckData, JsonOutput } from '../domain/json-output.ts';
-import { formatClustersSummary, formatPluginLine, formatSafeButUnhealthy } from '../messages/cli/query.ts';
+import { formatClustersSummary, formatPluginLine } from '../messages/cli/query.ts';
 import type { RenderedMessage } from '../ports/chat.ts';
 import type { Answer, QueryName } from './query.ts';
 import { formatShellHint, toShellMessage, toShellNext, type HintPaths } from './shell-hints.ts';
@@ -100,13 +100,12 @@ function toResult({ cards, health: clusterHealth }: Answer, paths: HintPaths): A
   if (reply === undefined || reply.data === null) throw new Error('the command returned no result');
   const { message, data } = reply;
   const health = getResultHealth(data, clusterHealth);
-  const isSafeButUnhealthy = data.kind === 'check' && health === 'warning';
   // `explain` has the explanation. `status` includes it only if it could not probe the cluster, to show the error.
   const shown = thread.filter((card) => card.data?.kind !== 'explanation' || health === 'unknown');
   const messages = [message, ...shown.map((card) => card.message)];
   return {
     health,
-    summary: isSafeButUnhealthy ? formatSafeButUnhealthy(message.summary) : message.summary,
+    summary: message.summary,
     data: withShellNext(data, message, paths),
     cards: messages.map((each) => toShellMessage(each, paths)),
   };

@@ -27,7 +27,9 @@ export function formatCliOverview(width: number): string {
 export function formatCliCommandHelp(name: string, width: number): string | null {
   const command = CLI_COMMANDS.find((each) => each.name === name);
   if (command === undefined) return null;
-  const usage = command.usage.replace(/\[.+?\]/g, (option) => keepTogether(option, width - 'lockstep '.length));
+  const usage = command.usage.replace(/\[.+?\]/g, (option) =>
+    option.length <= width - 'lockstep '.length ? keepTogether(option) : option,
+  );
   const options = command.options.map(
     (option) => [formatOption(option).replace(/ .*\|.*/, ' …'), option.help] as const,
   );

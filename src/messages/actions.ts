@@ -2,12 +2,13 @@
 import { assertNever } from '../domain/common/assert-never.ts';
 import { LOCK_FILE_PATH } from '../domain/diagnosis/lock-files.ts';
 import { isOperation } from '../domain/enums/operation-names.ts';
-import type { ActionParams, ManualTask, StartedRun } from '../domain/message-params/actions.ts';
+import type { ActionParams, ManualTask, ActiveRun } from '../domain/message-params/actions.ts';
 import { formatManualFix } from './manual-fixes.ts';
 import { formatAccessFixes } from './member-access.ts';
 import { formatStepWithCommands } from './remediation-steps.ts';
 import { listAll } from './grammar.ts';
 import { type RichText, lxdCommand, richText } from '../domain/common/rich-text.ts';
+import { formatScheduledTime } from './time.ts';
 
 /** Formats an action without the Lockstep command that follows it and without a final period. */
 export function formatAction(action: ActionParams): RichText {
@@ -17,7 +18,7 @@ export function formatAction(action: ActionParams): RichText {
     case 'safe-now':
       return 'Use the safe alternative';
     case 'follow-run':
-      return formatStartedRun(action.run);
+      return formatActiveRun(action.run);
     case 'ask-again':
       return 'Request a new plan for the current state';
     case 'nothing':
@@ -47,10 +48,18 @@ export function formatAction(action: ActionParams): RichText {
   }
 }
 
-export function formatStartedRun({ id, strategy, isPaused }: StartedRun): RichText {
-  const name = isOperation(strategy)
-    ? `Run ${id} (${strategy})`
-    : `${strategy === 'upgrade' ? 'Upgrade' : 'Recovery'} run ${id}`;
+export function formatRunName({ id, strategy }: ActiveRun): string {
+  if (isOperation(strategy)) return `Run ${id} (${strategy})`;
+  return `${strategy === 'upgrade' ? 'Upgrade' : 'Recovery'} run ${id}`;
+}
+
+export function formatActiveRun(run: ActiveRun): RichText {
+  const { id, isPaused, waitsFor } = run;
+  const name = formatRunName(run);
+  if (waitsFor?.kind === 'approval') return richText`${name} awaits approval: ${lxdCommand(`runs ${id}`)}`;
+  if (waitsFor?.kind === 'start') {
+    return richText`${name} starts at ${formatScheduledTime(waitsFor.at)}. To plan another run before that, cancel it: ${lxdCommand(`abort ${id}`)}`;
+  }
   return isPaused
     ? richText`${name} is paused: ${lxdCommand(`resume ${id} retry`)} or ${lxdCommand(`abort ${id}`)}`
     : richText`${name} is in progress: ${lxdCommand(`runs ${id}`)}`;

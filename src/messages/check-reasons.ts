@@ -36,15 +36,15 @@ export function formatCheckReason(reason: VersionCheckReason): string {
     case 'no-record':
       return 'The versions recorded in the cluster database could not be read, so the target cannot be compared with them.';
     case 'upgrade':
-      return `This is an upgrade from ${reason.recorded} to ${reason.extensions} API extensions. Start the refresh on every member without waiting for it to finish: each upgraded member waits for the rest, and the cluster is back online when the last one finishes.`;
+      return `This upgrade raises the API extension count in the cluster database from ${reason.recorded} to ${reason.extensions}. Each upgraded member waits for the rest, and the cluster is back online when the last one finishes.`;
     case 'others-follow':
-      return `Within ${SELF_REFRESH_S} s after the first member is upgraded, the others refresh themselves to the latest revision in ${formatChannels(reason.channels)}, even if snap refreshes are held. If that is a different release, the cluster ends up with version skew.`;
+      return `Use the upgrade command, not a refresh by hand. Otherwise, within ${SELF_REFRESH_S} s after the first member is upgraded, the others refresh themselves to the latest revision in ${formatChannels(reason.channels)}, even if snap refreshes are held. If that is a different release, the cluster ends up with version skew.`;
     case 'same-count':
       return `The target has ${reason.extensions} API extensions, the same as recorded in the cluster database. Members can be refreshed in any order, and none will wait for another.`;
     case 'loss':
       return `Clients lose ${reason.count} API ${inflect(reason.count, 'extension', 'extensions')}${reason.names.length > 0 ? `: ${listTruncated(reason.names)}` : ''}. Data changes made by the newer LXD are not reverted.`;
     case 'lower-waits':
-      return `This is a downgrade from ${reason.recorded} to ${reason.extensions} API extensions. The target version corrects its own recorded count and waits for the others, so refresh all members in parallel. The cluster is back online within a minute after the last one.`;
+      return `This is a downgrade from ${reason.recorded} to ${reason.extensions} API extensions. The target version corrects its own recorded count and waits for the others, so all members must change together. The cluster is back online within a minute after the last one.`;
     case 'lower-unclear':
       return `This is a downgrade from ${reason.recorded} to ${reason.extensions} API extensions, and it is unknown whether the target build waits or fails in that case.`;
     case 'lower-fails':

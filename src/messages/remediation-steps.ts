@@ -256,5 +256,5 @@ export const REMEDIATION_CARD = {
   more: (count: number) => `${count} more`,
   moreSteps: (count: number) => `${plural(count, 'more step')} not shown. The list moves up as steps are done.`,
   runOn: (where: string) => `On ${where}`,
-  orRunOn: (where: string) => `Or manually, on ${where}`,
+  orRunOn: (where: string) => `To do this step without Lockstep, run on ${where}`,
 } as const;

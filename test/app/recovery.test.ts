@@ -78,7 +78,7 @@ describe('recover', () => {
     const run = await draft();
     const refusal = only(await world.type('alice', 'recover prod'), 'refusal');
     expect(refusal.reasons).toEqual([{ code: 'run-active', text: expect.stringContaining(run) as string }]);
-    expect(refusal.next).toContain(`approve ${run}`);
+    expect(refusal.next.match(/(?<=\/lxd )\w+ \w+/g)).toEqual([`runs ${run}`, `reject ${run}`]);
   });
 
   test('refuses a strategy that is currently unsafe and suggests a safe one', async () => {

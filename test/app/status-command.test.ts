@@ -129,3 +129,40 @@ describe('the command dispatcher', () => {
     expect(single?.kind === 'help' && single.commands[0]?.usage).toContain('--strategy sql-live|patch-in-place');
   });
 });
+
+describe('what to do next', () => {
+  async function read(person: string, line: string): Promise<string> {
+    printed = '';
+    await world.type(person, line);
+    return printed.replace(/\s+/g, ' ');
+  }
+  let printed = '';
+  const text = (more: string): void => void (printed += `${more}\n`);
+
+  test('is the waiting plan, until it expires', async () => {
+    world = createWorld({ observation: downgradedAll(), text });
+    await world.type('alice', 'recover prod');
+    expect(await read('alice', 'status prod')).toMatch(/awaits approval from console:bob.*\[1\] Show run/);
+    for (const line of ['status prod', 'explain prod', 'check prod --to 5.21.4']) {
+      expect(await read('alice', line)).not.toMatch(/\/lxd (?:recover|upgrade)|Plan recovery/);
+    }
+    world.clock.now += 3_600_000;
+    expect(await read('alice', 'status prod')).toContain('/lxd recover prod');
+  });
+
+  test('after check is the recovery if the cluster is down, and otherwise the upgrade', async () => {
+    world = createWorld({ observation: downgradedAll(), text });
+    const down = await read('alice', 'check prod --to 5.21.4');
+    expect(down).toMatch(/not healthy.*LXD is down on all 3 members.*Now: .*\/lxd recover prod/);
+    expect(down).not.toContain('safe');
+    world.observation = healthy;
+    expect(await read('alice', 'check prod --to 5.21.4')).toMatch(/is safe.*Next: \/lxd upgrade prod --to 5.21.4 $/);
+  });
+
+  test('can be pasted with the prefix that Discord shows', async () => {
+    world = createWorld({ observation: healthy });
+    expect(only(await world.type('alice', '/lxd-ops restart --help'), 'help').commands).toMatchObject([
+      { name: 'restart' },
+    ]);
+  });
+});

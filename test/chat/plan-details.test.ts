@@ -15,7 +15,10 @@ const VIEWS = [
   [
     'the Details view',
     (compiled) =>
-      planDetailMessage({ run: RUN, plan, compiled, digest: 'd', alternatives: [], actions: [] }, listStepSql),
+      planDetailMessage(
+        { run: RUN, plan, compiled, digest: 'd', expiresAt: null, alternatives: [], actions: [] },
+        listStepSql,
+      ),
   ],
   ['runs --text', (compiled) => runTextMessage(aRun({ plan, compiled }), listStepSql)],
 ] as const;

@@ -4,6 +4,11 @@ import { code, heading, message, text } from '../../src/chat/build.ts';
 import { trimForDemo } from '../../src/cli/demo-cards.ts';
 import type { JsonOutput } from '../../src/domain/json-output.ts';
 import type { RenderedMessage } from '../../src/ports/chat.ts';
+import { explanationMessage, FULL_DEPTH } from '../../src/chat/views/explanation.ts';
+import { diagnose } from '../../src/domain/planner/triage.ts';
+import { releaseTable } from '../../src/lxd/data/index.ts';
+import { consoleVisible } from '../e2e/support/visible-text.ts';
+import { downgradedAll } from '../support/planning.ts';
 
 const ANSWER = { thread: null, isEdit: false, isScreen: false };
 const BUTTON = { label: 'Approve', style: 'primary', token: 't', confirm: null } as const;
@@ -18,15 +23,16 @@ function run(state: 'running' | 'succeeded'): JsonOutput {
 }
 
 test('a reply is shown without evidence and buttons', () => {
-  expect(trimForDemo(card(explanation), ANSWER)?.message).toEqual(
+  expect(trimForDemo(card(run('succeeded')), ANSWER)?.message).toEqual(
     message('m', 'info', [heading('m'), text('why')], []),
   );
 });
 
-test('an explanation is shortened to its first three paragraphs', () => {
-  const blocks = ['what', 'why', 'what to do', 'details'].map((paragraph) => text(paragraph));
-  const shown = trimForDemo({ message: message('m', 'info', blocks), data: explanation }, ANSWER);
-  expect(shown?.message.blocks).toEqual(blocks.slice(0, 3));
+test('the explanation shows the cause, its effect, one next step and evidence, in that order', () => {
+  const full = explanationMessage('prod', diagnose(downgradedAll(), releaseTable), FULL_DEPTH);
+  const shown = consoleVisible(trimForDemo({ message: full, data: explanation }, ANSWER).message).replace(/\s+/g, ' ');
+  expect(shown).toMatch(/^✗ Version skew .* were downgraded .* API is down .* Now: .* Evidence .* version is behind/);
+  expect(shown.match(/\/lxd \w+/g)).toEqual(['/lxd recover']);
 });
 
 test('messages that repeat another card are omitted', () => {

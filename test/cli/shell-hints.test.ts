@@ -42,7 +42,7 @@ test('commands inside a sentence are rewritten, and output from members is not',
 
 test('a command that is wider than the terminal stays on one line', () => {
   const card = toShellMessage(message('', 'neutral', [nextCommand('timeline production --format html')]), PATHS);
-  expect(renderMessage(card, { width: 40, style: PLAIN, keepsCommandsWhole: true })).toHaveLength(1);
+  expect(renderMessage(card, { width: 40, style: PLAIN }).at(-1)).toMatch(/ timeline production --format html/);
 });
 
 test('in JSON, only a command that the card suggests is rewritten', () => {

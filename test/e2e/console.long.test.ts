@@ -46,6 +46,8 @@ describe.skipIf(process.platform !== 'linux')('the console with a simulated clus
     const result = await run(['demo', '--data', home.path]);
     expect(result.code, result.stdout.slice(-2000) + result.stderr).toBe(0);
     expect(result.stdout).toContain('is healthy again');
+    const [answer] = result.stdout.split('> explain rehearsal')[1].replace(/\s+/g, ' ').split('──');
+    expect(answer).toMatch(/Version skew .* 402 .* were downgraded .* API is down .* Now: .* Evidence/);
     const [path = ''] = /\S+timeline-rehearsal\.png/.exec(result.stdout) ?? [];
     const report: unknown = JSON.parse(readFileSync(path.replace(/png$/, 'json'), 'utf8'));
     expect(report).toMatchObject({

@@ -27,6 +27,9 @@ const LINE_BUDGETS: Readonly<Record<string, number>> = {
 
 /** Returns null for messages that have no line budget, such as lists, files and explanations. */
 export function getLineBudget({ views, rendered }: Pick<CardSample, 'views' | 'rendered'>): number | null {
+  // An incident card with an Approve button also states what is approved.
+  const asksForApproval = rendered.message.actions.some(({ command }) => command?.startsWith('approve '));
+  if (views[0] === 'incidentMessage' && asksForApproval) return MAX_CARD_LINES.plan;
   const budget = LINE_BUDGETS[views[0] ?? ''] ?? null;
   // The progress table of a rolling reboot comes on top of the run card's budget.
   const hasProgressTable = views[0] === 'runMessage' && rendered.message.blocks.some(({ kind }) => kind === 'table');

@@ -26,7 +26,7 @@ export interface Output {
 }
 
 export interface ConsoleChat extends ChatPort {
-  /** Returns button `n` (1-based) of the most recent card that has buttons. */
+  /** Returns button `n` (1-based) of the last printed card that has buttons. */
   button(n: number): Action | null;
 }
 
@@ -59,7 +59,10 @@ export function createConsoleChat(options: ConsoleChatOptions): ConsoleChat {
     shown.set(id, { thread, rendered });
     const oldest = shown.keys().next().value;
     if (shown.size > MAX_REMEMBERED_CARDS && oldest !== undefined) shown.delete(oldest);
-    const { actions } = rendered.message;
+  };
+
+  /** A number must press the button that the user sees, so a card that was not printed does not count. */
+  const offerButtons = (id: string, actions: readonly Action[]): void => {
     if (actions.length > 0) last = { id, actions };
     else if (last?.id === id) last = null;
   };
@@ -73,10 +76,14 @@ export function createConsoleChat(options: ConsoleChatOptions): ConsoleChat {
     if (options.json) {
       const to = { channel: address.channel, user: address.user };
       options.output.print(formatJsonLine({ at: options.clock.nowMs(), kind, id, thread, to, rendered }));
+      offerButtons(id, message.actions);
     } else {
       const isEdit = kind === 'edit';
       const printed = { id, thread, rendered, before: isEdit ? before : null, isEdit };
-      if (screenCards?.tryShow(printed) !== true) printText(options, printed);
+      const isPrinted =
+        screenCards?.isRedundant(printed) !== true &&
+        (screenCards?.tryShow(printed) === true || printText(options, printed));
+      if (isPrinted || message.actions.length === 0) offerButtons(id, message.actions);
     }
     return { kind: 'delivered', externalId: id };
   };
@@ -94,24 +101,26 @@ interface CardUpdate extends PrintedCard {
   readonly isEdit: boolean;
 }
 
-function printText(options: ConsoleChatOptions, { thread, rendered, before, isEdit }: CardUpdate): void {
+/** Returns whether it printed the whole card. */
+function printText(options: ConsoleChatOptions, { thread, rendered, before, isEdit }: CardUpdate): boolean {
   const { output } = options;
   const layout = options.layout();
   if (rendered.message.blocks.length === 0) {
     output.progress(renderMessage(rendered.message, layout).join('\n'));
-    return;
+    return false;
   }
   if (isEdit && rendered.data === null) {
     const { summary } = rendered.message;
     if (summary !== before?.rendered.message.summary) output.print(`  ${toVisibleLine(summary)}`);
-    return;
+    return false;
   }
   const changes = before === null ? null : formatRunChanges(before.rendered.data, rendered.data);
   if (changes !== null) {
     if (changes.length > 0) output.print(changes.join('\n'));
-    return;
+    return false;
   }
   output.print(renderCard(rendered.message, thread, layout));
+  return true;
 }
 
 /**

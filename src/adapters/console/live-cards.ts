@@ -29,7 +29,9 @@ const LIVE_WIDTH = 64;
 const TICK_MS = 1_000;
 
 export interface LiveCards {
-  /** Displays or suppresses the message. Returns false if the caller should print it normally. */
+  /** Whether the message must be suppressed. */
+  isRedundant(card: CardMessage): boolean;
+  /** Displays the message. Returns false if the caller should print it normally. */
   tryShow(card: CardMessage): boolean;
 }
 
@@ -57,10 +59,10 @@ export function createLiveCards(options: LiveCardsOptions): LiveCards {
   }
 
   return {
+    isRedundant,
     tryShow(card) {
       const { id, thread, rendered, isEdit } = card;
       const { message, data } = rendered;
-      if (isRedundant(card)) return true;
       if (message.actions.some(({ command }) => command?.startsWith('explain '))) explained.add(id);
       if (data?.kind === 'plan') planned.add(thread);
       else if (isEdit) planned.delete(thread);
@@ -78,7 +80,7 @@ export function createLiveCards(options: LiveCardsOptions): LiveCards {
   };
 }
 
-interface RunningCards extends LiveCards {
+interface RunningCards extends Pick<LiveCards, 'tryShow'> {
   /** Whether the run in this thread is active, or its final card was the last message printed. */
   has(thread: string | null): boolean;
 }

@@ -7,15 +7,13 @@ import type { Block, Inline, Message } from '../../chat/message.ts';
 import { toVisibleLine, toVisibleLines } from '../../chat/visible.ts';
 import { SEVERITY_SYMBOLS, shortTime } from '../../messages/cards/values.ts';
 import { padTo, displayWidth } from '../../chat/columns.ts';
-import { keepTogether, wrap } from './word-wrap.ts';
-import type { Style } from './style.ts';
+import { keepTogether, wrap, wrapProse } from './word-wrap.ts';
+import { PLAIN, type Style } from './style.ts';
 import { renderTable } from './table.ts';
 
 export interface Layout {
   readonly width: number;
   readonly style: Style;
-  /** Leaves the wrapping of a paragraph with a command to the terminal, so that a long command can be copied. */
-  readonly keepsCommandsWhole?: true;
 }
 
 const INDENT = '  ';
@@ -28,23 +26,25 @@ const FOLD_TO = 1;
 /** Renders a top-level card after a blank line, or a thread reply with a vertical rule on its left. */
 export function renderCard(message: Message, thread: string | null, layout: Layout): string {
   if (thread === null) return `\n${renderMessage(message, layout).join('\n')}`;
-  const lines = renderMessage(message, { ...layout, width: layout.width - 2 });
-  return lines.map((line) => `${layout.style.faint('┊')} ${line}`.trimEnd()).join('\n');
+  const addRule = (line: string): string => `${layout.style.faint('┊')} ${line}`.trimEnd();
+  return renderMessage(message, { ...layout, width: layout.width - 2 }, addRule).join('\n');
 }
 
-export function renderMessage(message: Message, layout: Layout): readonly string[] {
+/** `decorate` is applied to every line except those that the user copies, which start in the first column. */
+export function renderMessage(
+  message: Message,
+  layout: Layout,
+  decorate: (line: string) => string = (line) => line,
+): readonly string[] {
   const inner = { ...layout, width: Math.max(20, layout.width - INDENT.length) };
-  if (message.blocks.length === 0) return wrap(toVisibleLine(message.summary), layout.width);
-  const lines: string[] = [];
-  message.blocks.forEach((block, index) => {
-    if (index === 0 && block.kind === 'heading') {
-      lines.push(...renderHeading(message, block.text, layout));
-      return;
-    }
-    if (needsSpace(block, message.blocks[index - 1])) lines.push('');
-    lines.push(...renderBlock(block, inner).map((line) => (line === '' ? '' : INDENT + line)));
+  if (message.blocks.length === 0) return wrapProse(toVisibleLine(message.summary), layout.width).map(decorate);
+  const lines = message.blocks.flatMap((block, index) => {
+    if (index === 0 && block.kind === 'heading') return renderHeading(message, block.text, layout).map(decorate);
+    const indented = [...(needsSpace(block, message.blocks[index - 1]) ? [''] : []), ...renderBlock(block, inner)];
+    const verbatim = block.kind === 'code' && block.isVerbatim === true ? toVisibleLines(block.text.trimEnd()) : [];
+    return [...indented.map((line) => decorate(line === '' ? '' : INDENT + line)), ...verbatim.map(layout.style.mono)];
   });
-  return [...lines, ...renderButtons(message, layout)];
+  return [...lines, ...renderButtons(message, layout).map(decorate)];
 }
 
 function renderHeading(message: Message, text: string, { width, style }: Layout): readonly string[] {
@@ -67,10 +67,8 @@ function renderBlock(block: Block, layout: Layout): readonly string[] {
       return wrap(toVisibleLine(block.text), width).map((line) => style.strong(line));
     case 'text':
       return renderInline(block.parts, layout);
-    case 'note': {
-      const note = block.parts.map(toPlainText).join('');
-      return (mustStayWhole(block.parts, layout) ? [note] : wrap(note, width)).map((line) => style.faint(line));
-    }
+    case 'note':
+      return renderInline(block.parts, { width, style: PLAIN }).map((line) => style.faint(line));
     case 'fields':
       return renderFields(block.fields, layout);
     case 'table':
@@ -92,19 +90,15 @@ function renderBlock(block: Block, layout: Layout): readonly string[] {
  */
 function renderInline(parts: readonly Inline[], layout: Layout): readonly string[] {
   const { width, style } = layout;
-  if (mustStayWhole(parts, layout) || displayWidth(parts.map(toPlainText).join('')) <= width)
+  if (displayWidth(parts.map(toPlainText).join('')) <= width)
     return [parts.map((part) => toStyledText(part, style)).join('')];
   const commands = parts.flatMap((part) => (part.kind === 'mono' ? [toPlainText(part)] : []));
   const joined = parts
-    .map((part) => (part.kind === 'mono' ? keepTogether(toPlainText(part), width) : toPlainText(part)))
+    .map((part) => (part.kind === 'mono' ? keepTogether(toPlainText(part)) : toPlainText(part)))
     .join('');
-  return wrap(joined, width).map((line) =>
+  return wrapProse(joined, width).map((line) =>
     commands.reduce((styled, command) => styled.replace(command, () => style.mono(command)), line),
   );
-}
-
-function mustStayWhole(parts: readonly Inline[], { keepsCommandsWhole }: Layout): boolean {
-  return keepsCommandsWhole === true && parts.some(({ kind }) => kind === 'mono');
 }
 
 function toPlainText(part: Inline): string {
@@ -137,7 +131,7 @@ function renderFields(
   const labels = fields.map(({ label }) => toVisibleLine(label));
   const labelWidth = Math.max(0, ...labels.map(displayWidth));
   return fields.flatMap(({ value }, index) => {
-    const lines = wrap(value.map(toPlainText).join(''), Math.max(20, width - labelWidth - 2));
+    const lines = renderInline(value, { width: Math.max(20, width - labelWidth - 2), style });
     return lines.map((line, at) => {
       const label = padTo(at === 0 ? (labels[index] ?? '') : '', labelWidth);
       return `${style.faint(label)}  ${line}`;
@@ -153,13 +147,14 @@ function renderTableBlock(block: Extract<Block, { kind: 'table' }>, { width, sty
 }
 
 function renderCode(block: Extract<Block, { kind: 'code' }>, { width, style }: Layout): readonly string[] {
+  const title = block.title === null ? [] : wrap(toVisibleLine(block.title), width).map((line) => style.faint(line));
+  if (block.isVerbatim === true) return title;
   const lines = toVisibleLines(block.text.replace(/\n+$/, '')).flatMap((line) =>
     displayWidth(line) <= width - 2 ? [line] : wrap(line, width - 2),
   );
   const shown = block.fold === true && lines.length > FOLD_ABOVE ? lines.slice(0, FOLD_TO) : lines;
   const more = lines.length - shown.length;
   const rest = more > 0 ? [style.faint(`┊ … ${more} more lines`)] : [];
-  const title = block.title === null ? [] : wrap(toVisibleLine(block.title), width).map((line) => style.faint(line));
   return [...title, ...shown.map((line) => `${style.faint('│')} ${line}`), ...rest];
 }
 

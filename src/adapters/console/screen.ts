@@ -129,8 +129,10 @@ export function createScreen(stream: TerminalStream): Screen {
     hold(card, text) {
       progress = null;
       const before = releaseHeldCard(card);
-      held = { card, text };
-      redraw(before, renderLiveArea());
+      // The live area would cut off a command that is wider than the window.
+      const fits = text.split('\n').every((line) => measureColumns(line) <= (stream.columns ?? Infinity));
+      if (fits) held = { card, text };
+      redraw(fits ? before : `${before === null ? '' : `${before}\n`}${text}`, renderLiveArea());
     },
     live(card, draw) {
       if (!cards.has(card)) progress = null;

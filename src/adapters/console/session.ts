@@ -60,6 +60,8 @@ const NUMBER = /^[+-]?[0-9]+$/;
 const BUTTON = /^[1-9][0-9]{0,2}$/;
 /** Matches a button number followed by text, for buttons that prompt for text. */
 const BUTTON_WITH_TEXT = /^([1-9][0-9]{0,2})\s+(\S.*)$/s;
+/** The card shows such a button as `[1 "text"]`. */
+const QUOTED = /^["'\u201c\u2018]([^"\u201c\u201d]*)["'\u201d\u2019]$/;
 
 export function createSession(options: SessionOptions): ConsoleSession {
   const { backend, chat, ids } = options;
@@ -127,7 +129,7 @@ function parseButtonWithText(
   const [, number, text] = BUTTON_WITH_TEXT.exec(input) ?? [];
   const button = number === undefined ? null : chat.button(Number(number));
   if (button?.ask === undefined || text === undefined) return null;
-  return { token: button.token, text };
+  return { token: button.token, text: QUOTED.exec(text)?.[1] ?? text };
 }
 
 export function isPersonName(name: string): boolean {

@@ -5,13 +5,32 @@ import { displayWidth } from '../../chat/columns.ts';
 const BREAK = / (?<!\d (?=(?:ms|s|min|h|d|[KMG]B)(?![\p{L}\p{N}])))/u;
 const NO_BREAK = '\u00a0';
 
-/** Replaces spaces with no-break spaces so that `wrap` keeps the text on one line, provided that it fits in `width`. */
-export function keepTogether(text: string, width: number): string {
-  return displayWidth(text) <= width ? text.replaceAll(' ', NO_BREAK) : text;
+const PROGRAM = String.raw`(?:sudo|ssh|ssh-keygen|lxc|lxd|/lxd|snap|systemctl|journalctl|lockstep|npm|chmod|echo|ps|df|ip) `;
+/**
+ * Matches a command in a sentence: in parentheses, in quotes, or from the words that introduce it to the end of the
+ * clause. Errors and stored texts have no structure that marks it. A match only prevents line breaks.
+ */
+const COMMAND_IN_SENTENCE = new RegExp(
+  [
+    String.raw`\(${PROGRAM}(?:[^()]|\([^()]*\))*\)`,
+    `"${PROGRAM}[^"]*"`,
+    String.raw`(?<=(?::|\b(?:[Rr]un|use|with|in|from)) )${PROGRAM}.*?(?=[.:] |$)`,
+  ].join('|'),
+  'g',
+);
+
+/** Replaces spaces with no-break spaces, so that `wrapProse` keeps the text on one line. */
+export function keepTogether(text: string): string {
+  return text.replaceAll(' ', NO_BREAK);
+}
+
+/** Like `wrap`, but never breaks a command. One that is too long is left to the terminal, which copies it whole. */
+export function wrapProse(text: string, width: number): readonly string[] {
+  return wrap(text.replaceAll(COMMAND_IN_SENTENCE, keepTogether), width, (word) => !word.includes(NO_BREAK));
 }
 
 /** Wraps at spaces and splits any word that is wider than `width`. Always returns at least one line. */
-export function wrap(text: string, width: number): readonly string[] {
+export function wrap(text: string, width: number, canSplit: (word: string) => boolean = () => true): readonly string[] {
   const limit = Math.max(1, width);
   const lines: string[] = [];
   let line = '';
@@ -22,7 +41,7 @@ export function wrap(text: string, width: number): readonly string[] {
       continue;
     }
     if (line !== '') lines.push(line);
-    const pieces = splitAtWidth(word, limit);
+    const pieces = canSplit(word) ? splitAtWidth(word, limit) : [word];
     lines.push(...pieces.slice(0, -1));
     line = pieces.at(-1) ?? '';
   }

@@ -127,6 +127,9 @@ function addOption(
         configure(option).setMaxLength(MAX_TEXT_INPUT_LENGTH).setAutocomplete(hasTextAutocomplete(command, param)),
       );
       return;
+    case 'members':
+      sub.addStringOption((option) => configure(option).setMaxLength(MAX_TEXT_INPUT_LENGTH).setAutocomplete(true));
+      return;
     case 'duration':
       sub.addStringOption((option) => configure(option).setMaxLength(MAX_NAME_LENGTH));
       return;

@@ -2,7 +2,11 @@
  * Assigns Lockstep's commands to Discord slash commands. One slash command can hold only 25 subcommands and 8,000
  * characters, so the maintenance commands are registered under `/lxd-ops`.
  */
-import type { Block, Inline, Message } from '../../chat/message.ts';
+import type { Message } from '../../chat/message.ts';
+import { text } from '../../chat/build.ts';
+import type { JsonOutput } from '../../domain/json-output.ts';
+import { DISCORD_APP } from '../../messages/discord/app.ts';
+import { withCommandPrefix } from '../chat-common/command-prefix.ts';
 
 export const SLASH_COMMAND_NAME = 'lxd';
 export const OPS_COMMAND_NAME = 'lxd-ops';
@@ -27,21 +31,13 @@ export function getSlashCommandName(command: string): string {
   return OPS_COMMANDS.has(command) ? OPS_COMMAND_NAME : SLASH_COMMAND_NAME;
 }
 
-/** Rewrites the commands that a message suggests to the slash command that they are registered under. */
-export function withRegisteredCommands(message: Message): Message {
-  return { ...message, blocks: message.blocks.map(rewriteBlock) };
-}
-
-function rewriteBlock(block: Block): Block {
-  if (block.kind === 'text' || block.kind === 'note') return { ...block, parts: block.parts.map(rewriteInline) };
-  if (block.kind !== 'fields') return block;
-  return { ...block, fields: block.fields.map(({ label, value }) => ({ label, value: value.map(rewriteInline) })) };
-}
-
-function rewriteInline(part: Inline): Inline {
-  if (part.kind !== 'mono') return part;
-  return {
-    ...part,
-    text: part.text.replace(/^\/lxd (\S+)/, (_, name: string) => `/${getSlashCommandName(name)} ${name}`),
-  };
+/**
+ * Rewrites the commands that a message suggests to the slash command that they are registered under. The list of all
+ * commands has no prefixes, so it gets a sentence.
+ */
+export function withRegisteredCommands(message: Message, data: JsonOutput | null): Message {
+  const rewritten = withCommandPrefix(message, (name) => `/${getSlashCommandName(name)}`);
+  if (data?.kind !== 'help' || data.commands.length === 1) return rewritten;
+  const names = data.commands.map(({ name }) => name).filter((name) => OPS_COMMANDS.has(name));
+  return { ...rewritten, blocks: rewritten.blocks.toSpliced(2, 0, text(DISCORD_APP.opsCommands(names))) };
 }

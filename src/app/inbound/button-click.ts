@@ -114,7 +114,8 @@ function dispatchRunButton(
     case 'approve':
       // The plan decides what the entered text means, so that a normal approval can never become a break-glass approval.
       return approve(ctx, run, {
-        confirmStop: null,
+        // The button's label has this number, and a stored plan never changes.
+        confirmStop: run.plan.instancesStopped,
         confirmDead: listDeadMembers(run.plan).length > 0 && !requiresBreakGlass(run.plan) ? text : null,
         breakGlass: requiresBreakGlass(run.plan) ? text : null,
         wait: true,

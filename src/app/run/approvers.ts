@@ -4,11 +4,10 @@
  * entries.
  */
 import { z } from 'zod';
-import type { PlanView } from '../../chat/views/plan.ts';
 import { parseJson } from '../../domain/common/json.ts';
 import type { RunEventFields } from '../../domain/message-params/event-payloads.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import { listDeadMembers, requiresBreakGlass, type Plan } from '../../domain/plan/plan.ts';
+import { listDeadMembers } from '../../domain/plan/plan.ts';
 import {
   toApprovalStatus,
   evaluateApprovals,
@@ -164,17 +163,4 @@ export function getApproverIdentity(
   const existing = valid.find(({ by }) => getCanonicalPrincipal(cluster, by) === identity);
   if (existing !== undefined) return existing.by;
   return invalidated.some(({ record }) => record.by === identity) ? toPrincipal(person) : identity;
-}
-
-type ApprovalTerms = Pick<PlanView, 'required' | 'approvers' | 'allowRequester'>;
-
-/**
- * Returns the approval requirements to show on a plan's card. If the cluster has been removed from the configuration,
- * there are no approvers.
- */
-export function getApprovalTerms(cluster: ClusterConfig | undefined, plan: Plan): ApprovalTerms {
-  if (cluster === undefined) return { required: 1, approvers: [], allowRequester: false };
-  const { approvals, roles } = withApprovalRule(cluster, plan);
-  if (requiresBreakGlass(plan)) return { required: 1, approvers: approvals.breakGlass, allowRequester: true };
-  return { required: approvals.required, approvers: roles.approvers, allowRequester: approvals.allowRequester };
 }

@@ -26,7 +26,7 @@ import { listCardAddresses } from '../routing/card-addresses.ts';
 import { replyWithCardLink } from '../routing/card-link.ts';
 import { buildActionRecord } from '../button-tokens/action-token.ts';
 import { saveRecommendation } from './recommendation.ts';
-import { getApprovalTerms } from './approvers.ts';
+import { getApprovalTerms } from '../../domain/policy/policy.ts';
 
 export type AcceptedPlan = Extract<PlanResult, { kind: 'plan' }>;
 

@@ -25,12 +25,12 @@ import { postIncidentLog } from '../incident/incident-log.ts';
 import type { IncidentDetails } from '../incident/incidents.ts';
 import { inspectCluster, type ClusterInspection } from '../status/inspect-cluster.ts';
 import { planningPolicy } from '../status/probe-cluster.ts';
-import { getApprovalTerms } from './approvers.ts';
 import { submitForApproval, activeRunRefusal, type AcceptedPlan } from './draft.ts';
 import { buildPlanFiles } from './plan-files.ts';
 import { resolveStartTime } from './start-time.ts';
 import { expireOverdueRuns } from './visible-runs.ts';
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
+import { getApprovalTerms } from '../../domain/policy/policy.ts';
 
 export interface PlanOptions {
   /** The start time as typed, or null to start on approval. */

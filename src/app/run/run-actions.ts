@@ -1,5 +1,5 @@
 /** The buttons that a run shows in its current state, and the action behind each token. */
-import type { Action } from '../../chat/message.ts';
+import type { Action, InputPrompt } from '../../chat/message.ts';
 import { buildReplanCommand } from '../../messages/cards/values.ts';
 import { declaresDead, requiresBreakGlass } from '../../domain/plan/plan.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';
@@ -17,10 +17,10 @@ import {
   acceptConfirm,
   acceptLabel,
   approveConfirm,
+  approveLabel,
   breakGlassPrompt,
   cancelConfirm,
   cancelLabel,
-  confirmDeadLabel,
   confirmDeadPrompt,
   doneConfirm,
   doneLabel,
@@ -67,7 +67,7 @@ function listButtons(run: Run): readonly RunButton[] {
   // A plan that gives members up is made only on a typed request.
   if (REPLANNABLE_STATES.has(run.state)) return declaresDead(run.strategy) ? [] : [planAgainButton(run)];
   if (run.state !== 'paused') return [];
-  if (findApprovalRequest(run) !== undefined) return [...reapprovalButtons(run), abortButton(run)];
+  if (findApprovalRequest(run) !== undefined) return [reapprovalButton(run), abortButton(run)];
   const open = listOpenSteps(run);
   const resumeButtons =
     open.length === 0 ? [resumeButton(run), ...acceptButtons(run)] : open.flatMap((step) => stepButtons(run, step));
@@ -87,10 +87,6 @@ function planAgainButton(run: Run): RunButton {
   };
 }
 
-/**
- * A plan that stops instances has no Approve button, because the approver must type the number of instances. Neither has
- * a plan that needs both a reason and the names of dead members, because a button can ask for only one text.
- */
 function approvalButtons(run: Run): readonly RunButton[] {
   const ask = { title: `Reject run ${run.id}`, label: 'Reason', required: false };
   const reject: RunButton = {
@@ -101,44 +97,31 @@ function approvalButtons(run: Run): readonly RunButton[] {
     meaning: runAction(run, 'reject'),
     command: `reject ${run.id}`,
   };
-  if (run.plan.instancesStopped > 0) return [reject];
-  if (declaresDead(run.strategy)) return requiresBreakGlass(run.plan) ? [reject] : [confirmDeadButton(run), reject];
-  if (requiresBreakGlass(run.plan)) return [breakGlassButton(run), reject];
-  const command = `approve ${run.id}`;
-  return [
-    { label: 'Approve', style: 'primary', confirm: approveConfirm(run), command, meaning: runAction(run, 'approve') },
-    reject,
-  ];
+  return [approveButton(run), reject];
 }
 
-/**
- * Returns the buttons for approving a paused run again. They use a new token, because the token of the original Approve
- * button has been consumed.
- */
-function reapprovalButtons(run: Run): readonly RunButton[] {
-  const buttons = approvalButtons(run).filter(({ meaning }) => meaning.kind === 'approve');
-  return buttons.map((button) => ({ ...button, meaning: { ...button.meaning, step: 'remaining' } }));
-}
-
-/** This button has no confirmation dialog, because the required reason serves as the confirmation. */
-function breakGlassButton(run: Run): RunButton {
-  const ask = { ...breakGlassPrompt(run), required: true };
-  const command = `approve ${run.id} --break-glass`;
-  return { label: 'Break glass', style: 'danger', confirm: null, ask, command, meaning: runAction(run, 'approve') };
-}
-
-/** Opens an empty form. The token carries no names, so a click alone is refused. */
-function confirmDeadButton(run: Run): RunButton {
-  const ask = { ...confirmDeadPrompt(run), required: true };
-  const command = `approve ${run.id} --confirm-dead`;
-  return {
-    label: confirmDeadLabel(),
+/** The label names the instances that the plan stops, so a click confirms their number. */
+function approveButton(run: Run): RunButton {
+  const stops = run.plan.instancesStopped;
+  const command = `approve ${run.id}${stops === 0 ? '' : ` --confirm-stop ${stops}`}`;
+  const button = { label: approveLabel(run.plan), meaning: runAction(run, 'approve') };
+  // The form replaces the confirmation dialog. It opens empty, so a click alone is refused.
+  const withForm = (prompt: Omit<InputPrompt, 'required'>, option: string): RunButton => ({
+    ...button,
     style: 'danger',
     confirm: null,
-    ask,
-    command,
-    meaning: runAction(run, 'approve'),
-  };
+    ask: { ...prompt, required: true },
+    command: `${command} ${option}`,
+  });
+  if (requiresBreakGlass(run.plan)) return withForm(breakGlassPrompt(run), '--break-glass');
+  if (declaresDead(run.strategy)) return withForm(confirmDeadPrompt(run), '--confirm-dead');
+  return { ...button, style: stops === 0 ? 'primary' : 'danger', confirm: approveConfirm(run), command };
+}
+
+/** The button for approving a paused run again has a new token, because the original one has been consumed. */
+function reapprovalButton(run: Run): RunButton {
+  const button = approveButton(run);
+  return { ...button, meaning: { ...button.meaning, step: 'remaining' } };
 }
 
 /** The button for a paused run with no unresolved step, for example after crashes or a failed final verification. */

@@ -13,6 +13,15 @@ import { formatCheckReason } from '../../messages/check-reasons.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { requireCluster } from '../context/cluster-lookup.ts';
 import { type ClusterInspection, inspectCluster } from './inspect-cluster.ts';
+import { mono, nextCommand, text } from '../../chat/build.ts';
+import { adviceBlocks } from '../../chat/views/status.ts';
+import { assessHealth } from '../../domain/diagnosis/health.ts';
+import type { Diagnosis } from '../../domain/diagnosis/types.ts';
+import { adaptAdvice } from '../../domain/planner/adapt-advice.ts';
+import { ANSWER_CARD } from '../../messages/cards/answers.ts';
+import { formatOutageHeadline, listMemberStates } from '../../messages/cards/headline.ts';
+import { formatPlainFindingTitle } from '../../messages/findings/index.ts';
+import { findActiveRun } from './active-run.ts';
 
 export async function handleCheck(ctx: CommandContext, name: string, to: string): Promise<void> {
   const cluster = requireCluster(ctx.deps, name);
@@ -21,6 +30,9 @@ export async function handleCheck(ctx: CommandContext, name: string, to: string)
   const channel = parseChannel(to, tracking[0] ?? null);
   const { result, notes } =
     channel === null ? await checkVersion(ctx, inspection, to) : await checkChannel(ctx, inspection, channel);
+  const run = await findActiveRun(ctx, cluster);
+  const advice = adaptAdvice({ ...inspection, releases: ctx.deps.releases }, run);
+  const health = assessHealth(advice);
   const data: CheckData = {
     kind: 'check',
     cluster: cluster.name,
@@ -30,9 +42,32 @@ export async function handleCheck(ctx: CommandContext, name: string, to: string)
     schema: result.schema,
     fixedIn: result.fixedIn,
     order: result.order,
-    reasons: [...notes, ...result.reasons.map(formatCheckReason)],
+    reasons: [
+      ...(health === 'ok' ? [] : [formatClusterState(advice)]),
+      ...notes,
+      ...result.reasons.map(formatCheckReason),
+    ],
   };
-  await inspection.answer({ message: checkMessage(data), data });
+  const change = findChangeCommand(cluster.name, to.trim(), result);
+  const afterward = change === null || run !== null ? [] : [text(ANSWER_CARD.whenHealthy(), mono(`/lxd ${change}`))];
+  const next =
+    health === 'ok' && run === null
+      ? [nextCommand(change ?? `status ${cluster.name}`)]
+      : [...adviceBlocks(advice, run), ...afterward];
+  await inspection.answer({ message: checkMessage(data, health, next), data });
+}
+
+function formatClusterState(diagnosis: Diagnosis): string {
+  const outage = formatOutageHeadline(listMemberStates(diagnosis));
+  const cause = diagnosis.findings.slice(0, 1).map(formatPlainFindingTitle);
+  return ANSWER_CARD.clusterState(outage === null ? cause : [outage, ...cause]);
+}
+
+/** Returns the command that makes the change safely, or null if there is none. */
+function findChangeCommand(cluster: string, to: string, { verdict, reasons }: VersionCheckResult): string | null {
+  if (verdict === 'safe') return `upgrade ${cluster} --to ${to}`;
+  const isDowngrade = reasons.some(({ of }) => of === 'planned-downgrade');
+  return isDowngrade ? `recover ${cluster} --strategy planned-downgrade --to ${to} --dry-run` : null;
 }
 
 interface CheckOutcome {

@@ -8,7 +8,6 @@ import { commandsAfterExplanation, commandsAfterStatus } from '../../chat/views/
 import { historyMessage } from '../../chat/views/status-history.ts';
 import { statusData, statusMessage } from '../../chat/views/status.ts';
 import type { Diagnosis } from '../../domain/diagnosis/types.ts';
-import type { StartedRun } from '../../domain/message-params/actions.ts';
 import { adaptAdvice } from '../../domain/planner/adapt-advice.ts';
 import type { Triage } from '../../domain/planner/triage.ts';
 import { computeHistory } from '../../domain/watch/availability.ts';
@@ -17,6 +16,7 @@ import type { CommandContext } from '../context/command-context.ts';
 import { buildCommandActions, type CommandButton } from '../button-tokens/command-button.ts';
 import { inspectCluster, type ClusterInspection } from './inspect-cluster.ts';
 import { loadMemberStates } from './member-states.ts';
+import { findActiveRun } from './active-run.ts';
 
 /** Probes the clusters concurrently and posts their cards in configuration order. */
 export async function showStatus(ctx: CommandContext, name: string | null, sinceMs: number | null): Promise<void> {
@@ -28,7 +28,7 @@ export async function showStatus(ctx: CommandContext, name: string | null, since
 async function postStatus(ctx: CommandContext, inspection: ClusterInspection, sinceMs: number | null): Promise<void> {
   const { cluster } = inspection;
   const { tokenKey } = ctx.deps;
-  const run = await findStartedRun(ctx, inspection);
+  const run = await findActiveRun(ctx, inspection.cluster);
   const diagnosis = adaptAdvice({ ...inspection, releases: ctx.deps.releases }, run);
   const root = await inspection.answer({
     message: statusMessage({
@@ -38,7 +38,7 @@ async function postStatus(ctx: CommandContext, inspection: ClusterInspection, si
       at: inspection.observation.endedAt,
       tookMs: inspection.tookMs,
       run,
-      actions: buildButtons(tokenKey, commandsAfterStatus(cluster.name, diagnosis), diagnosis),
+      actions: buildButtons(tokenKey, commandsAfterStatus(cluster.name, diagnosis, run), diagnosis),
     }),
     data: statusData(cluster.name, diagnosis),
   });
@@ -61,7 +61,7 @@ export async function explain(ctx: CommandContext, name: string | null): Promise
   for (const pending of inspections) {
     const inspection = await pending;
     const { name: cluster } = inspection.cluster;
-    const run = await findStartedRun(ctx, inspection);
+    const run = await findActiveRun(ctx, inspection.cluster);
     const diagnosis = adaptAdvice({ ...inspection, releases: ctx.deps.releases }, run);
     const actions = buildButtons(ctx.deps.tokenKey, commandsAfterExplanation(cluster, diagnosis), diagnosis);
     await inspection.answer({
@@ -69,12 +69,6 @@ export async function explain(ctx: CommandContext, name: string | null): Promise
       data: explanationData(cluster, diagnosis),
     });
   }
-}
-
-async function findStartedRun({ deps }: CommandContext, { cluster }: ClusterInspection): Promise<StartedRun | null> {
-  const run = await deps.store.findActiveRun(cluster.name);
-  if (run?.state !== 'running' && run?.state !== 'paused') return null;
-  return { id: run.id, strategy: run.strategy, isPaused: run.state === 'paused' };
 }
 
 async function buildHistoryMessage(

@@ -3,12 +3,13 @@ import type { CheckData, ProblemData, RefusalData } from '../../domain/json-outp
 import type { Refusal } from '../../domain/plan/refusal.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import { takeFitting, MAX_CARD_LINES } from '../budget.ts';
-import { fields, heading, message, nextCommand, nextStepBlock, people, text } from '../build.ts';
-import type { Action, Message } from '../message.ts';
+import { fields, heading, message, nextStepBlock, people, text } from '../build.ts';
+import type { Action, Block, Message } from '../message.ts';
 import { orUnknown } from '../../messages/cards/values.ts';
 import { ANSWER_CARD } from '../../messages/cards/answers.ts';
 import { richTextToString } from '../../domain/common/rich-text.ts';
 import { laterStepsBlocks, remediationData } from './remediation.ts';
+import type { Health } from '../../domain/diagnosis/health.ts';
 
 export function refusalData(refusal: Refusal): RefusalData {
   const { cluster, reasons, next, remediation } = refusal;
@@ -59,9 +60,11 @@ export function problemMessage(problem: Problem): Message {
   ]);
 }
 
-export function checkMessage(data: CheckData): Message {
-  const title = ANSWER_CARD.checkTitle(data.cluster, data.to, data.verdict);
-  const tone = data.verdict === 'safe' ? 'good' : data.verdict === 'unsafe' ? 'danger' : 'warning';
+/** `next` says what to do. No change is called safe on a cluster that is not healthy. */
+export function checkMessage(data: CheckData, health: Health, next: readonly Block[]): Message {
+  const title = ANSWER_CARD.checkTitle(data, health);
+  const isSafe = data.verdict === 'safe' && health === 'ok';
+  const tone = isSafe ? 'good' : data.verdict === 'unsafe' || health === 'critical' ? 'danger' : 'warning';
   return message(title, tone, [
     heading(title),
     ...data.reasons.map((reason) => text(`• ${reason}`)),
@@ -69,8 +72,7 @@ export function checkMessage(data: CheckData): Message {
       [ANSWER_CARD.targetExtensions(), orUnknown(data.count)],
       [ANSWER_CARD.targetSchema(), orUnknown(data.schema)],
       [ANSWER_CARD.fixedIn(), data.fixedIn],
-      [ANSWER_CARD.order(), data.order.length === 0 ? null : data.order.join(' → ')],
     ]),
-    nextCommand(`status ${data.cluster}`),
+    ...next,
   ]);
 }

@@ -2,7 +2,7 @@
 import { groupBy } from '../../domain/diagnosis/rule-helpers.ts';
 import type { DoctorData } from '../../domain/json-output.ts';
 import { takeFitting, MAX_CARD_LINES, PHONE_WIDTH } from '../budget.ts';
-import { code, heading, message, nextCommand, note, table, text } from '../build.ts';
+import { verbatim, heading, message, nextCommand, note, table, text } from '../build.ts';
 import type { Block, Message, Tone } from '../message.ts';
 import { DOCTOR_CARD } from '../../messages/cards/answers.ts';
 import { truncateSentences } from '../../messages/grammar.ts';
@@ -113,7 +113,7 @@ function problemBlocks(check: DoctorCheck): readonly Block[] {
   return [
     text(formatCheck(check, detail ?? next)),
     ...(detail === undefined || next === null ? [] : [text(next)]),
-    ...(snippet === undefined ? [] : [code(snippet)]),
+    ...(snippet === undefined ? [] : [verbatim(snippet)]),
   ];
 }
 

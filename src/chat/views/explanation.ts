@@ -1,11 +1,10 @@
 /**
- * Shows the remediation list and the checks, and explains each finding with its cause, evidence and next step.
- * `status` posts a short version in its thread, and
- * `explain` replies with the full version. Evidence from members is shown only in code blocks.
+ * Explains a cluster's state in this order: the cause, its effect, one next step and the evidence. Later steps, the
+ * checks and other findings follow. `status` posts a short version in its thread, and `explain` replies with the full
+ * version. Evidence from members is shown only in code blocks.
  */
 import type { ExplanationData } from '../../domain/json-output.ts';
 import type { Evidence, Finding } from '../../domain/finding/finding.ts';
-import { findRequiredStep } from '../../domain/finding/remediation-step.ts';
 import type { Triage } from '../../domain/planner/triage.ts';
 import {
   formatRemediation,
@@ -16,24 +15,25 @@ import {
 import { formatMissingMembersYaml } from '../../messages/findings/membership.ts';
 import { formatEvidence } from '../../messages/evidence.ts';
 import { splitSentences, listAll } from '../../messages/grammar.ts';
-import { code, divider, heading, message, note, strong, text, richTextParts } from '../build.ts';
+import { verbatim, code, divider, heading, message, note, strong, text, richTextParts } from '../build.ts';
 import type { Action, Block, Message } from '../message.ts';
 import { isoTime, SEVERITY_SYMBOLS, shortTime } from '../../messages/cards/values.ts';
 import { checkMatrixBlocks, checksData } from './checks.ts';
-import { remediationData, remediationListBlocks } from './remediation.ts';
+import { remediationData, manualAlternativeBlocks, nextStepBlocks, remainingStepsBlocks } from './remediation.ts';
 import { getDiagnosisTone } from './status.ts';
 import { EXPLANATION_CARD } from '../../messages/cards/status.ts';
+import { REMEDIATION_CARD } from '../../messages/remediation-steps.ts';
 
 /** Maximum number of evidence lines and API extension names shown per finding. */
 export interface ExplanationDepth {
   readonly evidence: number;
   readonly names: number;
-  /** Whether the check matrix is shown. */
-  readonly hasChecks: boolean;
+  /** Whether the check matrix and the manual alternative to the next step are shown. */
+  readonly isFull: boolean;
 }
 
-export const THREAD_DEPTH: ExplanationDepth = { evidence: 4, names: 20, hasChecks: false };
-export const FULL_DEPTH: ExplanationDepth = { evidence: 40, names: 400, hasChecks: true };
+export const THREAD_DEPTH: ExplanationDepth = { evidence: 4, names: 20, isFull: false };
+export const FULL_DEPTH: ExplanationDepth = { evidence: 40, names: 400, isFull: true };
 
 export function explanationData(cluster: string, diagnosis: Triage): ExplanationData {
   return {
@@ -65,16 +65,16 @@ export function explanationMessage(
   depth: ExplanationDepth,
   actions: readonly Action[] = [],
 ): Message {
-  const first = diagnosis.findings[0];
+  const [first, ...others] = diagnosis.findings;
   const { remediation } = diagnosis;
-  const list = [heading(EXPLANATION_CARD.remediation(cluster)), ...remediationListBlocks(remediation)];
-  const [worst = [], ...others] = diagnosis.findings.map((finding) => findingBlocks(cluster, finding, depth));
+  const next = [...nextStepBlocks(remediation), ...(depth.isFull ? manualAlternativeBlocks(remediation) : [])];
+  const later = remainingStepsBlocks(remediation);
   // A platform cuts a long message off at the end, so the checks precede the less severe findings.
   const sections = [
-    ...(findRequiredStep(remediation) === null ? [] : [list]),
-    worst,
-    ...(depth.hasChecks ? [[heading(EXPLANATION_CARD.checks()), ...checkMatrixBlocks(diagnosis.checks)]] : []),
-    ...others,
+    first === undefined ? [] : findingBlocks(cluster, first, depth, next.length > 0 ? next : [adviceBlock(first)]),
+    ...(later.length === 0 ? [] : [[heading(EXPLANATION_CARD.laterSteps()), ...later]]),
+    ...(depth.isFull ? [[heading(EXPLANATION_CARD.checks()), ...checkMatrixBlocks(diagnosis.checks)]] : []),
+    ...others.map((finding) => findingBlocks(cluster, finding, depth, [])),
   ];
   return message(
     `${cluster}: ${first === undefined ? EXPLANATION_CARD.nothing() : formatFindingTitle(first)}`,
@@ -84,16 +84,26 @@ export function explanationMessage(
   );
 }
 
-/** Builds the blocks for one finding. The title, cause and next step come first, followed by the details. */
-function findingBlocks(cluster: string, finding: Finding, depth: ExplanationDepth): readonly Block[] {
+/** Shows the advice of a finding that needs no step, such as a healthy cluster's. */
+function adviceBlock(finding: Finding): Block {
+  return text(strong(REMEDIATION_CARD.optional()), ...richTextParts(formatRemediation(finding)));
+}
+
+/** The first sentence of a finding's text names the cause, and the others describe its effect. */
+function findingBlocks(
+  cluster: string,
+  finding: Finding,
+  depth: ExplanationDepth,
+  nextStep: readonly Block[],
+): readonly Block[] {
   const [why = '', ...more] = splitSentences(formatFindingCause(finding));
   const yaml = formatMissingMembersYaml(finding);
   return [
     heading(`${SEVERITY_SYMBOLS[finding.severity]} ${formatFindingTitle(finding)}`),
     text(why),
-    text(strong(EXPLANATION_CARD.whatToDo()), ...richTextParts(formatRemediation(finding))),
-    ...(yaml === null ? [] : [code(yaml, EXPLANATION_CARD.membersYaml())]),
     ...(more.length === 0 ? [] : [text(more.join(' '))]),
+    ...nextStep,
+    ...(yaml === null ? [] : [verbatim(yaml, EXPLANATION_CARD.membersYaml())]),
     ...(finding.members.length === 0 ? [] : [note(EXPLANATION_CARD.members(listAll(finding.members)))]),
     ...evidenceBlocks(cluster, finding.evidence, depth.evidence),
     ...missingExtensionBlocks(cluster, finding.extensionsMissing, depth.names),

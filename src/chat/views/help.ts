@@ -1,6 +1,6 @@
 /** Help cards generated from the command definitions: the command list, and the help for one command. */
 import type { HelpData } from '../../domain/json-output.ts';
-import { code, heading, message, nextCommand, note, table, text } from '../build.ts';
+import { verbatim, heading, message, nextCommand, note, table, text } from '../build.ts';
 import type { Message } from '../message.ts';
 import { HELP_CARD } from '../../messages/cards/answers.ts';
 
@@ -37,7 +37,7 @@ export function commandHelpMessage(doc: CommandDoc): Message {
   return message(`${doc.name}: ${doc.summary}`, 'neutral', [
     heading(doc.name),
     text(doc.summary),
-    code(`/lxd ${doc.usage}`, HELP_CARD.usage()),
+    verbatim(`/lxd ${doc.usage}`, HELP_CARD.usage()),
     ...(doc.params.length === 0
       ? []
       : [
@@ -47,7 +47,7 @@ export function commandHelpMessage(doc: CommandDoc): Message {
           ),
         ]),
     note(HELP_CARD.role(doc.who)),
-    code(doc.examples.map((example) => `/lxd ${example}`).join('\n'), HELP_CARD.examples()),
+    verbatim(doc.examples.map((example) => `/lxd ${example}`).join('\n'), HELP_CARD.examples()),
     nextCommand(doc.examples[0] ?? 'help'),
   ]);
 }

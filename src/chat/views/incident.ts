@@ -8,7 +8,7 @@ import { heading, message, nextCommand, note, table, text, type Part } from '../
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { clockTime, isoTime, shortTime } from '../../messages/cards/values.ts';
 import { formatOutageHeadline, type MemberStateEntry } from '../../messages/cards/headline.ts';
-import { approvalBlocks, type PlanView } from './plan.ts';
+import { consequenceBlocks, approvalBlocks, type PlanView } from './plan.ts';
 import { formatRunHeadline } from '../../messages/cards/run.ts';
 import { progressBlocks, getRunTone } from './run.ts';
 import { formatIncidentsTitle, INCIDENT_CARD } from '../../messages/cards/incident.ts';
@@ -115,7 +115,8 @@ const MAX_DESCRIPTION_LENGTH = 170;
 const MAX_EXPLANATION_LINES = 3;
 
 function runBlocks({ plan, now }: IncidentView, run: Run): readonly Block[] {
-  return plan === null ? progressBlocks(run, now, MAX_EXPLANATION_LINES) : approvalBlocks(plan);
+  if (plan === null) return progressBlocks(run, now, MAX_EXPLANATION_LINES);
+  return [...approvalBlocks(plan), ...consequenceBlocks(plan.plan, plan.upgrade)];
 }
 
 /** Builds the resolution summary, if there is one, and the footer: incident ID, severity, opening time and lead. */

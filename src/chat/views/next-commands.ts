@@ -1,11 +1,13 @@
 /** Chooses the commands to suggest after `status` and `explain`, based on the first step of the remediation list. */
 import { formatNextCommand } from '../../domain/finding/remediation.ts';
 import type { Triage } from '../../domain/planner/triage.ts';
+import type { ActiveRun } from '../../domain/message-params/actions.ts';
 
 type Advice = Pick<Triage, 'findings' | 'remediation'>;
 
 /** Suggests `members` and `timeline` for a healthy cluster, and otherwise `explain` next to the command for the first step. */
-export function commandsAfterStatus(cluster: string, advice: Advice): readonly string[] {
+export function commandsAfterStatus(cluster: string, advice: Advice, run: ActiveRun | null = null): readonly string[] {
+  if (run?.waitsFor?.kind === 'approval') return [`runs ${run.id}`, `explain ${cluster}`];
   if (isAllClear(advice)) return [`members ${cluster}`, `timeline ${cluster}`];
   const next = findStepCommand(cluster, advice);
   const explain = `explain ${cluster}`;

@@ -10,7 +10,12 @@ import { splitCodeHash, type CompiledStep, type PlanStep } from '../../domain/pl
 import type { InvalidatedApproval } from '../../domain/policy/approval-validity.ts';
 import type { ApprovalRecord } from '../../domain/run/run.ts';
 import { formatInvalidatedApprovals } from '../../messages/access.ts';
-import { summarizePlan, type UpgradeCardContext } from '../../messages/cards/plan-summary.ts';
+import {
+  summarizeConsequences,
+  type SummaryLine,
+  summarizePlan,
+  type UpgradeCardContext,
+} from '../../messages/cards/plan-summary.ts';
 import {
   formatApprovalHeadline,
   formatApproveCommand,
@@ -28,6 +33,7 @@ import { formatTakeover } from '../../messages/plans/take-over.ts';
 import { formatStrategySummary } from '../../messages/strategies.ts';
 import { formatScheduledTime, formatDuration } from '../../messages/time.ts';
 import {
+  richTextParts,
   code,
   fields,
   foldedCode,
@@ -111,7 +117,7 @@ export function planMessage(view: PlanView): Message {
       ...criticalWarningBlocks(plan),
       ...approvalBlocks(view),
       ...(run === null ? [] : [text(formatRequester(view.requestedBy, view.reason))]),
-      fields([...startFields(plan), ...summarizePlan(plan, view.upgrade)]),
+      summaryBlock([...startFields(plan), ...summarizePlan(plan, view.upgrade)]),
       ...(run === null ? [nextCommand(buildRequestCommand(plan))] : [note(PLAN_CARD.footnote(run, plan.strategy))]),
     ],
     view.actions,
@@ -137,7 +143,10 @@ export function planDetailMessage(view: PlanView, listSql: ListStepSql): Message
       strong(plan.strategy),
       PLAN_CARD.strategy(formatStrategySummary(plan.strategy), view.recommended),
     ),
-    fields([
+    ...approvalBlocks(view),
+    summaryBlock([
+      ...startFields(plan),
+      ...summarizePlan(plan).slice(0, 1),
       [PLAN_CARD.downtime(), planText.outage],
       [PLAN_CARD.instances(), planText.instances],
       [PLAN_CARD.irreversible(), irreversible.length === 0 ? PLAN_CARD.nothingIrreversible() : irreversible.join(' ')],
@@ -152,6 +161,18 @@ export function planDetailMessage(view: PlanView, listSql: ListStepSql): Message
     note(PLAN_CARD.digest(view.digest.slice(0, 12))),
   ];
   return message(title, 'neutral', blocks, actions);
+}
+
+/** States what an approval covers, for the other cards that have its button. */
+export function consequenceBlocks(plan: Plan, upgrade?: UpgradeCardContext): readonly Block[] {
+  return [
+    ...criticalWarningBlocks(plan),
+    summaryBlock([...startFields(plan), ...summarizeConsequences(plan, upgrade)]),
+  ];
+}
+
+function summaryBlock(lines: readonly SummaryLine[]): Block {
+  return fields(lines.map(([label, content]) => [label, richTextParts(content)]));
 }
 
 function formatTitle({ run, plan, approvals }: PlanView): string {
@@ -288,13 +309,15 @@ export function approvalBlocks(view: PlanView): readonly Block[] {
       PLAN_CARD.expires(formatMinutesLeft(view.expiresAt - view.now), clockTime(view.expiresAt, view.now)),
     ),
     ...(lapsed.length === 0 ? [] : [text(formatInvalidatedApprovals(lapsed.map(({ says }) => says)))]),
-    ...confirmDeadBlocks(view),
+    ...approveCommandBlocks(view),
   ];
 }
 
-function confirmDeadBlocks({ run, plan }: PlanView): readonly Block[] {
-  if (run === null || listDeadMembers(plan).length === 0) return [];
-  return [text(PLAN_CARD.typeNames(), mono(`/lxd ${formatApproveCommand(run, plan)}`))];
+/** Shows the `approve` command if it needs a confirmation. */
+function approveCommandBlocks({ run, plan }: PlanView): readonly Block[] {
+  const hasDead = listDeadMembers(plan).length > 0;
+  if (run === null || (!hasDead && plan.instancesStopped === 0)) return [];
+  return [text(...(hasDead ? [PLAN_CARD.typeNames()] : []), mono(`/lxd ${formatApproveCommand(run, plan)}`))];
 }
 
 /** Formats the time left when the card is rendered, rounded to whole minutes and at least 1 min. */
@@ -303,7 +326,7 @@ function formatMinutesLeft(ms: number): string {
 }
 
 /** Maximum number of approvers named on the card. The rest are shown as a count. */
-const MAX_APPROVERS = 3;
+export const MAX_APPROVERS = 3;
 
 /** Names who can still approve. An approver who has already approved cannot count twice, and is left out. */
 function approverParts({ approvers, approvals, plan, allowRequester, requestedBy }: PlanView): readonly Part[] {

@@ -15,7 +15,7 @@ import {
   REMEDIATION_CARD,
 } from '../../messages/remediation-steps.ts';
 import { countPhoneLines } from '../budget.ts';
-import { code, mono, note, type Part, richTextParts, strong, text } from '../build.ts';
+import { verbatim, mono, note, type Part, richTextParts, strong, text } from '../build.ts';
 import type { Block } from '../message.ts';
 
 export function remediationData(steps: readonly RemediationStep[]): readonly RemediationStepData[] {
@@ -42,7 +42,7 @@ const MAX_INSTRUCTION_LINES = 6;
 const MAX_LISTED_STEPS = 6;
 const MAX_COMMAND_GROUPS = 4;
 
-/** Builds the short form for a status card: the step to do now with its commands, and one line for the rest. */
+/** Builds the short form for a status card: the step to do now with one way to do it, and one line for the rest. */
 export function remediationSummaryBlocks(steps: readonly RemediationStep[]): readonly Block[] {
   const [first] = steps;
   if (first === undefined) return [];
@@ -53,7 +53,7 @@ export function remediationSummaryBlocks(steps: readonly RemediationStep[]): rea
   const lines = groupCommands(first.commands).flatMap((group) => group.lines);
   return [
     text(label, ...titleParts(first)),
-    ...(lines.length <= MAX_SUMMARY_COMMANDS ? commandBlocks(first) : []),
+    ...(first.lockstep === null && lines.length <= MAX_SUMMARY_COMMANDS ? commandBlocks(first) : []),
     ...lastResortBlocks(first),
     ...later,
   ];
@@ -80,19 +80,36 @@ export function laterStepsBlocks(steps: readonly RemediationStep[]): readonly Bl
   return [text(REMEDIATION_CARD.later(), shown.join('; '))];
 }
 
-/** Builds the full list. Only a step that is ready has its commands, so that no later one is run too early. */
-export function remediationListBlocks(steps: readonly RemediationStep[]): readonly Block[] {
+/** Builds the step to do now, with its full instructions. */
+export function nextStepBlocks([first]: readonly RemediationStep[]): readonly Block[] {
+  return first === undefined ? [] : stepBlocks(first, first.isOptional ? 'optional' : 'now');
+}
+
+/** Builds the steps after the first. */
+export function remainingStepsBlocks(steps: readonly RemediationStep[]): readonly Block[] {
   const more = steps.length - MAX_LISTED_STEPS;
   return [
-    ...steps.slice(0, MAX_LISTED_STEPS).flatMap((step, index) => {
-      const label = step.isOptional ? 'optional' : index === 0 ? 'now' : 'later';
-      const unmet = formatUnmetNeeds(step.needs);
-      return [
-        text(strong(REMEDIATION_CARD[label]()), ...titleParts(step), ...(unmet === null ? [] : [`. It ${unmet}.`])),
-        ...(step.isReady ? [...commandBlocks(step), ...lastResortBlocks(step)] : []),
-      ];
-    }),
+    ...steps.slice(1, MAX_LISTED_STEPS).flatMap((step) => stepBlocks(step, step.isOptional ? 'optional' : 'later')),
     ...(more > 0 ? [note(REMEDIATION_CARD.moreSteps(more))] : []),
+  ];
+}
+
+/** Builds the shell commands that do the same as the first step's Lockstep command. */
+export function manualAlternativeBlocks([first]: readonly RemediationStep[]): readonly Block[] {
+  return first === undefined || first.lockstep === null ? [] : commandBlocks(first);
+}
+
+/** Only a step that is ready has its instructions and commands, so that no later one is run too early. */
+function stepBlocks(step: RemediationStep, when: 'now' | 'later' | 'optional'): readonly Block[] {
+  const label = strong(REMEDIATION_CARD[when]());
+  const unmet = formatUnmetNeeds(step.needs);
+  if (unmet !== null) return [text(label, ...titleParts(step), `. It ${unmet}.`)];
+  // The instructions of a routine step describe only the manual way.
+  const isRoutine = step.lockstep !== null && step.action !== 'recover' && step.way.operation?.kind !== 'repair';
+  if (isRoutine) return [text(label, ...titleParts(step))];
+  return [
+    text(label, ...richTextParts(formatRemediation(step))),
+    ...(step.lockstep === null ? commandBlocks(step) : []),
   ];
 }
 
@@ -113,7 +130,7 @@ function commandBlocks({ commands, lockstep }: RemediationStep): readonly Block[
   const groups = groupCommands(commands);
   const formatTitle = lockstep === null ? REMEDIATION_CARD.runOn : REMEDIATION_CARD.orRunOn;
   if (groups.length <= MAX_COMMAND_GROUPS) {
-    return groups.map(({ where, lines }) => code(lines.join('\n'), formatTitle(where)));
+    return groups.map(({ where, lines }) => verbatim(lines.join('\n'), formatTitle(where)));
   }
-  return [code(groups.flatMap(({ where, lines }) => [`# ${formatTitle(where)}`, ...lines]).join('\n'))];
+  return [verbatim(groups.flatMap(({ where, lines }) => [`# ${formatTitle(where)}`, ...lines]).join('\n'))];
 }

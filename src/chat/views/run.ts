@@ -54,7 +54,7 @@ import {
 } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { backupBlocks, listBackups } from './backups.ts';
-import { commandBlocks, type ListStepSql } from './plan.ts';
+import { consequenceBlocks, commandBlocks, type ListStepSql } from './plan.ts';
 
 export function runData(run: Run): RunData {
   return {
@@ -112,6 +112,7 @@ export function progressBlocks(run: Run, now: number, lines: number = MAX_EXPLAN
     ...excludedMemberBlocks(run),
     ...resultBlocks(run),
     ...abortBlocks(run),
+    ...(findApprovalRequest(run) === undefined ? [] : consequenceBlocks(run.plan)),
     ...outcomeBlocks(run, now),
   ];
 }

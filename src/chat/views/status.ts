@@ -13,7 +13,7 @@ import { formatPlainFindingTitle, formatFindingTitle } from '../../messages/find
 import { formatMissingMembersYaml } from '../../messages/findings/membership.ts';
 import { takeFitting, countPhoneLines, PHONE_WIDTH } from '../budget.ts';
 import { truncateSentences } from '../../messages/grammar.ts';
-import { code, heading, message, note, richTextParts, table, text } from '../build.ts';
+import { mono, people, verbatim, heading, message, note, richTextParts, table, text } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { clockTime, isoTime } from '../../messages/cards/values.ts';
 import { formatDuration } from '../../messages/time.ts';
@@ -22,8 +22,9 @@ import { checksData } from './checks.ts';
 import { remediationData, remediationSummaryBlocks } from './remediation.ts';
 import { memberRows } from './members.ts';
 import { STATUS_CARD, formatProbeProgress, type ProbeAttempt } from '../../messages/cards/status.ts';
-import type { StartedRun } from '../../domain/message-params/actions.ts';
-import { formatStartedRun } from '../../messages/actions.ts';
+import type { ActiveRun } from '../../domain/message-params/actions.ts';
+import { formatRunName, formatActiveRun } from '../../messages/actions.ts';
+import { MAX_APPROVERS } from './plan.ts';
 
 export interface StatusView {
   readonly cluster: string;
@@ -32,7 +33,7 @@ export interface StatusView {
   /** When the probe ended, in ms since the epoch. */
   readonly at: number;
   readonly tookMs: number;
-  readonly run?: StartedRun | null;
+  readonly run?: ActiveRun | null;
   readonly actions: readonly Action[];
 }
 
@@ -78,10 +79,7 @@ export function statusMessage(view: StatusView): Message {
       heading(title),
       ...(isAllClear(diagnosis) ? [formatHealthySummary(diagnosis)] : findingList.shown).map((each) => text(each)),
       ...memberTableBlocks(diagnosis),
-      // What an active run does comes before any advice, which may describe one of its intermediate states.
-      ...(run === null
-        ? adviceBlocks(diagnosis)
-        : [text(...richTextParts(formatStartedRun(run))), ...fenceBlocks(diagnosis)]),
+      ...adviceBlocks(diagnosis, run),
       footerNote(view, findingList),
     ],
     actions,
@@ -189,13 +187,22 @@ function memberTableBlocks({ members, findings }: Diagnosis): readonly Block[] {
   return isPlain ? [] : [table(rows[0]?.map(() => '') ?? [], rows)];
 }
 
-function adviceBlocks({ findings, remediation }: Triage): readonly Block[] {
-  return [...remediationSummaryBlocks(remediation), ...findings.flatMap(configurationFixBlocks)];
+/** Says what to do now. An active run comes first, because it keeps any other from being planned. */
+export function adviceBlocks({ findings, remediation }: Triage, run: ActiveRun | null): readonly Block[] {
+  if (run === null) return [...remediationSummaryBlocks(remediation), ...findings.flatMap(configurationFixBlocks)];
+  // Once a run has started, advice may describe one of its intermediate states. Only fencing cannot wait for its end.
+  const hasStarted = run.isPaused || run.waitsFor === undefined;
+  const steps = remediation.filter((step) =>
+    hasStarted ? step.findings.includes('dead-member-running') : !step.isOptional,
+  );
+  return [activeRunBlock(run), ...(steps[0]?.action === 'follow-run' ? [] : remediationSummaryBlocks(steps))];
 }
 
-/** Fencing a dead member that has returned cannot wait for the end of a run. */
-function fenceBlocks({ remediation }: Triage): readonly Block[] {
-  return remediationSummaryBlocks(remediation.filter(({ findings }) => findings.includes('dead-member-running')));
+function activeRunBlock(run: ActiveRun): Block {
+  const approvers = run.waitsFor?.kind === 'approval' ? run.waitsFor.approvers : [];
+  if (approvers.length === 0) return text(...richTextParts(formatActiveRun(run)));
+  const lead = STATUS_CARD.awaitsApproval(formatRunName(run));
+  return text(lead, ...people(approvers, MAX_APPROVERS, 'or'), ': ', mono(`/lxd runs ${run.id}`));
 }
 
 /** Maximum number of missing members whose YAML is shown on the card. The explanation always has all of them. */
@@ -204,7 +211,7 @@ const MAX_YAML_LINES = 5;
 /** Shows the entries for members that are missing from the configuration. */
 function configurationFixBlocks(finding: Finding): readonly Block[] {
   const yaml = formatMissingMembersYaml(finding);
-  return yaml === null || yaml.split('\n').length > MAX_YAML_LINES ? [] : [code(yaml, STATUS_CARD.membersYaml())];
+  return yaml === null || yaml.split('\n').length > MAX_YAML_LINES ? [] : [verbatim(yaml, STATUS_CARD.membersYaml())];
 }
 
 /** Builds the footer: the common LXD version, the instance count, and the time and source of the data. */

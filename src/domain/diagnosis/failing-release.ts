@@ -44,6 +44,8 @@ export function failingReleaseRules(context: DiagnosisContext): readonly Finding
     ({ line, version }) => getErrorKey(line) === getErrorKey(first.line) && version === first.version,
   );
   if (!isSame || !failing.every(wasRefreshed)) return [];
+  const previous = findPreviousRevision(context, failing);
+  const canGoBack = previous !== null && previous.canOpenDatabase !== false;
   return [
     createFinding(
       {
@@ -52,7 +54,7 @@ export function failingReleaseRules(context: DiagnosisContext): readonly Finding
         says: {
           release: getInstalledRelease(first),
           said: getErrorText(first.line),
-          previous: findPreviousRevision(context, failing),
+          previous,
         },
       },
       {
@@ -66,7 +68,7 @@ export function failingReleaseRules(context: DiagnosisContext): readonly Finding
               : [snapEvidence(node, { shows: 'change', id: change.id, status: change.status, text: change.summary })]),
           ];
         }),
-        command: buildNextCommand('status', context.cluster),
+        command: buildNextCommand(canGoBack ? 'status' : 'upgrade', context.cluster),
       },
     ),
   ];

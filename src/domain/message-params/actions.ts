@@ -40,11 +40,15 @@ export type ManualTask =
   | 'remove-by-hand'
   | 'renew-certificate';
 
-/** The run that currently locks a cluster. */
-export interface StartedRun {
+/** The run that keeps any other from being planned on a cluster. */
+export interface ActiveRun {
   readonly id: RunId;
   readonly strategy: RunType;
   readonly isPaused: boolean;
+  /** What the run needs before it starts or continues. `approvers` are those who can still approve. */
+  readonly waitsFor?:
+    | { readonly kind: 'approval'; readonly approvers: readonly string[] }
+    | { readonly kind: 'start'; readonly at: number };
 }
 
 /** An SSH destination as the configuration has it. */
@@ -103,7 +107,7 @@ export interface RemediationStepParams {
 export type ActionParams =
   /** A step that its title and commands describe completely. */
   | { readonly of: 'step'; readonly step: RemediationStepParams }
-  | { readonly of: 'follow-run'; readonly run: StartedRun }
+  | { readonly of: 'follow-run'; readonly run: ActiveRun }
   /** `byHand`: the manual equivalent of the suggested strategy, or null if the strategy is more than a few commands. */
   | { readonly of: 'safe-now'; readonly byHand: ManualCommandParams | null }
   | { readonly of: 'ask-again' | 'nothing' | 'keep-running' | 'other-plan' }

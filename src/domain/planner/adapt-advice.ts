@@ -1,7 +1,7 @@
 /** Adapts a cluster's advice to what this installation can do now. The steps and their order stay the same. */
 import type { Finding, FindingRemediation } from '../finding/finding.ts';
 import type { RemediationStep } from '../finding/remediation-step.ts';
-import type { StartedRun } from '../message-params/actions.ts';
+import type { ActiveRun } from '../message-params/actions.ts';
 import { type ClusterAccess, isReadOnly } from '../policy/member-access.ts';
 import { buildPlannerContext, type StrategyInput } from '../strategies/shared/planner-context.ts';
 import { withReadOnlyAdvice } from './access.ts';
@@ -20,7 +20,7 @@ interface Snapshot extends Pick<StrategyInput, 'observation' | 'releases'> {
 export function dropRefusedOperation<T extends Pick<Finding, 'way'>>(
   advised: T,
   cluster: ClusterAccess,
-  run: StartedRun | null,
+  run: ActiveRun | null,
 ): T {
   const { operation, ...way } = advised.way;
   if (operation === undefined) return advised;
@@ -28,7 +28,7 @@ export function dropRefusedOperation<T extends Pick<Finding, 'way'>>(
 }
 
 /** A recovery or an operation would be refused while `run` is active, or if the cluster is read-only. */
-export function adaptAdvice(snapshot: Snapshot, run: StartedRun | null): Triage {
+export function adaptAdvice(snapshot: Snapshot, run: ActiveRun | null): Triage {
   const drop = <T extends Pick<Finding, 'way'>>(one: T): T => dropRefusedOperation(one, snapshot.cluster, run);
   const findings = snapshot.diagnosis.findings.map(drop);
   const remediation = snapshot.diagnosis.remediation.map(drop);
@@ -39,6 +39,10 @@ export function adaptAdvice(snapshot: Snapshot, run: StartedRun | null): Triage 
       : withReadOnlyAdvice(finding, snapshot);
   const adaptStep = (step: RemediationStep): RemediationStep => {
     const finding = findings.find(({ kind }) => step.findings.includes(kind));
+    // Doing the step by hand could make the waiting plan stale.
+    const isPlannable = step.lockstep !== null && step.isReady && !step.isOptional;
+    if (followRun !== null && run?.waitsFor !== undefined && isPlannable)
+      return { ...step, action: 'follow-run', commands: [], lockstep: null, way: followRun };
     if (step.action !== 'recover')
       return run !== null || isReadOnly(snapshot.cluster) ? { ...step, lockstep: null } : step;
     if (finding === undefined || !step.isReady) return step;

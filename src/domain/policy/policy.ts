@@ -93,12 +93,12 @@ export function withApprovalRule(cluster: ClusterConfig, { strategy }: Pick<Plan
 
 /**
  * Whether the approver typed exactly the names of the plan's dead members, in any order and separated by commas or
- * spaces. For a plan without dead members, nothing may be typed.
+ * spaces, with or without quotes. For a plan without dead members, nothing may be typed.
  */
 export function confirmsDeadMembers(plan: Pick<Plan, 'operation'>, typed: string | null): boolean {
   const dead = listDeadMembers(plan);
   if (typed === null || dead.length === 0) return typed === null && dead.length === 0;
-  const names = new Set(typed.split(/[\s,]+/).filter((name) => name !== ''));
+  const names = new Set(typed.split(/[\s,"'`\u2018\u2019\u201c\u201d]+/).filter((name) => name !== ''));
   return names.size === dead.length && dead.every((member) => names.has(member));
 }
 
@@ -208,4 +208,21 @@ function denyMissingRole(
 
 function deny(code: RefusalCode, params: AccessDenialParams, named: readonly string[] = []): AuthorizationResult {
   return { allowed: false, reason: { code, says: params, ...(named.length === 0 ? {} : { named }) } };
+}
+
+interface ApprovalTerms {
+  readonly required: number;
+  readonly approvers: readonly string[];
+  readonly allowRequester: boolean;
+}
+
+/**
+ * Returns the approval requirements to show on a plan's card. If the cluster has been removed from the configuration,
+ * there are no approvers.
+ */
+export function getApprovalTerms(cluster: ClusterConfig | undefined, plan: Plan): ApprovalTerms {
+  if (cluster === undefined) return { required: 1, approvers: [], allowRequester: false };
+  const { approvals, roles } = withApprovalRule(cluster, plan);
+  if (requiresBreakGlass(plan)) return { required: 1, approvers: approvals.breakGlass, allowRequester: true };
+  return { required: approvals.required, approvers: roles.approvers, allowRequester: approvals.allowRequester };
 }

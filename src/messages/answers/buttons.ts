@@ -1,8 +1,11 @@
 /** Labels of the buttons on a run card, and the text of their confirmation dialogs. */
-import type { Plan } from '../../domain/plan/plan.ts';
+import { declaresDead, requiresBreakGlass, type Plan } from '../../domain/plan/plan.ts';
 import type { Run, StepRecord } from '../../domain/run/run.ts';
 import { formatScheduledTime } from '../time.ts';
 import { formatOperationCommand } from '../../domain/message-params/operations.ts';
+import { richTextToString } from '../../domain/common/rich-text.ts';
+import { summarizePlan } from '../cards/plan-summary.ts';
+import { plural } from '../grammar.ts';
 
 interface ConfirmDialog {
   readonly title: string;
@@ -13,18 +16,27 @@ export function planAgainLabel(): string {
   return 'Plan again';
 }
 
+export function approveLabel(plan: Plan): string {
+  const stops = plan.instancesStopped === 0 ? '' : `, stop ${plural(plan.instancesStopped, 'instance')}`;
+  if (requiresBreakGlass(plan)) return `Break glass${stops}`;
+  return `${declaresDead(plan.strategy) ? 'Confirm dead members' : 'Approve'}${stops}`;
+}
+
 export function approveConfirm({ id, strategy, cluster, plan, state }: Run): ConfirmDialog {
   const what =
     plan.operation === undefined ? `strategy ${strategy}` : `"${formatOperationCommand(cluster, plan.operation)}"`;
   const where = plan.operation === undefined ? ` on ${cluster}` : '';
+  const stops = plan.instancesStopped === 0 ? '' : ` It stops ${plural(plan.instancesStopped, 'running instance')}.`;
+  // Unlike the command of an operation, the name of a strategy does not say what it does.
+  const action = plan.operation === undefined ? ` ${richTextToString(summarizePlan(plan)[0]?.[1] ?? '')}` : '';
   if (state === 'paused') {
     return {
       title: `Approve run ${id} again?`,
-      text: `This allows the remaining steps of ${what} to run${where}.`,
+      text: `This allows the remaining steps of ${what} to run${where}.${stops}`,
     };
   }
   const when = plan.startsAt === undefined ? 'immediately' : `at ${formatScheduledTime(plan.startsAt)}`;
-  return { title: `Approve run ${id}?`, text: `This runs ${what}${where} ${when}.` };
+  return { title: `Approve run ${id}?`, text: `This runs ${what}${where} ${when}.${stops}${action}` };
 }
 
 /** Returns the text of the form in which an approver enters the break-glass reason. */
@@ -36,10 +48,6 @@ export function breakGlassPrompt({ id, cluster, plan }: Pick<Run, 'id' | 'cluste
     title: `Break-glass: ${id} on ${cluster}`,
     label: `Why ${formatBreakGlassAction(plan)}? How do you know it is down?`,
   };
-}
-
-export function confirmDeadLabel(): string {
-  return 'Confirm dead members';
 }
 
 /** Returns the text of the form in which an approver types the dead members. Discord allows 45 characters in a label. */

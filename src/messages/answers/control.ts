@@ -47,7 +47,7 @@ export function formatRunAlreadyActive(
 /** Suggests the commands that continue or end the blocking run. */
 export function formatBlockingRunCommands(run: RunId, blockingState: BlockingRunState): RichText {
   return {
-    waits: richText`${lxdCommand(`approve ${run}`)} or ${lxdCommand(`reject ${run}`)}`,
+    waits: richText`${lxdCommand(`runs ${run}`)} shows the plan and who can approve it. To withdraw it: ${lxdCommand(`reject ${run}`)}`,
     works: richText`${lxdCommand(`wait ${run}`)} or ${lxdCommand(`abort ${run}`)}`,
     paused: richText`${lxdCommand(`resume ${run} retry`)} or ${lxdCommand(`abort ${run}`)}`,
     appointed: richText`${lxdCommand(`abort ${run}`)} to cancel the scheduled run`,

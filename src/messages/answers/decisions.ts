@@ -3,6 +3,7 @@ import type { RunId } from '../../domain/common/ids.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { inflect, listAll } from '../grammar.ts';
 import { formatScheduledTime } from '../time.ts';
+import { truncate } from '../../domain/common/truncate.ts';
 
 export function formatNeedsAnotherApproval(run: RunId): string {
   return `Approved run ${run}. It still needs approval from another approver.`;
@@ -45,7 +46,7 @@ export function formatConfirmDeadRequired(dead: readonly string[], typed: string
   const declares = `This run declares ${listAll(dead)} dead and cannot be undone.`;
   return typed === null
     ? `${declares} To approve it, confirm that ${inflect(dead.length, 'the host is gone for good by typing its name', 'the hosts are gone for good by typing their names, separated by commas')}.`
-    : `${declares} What you typed does not match. Type exactly ${inflect(dead.length, 'that name', 'those names, in any order and separated by commas')}.`;
+    : `${declares} You typed “${truncate(typed, 80)}”, which does not match. Type exactly ${inflect(dead.length, 'that name', 'those names, in any order and separated by commas')}.`;
 }
 
 export function formatClusterNotConfigured(cluster: string): string {

@@ -2,6 +2,7 @@
 import type { CheckData } from '../../domain/json-output.ts';
 import type { Platform } from '../../domain/common/person.ts';
 import { listTruncated, plural } from '../grammar.ts';
+import type { Health } from '../../domain/diagnosis/health.ts';
 
 const VERDICT_MESSAGES: Readonly<Record<CheckData['verdict'], string>> = {
   safe: 'is safe',
@@ -23,12 +24,19 @@ export const ANSWER_CARD = {
   noReason: () => 'no reason was recorded.',
   moreReasons: (count: number) => `${plural(count, 'more reason')} not shown.`,
   nextAsk: () => 'Next: Ask ',
-  checkTitle: (cluster: string, to: string, verdict: CheckData['verdict']) =>
-    `${cluster}: the version change to ${to} ${VERDICT_MESSAGES[verdict]}`,
+  checkTitle: ({ cluster, to, verdict }: CheckData, health: Health) => {
+    const change = `the version change to ${to} ${VERDICT_MESSAGES[verdict]}`;
+    if (health === 'ok' || health === 'unknown') return `${cluster}: ${change}`;
+    const state = health === 'critical' ? 'is not healthy' : 'needs attention';
+    return verdict === 'safe'
+      ? `${cluster}: the cluster ${state}; fix that before the version change to ${to}`
+      : `${cluster}: the cluster ${state}, and ${change}`;
+  },
+  clusterState: (problems: readonly string[]) => `Current state: ${problems.join('. ')}.`,
+  whenHealthy: () => 'When the cluster is healthy: ',
   targetExtensions: () => 'Target API extensions',
   targetSchema: () => 'Target database schema',
   fixedIn: () => 'A downgrade to fewer API extensions crash-loops if its target is older than',
-  order: () => 'Refresh order',
   disconnected: (platform: string) => `${platform} is disconnected, so it receives no cards or replies.`,
   reason: () => 'Reason: ',
   reconnecting: () => 'Lockstep keeps trying to reconnect. All commands still work here, and no run is blocked.',

@@ -16,6 +16,7 @@ import { formatStageTitle } from '../plans/stages.ts';
 import { formatDowntime, shortVersion } from './values.ts';
 import { getOperationMessages } from '../operations/index.ts';
 import type { PlannedOperation } from '../../domain/message-params/operations.ts';
+import type { RichText } from '../../domain/common/rich-text.ts';
 
 /** Context for an upgrade card. It is not part of the approved plan and may change before the run starts. */
 export interface UpgradeCardContext {
@@ -25,7 +26,7 @@ export interface UpgradeCardContext {
   readonly lastGapMs: number | null;
 }
 
-type SummaryLine = readonly [string, string];
+export type SummaryLine = readonly [label: string, text: RichText];
 
 export function summarizePlan(plan: Plan, context?: UpgradeCardContext): readonly SummaryLine[] {
   if (plan.operation !== undefined) return summarizeOperation(plan, plan.operation);
@@ -37,6 +38,11 @@ export function summarizePlan(plan: Plan, context?: UpgradeCardContext): readonl
     ['Instances', formatInstanceImpact(plan)],
     ['Rollback', formatRecoveryRollback(plan, steps)],
   ];
+}
+
+/** The lines that every card with an approval button has: what the run does, and what it stops or loses. */
+export function summarizeConsequences(plan: Plan, context?: UpgradeCardContext): readonly SummaryLine[] {
+  return summarizePlan(plan, context).filter(([label]) => label !== 'Rollback');
 }
 
 function summarizeOperation(plan: Plan, operation: PlannedOperation): readonly SummaryLine[] {

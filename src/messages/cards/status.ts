@@ -24,6 +24,7 @@ export function formatEarlierEntries(entries: number, cluster: string): string {
 }
 
 export const STATUS_CARD = {
+  awaitsApproval: (run: string) => `${run} awaits approval from `,
   probed: (cluster: string) => `${cluster}: probe finished. The next card shows the result.`,
   healthy: () => 'healthy',
   allOnline: (total: number) => `${total} of ${plural(total, 'member')} online`,
@@ -78,9 +79,8 @@ export const WATCH_CARD = {
 
 export const EXPLANATION_CARD = {
   nothing: () => 'no findings to explain',
-  remediation: (cluster: string) => `${cluster}: what to do`,
+  laterSteps: () => 'Later steps',
   checks: () => 'Checks',
-  whatToDo: () => 'What to do: ',
   members: (members: string) => `Applies to ${members}.`,
   membersYaml: () => 'Add under members: in clusters.yaml, and change host if SSH uses another address',
   evidence: () => 'Evidence',

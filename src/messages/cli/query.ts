@@ -19,10 +19,6 @@ export function formatClustersSummary(total: number, notOk: readonly string[]): 
   return `${described.join('; ')} (${total - notOk.length} of ${total} clusters OK)`;
 }
 
-export function formatSafeButUnhealthy(summary: string): string {
-  return `${summary}, but the cluster needs attention`;
-}
-
 export const SHELL_HINTS = {
   next: () => 'Next: ',
   alternative: () => 'Or: ',

@@ -3,6 +3,8 @@
 export const DISCORD_APP = {
   noteCommand: () => 'Add to LXD timeline',
   description: () => 'LXD clusters: status, recovery, approvals, timeline',
+  opsCommands: (names: readonly string[]) =>
+    `These commands start with /lxd-ops: ${names.join(', ')}. All others start with /lxd.`,
   opsDescription: () => 'LXD maintenance: restart, evacuate, reboot, hold refreshes',
   askSummary: () => 'Ask a question, or type any command as one line.',
   askHelp: () => 'For example: is prod ok?',

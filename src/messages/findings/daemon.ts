@@ -252,7 +252,6 @@ function formatFailingRelease({
 }: FindingData<'release-fails'>): FindingText {
   const everywhere = members.length === 1 ? listTruncated(members) : `all ${members.length} reachable members`;
   const target = previous?.release ?? 'the previous release';
-  const goBack = `go back to ${target} on all members at the same time: sudo snap refresh lxd --revision=${previous?.revision ?? 'REVISION'} && sudo snap refresh --hold lxd`;
   const backUp = `Back up ${LXD_DIRECTORY}/database on every member`;
   const isMigrated = previous?.canOpenDatabase === false;
   return {
@@ -264,11 +263,13 @@ function formatFailingRelease({
         : previous?.canOpenDatabase === true
           ? `The database schema is unchanged, so ${target} can still open it.`
           : `Going back works only if the new release has not migrated the database schema.`,
+      ...(previous === null ? ['The members do not all keep the same previous revision.'] : []),
       `Instances keep running. Do not use "snap revert", which shuts them down.`,
     ),
-    act: isMigrated
-      ? `${backUp}. Search LXD's issue tracker for the error, and refresh all members at the same time to a release with the fix (snap info lxd lists the channels). Then run`
-      : `${backUp}, and ${goBack}. Then run`,
+    act:
+      previous === null || isMigrated
+        ? `Search LXD's issue tracker for the error. If the channel has a release with the fix, upgrade to it`
+        : `${backUp}, and go back to ${target} on all members at the same time: sudo snap refresh lxd --revision=${previous.revision} && sudo snap refresh --hold lxd. Then run`,
   };
 }
 

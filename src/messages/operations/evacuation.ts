@@ -8,6 +8,7 @@ import { inflect, listTruncated, plural } from '../grammar.ts';
 import type { RefusalMessages } from '../refusals/types.ts';
 import { formatFate, formatFates, formatInstance, formatStopBlocker } from '../stop-gate.ts';
 import type { OperationMessages } from './types.ts';
+import { lxdCommand } from '../../domain/common/rich-text.ts';
 
 const API_STAYS_UP = 'None for the LXD API.';
 
@@ -21,7 +22,7 @@ export const EVACUATE_MESSAGES: OperationMessages<'evacuate'> = {
     action: `Evacuate ${member}. LXD keeps running there, but takes no instances until the member is restored.`,
     downtime: API_STAYS_UP,
     instances: fates.length === 0 ? `${member} has no instances.` : formatFates(fates).join(' '),
-    rollback: `/lxd restore ${cluster} ${member}`,
+    rollback: lxdCommand(`restore ${cluster} ${member}`),
     warnings: hostBlockers.map((blocker) => `Do not stop the host yet. ${formatStopBlocker(member, blocker)}`),
     details: [...formatEveryFate(member, fates), ...(fates.length === 0 ? [] : [TARGET_CHOICE])],
   }),
@@ -46,7 +47,7 @@ export const RESTORE_MESSAGES: OperationMessages<'restore'> = {
         : `Complete the failed evacuation of ${member}, then restore it. LXD can restore only an evacuated member.`,
     downtime: API_STAYS_UP,
     instances: formatRestoredInstances(details) || `${member} has no instances to move or start.`,
-    rollback: `/lxd evacuate ${cluster} ${member}`,
+    rollback: lxdCommand(`evacuate ${cluster} ${member}`),
     details: [
       ...details.returning.map((one) => `${formatInstance(one)} on ${one.from}: ${RETURNS[one.how]}.`),
       ...formatEveryFate(member, details.evacuatesFirst ?? []),
@@ -103,8 +104,8 @@ export const EVACUATION_REFUSALS: RefusalMessages<keyof EvacuationRefusals> = {
   'members-offline': ({ members }) => `LXD on ${listTruncated(members)} is not online or cannot read its database.`,
   'already-evacuated': ({ member }) => `${member} is already evacuated.`,
   'not-evacuated': ({ member }) => `${member} is not evacuated, and none of its instances is on another member.`,
-  'partly-evacuated': ({ cluster, member, running }) =>
-    `${member} is marked as evacuated but still runs ${plural(running, 'instance')}, and LXD cannot evacuate it twice. Restore it first with /lxd restore ${cluster} ${member}.`,
+  'partly-evacuated': ({ member, running }) =>
+    `${member} is marked as evacuated but still runs ${plural(running, 'instance')}, and LXD cannot evacuate it twice. Restore it first with the restore command.`,
   'no-live-target': ({ member, instances }) =>
     `No other member can take ${listInstances(instances)}, so LXD would leave ${inflect(instances.length, 'it', 'them')} running on ${member}. Stop ${inflect(instances.length, 'it', 'them')}, or set cluster.evacuate=stop.`,
   'instances-stranded': ({ member, locations }) =>

@@ -3,6 +3,7 @@ import type { HoldRefusals, HoldTypes } from '../../domain/message-params/hold.t
 import { listTruncated } from '../grammar.ts';
 import type { RefusalMessages } from '../refusals/types.ts';
 import type { OperationMessages } from './types.ts';
+import { lxdCommand } from '../../domain/common/rich-text.ts';
 
 const NO_IMPACT = { downtime: 'None.', instances: 'Not affected.' };
 
@@ -15,7 +16,7 @@ export const HOLD_MESSAGES: OperationMessages<'hold'> = {
   describe: ({ cluster }, { details }) => ({
     ...NO_IMPACT,
     action: `Hold automatic snap refreshes of LXD indefinitely on ${formatScope(details, 'Already held')}`,
-    rollback: `/lxd unhold ${cluster}`,
+    rollback: lxdCommand(`unhold ${cluster}`),
     details: [
       `LXD gets no security updates until you run /lxd upgrade ${cluster}.`,
       'A hold does not stop "snap refresh lxd", which LXD also runs itself when it finds a newer member.',
@@ -33,7 +34,7 @@ export const UNHOLD_MESSAGES: OperationMessages<'unhold'> = {
   describe: ({ cluster }, { details }) => ({
     ...NO_IMPACT,
     action: `Release the snap refresh hold of LXD on ${formatScope(details, 'Not held')}`,
-    rollback: `/lxd hold ${cluster}`,
+    rollback: lxdCommand(`hold ${cluster}`),
     warnings: ['snapd will refresh each member at its own time, and the API can be down until all have refreshed.'],
     details: ['A hold on all snaps stays in effect. "snap refresh --time" shows whether a member has one.'],
   }),

@@ -11,7 +11,7 @@ export interface OperationImpact {
   readonly action: string;
   readonly downtime: string;
   readonly instances: string;
-  readonly rollback: string;
+  readonly rollback: RichText;
   readonly warnings?: readonly string[];
   /** Paragraphs that only the Details view shows. */
   readonly details?: readonly string[];

@@ -11,12 +11,13 @@ import { formatPlanInstances } from './instances.ts';
 import { formatPlanDowntime } from './downtime.ts';
 import { formatPlanWarning } from './warnings.ts';
 import { getOperationMessages } from '../operations/index.ts';
+import type { RichText } from '../../domain/common/rich-text.ts';
 
 export interface PlanText {
   readonly outage: string;
   readonly instances: string;
   readonly irreversible: readonly string[];
-  readonly rollback: string;
+  readonly rollback: RichText;
   readonly warnings: readonly string[];
   /** Notes on locking and backup retention, which apply to every run. Empty for plans that were stored without them. */
   readonly around: readonly string[];

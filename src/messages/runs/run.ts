@@ -193,7 +193,8 @@ const NEXT_STEP_MESSAGES: EventFormatters<RemediationCode> = {
     if (canBeDone === null) return richText`${retry}, or ${abort}`;
     return canBeDone ? richText`${retry}, ${done}, or ${abort}` : richText`${retry} or ${abort}`;
   },
-  'approve-again': ({ run }) => richText`${lxdCommand(`approve ${run}`)} or ${lxdCommand(`abort ${run}`)}`,
+  'approve-again': ({ run }) =>
+    richText`${lxdCommand(`runs ${run}`)} shows how to approve it, or ${lxdCommand(`abort ${run}`)}`,
   'abort-and-plan': ({ run, cluster }) =>
     richText`${lxdCommand(`abort ${run}`)}, then ${lxdCommand(`status ${cluster}`)}`,
   look: ({ cluster }) => lxdCommand(`status ${cluster}`),

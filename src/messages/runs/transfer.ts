@@ -19,5 +19,5 @@ export function formatTransferStopped(): string {
 }
 
 export function formatTransferLeftovers(run: string, members: readonly string[]): string {
-  return `Copied files that hold secrets may remain on ${listAll(members)}. Remove them there: sudo find /var/snap/lxd/common/lockstep/${run} -name 'transfer-*' -delete.`;
+  return `Copied files that hold secrets may remain on ${listAll(members)}. Remove them there: sudo find /var/snap/lxd/common/lockstep/${run} -regex '.+/transfer-[^/]+' -delete.`;
 }

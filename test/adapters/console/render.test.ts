@@ -1,13 +1,26 @@
 /** Tests how messages are rendered for a terminal. */
+import { readdirSync, readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { displayWidth } from '../../../src/chat/columns.ts';
 import { wrap } from '../../../src/adapters/console/word-wrap.ts';
-import { renderMessage } from '../../../src/adapters/console/render.ts';
+import { renderCard, renderMessage } from '../../../src/adapters/console/render.ts';
 import { COLORED, PLAIN } from '../../../src/adapters/console/style.ts';
 import { renderTable } from '../../../src/adapters/console/table.ts';
-import { code, fields, foldedCode, heading, message, mono, note, table, text } from '../../../src/chat/build.ts';
+import {
+  verbatim,
+  code,
+  fields,
+  foldedCode,
+  heading,
+  message,
+  mono,
+  note,
+  table,
+  text,
+} from '../../../src/chat/build.ts';
 import type { Message } from '../../../src/chat/message.ts';
+import { KILL_LXD_COMMAND, RESET_AND_START_LXD_COMMAND } from '../../../src/messages/findings/shell-commands.ts';
 
 const PLAIN_60 = { width: 60, style: PLAIN };
 
@@ -101,9 +114,34 @@ describe('text that users copy or compare', () => {
     );
   });
 
-  test('wraps a command at spaces if it is wider than the line', () => {
+  test('leaves a command that is wider than the line to the terminal', () => {
     const card = message('m', 'info', [text(mono('/lxd recover prod --strategy planned-downgrade --to 5.21.2'))]);
-    expect(renderMessage(card, NARROW)).toEqual(['  /lxd recover prod --strategy', '  planned-downgrade --to 5.21.2']);
+    expect(renderMessage(card, NARROW)).toEqual(['  /lxd recover prod --strategy planned-downgrade --to 5.21.2']);
+  });
+
+  test('prints a block of commands without wrapping or a prefix, even in a thread', () => {
+    const commands = [RESET_AND_START_LXD_COMMAND, KILL_LXD_COMMAND];
+    const card = message('m', 'info', [verbatim(commands.join('\n'), 'On m1')]);
+    expect(renderCard(card, 'thread', NARROW).split('\n')).toEqual(['┊   On m1', ...commands]);
+  });
+
+  test('breaks no shell command in the messages of the wording snapshots', () => {
+    const root = new URL('../../', import.meta.url);
+    const sentences = readdirSync(root, { recursive: true, encoding: 'utf8' })
+      .filter((name) => /wording\/.*\.txt$/.test(name))
+      .flatMap((name) => readFileSync(new URL(name, root), 'utf8').split('\n'));
+    const commands = sentences.flatMap((sentence) => {
+      const found = sentence.match(
+        /sudo (?:snap|systemctl|journalctl|kill|lx[cd]|rm|mv|\/snap\S+) (?:[^.,:()"]|\.\S)+/g,
+      );
+      const lines = found === null ? [] : renderMessage(message('m', 'info', [text(sentence)]), NARROW);
+      return (found ?? []).map((command) => ({
+        sentence,
+        isWhole: lines.some((line) => line.includes(command.trim())),
+      }));
+    });
+    expect(commands.length).toBeGreaterThan(50);
+    expect(commands.filter(({ isWhole }) => !isWhole)).toEqual([]);
   });
 
   test('keeps a number on the same line as its unit', () => {

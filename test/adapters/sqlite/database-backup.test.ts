@@ -106,7 +106,7 @@ test('continues no run after a restore: a run that has sent a change is paused f
   });
   const restored = open('data');
   const paused = await restored.findRun('raaaaaa');
-  expect(formatExplanation(paused)).toMatch(/restored from a backup.*\/lxd approve raaaaaa/);
+  expect(formatExplanation(paused)).toMatch(/restored from a backup.*\/lxd runs raaaaaa/);
   expect(restored.checkHead()).toEqual({ ok: true });
   await restored.close();
 });
