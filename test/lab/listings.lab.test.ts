@@ -131,7 +131,9 @@ test('lists an operation of another member and project', async () => {
       'the server listens',
       async () => (await lab.sh('m3', 'grep -q :1FA3 /proc/net/tcp')).code === 0,
     );
-    const source = JSON.stringify({ source: { type: 'url', url: 'http://127.0.0.1:8099/image' } });
+    const source = JSON.stringify({
+      source: { type: 'image', mode: 'pull', protocol: 'simplestreams', server: 'http://127.0.0.1:8099', alias: 'any' },
+    });
     const { id } = JSON.parse(await lab.must('m3', `lxc query -X POST -d '${source}' '/1.0/images?project=shop'`));
     expect(read(lab.configPath, 'operations').operations).toContainEqual(
       expect.objectContaining({ id, member: 'm3', class: 'task', status: 'running' }),

@@ -139,6 +139,14 @@ describe('operations', () => {
     expect(valueOf(await reader.operations(target, 'all-projects')).records).toMatchObject([{ member: 'm2' }]);
   });
 
+  test('of a release that names their subject in the metadata have it as a resource', async () => {
+    const metadata = { secret: SECRET, entity_url: '/1.0/instances/db1' };
+    respond('operations', { running: [{ child_count: 0, ...operation('a1'), resources: {}, metadata }] });
+    const { records } = valueOf(await reader.operations(target, 'all-projects'));
+    expect(records).toMatchObject([{ id: 'a1', resources: ['/1.0/instances/db1'] }]);
+    expect(sent).not.toContain(SECRET);
+  });
+
   test('in an unknown format are an error, not an empty list', async () => {
     respond('operations', { running: [{ operation: operation('a1') }] });
     expect(await reader.operations(target, 'all-projects')).toMatchObject({ error: { kind: 'failed' } });

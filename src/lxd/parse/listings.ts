@@ -192,7 +192,9 @@ function toOperation(object: unknown, output: ListingOutput): OperationRecord | 
     status: toText(object['status']).toLowerCase(),
     createdAt: parseTime(toText(object['created_at'])),
     mayCancel: object['may_cancel'] === true,
-    resources: resources.flat().map(toFreeText).filter(Boolean).slice(0, MAX_RESOURCES),
+    resources: [...new Set([object['entity_url'], ...resources.flat()].map(toFreeText))]
+      .filter(Boolean)
+      .slice(0, MAX_RESOURCES),
     error: toFreeText(object['err']) || null,
   };
 }

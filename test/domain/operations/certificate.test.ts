@@ -18,6 +18,7 @@ import { NO_LEFTOVERS } from '../../support/member-facts.ts';
 import type { MemberSpec } from '../../support/observation-spec.ts';
 import { buildObservation, logLine, NOW, UNREACHABLE } from '../../support/observation.ts';
 import { aPlanInput, requirePlan } from '../../support/planning.ts';
+import { richTextToString } from '../../../src/domain/common/rich-text.ts';
 
 const validity = (fromDays: number, toDays: number) => ({
   notBefore: NOW + fromDays * DAY_MS,
@@ -269,5 +270,8 @@ test.for<[string, readonly State[]]>([
   const planned = requirePlan(plan(states));
   const values = { fingerprint: NEW.fingerprint, expires: 'Nov~~5~04:40:00~2036~GMT' };
   const result = CERTIFICATE_MESSAGES.result(planned.operation, [{ note: { code: 'answer', status: 'done', values } }]);
-  expect([...summarizePlan(planned).map((line) => line.join(': ')), result]).toMatchSnapshot();
+  expect([
+    ...summarizePlan(planned).map(([label, text]) => `${label}: ${richTextToString(text)}`),
+    result,
+  ]).toMatchSnapshot();
 });

@@ -59,7 +59,8 @@ make_snap() {
   mkdir -p "$dir/commands"
   cp "$HERE"/member/commands/* "$dir/commands/"
   printf '#!/bin/sh\nexport LXD_DIR=/var/snap/lxd/common/lxd\nexec /lab/commands/run-lxd "$@"\n' > "$root/snap/bin/lxd"
-  printf '#!/bin/sh\nexport LXD_DIR=/var/snap/lxd/common/lxd\nexec /opt/host/usr/bin/lxc "$@"\n' > "$root/snap/bin/lxc"
+  printf '#!/bin/sh\nexport LXD_DIR=/var/snap/lxd/common/lxd\n%s\nexec /opt/host/usr/bin/lxc "$@"\n' \
+    '[ ! -x /snap/lxd/current/lib/lxc ] || exec /snap/lxd/current/lib/lxc "$@"' > "$root/snap/bin/lxc"
   chmod +x "$root"/snap/bin/*
   make_first_revision "$root/snap/lxd"
   cp /usr/bin/cat "$root/opt/lab/fake/lxcfs"

@@ -2,8 +2,8 @@
 #
 #   per-project=yes   send one request per project, for LXD before 5.0.3, which ignores `all-projects`
 #
-# An operation's `metadata` holds the secrets of join tokens and `exec` sessions, and must never leave the member. The
-# result has one JSON object per line.
+# An operation's `metadata` holds the secrets of join tokens and `exec` sessions. Only its `entity_url` leaves the
+# member, because newer releases name the operation's subject there. The result has one JSON object per line.
 . lib/listing.sh
 
 MAX_PROJECT_SECONDS=15
@@ -26,7 +26,7 @@ collect_operation_records() {
 # print_operations QUERY_PARAMETER
 print_operations() {
   fetch_selection "/1.0/operations?recursion=1&$1" 'metadata/*/*' \
-    id class description created_at status resources may_cancel err location
+    id class description created_at status resources may_cancel err location metadata/entity_url
 }
 
 # The list of projects has URLs, in which the names are already escaped.
