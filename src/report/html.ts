@@ -19,6 +19,7 @@ import type { ReportSubject } from '../domain/incident/report-subject.ts';
 import { renderSvgReport } from './svg/chart.ts';
 import { listExecutedScripts } from './executed-scripts.ts';
 import {
+  formatEntryKind,
   getKindGroup,
   isOneDay,
   KIND_GROUPS,
@@ -135,7 +136,7 @@ function renderRow(ordered: OrderedEntry): string {
   return [
     `<tr id="e${entry.sequence}" data-kind="${group}" data-member="${escape(entry.member ?? '-')}" class="g-${group}${entry.kind === 'finding-cleared' ? ' gone' : ''}">`,
     `<td class="n"><a href="#e${entry.sequence}">${entry.sequence}</a></td>`,
-    `<td class="t">${renderRowTime(entry.happenedAt)}</td><td>${escape(entry.kind)}</td><td>${escape(entry.actor)}</td><td>${escape(entry.member ?? '')}</td>`,
+    `<td class="t">${renderRowTime(entry.happenedAt)}</td><td>${escape(formatEntryKind(entry.kind))}</td><td>${escape(entry.actor)}</td><td>${escape(entry.member ?? '')}</td>`,
     `<td><span class="x">${escape(entry.text)}</span>${annotations.join(' ')}${quoted}</td></tr>`,
   ].join('');
 }

@@ -136,7 +136,25 @@ describe('downtime', () => {
       ['waiting', 0, 1],
       ['serving', 5, 2],
     ]);
-    expect(buildReportImpact(subject).members[0]?.out).toBe('4 to 5 min');
+    expect(buildReportImpact(subject).members[0]?.out).toBe('at least 4 min');
+  });
+
+  test('has only a lower bound if the member was already down at the first probe', () => {
+    const subject = aSubject([stateEntry('m1', 'stopped', 0, null, 1), stateEntry('m1', 'serving', 4, 3, 2)], {
+      members: ['m1', 'm2'],
+    });
+    const { sentences, members } = buildReportImpact(subject);
+    expect(sentences.join(' ')).toMatch(/All observed members were down for at least 3 min\..* already begun/);
+    expect(members[1].out).toBe('not observed');
+    expect(renderSvgReport(subject)).toContain('at least 3 min');
+  });
+
+  test('counts neither a gap between probes nor the time after the last one', () => {
+    const gap = anEntry({ kind: 'not-seen', sequence: 3, since: NOW + 12 * MINUTE, happenedAt: NOW + 42 * MINUTE });
+    const entries = [stateEntry('m1', 'serving', 0, null, 1), stateEntry('m1', 'stopped', 10, 9, 2), gap, NIGHT.at(-1)];
+    const { sentences, members } = buildReportImpact(aSubject(entries, { lastProbeAt: NOW + 45 * MINUTE }));
+    expect(members[0].out).toBe('at least 5 min');
+    expect(sentences.join(' ')).toMatch(/for at least 5 min\..* had not ended.* no probe for 30 min/);
   });
 
   test('is reported as an upper bound if only one probe observed it', () => {
@@ -223,7 +241,7 @@ describe('the chart', () => {
       anEntry({ sequence: 3, happenedAt: NOW + 60 * MINUTE }),
     ];
     const svg = renderSvgReport(aSubject(night, { members: ['m1'], incident }));
-    expect(svg).toContain('no member online, 54 to 55 min');
+    expect(svg).toContain('no member online, at least 54 min');
   });
 
   test('says how many members are not drawn', () => {

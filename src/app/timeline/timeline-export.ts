@@ -17,6 +17,7 @@ import {
 } from '../../domain/incident/report-subject.ts';
 import { renderSvgReport } from '../../report/svg/chart.ts';
 import type { AppDeps } from '../context/deps.ts';
+import { loadMemberStates } from '../status/member-states.ts';
 
 export interface ExportScope {
   readonly kind: ReportSubjectKind;
@@ -54,6 +55,7 @@ export async function loadReportSubject(deps: ExportDeps, scope: ExportScope): P
     entries,
     states: cluster === null ? [] : await loadStateEntries(deps, scope, found),
     members: deps.clusters.find((each) => each.name === cluster)?.members.map((member) => member.name) ?? [],
+    lastProbeAt: cluster === null ? undefined : (await loadMemberStates(deps.store, cluster))?.at,
     runs: found,
     head: await deps.store.timelineHead(),
     madeAt: deps.clock.nowMs(),
@@ -69,7 +71,7 @@ async function loadStateEntries(
   const isOngoing = incident?.state !== 'resolved' || runs.some(({ endedAt }) => endedAt === null);
   const last = entries.at(-1);
   const until = isOngoing || last === undefined ? {} : { until: last.sequence + LATE_ENTRIES };
-  const kinds = ['member-state', 'step-done'] as const;
+  const kinds = ['member-state', 'step-done', 'not-seen'] as const;
   const entriesByKind = await Promise.all(
     kinds.map((kind) => store.listTimeline({ cluster, kind, limit: MAX_STATE_ENTRIES, ...until })),
   );

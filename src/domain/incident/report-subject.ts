@@ -36,10 +36,12 @@ export interface ReportSubjectInput {
   /** The head of the timeline's whole hash chain at export time. Null if the timeline is empty. */
   readonly head: ChainHead | null;
   /**
-   * The timeline entries that report member states in the exported clusters, in any order. They may include entries
-   * that are not in `entries`.
+   * The timeline entries that report member states or gaps between probes in the exported clusters, in any order. They
+   * may include entries that are not in `entries`.
    */
   readonly states: readonly TimelineEntry[];
+  /** When the cluster was last probed (epoch ms). Without it, a member's last state is known only for its entry. */
+  readonly lastProbeAt?: number | undefined;
 }
 
 /** Epoch ms, inclusive at both ends. */
@@ -52,6 +54,8 @@ export interface ReportSubject extends Omit<ReportSubjectInput, 'entries' | 'sta
   readonly entries: readonly OrderedEntry[];
   /** In chronological order, without duplicates. */
   readonly states: readonly TimelineEntry[];
+  /** The periods in which a cluster was not probed, oldest first. */
+  readonly gaps: readonly TimeRange[];
   /**
    * From the first event to the last, or to the export time if the incident or run is still in progress. Null if there
    * are no entries.
@@ -61,13 +65,16 @@ export interface ReportSubject extends Omit<ReportSubjectInput, 'entries' | 'sta
 
 export function createReportSubject(input: ReportSubjectInput): ReportSubject {
   const entries = orderTimeline(input.entries);
-  const states = orderTimeline([...input.states, ...input.entries])
-    .map(({ entry }) => entry)
-    .filter((entry) => getReportedState(entry) !== null);
+  const all = orderTimeline([...input.states, ...input.entries]).map(({ entry }) => entry);
   return {
     ...input,
     entries,
-    states,
+    states: all.filter((entry) => getReportedState(entry) !== null),
+    gaps: all
+      .flatMap(({ kind, since, happenedAt }) =>
+        kind === 'not-seen' ? [{ from: since ?? happenedAt, to: happenedAt }] : [],
+      )
+      .toSorted((a, b) => a.from - b.from),
     members: listMembers(input),
     runs: [...input.runs].sort((a, b) => a.createdAt - b.createdAt || compare(a.id, b.id)),
     range: getTimeRange(input, entries),
@@ -88,10 +95,6 @@ function getTimeRange(input: ReportSubjectInput, entries: readonly OrderedEntry[
   return { from: first.happenedAt, to };
 }
 
-/**
- * Returns whether the incident or run is still in progress, in which case the last observed states are assumed to
- * persist.
- */
 function isOngoing({ kind, incident, runs }: ReportSubjectInput): boolean {
   if (kind === 'incident') return incident !== null && incident.state !== 'resolved';
   return kind === 'run' && runs.some(({ endedAt }) => endedAt === null);

@@ -1,12 +1,19 @@
 /**
  * Computes each member's state over time and, from that, the cluster's outages, for the timeline chart and the impact
  * summary. A probe observes a state but not when it began. The change happened between the last probe that saw the
- * previous state (`since`) and the probe that saw the new one, so both bounds are kept.
+ * previous state (`since`) and the probe that saw the new one, so both bounds are kept. Without a probe on one side,
+ * there is only a lower bound.
  */
 import { getReportedState, type MemberState, type TimelineEntry } from '../timeline/timeline.ts';
 import type { ReportSubject, TimeRange } from './report-subject.ts';
 
-export interface StateSegment {
+/** Whether a different, known state was observed before and after a period, within the report's time range. */
+interface ObservedEnds {
+  readonly isStartObserved: boolean;
+  readonly isEndObserved: boolean;
+}
+
+export interface StateSegment extends ObservedEnds {
   readonly state: MemberState;
   /** When the state was first observed (epoch ms). */
   readonly from: number;
@@ -15,6 +22,8 @@ export interface StateSegment {
    * known.
    */
   readonly earliest: number;
+  /** When the state was last observed. */
+  readonly until: number;
   /** When a different state was observed, or the end of the report's time range. */
   readonly to: number;
   /** The sequence number of the timeline entry that reports the state. */
@@ -43,7 +52,7 @@ function isDownState(state: MemberState): boolean {
 
 /** Builds one swimlane per member, including members without any known state. */
 export function buildSwimlanes(subject: ReportSubject): readonly Swimlane[] {
-  const { range, members, states, cluster } = subject;
+  const { members, states, cluster } = subject;
   const byMember = new Map<string, TimelineEntry[]>();
   for (const entry of states) {
     const key = `${entry.cluster ?? ''}/${entry.member ?? ''}`;
@@ -52,10 +61,10 @@ export function buildSwimlanes(subject: ReportSubject): readonly Swimlane[] {
     else existing.push(entry);
   }
   if (cluster !== null)
-    return members.map((member) => buildSwimlane(cluster, member, byMember.get(`${cluster}/${member}`), range));
+    return members.map((member) => buildSwimlane(cluster, member, byMember.get(`${cluster}/${member}`), subject));
   return [...byMember.values()].flatMap((entries) => {
     const [first] = entries;
-    return first?.member == null ? [] : [buildSwimlane(first.cluster, first.member, entries, range)];
+    return first?.member == null ? [] : [buildSwimlane(first.cluster, first.member, entries, subject)];
   });
 }
 
@@ -63,18 +72,24 @@ function buildSwimlane(
   cluster: string | null,
   member: string,
   entries: readonly TimelineEntry[] | undefined,
-  range: TimeRange | null,
+  { range, lastProbeAt }: ReportSubject,
 ): Swimlane {
   if (range === null || entries === undefined) return { cluster, member, segments: [] };
   const segments: StateSegment[] = [];
-  const changes = listStateChanges(entries).filter(({ happenedAt }) => happenedAt <= range.to);
+  const changes = listStateChanges(entries);
   for (const [at, { state, happenedAt, since, sequence }] of changes.entries()) {
-    const to = changes[at + 1]?.happenedAt ?? range.to;
+    if (happenedAt > range.to) break;
+    const next = changes[at + 1];
+    const to = Math.min(next?.happenedAt ?? range.to, range.to);
     if (to < range.from || (to === range.from && happenedAt < range.from)) continue;
     const from = Math.max(happenedAt, range.from);
     const known = segments.at(-1)?.from ?? range.from;
     const earliest = Math.max(Math.min(since ?? from, from), Math.min(known, from));
-    segments.push({ state, from, earliest, to, sequence });
+    const lastSeenAt = next === undefined ? (lastProbeAt ?? from) : (next.since ?? next.happenedAt);
+    const until = Math.max(from, Math.min(lastSeenAt, to));
+    const isStartObserved = (changes[at - 1]?.state ?? 'unknown') !== 'unknown' && (since ?? happenedAt) >= range.from;
+    const isEndObserved = next !== undefined && next.state !== 'unknown' && next.happenedAt <= range.to;
+    segments.push({ state, from, earliest, until, to, sequence, isStartObserved, isEndObserved });
   }
   return { cluster, member, segments };
 }
@@ -96,7 +111,7 @@ function listStateChanges(
 }
 
 /** A period of downtime. Its bounds are only as precise as the probes: it lasted at least from `from` to `until`. */
-export interface Outage extends TimeRange {
+export interface Outage extends TimeRange, ObservedEnds {
   /** The last time at which the outage was observed not to have started. */
   readonly earliest: number;
   /** The last time at which the outage was still observed. It ended between this time and `to`. */
@@ -111,18 +126,24 @@ export interface Outage extends TimeRange {
  */
 export function findOutages(lanes: readonly Swimlane[]): readonly Outage[] {
   const result: Outage[] = [];
-  for (const { from, to, earliest, until, out, known } of sweep(lanes)) {
+  for (const { out, known, ...slice } of sweep(lanes)) {
     if (out === 0) continue;
     const whole = out === known;
     const previous = result.at(-1);
-    if (previous !== undefined && previous.to === from && previous.whole === whole)
-      result[result.length - 1] = { ...previous, to, until };
-    else result.push({ from, to, earliest, until, whole });
+    if (previous !== undefined && previous.to === slice.from && previous.whole === whole)
+      result[result.length - 1] = extend(previous, slice);
+    else result.push({ ...slice, whole });
   }
   return result;
 }
 
-interface Slice extends Omit<Outage, 'whole'> {
+type Period = Omit<Outage, 'whole'>;
+
+function extend<T extends Period>(period: T, { to, until, isEndObserved }: Period): T {
+  return { ...period, to, until, isEndObserved };
+}
+
+interface Slice extends Period {
   readonly out: number;
   readonly known: number;
 }
@@ -130,25 +151,30 @@ interface Slice extends Omit<Outage, 'whole'> {
 interface Transition {
   /** The earliest time at which this change of member state can have happened. */
   readonly earliest: number;
+  readonly isObserved: boolean;
   readonly out: number;
   readonly known: number;
 }
 
 function sweep(lanes: readonly Swimlane[]): readonly Slice[] {
   const transitions = new Map<number, Transition>();
-  const addTransition = (at: number, earliest: number, out: number, known: number): void => {
-    const existing = transitions.get(at) ?? { earliest, out: 0, known: 0 };
+  const addTransition = (at: number, { earliest, isObserved, out, known }: Transition): void => {
+    const existing = transitions.get(at) ?? { earliest, isObserved, out: 0, known: 0 };
     transitions.set(at, {
       earliest: Math.min(existing.earliest, earliest),
+      isObserved: existing.isObserved && isObserved,
       out: existing.out + out,
       known: existing.known + known,
     });
   };
   for (const { segments } of lanes) {
-    for (const [index, { state, from, earliest, to }] of segments.entries()) {
+    for (const { state, from, earliest, until, to, isStartObserved, isEndObserved } of segments) {
       if (state === 'unknown') continue;
-      addTransition(from, earliest, isDownState(state) ? 1 : 0, 1);
-      addTransition(to, segments[index + 1]?.earliest ?? to, isDownState(state) ? -1 : 0, -1);
+      // Only a member that is down can make an outage longer than it was observed to be.
+      const out = isDownState(state) ? 1 : 0;
+      addTransition(from, { earliest, isObserved: isStartObserved || out === 0, out, known: 1 });
+      const lastSeenAt = out === 0 && !isEndObserved ? to : until;
+      addTransition(to, { earliest: lastSeenAt, isObserved: isEndObserved || out === 0, out: -out, known: -1 });
     }
   }
   const sorted = [...transitions.entries()].sort(([a], [b]) => a - b);
@@ -158,43 +184,53 @@ function sweep(lanes: readonly Swimlane[]): readonly Slice[] {
     known += begin.known;
     const [to, end] = sorted[index + 1] ?? [];
     if (to === undefined || end === undefined) return [];
-    return [{ from, to, earliest: begin.earliest, until: Math.max(from, end.earliest), out, known }];
+    const ends = { isStartObserved: begin.isObserved, isEndObserved: end.isObserved };
+    return [{ ...ends, from, to, earliest: begin.earliest, until: Math.max(from, end.earliest), out, known }];
   });
 }
 
 /** The lower and upper bounds of a duration, in ms. They are equal if the exact start and end are known. */
 export interface DurationRange {
   readonly least: number;
+  /** Infinity if the start or the end was not observed. */
   readonly most: number;
 }
 
-export function getOutageDuration(
-  outages: readonly Pick<Outage, 'from' | 'to' | 'earliest' | 'until'>[],
-): DurationRange {
+/** The lower bound leaves out the `gaps`, in which the outage may have been interrupted. */
+export function getOutageDuration(outages: readonly Period[], gaps: readonly TimeRange[] = []): DurationRange {
   let [min, max] = [0, 0];
-  for (const { from, to, earliest, until } of mergeAdjacent(outages)) {
-    min += Math.max(0, until - from);
-    max += to - earliest;
+  for (const { from, to, earliest, until, isStartObserved, isEndObserved } of mergeAdjacent(outages)) {
+    min += Math.max(0, until - from - measureGaps(gaps, { from, to: until }));
+    max += isStartObserved && isEndObserved ? to - earliest : Infinity;
   }
   return { least: min, most: max };
 }
 
+/** Returns how much of the range the gaps cover. They are sorted by their start, and those of two clusters can overlap. */
+export function measureGaps(gaps: readonly TimeRange[], range: TimeRange): number {
+  let [total, at] = [0, range.from];
+  for (const { from, to } of gaps) {
+    total += Math.max(0, Math.min(to, range.to) - Math.max(from, at));
+    at = Math.max(at, to);
+  }
+  return total;
+}
+
 /** Merges adjacent ranges, so that the uncertainty at their boundary is not counted. */
-function mergeAdjacent<T extends Pick<Outage, 'from' | 'to' | 'until'>>(ranges: readonly T[]): readonly T[] {
-  const result: T[] = [];
+function mergeAdjacent(ranges: readonly Period[]): readonly Period[] {
+  const result: Period[] = [];
   for (const range of ranges) {
     const previous = result.at(-1);
-    if (previous?.to === range.from) result[result.length - 1] = { ...previous, to: range.to, until: range.until };
+    if (previous?.to === range.from) result[result.length - 1] = extend(previous, range);
     else result.push(range);
   }
   return result;
 }
 
 /** Returns how long the member was observed to be offline. */
-export function getMemberDowntime({ segments }: Swimlane): DurationRange {
+export function getMemberDowntime({ segments }: Swimlane, gaps: readonly TimeRange[] = []): DurationRange {
   return getOutageDuration(
-    segments.flatMap((segment, index) =>
-      isDownState(segment.state) ? [{ ...segment, until: segments[index + 1]?.earliest ?? segment.to }] : [],
-    ),
+    segments.filter(({ state }) => isDownState(state)),
+    gaps,
   );
 }

@@ -74,6 +74,19 @@ export function getKindGroup(kind: TimelineKind): KindGroup {
   return groups[kind] ?? 'other';
 }
 
+/** Names for the entry kinds whose stored name would not be understood. */
+const KIND_LABELS: Readonly<Partial<Record<TimelineKind, string>>> = {
+  'watch-said': 'monitoring',
+  'not-seen': 'monitoring gap',
+  'status-read': 'status checked',
+  'approval-asked': 'approval requested',
+  'abort-asked': 'abort requested',
+};
+
+export function formatEntryKind(kind: TimelineKind): string {
+  return KIND_LABELS[kind] ?? kind.replaceAll('-', ' ');
+}
+
 /** Returns true if the range is within a single UTC day. */
 export function isOneDay(range: TimeRange | null): boolean {
   return range !== null && isSameDay(range.from, range.to);
@@ -154,7 +167,9 @@ export function formatReportRunSummary(run: Run): string {
 export function listIncidentMilestones(incident: Incident): readonly (readonly [label: string, value: string])[] {
   const since = (moment: Attribution | null): string =>
     moment === null
-      ? 'not yet'
+      ? incident.state === 'resolved'
+        ? 'never'
+        : 'not yet'
       : `${shortTime(moment.at)} by ${toVisibleLine(moment.by)}, ${formatDuration(moment.at - incident.opened.at)} after it was opened`;
   return [
     ['Opened', `${shortTime(incident.opened.at)} by ${toVisibleLine(incident.opened.by)}`],
@@ -165,8 +180,9 @@ export function listIncidentMilestones(incident: Incident): readonly (readonly [
   ];
 }
 
-/** Formats a duration as a single value if it is known exactly, and otherwise as a range or an upper bound. */
+/** Formats a duration as a single value if it is known exactly, and otherwise as a range or a bound. */
 export function formatDurationRange({ least, most }: DurationRange): string {
+  if (most === Infinity) return least < 1000 ? 'an unknown time' : `at least ${formatDuration(least)}`;
   const [from, to] = [formatDuration(least), formatDuration(most)];
   if (from === to) return to;
   if (least < 1000) return `at most ${to}`;

@@ -6,7 +6,14 @@ import { formatDuration } from '../time.ts';
 import type { OrderedEntry } from '../../domain/timeline/timeline-order.ts';
 import { toVisibleLine } from '../../domain/common/escape-text.ts';
 import { formatExcludedFollowUp, formatPlan } from '../plans/index.ts';
-import { buildSwimlanes, getOutageDuration, findOutages, getMemberDowntime } from '../../domain/incident/swimlanes.ts';
+import {
+  measureGaps,
+  type Outage,
+  buildSwimlanes,
+  getOutageDuration,
+  findOutages,
+  getMemberDowntime,
+} from '../../domain/incident/swimlanes.ts';
 import type { ReportSubject } from '../../domain/incident/report-subject.ts';
 import {
   isOneDay,
@@ -50,28 +57,55 @@ export function buildReportImpact(subject: ReportSubject): Impact {
   const lanes = buildSwimlanes(subject);
   const outages = findOutages(lanes);
   const totalOutages = outages.filter((outage) => outage.whole);
+  const formatTotal = (list: readonly Outage[]): string => formatDurationRange(getOutageDuration(list, subject.gaps));
+  // LXD may have kept running on a member that Lockstep could not reach.
+  const wasUnreachable = lanes.some(({ segments }) => segments.some(({ state }) => state === 'unreachable'));
+  const down = wasUnreachable ? 'down or unreachable' : 'down';
   const sentences =
     outages.length === 0
       ? ['No member downtime was observed.']
       : [
-          `At least one member was down for ${formatDurationRange(getOutageDuration(outages))}.`,
+          `At least one member was ${down} for ${formatTotal(outages)}.`,
           totalOutages.length === 0
-            ? 'The members were never all down at the same time.'
-            : `All observed members were down for ${formatDurationRange(getOutageDuration(totalOutages))}. The cluster could not be managed during that time.`,
+            ? 'No probe found all members down at the same time.'
+            : `All observed members were ${down} for ${formatTotal(totalOutages)}.${wasUnreachable ? '' : ' The cluster could not be managed during that time.'}`,
         ];
   const instanceImpact = subject.runs
     .filter(({ startedAt }) => startedAt !== null)
     .map(({ id, plan }) => `Planned impact of run ${id} on instances: ${toVisibleLine(formatPlan(plan).instances)}`);
   return {
-    sentences: [...sentences, ...instanceImpact],
+    sentences: [...sentences, ...listUnobserved(subject, outages), ...instanceImpact],
     members: lanes.map((lane) => ({
       member: subject.cluster === null ? `${lane.cluster ?? '?'}/${lane.member}` : lane.member,
-      out: formatDurationRange(getMemberDowntime(lane)),
+      out: lane.segments.every(({ state }) => state === 'unknown')
+        ? 'not observed'
+        : formatDurationRange(getMemberDowntime(lane, subject.gaps)),
       states: lane.segments
         .map(({ state, from }) => `${STATE_LABELS[state]} ${formatTimestamp(from, subject)}`)
         .join(', '),
     })),
   };
+}
+
+/** Says which time the durations do not cover. */
+function listUnobserved(subject: ReportSubject, outages: readonly Outage[]): readonly string[] {
+  const [first, last] = [outages[0], outages.at(-1)];
+  const gapMs = subject.range === null ? 0 : measureGaps(subject.gaps, subject.range);
+  return [
+    ...(first?.isStartObserved === false
+      ? [
+          `The outage had already begun when it was first observed in this period, at ${formatTimestamp(first.from, subject)}.`,
+        ]
+      : []),
+    ...(last?.isEndObserved === false
+      ? [
+          `The outage had not ended when it was last observed in this period, at ${formatTimestamp(last.until, subject)}.`,
+        ]
+      : []),
+    ...(gapMs > 0
+      ? [`There was no probe for ${formatDuration(gapMs)}, so the state during that time is unknown.`]
+      : []),
+  ];
 }
 
 /** Formats a timestamp, omitting the date if the report covers a single day. */

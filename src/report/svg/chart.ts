@@ -128,7 +128,7 @@ function renderRows(subject: ReportSubject, lanes: readonly Swimlane[], frame: F
   }
   const [laneHeight, gap] = lanes.length <= 8 ? [28, 7] : [20, 5];
   y += 4;
-  parts.push(renderRowLabel(frame, 'downtime', y + 9, 'lt-faint'), renderOutageRow(outages, frame, y));
+  parts.push(renderRowLabel(frame, 'downtime', y + 9, 'lt-faint'), renderOutageRow(outages, subject, frame, y));
   y += 24;
   const lanesTop = y;
   const bars: string[] = [];
@@ -173,11 +173,11 @@ function renderShade(left: number, right: number, top: number, bottom: number): 
  * Draws a thin bar for a partial outage and a full-height labeled bar for a total outage. The bar is translucent where
  * the start or end time is uncertain.
  */
-function renderOutageRow(outages: readonly Outage[], frame: Frame, y: number): string {
+function renderOutageRow(outages: readonly Outage[], { gaps }: ReportSubject, frame: Frame, y: number): string {
   return outages
     .map((outage) => {
       const { from, until, earliest, to, whole } = outage;
-      const duration = formatDurationRange(getOutageDuration([outage]));
+      const duration = formatDurationRange(getOutageDuration([outage], gaps));
       const title = `<title>${whole ? CHART_MESSAGES.totalOutage() : CHART_MESSAGES.partialOutage()}: ${duration}</title>`;
       const attributes = whole
         ? `y="${y}" height="18" rx="2" class="lt-whole"`
