@@ -1,6 +1,6 @@
 /**
  * Database schema migrations: `MIGRATIONS[n]` upgrades `user_version` n to n + 1. Never edit a released migration.
- * Append a new one instead.
+ * Append a new one instead, even an empty one, whenever the last release could misread what is now stored.
  *
  * The timeline has few indexes on purpose: each index adds a page write to every durable append, and a cluster's
  * entries are read newest first anyway.
@@ -259,6 +259,9 @@ CREATE INDEX card_by_parent ON card (parent) WHERE parent IS NOT NULL;
 CREATE INDEX action_by_run ON action (run);
 `;
 
+/** Changes no table. It locks out Lockstep 0.1.1, which accepts format 7 but cannot read the runs of operations. */
+const VERSION_8 = '';
+
 export const MIGRATIONS: readonly string[] = [
   VERSION_1,
   VERSION_2,
@@ -267,6 +270,7 @@ export const MIGRATIONS: readonly string[] = [
   VERSION_5,
   VERSION_6,
   VERSION_7,
+  VERSION_8,
 ];
 
 /** The file's `application_id`, ASCII "LkSt". It prevents Lockstep from migrating another application's database. */
