@@ -4,7 +4,7 @@ import { defineCommand, requiredArgument, requiredOption } from '../src/app/pars
 
 export const check = defineCommand({
   name: 'check',
-  summary: 'Check whether a version change would break the cluster, and show the safe order.',
+  summary: 'Check whether a version change would break the cluster, and name the command that makes it.',
   params: {
     cluster: requiredArgument({ kind: 'cluster' }, 'The cluster to check.'),
     to: requiredOption(

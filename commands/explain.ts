@@ -7,7 +7,7 @@ import { explain as explainClusters } from '../src/app/status/status-command.ts'
 
 export const explain = defineCommand({
   name: 'explain',
-  summary: "Explain a cluster's problems: cause, evidence, effect of the next restart and how to fix them.",
+  summary: "Explain a cluster's problems: the cause, its effect, the next step and the evidence.",
   params: { cluster: argument({ kind: 'cluster' }, 'Cluster name. Default: all clusters.') },
   role: 'view',
   examples: ['explain prod'],

@@ -63,8 +63,8 @@ export const incident = defineCommand({
     severity: {
       ...option(
         { kind: 'enum', values: INCIDENT_SEVERITIES, aliases: SEVERITY_ALIASES },
-        'The severity (open and severity). Default for open: major.',
-        { with: 'act', of: ['open', 'severity'] },
+        'The severity to set. Default for open: major. With list, the severity to look for.',
+        { with: 'act', of: INCIDENT_ACTIONS.filter((action) => action !== 'show') },
       ),
       asArgument: { with: 'act', of: ['severity'] },
     },

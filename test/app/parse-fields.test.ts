@@ -108,7 +108,7 @@ describe('command fields', () => {
     ['incident', { act: 'open', cluster: 'prdo' }, 'unknown-cluster'],
     ['status', { cluster: 'prod; reboot' }, 'unknown-cluster'],
     ['recover', { reason: 'late' }, 'missing-argument'],
-    ['incident', { act: 'ack', severity: 'critical' }, 'bad-argument'],
+    ['incident', { act: 'show', severity: 'critical' }, 'bad-argument'],
     ['incident', { act: 'severity' }, 'missing-argument'],
     ['watch', { act: 'off', until: '2h' }, 'bad-argument'],
     ['upgrade', { cluster: 'm1' }, 'unknown-cluster'],

@@ -69,8 +69,7 @@ describe('the severity of an incident', () => {
   });
 
   test.each([
-    ['alice', 'incident note "it got worse" --severity critical', 'problem'],
-    ['alice', 'incident ack --severity critical', 'problem'],
+    ['bob', 'incident ack --severity critical', 'refusal'],
     ['alice', 'incident severity major', 'refusal'],
     ['alice', 'incident severity lab critical', 'refusal'],
     ['bob', 'incident severity critical', 'refusal'],
@@ -79,6 +78,19 @@ describe('the severity of an incident', () => {
     await world.type('alice', 'incident open prod slow');
     expect(listData(await world.type(person, line))).toMatchObject([{ kind }]);
     expect(await listKinds()).toEqual(['incident-opened']);
+  });
+
+  test.each([
+    ['incident ack --severity critical', { state: 'acknowledged' }],
+    ['incident note "it got worse" --severity critical', { state: 'open' }],
+    ['incident resolve fixed? --severity critical', { state: 'resolved', summary: 'fixed?' }],
+  ])('is also set by %j, and filters the list', async (line, expected) => {
+    setUp();
+    await world.type('alice', 'incident open prod slow', line);
+    const list = async (severity: string) =>
+      only(await world.type('alice', `incident list --severity ${severity}`), 'incidents');
+    expect((await list('critical')).incidents).toMatchObject([expected]);
+    expect((await list('major')).incidents).toEqual([]);
   });
 
   test('is raised but not lowered by opening the incident again', async () => {

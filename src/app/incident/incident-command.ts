@@ -8,7 +8,6 @@ import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { formatPerson } from '../../domain/common/person.ts';
 import {
   formatIncidentActionMissing,
-  formatSeverityNotChanged,
   formatNoteExample,
   formatNoteRequiresText,
   formatOpenRequiresCluster,
@@ -59,7 +58,7 @@ export interface IncidentArgs {
 
 const UNRESOLVED: readonly IncidentState[] = ['open', 'acknowledged', 'mitigated'];
 
-/** Refuses a missing or misplaced severity, and a title without `open`, as in `incident prod is down`. */
+/** Refuses a missing severity, and a title without `open`, as in `incident prod is down`. */
 export function validateIncident(
   args: Omit<IncidentArgs, 'cluster'> & { readonly cluster: string | null },
   names: ConfiguredNames,
@@ -88,9 +87,7 @@ export function validateIncident(
     const next = incident === null ? open : buildLine('note', incident, text);
     return { code: 'bad-argument', text: formatIncidentActionMissing(), next };
   }
-  if (severity === null || act === 'open' || act === 'severity' || act === 'list') return null;
-  const next = buildLine('severity', incident ?? cluster, severity);
-  return { code: 'bad-argument', text: formatSeverityNotChanged(act), next };
+  return null;
 }
 
 export async function handleIncident(ctx: CommandContext, args: IncidentArgs): Promise<void> {
@@ -106,7 +103,7 @@ export async function handleIncident(ctx: CommandContext, args: IncidentArgs): P
     case 'open':
       return handleOpen(ctx, args);
     case 'list':
-      return listIncidents(ctx, args.cluster?.name ?? null);
+      return listIncidents(ctx, args.cluster?.name ?? null, args.severity);
     case 'show':
       return handleShow(ctx, args);
     case 'severity':
@@ -210,7 +207,7 @@ async function handleChange(
 ): Promise<void> {
   const { kind } = buildChange(null);
   const found = await resolveIncident(ctx, args, kind === 'reopen' ? ['resolved'] : INCIDENT_TRANSITIONS[kind]);
-  if (found !== null) await changeIncident(ctx, found.incident, buildChange(found.freeText));
+  if (found !== null) await changeIncident(ctx, found.incident, buildChange(found.freeText), args.severity);
 }
 
 async function handleNote(ctx: CommandContext, args: IncidentArgs): Promise<void> {
@@ -223,7 +220,12 @@ async function handleNote(ctx: CommandContext, args: IncidentArgs): Promise<void
       next: unprefixedCommand(formatNoteExample(found.incident.id)),
     });
   }
-  await addIncidentNote(ctx, found.incident, { text: found.freeText, agoMs: args.ago, corrects: args.corrects });
+  await addIncidentNote(ctx, found.incident, {
+    text: found.freeText,
+    agoMs: args.ago,
+    corrects: args.corrects,
+    severity: args.severity,
+  });
 }
 
 /** Returns null after replying with the reason why no incident could be selected. */
@@ -238,7 +240,7 @@ async function resolveIncident(
     cluster: args.cluster?.name ?? null,
     acceptedStates,
     command: `incident ${args.act}`,
-    rest: args.severity,
+    rest: args.act === 'severity' ? args.severity : args.severity && `--severity ${args.severity}`,
   };
   const chosen = await chooseIncidentWithText(ctx, selector, text);
   if (chosen.ok) return chosen.value;

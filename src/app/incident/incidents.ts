@@ -162,14 +162,20 @@ export async function showIncident(ctx: CommandContext, incident: Incident): Pro
   await replyWithIncident(ctx, formatIncidentState(incident), incident, location ?? []);
 }
 
-export async function changeIncident(ctx: CommandContext, incident: Incident, change: IncidentChange): Promise<void> {
+/** `severity` is set only if the change succeeds. */
+export async function changeIncident(
+  ctx: CommandContext,
+  incident: Incident,
+  change: IncidentChange,
+  severity: IncidentSeverity | null = null,
+): Promise<void> {
   const refusal = findRoleRefusal(ctx.person, 'operate', requireCluster(ctx.deps, incident.cluster));
   if (refusal !== null) return refuse(ctx, formatRefusedActionTitle('change', incident.id), refusal);
   const moment = { at: ctx.deps.clock.nowMs(), by: formatPerson(ctx.person) };
   const changed = await ctx.deps.store.changeIncident({ incident: incident.id, change, attribution: moment });
   if (changed.kind === 'changed') {
     ctx.deps.outbox.kick();
-    await replyWithIncident(ctx, formatIncidentChanged(incident.id, change.kind), changed.incident);
+    await setSeverityAndReply(ctx, formatIncidentChanged(incident.id, change.kind), changed.incident, severity);
     return;
   }
   const now = changed.incident;
@@ -184,12 +190,25 @@ export async function changeIncident(ctx: CommandContext, incident: Incident, ch
   });
 }
 
+async function setSeverityAndReply(
+  ctx: CommandContext,
+  summary: string,
+  incident: Incident,
+  severity: IncidentSeverity | null,
+): Promise<void> {
+  if (severity === null || severity === incident.severity) return replyWithIncident(ctx, summary, incident);
+  const changed = await storeSeverity(ctx, incident, severity, null);
+  await replyWithIncident(ctx, `${summary} ${formatSeverityChanged(changed, incident.severity)}`, changed);
+}
+
 export interface IncidentNote {
   readonly text: string;
   /** How long ago the event that the note describes happened, in ms. */
   readonly agoMs: number | null;
   /** Sequence number of the entry that this note corrects. */
   readonly corrects: number | null;
+  /** The incident's new severity, if the note changes it. */
+  readonly severity?: IncidentSeverity | null;
 }
 
 export async function addIncidentNote(ctx: CommandContext, incident: Incident, note: IncidentNote): Promise<void> {
@@ -223,7 +242,7 @@ export async function addIncidentNote(ctx: CommandContext, incident: Incident, n
     ],
     now,
   );
-  await confirmNote(ctx, incident, entry);
+  await confirmNote(ctx, incident, entry, note.severity ?? null);
 }
 
 /** Whether the entry is in the incident's timeline, which includes the entries that led up to the incident. */
@@ -236,24 +255,36 @@ async function belongsToIncident(
   return (await deps.store.listTimeline({ incident: id })).some((entry) => entry.sequence === sequence);
 }
 
-async function confirmNote(ctx: CommandContext, incident: Incident, entry: TimelineEntry | undefined): Promise<void> {
+async function confirmNote(
+  ctx: CommandContext,
+  incident: Incident,
+  entry: TimelineEntry | undefined,
+  severity: IncidentSeverity | null,
+): Promise<void> {
   if (entry !== undefined) await announceEntry(ctx.deps, { kind: 'incident', incident: incident.id }, entry);
   ctx.deps.outbox.kick();
-  await replyWithIncident(
+  await setSeverityAndReply(
     ctx,
     formatNoteAdded(formatTimelineSubject('incident', incident.id), entry?.sequence ?? null),
     incident,
+    severity,
   );
 }
 
-export async function listIncidents(ctx: CommandContext, cluster: string | null): Promise<void> {
+export async function listIncidents(
+  ctx: CommandContext,
+  cluster: string | null,
+  severity: IncidentSeverity | null = null,
+): Promise<void> {
   const visible = visibleClusters(ctx.person, ctx.deps.clusters).filter(
     (each) => cluster === null || each.name === cluster,
   );
   const names = new Set(visible.map(({ name }) => name));
   const all = await ctx.deps.store.listIncidents({});
-  const shown = all.filter((each) => names.has(each.cluster)).slice(0, MAX_LISTED);
-  await ctx.post({ message: incidentsMessage(shown, visible[0]?.name ?? null), data: incidentsData(shown) });
+  const shown = all
+    .filter((each) => names.has(each.cluster) && (severity === null || each.severity === severity))
+    .slice(0, MAX_LISTED);
+  await ctx.post({ message: incidentsMessage(shown, visible[0]?.name ?? null, severity), data: incidentsData(shown) });
 }
 
 async function replyWithIncident(

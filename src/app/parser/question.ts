@@ -12,14 +12,14 @@ import { isName } from './member-arguments.ts';
 import { normalizeWord } from './synonyms.ts';
 
 const QUESTION_MARK = /[?\u00bf\u061f\u203d\u2047-\u2049\u2753\u2754\ufe56\uff1f]|:(?:grey_)?question:/gu;
+/** The ID of a run or an incident, or its start. */
+const ID = /^[ri](?=.*\d)[a-z\d]{1,6}$/;
 
 /** Returns a problem if `line`, the text that was parsed, is a decision typed as a question. Otherwise returns null. */
 export function findQuestion(line: string, { command, values }: ParsedLine, names: ConfiguredNames): Problem | null {
   if (!(command.isDecision?.(values) ?? !isReadOnlyCommand(command, values))) return null;
   const sentences = Object.entries(command.params).flatMap(([name, { place, type }]) => {
     const value = values[name];
-    // Question marks are allowed inside a sentence of free text. A single word is not a sentence, because it may be an
-    // ID or cluster name, as in `reject prod?`.
     const isSentence = typeof value === 'string' && (place === 'option' || isSentenceText(value, names));
     // Only decisions have sentences as free text. In `watch mute prod for 2 hours?` it is a duration.
     if (place === 'rest' && command.isDecision === undefined) return [];
@@ -45,11 +45,10 @@ function countQuestionMarks(text: string): number {
   return text.match(QUESTION_MARK)?.length ?? 0;
 }
 
-/** `this one?` and `prod now?` only continue the command, so they are not a reason. */
+/** `this one?`, `prod now?` and `r4k2x9a?` only continue the command, so they are not a reason. `fixed?` is one. */
 function isSentenceText(text: string, names: ConfiguredNames): boolean {
-  const words = listWords(text);
-  const isFiller = (word: string): boolean => STOP_WORDS.has(word) || DOUBT_WORDS.has(word);
-  return words.length > 1 && words.some((word) => !isName(word, names) && !isFiller(normalizeWord(word)));
+  const isFiller = (word: string): boolean => STOP_WORDS.has(word) || DOUBT_WORDS.has(word) || ID.test(word);
+  return listWords(text).some((word) => !isName(word, names) && !isFiller(normalizeWord(word)));
 }
 
 function listWords(text: string): readonly string[] {

@@ -149,10 +149,14 @@ export function incidentAnswer(
   ]);
 }
 
-export function incidentsMessage(incidents: readonly Incident[], cluster: string | null): Message {
+export function incidentsMessage(
+  incidents: readonly Incident[],
+  cluster: string | null,
+  severity: Incident['severity'] | null = null,
+): Message {
   const [newest] = incidents;
   if (newest === undefined) {
-    const reply = INCIDENT_CARD.none();
+    const reply = INCIDENT_CARD.none(severity);
     return message(reply, 'neutral', [text(reply), nextCommand(`incident open ${cluster ?? '<cluster>'} <title>`)]);
   }
   const open = incidents.filter(({ state }) => state !== 'resolved').length;

@@ -50,10 +50,6 @@ export function formatSeverityAfterOpen({ id, severity }: Incident, requested: I
     : `Its severity stays ${severity}. To lower it, type "incident severity ${id} ${requested}".`;
 }
 
-export function formatSeverityNotChanged(action: string): string {
-  return `Nothing was run, because --severity has no effect on "incident ${action}". Change the severity with its own command.`;
-}
-
 export function formatIncidentActionMissing(): string {
   return 'Nothing was run. "incident" takes an action, such as open or note, before the text.';
 }

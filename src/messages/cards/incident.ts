@@ -13,7 +13,7 @@ export const INCIDENT_CARD = {
   resolution: (summary: string) => `Resolution: ${summary}`,
   footnote: ({ id, severity, lead }: Incident, openedAt: string) =>
     `Incident ${id} · severity ${severity} · opened ${openedAt}${lead === null ? '' : ` · led by ${lead}`}`,
-  none: () => 'No incidents have been recorded.',
+  none: (severity: string | null) => `No ${severity === null ? '' : `${severity} `}incidents have been recorded.`,
   columns: () => ['incident', 'cluster', 'state', 'severity', 'opened', 'lead', 'title'],
 } as const;
 
