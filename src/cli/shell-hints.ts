@@ -9,6 +9,7 @@ import { formatConsoleRoute } from '../messages/cli/arguments.ts';
 import { isCliCommandName } from '../messages/cli/manual.ts';
 import { SHELL_HINTS } from '../messages/cli/query.ts';
 import { formatCliCommand } from './installation.ts';
+import { isOperation } from '../domain/enums/operation-names.ts';
 
 export interface HintPaths {
   /** The values of `--config` and `--data`, which a suggested command must repeat. */
@@ -38,8 +39,10 @@ export function formatConsoleCommand({ config, data, clustersPath }: HintPaths):
   return formatCliCommand(['console', ...formatPathOptions({ config: config ?? clustersPath, data })].join(' '));
 }
 
+/** An operation exists only in the console. At a shell, `restore` would replace Lockstep's own database. */
 function isShellCommand(line: string): boolean {
-  return isCliCommandName(line.split(' ')[0] ?? '');
+  const [name = ''] = line.split(' ');
+  return isCliCommandName(name) && !isOperation(name);
 }
 
 /** Formats a chat command, given without its prefix, as an instruction that works in a shell. */

@@ -50,3 +50,8 @@ test('in JSON, only a command that the card suggests is rewritten', () => {
   expect(toShellNext('Wait: status prod', card, PATHS)).toMatch(/^Wait: .*lockstep status prod --data '\/my data'$/);
   expect(toShellNext('Run systemctl status lxd', card, PATHS)).toBe('Run systemctl status lxd');
 });
+
+test('the restore of a member is not shown as the shell command that restores a backup', () => {
+  const card = toShellMessage(message('', 'neutral', [nextCommand('restore prod m2')]), PATHS);
+  expect(renderMessage(card, { width: 200, style: PLAIN }).join('\n')).toMatch(/Next: restore prod m2 .*console/);
+});
