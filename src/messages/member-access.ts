@@ -3,6 +3,7 @@ import { assertNever } from '../domain/common/assert-never.ts';
 import type { StepGroup } from '../domain/enums/step-groups.ts';
 import type { AccessProblem } from '../domain/message-params/member-access.ts';
 import { inflect, listAll } from './grammar.ts';
+import type { HostAddress } from '../domain/message-params/actions.ts';
 
 export const PROGRAM_PATH = '/usr/local/bin/lockstep-member';
 export const POLICY_PATH = '/etc/lockstep/member.conf';
@@ -10,6 +11,12 @@ export const POLICY_PATH = '/etc/lockstep/member.conf';
 /** Returns the command that installs or updates `lockstep-member`. `destination` holds the arguments of `ssh`. */
 export function formatSetupCommand(cluster: string, destination: string = 'ADMIN@HOST'): string {
   return `lockstep member-setup ${cluster} | ssh ${destination} sudo sh`;
+}
+
+/** Returns the command that updates `lockstep-member` on all members, with the user's own SSH login to one of them. */
+export function formatUpdateCommand(cluster: string, { host, port }: HostAddress): string {
+  const withPort = host.includes(':') ? `'[${host}]:${port}'` : `${host}:${port}`;
+  return `lockstep init ${port === 22 ? host : withPort} --name ${cluster}`;
 }
 
 export function formatAccessProblem(problem: AccessProblem): string {

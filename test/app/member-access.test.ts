@@ -118,10 +118,10 @@ describe('a read-only cluster', () => {
 describe('an outdated lockstep-member', () => {
   const outdated = withProgram(HEALTHY, { isCurrent: false });
 
-  test('leaves the cluster healthy', async () => {
+  test('is a warning on the status card', async () => {
     open('restricted', outdated);
     const lines = await world.type('alice', 'status prod');
-    expect(lines[0].message.summary).toBe('prod: healthy');
+    expect(lines[0].message).toMatchObject({ tone: 'warning', summary: expect.stringContaining('is outdated') });
     expect(only(lines, 'status').findings).toMatchObject([{ kind: 'program-outdated', severity: 'info' }]);
   });
 
@@ -129,7 +129,7 @@ describe('an outdated lockstep-member', () => {
     open('restricted', outdated);
     const entries = await watch(outdated, withProgram(HEALTHY, {}, { m3: { isCurrent: false } }), withProgram(HEALTHY));
     expect(entries).toMatchObject([
-      { finding: 'program-outdated', text: expect.stringContaining('lockstep member-setup prod | ssh') },
+      { finding: 'program-outdated', text: expect.stringMatching(/lockstep init \S+ --name prod/) },
     ]);
     expect(await world.store.listIncidents({})).toEqual([]);
   });

@@ -4,6 +4,9 @@ import { aCluster } from '../support/cluster.ts';
 import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
 import { downgradedAll } from '../support/planning.ts';
 import { createWorld, listData, only, type World } from './world.ts';
+import { assessHealth } from '../../src/domain/diagnosis/health.ts';
+import { diagnose } from '../../src/domain/planner/triage.ts';
+import { assessDiagnosis } from '../../src/domain/watch/assessment.ts';
 
 let world: World;
 afterEach(() => world.close());
@@ -157,6 +160,21 @@ describe('what to do next', () => {
     expect(down).not.toContain('safe');
     world.observation = healthy;
     expect(await read('alice', 'check prod --to 5.21.4')).toMatch(/is safe.*Next: \/lxd upgrade prod --to 5.21.4 $/);
+  });
+
+  test.each([
+    ['a healthy cluster', healthy, /^ ● prod: lockstep-member is outdated/, 'warning'],
+    ['an outage', downgradedAll(), /LXD is down.*Then: plan the recovery/, 'critical'],
+  ])('is to update an outdated lockstep-member in %s', async (_, { members, ...rest }, card, health) => {
+    const program = { uid: 0, code: 'old', isCurrent: false, isForced: true, groups: ['database'] };
+    const observation = { ...rest, members: members.map((one) => ({ ...one, facts: { ...one.facts, program } })) };
+    world = createWorld({ observation, text });
+    const [status] = (await read('alice', 'status prod')).split('┊');
+    expect(status).toMatch(card);
+    expect(status).toMatch(/Now: Update .*: lockstep init \S+ --name prod/);
+    const diagnosis = diagnose(observation, world.deps.releases);
+    expect(assessHealth(diagnosis)).toBe(health);
+    expect(assessDiagnosis(diagnosis, 0).warnings).toMatchObject([{ kind: 'program-outdated', severity: 'warning' }]);
   });
 
   test('can be pasted with the prefix that Discord shows', async () => {

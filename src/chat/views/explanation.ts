@@ -23,6 +23,7 @@ import { remediationData, manualAlternativeBlocks, nextStepBlocks, remainingStep
 import { getDiagnosisTone } from './status.ts';
 import { EXPLANATION_CARD } from '../../messages/cards/status.ts';
 import { REMEDIATION_CARD } from '../../messages/remediation-steps.ts';
+import { getUrgency } from '../../domain/finding/checks.ts';
 
 /** Maximum number of evidence lines and API extension names shown per finding. */
 export interface ExplanationDepth {
@@ -99,7 +100,7 @@ function findingBlocks(
   const [why = '', ...more] = splitSentences(formatFindingCause(finding));
   const yaml = formatMissingMembersYaml(finding);
   return [
-    heading(`${SEVERITY_SYMBOLS[finding.severity]} ${formatFindingTitle(finding)}`),
+    heading(`${SEVERITY_SYMBOLS[getUrgency(finding)]} ${formatFindingTitle(finding)}`),
     text(why),
     ...(more.length === 0 ? [] : [text(more.join(' '))]),
     ...nextStep,

@@ -1,6 +1,6 @@
 /** The remediation list on cards and in JSON data. Status, explanation and refusal cards all show it through here. */
 import { lxdCommand, richTextToString } from '../../domain/common/rich-text.ts';
-import type { RemediationStep } from '../../domain/finding/remediation-step.ts';
+import { unblocksRuns, type RemediationStep } from '../../domain/finding/remediation-step.ts';
 import { formatNextCommand } from '../../domain/finding/remediation.ts';
 import type { RemediationStepData } from '../../domain/json-output.ts';
 import { formatRemediation } from '../../messages/findings/index.ts';
@@ -48,8 +48,8 @@ export function remediationSummaryBlocks(steps: readonly RemediationStep[]): rea
   if (first === undefined) return [];
   const label = strong(first.isOptional ? REMEDIATION_CARD.optional() : REMEDIATION_CARD.now());
   const later = laterStepsBlocks(steps);
-  const instructions = later.length === 0 ? findShortInstructions(first) : null;
-  if (instructions !== null) return [text(label, ...instructions)];
+  const instructions = later.length === 0 || unblocksRuns(first) ? findShortInstructions(first) : null;
+  if (instructions !== null) return [text(label, ...instructions), ...later];
   const lines = groupCommands(first.commands).flatMap((group) => group.lines);
   return [
     text(label, ...titleParts(first)),

@@ -25,6 +25,7 @@ import { STATUS_CARD, formatProbeProgress, type ProbeAttempt } from '../../messa
 import type { ActiveRun } from '../../domain/message-params/actions.ts';
 import { formatRunName, formatActiveRun } from '../../messages/actions.ts';
 import { MAX_APPROVERS } from './plan.ts';
+import { getUrgency } from '../../domain/finding/checks.ts';
 
 export interface StatusView {
   readonly cluster: string;
@@ -105,7 +106,7 @@ export function probeFinishedMessage(cluster: string): Message {
  * informational or too long.
  */
 function findHeadlineFinding({ findings: [worst] }: Diagnosis): Finding | null {
-  if (worst === undefined || worst.severity === 'info') return null;
+  if (worst === undefined || getUrgency(worst) === 'info') return null;
   return countPhoneLines(formatPlainFindingTitle(worst)) <= MAX_HEADLINE_LINES ? worst : null;
 }
 

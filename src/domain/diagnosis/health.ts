@@ -1,6 +1,7 @@
 /** Reduces a diagnosis to the four states that monitoring systems use. */
 import type { MemberName } from '../common/ids.ts';
 import type { Diagnosis } from './types.ts';
+import { getUrgency } from '../finding/checks.ts';
 
 /** From best to worst. `unknown` outranks `warning`, because a cluster that cannot be probed may be down. */
 const HEALTH_STATES = ['ok', 'warning', 'unknown', 'critical'] as const;
@@ -26,7 +27,7 @@ export function assessHealth(diagnosis: Diagnosis): Health {
 export function isHealthy({ findings, checks }: Pick<Diagnosis, 'findings' | 'checks'>): boolean {
   return (
     checks.every(({ results }) => results.every(({ state }) => state === 'passed')) &&
-    findings.every(({ severity }) => severity === 'info')
+    findings.every((finding) => getUrgency(finding) === 'info')
   );
 }
 

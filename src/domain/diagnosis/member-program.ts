@@ -33,13 +33,18 @@ function checkRoot(context: DiagnosisContext): readonly Finding[] {
   ];
 }
 
-/** An outdated program still answers the probe and does not affect LXD, so the finding is only informational. */
+/** An outdated program still answers the probe and does not affect LXD. See the trait `blocksRuns`. */
 function checkOutdated(context: DiagnosisContext): readonly Finding[] {
   const affected = context.reached.filter(({ facts }) => facts.program?.isCurrent === false);
-  if (affected.length === 0) return [];
+  if (affected[0] === undefined) return [];
+  const { host, port } = affected[0].observation;
   return [
     createFinding(
-      { kind: 'program-outdated', members: memberNames(affected), says: { cluster: context.cluster } },
+      {
+        kind: 'program-outdated',
+        members: memberNames(affected),
+        says: { cluster: context.cluster, via: { host, port } },
+      },
       {
         severity: 'info',
         evidence: programEvidence(affected, ({ code }) => ({ shows: 'program', code })),

@@ -62,6 +62,11 @@ function findNamedCause(finding: FindingData): CheckId | null {
   return isApart ? 'peers' : null;
 }
 
+/** Returns how urgently the operator must act, which can exceed the finding's severity for LXD. */
+export function getUrgency({ kind, severity }: Pick<Finding, 'kind' | 'severity'>): Severity {
+  return severity === 'info' && getFindingTraits(kind).blocksRuns === true ? 'warning' : severity;
+}
+
 const SEVERITY_RANK: Readonly<Record<Severity, number>> = { critical: 0, warning: 1, info: 2 };
 
 /** Stable sort by severity, then causes before their consequences, then by the order of `FINDING_KINDS`. */
@@ -69,6 +74,7 @@ export function sortByCause(findings: readonly Finding[]): readonly Finding[] {
   return findings.toSorted(
     (a, b) =>
       SEVERITY_RANK[a.severity] - SEVERITY_RANK[b.severity] ||
+      SEVERITY_RANK[getUrgency(a)] - SEVERITY_RANK[getUrgency(b)] ||
       getCauseRank(a) - getCauseRank(b) ||
       FINDING_KINDS.indexOf(a.kind) - FINDING_KINDS.indexOf(b.kind),
   );

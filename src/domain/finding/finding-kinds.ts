@@ -35,6 +35,11 @@ interface FindingTraits {
   readonly unhealthy?: true;
   /** The problem is beyond Lockstep's reach, so no recovery is offered. */
   readonly recoverable?: false;
+  /**
+   * LXD is not affected, so the finding fails no check and has the severity `info`. It still counts as a warning on
+   * cards and for the cluster's health, because every run would be refused.
+   */
+  readonly blocksRuns?: true;
 }
 
 const FINDING_TRAITS = {
@@ -205,7 +210,7 @@ const FINDING_TRAITS = {
   'reboot-due': { check: 'snap', role: 'advisory' },
   'channel-mismatch': { check: 'snap', role: 'advisory' },
   'store-closed': { check: 'snap', role: 'advisory' },
-  'program-outdated': { check: 'ssh', role: 'advisory', watch: 'always' },
+  'program-outdated': { check: 'ssh', role: 'advisory', watch: 'always', blocksRuns: true },
   'check-incomplete': { check: null, inconclusive: true, role: 'advisory', rolling: true, recoverable: false },
   'address-missing': { check: 'host', role: 'root-cause', blocksVersionChange: true, unhealthy: true },
   'units-missing': { check: 'snap', role: 'root-cause', blocksVersionChange: true },

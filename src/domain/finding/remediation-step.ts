@@ -2,7 +2,7 @@
 import type { MemberName } from '../common/ids.ts';
 import type { Need } from '../enums/remediation-actions.ts';
 import type { NextCommand, RemediationStepParams } from '../message-params/actions.ts';
-import type { FindingKind } from './finding-kinds.ts';
+import { getFindingTraits, type FindingKind } from './finding-kinds.ts';
 import type { FindingRemediation } from './finding.ts';
 
 export interface NeedResult {
@@ -31,4 +31,8 @@ export interface RemediationStep extends RemediationStepParams {
 /** Returns the step to do now, or null if the list is empty or has only optional steps. */
 export function findRequiredStep([first]: readonly RemediationStep[]): RemediationStep | null {
   return first === undefined || first.isOptional ? null : first;
+}
+
+export function unblocksRuns({ findings }: RemediationStep): boolean {
+  return findings.some((kind) => getFindingTraits(kind).blocksRuns === true);
 }

@@ -409,7 +409,11 @@ interface ProgramFindingParams {
   'not-root': { readonly cluster: ClusterName; readonly isInstalled: boolean };
   'program-missing': { readonly cluster: ClusterName };
   'program-refused': NoParams;
-  'program-outdated': { readonly cluster: ClusterName };
+  /** `via` is one of the members. Findings that Lockstep 0.2 stored do not have it. */
+  'program-outdated': {
+    readonly cluster: ClusterName;
+    readonly via?: { readonly host: string; readonly port: number };
+  };
 }
 
 interface SnapFindingParams {

@@ -1,6 +1,6 @@
-/** Adapts a cluster's advice to what this installation can do now. The steps and their order stay the same. */
+/** Adapts a cluster's advice to what this installation can do now. */
 import type { Finding, FindingRemediation } from '../finding/finding.ts';
-import type { RemediationStep } from '../finding/remediation-step.ts';
+import { unblocksRuns, type RemediationStep } from '../finding/remediation-step.ts';
 import type { ActiveRun } from '../message-params/actions.ts';
 import { type ClusterAccess, isReadOnly } from '../policy/member-access.ts';
 import { buildPlannerContext, type StrategyInput } from '../strategies/shared/planner-context.ts';
@@ -54,5 +54,20 @@ export function adaptAdvice(snapshot: Snapshot, run: ActiveRun | null): Triage {
     const commands = byHand === null ? [] : draftManualCommands(context, byHand).commands;
     return { ...step, way, commands, lockstep: null, isManual: commands.length === 0 };
   };
-  return { ...snapshot.diagnosis, findings: findings.map(adaptFinding), remediation: remediation.map(adaptStep) };
+  return {
+    ...snapshot.diagnosis,
+    findings: findings.map(adaptFinding),
+    remediation: withUnblockingFirst(remediation.map(adaptStep)),
+  };
+}
+
+/** A step without which every run is refused is required, and precedes the first step that plans a run. */
+function withUnblockingFirst(steps: readonly RemediationStep[]): readonly RemediationStep[] {
+  const unblocking = steps.find(unblocksRuns);
+  if (unblocking === undefined) return steps;
+  const others = steps.filter((step) => step !== unblocking);
+  const at = others.findIndex(
+    ({ isOptional, lockstep, way }) => isOptional || lockstep !== null || way.operation?.kind === 'next',
+  );
+  return others.toSpliced(at === -1 ? others.length : at, 0, { ...unblocking, isOptional: false });
 }

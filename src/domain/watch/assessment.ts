@@ -9,6 +9,7 @@ import type { Finding, Severity } from '../finding/finding.ts';
 import type { RemediationStep } from '../finding/remediation-step.ts';
 import type { Triage } from '../planner/triage.ts';
 import type { MemberName } from '../common/ids.ts';
+import { getUrgency } from '../finding/checks.ts';
 
 export interface Alert {
   /**
@@ -87,9 +88,9 @@ export function assessDiagnosis(triage: Triage, at: number): Assessment {
 const CLUSTER_WIDE_KINDS: ReadonlySet<FindingKind> = new Set(['auto-refresh-not-held', 'program-outdated']);
 
 function toAlert(finding: Finding): Alert {
-  const { kind, severity, members } = finding;
+  const { kind, members } = finding;
   const key = CLUSTER_WIDE_KINDS.has(kind) ? kind : `${kind}@${members.join(',')}`;
-  return { key, kind, severity, members, finding };
+  return { key, kind, severity: getUrgency(finding), members, finding };
 }
 
 function isDown({ phase }: MemberAssessment): boolean {

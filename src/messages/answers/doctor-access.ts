@@ -7,7 +7,13 @@ import type { ClusterConfig, Member } from '../../domain/observation/cluster-con
 import type { Reachability } from '../../domain/observation/observation.ts';
 import { formatMismatches, formatMissingMembersYaml } from '../findings/membership.ts';
 import { listAll } from '../grammar.ts';
-import { formatPolicyLines, formatSetupCommand, POLICY_PATH, PROGRAM_PATH } from '../member-access.ts';
+import {
+  formatUpdateCommand,
+  formatPolicyLines,
+  formatSetupCommand,
+  POLICY_PATH,
+  PROGRAM_PATH,
+} from '../member-access.ts';
 import { formatSshCommand } from '../ssh/command.ts';
 
 /** What a check found, and what to do about it. `next` introduces the command or the YAML, if there is one. */
@@ -100,7 +106,8 @@ export function describeUnknownUser(): CheckText {
 export function describeOutdatedProgram(checked: CheckedMember): CheckText {
   return {
     detail: 'lockstep-member is outdated. It answers the probe, but refuses every step.',
-    ...suggestSetup(checked, 'To update it'),
+    next: 'To update all members with your own SSH login, run this in the directory of clusters.yaml:',
+    command: formatUpdateCommand(checked.cluster.name, checked.member),
   };
 }
 

@@ -1,6 +1,6 @@
 /** Messages for findings about how the probe runs on a member: as which user, and through which `lockstep-member`. */
 import { inflect, listTruncated } from '../grammar.ts';
-import { formatSetupCommand, PROGRAM_PATH } from '../member-access.ts';
+import { formatUpdateCommand, formatSetupCommand, PROGRAM_PATH } from '../member-access.ts';
 import type { FindingMessages } from './types.ts';
 
 export const PROGRAM_FINDING_MESSAGES: FindingMessages<
@@ -32,11 +32,12 @@ export const PROGRAM_FINDING_MESSAGES: FindingMessages<
     act: 'Check that ssh.access in clusters.yaml is read-only or restricted. Then run',
   }),
 
-  'program-outdated': ({ members, says: { cluster } }) => ({
+  'program-outdated': ({ members, says: { cluster, via = { host: 'MEMBER', port: 22 } } }) => ({
     title: `lockstep-member is outdated on ${listTruncated(members)}`,
     cause:
       `The program on ${listTruncated(members)} was installed by a different version of Lockstep. ` +
-      `Status checks and monitoring still work, but no recovery or upgrade can run until it is updated.`,
-    act: `Update it on each of these hosts: ${formatSetupCommand(cluster)}. Then run`,
+      `Status checks and monitoring still work, but every run is refused until it is updated, even a recovery. ` +
+      `The update uses your own SSH login, so put USER@ before the host if that differs. For a single member: ${formatSetupCommand(cluster)}`,
+    act: `Update lockstep-member on all members, or every run is refused. In the directory of clusters.yaml, run: ${formatUpdateCommand(cluster, via)}. Then run`,
   }),
 };
