@@ -53,6 +53,15 @@ function getOldestChangeAgeMs(node: ReachableMember): number | null {
   return startTimes.length === 0 ? null : getMemberTime(node.observation) - Math.min(...startTimes);
 }
 
+/** A refresh takes about this long to get to the start of LXD, so until then a daemon that is down does not block it. */
+const NEW_CHANGE_MS = 60_000;
+
+/** Whether the change has only just begun. Without snapd's API, its start is known to the minute, and only in UTC. */
+export function isNewChange({ begun, spawn }: SnapChange, now: number): boolean {
+  if (begun != null) return now - begun < NEW_CHANGE_MS;
+  return [now, now - NEW_CHANGE_MS].some((at) => spawn === `today at ${new Date(at).toISOString().slice(11, 16)} UTC`);
+}
+
 /** Returns the start time of a change in progress as snapd prints it (member's clock), or null if none was printed. */
 function findPrintedStartTime(affected: readonly ReachableMember[]): string | null {
   const [since] = affected.flatMap((node) =>

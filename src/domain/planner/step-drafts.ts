@@ -13,6 +13,7 @@ import type {
 } from '../message-params/actions.ts';
 import type { PlannerContext } from '../strategies/shared/planner-context.ts';
 import { listActiveChanges } from './step-needs.ts';
+import { isNewChange } from '../diagnosis/snap-changes.ts';
 
 export interface StepDraft extends RemediationStepParams {
   readonly isManual: boolean;
@@ -105,11 +106,15 @@ export function draftRestart(context: PlannerContext, members: readonly MemberNa
 
 /**
  * Drafts the end of the snapd changes in progress. `snap abort` has no effect on a change that waits for LXD to become
- * ready, which ends only if its activation service is stopped.
+ * ready, which ends only if its activation service is stopped. A change that has just begun gets time to finish.
  */
 export function draftAbortChanges(context: PlannerContext, members: readonly MemberName[]): StepDraft {
   const commands = context.reached
-    .filter(({ member, facts }) => members.includes(member) && listActiveChanges(facts).length > 0)
+    .filter(({ member }) => members.includes(member))
+    .filter(({ facts }) => {
+      const now = context.input.observation.endedAt + (facts.clockOffsetMs ?? 0);
+      return listActiveChanges(facts).some((change) => !isNewChange(change, now));
+    })
     .flatMap(({ member, phase, facts }) =>
       phase === 'waiting' || phase === 'crash-looping'
         ? runOn([member], { of: 'stop-activation' })

@@ -120,6 +120,15 @@ test('no refresh is planned or advised on a member whose snap change the plan wo
   expect(listFirstCommands(observation)).toEqual(['m3$ sudo systemctl stop snap.lxd.activate.service']);
 });
 
+test.each([
+  [2, 'wait-for-snapd m3'],
+  [300, 'abort-snap-change m3'],
+])('a refresh that began %i s ago on a member that is down gets the step %s', (seconds, step) => {
+  const begun = downgradedOne().endedAt - seconds * 1000;
+  const changes = [{ id: '7', status: 'Doing', summary: 'Refresh "lxd" snap', spawn: null, begun }];
+  expect(listSteps(downgradedOne({ m3: { facts: { changes } } }))[0]).toBe(step);
+});
+
 describe('a damaged database copy', () => {
   test('is moved aside between a stop and a start while a majority is online', () => {
     expect(listFirstCommands(observe({ m2: DAMAGED_DATABASE }))).toEqual([
