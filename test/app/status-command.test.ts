@@ -177,6 +177,14 @@ describe('what to do next', () => {
     expect(assessDiagnosis(diagnosis, 0).warnings).toMatchObject([{ kind: 'program-outdated', severity: 'warning' }]);
   });
 
+  test('is the button that the console printed last, whatever a later edit of another card offers', async () => {
+    world = createWorld({ observation: healthy, text });
+    await world.type('alice', 'incident open prod slow', 'status prod');
+    expect(await read('alice', 'incident ack')).not.toContain('[1]');
+    await world.type('alice', '1');
+    expect(await world.store.listIncidents({})).toMatchObject([{ state: 'acknowledged' }]);
+  });
+
   test('can be pasted with the prefix that Discord shows', async () => {
     world = createWorld({ observation: healthy });
     expect(only(await world.type('alice', '/lxd-ops restart --help'), 'help').commands).toMatchObject([

@@ -43,7 +43,7 @@ export async function handleCheck(ctx: CommandContext, name: string, to: string)
     fixedIn: result.fixedIn,
     order: result.order,
     reasons: [
-      ...(health === 'ok' ? [] : [formatClusterState(advice)]),
+      ...(health === 'ok' ? [] : describeState(advice, result)),
       ...notes,
       ...result.reasons.map(formatCheckReason),
     ],
@@ -57,10 +57,14 @@ export async function handleCheck(ctx: CommandContext, name: string, to: string)
   await inspection.answer({ message: checkMessage(data, health, next), data });
 }
 
-function formatClusterState(diagnosis: Diagnosis): string {
+/** Says what is wrong with the cluster, as far as the reasons for the verdict do not. */
+function describeState(diagnosis: Diagnosis, { reasons }: VersionCheckResult): readonly string[] {
   const outage = formatOutageHeadline(listMemberStates(diagnosis));
-  const cause = diagnosis.findings.slice(0, 1).map(formatPlainFindingTitle);
-  return ANSWER_CARD.clusterState(outage === null ? cause : [outage, ...cause]);
+  const causes = diagnosis.findings
+    .slice(0, 1)
+    .filter(({ kind }) => !reasons.some((reason) => reason.of === 'to-settle' && reason.finding.kind === kind));
+  const problems = [...(outage === null ? [] : [outage]), ...causes.map(formatPlainFindingTitle)];
+  return problems.length === 0 ? [] : [ANSWER_CARD.clusterState(problems)];
 }
 
 /** Returns the command that makes the change safely, or null if there is none. */

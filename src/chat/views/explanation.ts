@@ -72,10 +72,10 @@ export function explanationMessage(
   const later = remainingStepsBlocks(remediation);
   // A platform cuts a long message off at the end, so the checks precede the less severe findings.
   const sections = [
-    first === undefined ? [] : findingBlocks(cluster, first, depth, next.length > 0 ? next : [adviceBlock(first)]),
+    first === undefined ? [] : findingBlocks(cluster, first, depth, [...next, ...adviceBlocks(first, diagnosis)]),
     ...(later.length === 0 ? [] : [[heading(EXPLANATION_CARD.laterSteps()), ...later]]),
     ...(depth.isFull ? [[heading(EXPLANATION_CARD.checks()), ...checkMatrixBlocks(diagnosis.checks)]] : []),
-    ...others.map((finding) => findingBlocks(cluster, finding, depth, [])),
+    ...others.map((finding) => findingBlocks(cluster, finding, depth, adviceBlocks(finding, diagnosis))),
   ];
   return message(
     `${cluster}: ${first === undefined ? EXPLANATION_CARD.nothing() : formatFindingTitle(first)}`,
@@ -85,9 +85,10 @@ export function explanationMessage(
   );
 }
 
-/** Shows the advice of a finding that needs no step, such as a healthy cluster's. */
-function adviceBlock(finding: Finding): Block {
-  return text(strong(REMEDIATION_CARD.optional()), ...richTextParts(formatRemediation(finding)));
+/** Shows the advice of a finding that needs no step, such as an available update, unless a step is required. */
+function adviceBlocks(finding: Finding, { remediation }: Triage): readonly Block[] {
+  if (remediation.some(({ isOptional, findings }) => !isOptional || findings.includes(finding.kind))) return [];
+  return [text(strong(REMEDIATION_CARD.optional()), ...richTextParts(formatRemediation(finding)))];
 }
 
 /** The first sentence of a finding's text names the cause, and the others describe its effect. */

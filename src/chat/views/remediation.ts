@@ -107,10 +107,22 @@ function stepBlocks(step: RemediationStep, when: 'now' | 'later' | 'optional'): 
   // The instructions of a routine step describe only the manual way.
   const isRoutine = step.lockstep !== null && step.action !== 'recover' && step.way.operation?.kind !== 'repair';
   if (isRoutine) return [text(label, ...titleParts(step))];
-  return [
-    text(label, ...richTextParts(formatRemediation(step))),
-    ...(step.lockstep === null ? commandBlocks(step) : []),
-  ];
+  const instructions = richTextParts(formatRemediation(step));
+  return step.lockstep === null ? manualStepBlocks(step, label, instructions) : [text(label, ...instructions)];
+}
+
+/** Shows the shell commands once, as a block: where the instructions have them, or else after the instructions. */
+function manualStepBlocks(step: RemediationStep, label: Part, instructions: readonly Part[]): readonly Block[] {
+  const [opening, ...rest] = instructions;
+  const sentence = typeof opening === 'string' ? opening : '';
+  const needsTitle = step.isManual && !step.members.some((member) => sentence.includes(member));
+  const lead = needsTitle && !unblocksRuns(step) ? [label, `${formatStepTitle(step)}. `] : [label];
+  const line = groupCommands(step.commands)
+    .flatMap(({ lines }) => lines)
+    .join(' && ');
+  const [before = '', after, ...more] = sentence.split(`: ${line}. `);
+  if (after === undefined || more.length > 0) return [text(...lead, ...instructions), ...commandBlocks(step)];
+  return [text(...lead, `${before}:`), verbatim(line), text(after, ...rest)];
 }
 
 function titleParts(step: RemediationStep): readonly Part[] {

@@ -104,8 +104,8 @@ export const EVACUATION_REFUSALS: RefusalMessages<keyof EvacuationRefusals> = {
   'members-offline': ({ members }) => `LXD on ${listTruncated(members)} is not online or cannot read its database.`,
   'already-evacuated': ({ member }) => `${member} is already evacuated.`,
   'not-evacuated': ({ member }) => `${member} is not evacuated, and none of its instances is on another member.`,
-  'partly-evacuated': ({ member, running }) =>
-    `${member} is marked as evacuated but still runs ${plural(running, 'instance')}, and LXD cannot evacuate it twice. Restore it first with the restore command.`,
+  'partly-evacuated': ({ cluster, member, running }) =>
+    `${member} is marked as evacuated but still runs ${plural(running, 'instance')}, and LXD cannot evacuate it twice. Restore it first with "restore ${cluster} ${member}".`,
   'no-live-target': ({ member, instances }) =>
     `No other member can take ${listInstances(instances)}, so LXD would leave ${inflect(instances.length, 'it', 'them')} running on ${member}. Stop ${inflect(instances.length, 'it', 'them')}, or set cluster.evacuate=stop.`,
   'instances-stranded': ({ member, locations }) =>

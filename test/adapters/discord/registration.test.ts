@@ -13,6 +13,7 @@ import {
   requiredArgument,
   type Command,
 } from '../../../src/app/parser/command-definition.ts';
+import { helpData, helpMessage } from '../../../src/chat/views/help.ts';
 
 interface Option {
   readonly type: number;
@@ -183,4 +184,16 @@ describe('comparison with the registered commands', () => {
     expect(await syncCommands(api, '1', '2', definitions)).toEqual({ kind: 'unchanged', commands: definitions.length });
     expect(puts).toEqual(definitions.map((command) => ['1', '2', command]));
   });
+});
+
+test('a list of members has room for 16 full host names', () => {
+  const ops = buildRegistrationJson(COMMANDS).find(({ name }) => name === OPS_COMMAND_NAME);
+  const lists = ops.options.flatMap(({ options }) => options.filter(({ name }) => name === 'members'));
+  expect(lists.map((list) => list.max_length >= 16 * 64)).toEqual([true, true]);
+});
+
+test('the list of commands says which are under /lxd-ops', () => {
+  const docs = COMMANDS.map(({ name, summary }) => ({ name, summary, usage: name, who: 'viewer' }));
+  const { embeds } = renderPayload({ message: helpMessage(docs, []), data: helpData(docs) });
+  expect(embeds[0].description).toMatch(/\/lxd-ops: ok-to-stop, restart, .*remove\./);
 });
