@@ -10,7 +10,7 @@ import { SummaryReporter } from './support/reporter.ts';
  * Test files that start simulated clusters. They run first, because a slow file at the end would leave all but one core
  * idle.
  */
-const CLUSTERS = /\/test\/(?:e2e\/|simulator\/contract-probes\.|docs\/commands\.)/;
+const CLUSTERS = /\/test\/(?:e2e\/|journeys\/|simulator\/contract-probes\.|docs\/commands\.)/;
 
 class ClustersFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {

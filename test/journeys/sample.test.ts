@@ -1,0 +1,15 @@
+/** One journey per front end. The long suite runs all of them on each. */
+import { test } from 'vitest';
+import { JOURNEYS } from './journeys.ts';
+import { runJourney } from './team.ts';
+
+test.skipIf(process.platform !== 'linux').for([
+  ['console', 'status in member-dead'],
+  ['Slack', 'a pause and its retry'],
+  ['Discord', 'a typed approval, and the rollback on the card'],
+] as const)('%s: %s', ([frontEnd, name]) =>
+  runJourney(
+    frontEnd,
+    JOURNEYS.find((journey) => journey.name === name),
+  ),
+);
