@@ -31,7 +31,9 @@ test('a reply is shown without evidence and buttons', () => {
 test('the explanation shows the cause, its effect, one next step and evidence, in that order', () => {
   const full = explanationMessage('prod', diagnose(downgradedAll(), releaseTable), FULL_DEPTH);
   const shown = consoleVisible(trimForDemo({ message: full, data: explanation }, ANSWER).message).replace(/\s+/g, ' ');
-  expect(shown).toMatch(/^✗ Version skew .* were downgraded .* API is down .* Now: .* Evidence .* version is behind/);
+  expect(shown).toMatch(
+    /^✗ prod: Version skew .* were downgraded .* API is down .* Now: .* Evidence .* version is behind/,
+  );
   expect(shown.match(/\/lxd \w+/g)).toEqual(['/lxd recover']);
 });
 

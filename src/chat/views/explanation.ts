@@ -72,10 +72,18 @@ export function explanationMessage(
   const later = remainingStepsBlocks(remediation);
   // A platform cuts a long message off at the end, so the checks precede the less severe findings.
   const sections = [
-    first === undefined ? [] : findingBlocks(cluster, first, depth, [...next, ...adviceBlocks(first, diagnosis)]),
+    first === undefined
+      ? []
+      : [
+          findingHeading(first, `${cluster}: `),
+          ...findingBlocks(cluster, first, depth, [...next, ...adviceBlocks(first, diagnosis)]),
+        ],
     ...(later.length === 0 ? [] : [[heading(EXPLANATION_CARD.laterSteps()), ...later]]),
     ...(depth.isFull ? [[heading(EXPLANATION_CARD.checks()), ...checkMatrixBlocks(diagnosis.checks)]] : []),
-    ...others.map((finding) => findingBlocks(cluster, finding, depth, adviceBlocks(finding, diagnosis))),
+    ...others.map((finding) => [
+      findingHeading(finding),
+      ...findingBlocks(cluster, finding, depth, adviceBlocks(finding, diagnosis)),
+    ]),
   ];
   return message(
     `${cluster}: ${first === undefined ? EXPLANATION_CARD.nothing() : formatFindingTitle(first)}`,
@@ -91,6 +99,10 @@ function adviceBlocks(finding: Finding, { remediation }: Triage): readonly Block
   return [text(strong(REMEDIATION_CARD.optional()), ...richTextParts(formatRemediation(finding)))];
 }
 
+function findingHeading(finding: Finding, prefix = ''): Block {
+  return heading(`${SEVERITY_SYMBOLS[getUrgency(finding)]} ${prefix}${formatFindingTitle(finding)}`);
+}
+
 /** The first sentence of a finding's text names the cause, and the others describe its effect. */
 function findingBlocks(
   cluster: string,
@@ -101,7 +113,6 @@ function findingBlocks(
   const [why = '', ...more] = splitSentences(formatFindingCause(finding));
   const yaml = formatMissingMembersYaml(finding);
   return [
-    heading(`${SEVERITY_SYMBOLS[getUrgency(finding)]} ${formatFindingTitle(finding)}`),
     text(why),
     ...(more.length === 0 ? [] : [text(more.join(' '))]),
     ...nextStep,

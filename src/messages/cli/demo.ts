@@ -24,8 +24,7 @@ export const DEMO_CHAPTERS: readonly DemoChapter[] = [
   },
   {
     title: 'Find the cause',
-    narration:
-      'The newer LXD recorded 402 API extensions in the cluster database. The older LXD has only 387, so it considers itself outdated and crash-loops on every member. No data is lost.',
+    narration: 'Alice asks what happened and what to do about it.',
     person: 'alice',
     line: `explain ${CLUSTER}`,
   },
