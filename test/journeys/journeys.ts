@@ -13,6 +13,8 @@ const EXAMPLES: Readonly<Record<string, Partial<Journey>>> = {
   restore: {
     runs: ['evacuate', 'restore'],
     async play(team) {
+      // There is nothing to restore yet, so this must leave no run.
+      await team.tryExample('restore');
       for (const name of ['evacuate', 'restore']) {
         await team.tryExample(name);
         await team.approve();
