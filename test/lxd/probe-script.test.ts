@@ -299,7 +299,7 @@ describe('unusual hosts', { tags: 'long' }, () => {
     const root = createMember();
     const script = buildCallScript(PROBE_CALL).replaceAll('command -v curl', 'command -v no-such-command');
     root.answer('lxd.waitready', '');
-    root.answer('lxc.query', '{"api_extensions": ["a", "b"], "environment": {"server_clustered": true}}');
+    root.answer('lxc.query', '{"metadata": {"api_extensions": ["a", "b"], "environment": {"server_clustered": true}}}');
     root.answer('lxd.sql', '+----+\n| id |\n+----+\n| 1  |\n+----+\n');
     const frame = requireFrame(root.run(script));
     expect(
@@ -307,10 +307,15 @@ describe('unusual hosts', { tags: 'long' }, () => {
         .calls()
         .filter((call) => /^(lxd|lxc) /.test(call))
         .sort()
-        .map((call) => call.split(' ').slice(0, 3).join(' ')),
+        .map((call) =>
+          call
+            .split(' ')
+            .slice(0, call.startsWith('lxc') ? 4 : 3)
+            .join(' '),
+        ),
     ).toEqual([
-      'lxc query local:/1.0',
-      'lxc query local:/1.0/cluster/members?recursion=1',
+      'lxc query --raw local:/1.0',
+      'lxc query --raw local:/1.0/cluster/members?recursion=1',
       'lxd sql global',
       'lxd sql global',
       'lxd sql global',

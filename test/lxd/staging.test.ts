@@ -268,7 +268,7 @@ describe('staging', () => {
     root.put('zfs.external', 'true\n');
     root.standIn(
       'curl',
-      `#!/bin/sh\ncase "$*" in *"'zfs'"*) echo '{"rows":[[1]]}' ;; *SELECT*) echo '{"rows":[[0]]}' ;; *) printf 200 ;; esac\n`,
+      `#!/bin/sh\ncase "$*" in *"'zfs'"*) echo '{"metadata":{"Results":[{"rows":[[1]]}]}}' ;; *SELECT*) echo '{"metadata":{"Results":[{"rows":[[0]]}]}}' ;; *) printf 200 ;; esac\n`,
     );
     stage(root);
     const { zfs, kernelWanted, kernel, companions, nvidiaRuntimeUses } = probe(root).staged;
