@@ -1,9 +1,9 @@
 /** Tests the probe's measurements for the health checks: warnings, pools, networks, certificates and connectivity. */
 import { afterEach, describe, expect, test } from 'vitest';
 import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
-import { SERVER_CERTIFICATE } from '../../src/simulator/model/certificates.ts';
 import { createOnlineMember, type FakeMemberRoot, SNAP_COMMON_DIR } from '../support/member-root.ts';
 import { PROBE_CALL, parseProbeOutput, probe, readShellConstant } from '../support/probe.ts';
+import { getServerCertificate } from '../../src/simulator/model/trust.ts';
 
 const roots: FakeMemberRoot[] = [];
 
@@ -97,7 +97,7 @@ INSERT INTO warnings VALUES
 test('reads the dates of a certificate, and not a private key in the same file', () => {
   const root = createMember();
   const key = '-----BEGIN EC PRIVATE KEY-----\nSECRET\n-----END EC PRIVATE KEY-----\n';
-  root.put(`${SNAP_COMMON_DIR}/lxd/cluster.crt`, key + SERVER_CERTIFICATE + key);
+  root.put(`${SNAP_COMMON_DIR}/lxd/cluster.crt`, key + getServerCertificate('m1').pem + key);
   root.put(`${SNAP_COMMON_DIR}/lxd/server.crt`, key);
   const { stdout } = root.call(PROBE_CALL);
   expect(stdout.toString()).not.toContain('SECRET');

@@ -196,7 +196,7 @@ export function listRepairs(
 
 /** Checks the model itself, so that a wrong "healthy" cannot pass. */
 export function expectWorking({ state }: World): void {
-  const members = state.members.filter(({ name }) => !state.members.some((one) => one.distrusted?.includes(name)));
+  const members = state.members.filter(({ name }) => listNodeRows(state.database).some((row) => row.name === name));
   expect(state.splits).toEqual([]);
   expect(new Set(members.map(({ daemon }) => daemon?.certificate?.fingerprint)).size).toBe(1);
   for (const member of members) {

@@ -14,6 +14,7 @@ import type { Daemon, DaemonSignal, SimulationEvent, SimulatedMember } from './t
 import { onDaemonExit, onRestart, onStopDeadline } from './unit.ts';
 import { findDaemonByPid, getChannelHead, requireMember, schedule, takeNextEvent } from './world.ts';
 import type { World } from './world.ts';
+import { runHealing } from './healing.ts';
 
 /** Processes, in order, every event that is due at or before `until`. */
 export function advance(world: World, until: number): void {
@@ -38,7 +39,7 @@ function handleEvent(world: World, event: SimulationEvent): void {
       withDaemon(world, event, onCommit);
       return;
     case 'ready':
-      withDaemon(world, event, onReady);
+      withDaemon(world, event, (_, member, daemon) => onReady(world, member, daemon, runHealing));
       return;
     case 'exit':
       withDaemon(world, event, (_, member, daemon) => {
@@ -74,7 +75,10 @@ function handleEvent(world: World, event: SimulationEvent): void {
     case 'heartbeat':
       updateLeader(world);
       runHeartbeat(world);
-      for (const member of world.state.members) runPeriodicTasks(world, member);
+      for (const member of world.state.members) {
+        runPeriodicTasks(world, member);
+        runHealing(world, member);
+      }
       schedule(world, world.timing.heartbeatMs, event);
       return;
     default:

@@ -6,20 +6,11 @@ import { updateLeader } from './raft.ts';
 import { listNodeRows } from './tables.ts';
 import type { LoadedCertificate, SimulatedMember } from './types.ts';
 import { COMMON_DIR, getGroup, type World } from './world.ts';
+import { getServerCertificate } from './trust.ts';
 
 export const CLUSTER_CERTIFICATE_FILE = `${COMMON_DIR}/lxd/cluster.crt`;
 const CLUSTER_KEY_FILE = `${COMMON_DIR}/lxd/cluster.key`;
 const SERVER_CERTIFICATE_FILE = `${COMMON_DIR}/lxd/server.crt`;
-
-/** It is valid from 2020 to 2099, and its private key was discarded. */
-export const SERVER_CERTIFICATE = `-----BEGIN CERTIFICATE-----
-MIHfMIGSAgECMAUGAytlcDAbMRkwFwYDVQQDDBBzaW11bGF0ZWQtc2VydmVyMCAX
-DTIwMDEwMTAwMDAwMFoYDzIwOTkxMjMxMDAwMDAwWjAbMRkwFwYDVQQDDBBzaW11
-bGF0ZWQtc2VydmVyMCowBQYDK2VwAyEAqGzmZEelA4XR//5QjatgmcWnxIqDFMfT
-gSP0Xifp1zYwBQYDK2VwA0EAsW8xJ4WWs5T5VJKQgaQWDYymQVMtywpVnPxEnBvN
-gtZhrANtDCnegwSHWA73K3kjUdyY5/VyWx900ZPuXanoCQ==
------END CERTIFICATE-----
-`;
 
 const FIRST_KEY_PAIR = createKeyPair({
   serial: 1,
@@ -31,7 +22,7 @@ const FIRST_KEY_PAIR = createKeyPair({
 export function installCertificates(world: World, member: SimulatedMember): void {
   const disk = world.disk(member);
   if (disk.read(SERVER_CERTIFICATE_FILE) !== null && disk.read(CLUSTER_KEY_FILE)?.startsWith('The ') !== true) return;
-  disk.write(SERVER_CERTIFICATE_FILE, SERVER_CERTIFICATE);
+  disk.write(SERVER_CERTIFICATE_FILE, getServerCertificate(member.name).pem);
   writeKeyPair(world, member, FIRST_KEY_PAIR);
 }
 

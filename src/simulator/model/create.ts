@@ -12,6 +12,7 @@ import type { Build, SimulatedCluster, HostState, SimulatedMember } from './type
 import { COMMON_DIR, schedule } from './world.ts';
 import type { World } from './world.ts';
 import { linkRevision } from './snapd.ts';
+import { createGlobalTrustStore, createLocalTrustStore } from './trust.ts';
 
 export interface ClusterOptions {
   readonly builds: readonly Build[];
@@ -59,7 +60,13 @@ export function createClusterState(options: ClusterOptions): SimulatedCluster {
     random: options.seed,
     builds: options.builds,
     channelHead: null,
-    database: createGlobalDatabase(rows, build.schema, options.nowMs),
+    database: {
+      ...createGlobalDatabase(rows, build.schema, options.nowMs),
+      ...createGlobalTrustStore(
+        members.map(({ name }) => name),
+        build.schema,
+      ),
+    },
     leader: null,
     ...INITIAL_RAFT_STATE,
     transaction: null,
@@ -110,7 +117,10 @@ function createMember(options: ClusterOptions, build: Build, index: number): Sim
     ],
     journal: [],
     impact: [],
-    local: createLocalDatabase(raft, address, build.localSchema, options.nowMs),
+    local: {
+      ...createLocalDatabase(raft, address, build.localSchema, options.nowMs),
+      ...createLocalTrustStore(raft.map((node) => node.name)),
+    },
     faults: {
       partitioned: false,
       sudoRefused: false,

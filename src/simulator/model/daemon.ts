@@ -6,7 +6,7 @@
 import { instanceCmdline } from '../processes.ts';
 import { loadCertificate } from './certificates.ts';
 import { runHeartbeat } from './heartbeat.ts';
-import { getRole, listRaftNodes, loadLocalDatabase } from './local-database.ts';
+import { copyTrustStore, getRole, listRaftNodes, loadLocalDatabase } from './local-database.ts';
 import { changeLxcfs } from './lxcfs.ts';
 import { findConnectionError, isConnected, isRejected } from './network.ts';
 import { canWrite, updateLeader } from './raft.ts';
@@ -16,6 +16,7 @@ import { getSchemaVersion, isEvacuated, VOTER } from './tables.ts';
 import type { Daemon, DaemonSignal, Instance, SimulatedMember } from './types.ts';
 import { mountPool, retryPool } from './warnings.ts';
 import {
+  listRecordedInstances,
   nextRandomInt,
   getGroup,
   COMMON_DIR,
@@ -221,7 +222,13 @@ function dumpDatabase(world: World, member: SimulatedMember, daemon: Daemon): vo
   world.disk(member).write(`${DATABASE_DIR}/global/db.bin`, rows);
 }
 
-export function onReady(world: World, member: SimulatedMember, daemon: Daemon): void {
+/** `heal` is the healing task, which runs before the first heartbeat round. */
+export function onReady(
+  world: World,
+  member: SimulatedMember,
+  daemon: Daemon,
+  heal: (world: World, member: SimulatedMember) => void,
+): void {
   if (daemon.phase !== 'aligned') return;
   daemon.phase = 'serving';
   daemon.wasReady = true;
@@ -232,6 +239,8 @@ export function onReady(world: World, member: SimulatedMember, daemon: Daemon): 
     startInstance(world, member, instance);
     recordImpact(world, member, `instance-started ${instance.name}`);
   }
+  if (canWrite(world.state, member)) copyTrustStore(world, member, database);
+  heal(world, member);
   if (leader === member.name) runHeartbeat(world);
   const [signal] = daemon.queued.splice(0);
   if (signal !== undefined) signalDaemon(world, member, signal);
@@ -265,11 +274,12 @@ export function endInstances(
       instance.pid = null;
     }
   });
+  member.instances = member.instances.filter(({ isStray, pid }) => isStray !== true || pid !== null);
   return running;
 }
 
 function stopInstances(world: World, member: SimulatedMember): void {
-  const stopped = endInstances(world, member);
+  const stopped = endInstances(world, member, listRecordedInstances(member));
   for (const instance of stopped) instance.autostart = true;
   recordImpact(world, member, `instances-stopped ${stopped.map((instance) => instance.name).join(' ') || '-'}`);
 }

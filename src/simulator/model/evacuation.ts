@@ -5,7 +5,7 @@
 import { endInstances, startInstance } from './daemon.ts';
 import { isEvacuated, listNodeRows, mapNodes } from './tables.ts';
 import type { Instance, MemberOperation, SimulatedMember } from './types.ts';
-import { getGroup, recordImpact, requireMember, schedule, type World } from './world.ts';
+import { listRecordedInstances, getGroup, recordImpact, requireMember, schedule, type World } from './world.ts';
 
 const ORIGIN_KEY = 'volatile.evacuate.origin';
 export const POWER_KEY = 'volatile.last_state.power';
@@ -24,9 +24,11 @@ export function beginStateChange(
   const displaced = state.members
     .filter((other) => other !== member)
     .flatMap(({ instances }) => instances.filter(({ config }) => config?.[ORIGIN_KEY] === member.name));
-  const pending = [...member.instances, ...(action === 'restore' ? displaced : [])].map(({ name }) => name);
+  const pending = [...listRecordedInstances(member), ...(action === 'restore' ? displaced : [])].map(
+    ({ name }) => name,
+  );
   const operation = addOperation(world, member, action, pending);
-  if (isEvacuated(state.database, member.name) === (action === 'evacuate')) {
+  if (isEvacuated(getGroup(state, member).database, member.name) === (action === 'evacuate')) {
     endOperation(world, operation, `Cluster member is already ${action === 'evacuate' ? 'evacuated' : 'restored'}`);
     return operation;
   }
@@ -38,7 +40,7 @@ export function beginStateChange(
 /** Starts an instance on request. The operation has ended when this returns. */
 export function runInstanceStart(world: World, member: SimulatedMember, instance: Instance): MemberOperation {
   const operation = addOperation(world, member, 'start', []);
-  const isRefused = isEvacuated(world.state.database, member.name);
+  const isRefused = isEvacuated(getGroup(world.state, member).database, member.name);
   if (!isRefused && instance.pid === null) start(world, member, instance);
   endOperation(world, operation, isRefused ? 'Cluster member is evacuated' : null);
   return operation;
@@ -62,10 +64,34 @@ export function runOfflineMove(
   const row = listNodeRows(getGroup(world.state, target).database).find(({ name }) => name === member.name);
   const isOffline = world.state.now - (row?.heartbeat ?? 0) > world.timing.offlineMs;
   const isMovable = isOffline && getRootPool(instance) !== 'local';
-  const error = isMovable ? move(member, target, instance) : `Unable to connect to: ${member.address}`;
-  if (error === null) endInstances(world, member, [instance]);
+  const error = isMovable ? moveRecord(member, target, instance) : `Unable to connect to: ${member.address}`;
   endOperation(world, operation, error);
   return operation;
+}
+
+/** If the instance is running, it goes on running where it was. */
+function moveRecord(from: SimulatedMember, to: SimulatedMember, instance: Instance): string | null {
+  const error = move(from, to, instance);
+  if (error !== null || instance.pid === null) return error;
+  from.instances.push({ ...instance, config: {}, isStray: true });
+  instance.pid = null;
+  return null;
+}
+
+/** Evacuates an offline member: its instances on shared storage move to an online member, and start. */
+export function healMember(world: World, leader: SimulatedMember, member: SimulatedMember): void {
+  const { state } = world;
+  const group = getGroup(state, leader);
+  group.database = mapNodes(group.database, (row) => (row['name'] === member.name ? { ...row, state: 2 } : row));
+  recordImpact(world, member, 'healed');
+  const target = state.members.find(
+    (one) => isOnline(one) && group.connected.includes(one.name) && !isEvacuated(group.database, one.name),
+  );
+  for (const instance of listRecordedInstances(member).filter((one) => getRootPool(one) !== 'local')) {
+    if (target === undefined || moveRecord(member, target, instance) !== null) return;
+    instance.config = { [ORIGIN_KEY]: member.name, ...instance.config };
+    if (instance.autostart) start(world, target, instance);
+  }
 }
 
 /** Lists the operations that LXD still knows. Those of a daemon that has exited are gone. */
@@ -84,7 +110,7 @@ interface LocatedInstance {
 
 export function findInstance({ state }: World, name: string): LocatedInstance | null {
   for (const member of state.members) {
-    const instance = member.instances.find((one) => one.name === name);
+    const instance = listRecordedInstances(member).find((one) => one.name === name);
     if (instance !== undefined) return { member, instance };
   }
   return null;
@@ -118,8 +144,9 @@ function evacuateInstance(world: World, member: SimulatedMember, instance: Insta
     recordImpact(world, member, `instance-deleted ${instance.name}`);
     return null;
   }
+  const { connected, database } = getGroup(world.state, member);
   const [target] = world.state.members
-    .filter((other) => isOnline(other) && !isEvacuated(world.state.database, other.name))
+    .filter((other) => isOnline(other) && connected.includes(other.name) && !isEvacuated(database, other.name))
     .sort((a, b) => a.instances.length - b.instances.length);
   if (!canMigrate(instance) || target === undefined) return null;
   instance.config = { [ORIGIN_KEY]: member.name, ...instance.config };
@@ -160,7 +187,11 @@ function move(from: SimulatedMember, to: SimulatedMember, instance: Instance): s
 }
 
 function start(world: World, member: SimulatedMember, instance: Instance): void {
-  startInstance(world, member, instance);
+  // LXD finds a stray copy running.
+  const stray = member.instances.find(({ name, isStray }) => isStray === true && name === instance.name);
+  member.instances = member.instances.filter((one) => one !== stray);
+  if (stray === undefined) startInstance(world, member, instance);
+  else Object.assign(instance, { pid: stray.pid, lxcfs: stray.lxcfs });
   instance.autostart = true;
   instance.config = withoutKey(instance, POWER_KEY);
   recordImpact(world, member, `instance-started ${instance.name}`);
@@ -180,9 +211,10 @@ function isOnline({ daemon, faults }: SimulatedMember): boolean {
   return daemon?.phase === 'serving' && !faults.partitioned;
 }
 
-function setMemberState({ state }: World, { name }: SimulatedMember, to: 'evacuated' | 'created'): void {
-  state.database = mapNodes(state.database, (row) =>
-    row['name'] === name ? { ...row, state: to === 'evacuated' ? 2 : 0 } : row,
+function setMemberState({ state }: World, member: SimulatedMember, to: 'evacuated' | 'created'): void {
+  const group = getGroup(state, member);
+  group.database = mapNodes(group.database, (row) =>
+    row['name'] === member.name ? { ...row, state: to === 'evacuated' ? 2 : 0 } : row,
   );
 }
 

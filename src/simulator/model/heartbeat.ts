@@ -3,7 +3,7 @@
  * configuration. It requires a leader whose daemon has completed its startup check.
  */
 import { formatHeartbeatTime, formatOutOfDateWarning } from './log-messages.ts';
-import { saveRaftNodes } from './local-database.ts';
+import { copyTrustStore, saveRaftNodes } from './local-database.ts';
 import { findConnectionError } from './network.ts';
 import { changeConfiguration, findLeader, isNodeUp, listGroups } from './raft.ts';
 import { listNodeRows, mapNodes, SPARE, STAND_BY, VOTER, type SimulatedNodeRow } from './tables.ts';
@@ -45,7 +45,7 @@ function runRound(world: World, group: RaftGroup): void {
   if (leader.daemon?.phase === 'serving') adjustRoles(world, group, leader, addresses);
   for (const member of answering) {
     saveRaftNodes(world, member, group.log.configuration);
-    member.distrusted = leader.distrusted ?? [];
+    copyTrustStore(world, member, group.database);
     if (member.daemon?.phase === 'serving') checkOutOfDate(world, group, member);
   }
 }

@@ -1,19 +1,39 @@
 /** A member's `local.db`, whose table `raft_nodes` is its copy of the raft configuration. */
 import { hasKeys, parseJsonAs } from '../json.ts';
-import type { SqlDatabase } from './sql.ts';
+import { executeSql, type SqlDatabase } from './sql.ts';
 import { SPARE } from './tables.ts';
 import type { RaftRow, SimulatedMember } from './types.ts';
 import { DATABASE_DIR, type World } from './world.ts';
+import { createLocalTrustStore, listTrusted } from './trust.ts';
 
 const LOCAL_DATABASE_FILE = `${DATABASE_DIR}/local.db`;
+export const LOCAL_PATCH_FILE = `${DATABASE_DIR}/patch.local.sql`;
 
 function isLocalDatabase(value: unknown): value is SqlDatabase {
   return hasKeys(value, ['raft_nodes', 'config', 'schema']);
 }
 
-/** Reads the file again, because it may have been restored from a backup while LXD was stopped. */
+/**
+ * Reads the file again, because it may have been restored from a backup while LXD was stopped. Like every LXD command
+ * that opens it, this applies `patch.local.sql`.
+ */
 export function loadLocalDatabase(world: World, member: SimulatedMember): void {
-  member.local = parseJsonAs(world.disk(member).read(LOCAL_DATABASE_FILE), isLocalDatabase) ?? member.local;
+  const disk = world.disk(member);
+  member.local = parseJsonAs(disk.read(LOCAL_DATABASE_FILE), isLocalDatabase) ?? member.local;
+  const patch = disk.read(LOCAL_PATCH_FILE);
+  if (patch === null) return;
+  saveLocalDatabase(
+    world,
+    member,
+    executeSql({ ...createLocalTrustStore([]), ...member.local }, patch, world.state.now).database,
+  );
+  disk.remove(LOCAL_PATCH_FILE);
+}
+
+export function copyTrustStore(world: World, member: SimulatedMember, global: SqlDatabase): void {
+  const names = listTrusted(global);
+  if (names.join() === listTrusted(member.local).join()) return;
+  saveLocalDatabase(world, member, { ...member.local, ...createLocalTrustStore(names) });
 }
 
 export function saveLocalDatabase(world: World, member: SimulatedMember, database: SqlDatabase): void {

@@ -5,6 +5,7 @@ import type { SqlDatabase, SqlRow } from './sql.ts';
 import { listNodeRows } from './tables.ts';
 import type { RaftGroup } from './types.ts';
 import type { World } from './world.ts';
+import { copyTrustStore } from './local-database.ts';
 
 /** Returns false if the configuration has no node with this address. */
 export function removeRaftNode(world: World, group: RaftGroup, address: string): boolean {
@@ -23,17 +24,18 @@ export function removeMember(world: World, group: RaftGroup, name: string): bool
   const leader = findLeader(world.state, group);
   if (row === undefined || leader === null) return false;
   removeRaftNode(world, group, row.address);
-  group.database = purgeRecords(group.database, row.id);
-  leader.distrusted = [...(leader.distrusted ?? []), name];
+  group.database = purgeRecords(group.database, row.id, name);
+  copyTrustStore(world, leader, group.database);
   updateLeader(world);
   runHeartbeat(world);
   return true;
 }
 
 /** Deletes the member's row, every row that refers to it, and the images that no other member has. */
-function purgeRecords(database: SqlDatabase, nodeId: number): SqlDatabase {
+function purgeRecords(database: SqlDatabase, nodeId: number, member: string): SqlDatabase {
   const copies = database['images_nodes']?.rows ?? [];
   const isPurged = (table: string, row: SqlRow): boolean => {
+    if (table === 'identities' || table === 'certificates') return row['name'] === member;
     if (table !== 'images') return row[table === 'nodes' ? 'id' : 'node_id'] === nodeId;
     return !copies.some((copy) => copy['image_id'] === row['id'] && copy['node_id'] !== nodeId);
   };

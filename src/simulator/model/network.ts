@@ -2,6 +2,7 @@
 import type { ConnectionResult } from '../../domain/observation/observation.ts';
 import { formatExpiredError } from './log-messages.ts';
 import type { SimulatedCluster, SimulatedMember } from './types.ts';
+import { trusts } from './trust.ts';
 
 /** Returns whether packets can reach and leave the member's cluster address. */
 export function isConnected({ faults }: SimulatedMember): boolean {
@@ -38,7 +39,7 @@ function findRejection(from: SimulatedMember, to: SimulatedMember, nowMs: number
   const [own, presented] = [from.daemon?.certificate, to.daemon?.certificate];
   if (presented !== undefined && presented.notAfter < nowMs) return formatExpiredError(nowMs, presented.notAfter);
   if (own?.fingerprint !== presented?.fingerprint) return `x509: certificate is valid for ${to.name}, not ${from.name}`;
-  return to.distrusted?.includes(from.name) === true ? 'Dialing failed: expected status code 101 got 403' : null;
+  return trusts(to, from) ? null : 'Dialing failed: expected status code 101 got 403';
 }
 
 /**

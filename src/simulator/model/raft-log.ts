@@ -22,20 +22,22 @@ export interface LogChange {
   readonly id: number;
   readonly configuration?: readonly RaftRow[];
   readonly tables?: SqlDatabase;
+  readonly isForced?: true;
 }
 
-export function applyChange(log: RaftLog, { term, id, configuration, tables }: LogChange): RaftLog {
+export function applyChange(log: RaftLog, { term, id, configuration, tables, isForced }: LogChange): RaftLog {
   return {
     term,
     index: log.index + 1,
     id,
     configuration: configuration ?? log.configuration,
+    recovery: isForced === true ? id : log.recovery,
     database: { ...log.database, ...tables },
   };
 }
 
-export function getHead({ term, index, id, configuration }: LogHead): LogHead {
-  return { term, index, id, configuration };
+export function getHead({ term, index, id, configuration, recovery }: LogHead): LogHead {
+  return { term, index, id, configuration, recovery };
 }
 
 function encodeChange(change: LogChange): RaftEntry {

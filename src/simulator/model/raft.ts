@@ -18,6 +18,10 @@ export function isNodeUp(member: SimulatedMember): boolean {
   return member.daemon?.dqliteUp === true && member.daemon.frozen !== true && isConnected(member);
 }
 
+function isInRaft(member: SimulatedMember): boolean {
+  return isNodeUp(member) && member.daemon?.usesOldLeader !== true;
+}
+
 export function listGroups(state: SimulatedCluster): readonly RaftGroup[] {
   return [state, ...state.splits];
 }
@@ -35,7 +39,7 @@ function isMajority(configuration: readonly RaftRow[], members: readonly Simulat
 function listReplicas(state: SimulatedCluster, group: RaftGroup): readonly SimulatedMember[] {
   return state.members.filter(
     (member) =>
-      group.connected.includes(member.name) && isNodeUp(member) && getRole(group.log.configuration, member) !== SPARE,
+      group.connected.includes(member.name) && isInRaft(member) && getRole(group.log.configuration, member) !== SPARE,
   );
 }
 
@@ -132,16 +136,22 @@ export function updateLeader(world: World): void {
 
 /**
  * A member stays with the leader whose log it receives, and any other takes the first leader that it can reach. One
- * whose log makes it the only voter follows no other leader, because it elects itself when it starts.
+ * whose log makes it the only voter follows no other leader, because it elects itself when it starts. The exception
+ * is a leader from before a forced recovery: see `yieldsToOldLeader`.
  */
 function connectMembers(state: SimulatedCluster): void {
   const chosen = state.members.map((member) => {
     const isOnlyVoter = isMajority(member.daemon?.log?.configuration ?? [], [member]);
-    const reachable = listGroups(state).filter((group) => {
+    const accepting = listGroups(state).filter((group) => {
       const leader = findLeader(state, group);
-      if (isOnlyVoter && leader !== member) return false;
       return leader !== null && isNodeUp(leader) && isNodeUp(member) && canReplicate(member, leader);
     });
+    const old = accepting.find(({ log }) => (log.recovery ?? 0) < (member.daemon?.log?.recovery ?? 0));
+    if (old !== undefined && member.daemon !== null && member.faults.yieldsToOldLeader === true) {
+      member.daemon.usesOldLeader = true;
+      return old;
+    }
+    const reachable = accepting.filter((group) => group !== old && (!isOnlyVoter || group.leader === member.name));
     const replicating = reachable.filter(({ log }) => getRole(log.configuration, member) !== SPARE);
     return replicating.find(({ connected }) => connected.includes(member.name)) ?? replicating[0] ?? reachable[0];
   });
@@ -166,7 +176,7 @@ interface Election {
 function findElection(state: SimulatedCluster): Election | null {
   const led = listGroups(state).flatMap((group) => listReplicas(state, group));
   const free = state.members
-    .filter((member) => isNodeUp(member) && !led.includes(member))
+    .filter((member) => isInRaft(member) && !led.includes(member))
     .sort((a, b) => (a.daemon?.startedAt ?? 0) - (b.daemon?.startedAt ?? 0));
   for (const winner of free) {
     const log = winner.daemon?.log ?? EMPTY_LOG;

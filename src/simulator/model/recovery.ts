@@ -21,7 +21,7 @@ export function recoverFromQuorumLoss(world: World, member: SimulatedMember): st
   const log = loadLog(disk);
   if (typeof log === 'string') return `Failed to recover database state: recover failed with error code 1: io: ${log}`;
   const configuration = [{ ...own, role: VOTER }];
-  appendClosedSegment(disk, log, [{ term: 1, id: allocateEntryId(world.state), configuration }]);
+  appendClosedSegment(disk, log, [{ term: 1, id: allocateEntryId(world.state), configuration, isForced: true }]);
   saveRaftNodes(world, member, configuration);
   recordImpact(world, member, 'raft-reconfigured');
   return null;

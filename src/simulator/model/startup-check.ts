@@ -8,6 +8,7 @@ import { executeSql, SqlError, type SqlDatabase } from './sql.ts';
 import { mapNodes, listNodeRows, getSchemaVersion } from './tables.ts';
 import type { Build, StartupOutcome } from './types.ts';
 import { formatBehindError, formatInconsistentError } from './log-messages.ts';
+import { createGlobalTrustStore } from './trust.ts';
 
 export interface StartupCheckInput {
   readonly database: SqlDatabase;
@@ -46,7 +47,11 @@ export function runStartupCheck(input: StartupCheckInput): StartupCheckResult {
   let { database } = input;
   if (input.patch !== null) {
     try {
-      database = executeSql(database, input.patch, input.nowMs).database;
+      database = executeSql(
+        { ...createGlobalTrustStore([], getSchemaVersion(database)), ...database },
+        input.patch,
+        input.nowMs,
+      ).database;
     } catch (error) {
       if (!(error instanceof SqlError)) throw error;
       const cause = `failed to execute queries from ${input.patchPath}: ${error.message}`;

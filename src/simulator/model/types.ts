@@ -54,6 +54,10 @@ export interface Daemon {
   log?: LogHead;
   /** Whether this process has been ready at some point. */
   wasReady: boolean;
+  /** When its healing task last ran. */
+  healedAt?: number;
+  /** It has switched to a leader from before its forced recovery. Its own log stays as it is, and is no longer used. */
+  usesOldLeader?: true;
 }
 
 export interface LoadedCertificate {
@@ -76,6 +80,8 @@ export interface LogHead {
   /** Unique in the whole simulation. After a forced recovery, two different entries can have the same term and index. */
   readonly id: number;
   readonly configuration: readonly RaftRow[];
+  /** The `id` of the last entry that a forced recovery has appended. */
+  readonly recovery?: number | undefined;
 }
 
 export interface RaftLog extends LogHead {
@@ -134,6 +140,8 @@ export interface Instance {
    */
   lxcfs?: number | null;
   readonly ephemeral?: true;
+  /** The instance still runs here, although its record has moved to another member. */
+  readonly isStray?: true;
   /** LXD's settings, such as `cluster.evacuate`. `volatile.last_state.power` is stored only for a stopped instance. */
   config?: Readonly<Record<string, string>>;
   devices?: Readonly<Record<string, Readonly<Record<string, string>>>>;
@@ -252,6 +260,11 @@ interface InjectedFaults {
   poolMissing?: boolean;
   /** The host stays off after a reboot. */
   failsToBoot?: boolean;
+  /**
+   * Decides a race after a forced recovery. If the old majority returns and is still trusted, this member's LXD switches
+   * to its leader and serves the old database. Otherwise it keeps its own.
+   */
+  yieldsToOldLeader?: boolean;
 }
 
 export interface SimulatedMember {
@@ -280,8 +293,6 @@ export interface SimulatedMember {
    */
   impact: { readonly at: number; readonly event: string }[];
   local: SqlDatabase;
-  /** The removed members, whose certificates this member no longer accepts. */
-  distrusted?: readonly string[];
   faults: InjectedFaults;
   lastOutOfDateAt: number;
   host: HostState;

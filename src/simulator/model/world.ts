@@ -3,7 +3,15 @@
  * scheduled events. This file provides scheduling and small helpers, and models no LXD behavior. It is deterministic:
  * time moves only through `advance`, and random numbers come from the seed in the state.
  */
-import type { Build, SimulatedCluster, Daemon, RaftGroup, SimulationEvent, SimulatedMember } from './types.ts';
+import type {
+  Instance,
+  Build,
+  SimulatedCluster,
+  Daemon,
+  RaftGroup,
+  SimulationEvent,
+  SimulatedMember,
+} from './types.ts';
 import type { Timing } from './timing.ts';
 import { formatLxdLogLine } from './log-messages.ts';
 
@@ -155,4 +163,9 @@ export function logFromLxd(
 
 export function recordImpact(world: World, member: SimulatedMember, event: string): void {
   member.impact.push({ at: world.state.now, event });
+}
+
+/** Lists the instances that the database places on the member. */
+export function listRecordedInstances({ instances }: SimulatedMember): readonly Instance[] {
+  return instances.filter(({ isStray }) => isStray !== true);
 }

@@ -6,6 +6,7 @@ import { getRootPool, POWER_KEY } from '../model/evacuation.ts';
 import type { SqlDatabase, SqlRow } from '../model/sql.ts';
 import { listNodeRows } from '../model/tables.ts';
 import type { Instance, SimulatedCluster } from '../model/types.ts';
+import { listRecordedInstances } from '../model/world.ts';
 
 type Settings = Readonly<Record<string, string>>;
 
@@ -72,7 +73,9 @@ function listRows({ members }: SimulatedCluster, database: SqlDatabase): Workloa
   const nodeIds = new Map(listNodeRows(database).map(({ id, name }) => [name, id]));
   // Numbered by name, so that an instance keeps its ID when it moves. Those of a removed member have no record.
   const instances = members
-    .flatMap((member) => member.instances.map((one) => ({ ...one, node_id: nodeIds.get(member.name) ?? null })))
+    .flatMap((member) =>
+      listRecordedInstances(member).map((one) => ({ ...one, node_id: nodeIds.get(member.name) ?? null })),
+    )
     .sort((a, b) => a.name.localeCompare(b.name))
     .map((one, index) => ({ ...one, id: index + 1, type: one.kind === 'container' ? 0 : 1 }))
     .filter(({ node_id }) => node_id !== null);
