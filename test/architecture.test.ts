@@ -102,6 +102,7 @@ const DOMAIN_LAYERS = [
   'time',
   'enums',
   'observation',
+  'cluster',
   'message-params',
   'finding',
   'timeline',

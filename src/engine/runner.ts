@@ -20,6 +20,7 @@ import { revokeLease } from './lease/run-lease.ts';
 import { admitAndExecuteRun, executeRun } from './lifecycle.ts';
 import { createRetryingStore } from './retrying-store.ts';
 import type { RunContext } from './run-context.ts';
+import { listUnrevertedChanges } from '../domain/run/unreverted-changes.ts';
 
 const MIN_STORE_RETRY_MS = 300_000;
 
@@ -156,9 +157,10 @@ export function createRunner(deps: RunnerDeps): Runner {
     const run = await context.journal.read();
     if (!isEnded(run.state)) return run;
     const leftovers = await releaseMembers(context, run);
-    if (leftovers.length > 0)
-      await context.journal.note(leftovers.map((event) => context.journal.entry('note', event)));
-    return run;
+    if (leftovers.length === 0) return run;
+    await context.journal.note(leftovers.map((event) => context.journal.entry('note', event)));
+    const explanation = [...(run.explanation ?? []), ...leftovers];
+    return (await context.journal.transition({ from: ['aborted'], to: 'aborted', explanation, entries: [] })).run;
   }
 
   async function recoverOne(found: Run, options: CrashRecoveryOptions): Promise<Run> {
@@ -250,7 +252,10 @@ function secondsSince(clock: RunnerDeps['clock'], since: number): number {
 
 async function stopUnconfiguredRun(deps: RunnerDeps, run: Run): Promise<Run> {
   const journal = createJournal(deps, run);
-  const explanation: readonly RunEvent[] = [{ code: 'not-configured', cluster: run.cluster }];
+  const explanation: readonly RunEvent[] = [
+    { code: 'not-configured', cluster: run.cluster },
+    ...listUnrevertedChanges(run, { isEnding: false }),
+  ];
   const kind = run.state === 'approved' ? 'run-stale' : 'run-paused';
   const entries = [journal.entry(kind, [{ code: 'about', run: run.id }, ...explanation])];
   if (run.state === 'approved')

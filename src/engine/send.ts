@@ -19,7 +19,7 @@ import { isSudoRefusal } from '../lxd/parse/sudo.ts';
 import { parseStepProgress, parseStepResult } from '../lxd/step-result.ts';
 import { STEP_TYPES } from '../lxd/steps/index.ts';
 import { buildRemoveTransfersCall, listTransferMembers } from '../lxd/transfer.ts';
-import { formatTransferLeftovers, formatTransferProgress, formatTransferStopped } from '../messages/runs/transfer.ts';
+import { formatTransferProgress, formatTransferStopped } from '../messages/runs/transfer.ts';
 import type { ExecOutcome, ExecOutput, ExecRequest } from '../ports/transport.ts';
 import { loadApprovers } from './approvers.ts';
 import type { PostconditionResult } from './deps.ts';
@@ -135,7 +135,7 @@ export async function removeTransferFiles(context: RunContext, run: Run): Promis
     }),
   );
   const members = left.flat();
-  return members.length === 0 ? [] : [{ code: 'text', text: formatTransferLeftovers(run.id, members) }];
+  return members.length === 0 ? [] : [{ code: 'copies-left', run: run.id, members }];
 }
 
 /**
@@ -271,7 +271,7 @@ function toStepNote(outcome: ExecOutcome): StepNote {
     case 'lost':
       return { code: 'connection-lost' };
     case 'unreachable':
-      return { code: 'unreachable' };
+      return { code: outcome.sign === 'host-key' ? 'login-refused' : 'unreachable' };
     case 'auth-failed':
       return { code: 'login-refused' };
     case 'host-key-refused':

@@ -94,8 +94,7 @@ const MANUAL_TASKS: Readonly<Record<ManualTask, RichText>> = {
   'check-host': 'Check the host in clusters.yaml.',
   'bring-snaps': 'Install the required snap on those members.',
   'move-buckets': 'Move the buckets to a storage pool that is not local to any member.',
-  'fence-member':
-    'If the member is lost for good, power its host off, or stop LXD and its instances there: sudo snap stop --disable lxd.',
+  'fence-member': 'If the member is lost for good, power its host off or fence it.',
   'remove-by-hand': 'Do this by hand as described above.',
   'update-zfs': 'Boot those members into a kernel with a ZFS version that the new LXD supports.',
   'renew-certificate': 'Renew the cluster certificate with the renew-certificate command.',

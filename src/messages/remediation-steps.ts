@@ -12,8 +12,10 @@ import type {
   ShellCommand,
 } from '../domain/message-params/actions.ts';
 import {
+  DEFER_HEALING_COMMAND,
+  formatFenceCommand,
+  formatRestoreBackupCommand,
   ENABLE_SOCKETS_COMMAND,
-  FENCE_LXD_COMMAND,
   KILL_LXD_COMMAND,
   LXD_DIRECTORY,
   RELOAD_LXD_COMMAND,
@@ -53,6 +55,7 @@ const STEP_TITLES: Readonly<Record<RemediationAction, (on: string, names: string
   'open-cluster-port': (on) => `Restore the cluster network${on}`,
   'resolve-split': () => 'Stop LXD on one side of the split',
   'fence-member': (on) => `Stop and disable LXD${on}`,
+  'restore-backup': (on) => `Undo the quorum recovery${on}`,
   'remove-member': (_on, names) => `Remove ${names} from the cluster`,
   'recover-quorum': () => 'Recover the quorum without the lost members',
   recover: () => 'Plan the recovery',
@@ -75,6 +78,8 @@ export function formatStepTitle(step: RemediationStepParams): string {
   const title = formatShortStepTitle(step);
   if (step.action === 'reload-daemon' || step.action === 'restart-daemon') return `${title} (instances keep running)`;
   if (step.action === 'remove-member' && step.members.length > 1) return `${title}, one at a time`;
+  if (step.commands.some(({ run }) => run.of === 'fence' && run.reboots))
+    return `${title} (reboots the host, which shuts down the instances there)`;
   if (step.action === 'fence-member') return `${title} (shuts down the instances there)`;
   if (step.commands.some(({ run }) => run.of === 'rewrite-units')) return `${title} (can shut down its instances)`;
   return step.action === 'start-daemon' && step.members.length > 1 ? `${title}, all at the same time` : title;
@@ -147,7 +152,11 @@ export function formatShellCommand(command: ShellCommand): string {
     case 'move-database':
       return `sudo mv -T --backup=numbered ${LXD_DIRECTORY}/database/global ${LXD_DIRECTORY}/database/global.damaged`;
     case 'fence':
-      return FENCE_LXD_COMMAND;
+      return formatFenceCommand(command);
+    case 'restore-backup':
+      return formatRestoreBackupCommand(command.run);
+    case 'defer-healing':
+      return DEFER_HEALING_COMMAND;
     case 'resume':
       return `sudo kill -CONT ${command.pid}`;
     case 'copy-certificate':
@@ -238,6 +247,7 @@ const NEED_LABELS: Readonly<Record<Need, string>> = {
   heartbeat: 'a recent heartbeat',
   leader: 'a database leader',
   majority: 'a majority of voters online',
+  'one-history': 'members that agree on one database',
   'recovery-checks': 'the steps above',
 };
 

@@ -4,6 +4,7 @@
  */
 import type { ExecPayload } from '../domain/plan/member-call.ts';
 import type { Member, SshSettings } from '../domain/observation/cluster-config.ts';
+import type { SshSign } from '../domain/observation/observation.ts';
 
 export type ExecRequest = ExecPayload & ExecLimits;
 
@@ -58,7 +59,7 @@ export type ExecOutcome =
    * `isBusy` means that the request timed out in the queue behind other commands, which implies nothing about the
    * member.
    */
-  | { readonly kind: 'unreachable'; readonly reason: string; readonly isBusy?: true };
+  | { readonly kind: 'unreachable'; readonly reason: string; readonly isBusy?: true; readonly sign?: SshSign };
 
 export type HostKeyRefusal = 'unknown' | 'changed' | 'revoked' | 'known-hosts-unreadable';
 

@@ -32,7 +32,8 @@ export function classifyExecFailure(outcome: ExecOutcome): Reachability | null {
     case 'auth-failed':
       return { kind: 'auth-failed', text: clipText(outcome.text) };
     case 'unreachable':
-      return { kind: outcome.isBusy === true ? 'busy' : 'unreachable', text: clipText(outcome.reason) };
+      if (outcome.isBusy === true) return { kind: 'busy', text: clipText(outcome.reason) };
+      return { kind: 'unreachable', text: clipText(outcome.reason), ...(outcome.sign && { sign: outcome.sign }) };
     default:
       return assertNever(outcome);
   }

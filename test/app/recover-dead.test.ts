@@ -1,13 +1,19 @@
 /** The command `recover --dead`: its names and options, and that nothing else plans a quorum recovery. */
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { RaftLogReader } from '../../src/probe/raft-log-reader.ts';
-import { buildRaft, SILENT } from '../support/dead-members.ts';
+import { buildCertificates, buildRaft, SILENT } from '../support/dead-members.ts';
 import { buildObservation, threeMemberSpecs } from '../support/observation.ts';
 import { createWorld, only, type World } from './world.ts';
 
 const raft = buildRaft('voter', 'voter', 'voter');
 const peers = raft.slice(1).map(({ address, name }) => ({ address, name, result: 'timed-out' as const }));
-const facts = { raft, connectivity: { ownAddress: 'present', peers }, nodes: null, clusterList: null } as const;
+const facts = {
+  raft,
+  certificates: buildCertificates(1),
+  connectivity: { ownAddress: 'present', peers },
+  nodes: null,
+  clusterList: null,
+} as const;
 const MAJORITY_DEAD = buildObservation({
   members: threeMemberSpecs({}, { m1: { facts }, m2: SILENT, m3: SILENT }),
   rows: null,

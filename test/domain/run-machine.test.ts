@@ -75,7 +75,7 @@ describe('the run state machine', () => {
     ['paused', ['running', 'paused', 'accepted', 'aborted', 'stale']],
     ['succeeded', ['rolled-back']],
     ['accepted', ['rolled-back']],
-    ['aborted', ['rolled-back']],
+    ['aborted', ['rolled-back', 'aborted']],
     ['failed', []],
     ['rolled-back', []],
     ['rejected', []],

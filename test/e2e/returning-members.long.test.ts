@@ -48,7 +48,12 @@ describe.skipIf(process.platform !== 'linux')('a quorum recovery', () => {
     expect(cluster.world.state).toMatchObject({ connected: ['m2', 'm3'], splits: [] });
     expect(requireMember(cluster.world.state, 'm1').daemon).toBeNull();
     expectBackups(cluster, run.id, ['m1']);
-    expect(await listProblems(cluster)).toContain('critical dead-member-running m2 m3');
+    expectRunState(await typeAs(cluster, 'alice', `abort ${run.id}`), 'aborted');
+    const { remediation } = requireLastData(await typeAs(cluster, 'alice', 'status'), 'status');
+    expect(remediation[0]).toMatchObject({
+      action: rewrites === 0 ? 'start-daemon' : 'restore-backup',
+      members: ['m1'],
+    });
   });
 
   test('does not succeed if the old majority returns after the survivor was started', async () => {

@@ -149,7 +149,14 @@ describe('a step that a member rejects', () => {
     for (const member of MEMBERS) world.injectFault('write-patch', member, ...Array(5).fill(fault));
     let run = await runner.start(RUN);
     for (let retries = 0; retries < 4; retries += 1) run = await retry(runner);
-    expect(listCodes(run)).toEqual(['step-open', 'step-open', 'step-open', 'others-kept-out', 'decide']);
+    expect(listCodes(run)).toEqual([
+      'step-open',
+      'step-open',
+      'step-open',
+      'no-change-recorded',
+      'others-kept-out',
+      'decide',
+    ]);
     expect((await retry(runner)).state).toBe('succeeded');
   });
 

@@ -152,7 +152,9 @@ test("shows LXD's error after a failed evacuation, and repeats it only on reques
   faults.failsOnce = 'evacuate@m2';
   const runner = start();
   await runner.start(RUN);
-  expect(await card()).toContain('“Failed migrating: no space”. Left stopped: db2, web2. m2 may be partly evacuated.');
+  expect(await card()).toContain(
+    '“Failed migrating: no space”. Left stopped: db2, web2. Already rebooted: m1. m2 may be partly evacuated.',
+  );
   expect(changes).toEqual(CHANGES.slice(0, 4));
   await runner.resume(RETRY);
   await runner.idle();
@@ -189,6 +191,11 @@ test('finishes the current member but starts no other once the maintenance windo
   };
   await start({ findCluster: () => ({ ...aCluster(), changeWindow }) }).start(RUN);
   const paused = await run();
-  expect(paused.explanation.map(({ code }) => code)).toEqual(['outside-window', 'others-kept-out', 'decide']);
+  expect(paused.explanation.map(({ code }) => code)).toEqual([
+    'outside-window',
+    'left-changed',
+    'others-kept-out',
+    'decide',
+  ]);
   expect(changes).toEqual(CHANGES.slice(0, 3));
 });

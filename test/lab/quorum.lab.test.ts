@@ -125,6 +125,64 @@ async function killAt(first: ConsoleOptions, points: readonly HoldPoint[]): Prom
     await (await holdConsole(index === 0 ? first : asAlice(), point)).kill();
 }
 
+/** They elect their leader before they reach a survivor. Without the lockout, that leader takes the survivors over. */
+async function returnOldMajority(): Promise<void> {
+  for (const member of survivors) await lab.partition(member);
+  await powerOn(...dead);
+  await lab.waitUntil('the old majority is ready', () => allDaemonsReady(lab, dead));
+  await lab.must(
+    dead[0],
+    `lxd sql global "INSERT INTO profiles (name, description, project_id) VALUES ('old-majority', '', 1)"`,
+  );
+  for (const member of survivors) await lab.heal(member);
+}
+
+function listProfiles(member: string): Promise<string> {
+  return lab.must(member, 'lxd sql global "SELECT name FROM profiles"');
+}
+
+/** Waits for three heartbeat rounds of the old leader, each of which tries the survivors. */
+async function expectOwnHistory(): Promise<void> {
+  const heartbeats = new Set<string>();
+  const query = `lxd sql global "SELECT heartbeat FROM nodes WHERE name='${dead[0]}'"`;
+  await lab.waitUntil(
+    'the old leader sends heartbeats',
+    async () => heartbeats.add(await lab.must(dead[0], query)).size > 3,
+  );
+  for (const member of survivors) {
+    expect(await listProfiles(member)).toContain('recovered');
+    expect(await listProfiles(member)).not.toContain('old-majority');
+    const trusted = await lab.must(member, 'lxd sql local "SELECT name FROM certificates ORDER BY name"');
+    expect(trusted.match(/\bm\d\b/g)).toEqual(survivors);
+  }
+}
+
+/** A new daemon looks for a leader among all addresses that it knows, so the survivors are restarted too. */
+async function expectWriteSurvivesReturn(): Promise<void> {
+  await lab.must(survivors[0], 'lxc profile create recovered');
+  await returnOldMajority();
+  await expectOwnHistory();
+  for (const member of survivors) await lab.must(member, `kill -9 $(cat ${COMMON}/lxd.pid)`);
+  await lab.waitUntil('the survivors are ready', () => allDaemonsReady(lab, survivors));
+  await expectOwnHistory();
+}
+
+async function followStatus(action: string): Promise<void> {
+  const { findings, remediation } = requireLastData(await runConsole(asAlice('status lab')), 'status');
+  expect([findings[0].severity, remediation[0].action]).toEqual(['critical', action]);
+  for (const { member, command } of remediation[0].commands) await lab.must(member, command);
+}
+
+async function removeDead(): Promise<void> {
+  for (const member of dead) {
+    expectState(
+      await runConsole(asAlice(`remove lab ${member}`, '/as bob', `approve --confirm-dead ${member}`)),
+      'succeeded',
+    );
+  }
+  expect(await listProfiles(survivors[0])).toContain(`written-on-${survivors[0]}`);
+}
+
 describe('three members', () => {
   useLab(3);
 
@@ -142,15 +200,42 @@ describe('three members', () => {
     expect(JSON.stringify(requireLastData(end, 'refusal'))).toMatch(/snap stop --disable lxd.*restart lab m/);
   });
 
-  test('recovers raft ID 1, although Lockstep is killed, and reports the dead when they return afterwards', async () => {
+  test('recovers raft ID 1, although Lockstep is killed, and keeps a write when the old majority returns afterwards', async () => {
     await killMembers('m2', 'm3');
-    await killAt(recover(), listPoints(AROUND_A_SENT_STEP, 'rewrite-raft', 'defer-healing'));
+    await killAt(recover(), listPoints(AROUND_A_SENT_STEP, 'rewrite-raft'));
     await expectRecovered(await runConsole(asAlice()));
     expect(await lab.must('m1', "journalctl -t lockstep-member | grep -c ' rewrite-raft '")).toBe('1');
 
-    await powerOn('m2', 'm3');
-    const { findings } = requireLastData(await runConsole(asAlice('status lab')), 'status');
-    expect(findings).toContainEqual(expect.objectContaining({ kind: 'dead-member-running', severity: 'critical' }));
+    await expectWriteSurvivesReturn();
+    await followStatus('fence-member');
+    await removeDead();
+  });
+
+  test('keeps a write when the old majority returns before the verification', async () => {
+    await killMembers('m1', 'm2');
+    const held = await holdConsole(recover(), { failpoint: 'before-verify' });
+    await expectWriteSurvivesReturn();
+    expectState(await held.release(), 'paused', 'do not restore a backup');
+  });
+
+  test('keeps a write when the survivor reboots after the rewrite, with the old majority already back', async () => {
+    await killMembers('m1', 'm3');
+    await killAt(recover(), listPoints(['after-outcome'], 'rewrite-raft'));
+    await returnOldMajority();
+    await lab.powerCycle('m2');
+    await lab.waitUntil('m2 is ready', () => allDaemonsReady(lab, survivors));
+    await lab.must('m2', 'lxc profile create recovered');
+    await expectOwnHistory();
+  });
+
+  test('locks out a member that returns alone, and fences its waiting daemon quickly', async () => {
+    await killMembers('m2', 'm3');
+    await expectRecovered(await runConsole(recover()));
+    await powerOn('m2');
+    await lab.must('m2', 'echo 540 >/lab/state/stop-seconds; labctl instances-stop');
+    await followStatus('fence-member');
+    expect(await lab.must('m2', 'journalctl -u snap.lxd.daemon.service -o cat')).not.toContain('Forcefully');
+    await removeDead();
   });
 
   test('changes nothing if a dead member returns before the run starts', async () => {
@@ -173,7 +258,7 @@ describe('three members', () => {
     await lab.powerOff('m1');
 
     const retry = asAlice(`resume ${run} retry`);
-    const beforeStart = await holdConsole(retry, { failpoint: 'after-outcome', step: 'defer-healing' });
+    const beforeStart = await holdConsole(retry, { failpoint: 'after-outcome', step: 'rewrite-raft' });
     await powerOn('m1');
     expectState(await beforeStart.release(), 'paused', 'm1 is not dead');
     expect((await lab.sh('m3', 'systemctl is-active snap.lxd.daemon.service')).code).not.toBe(0);
@@ -182,19 +267,19 @@ describe('three members', () => {
     await expectRecovered(await runConsole(retry));
   });
 
-  test('can be undone after an abort, with the command in Details', async () => {
+  test('can be undone after an abort, as status says', async () => {
     await killMembers('m2', 'm3');
-    await killAt(recover(), listPoints(AROUND_AN_UNSENT_STEP, 'rewrite-raft'));
-    const held = await holdConsole(asAlice(), { failpoint: 'after-outcome', step: 'defer-healing' });
-    await powerOn('m2');
+    await killAt(recover(), listPoints(['after-intent'], 'rewrite-raft'));
+    const held = await holdConsole(asAlice(), { failpoint: 'after-outcome', step: 'rewrite-raft' });
+    await returnOldMajority();
     const run = expectState(await held.release(), 'paused');
-    expectState(await runConsole(asAlice(`abort ${run}`)), 'aborted', `runs ${run}`);
-    const details = await runConsole(asAlice(`runs ${run}`));
-    expect(await lab.must('m1', `ls ${DATABASE}`)).not.toContain('patch.global.sql');
-    await lab.must('m1', /sudo (sh -c '[^']+')/.exec(JSON.stringify(details.lines))?.[1] ?? 'false');
+    expectState(await runConsole(asAlice(`abort ${run}`)), 'aborted', 'undo it');
+    expect(listRefusals(await runConsole(asAlice('restart lab m1')))).toContain('inventory-mismatch');
+    await followStatus('restore-backup');
     expectState(await runConsole(asAlice('restart lab m1', '/as bob', 'approve')), 'succeeded');
     await lab.waitUntil('m1 and m2 are online', () => areListedAs(lab, 'm2', ['m1', 'm2'], 'ONLINE'));
-    expect(await readVoters('m1')).toEqual(expect.arrayContaining(['m1', 'm2']));
+    expect(await readVoters('m1')).toEqual(['m1', 'm2', 'm3']);
+    expect(await listProfiles('m1')).toContain('old-majority');
   });
 });
 
@@ -230,13 +315,16 @@ describe('five members', () => {
 
   test('copies the newest log to raft ID 1, although Lockstep is killed', async () => {
     await leaveBehind('m1', 'm2', 'm3', 'm4');
-    const points = [
-      ...listPoints(AROUND_A_SENT_STEP, 'publish-raft-log', 'receive-file', 'replace-raft-log'),
-      ...listPoints(AROUND_AN_UNSENT_STEP, 'defer-healing'),
-    ];
+    const points = [...listPoints(AROUND_A_SENT_STEP, 'publish-raft-log', 'receive-file', 'replace-raft-log')];
     await killAt(recover(), points);
     await expectRecovered(await runConsole(asAlice()));
     await expectNewestEverywhere();
+  });
+
+  test('keeps a write on both survivors when the old majority returns', async () => {
+    await killMembers('m1', 'm2', 'm3');
+    await expectRecovered(await runConsole(recover()));
+    await expectWriteSurvivesReturn();
   });
 
   test('pauses on a copy that was cut off, and finishes with a new plan although Lockstep is killed', async () => {

@@ -313,3 +313,19 @@ test('removes both dead members after a quorum recovery', async () => {
   expect(await listInstances('m1')).toEqual(['on-m1@m1']);
   expect(await readMemberPids(lab, ['m1'])).toMatchObject([{ instances: before?.instances }]);
 });
+
+test('leaves a moved instance stopped while the host refuses connections, and hands a MicroCloud over', async () => {
+  await createInstance('shared', 'm3');
+  await lab.must('m1', 'lxc config set shared boot.autostart=true volatile.last_state.power=STOPPED');
+  await moveToSharedPool('m1', 'shared');
+  await runSql('m1', "INSERT INTO config (key, value) VALUES ('user.microcloud', '2.1.1')");
+  await fence('m3', 'm1');
+  await runSql('m1', "UPDATE instances_config SET value = 'RUNNING' WHERE key = 'volatile.last_state.power'");
+  config = await writeConfigWithout('m3');
+  const end = await runConsole(await requestRemoval('m3'));
+  expectState(end, 'succeeded');
+  expect(getRunCardJson(end)).toMatch(/Moved, not started: shared.*sudo microcloud remove m3 --force/);
+  expect(await listInstances('m1')).toEqual(['shared@m1']);
+  expect(await select('m1', 'value', "instances_config WHERE key = 'boot.autostart'")).toEqual(['false']);
+  expect(await select('m1', 'name', 'nodes')).toEqual(ALL);
+});

@@ -126,8 +126,22 @@ test('recover starts the stopped daemons of a cluster without a quorum', async (
   await stopDaemons('m3', 'm2');
   const end = await runConsole(asAlice('recover lab', ...APPROVE));
   await expectRestarted(end);
-  expect(listSteps(end)).toEqual(['start@m2', 'start@m3', 'await-ready@m2', 'await-ready@m3']);
+  expect(listSteps(end).slice(-4)).toEqual(['start@m2', 'start@m3', 'await-ready@m2', 'await-ready@m3']);
 });
+
+// Debian's LXD 5.0 has no automatic healing.
+test.skipIf(!process.env['LOCKSTEP_LAB_BASE'])(
+  'a start after an outage does not set off automatic healing',
+  async () => {
+    await lab.must('m1', 'lxc config set cluster.healing_threshold 20');
+    await onEach(`systemctl stop snap.lxd.daemon.unix.socket && kill -STOP ${DAEMON_PID}`);
+    await onEach(`echo crashed >${COMMON}/state && systemctl stop snap.lxd.daemon.service && kill -9 ${DAEMON_PID}`);
+    const stoppedAt = Date.now();
+    await lab.waitUntil('the threshold has passed', async () => Date.now() - stoppedAt > 25_000);
+    await expectRestarted(await runConsole(asAlice('restart lab', ...APPROVE)));
+    expect(await lab.must('m1', 'lxd sql global "SELECT name FROM nodes WHERE state=2"')).not.toMatch(/m\d/);
+  },
+);
 
 test('recover replaces a frozen daemon, while a reload of another member is refused', async () => {
   await lab.must('m3', `kill -STOP ${DAEMON_PID}`);

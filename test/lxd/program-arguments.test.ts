@@ -79,6 +79,8 @@ const ARGUMENTS: Record<string, readonly [string, RegExp]> = {
   threshold: ['30', NUMBERS],
   timed: YES,
   timeout: ['60', NUMBERS],
+  trust: ['a'.repeat(64), /^[0-9a-f]{64}(?:,[0-9a-f]{64})*$/],
+  host: ['fenced', /^(?:fenced|rejecting)$/],
   ttl: ['600', NUMBERS],
   updates: ['387:73:1,2:402', /^[\d:,/]+$/],
   wait: ['1', NUMBERS],
@@ -93,7 +95,8 @@ const SOURCE = readdirSync(SOURCE_DIR, { recursive: true, encoding: 'utf8' })
 /** Reads the keys from the source, so that a new argument fails these tests until it is listed above. */
 function listKeys(definition: string): string[] {
   const body = new RegExp(`^${definition}\\(\\) \\{\\n([^]*?)^\\}`, 'm').exec(SOURCE)[1];
-  return [...body.matchAll(/\b(?:required|optional) ([a-z0-9-]+) /g)].map(([, key]) => key);
+  const shared = (body.match(/\bdefine_\w+/g) ?? []).flatMap(listKeys);
+  return [...[...body.matchAll(/\b(?:required|optional) ([a-z0-9-]+) /g)].map(([, key]) => key), ...shared];
 }
 
 const listOwnKeys = (command: string) => listKeys(`define_${command.replaceAll('-', '_')}`);

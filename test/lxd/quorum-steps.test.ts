@@ -7,16 +7,35 @@ import { buildStepCall } from '../../src/lxd/compile.ts';
 import { type FakeMemberRoot, LXD_DATABASE_DIR, SNAP_COMMON_DIR } from '../support/member-root.ts';
 import { formatSegmentName } from '../support/raft-segment.ts';
 import { BACKUP_STEP, createStepMembers, RUN, runPostconditionCheck, runStep } from '../support/step-members.ts';
+import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
 
-const REWRITE = { kind: 'rewrite-raft', run: RUN } as const;
+const LOCKOUT = { rowIds: [4, 5], certificates: ['a'.repeat(64), 'b'.repeat(64)], schema: 73 };
+const REWRITE = { kind: 'rewrite-raft', run: RUN, lockout: LOCKOUT } as const;
 const PUBLISH = { kind: 'publish-raft-log', run: RUN } as const;
-const REPLACE = { kind: 'replace-raft-log', run: RUN } as const;
+const REPLACE = { kind: 'replace-raft-log', run: RUN, lockout: LOCKOUT } as const;
 const DEFER = { kind: 'defer-healing', run: RUN, rowIds: [4, 5] } as const;
 const GLOBAL = `${LXD_DATABASE_DIR}/global`;
 const PATCH = `${LXD_DATABASE_DIR}/patch.global.sql`;
 const TRANSFER = `${SNAP_COMMON_DIR}/lockstep/${RUN}/transfer-database`;
 
-const SHOW = '[ "$2" != show ] || { cat "$LOCKSTEP_ROOT/raft-nodes"; exit; }';
+/** Like LXD, it takes the patch file of the local database. */
+const SHOW = `cd "$LOCKSTEP_ROOT"; patch=${LXD_DATABASE_DIR}/patch.local.sql
+[ ! -e $patch ] || { cat $patch >applied.sql; rm $patch; }
+[ "$2" != show ] || { cat raft-nodes; exit; }`;
+const RAFT_NODES = `members:
+    - id: 1
+      name: m1
+      address: '[fd00::1]:8443'
+      role: voter
+    - id: 4
+      name: m4
+      address: 10.0.0.4:8443
+      role: voter
+    - id: 5
+      name: "m'5"
+      address: lxd5:9443
+      role: spare
+`;
 const APPEND_ENTRY = `cd "$LOCKSTEP_ROOT/${GLOBAL}"
 [ ! -e open-1 ] || mv open-1 ${formatSegmentName(1, 9)}
 echo configuration >${formatSegmentName(10, 10)}`;
@@ -30,7 +49,7 @@ function createSurvivor(
 ): FakeMemberRoot {
   const root = members.stopped();
   for (const [name, content] of Object.entries(files)) root.put(`${GLOBAL}/${name}`, content);
-  root.put('raft-nodes', 'members:\n- id: 1\n  name: m1\n  role: voter\n- id: 4\n  name: m4\n  role: stand-by\n');
+  root.put('raft-nodes', RAFT_NODES);
   root.answer('lxd.cluster.sh', [SHOW, APPEND_ENTRY, REPLACE_TABLE].join('\n'));
   expect(runStep(root, BACKUP_STEP).status).toBe('done');
   return root;
@@ -92,9 +111,77 @@ describe('rewrite-raft', () => {
 
   test("reports LXD's error, and an unreadable table as unknown", () => {
     const root = createSurvivor();
-    root.answer('lxd.cluster.sh', `${APPEND_ENTRY}\necho 'Error: no space' >&2; exit 1`);
+    root.answer('lxd.cluster.sh', `${SHOW}\n${APPEND_ENTRY}\necho 'Error: no space' >&2; exit 1`);
     expect(runStep(root, REWRITE).values).toEqual({ reason: 'rewrite-failed', error: 'Error:~no~space' });
-    expect(runPostconditionCheck(root, REWRITE)).toBe('cannot-tell');
+    const source = createSource();
+    source.answer('lxd.cluster.sh', 'exit 1');
+    expect(runPostconditionCheck(source, REWRITE)).toBe('cannot-tell');
+  });
+});
+
+describe('the lockout', () => {
+  const [OWN, DEAD] = ['a'.repeat(64), 'd'.repeat(64)];
+
+  function apply(patch: string, query: string): unknown {
+    const database = openDatabase(':memory:');
+    database.exec(`CREATE TABLE raft_nodes (id PRIMARY KEY, address UNIQUE, role, name);
+      CREATE TABLE config (key, value);
+      CREATE TABLE nodes (id, address UNIQUE, heartbeat);
+      INSERT INTO nodes VALUES (1, '[fd00::1]:8443', 0), (4, '10.0.0.4:8443', 0);
+      CREATE TABLE certificates (type, fingerprint);
+      INSERT INTO certificates VALUES (2, '${OWN}'), (2, '${DEAD}'), (1, 'client');
+      CREATE TABLE identities (type, identifier);
+      INSERT INTO identities VALUES (3, '${OWN}'), (3, '${DEAD}'), (2, 'client');
+      ${patch}${patch}`);
+    return database
+      .prepare(query)
+      .raw()
+      .all()
+      .map((row) => row.join(' '));
+  }
+
+  test.each([
+    [60, 'fingerprint FROM certificates', [OWN, 'client']],
+    [73, 'identifier FROM identities', [OWN, 'client']],
+    [87, 'identifier FROM identities', [OWN, '0'.repeat(16) + DEAD.slice(16), 'client']],
+  ])('at schema %i changes the trust and the address of the dead, and of no one else', (schema, column, trusted) => {
+    const root = createSurvivor();
+    expect(runStep(root, { ...REWRITE, lockout: { ...LOCKOUT, schema } }).status).toBe('done');
+    expect(apply(root.read(PATCH), `SELECT ${column}`)).toEqual(trusted);
+    expect(apply(root.read(PATCH), 'SELECT * FROM nodes')).toEqual(['1 [fd00::1]:1 0', '4 10.0.0.4:8443 0']);
+  });
+
+  test('is in local.db on every survivor before any start, and only the source changes the cluster database', () => {
+    const { root, source } = createReceiver();
+    runStep(root, REPLACE);
+    for (const patch of [root, source].map((one) => one.read('applied.sql'))) {
+      expect(apply(patch, 'SELECT * FROM raft_nodes')).toEqual([
+        '1 [fd00::1]:1 2 m1',
+        '4 10.0.0.4:8443 0 m4',
+        '5 lxd5:9443 1 m5',
+      ]);
+      expect(apply(patch, 'SELECT fingerprint FROM certificates')).toEqual([OWN]);
+    }
+    expect(apply(root.read(PATCH), 'SELECT address FROM nodes WHERE id=1')).toEqual(['[fd00::1]:8443']);
+  });
+
+  test('is completed without a second rewrite if it was cut off', () => {
+    const root = createSurvivor();
+    root.answer('lxd.cluster.sh', [SHOW.replace('rm $patch', ':'), APPEND_ENTRY, REPLACE_TABLE].join('\n'));
+    expect(runStep(root, REWRITE).values).toEqual({ reason: 'not-locked-out' });
+    expect(runPostconditionCheck(root, REWRITE)).toBe('not-done');
+    root.answer('lxd.cluster.sh', SHOW);
+    expect([runStep(root, REWRITE).status, countRewrites(root)]).toEqual(['done', 1]);
+  });
+
+  test('is neither replaced by the patch against healing, nor written over an unknown patch', () => {
+    const source = createSource();
+    expect([runStep(source, DEFER).status, source.read(PATCH)]).toEqual([
+      'already',
+      expect.stringContaining('lockout'),
+    ]);
+    const root = createSurvivor({ 'open-1': 'newest', '../patch.global.sql': 'SELECT 1;' });
+    expect([runStep(root, REWRITE).status, countRewrites(root)]).toEqual(['foreign', 0]);
   });
 });
 
@@ -123,6 +210,16 @@ describe('copying the log', () => {
     expect(runPostconditionCheck(root, PUBLISH)).toBe('not-done');
   });
 
+  test('removes the copies that an earlier run has left', () => {
+    const source = createSource();
+    const [left, backup] = ['transfer-certificate', 'database.tgz'].map(
+      (name) => `${SNAP_COMMON_DIR}/lockstep/r000old/${name}`,
+    );
+    for (const path of [left, backup]) source.put(path, 'x');
+    runStep(source, PUBLISH);
+    expect([left, backup, TRANSFER].map((path) => source.has(path))).toEqual([false, true, true]);
+  });
+
   test("leaves exactly the source's log, and the member's own local.db", () => {
     const { root, source } = createReceiver();
     expect(runPostconditionCheck(root, REPLACE)).toBe('not-done');
@@ -134,7 +231,7 @@ describe('copying the log', () => {
     ]);
   });
 
-  test.each([1, 2, 3, 4, 5, 6])(
+  test.each([1, 2, 3, 4, 5, 6, 7, 8, 9])(
     'keeps a raft term if it is cut off at move %i, and completes the next time',
     (move) => {
       const { root, source } = createReceiver();
@@ -166,11 +263,11 @@ describe('defer-healing', () => {
   const cleanUp = (root: FakeMemberRoot): unknown =>
     root.call(extendCall(buildStepCall({ call: DEFER, timeoutMs: 60_000 }), { mode: 'cleanup' }));
 
-  test('writes a patch for the survivors only, which its cleanup removes', () => {
-    const root = createSource();
+  test('writes a patch for the given rows only, which its cleanup removes', () => {
+    const root = members.stopped();
     expect([runStep(root, DEFER).status, runPostconditionCheck(root, DEFER)]).toEqual(['done', 'done']);
     expect(root.read(PATCH)).toMatch(
-      /^-- lockstep r123abc\nUPDATE nodes SET heartbeat=.* WHERE id IN \(4,5\) AND .*;\n$/,
+      /^-- lockstep r123abc\nUPDATE nodes SET heartbeat=.* AND id IN \(4,5\) AND .*;\n$/,
     );
     cleanUp(root);
     expect(root.has(PATCH)).toBe(false);

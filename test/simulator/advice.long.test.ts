@@ -32,8 +32,9 @@ import { requireCluster } from '../contract/cluster.ts';
 import { type AdvisedCluster, type CommandResult, followAdvice } from '../contract/follow-advice.ts';
 import { formatConsoleResult, requireLastData, runConsole } from '../lab/support/console.ts';
 import { SILENT_LOG } from '../support/silent-log.ts';
-import { expectWorking, FAULT_CASES, injectFaults, INSPECTION, listRepairs, type PlacedFault } from './faults.ts';
+import { expectWorking, FAULT_CASES, injectFaults, listRepairs, type PlacedFault } from './faults.ts';
 import { OPERATION_CASES } from './faults.ts';
+import { INSPECTION } from './model-shell.ts';
 
 /** How much simulated time a daemon that can start needs to become ready, including a retry to find a leader. */
 const START_MS = 5000;

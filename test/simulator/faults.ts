@@ -115,9 +115,6 @@ const MODELS: Readonly<Record<SimulatedFault, FaultModel>> = {
   'frozen daemon': { inject: freezeDaemon },
 };
 
-/** Commands that only show a problem. The simulator has no fakes for them, and they must not read this machine. */
-export const INSPECTION = /^(?:sudo )?(?:df|ip|nft|ps|timedatectl)(?: |$)/;
-
 /** In the order of injection: faults that need a working cluster come first. */
 const ALL_FAULTS: readonly SimulatedFault[] = [...FAULTS.slice(0, 2), 'version skew', ...FAULTS.slice(2)];
 

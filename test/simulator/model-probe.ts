@@ -2,19 +2,32 @@
  * Probes the simulator's model in this process and in no simulated time. It makes the same requests as the member
  * program and uses the same parsers, but is a thousand times cheaper. A request that would have to wait times out.
  */
-import type { MemberFacts } from '../../src/domain/observation/observation.ts';
+import type { ClusterObservation, MemberFacts } from '../../src/domain/observation/observation.ts';
 import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
 import { parseMember } from '../../src/lxd/parse/member.ts';
 import type { ProbePart } from '../../src/lxd/parse/part.ts';
 import { binaryPath } from '../../src/simulator/host/disk.ts';
 import { connect } from '../../src/simulator/model/network.ts';
 import type { SimulatedMember } from '../../src/simulator/model/types.ts';
-import { COMMON_DIR, DAEMON_UNIT, DATABASE_DIR, requireBuild, type World } from '../../src/simulator/model/world.ts';
+import {
+  getGroup,
+  PATCH_FILE,
+  requireMember,
+  COMMON_DIR,
+  DAEMON_UNIT,
+  DATABASE_DIR,
+  requireBuild,
+  type World,
+} from '../../src/simulator/model/world.ts';
 import { listProcesses } from '../../src/simulator/processes.ts';
 import { sendApiRequest } from '../../src/simulator/tools/api.ts';
 import { handleToolCall } from '../../src/simulator/tools/index.ts';
 import type { ToolContext, ToolReply } from '../../src/simulator/tools/tool.ts';
 import { readShellConstant } from '../support/probe.ts';
+import type { ClusterConfig } from '../../src/domain/observation/cluster-config.ts';
+import type { Simulation } from './simulation.ts';
+import { canWrite } from '../../src/simulator/model/raft.ts';
+import { parseCertificates, parseClusterFingerprint } from '../../src/lxd/parse/certificates.ts';
 
 type Parts = Map<string, ProbePart>;
 
@@ -38,7 +51,7 @@ const DISK_QUERIES = Object.entries({
 }));
 const CURL_TIMED_OUT = 28;
 
-function createContext(world: World, member: SimulatedMember, parts: Parts = new Map()): ToolContext {
+export function createContext(world: World, member: SimulatedMember, parts: Parts = new Map()): ToolContext {
   return {
     world,
     member,
@@ -71,6 +84,27 @@ function capture(context: ToolContext, parts: Parts, name: string, command: stri
   addPart(parts, name, result.out || result.err, result.code);
 }
 
+const MAX_CACHED = 2000;
+const cache = new Map<string, unknown>();
+
+function cached<T>(key: string, compute: () => T): T {
+  if (cache.size > MAX_CACHED) cache.clear();
+  if (!cache.has(key)) cache.set(key, compute());
+  return cache.get(key);
+}
+
+/** SQLite is most of a probe's cost. Returns all that the part's query depends on, or null if it must be sent. */
+function describeQueryInput({ world: { state }, member }: ToolContext, part: string): unknown {
+  if (part === 'local') return member.local;
+  if (!canWrite(state, member) || state.transaction !== null) return null;
+  const { nodes, config, schema, warnings, storage_pools: pools } = getGroup(state, member).database;
+  const rows = nodes.rows.map((row) => [row.id, row.name, row.state]);
+  if (part === 'global') return [nodes.rows, config.rows, schema.rows];
+  if (part === 'resources') return [rows, warnings.rows, pools.rows];
+  if (part !== 'autostart') return null;
+  return [rows, state.members.map(({ instances }) => instances.map((one) => [one.name, one.autostart, one.isStray]))];
+}
+
 /** Returns whether the daemon is ready. */
 function collectApi(context: ToolContext, parts: Parts): boolean {
   const request = (path: string, body = '') =>
@@ -84,7 +118,9 @@ function collectApi(context: ToolContext, parts: Parts): boolean {
   const isReady = ready.status === 200;
   if (!isReady) addPart(parts, 'not-ready', ready.body);
   for (const [part, path, body] of REQUESTS.filter(([name]) => isReady || name === 'local')) {
-    const result = request(path, body);
+    const input = describeQueryInput(context, part);
+    const result =
+      input === null ? request(path, body) : cached(part + JSON.stringify(input), () => request(path, body));
     if (result?.kind !== 'response') {
       addPart(parts, 'http', `ready ${ready.status}\n`, CURL_TIMED_OUT);
       break;
@@ -108,6 +144,8 @@ function collectHost({ member, readFile }: ToolContext, parts: Parts): void {
   const files = ['readable', 'current', `state ${readFile(`${COMMON_DIR}/state`) ?? ''}`, 'lxd /snap/bin/lxd', 'lacks'];
   addPart(parts, 'host', `${member.name} x86_64\n`);
   addPart(parts, 'files', files.join('\n'));
+  const patch = readFile(PATCH_FILE);
+  if (patch !== null) addPart(parts, 'patch', patch);
   addPart(parts, 'size', '20000000');
   addPart(parts, 'free', `${member.faults.freeBytes} 1`);
   addPart(parts, 'stop-script', '1');
@@ -116,9 +154,15 @@ function collectHost({ member, readFile }: ToolContext, parts: Parts): void {
   addPart(parts, 'processes', entries.join(''));
   const state = (pid: number): string => (pid === member.daemon?.pid && member.daemon.frozen === true ? 'T' : 'S');
   addPart(parts, 'started', processes.map(({ pid }) => `${pid} (x) ${state(pid)}${' 0'.repeat(18)} ${pid}\n`).join(''));
-  for (const name of ['cluster.crt', 'server.crt']) {
-    addPart(parts, name, (readFile(`${COMMON_DIR}/lxd/${name}`) ?? '').replaceAll(/-----.*-----/g, ''));
-  }
+}
+
+function readCertificates({ readFile }: ToolContext): Partial<MemberFacts> {
+  const files = ['cluster.crt', 'server.crt'].map((name) => [name, readFile(`${COMMON_DIR}/lxd/${name}`) ?? '']);
+  return cached(files.join(), () => {
+    const parts: Parts = new Map();
+    for (const [name, text] of files) addPart(parts, name, text.replaceAll(/-----.*-----/g, ''));
+    return { certificates: parseCertificates(parts), clusterCertificate: parseClusterFingerprint(parts) };
+  });
 }
 
 /** The facts that the member program gets from binaries and from the network. */
@@ -130,20 +174,27 @@ function measureDirectly(world: World, member: SimulatedMember, facts: MemberFac
     return { revision, path: `/${binaryPath(build)}`, extensions, schema, localSchema, names };
   };
   const running = member.daemon === null ? null : describe(member.daemon.revision);
-  const peers = world.state.members
-    .filter((peer) => peer.name !== member.name && facts.raft?.some(({ name }) => name === peer.name) === true)
-    .map((peer) => ({ address: peer.address, name: peer.name, result: connect(member, peer) }));
+  const peers = (facts.raft ?? []).flatMap(({ name, address }) =>
+    name === member.name ? [] : [{ address, name, result: connect(member, requireMember(world.state, name)) }],
+  );
   const seesProblem = facts.clusterList?.some(({ status }) => status === 'Offline') ?? true;
   const ownAddress = member.faults.addressLost === true ? 'missing' : 'present';
   return {
+    bootId: getBootId(member),
     binaries: [...new Set([member.revision, ...member.installed])].map(describe),
-    process: facts.process && running && { ...facts.process, exe: running.path, extensions: running.extensions },
+    process: facts.process &&
+      running && {
+        ...facts.process,
+        ageMs: world.state.now - member.daemon.startedAt,
+        exe: running.path,
+        extensions: running.extensions,
+      },
     ...(seesProblem ? { connectivity: { ownAddress, peers } } : {}),
   };
 }
 
 /** Returns a function that completes the probe. Call it a second later, so that a crash loop shows. */
-export function startModelProbe(world: World, member: SimulatedMember): () => MemberFacts {
+function startModelProbe(world: World, member: SimulatedMember): () => MemberFacts {
   const parts: Parts = new Map();
   const context = createContext(world, member, parts);
   const showUnits = `systemctl show ${DAEMON_UNIT} snap.lxd.daemon.unix.socket`;
@@ -169,6 +220,30 @@ export function startModelProbe(world: World, member: SimulatedMember): () => Me
       patterns: logPatterns,
     };
     const { facts } = parseMember({ memberMs: at, elapsedMs: 0, parts }, parsing);
-    return { ...facts, ...measureDirectly(world, measured, facts) };
+    return { ...facts, ...readCertificates(context), ...measureDirectly(world, measured, facts) };
   };
+}
+
+export function getBootId({ boots = 0 }: SimulatedMember): string {
+  return `00000000-0000-4000-8000-${String(boots).padStart(12, '0')}`;
+}
+
+/** Probes the configured members, which takes one simulated second. */
+export function probeModel(
+  simulation: Simulation,
+  { name: cluster, members: configured }: ClusterConfig,
+  isReachable: (member: SimulatedMember) => boolean = () => true,
+): ClusterObservation {
+  const { world } = simulation;
+  const at = world.state.now;
+  const probes = configured
+    .map(({ name }) => simulation.member(name))
+    .map((one) => (isReachable(one) ? startModelProbe(world, one) : null));
+  simulation.advanceSeconds(1);
+  const members = configured.map(({ name, host, port }, index) => {
+    const facts = probes[index]?.() ?? null;
+    const reach = facts === null ? { kind: 'unreachable', text: 'timed out' } : { kind: 'answered' };
+    return { member: name, host, port, at, reach, facts };
+  });
+  return { cluster, configured, startedAt: at, endedAt: at, members };
 }

@@ -1,6 +1,11 @@
 /** Builds observations of clusters that have lost members, before and after a run declared them dead. */
 import { requireMemberName } from '../../src/domain/common/ids.ts';
-import type { ClusterObservation, DeadDeclaration, RaftNode } from '../../src/domain/observation/observation.ts';
+import type {
+  MemberFacts,
+  ClusterObservation,
+  DeadDeclaration,
+  RaftNode,
+} from '../../src/domain/observation/observation.ts';
 import { type MemberSpec, memberAddressAt, type ObservationSpec } from './observation-spec.ts';
 import { buildObservation, NOW, UNREACHABLE } from './observation.ts';
 
@@ -48,4 +53,14 @@ export function buildSecondCluster(survivor: ClusterObservation = buildRecovered
   const members = [{ name: 'm1', ...SILENT }, { name: 'm2' }, { name: 'm3' }];
   const returned = buildObservation({ members, row: { m1: LONG_SILENT } });
   return { ...survivor, members: [...survivor.members.slice(0, 1), ...returned.members.slice(1)] };
+}
+
+export function buildCertificates(id: number): MemberFacts['certificates'] {
+  const validity = { notBefore: 0, notAfter: 2 * NOW };
+  return { cluster: validity, server: validity, serverFingerprint: String(id).repeat(64) };
+}
+
+/** Gives the entries of the spares the address of a member that is locked out. */
+export function lockOutSpares(raft: readonly RaftNode[]): readonly RaftNode[] {
+  return raft.map((node) => (node.role === 'spare' ? { ...node, address: node.address.replace(':8443', ':1') } : node));
 }

@@ -27,3 +27,14 @@ export function readShellConstant(name: string, call = PROBE_CALL): string {
   const definitions = buildCallScript(call).replace(/main "\$@"\n$/, '');
   return execFileSync('sh', ['-c', `${definitions}printf %s "$${name}"`], { encoding: 'utf8' });
 }
+
+const shellOutputs = new Map<string, string>();
+
+/** Runs `script` with the functions of a member command defined. It must not depend on any file, because it is cached. */
+export function evaluateShell(command: string, script: string): string {
+  if (!shellOutputs.has(script)) {
+    const definitions = buildCallScript({ command, args: {} }).replace(/main "\$@"\n$/, '');
+    shellOutputs.set(script, execFileSync('sh', { input: definitions + script, encoding: 'utf8' }));
+  }
+  return shellOutputs.get(script);
+}

@@ -54,16 +54,27 @@ export function createConnector(options: ClientOptions): Connector {
         if (!login.ok) return login;
         const stream = await open(signal);
         const result = stream.ok ? await handshake(stream.value, login.value, limitHandshake, signal) : stream;
-        if (result.ok || getStopReason(signal) !== 'expired') return result;
-        return err(unreachable(SSH_CONNECT_ERRORS.withTimeout(formatTimeoutCause(stream, endpoint), ssh.timeoutMs)));
+        if (result.ok) return result;
+        const isExpired = getStopReason(signal) === 'expired';
+        const failure = isExpired
+          ? unreachable(SSH_CONNECT_ERRORS.withTimeout(formatTimeoutCause(stream, endpoint), ssh.timeoutMs))
+          : result.error;
+        // While a host boots, sshd proves its key and then closes the connection.
+        return err(
+          failure.kind === 'unreachable' && login.value.check.hasAccepted()
+            ? { ...failure, sign: 'host-key' }
+            : failure,
+        );
       },
     );
   }
 
-  const jumpPool = createJumpPool((jump, ssh) => {
+  const jumpPool = createJumpPool(async (jump, ssh) => {
     const { host, port, user } = jump;
     const endpoint = { host, port, label: JUMP_HOST_ERRORS.label(jump), username: user };
-    return connectEndpoint(endpoint, ssh, (signal) => openDirectStream(jump, signal), shutdownSignal);
+    const result = await connectEndpoint(endpoint, ssh, (signal) => openDirectStream(jump, signal), shutdownSignal);
+    // What the jump host does is no sign of the member.
+    return !result.ok && result.error.kind === 'unreachable' ? err(unreachable(result.error.reason)) : result;
   });
 
   function openStream(to: HostAddress, ssh: SshSettings, signal: AbortSignal): Promise<Result<Duplex, ConnectFailure>> {
@@ -97,7 +108,8 @@ function formatTimeoutCause(stream: Result<Duplex, ConnectFailure>, endpoint: En
 async function openDirectStream(to: HostAddress, signal: AbortSignal): Promise<Result<Duplex, ConnectFailure>> {
   const socket = await openSocket(to.host, to.port, signal);
   if (socket.ok) return socket;
-  return err(unreachable(signal.aborted ? socket.error : withIgnoredConfigHint(socket.error, to)));
+  const { text, isRefused } = socket.error;
+  return err(unreachable(signal.aborted ? text : withIgnoredConfigHint(text, to), isRefused ? 'refused' : null));
 }
 
 async function handshake(

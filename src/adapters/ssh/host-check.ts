@@ -27,6 +27,8 @@ export interface HostCheck {
   readonly algorithms: ServerHostKeyAlgorithm[];
   /** Host key verifier for the handshake. Returns true only for a known key. */
   verify(key: Buffer): boolean;
+  /** Whether `verify` has accepted a key. */
+  hasAccepted(): boolean;
   /** Returns why `verify` rejected the last host key, or null if it did not. */
   refusal(): ConnectFailure | null;
   /**
@@ -55,11 +57,14 @@ export function createHostCheck(path: string, knownHosts: KnownHosts, target: Ch
   const knownAlgorithms = listHostKeyAlgorithms(types);
   const allAlgorithms = listHostKeyAlgorithms(new Set(HOST_KEY_ALGORITHMS.keys()));
   let rejection: ConnectFailure | null = null;
+  let hasSeenKey = false;
   return {
+    hasAccepted: () => hasSeenKey && rejection === null,
     // Start the handshake even for an unknown host, so that the error can show the fingerprint for the operator to
     // compare.
     algorithms: knownAlgorithms.length > 0 ? knownAlgorithms : allAlgorithms,
     verify: (key) => {
+      hasSeenKey = true;
       const verdict = checkHostKey(entries, key);
       const shouldTryDefaultPort = verdict.kind === 'unknown' && target.port !== 22;
       const defaultPortVerdict = shouldTryDefaultPort

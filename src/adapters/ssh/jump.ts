@@ -81,7 +81,14 @@ export function createJumpPool(connect: ConnectJump): JumpPool {
       if (!connected.ok) return connected;
       const stream = await raceWithAbort(forward(connected.value, to), signal);
       if (stream === undefined) return err(unreachable(JUMP_HOST_ERRORS.timedOut(jump.value.host, to)));
-      return stream.ok ? stream : err(unreachable(JUMP_HOST_ERRORS.failed(jump.value.host, to, stream.error)));
+      return stream.ok
+        ? stream
+        : err(
+            unreachable(
+              JUMP_HOST_ERRORS.failed(jump.value.host, to, stream.error),
+              /Connection refused/.test(stream.error) ? 'refused' : null,
+            ),
+          );
     },
     close: () => {
       isClosed = true;

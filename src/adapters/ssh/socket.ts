@@ -4,27 +4,42 @@ import { type Result, err, ok } from '../../domain/common/result.ts';
 import { SSH_CONNECT_ERRORS } from '../../messages/ssh/connect.ts';
 import { formatErrorMessage, getErrorProperty } from './error-text.ts';
 
-export async function openSocket(host: string, port: number, signal: AbortSignal): Promise<Result<Socket, string>> {
-  if (signal.aborted) return err('stopped');
+interface SocketFailure {
+  readonly text: string;
+  readonly isRefused: boolean;
+}
+
+const STOPPED: SocketFailure = { text: 'stopped', isRefused: false };
+
+export async function openSocket(
+  host: string,
+  port: number,
+  signal: AbortSignal,
+): Promise<Result<Socket, SocketFailure>> {
+  if (signal.aborted) return err(STOPPED);
   const socket = connect({ host, port, noDelay: true });
   return await new Promise((resolve) => {
-    const settle = (result: Result<Socket, string>): void => {
+    const settle = (result: Result<Socket, SocketFailure>): void => {
       signal.removeEventListener('abort', stop);
       resolve(result);
     };
     const stop = (): void => {
       socket.destroy();
-      settle(err('stopped'));
+      settle(err(STOPPED));
     };
     signal.addEventListener('abort', stop, { once: true });
     socket.once('connect', () => settle(ok(socket)));
     // Keep this listener for the socket's lifetime. Without a listener, a connection reset would crash the process.
-    socket.on('error', (error) => settle(err(formatSocketError(error, { host, port }))));
+    socket.on('error', (error) =>
+      settle(
+        err({ text: formatSocketError(error, { host, port }), isRefused: getErrorCode(error) === 'ECONNREFUSED' }),
+      ),
+    );
   });
 }
 
 function formatSocketError(error: Error, to: { readonly host: string; readonly port: number }): string {
-  const code = getErrorProperty(error, 'code') ?? getErrorProperty(getFirstError(error), 'code') ?? '';
+  const code = getErrorCode(error);
   switch (code) {
     case 'ECONNREFUSED':
       return SSH_CONNECT_ERRORS.refused(to);
@@ -40,6 +55,10 @@ function formatSocketError(error: Error, to: { readonly host: string; readonly p
     default:
       return SSH_CONNECT_ERRORS.failed(to, formatErrorMessage(error));
   }
+}
+
+function getErrorCode(error: Error): string {
+  return getErrorProperty(error, 'code') ?? getErrorProperty(getFirstError(error), 'code') ?? '';
 }
 
 /** Returns the first error of an AggregateError, which Node throws for a host name with several addresses. */

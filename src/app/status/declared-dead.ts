@@ -1,7 +1,7 @@
 /**
  * Keeps the record of the members that runs have declared dead, and adds it to every probe. It is stored per cluster, so
- * it outlives the archiving of those runs. A record is written when its run is approved, and takes effect once that run
- * may have changed a member.
+ * it outlives the archiving of those runs. A record is written when its run is approved, and counts once that run
+ * may have given the members up.
  */
 import { z } from 'zod';
 import { type ClusterName, requireRunId } from '../../domain/common/ids.ts';
@@ -9,16 +9,15 @@ import { parseJson } from '../../domain/common/json.ts';
 import { reviewDeclarations } from '../../domain/diagnosis/dead-declarations.ts';
 import type { ClusterObservation, DeadDeclaration } from '../../domain/observation/observation.ts';
 import { listDeadMembers } from '../../domain/plan/plan.ts';
-import { hasSentChange } from '../../domain/run/admission.ts';
 import { isEnded, type Run } from '../../domain/run/run.ts';
-import { STEP_TYPES } from '../../lxd/steps/index.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import { isTransientStoreError } from '../../ports/store.ts';
 import type { AppDeps } from '../context/deps.ts';
 import { lenientArray, STORED_MEMBER } from '../context/stored-schemas.ts';
+import { listAffectedMembers, listRunSteps } from '../../domain/run/steps.ts';
 
 type Deps = Pick<AppDeps, 'store' | 'releases' | 'log'>;
-type DeadRecord = Omit<DeadDeclaration, 'isRunOpen'>;
+type DeadRecord = Omit<DeadDeclaration, 'isRunOpen' | 'unstartedSource'>;
 
 const RECORDS = lenientArray(
   z.object({
@@ -34,7 +33,9 @@ const RECORDS = lenientArray(
 /** Call this before the approval is stored, so that no run can start without the record. */
 export async function recordDeadMembers({ store, clock }: Pick<AppDeps, 'store' | 'clock'>, run: Run): Promise<void> {
   const type: string = run.strategy;
-  const common = { run: run.id, at: clock.nowMs(), isQuorumRecovery: type !== 'remove', rowId: null, isRemoved: false };
+  const { details } = run.plan.operation ?? {};
+  const rowId = details !== undefined && 'rowId' in details ? details.rowId : null;
+  const common = { run: run.id, at: clock.nowMs(), isQuorumRecovery: type !== 'remove', rowId, isRemoved: false };
   const added = listDeadMembers(run.plan).map((member) => ({ member, ...common }));
   if (added.length === 0) return;
   await updateRecords(store, run.cluster, (records) => [...records.filter((one) => one.run !== run.id), ...added]);
@@ -51,12 +52,13 @@ async function addDeclarations(deps: Deps, observation: ClusterObservation): Pro
     records.map(async (record) => ({ record, run: await deps.store.findRun(requireRunId(record.run)) })),
   );
   // Without its run, which has been archived, a record counts.
-  const inEffect = loaded.filter(({ run }) => run === null || mayHaveChangedMembers(run));
+  const inEffect = loaded.filter(({ run }) => run === null || mayHaveGivenUp(run));
   const declaredDead = reviewDeclarations(
     {
       ...observation,
       declaredDead: inEffect.map(({ record, run }) => ({
         ...record,
+        ...findUnstartedSource(run),
         // A probe that began during the run says nothing about its result.
         isRunOpen: run !== null && (!isEnded(run.state) || (run.endedAt ?? 0) > observation.startedAt),
       })),
@@ -70,9 +72,21 @@ async function addDeclarations(deps: Deps, observation: ClusterObservation): Pro
 }
 
 /** An approved run in a restored backup may have been executed after the backup was made. */
-function mayHaveChangedMembers(run: Run): boolean {
-  const isRestored = run.explanation?.some((event) => event.code === 'restored' && event.was !== 'awaiting-approval');
-  return isRestored === true || hasSentChange(STEP_TYPES, run);
+function isRestored({ explanation }: Run): boolean {
+  return explanation?.some((event) => event.code === 'restored' && event.was !== 'awaiting-approval') === true;
+}
+
+/** Until a log is rewritten or the member removed, it can return without harm. A rescue counts while its run goes on. */
+function mayHaveGivenUp(run: Run): boolean {
+  if (isRestored(run) || run.state === 'succeeded' || run.state === 'accepted') return true;
+  const rescue = isEnded(run.state) ? [] : (['rescue-instances'] as const);
+  return listAffectedMembers(run, 'rewrite-raft', 'remove-member', 'remove-raft-entry', ...rescue).length > 0;
+}
+
+function findUnstartedSource(run: Run | null): Pick<DeadDeclaration, 'unstartedSource'> {
+  if (run === null || listAffectedMembers(run, 'start').length > 0) return {};
+  const source = listRunSteps(run).find(({ call }) => call.kind === 'rewrite-raft');
+  return source === undefined ? {} : { unstartedSource: source.member };
 }
 
 /** Replaces the `reviewed` records with those that still hold. If that fails, the next probe reviews them again. */

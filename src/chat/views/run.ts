@@ -2,7 +2,7 @@
  * The run card, its Details view, the run list and their JSON data. The card is edited in place as the run progresses.
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { richTextToString, truncateRichText } from '../../domain/common/rich-text.ts';
+import { joinRichText, richTextToString, truncateRichText } from '../../domain/common/rich-text.ts';
 import type { RunData, RunsData } from '../../domain/json-output.ts';
 import { requiresBreakGlass } from '../../domain/plan/plan.ts';
 import { formatApproveCommand } from '../../messages/cards/plan.ts';
@@ -55,6 +55,7 @@ import {
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { backupBlocks, listBackups } from './backups.ts';
 import { consequenceBlocks, commandBlocks, type ListStepSql } from './plan.ts';
+import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 
 export function runData(run: Run): RunData {
   return {
@@ -108,7 +109,7 @@ export function progressBlocks(run: Run, now: number, lines: number = MAX_EXPLAN
     ...progressBarBlocks(run, now),
     ...hostProgressBlocks(run),
     ...scheduleBlocks(run),
-    ...explanationBlocks(run, needsManualFollowUp(run) ? Math.max(lines, FOLLOW_UP_EXPLANATION_LINES) : lines),
+    ...explanationBlocks(run, lines),
     ...excludedMemberBlocks(run),
     ...resultBlocks(run),
     ...abortBlocks(run),
@@ -119,20 +120,22 @@ export function progressBlocks(run: Run, now: number, lines: number = MAX_EXPLAN
 
 /** Maximum lines of a run's explanation on its card. */
 const MAX_EXPLANATION_LINES = 6;
-/**
- * After an aborted upgrade or evacuation, the card has no button for what is left to do, so it must not cut the commands
- * or their deadline.
- */
-const FOLLOW_UP_EXPLANATION_LINES = 10;
-
-function needsManualFollowUp({ explanation }: Run): boolean {
-  return (explanation ?? []).some(
-    (event) =>
-      (event.code === 'upgrade-split' && event.hasEnded === true) ||
-      event.code === 'still-evacuated' ||
-      event.code === 'quorum-unfinished',
-  );
-}
+/** What a run has changed or left behind. No card cuts it, because no button does what is left to do. */
+const LEFTOVERS: ReadonlySet<RunEvent['code']> = new Set([
+  'left-changed',
+  'copies-left',
+  'quorum-unfinished',
+  'host-not-back',
+  'still-evacuated',
+  'noout-left',
+  'refreshes-held',
+  'healing-left-off',
+  'upgrade-split',
+  'upgrade-left',
+  'store-closed',
+  'settings-left',
+  'patch-unsure',
+]);
 
 /** Shows where each member of a rolling reboot stands. Members at the same point share a row. */
 function hostProgressBlocks(run: Run): readonly Block[] {
@@ -361,11 +364,18 @@ function explanationBlocks({ explanation, state }: Run, lines: number = Infinity
   const events = (explanation ?? []).filter(
     (event) => event.code !== 'reason' && !(state === 'failed' && event.code === 'nothing-changed'),
   );
-  const fullText = formatRunEventsForCard(events);
+  const leftovers = formatRunEventsForCard(events.filter((event) => LEFTOVERS.has(event.code)));
+  const fullText = formatRunEventsForCard(events.filter((event) => !LEFTOVERS.has(event.code)));
   const sentences = splitSentences(richTextToString(fullText));
   const shown = takeFitting(sentences, lines);
-  const shownText = shown.length === sentences.length ? fullText : truncateRichText(fullText, shown.join(' ').length);
-  return shown.length === 0 ? [] : [text(...richTextParts(shownText))];
+  const shownText =
+    shown.length === sentences.length
+      ? formatRunEventsForCard(events)
+      : joinRichText(
+          [truncateRichText(fullText, shown.join(' ').length), leftovers].filter((one) => richTextToString(one) !== ''),
+          ' ',
+        );
+  return richTextToString(shownText) === '' ? [] : [text(...richTextParts(shownText))];
 }
 
 /** Builds a table with one row per stage. Each row shows the status symbol of its least advanced member. */

@@ -122,7 +122,7 @@ function findOutageHeadline(diagnosis: Diagnosis): string | null {
   const dead = diagnosis.findings.flatMap(({ kind, members }) => (kind === 'declared-dead' ? members : []));
   const gone: readonly string[] = [...listStaleEntries(diagnosis), ...(worst?.kind === 'declared-dead' ? dead : [])];
   const states = listMemberStates(diagnosis).filter(({ member }) => !gone.includes(member));
-  if (worst?.kind === 'dead-member-running') return null;
+  if (worst?.kind === 'dead-member-running' || worst?.kind === 'recovery-unfinished') return null;
   const explained: readonly string[] = worst !== null && SETUP_KINDS.has(worst.kind) ? worst.members : [];
   const isExplained = states.every(
     (one) => one.state === 'serving' || (!isOffline(one) && explained.includes(one.member)),

@@ -59,9 +59,11 @@ function hasFailedPart({ facts }: ReachableMember, parts: readonly string[]): bo
 
 /** The disk is measured at the snap's database directory, which exists only once the snap's LXD has started. */
 function isHostMeasured(node: ReachableMember): boolean {
-  const { clockOffsetMs, disk } = node.facts;
+  const { clockOffsetMs, disk, install } = node.facts;
+  // Without LXD, the probe measures nothing.
+  if (install === 'absent') return true;
   const isDiskExpected = isMemberOnline(node) || hasFailedPart(node, ['size', 'free']);
-  return clockOffsetMs !== null && (disk !== null || node.facts.install !== 'snap' || !isDiskExpected);
+  return clockOffsetMs !== null && (disk !== null || install !== 'snap' || !isDiskExpected);
 }
 
 /** Without a nodes table, the member's own list of raft nodes shows that it has joined. */

@@ -11,6 +11,7 @@ import type { DiagnosisContext, ReachableMember } from './diagnosis-context.ts';
 import { listFailedDials } from './dial-errors.ts';
 import { apiEvidence, logEvidence, memberNames, rowEvidence, toSingleLine } from './rule-helpers.ts';
 import { getOutageSeverity, hasLiveDatabase } from './version-skew.ts';
+import { listFences } from './fence.ts';
 
 /** Returns the addresses of the members that this member knows, from its raft configuration. */
 function listKnownAddresses({ facts }: ReachableMember): readonly (string | null)[] {
@@ -139,7 +140,7 @@ export function checkRemoved(context: DiagnosisContext): readonly Finding[] {
       {
         kind: 'member-removed',
         members: memberNames(affected),
-        says: { running: memberNames(running), serving: memberNames(serving) },
+        says: { running: memberNames(running), fences: listFences(running), serving: memberNames(serving) },
       },
       {
         severity: getOutageSeverity(context),

@@ -1,6 +1,6 @@
 /**
  * Decides what a probe changes about the members that were declared dead: whether one has been removed, and whether its
- * declaration ends. Only the survivors' live nodes table can show either.
+ * declaration ends. Only the survivors can show either: the dead members agreeing with each other proves nothing.
  */
 import type { ClusterObservation, DeadDeclaration } from '../observation/observation.ts';
 import type { ReleaseTable } from '../observation/release.ts';
@@ -8,14 +8,15 @@ import { haveSeparateLeaders, isInContact } from './cluster-identity.ts';
 import { buildDiagnosisContext, type DiagnosisContext, type ReachableMember } from './diagnosis-context.ts';
 import { isStandalone } from './membership.ts';
 import { hasLiveDatabase, isMemberOnline } from './version-skew.ts';
+import { assignHistories, readsDatabase } from '../cluster/history.ts';
 
 /** Returns the observation's declarations that still hold, with what the probe has shown about their rows. */
 export function reviewDeclarations(
   observation: ClusterObservation,
   releases: ReleaseTable,
 ): readonly DeadDeclaration[] {
-  const { declaredDead = [] } = observation;
   const context = buildDiagnosisContext(observation, releases);
+  const declaredDead = (observation.declaredDead ?? []).filter((one) => !isUndone(observation, one));
   const { rows } = context;
   if (rows?.source !== 'live') return declaredDead;
   return declaredDead.flatMap((declaration): readonly DeadDeclaration[] => {
@@ -23,40 +24,46 @@ export function reviewDeclarations(
     if (row === undefined) return [{ ...declaration, isRemoved: true }];
     const { rowId } = declaration;
     // Only an LXD without the old database can join, and it gets a new row.
-    const hasJoinedAnew = rowId !== null && row.id !== rowId;
+    const hasJoinedAnew = rowId === null ? declaration.isRemoved : row.id !== rowId;
     return hasJoinedAnew || isTakenBack(context, declaration) ? [] : [{ ...declaration, rowId: row.id }];
   });
 }
 
 /**
- * Whether the member and every survivor are online and share one leader. After a quorum recovery, the member must also
- * be a voter or stand-by. A spare does not replicate the log, so it keeps the old raft configuration, with which it can
- * still elect a second leader.
+ * Whether nothing is left of the history that a quorum recovery began: its source has the old configuration and has never
+ * served the new one, or an administrator has given the survivors up by deleting them from the configuration.
  */
+function isUndone(
+  observation: ClusterObservation,
+  { run, isQuorumRecovery, isRunOpen, unstartedSource, rowId }: DeadDeclaration,
+): boolean {
+  if (!isQuorumRecovery || isRunOpen) return false;
+  const histories = assignHistories({
+    ...observation,
+    declaredDead: observation.declaredDead?.filter((one) => one.run === run) ?? [],
+  });
+  if (![...histories.values()].some((history) => history !== 'given-up')) return true;
+  return unstartedSource !== undefined && rowId === null && (histories.get(unstartedSource) ?? 'old') === 'old';
+}
+
+/** Whether a member whose removal did not happen is online under the survivors' leader. */
 function isTakenBack(context: DiagnosisContext, declaration: DeadDeclaration): boolean {
   const node = findOnline(context, declaration.member);
-  if (declaration.isRunOpen || node === undefined) return false;
-  const needsReplica = declaration.isQuorumRecovery && !declaration.isRemoved;
-  return context.members
-    .filter(({ member, row }) => row !== null && !context.declaredDead.includes(member))
-    .map(({ member }) => findOnline(context, member))
-    .every(
+  if (declaration.isQuorumRecovery || declaration.isRunOpen || node === undefined) return false;
+  const survivors = context.reached.filter(readsDatabase);
+  return (
+    survivors.length > 0 &&
+    survivors.every(
       (survivor) =>
-        survivor !== undefined &&
         isInContact(context, survivor, node) &&
         isInContact(context, node, survivor) &&
-        !haveSeparateLeaders(context, survivor, node) &&
-        (!needsReplica || isReplica(survivor, node)),
-    );
+        !haveSeparateLeaders(context, survivor, node),
+    )
+  );
 }
 
 function findOnline({ reached }: DiagnosisContext, member: string): ReachableMember | undefined {
   return reached.find(
     (node) => node.member === member && isMemberOnline(node) && hasLiveDatabase(node) && !isStandalone(node),
   );
-}
-
-function isReplica(survivor: ReachableMember, node: ReachableMember): boolean {
-  const role = survivor.facts.raft?.find(({ address }) => address === node.facts.clusterAddress)?.role;
-  return role === 'voter' || role === 'stand-by';
 }

@@ -14,6 +14,9 @@ import type { DiagnosisContext, MemberContext, ReachableMember } from './diagnos
 import { isTableUndisputed } from './inventory.ts';
 import { isStandalone } from './membership.ts';
 import { groupBy, memberNames, rowEvidence, sshEvidence, unitEvidence } from './rule-helpers.ts';
+import { checkAbandonedCopies, findUndoableRecovery } from './unfinished-recovery.ts';
+import { listFences } from './fence.ts';
+import { readsDatabase, readsAnyDatabase } from '../cluster/history.ts';
 
 const SILENT: ReadonlySet<Reachability['kind']> = new Set(['unreachable', 'timed-out', 'lost']);
 
@@ -37,7 +40,7 @@ export function narrowToSurvivors(context: DiagnosisContext): DiagnosisContext {
 function toUnreachable(node: MemberContext): MemberContext {
   const unknown = { installed: null, running: null, version: null, revision: null, hasFix: null, instances: null };
   const observation = { ...node.observation, reach: { kind: 'unreachable', text: '' }, facts: null } as const;
-  return { ...node, ...unknown, reachable: false, phase: 'unknown', observation };
+  return { ...node, ...unknown, reachable: false, facts: null, phase: 'unknown', observation };
 }
 
 function findDeclaration({ observation }: DiagnosisContext, member: MemberName): DeadDeclaration | undefined {
@@ -74,7 +77,13 @@ export function deadMemberRules(context: DiagnosisContext): readonly Finding[] {
     givenUp.filter((node) => !running.includes(node)),
     (node) => [hasLeft(context, node), getHostState(context, node), findDeclaration(context, node.member)?.run].join(),
   );
-  return [...reportRunning(context, running), ...groups.flatMap((group) => reportGivenUp(context, group))];
+  const undoable = findUndoableRecovery(context, running);
+  if (undoable !== null) return [undoable];
+  return [
+    ...checkAbandonedCopies(context),
+    ...reportRunning(context, running),
+    ...groups.flatMap((group) => reportGivenUp(context, group)),
+  ];
 }
 
 function findReached({ reached }: DiagnosisContext, { member }: MemberContext): ReachableMember | undefined {
@@ -99,15 +108,26 @@ function isHeardBySurvivors(context: DiagnosisContext, node: MemberContext): boo
   const address = node.row?.address ?? null;
   return context.reached
     .flatMap(({ facts }) => facts.connectivity?.peers ?? [])
-    .some((peer) => peer.result === 'connected' && (peer.name === node.member || peer.address === address));
+    .some(
+      (peer) =>
+        (peer.result === 'connected' || peer.result === 'no-handshake') &&
+        (peer.name === node.member || peer.address === address),
+    );
 }
 
 function getHostState(context: DiagnosisContext, node: MemberContext): DeadHostState {
   const reached = findReached(context, node);
   if (reached === undefined) return SILENT.has(node.observation.reach.kind) ? 'silent' : 'unreadable';
   if (reached.facts.install === 'absent') return 'uninstalled';
-  if (isStandalone(reached)) return 'reinstalled';
+  if (isStandalone(reached) || hasNeverStarted(reached)) return 'reinstalled';
   return isDisabled(reached) ? 'fenced' : 'stopped';
+}
+
+/** LXD creates its server certificate and its database directory when it first starts. */
+function hasNeverStarted({ facts }: ReachableMember): boolean {
+  return (
+    (facts.program?.uid ?? 0) === 0 && facts.certificates?.server === null && facts.disk === null && facts.raft === null
+  );
 }
 
 function listEvidence(context: DiagnosisContext, nodes: readonly MemberContext[]): readonly Evidence[] {
@@ -122,6 +142,7 @@ function listEvidence(context: DiagnosisContext, nodes: readonly MemberContext[]
 
 function reportRunning(context: DiagnosisContext, affected: readonly MemberContext[]): readonly Finding[] {
   if (affected.length === 0) return [];
+  const overwritten = memberNames(context.reached.filter((node) => node.history === 'old' && readsAnyDatabase(node)));
   return [
     createFinding(
       {
@@ -132,6 +153,10 @@ function reportRunning(context: DiagnosisContext, affected: readonly MemberConte
           instances: affected.reduce((sum, { instances }) => sum + (instances ?? 0), 0),
           unreachable: memberNames(affected.filter(({ reachable }) => !reachable)),
           isOnlyInstances: affected.every(({ phase }) => phase === 'stopped'),
+          fences: listFences(affected),
+          ...(overwritten.length === 0
+            ? {}
+            : { overwritten: { members: overwritten, cluster: context.cluster, dead: context.declaredDead } }),
         },
       },
       {
@@ -146,12 +171,14 @@ function reportRunning(context: DiagnosisContext, affected: readonly MemberConte
 function reportGivenUp(context: DiagnosisContext, group: readonly MemberContext[]): readonly Finding[] {
   const [first] = group;
   if (first === undefined) return [];
+  const via = context.reached.find(readsDatabase);
+  const join = typeof via?.revision === 'string' ? { join: { via: via.member, revision: via.revision } } : {};
   return [
     createFinding(
       {
         kind: hasLeft(context, first) ? 'stale-entry' : 'declared-dead',
         members: memberNames(group),
-        says: { host: getHostState(context, first), run: findDeclaration(context, first.member)?.run ?? null },
+        says: { host: getHostState(context, first), run: findDeclaration(context, first.member)?.run ?? null, ...join },
       },
       {
         severity: 'warning',

@@ -18,9 +18,10 @@ import { relabelLostLeaderErrors } from './lost-leader.ts';
 import { getDaemonPhase } from './daemon-phase.ts';
 import { chooseNodesTable } from './nodes-table.ts';
 import type { ChosenNodesTable, MemberAssessment } from './types.ts';
+import { assignHistories, listDeadMembers, type PlacedMember } from '../cluster/history.ts';
 
 /** A configured member's assessment together with its raw observation. */
-export interface MemberContext extends MemberAssessment {
+export interface MemberContext extends MemberAssessment, PlacedMember {
   readonly observation: MemberObservation;
 }
 
@@ -48,16 +49,20 @@ export function buildDiagnosisContext(rawObservation: ClusterObservation, releas
     members: rawObservation.members.map(dropFactsIfUnreachable),
   });
   const rows = chooseNodesTable(observation);
+  const histories = assignHistories(observation);
   const assessed = observation.members.map((member) => ({
     ...assessMember(member, observation.members, rows, releases),
     observation: member,
+    host: member.host,
+    facts: member.facts,
+    history: histories.get(member.member) ?? 'current',
   }));
   const members = assessed.map((node) => ({ ...node, hasFix: node.hasFix ?? getFixFromSameBuild(node, assessed) }));
   const reached = members.flatMap((member) => {
     const facts = member.observation.facts;
     return facts === null ? [] : [{ ...member, facts }];
   });
-  const declaredDead = (observation.declaredDead ?? []).map(({ member }) => member);
+  const declaredDead = listDeadMembers(observation);
   return { cluster: observation.cluster, observation, releases, rows, members, reached, declaredDead };
 }
 
@@ -133,7 +138,8 @@ function assessUnreachable(own: MemberObservation, row: NodeRow | null): MemberA
  */
 export function findCurrentFatal(node: ReachableMember): LogFact | null {
   const { facts, phase } = node;
-  if (phase === 'serving') return null;
+  // A daemon exits after a fatal error, so the errors in the log of a frozen one are those of its predecessors.
+  if (phase === 'serving' || facts.process?.state === 'suspended') return null;
   const hasFailed = facts.unit?.activeState === 'failed' || facts.stateFile === 'crashed';
   const line = findNewestFatal(facts) ?? (phase === 'crash-looping' || hasFailed ? findUnrecognizedError(facts) : null);
   if (line === null) return null;

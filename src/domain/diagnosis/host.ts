@@ -12,6 +12,7 @@ import { getMemberTime, type ReachableMember, type DiagnosisContext } from './di
 import { getOutageSeverity, hasLiveDatabase, isMemberOnline } from './version-skew.ts';
 import { apiEvidence, logEvidence, memberNames, toSingleLine } from './rule-helpers.ts';
 import { normalizeAddress } from '../observation/cluster-address.ts';
+import { listLiving } from '../cluster/history.ts';
 
 /** Required free space as a multiple of the database size: room for the backup, the database and one more copy. */
 const DISK_FACTOR = 3;
@@ -235,7 +236,7 @@ function checkHealing(context: DiagnosisContext): readonly Finding[] {
     const threshold = node.facts.settings?.healingThresholdS ?? 0;
     return threshold > 0 ? [{ ...node, threshold }] : [];
   });
-  const offline = context.members.filter((node) => !isMemberOnline(node));
+  const offline = listLiving(context.members).filter((node) => !isMemberOnline(node));
   if (healing === undefined || offline.length === 0) return [];
   return [
     createFinding(

@@ -47,6 +47,7 @@ import type { ReleaseTable } from '../observation/release.ts';
 import type { Diagnosis, MemberAssessment } from './types.ts';
 import { checkUnexplainedOffline } from './unexplained.ts';
 import { suggestCheckCommand } from './version-target.ts';
+import { readsAnyDatabase } from '../cluster/history.ts';
 
 export type { Diagnosis } from './types.ts';
 
@@ -100,7 +101,7 @@ function collectFindings(context: DiagnosisContext, split: readonly Finding[]): 
   findings.push(...heartbeatRules(context, getCutOffMembers(findings)));
   findings.push(...checkUnexplainedOffline(context, getExplainedMembers(context, findings)));
   // After a split there is no single nodes table to compare the members with.
-  return split.length > 0
+  return split.length > 0 || context.reached.some((node) => node.history === 'old' && readsAnyDatabase(node))
     ? findings.filter((finding) => !belongsTo(finding, ['membership', 'versions', 'database', 'heartbeat']))
     : findings;
 }
@@ -138,7 +139,7 @@ function getExplainedMembers(context: DiagnosisContext, ruleFindings: readonly F
 }
 
 function toAssessment(node: MemberContext): MemberAssessment {
-  const { observation: _, ...assessment } = node;
+  const { observation: _, host: _host, facts: _facts, history: _history, ...assessment } = node;
   return assessment;
 }
 

@@ -7,6 +7,7 @@ import { buildNextCommand } from '../finding/remediation.ts';
 import { isRecentLine, findNewestLine } from './log-analysis.ts';
 import { getMemberTime, type ReachableMember, type DiagnosisContext } from './diagnosis-context.ts';
 import { logEvidence, memberNames, snapEvidence } from './rule-helpers.ts';
+import { hasUnknownPatch } from '../cluster/start-patch.ts';
 
 export function leftoverRules(context: DiagnosisContext): readonly Finding[] {
   return [
@@ -18,7 +19,7 @@ export function leftoverRules(context: DiagnosisContext): readonly Finding[] {
 }
 
 function checkPatchFiles(context: DiagnosisContext): readonly Finding[] {
-  const affected = context.reached.filter((node) => hasPatch(node.facts.leftovers) && !hasClusterEditPatch(node));
+  const affected = context.reached.filter((node) => hasUnknownPatch(node.facts) && !hasClusterEditPatch(node));
   if (affected.length === 0) return [];
   return [
     createFinding(
@@ -40,10 +41,6 @@ function hasClusterEditPatch({ facts }: ReachableMember): boolean {
   return (
     /^\s*UPDATE nodes SET address\s*=/i.test(facts.leftovers?.patchGlobal ?? '') && facts.leftovers?.patchLocal !== true
   );
-}
-
-function hasPatch(leftovers: ReachableMember['facts']['leftovers']): boolean {
-  return leftovers !== null && (leftovers.patchGlobal !== null || leftovers.patchLocal);
 }
 
 function patchEvidence(node: ReachableMember): readonly Evidence[] {

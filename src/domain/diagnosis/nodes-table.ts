@@ -7,6 +7,7 @@ import type { MemberName } from '../common/ids.ts';
 import type { ClusterObservation, NodeRow, NodesTable } from '../observation/observation.ts';
 import type { ChosenNodesTable } from './types.ts';
 import { STANDALONE_ADDRESS } from '../observation/cluster-address.ts';
+import { assignHistories } from '../cluster/history.ts';
 
 interface Candidate {
   readonly member: MemberName;
@@ -38,9 +39,11 @@ export function listConflictingReads(
 }
 
 function listCandidates(observation: ClusterObservation): readonly Candidate[] {
+  const histories = assignHistories(observation);
   return observation.members.flatMap(({ member, facts }) => {
-    // A member that was declared dead has the table of the old cluster, or of a second one.
-    if (observation.declaredDead?.some((declaration) => declaration.member === member) === true) return [];
+    // Such a member has the table of the old cluster, or of a second one.
+    const history = histories.get(member);
+    if (history === 'given-up' || (history === 'old' && facts?.nodes?.source === 'live')) return [];
     if (facts === null || facts.nodes === null || facts.clustered === false) return [];
     // Skip an empty nodes table, which is a truncated dump, and the table of a standalone server, which has one row
     // without a real address.

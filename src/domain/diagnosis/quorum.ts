@@ -4,7 +4,6 @@
  * are stopped, a daemon reports that it cannot find a leader, or queries fail while too few voters are known to run.
  */
 import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
-import type { RaftNode } from '../observation/observation.ts';
 import { buildNextCommand } from '../finding/remediation.ts';
 import { isRecentLine, findNewestLine, WAITING_FOR_LEADER, getWaitReason } from './log-analysis.ts';
 import { getHeartbeatAgeMs, getOfflineThresholdMs } from './connectivity.ts';
@@ -20,6 +19,8 @@ import {
 import { isStandalone } from './membership.ts';
 import { isMemberOnline } from './version-skew.ts';
 import { logEvidence, memberNames, snapEvidence } from './rule-helpers.ts';
+import { findRaftEntry, selectVoters } from '../cluster/raft.ts';
+import { findClusterVoters } from '../cluster/history.ts';
 
 /** Returns whether quorum is lost, which already explains why the nodes table cannot be read live. */
 export function lacksQuorum(context: DiagnosisContext): boolean {
@@ -28,6 +29,7 @@ export function lacksQuorum(context: DiagnosisContext): boolean {
 
 interface Voters {
   readonly total: number;
+  readonly needed: number;
   /** The configured members that are voters. */
   readonly members: readonly MemberContext[];
   /** The configured members that hold a copy of the database without being voters. */
@@ -44,8 +46,8 @@ export function quorumRules(context: DiagnosisContext): readonly Finding[] {
   if (context.rows?.source === 'live') return [];
   const alive = context.reached.filter((node) => isRunning(node) && !isStandalone(node));
   if (alive.length === 0) return [];
-  const voters = findVoters(context);
-  const needed = Math.floor(voters.total / 2) + 1;
+  const voters = listVoters(context);
+  const { needed } = voters;
   const reachedVoters = context.reached.filter(
     (node) => memberNames(voters.members).includes(node.member) && !isErased(node),
   );
@@ -71,9 +73,9 @@ export function quorumRules(context: DiagnosisContext): readonly Finding[] {
 
 /** Returns null unless a live read proves a quorum and the voters that are known to run account for it. */
 export function countRunningVoters(context: DiagnosisContext): { running: number; voters: number } | null {
-  const { members, total, isKnown } = findVoters(context);
+  const { members, total, needed, isKnown } = listVoters(context);
   const running = members.filter(isRunning).length;
-  return context.rows?.source === 'live' && isKnown && running > total / 2 ? { running, voters: total } : null;
+  return context.rows?.source === 'live' && isKnown && running >= needed ? { running, voters: total } : null;
 }
 
 /** Startup errors that occur before the database engine can take part in an election. */
@@ -199,24 +201,10 @@ function findNoLeaderEvidence(memberContext: ReachableMember): readonly Evidence
   return [...fromParts, logEvidence(memberContext.member, line)];
 }
 
-/**
- * Returns the voters as listed in a member's local database. A cluster of two has one voter, and a larger one has three
- * by default. If no such list could be read, all members are assumed to be voters.
- */
-function findVoters(context: DiagnosisContext): Voters {
-  const informed = context.reached.filter(({ facts }) => facts.raft?.some(({ role }) => role === 'voter') === true);
-  const raft = (informed.find(isMemberOnline) ?? informed.find(isRunning) ?? informed[0])?.facts.raft ?? null;
-  if (raft === null) return { total: context.members.length, members: context.members, standBys: [], isKnown: false };
-  const withRole = (role: RaftNode['role']): readonly MemberContext[] =>
-    context.members.filter((node) => raft.some((raftNode) => raftNode.role === role && isRaftNodeOf(raftNode, node)));
-  const total = raft.filter(({ role }) => role === 'voter').length;
-  return { total, members: withRole('voter'), standBys: withRole('stand-by'), isKnown: true };
-}
-
-function isRaftNodeOf(raftNode: RaftNode, { member, row, observation }: MemberContext): boolean {
-  const address = observation.facts?.clusterAddress ?? row?.address ?? null;
-  if (address !== null) return raftNode.address === address;
-  return raftNode.name === member || raftNode.address.startsWith(`${observation.host}:`);
+function listVoters({ members }: DiagnosisContext): Voters {
+  const voters = findClusterVoters(members);
+  const standBys = members.filter((node) => findRaftEntry(node, voters.raft)?.role === 'stand-by');
+  return { ...voters, members: selectVoters(voters, members), standBys, isKnown: voters.raft !== null };
 }
 
 /**

@@ -44,6 +44,7 @@ export const REMEDIATION_ACTIONS = [
   'wait',
   'fence-member',
   'remove-member',
+  'restore-backup',
 ] as const;
 export type RemediationAction = (typeof REMEDIATION_ACTIONS)[number];
 
@@ -64,5 +65,6 @@ export const NEEDS = [
   'leader',
   'majority',
   'recovery-checks',
+  'one-history',
 ] as const;
 export type Need = (typeof NEEDS)[number];

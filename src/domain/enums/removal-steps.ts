@@ -18,6 +18,8 @@ export type RemovalStepParams =
       readonly instances: readonly number[];
       readonly start: readonly number[];
       readonly withBackups: readonly number[];
+      /** Set if the plan expects the dead member's host to refuse connections. */
+      readonly host?: 'fenced' | 'rejecting';
       readonly waitS: number;
     }
   /** Remove the member by force, provided that the records which this deletes have the hash `recordsSha256`. */

@@ -34,7 +34,7 @@ export const GROUP_BY_STEP: Readonly<Record<StepKind, StepGroup | 'any'>> = {
   'rewrite-raft': 'disaster',
   'publish-raft-log': 'disaster',
   'replace-raft-log': 'disaster',
-  'defer-healing': 'disaster',
+  'defer-healing': 'service',
   'await-online': 'any',
   'await-peer': 'any',
   settle: 'any',

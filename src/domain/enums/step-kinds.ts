@@ -156,11 +156,11 @@ export type StepParams =
   /** Discard a stopped member's copy of the cluster database, except for its raft term. Requires the run's backup. */
   | { readonly kind: 'reset-database'; readonly run: RunId }
   /** Make a stopped member the only voter of its raft configuration. Requires the run's backup. */
-  | { readonly kind: 'rewrite-raft'; readonly run: RunId }
+  | { readonly kind: 'rewrite-raft'; readonly run: RunId; readonly lockout?: Lockout }
   /** Archive the rewritten raft log for `receive-file`. */
   | { readonly kind: 'publish-raft-log'; readonly run: RunId }
   /** Replace a stopped member's raft log with the received one. Requires the run's backup. */
-  | { readonly kind: 'replace-raft-log'; readonly run: RunId }
+  | { readonly kind: 'replace-raft-log'; readonly run: RunId; readonly lockout?: Lockout }
   /** Write a patch file that keeps automatic healing from evacuating these members before their first heartbeat. */
   | { readonly kind: 'defer-healing'; readonly run: RunId; readonly rowIds: readonly number[] }
   /** Run `systemctl start --no-block` on both LXD sockets and the service. */
@@ -181,3 +181,13 @@ export type StepParams =
   | { readonly kind: 'healing-back'; readonly thresholdS: number };
 
 export type StepKind = StepParams['kind'];
+
+/** The survivors of a quorum recovery, which lock out every other member. Plans of Lockstep 0.2 have none. */
+export interface Lockout {
+  /** The source comes first. */
+  readonly rowIds: readonly number[];
+  /** The fingerprints of their server certificates. */
+  readonly certificates: readonly string[];
+  /** The schema version, which decides where LXD keeps its trust store. */
+  readonly schema: number;
+}

@@ -13,7 +13,7 @@ export type HostLife =
 
 /** Returns null if the host does not accept SSH connections, or if it does and is verifiably fenced. */
 export function findHostLife({ reach, facts }: MemberObservation): HostLife | null {
-  if (reach.kind === 'unreachable') return null;
+  if (reach.kind === 'unreachable' && reach.sign !== 'host-key') return null;
   if (reach.kind !== 'answered' || facts === null) return { kind: 'ssh-answers' };
   return facts.install === 'absent' ? null : findLxdLife(facts);
 }

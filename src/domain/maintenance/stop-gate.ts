@@ -24,6 +24,7 @@ import type {
 import type { ClusterObservation, RaftNode } from '../observation/observation.ts';
 import type { ReleaseTable } from '../observation/release.ts';
 import { crashesEvacuation, predictFate } from './instance-fate.ts';
+import { countMajority, isRaftEntryOf, isVoter } from '../cluster/raft.ts';
 
 export interface StopGateInput {
   readonly observation: ClusterObservation;
@@ -77,10 +78,6 @@ function readOwn<T>(
   return facts.ok ? select(facts.value) : facts;
 }
 
-function countMajority(total: number): number {
-  return Math.floor(total / 2) + 1;
-}
-
 /**
  * Roles move whenever a member stops, and each member learns of that with the next heartbeat. The leader's list is the
  * current one. If the leader is unknown, the list that leaves the smallest margin counts.
@@ -90,7 +87,9 @@ function checkQuorum(context: DiagnosisContext, member: MemberName): CheckResult
   if (own?.observation.facts?.clustered === false) {
     return { blockers: [{ kind: 'only-voter' }], quorum: { voters: 1, remaining: 0, needed: 1, isVoter: true } };
   }
-  const online = context.reached.filter(({ phase, facts }) => phase === 'serving' && facts.raft?.some(isVoter));
+  const online = context.reached.filter(
+    ({ phase, facts, history }) => history === 'current' && phase === 'serving' && facts.raft?.some(isVoter),
+  );
   const leaders = online.filter((one) =>
     one.facts.clusterList?.some(({ name, isLeader }) => isLeader && name === one.member),
   );
@@ -105,16 +104,12 @@ function checkQuorum(context: DiagnosisContext, member: MemberName): CheckResult
   return { quorum, blockers: [{ kind: 'quorum', voters, remaining, needed, offline }] };
 }
 
-function isVoter({ role }: RaftNode): boolean {
-  return role === 'voter';
-}
-
 function measureQuorum(
   context: DiagnosisContext,
   member: MemberName,
   nodes: readonly RaftNode[],
 ): QuorumMargin & { readonly offline: readonly string[] } {
-  const voters = nodes.map((node) => ({ node, owner: context.members.find((one) => isOwnerOf(node, one)) }));
+  const voters = nodes.map((node) => ({ node, owner: context.members.find((one) => isRaftEntryOf(one, node)) }));
   const others = voters.filter(({ owner }) => owner?.member !== member);
   const offline = others.filter(({ owner }) => owner === undefined || !isLive(context, owner));
   return {
@@ -126,14 +121,9 @@ function measureQuorum(
   };
 }
 
-function isOwnerOf(node: RaftNode, { member, observation, row }: MemberContext): boolean {
-  const address = observation.facts?.clusterAddress ?? row?.address ?? null;
-  return address === null ? node.name === member : node.address === address;
-}
-
 /** If the clocks differ, a heartbeat's age is unknown and LXD's own verdict counts. `Evacuated` can hide `Offline`. */
 function isLive(context: DiagnosisContext, node: MemberContext): boolean {
-  if (node.phase !== 'serving') return false;
+  if (node.phase !== 'serving' || node.history !== 'current') return false;
   const ageMs = getHeartbeatAgeMs(context, node);
   if (ageMs !== null) return ageMs <= getOfflineThresholdMs(context);
   const listed = node.observation.facts?.clusterList?.find(({ name }) => name === node.member);

@@ -83,12 +83,26 @@ export type ShellCommand =
   | { readonly of: 'switch-channel'; readonly channel: string }
   | { readonly of: 'refresh'; readonly revision: string; readonly isDevmode: boolean }
   | { readonly of: 'sql'; readonly statement: CountUpdateParams }
+  | { readonly of: 'move-database' | 'defer-healing' }
   /** `fence` stops and disables LXD, and shuts down its instances. */
-  | { readonly of: 'move-database' | 'fence' }
+  | ({ readonly of: 'fence' } & Fence)
+  | { readonly of: 'restore-backup'; readonly run: string }
   | { readonly of: 'resume'; readonly pid: number }
   | { readonly of: 'copy-certificate'; readonly from: HostAddress; readonly to: HostAddress }
   | { readonly of: 'restore'; readonly member: MemberName }
   | { readonly of: 'remove-raft-node'; readonly address: string };
+
+export interface Fence {
+  /** The daemon would not exit by itself. */
+  readonly kills: boolean;
+  /** Only a reboot of the host stops its instances. */
+  readonly reboots: boolean;
+}
+
+export interface MemberFence {
+  readonly member: MemberName;
+  readonly fence: Fence | null;
+}
 
 export interface MemberCommand {
   /** Where to run the command. Null means on a machine from which the operator can log in to the members. */

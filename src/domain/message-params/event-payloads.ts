@@ -11,6 +11,7 @@ import type { AccessMode, ChangeWindow } from '../observation/cluster-config.ts'
 import type { ApprovalCountParams } from './access.ts';
 import type { NextCommand } from './actions.ts';
 import type {
+  LeftChange,
   PlanChangeParams,
   Rejection,
   UnmetCheckParams,
@@ -231,6 +232,8 @@ interface LeftoverEvents {
     readonly isPartial: boolean;
     readonly isEnding: boolean;
   };
+  'copies-left': { readonly run: RunId; readonly members: readonly MemberName[] };
+  'left-changed': LeftChange;
   'quorum-unfinished': UnfinishedQuorumRecovery;
   'noout-left': { readonly member: MemberName; readonly osds: readonly number[] };
   'healing-left-off': { readonly thresholdS: number };

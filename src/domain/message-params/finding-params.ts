@@ -7,6 +7,7 @@ import type { MemberName, ClusterName } from '../common/ids.ts';
 import type { CheckId } from '../enums/check-ids.ts';
 import type { LockFacts, Reachability } from '../observation/observation.ts';
 import type { SchemaFindingParams, UpdateFindingParams, NoParams, VersionFindingParams } from './version-findings.ts';
+import type { MemberFence } from './actions.ts';
 
 type FindingParamsByKind = VersionFindingParams &
   SchemaFindingParams &
@@ -336,7 +337,11 @@ interface MembershipFindingParams {
     /** LXD was reinstalled on the member, and the cluster still has its row in the nodes table. */
     | { readonly of: 'empty'; readonly serving: readonly MemberName[] };
   /** `running`: the removed members whose daemon is not stopped. */
-  'member-removed': { readonly running: readonly MemberName[]; readonly serving: readonly MemberName[] };
+  'member-removed': {
+    readonly running: readonly MemberName[];
+    readonly fences?: readonly MemberFence[];
+    readonly serving: readonly MemberName[];
+  };
   /** `stuck`: the evacuated members that are offline. `silentMs`: the age of the oldest of their heartbeats. */
   'member-evacuated': { readonly stuck: readonly MemberName[]; readonly silentMs: number | null };
   'member-pending': NoParams;
@@ -373,6 +378,8 @@ interface GivenUpParams {
   readonly host: DeadHostState;
   /** The run that declared the members dead. Null if they were removed without Lockstep. */
   readonly run: string | null;
+  /** An online member, and the snap that a host needs to join it. */
+  readonly join?: { readonly via: MemberName; readonly revision: string };
 }
 
 interface DeadMemberFindingParams {
@@ -384,6 +391,19 @@ interface DeadMemberFindingParams {
     readonly unreachable: readonly MemberName[];
     /** Whether LXD is stopped and has left instances running. */
     readonly isOnlyInstances: boolean;
+    readonly fences?: readonly MemberFence[];
+    /** The survivors that serve the dead members' database, and the request that restores their own. */
+    readonly overwritten?: {
+      readonly members: readonly MemberName[];
+      readonly cluster: string;
+      readonly dead: readonly MemberName[];
+    };
+  };
+  /** The members' rewritten logs have not been used, and the members that the run left out are running again. */
+  'recovery-unfinished': {
+    readonly run: string;
+    readonly isReachable: boolean;
+    readonly running: readonly MemberName[];
   };
   'declared-dead': GivenUpParams;
   'stale-entry': GivenUpParams;

@@ -1,6 +1,7 @@
 /** Message params of the operation `recover-quorum`, which is requested as `recover CLUSTER --dead MEMBER,…`. */
 import type { ClusterName, MemberName, RunId } from '../common/ids.ts';
 import type { RaftDamage, RaftPosition } from '../observation/raft-log.ts';
+import type { Fence } from './actions.ts';
 
 type Members = readonly MemberName[];
 
@@ -29,7 +30,7 @@ export interface RecoverQuorumRefusals {
   'quorum-has-leader': { readonly members: Members };
   /** `restart` lists the members to restart. */
   'quorum-restart-suffices': { readonly reachable: Members; readonly voters: number; readonly restart: Members };
-  'quorum-host-answers': { readonly member: MemberName; readonly sign: DeadMemberSign };
+  'quorum-host-answers': { readonly member: MemberName; readonly sign: DeadMemberSign; readonly fence: Fence | null };
   /** Unless `isListening`, the connection was refused. */
   'quorum-address-answers': {
     readonly member: MemberName;
@@ -37,6 +38,7 @@ export interface RecoverQuorumRefusals {
     readonly from: MemberName;
     readonly isListening: boolean;
   };
+  'quorum-identity-unread': { readonly members: Members };
   'quorum-untested': { readonly members: Members };
   'quorum-raft-nodes-unread': { readonly members: Members };
   'quorum-raft-nodes-differ': { readonly members: Members };
@@ -45,7 +47,12 @@ export interface RecoverQuorumRefusals {
   'quorum-builds-differ': { readonly members: Members };
   /** `error` is untrusted member output, or null if the member was not asked. */
   'quorum-log-unread': { readonly member: MemberName; readonly error: string | null };
-  'quorum-log-damaged': { readonly member: MemberName; readonly file: string; readonly damage: RaftDamage };
+  'quorum-log-damaged': {
+    readonly member: MemberName;
+    readonly file: string;
+    readonly damage: RaftDamage;
+    readonly fence: Fence | null;
+  };
   'quorum-logs-empty': { readonly members: Members };
   'quorum-source-outdated': { readonly source: MemberName; readonly newest: MemberName; readonly isRewritten: boolean };
   'quorum-not-rejoined': { readonly member: MemberName };

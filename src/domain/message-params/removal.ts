@@ -2,11 +2,15 @@
 import type { ClusterName, MemberName } from '../common/ids.ts';
 import type { InstanceRef } from '../observation/maintenance-facts.ts';
 import type { RecordKind } from '../observation/removal-facts.ts';
+import type { Fence } from './actions.ts';
 
 export interface RescuedInstance extends InstanceRef {
   readonly to: MemberName;
-  /** `needs-volume`: it was running, but cannot start without a volume that is lost. */
-  readonly after: 'started' | 'stopped' | 'needs-volume';
+  /**
+   * `needs-volume`: it was running, but cannot start without a volume that is lost. `host-answers`: it may still run on
+   * the dead member, so its autostart is disabled too.
+   */
+  readonly after: 'started' | 'stopped' | 'needs-volume' | 'host-answers';
 }
 
 /** An instance on shared storage whose record is deleted anyway. */
@@ -26,9 +30,11 @@ export interface RemoveTypes {
     readonly abandoned: readonly AbandonedInstance[];
     /** The name of every record that is deleted. A kind without records is left out. */
     readonly lost: readonly { readonly kind: RecordKind; readonly names: readonly string[] }[];
-    /** What is known about the host. `rejecting`: its cluster port rejects connections, so it may be powered on. */
+    /** What is known about the host. `rejecting`: it refuses connections, so it may be powered on. */
     readonly host: 'fenced' | 'silent' | 'rejecting' | 'unconfigured';
     readonly isConfigured: boolean;
+    /** The run only dumps and rescues. MicroCloud has to remove the member, because its other services list it too. */
+    readonly isHandedOver?: true;
     /** The number of members afterward. */
     readonly remaining: number;
     /** The other members that are not online. */
@@ -43,7 +49,7 @@ export type LifeSign =
   | { readonly kind: 'port'; readonly address: string; readonly from: readonly MemberName[] };
 
 export interface RemovalRefusals {
-  'member-alive': { readonly member: MemberName; readonly sign: LifeSign };
+  'member-alive': { readonly member: MemberName; readonly sign: LifeSign; readonly fence?: Fence | null };
   'removal-needs-leader': { readonly member: MemberName };
   /** The facts are read only when the removal is requested. */
   'removal-not-read': { readonly member: MemberName };
@@ -59,7 +65,7 @@ export interface RemovalRefusals {
     readonly orphans: readonly string[];
   };
   'removal-pending': { readonly member: MemberName };
-  'removal-microcloud': { readonly member: MemberName };
+  'removal-host-answers': { readonly member: MemberName };
   'too-many-records': { readonly member: MemberName; readonly limit: number };
   'too-many-rescues': { readonly member: MemberName; readonly target: MemberName; readonly limit: number };
   'losses-changed': {

@@ -28,6 +28,7 @@ type UnmetMemberCheck = { readonly member: MemberName } & (
         | 'unreachable'
         | 'old-process'
         | 'no-live-read'
+        | 'no-row'
         | 'restarts-unknown'
         | 'changes-unknown'
         | 'process-unknown'
@@ -148,3 +149,29 @@ export type StepNote =
   | { readonly code: 'word'; readonly by: string }
   /** A result that an older Lockstep version stored as text. */
   | { readonly code: 'text'; readonly text: string };
+
+/** A change that a run has made before it paused or ended early. */
+export interface LeftChange {
+  readonly change:
+    | 'stopped'
+    | 'instances-stopped'
+    | 'started'
+    | 'snapd-restarted'
+    | 'rebooted'
+    | 'hold'
+    | 'change-ended'
+    | 'installed'
+    | 'counts'
+    | 'database-discarded'
+    | 'dump'
+    | 'rescued'
+    | 'removed'
+    | 'certificate'
+    | 'copies'
+    | 'healing-patch';
+  readonly members: readonly MemberName[];
+  /** False if a step was sent but is not known to have finished. */
+  readonly isSure: boolean;
+  /** The fingerprint of the new certificate, or the run's ID for files. Untrusted member output. */
+  readonly detail?: string;
+}

@@ -12,7 +12,7 @@ import type { Member } from './cluster-config.ts';
  */
 export type Reachability =
   | { readonly kind: 'answered' }
-  | { readonly kind: 'unreachable'; readonly text: string }
+  | { readonly kind: 'unreachable'; readonly text: string; readonly sign?: SshSign }
   | { readonly kind: 'timed-out'; readonly text: string }
   | { readonly kind: 'lost'; readonly text: string }
   | { readonly kind: 'auth-failed'; readonly text: string }
@@ -29,6 +29,9 @@ export type Reachability =
   /** The member was not probed, because Lockstep's other commands occupied it until the timeout. */
   | { readonly kind: 'busy'; readonly text: string }
   | { readonly kind: 'garbled'; readonly text: string };
+
+/** What a failed connection shows of the host: it refused the connection, or got as far as its host key. */
+export type SshSign = 'refused' | 'host-key';
 
 export interface MemberObservation {
   readonly member: MemberName;
@@ -437,6 +440,8 @@ interface MemberCertificates {
   readonly cluster: CertificateFacts | null;
   /** The same for `server.crt`. */
   readonly server: CertificateFacts | null;
+  /** Hex SHA-256 of `server.crt`, by which the other members trust this one. */
+  readonly serverFingerprint?: string;
   /** Set if `cluster.ca` exists, which means that a certificate authority issues the cluster's certificates. */
   readonly hasAuthority?: true;
   readonly supplied?: SuppliedPairFacts;
@@ -596,6 +601,8 @@ export interface DeadDeclaration {
   readonly isQuorumRecovery: boolean;
   /** Whether the run is still executing or paused. */
   readonly isRunOpen: boolean;
+  /** The survivor whose log the run may have rewritten, if it has not started LXD there. The run can then be undone. */
+  readonly unstartedSource?: MemberName;
   /** The ID of the member's row in the nodes table, once the survivors have reported it. */
   readonly rowId: number | null;
   /** Whether the survivors have reported a nodes table without that row. */

@@ -10,6 +10,7 @@ import { getPlanRunId, type StageDraft } from '../strategies/shared/stage-drafts
 import { checkMember } from '../verification/member.ts';
 import type { UnmetCondition, VerificationInput } from '../verification/types.ts';
 import { assessMemberStop } from './stop-reasons.ts';
+import { readsDatabase } from '../cluster/history.ts';
 
 /** How long a gate may stay closed, in seconds. Heartbeats lag after a start, and LXD runs short background tasks. */
 export const GATE_WAIT_S = 120;
@@ -50,7 +51,7 @@ export function guardOneMember(context: PlannerContext, name: MemberName): reado
 export function guardOnline(members: readonly ReachedMember[]): readonly Reason[] {
   return refuseMembersIf(
     members,
-    ({ phase, facts }) => phase !== 'serving' || facts.nodes?.source !== 'live',
+    (member) => !readsDatabase(member),
     'recover-first',
     (offline) => ({ of: 'members-offline', members: offline }),
   );

@@ -14,8 +14,9 @@ import { getPlanRunId, READY_AFTER_START_TIMEOUT_S, type StageDraft } from '../s
 import type { OperationRules } from './operation.ts';
 import { guardRequestedHosts, guardStart, listSkippedMembers } from './restart/guards.ts';
 import { buildStartTargets, verifyDaemons } from './restart/index.ts';
-import { hasFinding, listRequestedMembers, readsDatabase } from './restart/selection.ts';
+import { hasFinding, listRequestedMembers } from './restart/selection.ts';
 import { assessMemberStop } from './stop-reasons.ts';
+import { readsDatabase } from '../cluster/history.ts';
 
 const QUORUM_WAIT_S = 60;
 const COPY_WAIT_S = 300;

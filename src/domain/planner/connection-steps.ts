@@ -4,9 +4,9 @@ import type { MemberName } from '../common/ids.ts';
 import type { FindingKind } from '../finding/finding-kinds.ts';
 import type { MemberCommand } from '../message-params/actions.ts';
 import type { DialErrorKind, FindingData } from '../message-params/finding-params.ts';
-import { isRewritten } from '../operations/recover-quorum/survivors.ts';
 import { inPhase, type PlannerContext } from '../strategies/shared/planner-context.ts';
 import {
+  runOn,
   buildRestartCommands,
   draftFix,
   draftManual,
@@ -16,6 +16,8 @@ import {
   type StepDraft,
   withOwnInstructions,
 } from './step-drafts.ts';
+import { listLiving, isRewritten } from '../cluster/history.ts';
+import { listHealingRisks } from '../strategies/shared/healing.ts';
 
 export function draftQuorumRepair(
   { members, says }: FindingData<'quorum-lost'>,
@@ -51,12 +53,27 @@ export function draftQuorumRepair(
  * A quorum recovery that ended after it rewrote one survivor's raft configuration has to be finished. Started as they
  * are, that survivor and the others would have different logs.
  */
-export function withoutUnsafeStart(context: PlannerContext, draft: StepDraft): StepDraft {
+export function withoutUnsafeStart(context: PlannerContext, plain: StepDraft): StepDraft {
+  const draft = withHealingDeferred(context, plain);
   if (draft.action !== 'start-daemon' || context.members.length < 2) return draft;
-  const isHalfDone = context.reached.some(
+  const isHalfDone = listLiving(context.reached).some(
     (member) => member.phase !== 'serving' && member.facts.clustered !== false && isRewritten(member),
   );
   return isHalfDone ? withOwnInstructions(context, draftManual('recover-quorum', draft.members)) : draft;
+}
+
+function withHealingDeferred(context: PlannerContext, draft: StepDraft): StepDraft {
+  const starts = draft.commands.filter(({ run }) => ['start', 'reload', 'kill'].includes(run.of));
+  const risks = listHealingRisks(
+    context,
+    draft.action === 'restore-backup' ? [] : starts.flatMap(({ member }) => member ?? []),
+  );
+  const members = risks.filter(({ facts }) => facts.leftovers?.patchGlobal === null).map(({ member }) => member);
+  if (members.length === 0) return draft;
+  return withOwnInstructions(context, {
+    ...draft,
+    commands: [...runOn(members, { of: 'defer-healing' }), ...draft.commands],
+  });
 }
 
 /** These findings come from a measurement, which is more precise than the error that a peer logs about it. */

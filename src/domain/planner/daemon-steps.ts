@@ -48,8 +48,10 @@ function draftStartUnlessSkewed(context: PlannerContext, finding: Finding): read
   return [isSkewed ? { ...start, isSymptom: true } : start];
 }
 
-/** Startup errors whose cause the probe measures. If no finding reports that cause, it is gone. */
-const MEASURED_CAUSES: ReadonlySet<string> = new Set(['no_space']);
+/** The probe measures the disk, so if no finding reports that it is full, this cause is gone. */
+function isFullDiskError({ pattern, said }: FailureLine): boolean {
+  return pattern === 'no_space' || said.includes('disk is full');
+}
 
 export function draftUnitRepair(
   data: FindingData<'unit-failed-or-disabled'>,
@@ -63,7 +65,7 @@ export function draftUnitRepair(
       if (says.why === 'elsewhere') return [draftSymptom(members)];
       const start = withOwnInstructions(context, draftStart(context, members));
       // A start that fails again leaves a log line with the cause.
-      if (says.line === null || MEASURED_CAUSES.has(says.line.pattern)) return [start];
+      if (says.line === null || isFullDiskError(says.line)) return [start];
       return [
         hasKnownCause(context, members) ? draftSymptom(members) : draftManual('fix-startup-failure', members, 'log'),
         start,

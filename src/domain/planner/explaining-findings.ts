@@ -34,6 +34,7 @@ const FINDINGS_BY_REFUSAL: Readonly<Partial<Record<RefusalCode, readonly Finding
   ],
   'inventory-mismatch': [
     'dead-member-running',
+    'recovery-unfinished',
     'cluster-split',
     'certificate-mismatch',
     'member-removed',

@@ -5,7 +5,7 @@
 import type { RemediationAction } from '../enums/remediation-actions.ts';
 import type { FindingKind } from '../finding/finding-kinds.ts';
 import type { Finding } from '../finding/finding.ts';
-import type { Inspection, ShellCommand } from '../message-params/actions.ts';
+import type { MemberFence, Inspection, ShellCommand } from '../message-params/actions.ts';
 import type { FindingData } from '../message-params/finding-params.ts';
 import { buildManualUnlock } from '../strategies/shared/guard-members.ts';
 import { type PlannerContext } from '../strategies/shared/planner-context.ts';
@@ -142,10 +142,10 @@ const STEP_RULES: { readonly [K in FindingKind]: StepRule<K> } = {
   'daemon-stopping': draftStoppingDaemon,
   'daemon-hung': draftHungDaemon,
   'release-fails': manual('change-version'),
-  'member-removed': ({ members, says: { running } }) => [
+  'member-removed': ({ members, says: { running, fences = [] } }) => [
     running.length === 0
       ? draftManual('edit-configuration', members)
-      : { ...draftManual('retire-member', running), commands: runOn(running, { of: 'fence' }) },
+      : { ...draftManual('retire-member', running), commands: listFenceCommands(fences) },
   ],
   'certificate-mismatch': draftCertificateCopy,
   'certificate-expiring': manual('renew-certificate'),
@@ -155,9 +155,23 @@ const STEP_RULES: { readonly [K in FindingKind]: StepRule<K> } = {
   'cluster-split': ({ members, says }) => [
     says.dead === undefined ? draftManual('resolve-split', members) : draftSymptom(members),
   ],
-  'dead-member-running': ({ members, says: { unreachable } }) => [
-    { ...draftFence(members), isManual: unreachable.length > 0 },
+  'dead-member-running': ({ members, says: { unreachable, fences = [] } }) => [
+    { ...draftFix('fence-member', members, listFenceCommands(fences)), isManual: unreachable.length > 0 },
   ],
+  'recovery-unfinished': ({ members, says: { run, isReachable, running } }, context) => {
+    if (!isReachable) return [{ ...draftManual('reach-host', members), isPreferred: true }];
+    const waiting = context.reached.filter(
+      ({ member, phase }) => running.includes(member) && phase !== 'crash-looping',
+    );
+    const stop = [
+      ...runOn(running, { of: 'stop' }),
+      ...runOn(
+        waiting.map(({ member }) => member),
+        { of: 'kill' },
+      ),
+    ];
+    return [draftFix('restore-backup', members, [...stop, ...runOn(members, { of: 'restore-backup', run })])];
+  },
   'declared-dead': ({ members, says }) => [
     ...(says.host === 'stopped' ? [draftFence(members)] : []),
     draftManual('remove-member', members),
@@ -208,7 +222,11 @@ function applyRule<K extends FindingKind>(data: FindingData<K>, context: Planner
 }
 
 function draftFence(members: FindingData['members']): StepDraft {
-  return draftFix('fence-member', members, runOn(members, { of: 'fence' }));
+  return draftFix('fence-member', members, runOn(members, { of: 'fence', kills: false, reboots: false }));
+}
+
+function listFenceCommands(fences: readonly MemberFence[]): StepDraft['commands'] {
+  return fences.flatMap(({ member, fence }) => (fence === null ? [] : runOn([member], { of: 'fence', ...fence })));
 }
 
 /** A channel name is member output, so it goes into a command only if it is well-formed. */

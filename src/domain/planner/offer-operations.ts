@@ -13,6 +13,7 @@ import { getOperationRules } from '../operations/index.ts';
 import type { PlannerContext } from '../strategies/shared/planner-context.ts';
 import { findFirstStepOperation } from './first-step.ts';
 import type { RemediationList } from './remediation-list.ts';
+import { isDeclaredDead, listLiving } from '../cluster/history.ts';
 
 export function offerOperations(context: PlannerContext, list: RemediationList): RemediationList {
   const named = new Map(list.findings.map((finding) => [finding, nameOperation(context, finding, list.steps)]));
@@ -74,7 +75,7 @@ function nameOperation(
   const request = findLastResort(context, finding) ?? (isRecoveryDue ? buildQuorumRecovery(context, []) : null);
   const command = request === null ? null : findCommand(context, request);
   if (request === null || command === null) return null;
-  const isDecided = request.members.every((member) => isDeclaredDead(context, member));
+  const isDecided = !listLiving(context.members).some(({ member }) => request.members.includes(member));
   return { kind: isDecided ? 'next' : 'last-resort', command, members: request.members };
 }
 
@@ -106,13 +107,9 @@ function findLastResort(context: PlannerContext, finding: FindingData): Operatio
 /** Every member must be either a survivor or dead, whether or not it is a voter. */
 function buildQuorumRecovery(context: PlannerContext, erased: readonly MemberName[]): OperationRequest | null {
   const members = context.members
-    .filter(({ member, reachable }) => !reachable || erased.includes(member) || isDeclaredDead(context, member))
+    .filter((one) => !one.reachable || erased.includes(one.member) || isDeclaredDead(one))
     .map(({ member }) => member);
   return members.length === 0 ? null : { name: 'recover-quorum', members, options: {} };
-}
-
-function isDeclaredDead({ input }: PlannerContext, member: MemberName): boolean {
-  return input.observation.declaredDead?.some((declaration) => declaration.member === member) === true;
 }
 
 function listLostMembers(finding: FindingData): readonly MemberName[] {
@@ -127,7 +124,12 @@ function listLostMembers(finding: FindingData): readonly MemberName[] {
 }
 
 /** A status probe does not read everything that an operation needs, so these reasons are left to the request. */
-const READ_ON_REQUEST: ReadonlySet<string> = new Set(['removal-not-read', 'quorum-log-unread', 'resync-no-source']);
+const READ_ON_REQUEST: ReadonlySet<string> = new Set([
+  'removal-not-read',
+  'quorum-log-unread',
+  'quorum-identity-unread',
+  'resync-no-source',
+]);
 
 /** Returns the command that requests the operation, or null if it would be refused. */
 function findCommand(context: PlannerContext, request: OperationRequest): NextCommand | null {

@@ -31,7 +31,8 @@ export function planOperation(
 ): PlannerResult {
   const context = buildPlannerContext(input);
   const rules = getOperationRules(request);
-  const blockers = rules.findBlockers(context, request);
+  const removed = guardRemovedMembers(context, request);
+  const blockers = removed.length > 0 ? removed : rules.findBlockers(context, request);
   const steps = blockers.length === 0 ? listSteps(rules.stages(context, request)) : null;
   const skipped = rules.skippedMembers?.(context, request) ?? [];
   const { observation } = context.input;
@@ -48,6 +49,14 @@ export function planOperation(
     next: { way, isFromFinding: input.diagnosis.findings.some((finding) => finding.way === way) },
     alternatives: [],
   };
+}
+
+/** A member that has left the cluster can be named only as dead. */
+function guardRemovedMembers({ input }: PlannerContext, { name, members }: OperationRequest): readonly Reason[] {
+  if (name === 'remove' || name === 'recover-quorum') return [];
+  return input.diagnosis.findings
+    .filter((finding) => finding.kind === 'stale-entry' && finding.members.some((member) => members.includes(member)))
+    .map((finding) => ({ code: 'inventory-mismatch', says: { of: 'finding', finding, as: 'sentence' } }));
 }
 
 /** The cluster's state comes first, so that no one grants access for a plan that would still be refused. */

@@ -55,11 +55,14 @@ function draftEntries(context: PlannerContext, finding: Finding): readonly Entry
   });
 }
 
+/** These repair nothing that could cause another finding. */
+const FOLLOW_UPS: ReadonlySet<RemediationAction> = new Set(['wait', 'remove-member', 'restore-member']);
+
 /** While there is a cause to act on, neither a symptom nor waiting needs a step of its own. */
 function dropSymptoms(entries: readonly Entry[]): readonly Entry[] {
   const hasCause = entries.some(
     ({ isSymptom, isOptional, blockedBy, action }) =>
-      isSymptom !== true && !isOptional && blockedBy === undefined && action !== 'wait' && action !== 'remove-member',
+      isSymptom !== true && !isOptional && blockedBy === undefined && !FOLLOW_UPS.has(action),
   );
   return hasCause ? entries.filter(({ isSymptom, action }) => isSymptom !== true && action !== 'wait') : entries;
 }
@@ -115,7 +118,7 @@ function includesMembers(outer: Entry, inner: Entry): boolean {
  */
 function getPriority({ action, isOptional, blockedBy }: Entry): number {
   if (isOptional) return 5;
-  if (action === 'resolve-split' || action === 'fence-member') return 0;
+  if (action === 'resolve-split' || action === 'fence-member' || action === 'restore-backup') return 0;
   if (action === 'release-lock') return 1;
   if (action === 'recover' && blockedBy === undefined) return 2;
   return action === 'wait' || action === 'remove-member' ? 4 : 3;

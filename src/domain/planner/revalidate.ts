@@ -12,6 +12,10 @@ import type { PlanStep } from '../plan/step.ts';
 import type { PlannerResult } from './planner-result.ts';
 import { planRecovery, type PlanInput } from './index.ts';
 import { planOperation } from './plan-operation.ts';
+import { isRefusalInconclusive } from './inconclusive.ts';
+import { readsDatabase, listLiving } from '../cluster/history.ts';
+import { buildPlannerContext, inPhase } from '../strategies/shared/planner-context.ts';
+import { formMajority } from '../cluster/raft.ts';
 
 export type RevalidationResult =
   | { readonly kind: 'holds' }
@@ -19,8 +23,8 @@ export type RevalidationResult =
       readonly kind: 'changed';
       readonly what: PlanChangeParams;
       /**
-       * Another probe could give a different result, because a crash-looping member changes state from one probe to the
-       * next.
+       * Another probe could give a different result, because this one was incomplete, a leader is about to be elected, or
+       * a crash-looping member changes state from one probe to the next.
        */
       readonly mayBeTransient: boolean;
     };
@@ -40,7 +44,7 @@ export function revalidatePlan(approved: Plan, input: PlanInput, stepTypes: Step
   const { diagnosis } = input;
   const [changed] = listChangedPlanFacts(approved, getStoredFacts(approved), input);
   if (changed !== undefined) {
-    const mayBeTransient = FROM_DATABASE.has(changed.was.of) && mayRowsBeStale(diagnosis);
+    const mayBeTransient = FROM_DATABASE.has(changed.was.of) && (mayRowsBeStale(diagnosis) || isElectionDue(input));
     return { kind: 'changed', what: { of: 'other-fact', ...changed }, mayBeTransient };
   }
   const replanned =
@@ -48,7 +52,24 @@ export function revalidatePlan(approved: Plan, input: PlanInput, stepTypes: Step
       ? planRecovery({ ...input, approved }, stepTypes)
       : planOperation({ ...input, approved }, approved.operation, stepTypes);
   const what = findPlanDifference(approved, replanned);
-  return what === null ? { kind: 'holds' } : { kind: 'changed', what, mayBeTransient: hasUnstableMember(diagnosis) };
+  if (what === null) return { kind: 'holds' };
+  const isInconclusive =
+    replanned.kind === 'refusal' &&
+    isRefusalInconclusive(
+      replanned.reasons.map(({ code }) => code),
+      input,
+    );
+  return {
+    kind: 'changed',
+    what,
+    mayBeTransient: isInconclusive || hasUnstableMember(diagnosis) || isElectionDue(input),
+  };
+}
+
+/** Whether a ready daemon gets no answer from the database, although a majority of the voters is running. */
+function isElectionDue(input: PlanInput): boolean {
+  const ready = listLiving(inPhase(buildPlannerContext(input), 'serving'));
+  return !ready.every(readsDatabase) && formMajority(ready);
 }
 
 function findPlanDifference(approved: Plan, result: PlannerResult): PlanChangeParams | null {

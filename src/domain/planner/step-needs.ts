@@ -4,9 +4,20 @@ import type { Need, RemediationAction } from '../enums/remediation-actions.ts';
 import type { NeedResult } from '../finding/remediation-step.ts';
 import type { MemberFacts, SnapChange } from '../observation/observation.ts';
 import { inPhase, type PlannerContext } from '../strategies/shared/planner-context.ts';
+import { formMajority } from '../cluster/raft.ts';
+import { listLiving } from '../cluster/history.ts';
+import type { MemberCommand } from '../message-params/actions.ts';
 
 /** Without these, a daemon that is started or restarted does not come up, or does harm. */
-const TO_START: readonly Need[] = ['ssh', 'free-disk', 'address', 'no-refresh', 'service', 'no-leftovers'];
+const TO_START: readonly Need[] = [
+  'ssh',
+  'free-disk',
+  'address',
+  'no-refresh',
+  'service',
+  'no-leftovers',
+  'one-history',
+];
 
 const NEEDS_BY_ACTION: Readonly<Record<RemediationAction, readonly Need[]>> = {
   'fix-access': [],
@@ -18,7 +29,7 @@ const NEEDS_BY_ACTION: Readonly<Record<RemediationAction, readonly Need[]>> = {
   'wait-for-snapd': ['free-disk'],
   'abort-snap-change': ['ssh'],
   'repair-snap': ['ssh', 'free-disk', 'idle-snapd'],
-  'enable-service': ['ssh', 'free-disk', 'address', 'no-refresh', 'no-leftovers'],
+  'enable-service': ['ssh', 'free-disk', 'address', 'no-refresh', 'no-leftovers', 'one-history'],
   'remove-leftover': ['ssh'],
   'stop-other-lxd': ['ssh'],
   'fix-startup-failure': ['ssh', 'free-disk', 'address'],
@@ -37,8 +48,9 @@ const NEEDS_BY_ACTION: Readonly<Record<RemediationAction, readonly Need[]>> = {
   'open-cluster-port': ['address'],
   'resolve-split': [],
   'fence-member': [],
+  'restore-backup': ['ssh', 'free-disk'],
   'remove-member': ['leader'],
-  'recover-quorum': ['ssh', 'free-disk', 'address'],
+  'recover-quorum': ['ssh', 'free-disk', 'address', 'one-history'],
   recover: ['recovery-checks'],
   'change-version': ['ssh', 'free-disk', 'idle-snapd', 'service', 'no-leftovers'],
   'correct-counts': ['daemon', 'leader'],
@@ -59,6 +71,7 @@ const NEEDS_BY_ACTION: Readonly<Record<RemediationAction, readonly Need[]>> = {
 export interface StepOutline {
   readonly action: RemediationAction;
   readonly members: readonly MemberName[];
+  readonly commands: readonly MemberCommand[];
 }
 
 type NeedRule =
@@ -100,6 +113,7 @@ const NEED_RULES: Readonly<Record<Exclude<Need, 'recovery-checks'>, NeedRule>> =
     ],
   },
   'consistent-versions': { kind: 'in-cluster', establishedBy: ['recover', 'change-version', 'correct-counts'] },
+  'one-history': { kind: 'in-cluster', establishedBy: ['fence-member', 'restore-backup', 'resolve-split'] },
   peers: { kind: 'on-member', establishedBy: ['open-cluster-port', 'copy-certificate'] },
   daemon: { kind: 'member-fact', holds: ({ phase }) => phase === 'serving', establishedBy: null },
   heartbeat: { kind: 'member-fact', holds: isHeard, establishedBy: null },
@@ -130,11 +144,7 @@ function hasLeader(context: PlannerContext): boolean {
 
 /** Whether more than half of the voters are online, not counting `members`. False if the voters are unknown. */
 function hasMajorityWithout(context: PlannerContext, members: readonly MemberName[]): boolean {
-  const others = inPhase(context, 'serving').filter(({ member }) => !members.includes(member));
-  const raft = others.find(({ facts }) => facts.raft !== null)?.facts.raft ?? [];
-  const voters = raft.filter(({ role }) => role === 'voter');
-  const online = voters.filter(({ address }) => others.some(({ facts }) => facts.clusterAddress === address));
-  return online.length > voters.length / 2;
+  return formMajority(listLiving(inPhase(context, 'serving')).filter(({ member }) => !members.includes(member)));
 }
 
 export interface EvaluatedNeed<Step> extends NeedResult {
@@ -149,8 +159,20 @@ export function evaluateNeeds<Step extends StepOutline>(
   others: readonly Step[],
 ): readonly EvaluatedNeed<Step>[] {
   return NEEDS_BY_ACTION[step.action].flatMap((need) =>
-    need === 'recovery-checks' ? [] : [{ need, ...evaluateRule(context, NEED_RULES[need], step, others) }],
+    need === 'recovery-checks'
+      ? []
+      : [
+          {
+            need,
+            ...evaluateRule(context, NEED_RULES[need], need === 'free-disk' ? withCommandMembers(step) : step, others),
+          },
+        ],
   );
+}
+
+/** A step can write a file on another member than the ones that it repairs. */
+function withCommandMembers(step: StepOutline): StepOutline {
+  return { ...step, members: [...new Set([...step.members, ...step.commands.flatMap(({ member }) => member ?? [])])] };
 }
 
 function evaluateRule<Step extends StepOutline>(

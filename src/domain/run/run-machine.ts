@@ -8,6 +8,7 @@
  * success, so `paused` never leads directly to `succeeded`.
  * - A run that has changed nothing and fails the pre-start admission check ends as `stale`.
  * - A refused resume goes from `paused` to `paused` and records the reason.
+ * - The cleanup after the abort of a paused run goes from `aborted` to `aborted` and records what it could not remove.
  * - `rolled-back` is set when another run finishes undoing this one.
  */
 import { err, ok, type Result } from '../common/result.ts';
@@ -23,7 +24,7 @@ export const RUN_TRANSITIONS: Readonly<Record<RunState, readonly RunState[]>> = 
   accepted: ['rolled-back'],
   failed: [],
   'rolled-back': [],
-  aborted: ['rolled-back'],
+  aborted: ['aborted', 'rolled-back'],
   rejected: [],
   expired: [],
   superseded: [],

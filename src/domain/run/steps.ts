@@ -1,6 +1,8 @@
 /** Joins a run's planned steps with their current records, and computes the run's progress through its stages. */
 import type { PlanStage, PlanStep } from '../plan/step.ts';
 import type { Run, StepRecord, StepState } from './run.ts';
+import type { StepKind } from '../enums/step-kinds.ts';
+import type { MemberName } from '../common/ids.ts';
 
 /**
  * A planned step with its execution record. The record is a snapshot: each write to Lockstep's database returns a new
@@ -45,6 +47,20 @@ export function requireStepRecord(run: Run, step: Step): StepRecord {
 /** Whether any attempt of the step may have run. False if it was never sent, or if the member rejected every attempt. */
 export function mayHaveRun({ attempts, state, note }: StepRecord): boolean {
   return attempts > 0 && !(state === 'failed' && note?.code === 'rejected' && note.hasNeverRun);
+}
+
+/** Like `mayHaveRun`, but also false for a step that never reached its member, or refused before it changed anything. */
+export function mayHaveTakenEffect(record: StepRecord): boolean {
+  const { state, note, attempts } = record;
+  const wasRefused = attempts === 1 && note?.code === 'answer' && note.status === 'refused';
+  return mayHaveRun(record) && !(state === 'failed' && (wasRefused || note?.code === 'not-sent'));
+}
+
+/** Lists the members on which a step of one of these kinds may have taken effect. */
+export function listAffectedMembers(run: Run, ...kinds: readonly StepKind[]): readonly MemberName[] {
+  return listRunSteps(run)
+    .filter(({ call, record }) => kinds.includes(call.kind) && mayHaveTakenEffect(record))
+    .map(({ member }) => member);
 }
 
 /** Returns the index of the first unfinished stage, or the number of stages if all are done. */

@@ -7,6 +7,7 @@ import { listHostLeftovers } from './host-progress.ts';
 import { reportUnfinishedQuorumRecovery } from './quorum-progress.ts';
 import type { Run, StepRecord } from './run.ts';
 import { type RunStep, listRunSteps, mayHaveRun } from './steps.ts';
+import { isTemporary, hasChangedNothing, listStepChanges } from './step-changes.ts';
 
 type StepsOfKind = (kind: StepKind) => readonly RunStep[];
 
@@ -14,7 +15,7 @@ type StepsOfKind = (kind: StepKind) => readonly RunStep[];
 export function listUnrevertedChanges(run: Run, { isEnding }: { readonly isEnding: boolean }): readonly RunEvent[] {
   const steps = listRunSteps(run);
   const ofKind: StepsOfKind = (kind) => steps.filter(({ call }) => call.kind === kind);
-  return [
+  const reports = [
     ...listHostLeftovers(run, { isEnding }),
     ...reportUnfinishedQuorumRecovery(run, { isEnding }),
     ...reportRemainingHolds(ofKind, { isEnding }),
@@ -22,6 +23,17 @@ export function listUnrevertedChanges(run: Run, { isEnding }: { readonly isEndin
     ...reportPartialUpgrade(run.plan, ofKind).map((event) => (isEnding ? { ...event, hasEnded: true } : event)),
     ...listCleanupLeftovers(ofKind('tidy-upgrade').map(({ record }) => record)),
   ];
+  const isReported = (code: RunEvent['code']): boolean => reports.some((event) => event.code === code);
+  const changes = listStepChanges(run).filter(({ change, isSure }) => {
+    if (isTemporary(change)) return !isEnding;
+    if (change === 'stopped' || change === 'started') return !isReported('quorum-unfinished');
+    if (change === 'rebooted') return isSure;
+    return change !== 'installed' || !isReported('upgrade-split');
+  });
+  const events = [...changes, ...reports];
+  return events.length === 0 && run.startedAt !== null && hasChangedNothing(run)
+    ? [{ code: 'no-change-recorded' }]
+    : events;
 }
 
 /**

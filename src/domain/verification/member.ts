@@ -51,9 +51,8 @@ function checkRow({ target, facts }: MemberCheckInput): readonly UnmetCondition[
   const { member, extensions, schema } = target;
   const table = facts.nodes;
   const row = table?.rows.find((one) => one.id === target.rowId) ?? null;
-  if (table === null || table.source !== 'live' || row === null) {
-    return [{ code: 'no-live-read', member, lasting: false }];
-  }
+  if (table?.source !== 'live') return [{ code: 'no-live-read', member, lasting: false }];
+  if (row === null) return [{ code: 'no-row', member, lasting: false }];
   if (row.apiExtensions === extensions && row.schema === schema) return [];
   const recorded = { extensions: row.apiExtensions, schema: row.schema };
   return [{ code: 'row-differs', member, recorded, planned: { extensions, schema }, lasting: false }];

@@ -84,17 +84,18 @@ async function cleanUpUpgrade(context: RunContext, run: Run): Promise<readonly R
   ];
 }
 
-/**
- * Removes the patch file of a quorum recovery that ends before its start, because it would block the next plan. Once the
- * start was sent, LXD may be about to apply it.
- */
+/** Removes the patch files against healing if the run ends before a start. After one, LXD may be about to apply them. */
 async function removeHealingPatch(context: RunContext, run: Run): Promise<readonly RunEvent[]> {
   const sent = listRunSteps(run).filter(({ record }) => mayHaveRun(record));
-  const step = sent.find(({ call }) => call.kind === 'defer-healing');
-  if (step === undefined || sent.some(({ call, member }) => call.kind === 'start' && member === step.member)) return [];
-  await waitForStepTimeout(context, step);
-  const { kind, note } = await sendCleanup(context, run, step, {});
-  return kind === 'done' ? [] : [{ code: 'patch-unsure', run: run.id, member: step.member, why: note }];
+  if (sent.some(({ call }) => call.kind === 'start' || call.kind === 'reload')) return [];
+  const remove = async (step: RunStep): Promise<readonly RunEvent[]> => {
+    await waitForStepTimeout(context, step);
+    const { kind } = await sendCleanup(context, run, step, {});
+    return kind === 'done'
+      ? []
+      : [{ code: 'left-changed', change: 'healing-patch', members: [step.member], isSure: false }];
+  };
+  return (await Promise.all(sent.filter(({ call }) => call.kind === 'defer-healing').map(remove))).flat();
 }
 
 /** Checks the postcondition before sending the step, because a previous process may have sent it before crashing. */

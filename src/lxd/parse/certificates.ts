@@ -52,9 +52,11 @@ function parseSuppliedCertificate(parts: ProbeParts): SuppliedPairFacts['certifi
 export function parseCertificates(parts: ProbeParts): NonNullable<MemberFacts['certificates']> | null {
   if (!parts.has('cluster.crt')) return null;
   const files = splitLines(getText(parts, 'files'));
+  const server = decodeCertificate(parts, 'server.crt');
   return {
     cluster: parseValidity(parseX509(decodeCertificate(parts, 'cluster.crt'))),
-    server: parseValidity(parseX509(decodeCertificate(parts, 'server.crt'))),
+    server: parseValidity(parseX509(server)),
+    ...(server.length === 0 ? {} : { serverFingerprint: computeFingerprint(server) }),
     ...(files.includes('cluster-ca') ? { hasAuthority: true } : {}),
     ...(parts.has('new-cluster.crt')
       ? { supplied: { certificate: parseSuppliedCertificate(parts), hasKey: files.includes('new-cluster-key') } }

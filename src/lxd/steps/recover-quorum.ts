@@ -9,16 +9,17 @@ const MIN_TIMEOUT_MS = 30_000;
 const MAX_TIMEOUT_MS = 1_800_000;
 /** Each of these steps verifies, archives or unpacks the database several times. */
 const DATABASE_PASSES = 3;
-/** The rewrite runs three snap commands, which start slowly on a busy host. */
-const LXD_COMMANDS_MS = 15_000;
+/** A step runs up to five snap commands, which start slowly on a busy host. */
+const LXD_COMMANDS_MS = 25_000;
 const MAX_ROW_ID = 999_999_999;
+const MAX_SCHEMA = 9999;
 
 export const rewriteRaft: StepType<StepParamsOf<'rewrite-raft'>> = {
   effect: 'once',
   timeoutMs: (params, member) => getFileTimeoutMs(params, member) + LXD_COMMANDS_MS,
   trustsEarlyCheck: true,
   leavesRunArtifacts: true,
-  buildArguments: buildRunArgument,
+  buildArguments: buildLockoutArguments,
 };
 
 export const publishRaftLog: StepType<StepParamsOf<'publish-raft-log'>> = {
@@ -31,10 +32,10 @@ export const publishRaftLog: StepType<StepParamsOf<'publish-raft-log'>> = {
 
 export const replaceRaftLog: StepType<StepParamsOf<'replace-raft-log'>> = {
   effect: 'idempotent',
-  timeoutMs: getFileTimeoutMs,
+  timeoutMs: (params, member) => getFileTimeoutMs(params, member) + LXD_COMMANDS_MS,
   trustsEarlyCheck: true,
   leavesRunArtifacts: true,
-  buildArguments: buildRunArgument,
+  buildArguments: buildLockoutArguments,
 };
 
 export const deferHealing: StepType<StepParamsOf<'defer-healing'>> = {
@@ -53,4 +54,14 @@ function getFileTimeoutMs(_params: unknown, member: StepMemberInfo): number {
 
 function buildRunArgument({ run }: { readonly run: RunId }): CallArguments {
   return { run: requireRunId(run) };
+}
+
+function buildLockoutArguments({ run, lockout }: StepParamsOf<'rewrite-raft' | 'replace-raft-log'>): CallArguments {
+  if (lockout === undefined) return buildRunArgument({ run });
+  return {
+    ...buildRunArgument({ run }),
+    rows: lockout.rowIds.map((id) => formatBoundedInt(id, 1, MAX_ROW_ID)),
+    trust: lockout.certificates,
+    schema: formatBoundedInt(lockout.schema, 1, MAX_SCHEMA),
+  };
 }

@@ -25,12 +25,13 @@ export const rescueInstances: StepType<StepParamsOf<'rescue-instances'>> = {
   effect: 'once',
   timeoutMs: polledTimeoutMs,
   pollLimitS: ({ waitS }) => waitS,
-  buildArguments: ({ run, rowId, instances, start, withBackups }) => ({
+  buildArguments: ({ run, rowId, instances, start, withBackups, host }) => ({
     run: requireRunId(run),
     node: formatRowId(rowId),
     instances: instances.map(formatRowId),
     start: start.map(formatRowId),
     backups: withBackups.map(formatRowId),
+    ...(host === undefined ? {} : { host }),
   }),
 };
 

@@ -1,8 +1,10 @@
 /** Messages for findings about members that were declared dead or have left the cluster. */
-import type { DeadHostState } from '../../domain/message-params/finding-params.ts';
+import type { FindingData, DeadHostState } from '../../domain/message-params/finding-params.ts';
 import { inflect, joinSentences, listAll, listTruncated, plural } from '../grammar.ts';
-import { FENCE_LXD_COMMAND } from './shell-commands.ts';
+import { formatRestoreBackupCommand, formatFences, FENCE_LXD_COMMAND } from './shell-commands.ts';
 import type { FindingMessages } from './types.ts';
+import { formatJoinTokens } from './membership.ts';
+import { assertNever } from '../../domain/common/assert-never.ts';
 
 const HOST_STATES: Readonly<Record<DeadHostState, (names: string) => string>> = {
   silent: (names) => `There is no response from ${names}.`,
@@ -17,15 +19,22 @@ const HOST_STATES: Readonly<Record<DeadHostState, (names: string) => string>> = 
 const RETURN_RISK =
   'A member that returns with its old database can form a second cluster, and start instances that already run elsewhere.';
 
-export const DEAD_MEMBER_FINDING_MESSAGES: FindingMessages<'dead-member-running' | 'declared-dead' | 'stale-entry'> = {
-  'dead-member-running': ({ members, says: { runs, instances, unreachable, isOnlyInstances } }) => {
+export const DEAD_MEMBER_FINDING_MESSAGES: FindingMessages<
+  'dead-member-running' | 'recovery-unfinished' | 'declared-dead' | 'stale-entry'
+> = {
+  'dead-member-running': ({
+    members,
+    says: { runs, instances, unreachable, isOnlyInstances, fences, overwritten },
+  }) => {
     const names = listTruncated(members);
-    const reachable = members.filter((member) => !unreachable.includes(member));
+    const survivors = listTruncated(overwritten?.members ?? []);
     return {
-      title: `${isOnlyInstances ? 'Instances are' : 'LXD is'} running on ${names}, which ${inflect(members.length, 'was', 'were')} declared dead`,
+      title: `${isOnlyInstances ? 'Instances are' : 'LXD is'} running on ${names}, which ${inflect(members.length, 'was', 'were')} declared dead${overwritten === undefined ? '' : `, and ${survivors} now ${inflect(overwritten.members.length, 'serves', 'serve')} the old database`}`,
       cause: joinSentences(
-        `${inflect(runs.length, 'Run', 'Runs')} ${listAll(runs)} gave up ${names}, and the cluster has continued without ${inflect(members.length, 'it', 'them')}.`,
-        RETURN_RISK,
+        `${runs.length === 0 ? 'A quorum recovery' : `${inflect(runs.length, 'Run', 'Runs')} ${listAll(runs)}`} gave up ${names}, and the cluster has continued without ${inflect(members.length, 'it', 'them')}.`,
+        overwritten === undefined
+          ? RETURN_RISK
+          : `The changes since the recovery are missing on ${survivors}, but may still be in the raft log there.`,
         'This also applies to an LXD that is still waiting for a leader.',
         instances === 0
           ? null
@@ -35,14 +44,28 @@ export const DEAD_MEMBER_FINDING_MESSAGES: FindingMessages<'dead-member-running'
           : `Lockstep cannot probe ${listTruncated(unreachable)}, but the other members reach LXD there.`,
       ),
       act: joinSentences(
-        reachable.length === 0
+        formatFences(fences ?? members.map((member) => ({ member, fence: null }))),
+        overwritten === undefined
           ? null
-          : `Stop and disable LXD on ${listTruncated(reachable)} now, which also shuts down the instances there: ${FENCE_LXD_COMMAND}.`,
-        unreachable.length === 0
-          ? null
-          : `Power off ${listTruncated(unreachable)} now, or run this on the console: ${FENCE_LXD_COMMAND}.`,
+          : `Do not restart LXD on ${survivors}, which can erase the newer changes. To get them back, request "recover ${overwritten.cluster} --dead ${overwritten.dead.join(',')}" again.`,
         'Then run',
       ),
+    };
+  },
+
+  'recovery-unfinished': ({ members, says: { run, isReachable, running } }) => {
+    const names = listTruncated(members);
+    return {
+      title: `A quorum recovery is unfinished on ${names}, and members that it left out are back`,
+      cause: joinSentences(
+        isReachable
+          ? `Run ${run} has rewritten the raft log on ${names}, but LXD has not used it yet, so undoing that loses nothing.`
+          : `Run ${run} may have rewritten the raft log on ${names}, which Lockstep cannot probe.`,
+        `A start of LXD there can form a second cluster. The members that are back have the newest data.`,
+      ),
+      act: isReachable
+        ? `Abort run ${run} if it is paused. ${running.length === 0 ? 'Restore' : `Stop LXD on ${listTruncated(running)}, and restore`} the backup on ${names}: ${formatRestoreBackupCommand(run)}. Then run`
+        : `Restore access to ${names} without starting LXD. If the host is gone for good, delete it from clusters.yaml, which ends the recovery. Then run`,
     };
   },
 
@@ -52,7 +75,7 @@ export const DEAD_MEMBER_FINDING_MESSAGES: FindingMessages<'dead-member-running'
     return {
       title: `${names} ${inflect(members.length, 'was', 'were')} declared dead and must not return`,
       cause: joinSentences(
-        `Run ${run} gave up ${names}, but the cluster still lists ${them}.`,
+        `${run === null ? 'A quorum recovery' : `Run ${run}`} gave up ${names}, but the cluster still lists ${them}.`,
         HOST_STATES[host](names),
         RETURN_RISK,
         `Lockstep keeps probing ${them}. The remove command takes a dead member out of the cluster.`,
@@ -61,7 +84,7 @@ export const DEAD_MEMBER_FINDING_MESSAGES: FindingMessages<'dead-member-running'
     };
   },
 
-  'stale-entry': ({ members, says: { host, run } }) => {
+  'stale-entry': ({ members, says: { host, run, join } }) => {
     const names = listTruncated(members);
     const them = inflect(members.length, 'it', 'them');
     const isWiped = host === 'uninstalled' || host === 'reinstalled';
@@ -75,12 +98,7 @@ export const DEAD_MEMBER_FINDING_MESSAGES: FindingMessages<'dead-member-running'
         `Plans ignore ${them}.`,
         isWiped ? null : `Lockstep can warn that LXD is running there again only while clusters.yaml lists ${them}.`,
       ),
-      act: isWiped
-        ? `Delete ${names} from clusters.yaml, or join ${them} to the cluster again. Then run`
-        : joinSentences(
-            host === 'stopped' ? formatKeepOff(names, host) : null,
-            `Once the ${inflect(members.length, 'host is', 'hosts are')} wiped or disposed of, delete ${names} from clusters.yaml. Then run`,
-          ),
+      act: `${formatWayBack(members, host, join)} Then run`,
     };
   },
 };
@@ -90,4 +108,30 @@ function formatKeepOff(names: string, host: DeadHostState): string {
   return host === 'uninstalled' || host === 'reinstalled'
     ? `Do not restore the old LXD on ${names}.`
     : `Keep LXD on ${names} off.`;
+}
+
+/** Names the next step from a removed host to a working member. */
+function formatWayBack(
+  members: readonly string[],
+  host: DeadHostState,
+  join: FindingData<'stale-entry'>['says']['join'],
+): string {
+  const names = listTruncated(members);
+  const them = inflect(members.length, 'it', 'them');
+  const lead = `Delete ${names} from clusters.yaml, or add ${them} again.`;
+  switch (host) {
+    case 'stopped':
+      return formatKeepOff(names, host);
+    case 'silent':
+    case 'unreadable':
+      return `Once the ${inflect(members.length, 'host is', 'hosts are')} disposed of, delete ${names} from clusters.yaml. To use ${them} again, boot one host at a time.`;
+    case 'fenced':
+      return `${lead} For that, save any instance data, and then erase LXD and its local instances: sudo snap remove --purge lxd.`;
+    case 'uninstalled':
+      return `${lead} For that, install the members' LXD${join === undefined || !/^\d+$/.test(join.revision) ? '' : `: sudo snap install lxd --revision=${join.revision}`}.`;
+    case 'reinstalled':
+      return `${lead} For that, create a token on ${join?.via ?? 'an online member'} (${formatJoinTokens(members)}) and enter it in sudo /snap/bin/lxd init.`;
+    default:
+      return assertNever(host);
+  }
 }

@@ -7,7 +7,7 @@ import type { FindingData, InventoryMismatch, UnconfiguredMember } from '../../d
 import { formatCounts, listTruncated, joinSentences, inflect } from '../grammar.ts';
 import { formatDuration } from '../time.ts';
 import { formatReported } from './member-output.ts';
-import { FENCE_LXD_COMMAND, RELOAD_LXD_COMMAND } from './shell-commands.ts';
+import { formatFences, RELOAD_LXD_COMMAND } from './shell-commands.ts';
 import type { FindingMessages, FindingText } from './types.ts';
 
 type MembershipFindingKind =
@@ -78,7 +78,10 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
     };
   },
 
-  'member-removed': ({ members, says: { running, serving } }) => {
+  'member-removed': ({
+    members,
+    says: { running, serving, fences = running.map((member) => ({ member, fence: null })) },
+  }) => {
     const names = listTruncated(members);
     const them = inflect(members.length, 'it', 'them');
     return {
@@ -87,9 +90,7 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
         `The cluster no longer lists ${names} and rejects ${them}, so LXD there cannot come back as a member by itself. ` +
         `The cluster has also forgotten the instances there, but their data is still on disk. Removed members that reach each other can form a second cluster.`,
       act: joinSentences(
-        running.length === 0
-          ? `Leave LXD stopped on ${names}.`
-          : `Stop LXD on ${listTruncated(running)}, which also shuts down the instances there: ${FENCE_LXD_COMMAND}.`,
+        running.length === 0 ? `Leave LXD stopped on ${names}.` : formatFences(fences),
         `Delete ${names} from clusters.yaml, or rejoin ${them}: save any instance data, reinstall LXD (sudo snap remove --purge lxd erases it),`,
         `create a token on ${serving.length === 0 ? 'an online member' : listTruncated(serving, 'or')} (${formatJoinTokens(members)}) and enter it in sudo /snap/bin/lxd init. Then run`,
       ),
@@ -194,7 +195,7 @@ export const MEMBERSHIP_FINDING_MESSAGES: FindingMessages<MembershipFindingKind>
   },
 };
 
-function formatJoinTokens(members: readonly string[]): string {
+export function formatJoinTokens(members: readonly string[]): string {
   return members.map((member) => `lxc cluster add ${member}`).join(' && ');
 }
 

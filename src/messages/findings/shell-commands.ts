@@ -1,4 +1,6 @@
 /** Shell commands that findings tell the operator to run on a member. */
+import type { Fence, MemberFence } from '../../domain/message-params/actions.ts';
+import { listTruncated } from '../grammar.ts';
 export const START_LXD_COMMAND = 'sudo systemctl start --no-block snap.lxd.daemon.unix.socket snap.lxd.daemon.service';
 export const RESET_AND_START_LXD_COMMAND = `sudo systemctl reset-failed snap.lxd.daemon.service && ${START_LXD_COMMAND}`;
 export const ENABLE_SOCKETS_COMMAND =
@@ -13,5 +15,38 @@ export const LXD_DIRECTORY = '/var/snap/lxd/common/lxd';
 /** Ends a daemon that does not react to a reload. systemd restarts it, and instances keep running. */
 export const KILL_LXD_COMMAND = 'sudo kill -9 $(sudo cat /var/snap/lxd/common/lxd.pid)';
 
-/** Stops LXD and its instances, and keeps it from starting after a reboot. */
+/** Keeps LXD from starting again. It is enough for a daemon that is ready, or for a stopped one without instances. */
 export const FENCE_LXD_COMMAND = 'sudo snap stop --disable lxd';
+
+/** The daemon is frozen at once, and killed once systemd is stopping it. After an earlier kill it would be restarted. */
+const KILL_AND_FENCE_LXD_COMMAND =
+  "sudo sh -c 'p=$(cat /var/snap/lxd/common/lxd.pid); kill -STOP $p; (sleep 15; kill -9 $p) & snap stop --disable lxd'";
+
+export function formatFenceCommand({ kills, reboots }: Fence): string {
+  return `${kills ? KILL_AND_FENCE_LXD_COMMAND : FENCE_LXD_COMMAND}${reboots ? ' && sudo systemctl reboot' : ''}`;
+}
+
+/** Returns one sentence for each way of fencing that the members need. */
+export function formatFences(fences: readonly MemberFence[]): string {
+  const groups = new Map(fences.map(({ fence }) => [JSON.stringify(fence), fence]));
+  const sentences = [...groups].map(([key, fence]) => {
+    const names = listTruncated(fences.filter((one) => JSON.stringify(one.fence) === key).map(({ member }) => member));
+    if (fence === null) return `Power off ${names} now.`;
+    return `Stop and disable LXD on ${names} now${fence.reboots ? ' and reboot' : ''}, which shuts down the instances there: ${formatFenceCommand(fence)}.`;
+  });
+  return sentences.join(' ');
+}
+
+/** Puts a stopped member's database directory back as it was before a quorum recovery. */
+export function formatRestoreBackupCommand(run: string): string {
+  const backup = `../lockstep/${run}/database.tgz`;
+  return `sudo sh -c 'cd ${LXD_DIRECTORY} && ls ${backup} && mv -T database database.${run} && tar -xzf ${backup}'`;
+}
+
+/** Does what the step `defer-healing` does. */
+export const DEFER_HEALING_COMMAND = `printf '%s\\n' '-- lockstep manual' "UPDATE nodes SET heartbeat=datetime('now','+5 minutes') WHERE address NOT LIKE '%:1' AND EXISTS (SELECT 1 FROM config WHERE key='cluster.healing_threshold' AND value+0>0);" | sudo tee ${LXD_DIRECTORY}/database/patch.global.sql`;
+
+export function formatFenceChoice(fence: Fence | null): string {
+  const command = fence === null ? '' : `, or run "${formatFenceCommand(fence)}" there, which shuts down its instances`;
+  return `To give it up, power the host off${command}.`;
+}

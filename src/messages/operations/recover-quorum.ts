@@ -11,11 +11,11 @@ import type {
 import type { RaftDamage } from '../../domain/observation/raft-log.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
-import { FENCE_LXD_COMMAND } from '../findings/shell-commands.ts';
 import { inflect, listAll, listTruncated, plural, quoteOutput } from '../grammar.ts';
 import type { RefusalMessages } from '../refusals/types.ts';
 import { formatUnaffectedInstances } from './restart.ts';
 import type { OperationImpact, OperationMessages } from './types.ts';
+import { formatFenceChoice, formatRestoreBackupCommand } from '../findings/shell-commands.ts';
 
 type Recovery = PlannedOperation<'recover-quorum'>;
 
@@ -34,7 +34,7 @@ export const RECOVER_QUORUM_MESSAGES: OperationMessages<'recover-quorum'> = {
     const them = inflect(members.length, 'it', 'them');
     return {
       commands,
-      text: richText`Keep ${listTruncated(members)} switched off or fenced, because LXD still trusts ${them}. Remove ${them} from the cluster with ${joinRichText(commands.map(lxdCommand), ', then ')}.`,
+      text: richText`Keep ${listTruncated(members)} off: this cluster has locked ${them} out, but LXD there can still start instances. Remove ${them} from the cluster with ${joinRichText(commands.map(lxdCommand), ', then ')}.`,
     };
   },
 };
@@ -54,7 +54,7 @@ function describe(plan: Plan, { members, details }: Recovery): OperationImpact {
         ? `Stop LXD on ${source}, back up its database, make it the only voter, and start it again.`
         : `Stop LXD on ${listTruncated(listSurvivors(details))} and back up their databases. Make ${source}, which has the newest raft log, the only voter. Copy its database to ${listTruncated(others)}, and start them all.`,
     warnings: [
-      `Changes that only ${dead} recorded are lost. If LXD starts there again, it can form a second cluster or overwrite this one.`,
+      `Changes that only ${dead} recorded are lost. This cluster locks ${inflect(members.length, 'it', 'them')} out for good. A host that is only cut off keeps running as a second cluster.`,
       ...(isHealingEnabled === true ? [`Automatic healing is enabled, so ${healing}.`] : []),
       ...(isHealingEnabled === null ? [`If automatic healing is enabled, ${healing}.`] : []),
     ],
@@ -64,6 +64,8 @@ function describe(plan: Plan, { members, details }: Recovery): OperationImpact {
     details: [
       `Last raft log entries: ${details.survivors.map(formatPosition).join('; ')}. The logs are read again after the stop.`,
       `After the start, LXD adds the other members as spares and promotes those that are online. It does not remove ${dead}.`,
+      `To lock ${dead} out, the survivors stop trusting the server certificates and record the addresses with port 1. A locked-out host can join again only after its LXD has been wiped.`,
+      'On a MicroCloud, the databases of MicroCloud, MicroCeph and MicroOVN each need their own quorum recovery.',
       `cluster.healing_threshold cannot be read without a leader. If it is set, a patch.global.sql on ${source} dates the survivors' heartbeats five minutes ahead, so that LXD does not evacuate them.`,
     ],
   };
@@ -77,7 +79,7 @@ function formatStageTitle({ steps }: PlanStage): string | null {
   const kind = steps[0]?.call.kind;
   const where = listTruncated(steps.map(({ member }) => member));
   if (kind === 'back-up') return 'Back up the database directory';
-  if (kind === 'rewrite-raft') return `Make ${where} the only voter`;
+  if (kind === 'rewrite-raft') return `Make ${where} the only voter and lock out the dead`;
   if (kind === 'start') return `Start LXD on ${where}`;
   return kind === 'await-ready' ? `Wait for LXD on ${where} to be ready` : null;
 }
@@ -96,9 +98,8 @@ export function formatUnfinishedRecovery(state: UnfinishedQuorumRecovery): RichT
     }
     case 'rewrite': {
       const text = `LXD is stopped on ${listTruncated(stopped)}, and the raft log on ${listTruncated(changed)} may already be rewritten. Do not start LXD by hand.`;
-      const restore = `cd /var/snap/lxd/common/lxd && mv database database.${run} && tar -xzf ../lockstep/${run}/database.tgz`;
       return isEnding
-        ? richText`${text} Finish with ${again}, or undo it as ${lxdCommand(`runs ${run}`)} describes. To undo it, run "sudo sh -c '${restore}'" on ${listAll(changed)}, and then ${restart}.`
+        ? richText`${text} Finish with ${again}. If the dead members are back, undo it instead: run "${formatRestoreBackupCommand(run)}" on ${listAll(changed)}, and then ${restart}.`
         : text;
     }
     case 'start': {
@@ -113,8 +114,6 @@ export function formatUnfinishedRecovery(state: UnfinishedQuorumRecovery): RichT
 export function formatOptionUnusedWithDead(option: string): string {
   return `--${option} cannot be combined with --dead.`;
 }
-
-const FENCE = `Switch the host off, or run "${FENCE_LXD_COMMAND}" there, which shuts down its instances.`;
 
 const SIGNS: Readonly<Record<DeadMemberSign, string>> = {
   'ssh-answers': 'its host accepts SSH connections, and the state of LXD there could not be read',
@@ -140,11 +139,14 @@ export const RECOVER_QUORUM_REFUSALS: RefusalMessages<keyof RecoverQuorumRefusal
     `The quorum is not lost: the cluster database responds on ${listTruncated(members)}.`,
   'quorum-restart-suffices': ({ reachable, voters }) =>
     `${reachable.length} of ${plural(voters, 'voter')} can be reached (${listTruncated(reachable)}), which is a majority. A restart can restore the quorum without losing data.`,
-  'quorum-host-answers': ({ member, sign }) => `${member} is not dead: ${SIGNS[sign]}. ${FENCE}`,
+  'quorum-host-answers': ({ member, sign, fence }) =>
+    `${member} is not dead: ${SIGNS[sign]}. If it is back for good, abort any paused run and follow status. ${formatFenceChoice(fence)}`,
   'quorum-address-answers': ({ member, address, from, isListening }) =>
     isListening
-      ? `${member} is not dead: ${from} can connect to its cluster address ${address}. ${FENCE}`
+      ? `${member} is not dead: ${from} can connect to its cluster address ${address}. If it is back for good, abort any paused run and follow status. ${formatFenceChoice(null)}`
       : `${member} may not be dead: its cluster address ${address} refuses connections from ${from}, so its host seems to be up. Switch the host off, or restore SSH access so that its LXD can be checked.`,
+  'quorum-identity-unread': ({ members }) =>
+    `The server certificate or LXD's schema version could not be read on ${listTruncated(members)}, so the dead members could not be locked out.`,
   'quorum-untested': ({ members }) =>
     `${listTruncated(members)} could not test whether the dead members' cluster addresses respond. That needs curl.`,
   'quorum-raft-nodes-unread': ({ members }) =>
@@ -158,13 +160,13 @@ export const RECOVER_QUORUM_REFUSALS: RefusalMessages<keyof RecoverQuorumRefusal
   'quorum-builds-differ': ({ members }) => `${listTruncated(members)} are not known to have the same LXD version.`,
   'quorum-log-unread': ({ member, error }) =>
     `The raft log on ${member} could not be read${error === null ? '' : `: ${quoteOutput(error)}`}.`,
-  'quorum-log-damaged': ({ member, file, damage }) =>
-    `The raft log on ${member} is damaged: database/global/${file} ${DAMAGE[damage]}. It may hold the newest data. To recover without it, fence ${member} with "${FENCE_LXD_COMMAND}", which shuts down its instances, and add it to --dead.`,
+  'quorum-log-damaged': ({ member, file, damage, fence }) =>
+    `The raft log on ${member} is damaged: database/global/${file} ${DAMAGE[damage]}. It may hold the newest data. To recover without it, add ${member} to --dead. ${formatFenceChoice(fence)}`,
   'quorum-logs-empty': ({ members }) => `The raft log is empty on ${listTruncated(members)}. Restore a backup.`,
   'quorum-source-outdated': ({ source, newest, isRewritten }) =>
     `${newest} has a newer raft log than ${source}, so a recovery from ${source} would lose data. ${isRewritten ? `An earlier recovery has rewritten ${source}. Restore its backup first.` : 'Abort this run and plan again.'}`,
   'quorum-not-rejoined': ({ member }) =>
-    `The raft configuration on ${member} lacks a survivor, or still has a dead member as a voter or stand-by.`,
+    `The raft configuration on ${member} lacks a survivor, or has a dead member that is not locked out.`,
   'quorum-leader-unclear': () => 'The survivors do not report the same survivor as their leader.',
 };
 
@@ -174,6 +176,7 @@ export const RECOVER_QUORUM_REASONS: Readonly<Record<string, string>> = {
   'has-leader': 'the cluster database responds again, so LXD was left running',
   'lxd-started': 'LXD has started again since this run stopped it; abort this run and plan again',
   'not-a-raft-log': 'the copied archive is not a raft log',
+  'not-locked-out': 'LXD did not apply patch.local.sql, which locks the dead members out',
   'not-rewritten': 'the member is not the only voter of its raft configuration',
   'raft-log-differs': 'the raft log differs from the copied one',
   'raft-nodes-unread': '"lxd cluster show" failed',

@@ -15,6 +15,7 @@ import { inflect, joinSentences, listAll, listTruncated, plural, quoteOutput } f
 import type { RefusalMessages } from '../refusals/types.ts';
 import { formatInstance } from '../stop-gate.ts';
 import type { OperationImpact, OperationMessages } from './types.ts';
+import { formatFenceChoice } from '../findings/shell-commands.ts';
 
 type Details = RemoveTypes['details'];
 
@@ -39,10 +40,14 @@ export const REMOVE_MESSAGES: OperationMessages<'remove'> = {
   refusalTitle: (cluster) => `Cannot remove a member of ${cluster}`,
   noun: ({ members }) => `removal of ${members.join()}`,
   progress: ({ members }) => `removing ${members.join()}`,
-  success: ({ members }) => `${members.join()} removed`,
+  success: ({ members, details }) =>
+    `${members.join()} ${details.isHandedOver ? 'is ready for its removal by MicroCloud' : 'removed'}`,
   describe: describeRemoval,
   verified: ({ members, details }) =>
-    `${members.join()} is no longer in the nodes table or the raft configuration. ${formatResult(members.join(), details)}`,
+    joinSentences(
+      details.isHandedOver ? null : `${members.join()} is no longer in the nodes table or the raft configuration.`,
+      formatResult(members.join(), details),
+    ),
   result: ({ members, details }) => formatResult(members.join(), details),
   stageTitle: ({ members }, { steps: [step] }) =>
     step?.call.kind === 'remove-member' ? `Remove ${members.join()} by force` : null,
@@ -62,7 +67,9 @@ function describeRemoval(plan: Plan, { members, details }: PlannedOperation<'rem
     action:
       rowId === null
         ? `Remove the raft entry ${address}, which is all that is left of ${member}.`
-        : `Remove ${member} (${address}) from the cluster by force. ${formatLosses(lost)}`,
+        : details.isHandedOver
+          ? `Dump the database and move the instances on shared storage. The last step is yours: microcloud remove. ${formatLosses(lost)}`
+          : `Remove ${member} (${address}) from the cluster by force. ${formatLosses(lost)}`,
     downtime: 'None for the LXD API.',
     instances: [...rescues, 'Instances on the other members are not affected.'].join(' '),
     rollback: `None. The host can only join again after its LXD has been wiped. ${via} keeps a dump of the database.`,
@@ -104,6 +111,7 @@ const RESCUE_LABELS: Readonly<Record<RescuedInstance['after'], string>> = {
   started: 'To move and start',
   stopped: 'To move and leave stopped, as last recorded',
   'needs-volume': 'To move but not start, because an attached volume is lost',
+  'host-answers': 'To move, leave stopped and set to boot.autostart=false, because the host may be on',
 };
 
 /** Groups the rescued instances by what happens to them. */
@@ -132,9 +140,7 @@ function listWarnings(member: string, { host, rescued, abandoned, remaining, off
   const hostWarnings: Readonly<Record<Details['host'], readonly string[]>> = {
     fenced: [],
     silent: [`Lockstep cannot tell a dead host from one that is cut off. Make sure that ${member} is off.${risk}`],
-    rejecting: [
-      `The cluster port of ${member} rejects connections, so its host may be on. Make sure that it is off.${risk}`,
-    ],
+    rejecting: [`${member} rejects connections, so its host may be on. Make sure that it is off.${risk}`],
     unconfigured: [`${member} is not in clusters.yaml, so SSH was not tried. Make sure that it is off.${risk}`],
   };
   return [
@@ -151,16 +157,30 @@ function listWarnings(member: string, { host, rescued, abandoned, remaining, off
   ];
 }
 
-function formatResult(member: string, { rescued, lost, via, isConfigured }: Details): string {
+function formatResult(member: string, { rescued, lost, via, isConfigured, isHandedOver }: Details): string {
   const started = rescued.filter(({ after }) => after === 'started').map(formatMove);
   const stopped = rescued.filter(({ after }) => after !== 'started').map(formatMove);
-  return joinSentences(
+  const moves = joinSentences(
     started.length === 0 ? null : `Moved and started: ${listTruncated(started)}.`,
     stopped.length === 0 ? null : `Moved, not started: ${listTruncated(stopped)}.`,
+    rescued.some(({ after }) => after === 'host-answers')
+      ? `Once ${member} is certainly off, start them and restore their boot.autostart.`
+      : null,
+  );
+  if (isHandedOver) {
+    return joinSentences(
+      moves || null,
+      `${via} has a dump of the database. To finish, run "sudo microcloud remove ${member} --force" there.`,
+      lost.length === 0 ? null : `That deletes the records of ${listAll(lost.map(countRecords))}.`,
+      'It can also lower the size of Ceph pools. After a loss of quorum, first recover MicroCloud, MicroCeph and MicroOVN.',
+    );
+  }
+  return joinSentences(
+    moves || null,
     lost.length === 0
       ? null
       : `The records of ${listAll(lost.map(countRecords))} were deleted; ${via} has the dump from before.`,
-    `Keep ${member} off until its LXD has been wiped${isConfigured ? ', and delete it from clusters.yaml' : ''}.`,
+    `Keep ${member} off${isConfigured ? ' and delete it from clusters.yaml' : ''}, or see "Add the host again" in docs/disaster-recovery.md. That erases its local instances.`,
   );
 }
 
@@ -186,6 +206,8 @@ const STEP_TITLES: Readonly<Record<RemovalStepParams['kind'], string>> = {
 
 export const REMOVAL_REASONS: Readonly<Record<string, string>> = {
   'dump-failed': 'LXD did not return a complete dump of the database',
+  'host-answers':
+    "the dead member's host refuses connections, so it may still run the instances; power it off and retry",
   'member-answers': "the dead member's cluster port answers, so it is not dead",
   'member-gone': 'the dead member is no longer in the nodes table',
   'member-heartbeat': 'the dead member has a recent heartbeat, so it is not dead',
@@ -231,7 +253,8 @@ function formatLifeSign(member: string, sign: LifeSign): string {
 }
 
 export const REMOVAL_REFUSALS: RefusalMessages<keyof RemovalRefusals> = {
-  'member-alive': ({ member, sign }) => formatLifeSign(member, sign),
+  'member-alive': ({ member, sign, fence }) =>
+    joinSentences(formatLifeSign(member, sign), fence ? formatFenceChoice(fence) : null),
   'removal-needs-leader': ({ member }) =>
     `Removing ${member} needs a database leader, but no other member is online with a working database.`,
   'removal-not-read': ({ member }) => `The records of ${member} have not been read.`,
@@ -245,8 +268,8 @@ export const REMOVAL_REFUSALS: RefusalMessages<keyof RemovalRefusals> = {
     `${cluster} has no member ${member}. Its members are ${listTruncated(members)}.${orphans.length === 0 ? '' : ` To remove a leftover raft entry, name it as ${listTruncated(orphans, 'or')}.`}`,
   'removal-pending': ({ member }) =>
     `${member} never finished joining, and LXD's API cannot remove a pending member. Delete its row from the nodes table with lxd sql global.`,
-  'removal-microcloud': ({ member }) =>
-    `This cluster is part of a MicroCloud, whose other services also list ${member}. Run this on an online member: sudo microcloud remove ${member} --force`,
+  'removal-host-answers': ({ member }) =>
+    `${member} now rejects connections, so its host may be on. Power it off and retry, or abort and plan again to move its instances without starting them.`,
   'too-many-records': ({ member, limit }) =>
     `${member} has more than ${limit} records, which a plan cannot list. Run this on an online member: lxc cluster remove ${member} --force`,
   'too-many-rescues': ({ member, target, limit }) =>

@@ -63,7 +63,9 @@ function describeDaemons(plan: Plan, { details, skipped = [] }: Restart): Operat
       ...(details.hung.length === 0 ? [] : [`Any operation in progress on ${listTruncated(details.hung)} is lost.`]),
       ...(skipped.length === 0
         ? []
-        : [`${listTruncated(skipped)} ${inflect(skipped.length, 'is', 'are')} unreachable and left out.`]),
+        : [
+            `${listTruncated(skipped)} ${inflect(skipped.length, 'is', 'are')} left out, as unreachable or declared dead.`,
+          ]),
     ],
   };
 }

@@ -29,7 +29,9 @@ export const RESYNC_MESSAGES: OperationMessages<'resync'> = {
           : [`The log of ${member} shows no damaged database files. If LXD only needs to start, use restart.`]),
         ...(skipped.length === 0
           ? []
-          : [`${listTruncated(skipped)} ${inflect(skipped.length, 'is', 'are')} unreachable and left out.`]),
+          : [
+              `${listTruncated(skipped)} ${inflect(skipped.length, 'is', 'are')} left out, as unreachable or declared dead.`,
+            ]),
       ],
     };
   },

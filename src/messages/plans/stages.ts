@@ -50,7 +50,7 @@ export function formatStepTypeTitle(strategy: RunType, call: StepParams): string
     case 'replace-raft-log':
       return 'Replace the database with the copy';
     case 'defer-healing':
-      return 'Keep automatic healing from evacuating the survivors';
+      return 'Keep automatic healing from evacuating the returning members';
     case 'await-patch-consumed':
       return 'Wait for LXD to apply the patch';
     case 'remove-patch':

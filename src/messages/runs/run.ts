@@ -31,6 +31,8 @@ import { formatAutoStarted, formatVerificationFailure } from './verification.ts'
 import { formatRejection, formatStepSummary, formatStepNote } from './step.ts';
 import { isOperation } from '../../domain/enums/operation-names.ts';
 import { formatOperationCommand } from '../../domain/message-params/operations.ts';
+import { formatLeftChange } from './changes.ts';
+import { formatTransferLeftovers } from './transfer.ts';
 
 export function formatRunEvents(payload: readonly RunEvent[]): string {
   return payload
@@ -338,6 +340,8 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
       ? richText`${state} Return its instances with ${lxdCommand(`restore ${cluster} ${member}`)}.`
       : state;
   },
+  'copies-left': ({ run, members }) => formatTransferLeftovers(run, members),
+  'left-changed': formatLeftChange,
   'quorum-unfinished': formatUnfinishedRecovery,
   'noout-left': ({ member, osds }) =>
     `Ceph's noout flag is still set for ${member}. To clear it, run "sudo ceph osd unset-group noout ${osds.map((id) => `osd.${id}`).join(' ')}".`,

@@ -45,6 +45,8 @@ export function formatVerificationFailure(unmet: UnmetCheckParams): string {
       return `${member} is still running the LXD process from before the run.`;
     case 'no-live-read':
       return `The cluster database could not be read via ${member}.`;
+    case 'no-row':
+      return `The nodes table no longer has the row that ${member} had when the run started.`;
     case 'row-differs':
       return `The cluster database records ${unmet.recorded.extensions} API extensions and schema ${unmet.recorded.schema} for ${member} (expected ${unmet.planned.extensions} and schema ${unmet.planned.schema}).`;
     case 'count-differs':

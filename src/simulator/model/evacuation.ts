@@ -22,7 +22,10 @@ export function beginStateChange(
 ): MemberOperation {
   const { state } = world;
   const displaced = state.members
-    .filter((other) => other !== member)
+    .filter(
+      (other) =>
+        other !== member && listNodeRows(getGroup(state, member).database).some(({ name }) => name === other.name),
+    )
     .flatMap(({ instances }) => instances.filter(({ config }) => config?.[ORIGIN_KEY] === member.name));
   const pending = [...listRecordedInstances(member), ...(action === 'restore' ? displaced : [])].map(
     ({ name }) => name,
@@ -88,7 +91,15 @@ export function healMember(world: World, leader: SimulatedMember, member: Simula
     (one) => isOnline(one) && group.connected.includes(one.name) && !isEvacuated(group.database, one.name),
   );
   for (const instance of listRecordedInstances(member).filter((one) => getRootPool(one) !== 'local')) {
-    if (target === undefined || moveRecord(member, target, instance) !== null) return;
+    if (target === undefined) return;
+    if ((group.log.recovery ?? 0) < (state.recovery ?? 0)) {
+      // The old cluster changes only its own records.
+      const copy: Instance = { ...instance, pid: null, config: {}, isStray: true };
+      target.instances.push(copy);
+      startInstance(world, target, copy);
+      continue;
+    }
+    if (moveRecord(member, target, instance) !== null) return;
     instance.config = { [ORIGIN_KEY]: member.name, ...instance.config };
     if (instance.autostart) start(world, target, instance);
   }

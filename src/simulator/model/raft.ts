@@ -206,6 +206,7 @@ export function electLeader(world: World): void {
   for (const other of listGroups(state)) {
     other.connected = other.connected.filter((name) => !group.connected.includes(name));
   }
+  if ((log.recovery ?? 0) > (state.recovery ?? 0)) state.recovery = log.recovery ?? 0;
   if (state.leader === null) Object.assign(state, group);
   else state.splits = [...state.splits, group];
   updateLeader(world);

@@ -60,7 +60,7 @@ export function createGlobalDatabase(nodes: readonly SimulatedNodeRow[], schema:
     ...createResourceTables(nodes.map(({ id }) => id)),
     ...STORAGE_TABLES,
     storage_buckets: table(['id', 'name', 'storage_pool_id'], []),
-    instances_config: table(['id', 'key', 'value'], []),
+    instances_config: table(['id', 'instance_id', 'key', 'value'], []),
     profiles_config: table(['id', 'key', 'value'], []),
     nodes_roles: table(['node_id', 'role'], []),
   };

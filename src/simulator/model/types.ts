@@ -328,6 +328,8 @@ export interface SimulatedCluster extends RaftGroup {
   channelHead: string | null;
   /** The revision in each snap channel other than the tracked one. */
   channels?: Readonly<Record<string, string>>;
+  /** The newest forced recovery whose log has had a leader. The members' lists of instances are that database's. */
+  recovery?: number;
   /** The groups of any further leaders. */
   splits: readonly RaftGroup[];
   /** The open write transaction, if any. There can be only one at a time. */

@@ -74,7 +74,7 @@ function computeMemberStatus(world: World, row: SimulatedNodeRow, database: SqlD
   }
   if (row.state === 2) return { status: 'Evacuated', message: 'Unavailable due to maintenance' };
   const online = { status: 'Online', message: 'Fully operational' };
-  const owner = world.state.members.find((member) => member.address === row.address);
+  const owner = world.state.members.find((member) => member.address === row.address || member.name === row.name);
   const build = requireBuild(world.state, owner?.daemon?.revision ?? owner?.revision ?? '');
   if (!build.hasFix) return online;
   if (rows.some((other) => other.schema > row.schema || other.extensions > row.extensions)) {

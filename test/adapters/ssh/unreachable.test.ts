@@ -22,6 +22,7 @@ describeEachClient((harness) => {
       expect(outcome.kind === 'unreachable' && outcome.reason).toMatch(
         /refused: nothing is listening|Connection refused/,
       );
+      expect(outcome.sign).toBe('refused');
     });
 
     test('reports a member as unreachable after the connect timeout when it accepts the connection but never responds', async () => {
@@ -33,6 +34,17 @@ describeEachClient((harness) => {
       timers.elapse(3000);
       const outcome = await pending;
       expect(outcome.kind === 'unreachable' && outcome.reason).toMatch(/no response.*m1 .* within 3000 ms/);
+      expect(outcome.sign).toBeUndefined();
+    });
+
+    test('notes the host key of a member that closes the connection during the login, as one does that is booting', async () => {
+      const sockets = [];
+      const server = await harness.serve({
+        onSocket: (socket) => sockets.push(socket) > 0,
+        beforeLogin: async () => void sockets[0].destroy(),
+      });
+      const outcome = await harness.transport().exec(harness.world().target(server), request);
+      expect(outcome).toMatchObject({ kind: 'unreachable', sign: 'host-key' });
     });
 
     test('reports a timeout when the command timeout expires while connecting', async () => {
@@ -110,12 +122,15 @@ test('stops connecting immediately when the attempt is aborted', async () => {
   const stop = new AbortController();
   const pending = openSocket('127.0.0.1', await unusedPort(), stop.signal);
   stop.abort();
-  expect(await pending).toEqual({ ok: false, error: 'stopped' });
-  expect(await openSocket('127.0.0.1', await unusedPort(), stop.signal)).toEqual({ ok: false, error: 'stopped' });
+  expect(await pending).toEqual({ ok: false, error: { text: 'stopped', isRefused: false } });
+  expect(await openSocket('127.0.0.1', await unusedPort(), stop.signal)).toEqual({
+    ok: false,
+    error: { text: 'stopped', isRefused: false },
+  });
 });
 
 test('names a host that does not resolve', async () => {
   failNameResolution();
-  const error = 'cannot resolve hostname lxd1 (ENOTFOUND)';
+  const error = { text: 'cannot resolve hostname lxd1 (ENOTFOUND)', isRefused: false };
   expect(await openSocket('lxd1', 22, new AbortController().signal)).toEqual({ ok: false, error });
 });

@@ -138,7 +138,7 @@ test('posts each return of a dead member, even during a run', async () => {
     fixture.observation = withDeclared(observation, ['m2', 'm3'], { at: Number.MAX_SAFE_INTEGER });
     await fixture.probe();
   }
-  const alert = { finding: 'dead-member-running', text: expect.stringContaining('sudo snap stop --disable lxd') };
+  const alert = { finding: 'dead-member-running', text: expect.stringContaining('snap stop --disable lxd') };
   expect(await store.listTimeline({ kind: 'watch-said' })).toMatchObject([alert, alert]);
   expect(await store.listIncidents({})).toHaveLength(1);
 });

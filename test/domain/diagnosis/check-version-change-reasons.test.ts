@@ -296,6 +296,7 @@ describe('existing findings', () => {
       'raft-damaged',
       'raft-node-left-over',
       'recovery-tarball',
+      'recovery-unfinished',
       'refresh-in-progress',
       'schema-inconsistent',
       'units-missing',

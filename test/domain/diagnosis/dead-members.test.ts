@@ -4,6 +4,7 @@ import { reviewDeclarations } from '../../../src/domain/diagnosis/dead-declarati
 import { assessHealth, listStaleEntries } from '../../../src/domain/diagnosis/health.ts';
 import type { ClusterObservation, RaftNode } from '../../../src/domain/observation/observation.ts';
 import {
+  lockOutSpares,
   buildRaft,
   buildRecovered,
   buildSecondCluster,
@@ -14,6 +15,10 @@ import {
 import { diagnoseWithText } from '../../support/diagnosis.ts';
 import { buildObservation, NOW } from '../../support/observation.ts';
 import { RELEASES } from '../../support/releases.ts';
+import { planOperation } from '../../../src/domain/planner/plan-operation.ts';
+import { aPlanInput } from '../../support/planning.ts';
+import { STEP_TYPES } from '../../../src/lxd/steps/index.ts';
+import { NO_LEFTOVERS } from '../../support/member-facts.ts';
 
 const DEAD = ['m2', 'm3'];
 const REMOVED = { m2: null, m3: null };
@@ -69,11 +74,11 @@ describe('when a dead host is back', () => {
         severity: 'critical',
         members: ['m2'],
       });
-      expect(diagnosis.findings[0].next).toContain('sudo snap stop --disable lxd');
+      expect(diagnosis.findings[0].next).toContain('snap stop --disable lxd');
       expect(diagnosis.remediation[0]).toMatchObject({
         action: 'fence-member',
         isReady: true,
-        commands: [{ member: 'm2', run: { of: 'fence' } }],
+        commands: [{ member: 'm2', run: { of: 'fence', kills: daemon === 'waiting' } }],
       });
       expect(diagnosis.rows?.member).toBe('m1');
     },
@@ -87,6 +92,9 @@ describe('when a dead host is back', () => {
   test('instances that outlive a stopped LXD are critical too', () => {
     const m2 = { daemon: 'stopped', facts: { instances: { running: [{ pid: 7, name: 'web' }] } } } as const;
     expect(summarize(withDeclared(buildRecovered(m2), DEAD))[0]).toBe('critical dead-member-running m2');
+    expect(diagnoseWithText(withDeclared(buildRecovered(m2), DEAD)).remediation[0].commands).toEqual([
+      { member: 'm2', run: { of: 'fence', kills: false, reboots: true } },
+    ]);
   });
 
   test('a stopped LXD is disabled, never started', () => {
@@ -131,6 +139,62 @@ describe('a second cluster', () => {
   });
 });
 
+describe('after a quorum recovery', () => {
+  const listRefusals = (observation: ClusterObservation) =>
+    ['restart', 'resync'].map(
+      (name) => planOperation(aPlanInput(observation), { name, members: ['m1'], options: {} }, STEP_TYPES).kind,
+    );
+  const withSource = (m1: object, declaration: object): ClusterObservation =>
+    withDeclared(
+      buildObservation({ members: [{ name: 'm1', ...m1 }, { name: 'm2' }, { name: 'm3' }] }),
+      DEAD,
+      declaration,
+    );
+  const raft = lockOutSpares(buildRaft('voter', 'spare', 'spare'));
+
+  test('a survivor that the old majority has taken over stays critical, with the cure', () => {
+    const observation = withSource({}, {});
+    expect(listDeclared(observation)).toEqual(DEAD);
+    expect(diagnoseWithText(observation).findings[0]).toMatchObject({
+      kind: 'dead-member-running',
+      severity: 'critical',
+      next: expect.stringMatching(/Do not restart LXD on m1.*recover prod --dead m2,m3/),
+    });
+    expect(listSteps(observation)[0]).toBe('fence-member m2,m3');
+    expect(listRefusals(observation)).toEqual(['refusal', 'refusal']);
+  });
+
+  test('a stopped survivor is started only after the fence', () => {
+    const observation = withSource({ daemon: 'stopped', facts: { raft } }, {});
+    expect(diagnoseWithText(observation).remediation).toMatchObject([
+      { action: 'fence-member' },
+      { action: 'start-daemon', isReady: false },
+    ]);
+    expect(listRefusals(observation)).toEqual(['refusal', 'refusal']);
+  });
+
+  test('a rewrite that LXD has not used is undone, which ends the declaration', () => {
+    const leftovers = { ...NO_LEFTOVERS, patchGlobal: '-- lockstep lockout r4k2x9a source\n' };
+    const rewritten = withSource({ daemon: 'stopped', facts: { raft, leftovers } }, { unstartedSource: 'm1' });
+    expect([listSteps(rewritten)[0], ...listDeclared(rewritten)]).toEqual(['restore-backup m1', ...DEAD]);
+    expect(listRefusals(rewritten)).toEqual(['refusal', 'refusal']);
+    expect(listDeclared(withSource({ daemon: 'stopped' }, { unstartedSource: 'm1' }))).toEqual([]);
+  });
+
+  test('an installation without the record recognizes the lockout', () => {
+    const row = Object.fromEntries(raft.slice(1).map(({ name, address }) => [name, { ...LONG_SILENT, address }]));
+    const members = [
+      { name: 'm1', facts: { raft } },
+      { name: 'm2', daemon: 'waiting' },
+      { name: 'm3', ...SILENT },
+    ];
+    expect(summarize(buildObservation({ members, row }))).toEqual([
+      'critical dead-member-running m2',
+      'warning declared-dead m3',
+    ]);
+  });
+});
+
 describe('a stale entry', () => {
   const declare = (observation: ClusterObservation) => withDeclared(observation, DEAD, { isRemoved: true });
 
@@ -146,6 +210,20 @@ describe('a stale entry', () => {
     expect(summarize(observation)).toEqual(['warning stale-entry m2,m3']);
     expect(listStaleEntries(diagnosis)).toEqual(DEAD);
     expect(diagnosis.remediation.every(({ isOptional }) => isOptional)).toBe(true);
+  });
+
+  test.for([
+    [
+      'snap remove --purge lxd',
+      { unit: { activeState: 'inactive', subState: 'dead', unitFileState: 'disabled', restarts: 0, restartsLater: 0 } },
+    ],
+    ['snap install lxd --revision=', { install: 'absent', snap: null, unit: null, clockOffsetMs: null }],
+    ['lxc cluster add m2', { certificates: { cluster: null, server: null }, disk: null, raft: null }],
+  ] as const)('is led back into the cluster with "%s"', ([command, facts]) => {
+    const host = { daemon: 'stopped', facts: { ...STOPPED.facts, ...facts } };
+    expect(diagnoseWithText(declare(buildRecovered(host, host, REMOVED))).findings).toMatchObject([
+      { kind: 'stale-entry', next: expect.stringContaining(command) },
+    ]);
   });
 
   test('is recognized after a removal without Lockstep', () => {
@@ -212,8 +290,8 @@ describe('a declaration', () => {
     expect(second).toMatchObject({ member: 'm2', rowId: 2, isRemoved: true });
   });
 
-  test.for(['voter', 'stand-by'] as const)('ends once the cluster has taken the member back as a %s', (role) => {
-    expect(listDeclared(withDeclared(buildRejoined(role), ['m3']))).toEqual([]);
+  test.for(['voter', 'stand-by'] as const)('of a quorum recovery holds although the member is a %s again', (role) => {
+    expect(listDeclared(withDeclared(buildRejoined(role), ['m3']))).toEqual(['m3']);
   });
 
   test('holds for a spare after a quorum recovery, because it still has the old raft configuration', () => {
@@ -222,7 +300,9 @@ describe('a declaration', () => {
   });
 
   test('holds while its run is open', () => {
-    expect(listDeclared(withDeclared(buildRejoined('voter'), ['m3'], { isRunOpen: true }))).toEqual(['m3']);
+    expect(
+      listDeclared(withDeclared(buildRejoined('voter'), ['m3'], { isQuorumRecovery: false, isRunOpen: true })),
+    ).toEqual(['m3']);
   });
 
   test('holds while a survivor cannot be probed', () => {

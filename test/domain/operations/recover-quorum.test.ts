@@ -15,7 +15,7 @@ import type { Run } from '../../../src/domain/run/run.ts';
 import { listUnrevertedChanges } from '../../../src/domain/run/unreverted-changes.ts';
 import { createVerifyHistory, updateVerifyHistory } from '../../../src/domain/verification/index.ts';
 import { STEP_TYPES } from '../../../src/lxd/steps/index.ts';
-import { buildRaft, LONG_SILENT } from '../../support/dead-members.ts';
+import { lockOutSpares, buildCertificates, buildRaft, LONG_SILENT } from '../../support/dead-members.ts';
 import { NO_LEFTOVERS } from '../../support/member-facts.ts';
 import type { MemberSpec } from '../../support/observation-spec.ts';
 import { buildObservation, NOW, UNREACHABLE } from '../../support/observation.ts';
@@ -55,7 +55,15 @@ function buildInput(states: readonly State[], raft: readonly RaftNode[] = FIVE.s
       id === index + 1 ? [] : [{ address, name, result: states[id - 1]?.address ?? 'connected' }],
     );
     const connectivity = { ownAddress: 'present', peers } as const;
-    const facts = { raft, connectivity, nodes: null, clusterList: null, settings: null, ...state.facts };
+    const facts = {
+      raft,
+      connectivity,
+      certificates: buildCertificates(index + 1),
+      nodes: null,
+      clusterList: null,
+      settings: null,
+      ...state.facts,
+    };
     return { ...state, name: `m${index + 1}`, facts };
   });
   const raftLogs = states.flatMap(({ log = at(2, 100).log, reach }, index) =>
@@ -90,7 +98,6 @@ describe('the plan', () => {
       'stop-not-ready m3 if no-leader',
       'back-up m3',
       'rewrite-raft m3 if source-is-newest',
-      'defer-healing m3',
       'start m3 if still-dead',
       'await-ready m3',
     ]);
@@ -105,9 +112,24 @@ describe('the plan', () => {
       'publish-raft-log m5',
       'receive-file m1',
       'replace-raft-log m1 if still-dead',
-      'defer-healing m5',
-      'start m1 m5 if still-dead',
-      'await-ready m1 m5',
+      'start m5 if still-dead',
+      'await-ready m5',
+      'start m1 if still-dead',
+      'await-ready m1',
+    ]);
+  });
+
+  test('locks out all but the survivors wherever it changes a log, and names the source first', () => {
+    const calls = requirePlan(plan([at(2, 90), DEAD, DEAD, DEAD, at(2, 91)], 'm2,m3,m4')).stages.map(
+      ({ steps }) => steps[0].call,
+    );
+    const lockout = { rowIds: [5, 1], certificates: ['1'.repeat(64), '5'.repeat(64)], schema: 60 };
+    expect(calls.filter((call) => 'lockout' in call)).toMatchObject([
+      { kind: 'rewrite-raft', lockout },
+      { kind: 'replace-raft-log', lockout },
+    ]);
+    expect(listReasons(plan([DEAD, DEAD, withFacts({ certificates: undefined })], 'm1,m2'))).toEqual([
+      'quorum-identity-unread',
     ]);
   });
 
@@ -236,13 +258,16 @@ describe('verification', () => {
   const planned = requirePlan(plan([withFacts({ instances }), DEAD, DEAD], 'm2,m3'));
   const leader = { name: 'm1', url: null, status: 'Online', message: '', isLeader: true } as const;
 
-  function verify(facts: Partial<MemberFacts>, m2: State = DEAD): readonly string[] {
+  function verify(facts: Partial<MemberFacts>, m2: State = DEAD, port = 1): readonly string[] {
     const m1 = {
       name: 'm1',
-      facts: { raft: buildRaft('voter', 'spare', 'spare'), clusterList: [leader], instances, ...facts },
+      facts: { raft: lockOutSpares(buildRaft('voter', 'spare', 'spare')), clusterList: [leader], instances, ...facts },
     };
     const members = [m1, { name: 'm2', ...m2 }, { name: 'm3', ...DEAD }];
-    const observation = buildObservation({ members, row: { m2: LONG_SILENT, m3: LONG_SILENT } });
+    const observation = buildObservation({
+      members,
+      row: { m2: { ...LONG_SILENT, address: `10.0.0.2:${port}` }, m3: { ...LONG_SILENT, address: '10.0.0.3:1' } },
+    });
     const input = { observation, diagnosis: diagnose(observation, RELEASES), history: buildHealthyHistory() };
     return listUnmetConditions({ ...input, stepTypes: STEP_TYPES, plan: planned }).map(
       (unmet) => `${unmet.code === 'operation' ? unmet.says.of : unmet.code}${unmet.lasting ? '!' : ''}`,
@@ -262,6 +287,10 @@ describe('verification', () => {
     expect(verify({}, ALIVE)).toEqual(['quorum-host-answers!']);
   });
 
+  test('fails if the database has not committed the lockout', () => {
+    expect(verify({}, DEAD, 8443)).toEqual(['quorum-not-rejoined']);
+  });
+
   test('counts heartbeats from the first real one after one that was dated ahead', () => {
     const history = [NOW + 300_000, NOW, NOW + 10_000].reduce(
       (before, heartbeatMs) => {
@@ -275,12 +304,12 @@ describe('verification', () => {
 });
 
 test.each([
-  [0, []],
+  [0, [{ code: 'no-change-recorded' }]],
   [2, [{ phase: 'stop', stopped: ['m1', 'm5'], changed: [] }]],
   [3, [{ phase: 'rewrite', stopped: ['m1', 'm5'], changed: ['m5'] }]],
-  [7, [{ phase: 'rewrite', stopped: ['m1', 'm5'], changed: ['m5', 'm1'] }]],
-  [8, [{ phase: 'start', stopped: [] }]],
-  [9, []],
+  [6, [{ phase: 'rewrite', stopped: ['m1', 'm5'], changed: ['m5', 'm1'] }]],
+  [7, [{ phase: 'start', stopped: ['m1'] }]],
+  [10, [{ phase: 'start', stopped: [] }]],
 ])('an abort after %i stages reports the state of the survivors', (done, events) => {
   const planned = requirePlan(plan([at(2, 90), DEAD, DEAD, DEAD, at(2, 91)], 'm2,m3,m4'));
   const steps = planned.stages.flatMap((stage, index) =>

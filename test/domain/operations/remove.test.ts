@@ -285,7 +285,11 @@ describe('refusals', () => {
       'disk-low',
     ],
     ['a pending row', { observation: observe(SILENT, {}, { row: { m3: { state: 'pending' } } }) }, 'removal-pending'],
-    ['MicroCloud', { microcloud: 1 }, 'removal-microcloud'],
+    [
+      'an sshd that is booting',
+      { observation: observe({ reach: { ...SILENT.reach, sign: 'host-key' } }) },
+      'ssh-answers',
+    ],
     ['too many records', { entries: tooMany }, 'too-many-records'],
     ['only a plain probe', { input: { maintenance: undefined } }, 'removal-not-read'],
   ])('with %s', ([, state, reason]) => {
@@ -347,5 +351,49 @@ describe('an approved plan', () => {
     expect(verify({}, {})).toEqual(['still-listed m1', 'still-listed m2']);
     expect(verify({ raft: buildRaft('voter', 'voter', 'spare') })).toEqual(['still-listed m1', 'still-listed m2']);
     expect(verify({ instances: NO_INSTANCES })).toEqual(['rescued-not-running m1', 'instances-ended']);
+  });
+});
+
+describe('a rescue', () => {
+  const entries = instanceEntries(7, 'web');
+  const refusing: readonly State[] = [
+    { port: 'refused' },
+    { observation: observe({ reach: { ...SILENT.reach, sign: 'refused' } }) },
+  ];
+
+  test.for(refusing)('starts nothing while the host refuses connections (%#)', (state) => {
+    expect(findCalls(plan({ ...state, entries }), 'rescue-instances')).toMatchObject([
+      { instances: [7], start: [], host: 'rejecting' },
+    ]);
+    const { operation, stages } = requirePlan(plan({ entries }));
+    expect(checkStageGate(buildInput({ ...state, entries }), operation, stages[1].gate, 'm1')).toMatchObject([
+      { says: { of: 'removal-host-answers' } },
+    ]);
+  });
+
+  test('starts the instances of a fenced host', () => {
+    const state = { observation: observe(stopped('disabled')), port: 'refused', entries };
+    expect(findCalls(plan(state), 'rescue-instances')).toMatchObject([{ start: [7], host: 'fenced' }]);
+  });
+
+  test('on a MicroCloud comes before the command that deletes the records', () => {
+    const { stages, operation } = requirePlan(
+      plan({ microcloud: 1, entries: [...entries, ...instanceEntries(8, 'db', { driver: '' })] }),
+    );
+    expect(stages.map(({ steps }) => steps[0].call.kind)).toEqual(['dump-database', 'rescue-instances']);
+    expect(getOperationMessages(operation).result(operation, [])).toMatch(
+      /web.*sudo microcloud remove m3 --force.*records of 1 instance/,
+    );
+  });
+});
+
+test.for<readonly [string, State]>([
+  ['the leader is gone', { observation: observe(stopped('disabled'), { facts: { nodes: null } }) }],
+  ['heartbeats have stalled', { members: ['m1', 'm2', 'm3'].map((name) => memberEntry(name, { ageS: 40 })) }],
+])('admission waits if %s for a moment, also beside a fenced member', ([, hiccup]) => {
+  const fenced = { observation: observe(stopped('disabled')), port: 'refused' };
+  expect(revalidatePlan(requirePlan(plan(fenced)), buildInput({ ...fenced, ...hiccup }), STEP_TYPES)).toMatchObject({
+    kind: 'changed',
+    mayBeTransient: true,
   });
 });

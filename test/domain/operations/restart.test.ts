@@ -279,3 +279,27 @@ describe('the operation that recover plans', () => {
     expect(find(observe([ONLINE, ONLINE, ONLINE]))).toBeNull();
   });
 });
+
+describe('a cluster that is down', () => {
+  const planStart = (facts: Partial<MemberFacts>) =>
+    requirePlan(
+      planOperation(
+        aPlanInput(observe([1, 2, 3].map(() => ({ ...STOPPED, build: '5.21.3', facts })))),
+        request(),
+        STEP_TYPES,
+      ),
+    );
+
+  test('is verified by the live rows, because a dump can predate a member that has joined again', () => {
+    expect(planStart({}).baseline.targets.map(({ rowId }) => rowId)).toEqual([0, 0, 0]);
+  });
+
+  test.for([{ healingThresholdS: 60 }, { healingThresholdS: null }, null])(
+    'is kept from healing, even if a dump has the settings %j',
+    (settings) => {
+      expect(planStart({ settings }).stages[0].steps.map(({ call }) => call.kind)).toEqual(
+        Array(3).fill('defer-healing'),
+      );
+    },
+  );
+});

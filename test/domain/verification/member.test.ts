@@ -53,7 +53,9 @@ describe('member verification', () => {
       expected,
     );
     const rows = nodes.rows.filter(({ id }) => id !== 2);
-    expect(listUnmetConditions({ end: onM2({ nodes: { ...nodes, rows } }) })).toEqual(expected);
+    expect(listUnmetConditions({ end: onM2({ nodes: { ...nodes, rows } }) })).toEqual([
+      expect.stringMatching(/^no-row m2: /),
+    ]);
   });
 
   test.each([

@@ -51,6 +51,7 @@ describe('downtime', () => {
       'mixed-binaries',
       'peer-unreachable',
       'quorum-lost',
+      'recovery-unfinished',
       'schema-inconsistent',
       'schema-newer',
       'self-healing-version',

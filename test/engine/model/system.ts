@@ -4,23 +4,15 @@
  * the clock persist.
  */
 import { createFakeLocks, type FakeLocks } from '../../support/fake-locks.ts';
-import { COMMANDS } from '../../../commands/index.ts';
-import type { AppDeps } from '../../../src/app/context/deps.ts';
-import { createInbound, type HandleInbound } from '../../../src/app/inbound/inbound.ts';
+import type { HandleInbound } from '../../../src/app/inbound/inbound.ts';
 import { buildRunActions } from '../../../src/app/run/run-actions.ts';
 import type { ClusterConfig } from '../../../src/domain/observation/cluster-config.ts';
 import type { Run } from '../../../src/domain/run/run.ts';
-import type { RunnerDeps } from '../../../src/engine/deps.ts';
 import { createFailpoints, FAILPOINTS } from '../../../src/engine/failpoints.ts';
-import { createOutbox, type Outbox } from '../../../src/outbox/outbox.ts';
-import { checkApprovals } from '../../../src/app/run/approvers.ts';
-import { createCardRenderer } from '../../../src/app/run/render-card.ts';
-import { createRunner, type Runner } from '../../../src/engine/runner.ts';
 import type { ChatPort } from '../../../src/ports/chat.ts';
 import type { Store } from '../../../src/ports/store.ts';
 import type { Clock, Timers } from '../../../src/ports/system.ts';
 import { aPerson } from '../../support/cluster.ts';
-import { SILENT_LOG } from '../../support/silent-log.ts';
 import { createFakeCluster, type FakeCluster } from '../../support/fake-cluster.ts';
 import { makeKillable } from '../../support/killable-port.ts';
 import { NOW } from '../../support/observation.ts';
@@ -32,8 +24,7 @@ import { createRecordingStore } from './recording-store.ts';
 import { stopRestoredRuns } from '../../../src/app/run/stop-restored-runs.ts';
 import type { LeaseClient } from '../../../src/engine/lease/client.ts';
 import type { Disk } from './disks.ts';
-
-const KEY = 'test key';
+import { composeProcess, type Process, TOKEN_KEY } from './process.ts';
 
 export interface System {
   readonly events: Event[];
@@ -71,14 +62,6 @@ export interface System {
   /** Opens gates until no caller is blocked. Throws if the system does not settle. */
   settle(): Promise<void>;
   close(): Promise<void>;
-}
-
-interface Process {
-  readonly runner: Runner;
-  readonly handle: HandleInbound;
-  readonly outbox: Outbox;
-  readonly store: Store;
-  readonly life: { isOver: boolean };
 }
 
 export interface SystemOptions {
@@ -122,10 +105,6 @@ export async function createSystem({ disk: firstDisk, cluster, prepare }: System
   const markers = createFakeLocks(membersClock);
   const chatState = { isDown: false };
   const outboxTimers = createManualTimers();
-  const log = {
-    ...SILENT_LOG,
-    error: (_message: string, _fields: unknown, cause?: unknown) => void errors.push(cause),
-  };
   const nextId = (): string => String((ids += 1));
 
   async function advance(ms: number): Promise<void> {
@@ -187,73 +166,42 @@ export async function createSystem({ disk: firstDisk, cluster, prepare }: System
     };
   }
 
-  function startProcess(): Process {
+  function startProcess(): Process & { readonly life: { isOver: boolean } } {
     const life = { isOver: false };
     const store = makeKillable(createRecordingStore(disk.store, events, states), life);
     const failpoints = createFailpoints();
     for (const point of FAILPOINTS) failpoints.arm(point, () => gates.wait(point));
     const memberDeps = { members, store: disk.store, gates, events, markers, now: () => now };
-    const findCluster: RunnerDeps['findCluster'] = (name) => clusters.find((one) => one.name === name);
-    const chats = new Map([['console', chat] as const]);
-    const present = createCardRenderer({ store, clock, clusters, tokenKey: KEY });
-    const outbox = createOutbox({ store, chats, present, clock, timers: outboxTimers, log });
-    const runner = createRunner({
-      store,
-      transport: makeKillable(createGatedTransport(memberDeps), life),
-      prober: makeKillable(createGatedProber(memberDeps, clock), life),
-      catalog: members.cluster.catalogue,
-      leaseClient: makeKillable(createOwnLeaseClient(), life),
-      releases: RELEASES,
-      findCluster,
-      clock,
-      timers,
-      log,
-      codeVersion: version,
-      failpoints,
-      checkApprovals: (run, scope) => checkApprovals({ store, clusters, chats, clock }, run, scope),
-      onChange: () => outbox.kick(),
-      notify: () => undefined,
-      onOrphaned: () => undefined,
-    });
-    const deps: AppDeps = {
-      clusters,
-      releases: RELEASES,
-      store,
-      clock,
-      timers: {
-        sleep: async (_ms, signal) =>
-          signal === undefined
-            ? 'elapsed'
-            : new Promise((resolve) => signal.addEventListener('abort', () => resolve('aborted'))),
+    const composed = composeProcess({
+      shared: { store, clock, clusters, releases: RELEASES, codeVersion: version },
+      engine: {
+        transport: makeKillable(createGatedTransport(memberDeps), life),
+        prober: makeKillable(createGatedProber(memberDeps, clock), life),
+        catalog: members.cluster.catalogue,
+        leaseClient: makeKillable(createOwnLeaseClient(), life),
+        timers,
+        failpoints,
       },
-      ids: {
-        runId: () => `r${nextId().padStart(6, '0')}`,
-        incidentId: () => 'i000000',
-        token: nextId,
-        messageId: nextId,
-      },
-      log,
-      prober: {
-        async probe() {
-          events.push(buildProbeEvent(members.cluster, 'recover'));
-          return members.cluster.observe();
+      app: {
+        timers: {
+          sleep: async (_ms, signal) =>
+            signal === undefined
+              ? 'elapsed'
+              : new Promise((resolve) => signal.addEventListener('abort', () => resolve('aborted'))),
+        },
+        prober: {
+          async probe() {
+            events.push(buildProbeEvent(members.cluster, 'recover'));
+            return members.cluster.observe();
+          },
         },
       },
-      runs: {
-        begin: (run) => void runner.start(run).catch((cause: unknown) => errors.push(cause)),
-        release: (run) => void runner.release(run).catch(() => undefined),
-        settled: (run) => runner.settled(run),
-        resume: (request) => runner.resume(request),
-      },
-      outbox,
-      chats,
-      tokenKey: KEY,
-      codeVersion: version,
-      localChecks: async () => [],
-      docs: [],
-      helpNotes: [],
-    };
-    return { runner, handle: createInbound(deps, COMMANDS), outbox, store: disk.store, life };
+      chat,
+      outboxTimers,
+      nextId,
+      errors,
+    });
+    return { ...composed, life };
   }
 
   const chat: ChatPort = {
@@ -346,7 +294,7 @@ export async function createSystem({ disk: firstDisk, cluster, prepare }: System
       await Promise.all(lines.map((text) => inbound(person, { kind: 'line', text })));
     },
     press: (person, token, text) => inbound(person, { kind: 'press', token, text: text ?? null }),
-    buttons: (run) => buildRunActions(KEY, run),
+    buttons: (run) => buildRunActions(TOKEN_KEY, run),
     newest: async () => (await disk.store.listRuns({ limit: 1 }))[0] ?? null,
     crash: (codeVersion) => replaceProcess(codeVersion),
     async restart(codeVersion) {

@@ -8,6 +8,7 @@ import { OPENSSH_ERRORS } from '../../../messages/ssh/openssh.ts';
 import { authFailed, type ConnectFailure, hostKeyRefused, unreachable } from '../connect-failure.ts';
 import { formatErrorMessage } from '../error-text.ts';
 import { NOT_INSTALLED_CODE } from './process.ts';
+import type { SshSign } from '../../../domain/observation/observation.ts';
 
 export interface FailedAttempt {
   readonly log: readonly string[];
@@ -60,7 +61,15 @@ export function explainFailure({ log, exitCode, label }: FailedAttempt): Connect
   const name = host?.isJumpHost === true ? OPENSSH_ERRORS.jumpHost(host.address) : label;
   const failure =
     host === null || host.isLoggedIn ? null : (explainHostKey(host, name) ?? explainLogin(host, name, log));
-  return failure ?? unreachable(OPENSSH_ERRORS.failed(label, listErrors(host?.log ?? log)));
+  return failure ?? unreachable(OPENSSH_ERRORS.failed(label, listErrors(host?.log ?? log)), findSign(log, host));
+}
+
+/** While a host boots, sshd proves its key and then closes the connection. */
+function findSign(log: readonly string[], host: LastHost | null): SshSign | null {
+  if (host?.isJumpHost === false) return host.isVerified ? 'host-key' : null;
+  const isDirect = findMatch(log, STARTING_JUMP) === null;
+  const refusal = isDirect ? /^ssh: connect to host .*: Connection refused/ : /open failed: .*Connection refused/;
+  return findMatch(log, refusal) === null ? null : 'refused';
 }
 
 function explainHostKey({ log, isVerified, fingerprint }: LastHost, label: string): ConnectFailure | null {
@@ -104,7 +113,7 @@ export function explainTimeout(log: readonly string[], label: string, timeoutMs:
   const hasJumpHost = findMatch(log, STARTING_JUMP) !== null;
   const isAtJumpHost = hasJumpHost && (host === null || (host.isJumpHost && !host.isLoggedIn));
   const message = SSH_CONNECT_ERRORS.noAnswer(isAtJumpHost ? OPENSSH_ERRORS.jumpHostOf(label) : label);
-  return unreachable(SSH_CONNECT_ERRORS.withTimeout(message, timeoutMs));
+  return unreachable(SSH_CONNECT_ERRORS.withTimeout(message, timeoutMs), findSign(log, host));
 }
 
 /** Returns why an established connection has ended. */

@@ -13,10 +13,11 @@ import type { Reason } from '../../strategies/shared/reasons.ts';
 import type { UnmetCondition, VerificationInput } from '../../verification/index.ts';
 import type { OperationRules } from '../operation.ts';
 import { buildStartTargets, verifyDaemons } from '../restart/index.ts';
-import { hasDatabase, readsDatabase } from '../restart/selection.ts';
 import { checkCertificateGate, findCertificateBlockers } from './guards.ts';
 import { findNewCertificate, type Renewal, selectRenewal } from './selection.ts';
 import { buildCertificateStages } from './stages.ts';
+import { formMajority } from '../../cluster/raft.ts';
+import { readsDatabase, hasDatabase } from '../../cluster/history.ts';
 
 export const renewCertificate: OperationRules<'renew-certificate'> = {
   findBlockers: findCertificateBlockers,
@@ -76,9 +77,7 @@ function buildDetails(context: PlannerContext, request: OperationRequest): Certi
 function predictOutage(context: PlannerContext, restarted: readonly ReachedMember[]): CertificateDetails['outage'] {
   if (!hasDatabase(context)) return 'already-down';
   const remaining = context.reached.filter((one) => readsDatabase(one) && !restarted.includes(one));
-  const voters = remaining[0]?.facts.raft?.filter(({ role }) => role === 'voter') ?? [];
-  const online = voters.filter(({ address }) => remaining.some(({ facts }) => facts.clusterAddress === address));
-  return online.length > voters.length / 2 ? 'none' : 'brief';
+  return formMajority(remaining) ? 'none' : 'brief';
 }
 
 /** Each member must have the source's certificate on disk and in its daemon, and it must be the planned or a new one. */

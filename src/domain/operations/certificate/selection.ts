@@ -11,7 +11,7 @@ import {
   type ReachedMember,
   selectApprovedOrFirst,
 } from '../../strategies/shared/planner-context.ts';
-import { hasDatabase, readsDatabase } from '../restart/selection.ts';
+import { readsDatabase, hasDatabase } from '../../cluster/history.ts';
 
 type Members = readonly ReachedMember[];
 

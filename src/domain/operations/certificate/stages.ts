@@ -11,6 +11,7 @@ import {
   type StageDraft,
 } from '../../strategies/shared/stage-drafts.ts';
 import { findNewCertificate, type Renewal } from './selection.ts';
+import { buildHealingDeferral } from '../../strategies/shared/healing.ts';
 
 const GATE_WAIT_S = 30;
 /** How long an online daemon gets to exit before it is killed. Without its peers, it may never finish shutting down. */
@@ -34,7 +35,11 @@ export function buildCertificateStages(context: PlannerContext, renewal: Renewal
     { members, paramsFor: replace('prepare-certificate') },
     ...(method === 'api'
       ? [buildGatedStage([source], 'ok-to-update', replace('update-certificate'))]
-      : [buildGatedStage(members, 'ok-to-install', replace('install-certificate')), ...buildRestart(run, members)]),
+      : [
+          buildGatedStage(members, 'ok-to-install', replace('install-certificate')),
+          buildHealingDeferral(context, members),
+          ...buildRestart(run, members),
+        ]),
     { members, paramsFor: () => ({ kind: 'await-certificate', run, waitS: RECONNECT_WAIT_S }) },
     buildConnectionCheck(renewal),
   ];

@@ -10,17 +10,10 @@ import { guardHosts } from '../../strategies/shared/guard-members.ts';
 import { isSameBinary, type PlannerContext, type ReachedMember } from '../../strategies/shared/planner-context.ts';
 import { type Reason, refuseIf, refuseMembersIf } from '../../strategies/shared/reasons.ts';
 import { guardStart } from '../restart/guards.ts';
-import { readsDatabase } from '../restart/selection.ts';
-import {
-  findOwnRaftNode,
-  findRaftLog,
-  findSource,
-  isRaftNodeOf,
-  isRewritten,
-  listLogHolders,
-  listNewest,
-  selectSurvivors,
-} from './survivors.ts';
+import { findRaftLog, findSource, listLogHolders, listNewest, selectSurvivors } from './survivors.ts';
+import { isDeclaredDead, listLiving, readsAnyDatabase, isRewritten } from '../../cluster/history.ts';
+import { findVoters, getAddressHost, selectVoters, isRaftEntryOf, findRaftEntry } from '../../cluster/raft.ts';
+import { selectFence } from '../../diagnosis/fence.ts';
 
 type Dead = readonly MemberName[];
 
@@ -30,6 +23,12 @@ const LISTENING: ReadonlySet<ConnectionResult> = new Set(['connected', 'no-hands
 export function findQuorumBlockers(context: PlannerContext, { members: dead }: OperationRequest): readonly Reason[] {
   const survivors = selectSurvivors(context, dead);
   return findFirstReasons(
+    // A database that the dead members serve is no reason against the recovery. That they are running is.
+    () =>
+      guardDead(
+        context,
+        memberNames(context.members.filter(isDeclaredDead)).filter((one) => dead.includes(one)),
+      ),
     () => guardLeaderless(survivors),
     () => guardSurvivingHosts(survivors),
     () => guardRaftNodes(context, survivors),
@@ -70,7 +69,7 @@ function findFirstReasons(...guards: readonly (() => readonly Reason[])[]): read
 }
 
 function guardLeaderless({ reached }: PlannerContext): readonly Reason[] {
-  return refuseMembersIf(reached, readsDatabase, 'quorum-not-lost', (members) => ({
+  return refuseMembersIf(reached, readsAnyDatabase, 'quorum-not-lost', (members) => ({
     of: 'quorum-has-leader',
     members,
   }));
@@ -90,13 +89,13 @@ function guardRaftNodes({ members: configured }: PlannerContext, { reached }: Pl
   const original = reached.filter((member) => !isRewritten(member));
   const tables = new Set(original.map(({ facts }) => formatRaftNodes(facts.raft ?? [])));
   const unconfigured = (original[0]?.facts.raft ?? [])
-    .filter((node) => !configured.some((member) => isRaftNodeOf(member, node) || node.name === member.member))
+    .filter((node) => !configured.some((member) => isRaftEntryOf(member, node) || node.name === member.member))
     .map(({ name, address }) => toSingleLine(name || address));
   return findFirstReasons(
     () =>
       refuseMembersIf(
         reached,
-        (member) => findOwnRaftNode(member) === null,
+        (member) => findRaftEntry(member) === null,
         'probe-incomplete',
         (members) => ({ of: 'quorum-raft-nodes-unread', members }),
       ),
@@ -109,8 +108,9 @@ function guardRaftNodes({ members: configured }: PlannerContext, { reached }: Pl
   );
 }
 
+/** Names are left out, because members learn them only from heartbeats. */
 function formatRaftNodes(nodes: readonly RaftNode[]): string {
-  return JSON.stringify(nodes.toSorted((a, b) => a.id - b.id).map(({ id, name, address }) => [id, name, address]));
+  return JSON.stringify(nodes.toSorted((a, b) => a.id - b.id).map(({ id, address }) => [id, getAddressHost(address)]));
 }
 
 /**
@@ -120,16 +120,16 @@ function formatRaftNodes(nodes: readonly RaftNode[]): string {
 function guardMajority(context: PlannerContext, survivors: PlannerContext): readonly Reason[] {
   if (survivors.reached.some(isRewritten)) return [];
   const informed = findSource(survivors) ?? listLogHolders(survivors)[0] ?? survivors.reached[0];
-  const voters = informed?.facts.raft?.filter(({ role }) => role === 'voter') ?? [];
+  const voters = findVoters(informed === undefined ? [] : [informed], context.members.length);
   const isUsable = (name: MemberName): boolean =>
     memberNames(survivors.reached).includes(name) || guardSilence(listObserved(context), [name]).length > 0;
-  const usable = context.reached.filter(({ member }) => isUsable(member));
-  const reachable = usable.filter((member) => voters.some((node) => isRaftNodeOf(member, node)));
+  const usable = listLiving(context.reached).filter(({ member }) => isUsable(member));
+  const reachable = selectVoters(voters, usable);
   const stopped = reachable.filter(({ phase }) => phase === 'stopped');
-  return refuseIf(reachable.length > voters.length / 2, 'quorum-not-lost', {
+  return refuseIf(reachable.length >= voters.needed, 'quorum-not-lost', {
     of: 'quorum-restart-suffices',
     reachable: memberNames(reachable),
-    voters: voters.length,
+    voters: voters.total,
     restart: memberNames(stopped.length > 0 ? stopped : usable),
   });
 }
@@ -154,7 +154,12 @@ export function guardSilence(members: readonly MemberObservation[], names: Dead)
     const life = names.includes(member) ? findHostLife(observed) : null;
     return life === null
       ? []
-      : [{ code: 'member-not-dead', says: { of: 'quorum-host-answers', member, sign: life.kind } }];
+      : [
+          {
+            code: 'member-not-dead',
+            says: { of: 'quorum-host-answers', member, sign: life.kind, fence: selectFence(observed) },
+          },
+        ];
   });
 }
 
@@ -208,6 +213,13 @@ function guardSurvivors(survivors: PlannerContext): readonly Reason[] {
       'stop-unsafe',
       (names) => ({ of: 'stop-ends-lxcfs', members: names }),
     ),
+    ...refuseMembersIf(
+      reached,
+      ({ facts, installed }) =>
+        facts.certificates?.serverFingerprint === undefined || (installed?.schema ?? null) === null,
+      'probe-incomplete',
+      (names) => ({ of: 'quorum-identity-unread', members: names }),
+    ),
     ...guardDisk(survivors),
     ...refuseMembersIf(
       reached,
@@ -220,15 +232,21 @@ function guardSurvivors(survivors: PlannerContext): readonly Reason[] {
 
 /** The new leader adds each member under the ID of its row, which must be the raft ID with which it starts. */
 function hasOtherRowId(member: ReachedMember): boolean {
-  return member.row !== null && member.row.id !== findOwnRaftNode(member)?.id;
+  return member.row !== null && member.row.id !== findRaftEntry(member)?.id;
 }
 
 /** A damaged log may be the newest one, so it cannot simply be overwritten. */
 function guardDamage(survivors: PlannerContext): readonly Reason[] {
   return listLogHolders(survivors).flatMap(({ member }): readonly Reason[] => {
     const log = findRaftLog(survivors, member);
-    if (log?.kind !== 'damaged') return [];
-    return [{ code: 'raft-damaged', says: { of: 'quorum-log-damaged', member, file: log.file, damage: log.damage } }];
+    const observed = survivors.input.observation.members.find((one) => one.member === member);
+    if (log?.kind !== 'damaged' || observed === undefined) return [];
+    return [
+      {
+        code: 'raft-damaged',
+        says: { of: 'quorum-log-damaged', member, file: log.file, damage: log.damage, fence: selectFence(observed) },
+      },
+    ];
   });
 }
 

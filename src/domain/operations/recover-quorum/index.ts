@@ -1,7 +1,8 @@
 /**
  * The operation `recover-quorum` brings a cluster back after a majority of its voters has died for good. The survivor
  * with the newest raft log becomes the only voter, and the other survivors get a copy of that log. LXD then adds them to
- * the raft configuration again. The procedure is the same for every LXD release and any number of survivors.
+ * the raft configuration again. The dead members are locked out in both directions: see `lib/lockout.sh` of the member
+ * program. The procedure is the same for every LXD release and any number of survivors.
  */
 import { memberNames } from '../../diagnosis/rule-helpers.ts';
 import type { FindingRemediation } from '../../finding/finding.ts';
@@ -24,7 +25,9 @@ import type { UnmetCondition, VerificationInput } from '../../verification/index
 import type { OperationRules } from '../operation.ts';
 import { buildStartTargets, verifyDaemons } from '../restart/index.ts';
 import { checkQuorumGate, findQuorumBlockers, guardSilence } from './guards.ts';
-import { findOwnRaftNode, findPosition, findSource, selectSurvivors } from './survivors.ts';
+import { findPosition, findSource, selectSurvivors } from './survivors.ts';
+import { isLockedOut, findRaftEntry } from '../../cluster/raft.ts';
+import type { Lockout } from '../../enums/step-kinds.ts';
 
 /** Long enough to repeat a probe that timed out on a busy survivor. Nothing else that closes a gate passes by itself. */
 const GATE_WAIT_S = 15;
@@ -76,18 +79,24 @@ function buildStages(survivors: PlannerContext): readonly StageDraft[] {
   const all = survivors.reached;
   const source = requireSource(survivors);
   const others = all.filter((member) => member !== source);
-  const rowIds = all.flatMap((member) => findOwnRaftNode(member)?.id ?? []);
+  const lockout: Lockout = {
+    rowIds: [source, ...others].flatMap((member) => findRaftEntry(member)?.id ?? []),
+    certificates: all.flatMap(({ facts }) => facts.certificates?.serverFingerprint ?? []),
+    schema: source.installed?.schema ?? 0,
+  };
   const gate = (check: string): StageGate => ({ check, member: source.member, waitS: GATE_WAIT_S });
   return [
     { members: all, paramsFor: () => ({ kind: 'stop-not-ready', isLeaderless: true }), gate: gate('no-leader') },
     buildBackupStage(survivors, run, true),
-    { members: [source], paramsFor: () => ({ kind: 'rewrite-raft', run }), gate: gate('source-is-newest') },
+    { members: [source], paramsFor: () => ({ kind: 'rewrite-raft', run, lockout }), gate: gate('source-is-newest') },
     { members: others.length === 0 ? [] : [source], paramsFor: () => ({ kind: 'publish-raft-log', run }) },
     { members: others, paramsFor: () => ({ kind: 'receive-file', run, file: 'database', from: source.member }) },
-    { members: others, paramsFor: () => ({ kind: 'replace-raft-log', run }), gate: gate('still-dead') },
-    { members: [source], paramsFor: () => ({ kind: 'defer-healing', run, rowIds }) },
-    { members: all, paramsFor: () => ({ kind: 'start' }), gate: gate('still-dead') },
-    buildAwaitReadyStage(all, READY_AFTER_START_TIMEOUT_S),
+    { members: others, paramsFor: () => ({ kind: 'replace-raft-log', run, lockout }), gate: gate('still-dead') },
+    // The source applies the lockout when it starts. A survivor that started sooner would load the old trust store.
+    ...[[source], others].flatMap((members): readonly StageDraft[] => [
+      { members, paramsFor: () => ({ kind: 'start' }), gate: gate('still-dead') },
+      buildAwaitReadyStage(members, READY_AFTER_START_TIMEOUT_S),
+    ]),
   ];
 }
 
@@ -116,8 +125,8 @@ function verify(
 }
 
 /**
- * Every survivor must list every survivor as a raft member, and all others only as spares. For one heartbeat after the
- * start, they list only the source, and a survivor that restarted then would not join the database.
+ * Every survivor must list every survivor as a raft member, and all others only as spares that are locked out. The
+ * nodes table shows that the lockout was committed, including the change to the trust store.
  */
 function checkRaftNodes(survivors: readonly MemberObservation[]): readonly UnmetCondition[] {
   const addresses = survivors.map(({ facts }) => facts?.clusterAddress ?? null);
@@ -125,7 +134,8 @@ function checkRaftNodes(survivors: readonly MemberObservation[]): readonly Unmet
     const nodes = facts?.raft ?? [];
     const isMet =
       addresses.every((address) => nodes.some((node) => node.address === address)) &&
-      nodes.every(({ address, role }) => role === 'spare' || addresses.includes(address));
+      nodes.every(({ address, role }) => role === 'spare' || addresses.includes(address)) &&
+      [...nodes, ...(facts?.nodes?.rows ?? [])].every((one) => isLockedOut(one) || addresses.includes(one.address));
     return isMet ? [] : [{ code: 'operation', member, says: { of: 'quorum-not-rejoined', member }, lasting: false }];
   });
 }

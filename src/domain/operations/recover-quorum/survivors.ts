@@ -1,7 +1,7 @@
 /** Separates the survivors from the members that were named as dead, and selects the survivor with the newest log. */
 import type { MemberName } from '../../common/ids.ts';
 import { runDiagnosisRules } from '../../diagnosis/index.ts';
-import type { MemberObservation, RaftNode } from '../../observation/observation.ts';
+import type { MemberObservation } from '../../observation/observation.ts';
 import { compareRaftPositions, type RaftLog, type RaftPosition } from '../../observation/raft-log.ts';
 import {
   buildPlannerContext,
@@ -9,6 +9,8 @@ import {
   type ReachedMember,
   selectApprovedOrFirst,
 } from '../../strategies/shared/planner-context.ts';
+import { findRaftEntry } from '../../cluster/raft.ts';
+import { isRewritten } from '../../cluster/history.ts';
 
 /** Returns a context with only the survivors. What a fenced host still reports has no bearing on its findings. */
 export function selectSurvivors(context: PlannerContext, dead: readonly MemberName[]): PlannerContext {
@@ -26,26 +28,14 @@ function silenceMembers({ input }: PlannerContext, names: readonly MemberName[])
   return buildPlannerContext({ ...input, observation, diagnosis: runDiagnosisRules(observation, input.releases) });
 }
 
-/** A member that does not report its address is matched by name. */
-export function isRaftNodeOf({ member, facts, row }: PlannerContext['members'][number], node: RaftNode): boolean {
-  const own = facts?.clusterAddress ?? null;
-  if (own !== null) return node.address === own;
-  return node.name === member || (!node.name && node.address === row?.address);
-}
-
-/** Returns the member's entry in its own `raft_nodes`. */
-export function findOwnRaftNode(member: ReachedMember): RaftNode | null {
-  return member.facts.raft?.find((node) => isRaftNodeOf(member, node)) ?? null;
-}
-
-/** Whether an earlier recovery has already made this member the only one in its raft configuration. */
-export function isRewritten({ facts }: ReachedMember): boolean {
-  return facts.raft?.length === 1;
-}
-
-/** Lists the voters and stand-bys. A spare receives no entries, so its log is old or empty. */
+/**
+ * Lists the voters and stand-bys. A spare receives no entries, so its log is old or empty. Terms and indexes compare only
+ * within one history, so once an earlier recovery's log has been in use, the logs from before it do not count.
+ */
 export function listLogHolders({ reached }: PlannerContext): readonly ReachedMember[] {
-  return reached.filter((member) => ['voter', 'stand-by'].includes(findOwnRaftNode(member)?.role ?? ''));
+  const holders = reached.filter((member) => ['voter', 'stand-by'].includes(findRaftEntry(member)?.role ?? ''));
+  const current = holders.filter(({ history }) => history === 'current');
+  return current.length === 0 || current.some(isRewritten) ? holders : current;
 }
 
 export function findRaftLog({ input }: PlannerContext, member: MemberName): RaftLog | null {
@@ -68,7 +58,7 @@ export function listNewest(survivors: PlannerContext): readonly ReachedMember[] 
     .map(({ member }) => member);
 }
 
-/** A member that was rewritten before has to stay the source, because it no longer knows the others' addresses. */
+/** A member that was rewritten before has to stay the source of the next attempt. */
 export function findSource(survivors: PlannerContext): ReachedMember | null {
   const newest = listNewest(survivors);
   return newest.find(isRewritten) ?? selectApprovedOrFirst(survivors, 'rewrite-raft', newest);

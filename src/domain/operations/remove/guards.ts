@@ -8,6 +8,8 @@ import { guardAddresses, guardCertificates, guardHosts } from '../../strategies/
 import type { PlannerContext, ReachedMember } from '../../strategies/shared/planner-context.ts';
 import { type Reason, refuseIf } from '../../strategies/shared/reasons.ts';
 import { findRemovalFacts, type RemovalSubject } from './subject.ts';
+import { readsDatabase } from '../../cluster/history.ts';
+import { selectFence } from '../../diagnosis/fence.ts';
 
 /** Returns the context in which only the survivors are configured. Other members may be dead as well. */
 export function toSurvivorContext(context: PlannerContext, survivors: readonly ReachedMember[]): PlannerContext {
@@ -29,10 +31,15 @@ export function guardSurvivors(context: PlannerContext, { member, survivors }: R
 export function guardDead(context: PlannerContext, subject: RemovalSubject): readonly Reason[] {
   const { member, row, hosts } = subject;
   const own = context.reached.find((one) => one.member === member);
-  if (row !== null && own?.phase === 'serving' && own.facts.nodes?.source === 'live' && own.facts.clustered === true) {
+  if (row !== null && own !== undefined && readsDatabase(own) && own.facts.clustered === true) {
     return [toLifeReason(member, { kind: 'online' })];
   }
-  const signs = hosts.flatMap((host) => findHostLife(host) ?? []).map((sign) => toLifeReason(member, sign));
+  const signs = hosts.flatMap((host): readonly Reason[] => {
+    const sign = findHostLife(host);
+    return sign === null
+      ? []
+      : [{ code: 'member-not-dead', says: { of: 'member-alive', member, sign, fence: selectFence(host) } }];
+  });
   if (context.input.maintenance !== undefined) return [...signs, ...guardPeersSilent(context, subject)];
   return signs.length > 0 ? signs : [{ code: 'probe-incomplete', says: { of: 'removal-not-read', member } }];
 }

@@ -71,7 +71,6 @@ function findBlockers(context: PlannerContext, request: RemoveRequest): readonly
     return [{ code: 'strategy-not-available', says: { of: 'too-many-records', member, limit: MAX_MEMBER_RECORDS } }];
   }
   return [
-    ...refuseIf(row !== null && facts.isMicroCloud, 'strategy-not-available', { of: 'removal-microcloud', member }),
     ...memberNames(survivors).flatMap((target) =>
       refuseIf(
         losses.rescues.filter(({ to }) => to === target).length > MAX_RESCUED_INSTANCES,
@@ -131,7 +130,7 @@ function suggest(
   if (says.of === 'removal-unread' || says.of === 'heartbeats-stalled') return wait;
   if (says.of === 'port-untested')
     return { act: { of: 'see-measurement' }, command: buildNextCommand('doctor', cluster) };
-  return ['removal-pending', 'removal-microcloud', 'too-many-records', 'too-many-rescues'].includes(says.of)
+  return ['removal-pending', 'too-many-records', 'too-many-rescues'].includes(says.of)
     ? { act: { of: 'chore', chore: 'remove-by-hand' }, command: buildNextCommand('status', cluster) }
     : null;
 }
@@ -140,6 +139,7 @@ interface Removal extends RemovalSubject {
   readonly address: string;
   readonly via: ReachedMember;
   readonly facts: RemovalFacts;
+  readonly host: RemoveTypes['details']['host'];
   readonly losses: Losses;
 }
 
@@ -150,11 +150,16 @@ function assessRemoval(context: PlannerContext, request: RemoveRequest): Removal
   const via = selectApprovedOrFirst(context, 'dump-database', survivors);
   const facts = via === null ? null : findRemovalFacts(context, via.member);
   if (via === null || facts === null || address === null) throw new Error(`the removal of ${member} was not assessed`);
-  return { ...subject, address, via, facts, losses: assessLosses(context, facts, survivors, request.options) };
+  const host = classifyHost(context, subject);
+  const losses = assessLosses(context, facts, survivors, request.options);
+  const rescues = losses.rescues.map((one) =>
+    host === 'rejecting' ? { ...one, after: 'host-answers' as const } : one,
+  );
+  return { ...subject, address, via, facts, host, losses: { ...losses, rescues } };
 }
 
 function buildStages(context: PlannerContext, request: RemoveRequest): readonly StageDraft[] {
-  const { member, row, address, survivors, via, losses } = assessRemoval(context, request);
+  const { member, row, address, survivors, via, facts, host, losses } = assessRemoval(context, request);
   const run = getPlanRunId(context);
   const gate = { check: 'member-dead', member, waitS: GATE_WAIT_S };
   const dump: StageDraft = { members: [via], paramsFor: () => ({ kind: 'dump-database', run }) };
@@ -177,11 +182,13 @@ function buildStages(context: PlannerContext, request: RemoveRequest): readonly 
         instances: own.map(({ id }) => id),
         start: own.filter(({ after }) => after === 'started').map(({ id }) => id),
         withBackups: own.filter(({ hasBackups }) => hasBackups).map(({ id }) => id),
+        ...(host === 'fenced' || host === 'rejecting' ? { host } : {}),
         waitS: getRebootSettings(context).evacuationTimeoutS,
       };
     },
-    gate,
+    gate: { ...gate, check: 'host-silent' },
   };
+  if (facts.isMicroCloud) return [dump, rescue];
   const removal: StageDraft = {
     members: [via],
     paramsFor: () => ({ kind: 'remove-member', run, rowId: row.id, recordsSha256, waitS: REMOVAL_WAIT_S }),
@@ -201,7 +208,8 @@ function describeRemoval(context: PlannerContext, request: RemoveRequest): Remov
     rescued: losses.rescues.map(({ project, name, to, after }) => ({ project, name, to, after })),
     abandoned: losses.abandoned,
     lost: losses.lost,
-    host: classifyHost(context, removal),
+    host: removal.host,
+    ...(row !== null && facts.isMicroCloud ? { isHandedOver: true } : {}),
     isConfigured: hosts.length > 0,
     remaining: others.length,
     offline: others
@@ -212,14 +220,15 @@ function describeRemoval(context: PlannerContext, request: RemoveRequest): Remov
 
 function classifyHost(context: PlannerContext, subject: RemovalSubject): RemoveTypes['details']['host'] {
   if (subject.hosts.some(({ facts }) => facts !== null)) return 'fenced';
-  if (listPortReaders(context, subject, 'refused').length > 0) return 'rejecting';
+  const refusesSsh = subject.hosts.some(({ reach }) => reach.kind === 'unreachable' && reach.sign === 'refused');
+  if (refusesSsh || listPortReaders(context, subject, 'refused').length > 0) return 'rejecting';
   return subject.hosts.length > 0 ? 'silent' : 'unconfigured';
 }
 
 /** Only the run's own members are asked about the dead one. Once nothing is left of it, the steps change nothing. */
 function checkGate(
   context: PlannerContext,
-  { member }: StageGate,
+  { member, check }: StageGate,
   { details, skipped = [] }: PlannedOperation<'remove'>,
 ): readonly Reason[] {
   const found = findSubject(context, member);
@@ -229,5 +238,10 @@ function checkGate(
   if (subject.row !== null && subject.row.id !== details.rowId) {
     return [{ code: 'member-not-dead', says: { of: 'member-rejoined', member } }];
   }
-  return guardDead(context, subject);
+  const alive = guardDead(context, subject);
+  if (alive.length > 0 || check !== 'host-silent' || details.host === 'rejecting') return alive;
+  return refuseIf(classifyHost(context, subject) === 'rejecting', 'member-not-dead', {
+    of: 'removal-host-answers',
+    member,
+  });
 }

@@ -3,6 +3,8 @@ import type { MemberName } from '../../common/ids.ts';
 import type { MemberObservation, NodeRow, RaftNode } from '../../observation/observation.ts';
 import type { RemovalFacts } from '../../observation/removal-facts.ts';
 import type { PlannerContext, ReachedMember } from '../../strategies/shared/planner-context.ts';
+import { getAddressHost } from '../../cluster/raft.ts';
+import { readsDatabase } from '../../cluster/history.ts';
 
 export interface RemovalSubject {
   readonly member: MemberName;
@@ -18,9 +20,7 @@ export interface RemovalSubject {
 export function findSubject(context: PlannerContext, member: MemberName): RemovalSubject {
   const configured = [...context.input.observation.members, ...context.staleEntries];
   const named = configured.find((one) => one.member === member);
-  const survivors = context.reached.filter(
-    (one) => one.member !== member && one.phase === 'serving' && one.facts.nodes?.source === 'live' && one.row !== null,
-  );
+  const survivors = context.reached.filter((one) => one.member !== member && readsDatabase(one) && one.row !== null);
   const row = survivors[0]?.facts.nodes?.rows.find(({ name }) => name === member) ?? null;
   const address = row?.address ?? listOrphans(survivors).find((one) => isEntryOf(one, member, named))?.address ?? null;
   const hosts = configured.filter(
@@ -41,18 +41,14 @@ function isEntryOf(entry: RaftNode, member: MemberName, named: MemberObservation
   const { name, address } = entry;
   return (
     [name, nameOrphan(entry)].includes(member) ||
-    named?.host === getHost(address) ||
+    named?.host === getAddressHost(address) ||
     named?.facts?.clusterAddress === address
   );
 }
 
 /** Returns the word by which a user can name the entry: its host or, for an IPv6 address, `raft-ID`. */
 export function nameOrphan({ id, address }: RaftNode): string {
-  return getHost(address).includes(':') ? `raft-${id}` : getHost(address);
-}
-
-function getHost(address: string): string {
-  return address.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1');
+  return getAddressHost(address).includes(':') ? `raft-${id}` : getAddressHost(address);
 }
 
 /** Returns what a survivor has reported about the removal, or null if that could not be read. */

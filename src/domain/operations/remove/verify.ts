@@ -16,7 +16,7 @@ export function verifyRemoval(
   const own = { ...input, observation: { ...input.observation, members } };
   return [
     ...targets.flatMap((target) => checkMember(own, target)),
-    ...checkUnlisted(own, operation),
+    ...(operation.details.isHandedOver ? [] : checkUnlisted(own, operation)),
     ...checkRescued(own, operation),
     // The run touches neither snapd nor patch files.
     ...targets.flatMap(({ member }) => checkHost(own, member)).filter(({ code }) => code.startsWith('instances-')),

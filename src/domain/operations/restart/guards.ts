@@ -3,62 +3,27 @@ import type { MemberName } from '../../common/ids.ts';
 import { getHeartbeatAgeMs } from '../../diagnosis/connectivity.ts';
 import { buildDiagnosisContext } from '../../diagnosis/diagnosis-context.ts';
 import { memberNames } from '../../diagnosis/rule-helpers.ts';
-import type { RefusalCode } from '../../enums/refusal-codes.ts';
-import type { FindingKind } from '../../finding/finding-kinds.ts';
 import type { OperationRequest, PlannedOperation } from '../../message-params/operations.ts';
 import type { StopBlocker } from '../../message-params/stop-gate.ts';
-import type { RaftNode } from '../../observation/observation.ts';
 import type { StageGate } from '../../plan/step.ts';
 import { guardLeftovers } from '../../strategies/shared/guard-health.ts';
 import { guardCertificates, guardHosts } from '../../strategies/shared/guard-members.ts';
 import { guardHealing } from '../../strategies/shared/healing.ts';
-import { inPhase, type PlannerContext, type ReachedMember } from '../../strategies/shared/planner-context.ts';
+import { inPhase, type PlannerContext } from '../../strategies/shared/planner-context.ts';
 import { dedupeReasons, type Reason, refuseIf, refuseMembersIf } from '../../strategies/shared/reasons.ts';
 import { assessMemberStop, toStopReason } from '../stop-reasons.ts';
+import { hasFinding, isDeadlocked, listRevived, type RestartSelection, selectDaemons } from './selection.ts';
 import {
-  hasDatabase,
-  hasFinding,
-  isDeadlocked,
-  isDeclaredDead,
-  listRevived,
+  findClusterVoters,
+  isRewritten,
+  listLiving,
   readsDatabase,
-  type RestartSelection,
-  selectDaemons,
-} from './selection.ts';
-
-/** Findings with which a starting LXD would fail, wait for other members, refresh itself or change the database. */
-const START_HAZARDS: Readonly<Partial<Record<FindingKind, RefusalCode>>> = {
-  'stale-counter': 'recover-first',
-  'stale-counter-while-serving': 'recover-first',
-  'dead-row-blocks': 'recover-first',
-  'latent-skew': 'latent-skew',
-  'mixed-binaries': 'mixed-binaries',
-  'upgrade-waiting': 'upgrade-waiting',
-  'self-healing-version': 'self-healing-version',
-  'running-differs-from-installed': 'running-differs-from-installed',
-  'unknown-version': 'unknown-version',
-  'schema-newer': 'schema-newer',
-  'schema-inconsistent': 'schema-inconsistent',
-  'local-schema-newer': 'local-schema-newer',
-  'lxd-debug': 'lxd-debug',
-  'extension-bump-env': 'extension-bump-env',
-  'refresh-in-progress': 'refresh-in-progress',
-  'inventory-mismatch': 'inventory-mismatch',
-  'name-outdated': 'inventory-mismatch',
-  'member-removed': 'inventory-mismatch',
-  'cluster-split': 'inventory-mismatch',
-  'release-fails': 'crash-loop-other-cause',
-};
-
-/** The same, but only for a start of the members that the finding names. */
-const OWN_START_HAZARDS: Readonly<Partial<Record<FindingKind, RefusalCode>>> = {
-  'declared-dead': 'inventory-mismatch',
-  'dead-member-running': 'inventory-mismatch',
-  'raft-damaged': 'raft-damaged',
-  'own-row-missing': 'own-row-missing',
-  'member-pending': 'member-pending',
-  'address-missing': 'strategy-not-available',
-};
+  isDeclaredDead,
+  hasDatabase,
+} from '../../cluster/history.ts';
+import { getFindingTraits } from '../../finding/finding-kinds.ts';
+import { selectVoters } from '../../cluster/raft.ts';
+import { hasUnknownPatch } from '../../cluster/start-patch.ts';
 
 /**
  * A request that names its members does not need the others to be reachable, so that it can restore the quorum. A member
@@ -68,15 +33,20 @@ export function listSkippedMembers(context: PlannerContext, { members }: Operati
   const isSkipped = (member: MemberName): boolean =>
     members.length > 0 && !members.includes(member) && hasFinding(context, member, 'member-unreachable');
   return memberNames(
-    context.members.filter(({ member, facts }) =>
-      isDeclaredDead(context, member) ? !members.includes(member) : facts === null && isSkipped(member),
+    context.members.filter((one) =>
+      isDeclaredDead(one) ? !members.includes(one.member) : one.facts === null && isSkipped(one.member),
     ),
   );
 }
 
 export function guardRequestedHosts(context: PlannerContext, request: OperationRequest): readonly Reason[] {
   const skipped = listSkippedMembers(context, request);
-  return guardHosts({ ...context, members: context.members.filter(({ member }) => !skipped.includes(member)) });
+  const isNeeded = ({ member }: { readonly member: MemberName }): boolean => !skipped.includes(member);
+  return guardHosts({
+    ...context,
+    members: context.members.filter(isNeeded),
+    reached: context.reached.filter(isNeeded),
+  });
 }
 
 export function findRestartBlockers(context: PlannerContext, request: OperationRequest): readonly Reason[] {
@@ -94,16 +64,18 @@ export function findRestartBlockers(context: PlannerContext, request: OperationR
 export function guardStart(context: PlannerContext, members: readonly MemberName[]): readonly Reason[] {
   const findings = context.input.diagnosis.findings.flatMap((finding): readonly Reason[] => {
     const isOwn = finding.members.some((member) => members.includes(member));
-    const code = START_HAZARDS[finding.kind] ?? (isOwn ? OWN_START_HAZARDS[finding.kind] : undefined);
-    return code === undefined ? [] : [{ code, says: { of: 'finding', finding, as: 'sentence' } }];
+    const hazard = getFindingTraits(finding.kind).startHazard;
+    if (hazard === null || (hazard.on === 'own' && !isOwn)) return [];
+    return [{ code: hazard.refusal, says: { of: 'finding', finding, as: 'sentence' } }];
   });
+  const living = { ...context, reached: listLiving(context.reached) };
   const now = context.input.observation.endedAt;
   return dedupeReasons([
     ...findings,
-    ...guardLeftovers(context),
-    ...guardCertificates(context),
+    ...guardLeftovers(living, hasUnknownPatch),
+    ...guardCertificates(living),
     ...refuseMembersIf(
-      context.reached,
+      living.reached,
       ({ facts: { certificates } }) =>
         [certificates?.cluster, certificates?.server].some((one) => (one?.notAfter ?? Infinity) < now),
       'certificate-expired',
@@ -117,12 +89,12 @@ export function guardStart(context: PlannerContext, members: readonly MemberName
  * ended in between, their logs disagree.
  */
 function guardUnfinishedRecovery(context: PlannerContext): readonly Reason[] {
-  const survivors = context.reached.filter(({ member }) => !isDeclaredDead(context, member));
+  const survivors = listLiving(context.reached);
   if (hasDatabase(context) || survivors.length < 2) return [];
   const dead = memberNames(context.members.filter(({ member }) => !memberNames(survivors).includes(member)));
   return refuseMembersIf(
     survivors,
-    ({ facts }) => facts.raft?.length === 1 && dead.length > 0,
+    (member) => isRewritten(member) && dead.length > 0,
     'quorum-lost',
     (members) => ({ of: 'restart-recovery-unfinished', members, cluster: context.input.cluster.name, dead }),
   );
@@ -162,19 +134,17 @@ function guardDaemons(context: PlannerContext, selection: RestartSelection): rea
 /** Without a database, a restarted daemon becomes ready only if a majority of the voters is running. */
 function guardMajority(context: PlannerContext, selection: RestartSelection): readonly Reason[] {
   const revived = listRevived(selection);
-  const left = context.reached.filter((member) => !revived.includes(member));
-  const raft = context.reached.find(({ facts }) => (facts.raft?.length ?? 0) > 0)?.facts.raft;
-  const voters = raft?.filter(({ role }) => role === 'voter');
+  const living = listLiving(context.reached);
+  const left = living.filter((member) => !revived.includes(member));
+  const voters = findClusterVoters(context.members);
   const down = left.filter(
     ({ member, phase, facts }) =>
       phase === 'stopped' ||
       facts.process?.state === 'suspended' ||
       hasFinding(context, member, 'crash-loop-other-cause'),
   );
-  const running = context.reached.filter(
-    (member) => !down.includes(member) && (voters?.some((node) => isRaftNodeOf(member, node)) ?? true),
-  ).length;
-  const needed = Math.floor((voters?.length ?? context.members.length) / 2) + 1;
+  const running = selectVoters(voters, living).filter((member) => !down.includes(member)).length;
+  const { needed } = voters;
   if (running < needed) {
     const stopped = memberNames(down.filter(({ phase }) => phase === 'stopped'));
     return [{ code: 'quorum-lost', says: { of: 'restart-no-majority', running, needed, stopped } }];
@@ -184,12 +154,6 @@ function guardMajority(context: PlannerContext, selection: RestartSelection): re
   }
   // The reloads wait for the database, which only a restart of the other members brings back.
   return revived.length > 0 ? [] : selection.online.flatMap(({ member }) => listStopReasons(context, member));
-}
-
-/** A stopped member reports its address only if its host can read SQLite files. */
-function isRaftNodeOf({ member, facts, row }: ReachedMember, { address, name }: RaftNode): boolean {
-  const own = facts.clusterAddress ?? row?.address ?? null;
-  return own === null ? name === member : address === own;
 }
 
 /** Predicts the gate of each reload, on the assumption that the members that are restarted first are online by then. */

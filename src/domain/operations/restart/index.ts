@@ -19,8 +19,9 @@ import {
   guardRequestedHosts,
   listSkippedMembers,
 } from './guards.ts';
-import { hasDatabase, listRequestedMembers, selectDaemons } from './selection.ts';
+import { listRequestedMembers, selectDaemons } from './selection.ts';
 import { buildRestartStages, listRestartedMembers } from './stages.ts';
+import { hasDatabase } from '../../cluster/history.ts';
 
 type RestartRequest = OperationRequest<'restart'>;
 
@@ -78,13 +79,14 @@ function buildDetails(context: PlannerContext, request: RestartRequest): Restart
   };
 }
 
-/** The rows cannot always be read while LXD is down. `verifyDaemons` then takes them from the live database. */
+/** A dump can predate a member's rejoining or an upgrade. Without live rows, `verifyDaemons` reads them at the end. */
 export function buildStartTargets(context: PlannerContext, members: readonly ReachedMember[]): PlannedTargets {
+  const isLive = context.rows?.source === 'live';
   return withCurrentSchema(
-    context,
+    isLive ? context : { ...context, rows: null },
     members.map(({ member, row, installed }) => ({
       member,
-      rowId: row?.id ?? 0,
+      rowId: isLive ? (row?.id ?? 0) : 0,
       extensions: installed?.extensions ?? 0,
       schema: installed?.schema ?? row?.schema ?? 0,
     })),

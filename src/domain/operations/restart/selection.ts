@@ -7,6 +7,7 @@ import {
   type PlannerContext,
   type ReachedMember,
 } from '../../strategies/shared/planner-context.ts';
+import { hasDatabase, listLiving, readsDatabase } from '../../cluster/history.ts';
 
 /** The last four states cannot be restarted. */
 type DaemonState = 'stopped' | 'online' | 'hung' | 'not-ready' | 'crash-looping' | 'starting' | 'stopping' | 'unclear';
@@ -18,14 +19,9 @@ export type RestartSelection = Readonly<Record<DaemonState, readonly ReachedMemb
 const STARTUP_MS = 60_000;
 
 export function listRequestedMembers(context: PlannerContext, { members }: OperationRequest): readonly ReachedMember[] {
-  return context.reached.filter(({ member }) =>
-    members.length === 0 ? !isDeclaredDead(context, member) : members.includes(member),
-  );
-}
-
-/** Starting LXD on such a member could form a second cluster. */
-export function isDeclaredDead(context: PlannerContext, member: MemberName): boolean {
-  return hasFinding(context, member, 'declared-dead', 'dead-member-running');
+  return members.length === 0
+    ? listLiving(context.reached)
+    : context.reached.filter(({ member }) => members.includes(member));
 }
 
 export function selectDaemons(context: PlannerContext, request: OperationRequest): RestartSelection {
@@ -52,18 +48,9 @@ export function listRevived(selection: RestartSelection): readonly ReachedMember
   return [...selection.stopped, ...selection.hung, ...selection['not-ready']];
 }
 
-export function readsDatabase({ phase, facts }: ReachedMember): boolean {
-  return phase === 'serving' && facts.nodes?.source === 'live';
-}
-
-/** Whether the cluster database responds on any member. */
-export function hasDatabase({ reached }: PlannerContext): boolean {
-  return reached.some(readsDatabase);
-}
-
 /** Whether every daemon is ready although the database responds on none. Only restarting them together helps. */
 export function isDeadlocked(context: PlannerContext): boolean {
-  return !hasDatabase(context) && context.reached.every(({ phase }) => phase === 'serving');
+  return !hasDatabase(context) && listLiving(context.reached).every(({ phase }) => phase === 'serving');
 }
 
 function classify(context: PlannerContext, member: ReachedMember): DaemonState {

@@ -1,7 +1,7 @@
 /** The stages of a restart: first the daemons that are down, and then the online ones, one at a time. */
 import type { StepParams } from '../../enums/step-kinds.ts';
 import type { StageGate } from '../../plan/step.ts';
-import { findHealingThreshold } from '../../strategies/shared/healing.ts';
+import { buildHealingDeferral, findHealingThreshold } from '../../strategies/shared/healing.ts';
 import type { PlannerContext, ReachedMember } from '../../strategies/shared/planner-context.ts';
 import {
   buildAwaitReadyStage,
@@ -9,7 +9,8 @@ import {
   READY_AFTER_START_TIMEOUT_S,
   type StageDraft,
 } from '../../strategies/shared/stage-drafts.ts';
-import { hasDatabase, listRevived, type RestartSelection } from './selection.ts';
+import { listRevived, type RestartSelection } from './selection.ts';
+import { hasDatabase } from '../../cluster/history.ts';
 
 /** Long enough for a restarted member's next heartbeat and for LXD's own background tasks. */
 const GATE_WAIT_S = 90;
@@ -30,7 +31,11 @@ export function buildRestartStages(context: PlannerContext, selection: RestartSe
         ...notReady.map((member) => ({ stopped: [], hung: [], notReady: [member] })),
       ]
     : [{ stopped, hung, notReady }];
-  return [...revivals.flatMap((group) => buildRevival(context, group)), ...buildReloads(context, online)];
+  return [
+    buildHealingDeferral(context, listRevived(selection)),
+    ...revivals.flatMap((group) => buildRevival(context, group)),
+    ...buildReloads(context, online),
+  ];
 }
 
 export function listRestartedMembers(selection: RestartSelection): readonly ReachedMember[] {

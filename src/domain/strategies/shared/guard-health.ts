@@ -5,10 +5,12 @@
  */
 import { isSkewFailure, findNewestFatal } from '../../diagnosis/log-analysis.ts';
 import { getFindingTraits, type FindingKind } from '../../finding/finding-kinds.ts';
-import type { SnapChange } from '../../observation/observation.ts';
+import type { MemberFacts, SnapChange } from '../../observation/observation.ts';
 import { guardHealing } from './healing.ts';
 import { refuseMembersIf, refuseIf, type Reason } from './reasons.ts';
 import { inPhase, type PlannerContext } from './planner-context.ts';
+import { selectVoters } from '../../cluster/raft.ts';
+import { findClusterVoters, listLiving } from '../../cluster/history.ts';
 
 /**
  * Maximum clock difference between members, in ms. The expiry of Lockstep's SQL statements and LXD's heartbeats depend
@@ -61,7 +63,10 @@ function guardUnread(context: PlannerContext): readonly Reason[] {
   ];
 }
 
-export function guardLeftovers(context: PlannerContext): readonly Reason[] {
+export function guardLeftovers(
+  context: PlannerContext,
+  hasPatch: (facts: MemberFacts) => boolean = hasAnyPatch,
+): readonly Reason[] {
   return [
     ...refuseMembersIf(
       context.reached,
@@ -71,7 +76,7 @@ export function guardLeftovers(context: PlannerContext): readonly Reason[] {
     ),
     ...refuseMembersIf(
       context.reached,
-      ({ facts }) => facts.leftovers !== null && (facts.leftovers.patchGlobal !== null || facts.leftovers.patchLocal),
+      ({ facts }) => hasPatch(facts),
       'patch-left-over',
       (members) => ({ of: 'patch-there', members }),
     ),
@@ -111,18 +116,23 @@ function guardChanges(context: PlannerContext): readonly Reason[] {
   );
 }
 
+function hasAnyPatch({ leftovers }: MemberFacts): boolean {
+  return leftovers !== null && (leftovers.patchGlobal !== null || leftovers.patchLocal);
+}
+
 function isUnsettled(change: SnapChange): boolean {
   return !SETTLED.has(change.status);
 }
 
 /** SQL needs a database leader, so LXD must be running, or be started by the plan, on a majority of the voters. */
 function guardQuorum(context: PlannerContext): readonly Reason[] {
-  const raft = context.reached.find(({ facts }) => facts.raft !== null && facts.raft.length > 0)?.facts.raft ?? null;
-  const voters = raft === null ? null : raft.filter(({ role }) => role === 'voter').map(({ address }) => address);
-  const reachableVoters = context.reached.filter(
-    ({ facts }) => voters === null || voters.includes(facts.clusterAddress ?? ''),
+  const voters = findClusterVoters(context.members);
+  // A change to the database needs each voter to have confirmed its own address.
+  const confirmed = listLiving(context.reached).filter(
+    ({ facts }) => voters.raft === null || facts.clusterAddress !== null,
   );
-  const needed = Math.floor((voters?.length ?? context.members.length) / 2) + 1;
+  const reachableVoters = selectVoters(voters, confirmed);
+  const { needed } = voters;
   if (reachableVoters.length < needed) return [{ code: 'quorum-lost', says: { of: 'voters-unreached' } }];
   const down = reachableVoters.filter(({ phase }) => phase === 'stopped').length;
   const nothingToPatch = context.stale.length === 0;

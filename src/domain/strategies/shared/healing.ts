@@ -6,8 +6,11 @@
  */
 import type { PlanWarningParams } from '../../message-params/plan.ts';
 import type { Reason } from './reasons.ts';
-import type { StageDraft } from './stage-drafts.ts';
+import { getPlanRunId, type StageDraft } from './stage-drafts.ts';
 import { inPhase, type PlannerContext, type ReachedMember } from './planner-context.ts';
+import { hasDatabase, listLiving } from '../../cluster/history.ts';
+import { findRaftEntry } from '../../cluster/raft.ts';
+import type { MemberName } from '../../common/ids.ts';
 
 /**
  * Returns `cluster.healing_threshold` in seconds, or null if healing is off. The live database takes precedence over
@@ -80,4 +83,33 @@ export function buildHealingWarnings(context: PlannerContext): readonly PlanWarn
 
 function isLive({ facts }: ReachedMember): boolean {
   return facts.nodes?.source === 'live' && facts.settings !== null;
+}
+
+/**
+ * Lists the members that need a patch file against healing if the daemons of `restarted` are started while the cluster
+ * has no database. Any daemon that becomes ready may be the new leader, including one that is waiting now.
+ */
+export function listHealingRisks(context: PlannerContext, restarted: readonly MemberName[]): readonly ReachedMember[] {
+  // A dump on disk can be older than the setting, so it never shows that healing is off.
+  if (hasDatabase(context) || restarted.length === 0) return [];
+  return listLiving(context.reached).filter(
+    ({ member, phase, installed }) =>
+      (installed?.schema ?? Infinity) > LAST_SCHEMA_WITHOUT_HEALING &&
+      (restarted.includes(member) || phase === 'waiting'),
+  );
+}
+
+/** That of LXD 5.0. */
+const LAST_SCHEMA_WITHOUT_HEALING = 60;
+
+export function buildHealingDeferral(context: PlannerContext, restarted: readonly ReachedMember[]): StageDraft {
+  const ids = listLiving(context.reached).map((member) => findRaftEntry(member)?.id);
+  const rowIds = ids.every((id) => id !== undefined) ? ids : [];
+  return {
+    members: listHealingRisks(
+      context,
+      restarted.map(({ member }) => member),
+    ),
+    paramsFor: () => ({ kind: 'defer-healing', run: getPlanRunId(context), rowIds }),
+  };
 }

@@ -22,6 +22,7 @@ import type { PlanStage } from '../../plan/step.ts';
 import type { MaintenanceObservation } from '../../observation/maintenance-facts.ts';
 import type { PlannedOperation } from '../../message-params/operations.ts';
 import { withoutStaleEntries } from './stale-entries.ts';
+import { assignHistories, type History, type PlacedMember } from '../../cluster/history.ts';
 
 export interface OwnHost {
   readonly hostname: string;
@@ -65,10 +66,7 @@ export interface StrategyInput {
   readonly approved?: { readonly stages: readonly PlanStage[]; readonly operation?: PlannedOperation };
 }
 
-interface PlannedMember extends MemberAssessment {
-  /** Null if the member did not respond to the probe. */
-  readonly facts: MemberFacts | null;
-}
+interface PlannedMember extends MemberAssessment, PlacedMember {}
 
 /** A member that responded to the probe. */
 export interface ReachedMember extends PlannedMember {
@@ -102,7 +100,8 @@ export function buildPlannerContext(probed: StrategyInput): PlannerContext {
   const input = { ...probed, ...withoutStaleEntries(probed) };
   const staleEntries = probed.observation.members.filter((one) => !input.observation.members.includes(one));
   const observation = relabelLostLeaderErrors(input.observation);
-  const members = input.diagnosis.members.map((assessment) => joinMemberFacts(observation, assessment));
+  const histories = assignHistories(probed.observation);
+  const members = input.diagnosis.members.map((one) => joinMemberFacts(observation, one, histories.get(one.member)));
   const reached = members.flatMap((member) => (member.facts === null ? [] : [{ ...member, facts: member.facts }]));
   const rows = input.diagnosis.rows;
   const binary = findCommonBinary(members);
@@ -169,7 +168,16 @@ function listStaleRows(rows: ChosenNodesTable | null, binary: CommonBinary | nul
   );
 }
 
-function joinMemberFacts(observation: ClusterObservation, assessment: MemberAssessment): PlannedMember {
+function joinMemberFacts(
+  observation: ClusterObservation,
+  assessment: MemberAssessment,
+  history: History = 'current',
+): PlannedMember {
   const observed = observation.members.find((one) => one.member === assessment.member);
-  return { ...assessment, facts: assessment.reachable ? (observed?.facts ?? null) : null };
+  return {
+    ...assessment,
+    history,
+    host: observed?.host ?? '',
+    facts: assessment.reachable ? (observed?.facts ?? null) : null,
+  };
 }

@@ -7,6 +7,8 @@ import type { VersionChange } from '../shared/version-change.ts';
 import { listApprovedMembers, type PlannerContext, type ReachedMember } from '../shared/planner-context.ts';
 import type { RaftNode } from '../../observation/observation.ts';
 import { isReleaseBroken } from './target.ts';
+import { findRaftEntry, isVoter, countMajority } from '../../cluster/raft.ts';
+import { findClusterVoters } from '../../cluster/history.ts';
 
 /** Members that are upgraded at the same time. */
 export type UpgradeBatch = readonly ReachedMember[];
@@ -25,7 +27,8 @@ export function planBatches(context: PlannerContext, { changing, rowFix }: Versi
   const members = changing.map(({ member }) => member);
   if (rowFix === 'patch' || isReleaseBroken(context) || members.length < 2) return [members];
   const voters = listVoters(context);
-  const spare = Math.floor((getRaftNodes(context).filter(({ role }) => role === 'voter').length - 1) / 2);
+  const total = getRaftNodes(context).filter(isVoter).length;
+  const spare = total - countMajority(total);
   const size = Math.max(1, spare);
   // Keep the approved order if it is still safe. A leader change while the plan awaits approval should not require a
   // new approval.
@@ -59,24 +62,22 @@ function compareUpgradeOrder(
 ): number {
   const getRank = (member: ReachedMember): number =>
     2 * Number(member.phase === 'serving') + Number(voters.includes(member));
-  return getRank(a) - getRank(b) || (findRaftNode(context, a)?.id ?? 0) - (findRaftNode(context, b)?.id ?? 0);
+  return (
+    getRank(a) - getRank(b) ||
+    (findRaftEntry(a, getRaftNodes(context))?.id ?? 0) - (findRaftEntry(b, getRaftNodes(context))?.id ?? 0)
+  );
 }
 
 /** Lists the voters. A member with an unknown role counts as a voter. */
 export function listVoters(context: PlannerContext): readonly ReachedMember[] {
   return context.reached.filter((member) => {
-    const role = findRaftNode(context, member)?.role;
+    const role = findRaftEntry(member, getRaftNodes(context))?.role;
     return role !== 'stand-by' && role !== 'spare';
   });
 }
 
-function getRaftNodes({ reached }: PlannerContext): readonly RaftNode[] {
-  const withRaft = reached.filter(({ facts }) => (facts.raft ?? []).length > 0);
-  return (withRaft.find(({ phase }) => phase === 'serving') ?? withRaft[0])?.facts.raft ?? [];
-}
-
-function findRaftNode(context: PlannerContext, { facts }: ReachedMember): RaftNode | undefined {
-  return getRaftNodes(context).find(({ address }) => address === facts.clusterAddress);
+function getRaftNodes({ members }: PlannerContext): readonly RaftNode[] {
+  return findClusterVoters(members).raft ?? [];
 }
 
 function isLeader({ reached }: PlannerContext, { member }: ReachedMember): boolean {

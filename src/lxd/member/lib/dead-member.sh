@@ -40,8 +40,8 @@ print_port_state() (
   esac
 )
 
-# is_member_silent ROW_ID: tests that LXD counts the member as offline and that its cluster port does not answer.
-# Otherwise it sets $life_sign to the reason.
+# is_member_silent ROW_ID MAY_REFUSE: tests that LXD counts the member as offline and that its cluster port does not
+# answer. A refused connection counts as an answer if MAY_REFUSE is empty. Otherwise it sets $life_sign to the reason.
 is_member_silent() {
   life_sign=no-answer
   read_member_row "id=$1" || return 1
@@ -50,7 +50,11 @@ is_member_silent() {
   life_sign=member-heartbeat
   [ "$row_age" -gt "$row_threshold" ] || return 1
   case $(print_port_state "$row_address") in
-    silent | refused) return 0 ;;
+    silent) return 0 ;;
+    refused)
+      [ -z "$2" ] || return 0
+      life_sign=host-answers
+      ;;
     answers) life_sign=member-answers ;;
     *) life_sign=port-unknown ;;
   esac

@@ -41,8 +41,7 @@ query_raft_rewritten() {
   grep -qF " $last_segment" "$LOCKSTEP_DIR/$run_id/database.listing"
   case $? in 0) return 1 ;; 1) ;; *) return 2 ;; esac
   raft_members=$(timeout -k 1 20 lxd cluster show) || return 2
-  [ "$(printf '%s\n' "$raft_members" | grep -c '^ *- id: ')" = 1 ] &&
-    printf '%s\n' "$raft_members" | grep -qx ' *role: voter' || return 1
+  [ "$(printf '%s\n' "$raft_members" | grep -cx ' *role: voter')" = 1 ]
 }
 
 require_raft_rewritten() {

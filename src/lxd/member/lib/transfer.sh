@@ -26,6 +26,11 @@ has_sha256() {
 
 # publish_transfer DRAFT SHA256: durably makes the draft $transfer_file. The hash comes last, and marks it as complete.
 publish_transfer() {
+  # An earlier run may have been unable to remove its copies.
+  for other_run_dir in "$LOCKSTEP_DIR"/r*; do
+    [ "$other_run_dir" = "$LOCKSTEP_DIR/$run_id" ] || [ -L "$other_run_dir" ] || [ ! -d "$other_run_dir" ] ||
+      rm -rf "$other_run_dir"/transfer-*
+  done
   rm -f "$transfer_file.sha256" &&
     mv -f "$1" "$transfer_file" &&
     sync "$transfer_file" &&

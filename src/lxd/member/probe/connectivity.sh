@@ -60,8 +60,10 @@ collect_connectivity() {
 test_connection() {
   test_kind=$1 address=$2 trace_file=$parts_dir/connection-$test_count
   shift 2
+  # Port 1 marks a member that is locked out. If its LXD has another port than the default, its host still refuses.
+  case $address in *:1) tested_address=${address%:1}:8443 ;; *) tested_address=$address ;; esac
   timings=$(timeout -k 1 $((CONNECT_TIMEOUT_S + 1)) curl -q -s -v -k -g --noproxy '*' -m "$CONNECT_TIMEOUT_S" "$@" \
-    -o /dev/null -w '%{time_connect} %{time_appconnect}' "https://$address/" 2>"$trace_file" </dev/null)
+    -o /dev/null -w '%{time_connect} %{time_appconnect}' "https://$tested_address/" 2>"$trace_file" </dev/null)
   curl_code=$? connect_error=-
   # Only the verbose output says why a connection failed.
   if [ "$curl_code" = 7 ] || [ "$curl_code" = 28 ]; then

@@ -29,7 +29,7 @@ remove_dead_member() {
   member_records=$(print_member_records "$dead_id") || end_removal_job failed reason=no-answer
   [ "$(printf '%s' "$member_records" | sha256sum)" = "$approved_records  -" ] ||
     end_removal_job failed reason=records-changed
-  is_member_silent "$dead_id" || end_removal_job failed "reason=$life_sign"
+  is_member_silent "$dead_id" yes || end_removal_job failed "reason=$life_sign"
   percent_encode_hex "$row_name_hex"
   # LXD 5.21 reads `force=true` as false.
   call_lxd_api "$REMOVAL_TIMEOUT_S" DELETE "/1.0/cluster/members/$percent_encoded?force=1"

@@ -1,14 +1,16 @@
-# Replaces a stopped survivor's raft log with the rewritten one that the run has received. local.db is not touched: the
-# member finds the new leader through its addresses, and the leader's heartbeats then update them.
+# Replaces a stopped survivor's raft log with the rewritten one that the run has received. It first locks the dead
+# members out, so that the member can find only the new leader.
 #
 # The files are replaced in place and the metadata is overwritten, never removed. Without metadata, the member with raft
 # ID 1 would found a new, empty database if the host lost power at that moment and LXD started.
+. lib/lockout.sh
 . lib/raft-rewrite.sh
 . lib/transfer.sh
 
 define_replace_raft_log() {
   describe disaster change
   required run is_run_id; run_id=$value
+  define_lockout
   select_transfer database
   unpacked_dir="$transfer_file.unpacked"
   # The output of sha256sum for the received files.
@@ -21,6 +23,8 @@ run_replace_raft_log() {
   is_transfer_intact || refused reason=no-transfer-file
   unpack_raft_log
   begin_raft_change "$LOCKSTEP_DIR/$run_id/replace-raft-log.begun"
+  prepare_lockout
+  lock_out copy
   (cd "$unpacked_dir" && sha256sum -- *) >"$log_checksums" && sync "$log_checksums" && mkdir -p "$RAFT_DIR" ||
     failed reason=write
 

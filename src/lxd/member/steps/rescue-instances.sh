@@ -6,6 +6,8 @@
 #   start=ID,...      those to start afterward. Only an instance that this run has moved is started
 #   backups=ID,...    those whose backup records to delete first. LXD does not move an instance that has backups, and
 #                     cannot delete them through the API, because their files are on the dead member
+#   host=STATE        why the dead member's host may refuse connections: it is `fenced`, or it is `rejecting` and may still
+#                     run the instances. They then get boot.autostart=false, or LXD's next start would start them here
 . lib/dead-member.sh
 . lib/member-state.sh
 . lib/removal-job.sh
@@ -19,6 +21,7 @@ define_rescue_instances() {
   required instances is_list_of "$MAX_RESCUED_INSTANCES" is_row_id; rescue_ids=$value
   optional start is_list_of "$MAX_RESCUED_INSTANCES" is_row_id; start_ids=$value
   optional backups is_list_of "$MAX_RESCUED_INSTANCES" is_row_id; backup_owner_ids=$value
+  optional host is_one_of fenced rejecting; dead_host=$value
   job_reason=operation-running
 }
 
@@ -60,11 +63,15 @@ FROM instances i JOIN projects p ON p.id=i.project_id JOIN nodes n ON n.id=i.nod
 }
 
 move_instance_here() {
-  is_member_silent "$dead_id" || end_removal_job failed "reason=$life_sign"
+  is_member_silent "$dead_id" "$dead_host" || end_removal_job failed "reason=$life_sign"
   echo "$rescue_id" >>"$job_path.moved" || end_removal_job failed reason=write
   case ",$backup_owner_ids," in *",$rescue_id,"*)
     send_sql "DELETE FROM instances_backups WHERE instance_id=$rescue_id" || end_removal_job failed reason=no-answer ;;
   esac
+  if [ "$dead_host" = rejecting ]; then
+    send_sql "INSERT OR REPLACE INTO instances_config (instance_id, key, value) VALUES ($rescue_id, 'boot.autostart', 'false')" ||
+      end_removal_job failed reason=no-answer
+  fi
   percent_encode_hex "$own_name_hex"
   # LXD 5.0 requires the name. It allows only letters, digits and hyphens in one, so the label's last part is exact.
   run_lxd_operation POST "$instance_path$instance_query&target=$percent_encoded" \
@@ -78,6 +85,7 @@ start_rescued_instance() {
   grep -qsx "$rescue_id" "$job_path.moved" || return 0
   read_instance_status || return 1
   [ "$instance_status" = stopped ] || return 0
+  is_member_silent "$dead_id" "$dead_host" || end_removal_job failed "reason=$life_sign"
   run_lxd_operation PUT "$instance_path/state$instance_query" '{"action":"start"}' && read_instance_status &&
     [ "$instance_status" = running ]
 }

@@ -1,0 +1,39 @@
+/** Says what a run has changed before it paused or ended early. */
+import type { LeftChange } from '../../domain/message-params/run-details.ts';
+import { listTruncated } from '../grammar.ts';
+
+interface Words {
+  readonly names: string;
+  readonly was: string;
+  readonly were: string;
+  readonly detail: string;
+}
+
+const RUNS_DIRECTORY = '/var/snap/lxd/common/lockstep';
+
+const SENTENCES: Readonly<Record<LeftChange['change'], (words: Words) => string>> = {
+  stopped: ({ names, was }) => `LXD ${was} stopped on ${names}.`,
+  'instances-stopped': ({ names, were }) => `LXD and its instances ${were} stopped on ${names}.`,
+  started: ({ names, was }) => `A new LXD process ${was} started on ${names}.`,
+  'snapd-restarted': ({ names, was }) => `snapd ${was} restarted on ${names}.`,
+  rebooted: ({ names }) => `Already rebooted: ${names}.`,
+  hold: ({ names, was }) => `The refresh hold ${was} changed on ${names}.`,
+  'change-ended': ({ names, was }) => `Any stuck snap change ${was} ended on ${names}.`,
+  installed: ({ names, was }) => `The planned LXD revision ${was} installed on ${names}.`,
+  counts: ({ were }) => `The recorded API extension counts ${were} changed.`,
+  'database-discarded': ({ names, were }) => `The database files on ${names} ${were} discarded; the backup has them.`,
+  dump: ({ names, was, detail }) =>
+    `A database dump with secrets ${was} saved in ${RUNS_DIRECTORY}/${detail} on ${names}.`,
+  rescued: ({ names, were }) => `Instances ${were} moved to ${names}, and stay there.`,
+  removed: ({ names, was }) => `${names} ${was} removed from the cluster.`,
+  certificate: ({ names, was, detail }) =>
+    `The cluster certificate ${was} replaced on ${names}. Clients must trust the new one${/^[\da-f]{64}$/.test(detail) ? `, with fingerprint ${detail}` : ''}.`,
+  copies: ({ names, were, detail }) => `Secrets ${were} copied to ${RUNS_DIRECTORY}/${detail}/transfer-* on ${names}.`,
+  'healing-patch': ({ names }) =>
+    `A patch file may remain on ${names}. It only delays automatic healing at LXD's next start.`,
+};
+
+export function formatLeftChange({ change, members, isSure, detail = '' }: LeftChange): string {
+  const verbs = isSure ? { was: 'was', were: 'were' } : { was: 'may have been', were: 'may have been' };
+  return SENTENCES[change]({ names: listTruncated(members), detail, ...verbs });
+}

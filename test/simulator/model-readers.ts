@@ -1,0 +1,121 @@
+/** What operations read from a member beyond the probe, taken from the simulator's model. */
+import { err, ok } from '../../src/domain/common/result.ts';
+import type { MaintenanceFacts, Reading } from '../../src/domain/observation/maintenance-facts.ts';
+import type { RaftLog } from '../../src/domain/observation/raft-log.ts';
+import type { PortState, RemovalFacts } from '../../src/domain/observation/removal-facts.ts';
+import { parseWorkload } from '../../src/lxd/parse/workload.ts';
+import { getRootPool, listMemberOperations } from '../../src/simulator/model/evacuation.ts';
+import { createMemoryDisk } from '../../src/simulator/model/memory-disk.ts';
+import { connect } from '../../src/simulator/model/network.ts';
+import { canWrite } from '../../src/simulator/model/raft.ts';
+import { GLOBAL_DIR, loadLog, readCurrentTerm } from '../../src/simulator/model/raft-log.ts';
+import { listNodeRows } from '../../src/simulator/model/tables.ts';
+import type { SimulatedMember } from '../../src/simulator/model/types.ts';
+import { getGroup, listRecordedInstances, requireMember, type World } from '../../src/simulator/model/world.ts';
+import { sendApiRequest } from '../../src/simulator/tools/api.ts';
+import { evaluateShell } from '../support/probe.ts';
+import { createContext, getBootId } from './model-probe.ts';
+
+const ARCHITECTURE = 2;
+
+export function isReady({ daemon }: SimulatedMember): boolean {
+  return daemon?.phase === 'serving' && daemon.frozen !== true;
+}
+
+export function servesDatabase({ state }: World, member: SimulatedMember): boolean {
+  return isReady(member) && canWrite(state, member);
+}
+
+/** Loads a copy of the member's log, because loading closes the open segment. */
+export function peekLog(world: World, member: SimulatedMember): ReturnType<typeof loadLog> {
+  const [disk, copy] = [world.disk(member), createMemoryDisk(() => 0)];
+  for (const name of disk.list(GLOBAL_DIR))
+    copy.write(`${GLOBAL_DIR}/${name}`, disk.readBytes(`${GLOBAL_DIR}/${name}`));
+  return loadLog(copy);
+}
+
+export function readRaftLog(world: World, member: SimulatedMember): RaftLog {
+  const log = member.daemon?.log ?? peekLog(world, member);
+  if (typeof log === 'string') return { kind: 'damaged', file: 'segment', damage: 'corrupt' };
+  const term = log.recovery === log.id ? readCurrentTerm(world.disk(member)) : log.term;
+  return log.index === 0 ? { kind: 'empty' } : { kind: 'intact', term, index: log.index };
+}
+
+export function readMaintenanceFacts(world: World, member: SimulatedMember): MaintenanceFacts {
+  const host = { bootId: getBootId(member), needsReboot: false, ceph: ok(null), ovn: ok([]) };
+  if (!servesDatabase(world, member)) return { ...host, operations: err('no answer'), workload: err('no answer') };
+  const hex = Buffer.from(member.name).toString('hex').toUpperCase();
+  const query = evaluateShell('maintenance-facts', `server_name_hex=${hex}; print_workload_sql`);
+  const request = {
+    method: 'POST',
+    path: '/internal/sql',
+    body: JSON.stringify({ database: 'global', query }),
+    root: true,
+  };
+  const running = new Set(member.instances.filter(({ pid }) => pid !== null).map(({ name }) => name));
+  const operations = listMemberOperations(world).filter((one) => one.member === member.name && one.endedAt === null);
+  let workload: MaintenanceFacts['workload'] | undefined;
+  return {
+    ...host,
+    operations: ok(
+      operations.map(({ id, action, createdAt }) => ({ id, class: 'task', description: action, createdAt })),
+    ),
+    // The query is slow, and a restart does not use it.
+    get workload() {
+      workload ??= parseWorkload(
+        sendApiRequest(createContext(world, member), request)()?.body ?? '',
+        member.name,
+        running,
+      );
+      return workload;
+    },
+  };
+}
+
+export function getInstanceId(name: string): number {
+  return Number(name.at(-1)) + (name.startsWith('web') ? 10 : 0);
+}
+
+function testPort(from: SimulatedMember, to: SimulatedMember): PortState {
+  return { connected: 'answers', 'no-handshake': 'answers', refused: 'refused' }[connect(from, to)] ?? 'silent';
+}
+
+export function readRemovalFacts(world: World, reader: SimulatedMember, name: string): Reading<RemovalFacts> {
+  const { state } = world;
+  if (!servesDatabase(world, reader)) return err('LXD did not respond');
+  const rows = listNodeRows(getGroup(state, reader).database);
+  const getAgeS = ({ heartbeat }) => Math.max(0, Math.floor((state.now - heartbeat) / 1000));
+  const [dead, row] = [requireMember(state, name), rows.find((one) => one.name === name)];
+  const instances = (row === undefined ? [] : listRecordedInstances(dead)).map((one) => ({
+    id: getInstanceId(one.name),
+    project: 'default',
+    name: one.name,
+    architecture: ARCHITECTURE,
+    wasRunning: one.autostart,
+    usesLocalVolume: false,
+    sharedDriver: getRootPool(one) === 'local' ? null : 'ceph',
+    allowedGroups: null,
+  }));
+  return ok({
+    row: row === undefined ? null : { id: row.id, heartbeatAgeS: getAgeS(row), offlineThresholdS: 20 },
+    ports: row === undefined ? [] : [{ address: row.address, recordedAs: row.address, state: testPort(reader, dead) }],
+    records: instances.map((one) => ({
+      kind: 'instance',
+      instance: one.id,
+      project: 'default',
+      place: '',
+      name: one.name,
+      entry: one.name,
+    })),
+    instances,
+    members: rows.map((one) => ({
+      name: one.name,
+      heartbeatAgeS: getAgeS(one),
+      architecture: ARCHITECTURE,
+      instances: requireMember(state, one.name).instances.length,
+      acceptsInstances: true,
+      groups: [],
+    })),
+    isMicroCloud: false,
+  });
+}

@@ -1,0 +1,72 @@
+/** Runs the shell commands of Lockstep's advice on the simulator's model, in simulated time. */
+import { killDaemon } from '../../src/simulator/model/advance.ts';
+import { GLOBAL_DIR } from '../../src/simulator/model/raft-log.ts';
+import { COMMON_DIR } from '../../src/simulator/model/world.ts';
+import type { CommandResult } from '../contract/follow-advice.ts';
+import { callTool } from './model-probe.ts';
+import { restoreBackup } from './model-steps.ts';
+import type { Simulation } from './simulation.ts';
+
+export const SUCCESS: CommandResult = { code: 0, output: '' };
+/** Commands that only show a problem. The simulator has no fakes for them, and they must not read this machine. */
+export const INSPECTION = /^(?:sudo )?(?:df|ip|nft|ps|timedatectl)(?: |$)/;
+const RESTORE_BACKUP = /^sudo sh -c 'cd .* && tar -xzf \.\.\/lockstep\/(\w+)\/database\.tgz'$/;
+const STOP_AND_KILL = /^sudo sh -c '.*kill -STOP \$p; \(sleep (\d+); kill -9 \$p\) & (snap stop .*)'$/;
+/** An operator gives up on a command after this long. */
+const COMMAND_TIMEOUT_S = 120;
+const COPY_FILES = /^ssh \S+(\d) sudo tar -C \/(\S+) -cf - (.+) \| ssh \S+(\d) sudo tar -C \/\2 -xf -$/;
+
+/** Runs one command without `&&`. The few commands that work on files are interpreted, and the others are fake tools. */
+function runSimpleCommand(simulation: Simulation, name: string, command: string): CommandResult {
+  const { world } = simulation;
+  const member = simulation.member(name);
+  const disk = world.disk(member);
+  if (INSPECTION.test(command)) return SUCCESS;
+  if (command === `echo crashed | sudo tee /${COMMON_DIR}/state`) {
+    if (member.faults.freeBytes === 0) return { code: 1, output: 'No space left on device' };
+    disk.write(`${COMMON_DIR}/state`, 'crashed\n');
+    return SUCCESS;
+  }
+  if (command.startsWith('sudo mv ') && command.includes(` /${GLOBAL_DIR} `)) {
+    for (const file of disk.list(GLOBAL_DIR)) disk.remove(`${GLOBAL_DIR}/${file}`);
+    return SUCCESS;
+  }
+  const [, header, sql, file] = /^printf '%s\\n' '(.+?)' "(.+)" \| sudo tee \/(\S+)$/.exec(command) ?? [];
+  if (file !== undefined) {
+    disk.write(file, `${header}\n${sql}\n`);
+    return SUCCESS;
+  }
+  const [, run] = RESTORE_BACKUP.exec(command) ?? [];
+  if (run !== undefined) return restoreBackup(world, member, run) ? SUCCESS : { code: 2, output: 'no such backup' };
+  const [, killAfterS, stop] = STOP_AND_KILL.exec(command) ?? [];
+  if (stop !== undefined) killDaemon(world, member, 'STOP');
+  const expanded = (stop ?? command).replace(
+    /\$\(sudo cat \/(\S+)\)/,
+    (_, path: string) => disk.read(path)?.trim() ?? '',
+  );
+  const words = (expanded.match(/"[^"]*"|\S+/g) ?? []).map((word) => word.replaceAll('"', ''));
+  const reply = callTool(world, member, words[0] === 'sudo' ? words.slice(1) : words);
+  for (let seconds = 0; seconds < COMMAND_TIMEOUT_S; seconds += 1) {
+    if (seconds === Number(killAfterS)) killDaemon(world, member, 'KILL');
+    const result = typeof reply === 'function' ? reply() : reply;
+    if (result !== null) return { code: result.code, output: result.out + result.err };
+    simulation.advanceSeconds(1);
+  }
+  return { code: null, output: 'the command hangs' };
+}
+
+export function runCommand(simulation: Simulation, name: string | null, line: string): CommandResult {
+  if (name === null) {
+    const [, from, directory, files, to] = COPY_FILES.exec(line) ?? [];
+    if (files === undefined) return { code: 127, output: 'not supported on the workstation' };
+    for (const path of files.split(' ').map((file) => `${directory}/${file}`)) {
+      simulation.world.disk(simulation.member(`m${to}`)).write(path, simulation.file(`m${from}`, path) ?? '');
+    }
+    return SUCCESS;
+  }
+  for (const command of line.split(/ && (?=sudo |echo )/)) {
+    const result = runSimpleCommand(simulation, name, command);
+    if (result.code !== 0) return result;
+  }
+  return SUCCESS;
+}
