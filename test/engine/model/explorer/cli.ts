@@ -1,0 +1,27 @@
+/** `npm run explore -- FIRST [LAST]` plays the stories with these seeds. A single story is printed. */
+import { explainViolation, explore } from './explore.ts';
+import { createStory } from './story.ts';
+
+const PROGRESS_EVERY = 500;
+
+const [first, last = first] = process.argv.slice(2).map(Number);
+if (!Number.isInteger(first) || !(last >= first)) {
+  console.error('Usage: npm run explore -- FIRST_SEED [LAST_SEED]');
+  process.exit(2);
+}
+const reached: Record<string, number> = {};
+const violations: Record<string, number[]> = {};
+for (let seed = first; seed <= last; seed += 1) {
+  const story = createStory(seed);
+  const { violation, transcript, reached: states } = await explore(story);
+  for (const state of states) reached[state] = (reached[state] ?? 0) + 1;
+  if (violation === null && first === last) console.log(transcript.join('\n'));
+  const isFirstOfKind = violation !== null && (violations[violation] ??= []).push(seed) === 1;
+  if (isFirstOfKind) console.log(`${await explainViolation(story, violation)}\n`);
+  if ((seed - first + 1) % PROGRESS_EVERY === 0) console.log(`${seed - first + 1} stories played`);
+}
+for (const state of Object.keys(reached).sort()) console.log(`${String(reached[state]).padStart(6)} ${state}`);
+for (const [violation, seeds] of Object.entries(violations)) console.log(`FAIL ${violation}: seeds ${seeds.join(' ')}`);
+const failed = Object.values(violations).flat().length;
+console.log(`tests: ${last - first + 1 - failed} passed, ${failed} failed`);
+process.exitCode = failed === 0 ? 0 : 1;

@@ -1,0 +1,73 @@
+/** Plays a story, ends its faults, and follows Lockstep's advice to the end. */
+import { createHosts, injectFault, repairNetwork } from './hosts.ts';
+import { Operator } from './operator.ts';
+import { startService } from './service.ts';
+import { type Action, shortenStory, type Story } from './story.ts';
+import { Truth, Violation } from './truth.ts';
+
+export interface Exploration {
+  /** The invariant that was violated, or null. */
+  readonly violation: string | null;
+  readonly transcript: readonly string[];
+  /** The states that runs reached, and how the story ended. */
+  readonly reached: readonly string[];
+}
+
+export async function explore(story: Story): Promise<Exploration> {
+  const transcript = [
+    `seed ${story.seed}: ${story.size} members, LXD ${story.series}${story.hasHealing ? ', automatic healing' : ''}`,
+  ];
+  const log = (line: string): void => void transcript.push(line);
+  const simulation = createHosts(story);
+  const truth = new Truth(simulation, log);
+  const service = startService(simulation, truth);
+  const operator = new Operator(simulation, service, truth, log);
+  const players: Record<Action['kind'], (action) => unknown> = {
+    fault({ fault, members, waitS }) {
+      log(`${fault}: ${members.join(' ')}, then ${waitS} s pass`);
+      truth.noteFault();
+      for (const name of members) injectFault(simulation, simulation.member(name), fault);
+      return service.wait(waitS);
+    },
+    write: ({ member }) => truth.write(simulation.member(member)) && log(`write on ${member}`),
+    wait({ waitS }) {
+      log(`${waitS} s pass`);
+      return service.wait(waitS);
+    },
+    'follow status': (action) => operator.followStatus(action),
+    'follow card': ({ choice, steps }) => operator.followCard(choice, steps),
+    request: ({ line, steps }) => operator.request(line, steps),
+    abort: () => operator.abort(),
+    'kill Lockstep'() {
+      log('Lockstep is killed');
+      service.kill();
+    },
+  };
+  try {
+    for (const action of story.actions) await players[action.kind](action);
+    log('the faults end');
+    for (const member of simulation.world.state.members) repairNetwork(member);
+    await players.fault({
+      fault: 'return',
+      members: simulation.names.filter((name) => !story.neverReturning.includes(name)),
+      waitS: 30,
+    });
+    const end = await operator.followToTheEnd();
+    return { violation: null, transcript, reached: [...operator.seen, `end: ${end}`] };
+  } catch (error) {
+    log(error instanceof Violation ? `VIOLATION ${error.message}` : error.stack);
+    return {
+      violation: error instanceof Violation ? error.invariant : 'exception',
+      transcript,
+      reached: [...operator.seen],
+    };
+  } finally {
+    await service.close();
+  }
+}
+
+/** Returns the transcript of the shortest story that violates the same invariant. */
+export async function explainViolation(story: Story, violation: string): Promise<string> {
+  const shortest = await shortenStory(story, async (one) => (await explore(one)).violation === violation);
+  return (await explore(shortest)).transcript.join('\n');
+}

@@ -1,0 +1,101 @@
+/** A story is a seeded list of faults, writes and operator actions. Every action is valid in every state. */
+import { hash } from 'node:crypto';
+
+const HOST_FAULTS = ['partition', 'firewall', 'ssh lost', 'hang', 'crash', 'damaged log', 'full disk'] as const;
+export type HostFault = (typeof HOST_FAULTS)[number] | 'power loss' | 'return';
+
+const REQUESTS = [
+  'restart prod',
+  'restart prod MEMBER',
+  'resync prod MEMBER',
+  'remove prod MEMBER',
+  'recover prod --dead SILENT',
+  'recover prod',
+  'evacuate prod MEMBER',
+  'restore prod MEMBER',
+  'reboot prod MEMBER',
+  'renew-certificate prod',
+  'unhold prod',
+];
+
+/** A run that an action starts or continues goes on for `steps` steps before the next action. */
+export type Action =
+  | { readonly kind: 'fault'; readonly fault: HostFault; readonly members: readonly string[]; readonly waitS: number }
+  | { readonly kind: 'write'; readonly member: string }
+  | { readonly kind: 'wait'; readonly waitS: number }
+  | { readonly kind: 'follow status'; readonly usesShell: boolean; readonly steps: number }
+  | { readonly kind: 'follow card'; readonly choice: number; readonly steps: number }
+  | { readonly kind: 'request'; readonly line: string; readonly steps: number }
+  | { readonly kind: 'abort' | 'kill Lockstep' };
+
+export interface Story {
+  readonly seed: number;
+  readonly size: number;
+  readonly series: '5.0' | '5.21';
+  readonly hasHealing: boolean;
+  readonly yieldsToOldLeader: boolean;
+  /** The hosts that stay off if they are off when the faults end. */
+  readonly neverReturning: readonly string[];
+  readonly actions: readonly Action[];
+}
+
+/** Returns a function that draws integers below its argument. */
+function createRandom(seed: number): (below: number) => number {
+  let draws = 0;
+  return (below) => hash('sha256', `${seed}:${(draws += 1)}`, 'buffer').readUInt32LE() % below;
+}
+
+/** Faults are correlated, as in a rack: most of them hit the same hosts. Each story uses only some kinds. */
+export function createStory(seed: number): Story {
+  const random = createRandom(seed);
+  const pick = <T>(values: readonly T[]): T => values[random(values.length)];
+  const size = pick([3, 3, 5]);
+  const names = Array.from({ length: size }, (_, index) => `m${index + 1}`);
+  const rack = [...names];
+  for (const count = pick([1, (size + 1) / 2, (size + 1) / 2]); rack.length > count; )
+    rack.splice(random(rack.length), 1);
+  const faults = [pick(HOST_FAULTS), pick(HOST_FAULTS), 'power loss'] as const;
+  const hosts = () => pick([rack, rack, [pick(rack)], [pick(names)]]);
+  const steps = () => pick([Infinity, 1 + random(2 * size)]);
+  const fault = (kind: HostFault, members = hosts()): Action => ({
+    kind: 'fault',
+    fault: kind,
+    members,
+    waitS: pick([0, 5, 30, 30, 90]),
+  });
+  const followStatus = (): Action => ({ kind: 'follow status', usesShell: random(3) === 0, steps: steps() });
+  const weighted: readonly (readonly [number, () => Action])[] = [
+    [3, () => fault(pick(faults))],
+    [3, () => fault('return')],
+    [2, () => ({ kind: 'write', member: pick(names) })],
+    [1, () => ({ kind: 'wait', waitS: pick([30, 120]) })],
+    [4, followStatus],
+    [1, () => ({ kind: 'follow card', choice: random(6), steps: steps() })],
+    [3, () => ({ kind: 'request', line: pick(REQUESTS).replace('MEMBER', pick(names)), steps: steps() })],
+    [2, () => ({ kind: 'abort' })],
+    [1, () => ({ kind: 'kill Lockstep' })],
+  ];
+  const makers = weighted.flatMap(([weight, make]) => Array.from({ length: weight }, () => make));
+  const outage = pick<readonly HostFault[]>([[], ['power loss'], ['power loss'], [faults[0]], faults.slice(0, 2)]);
+  const opening = outage.length === 0 ? [] : [...outage.map((kind) => fault(kind, rack)), followStatus()];
+  const series = pick(['5.0', '5.21', '5.21'] as const);
+  return {
+    seed,
+    size,
+    series,
+    hasHealing: series !== '5.0' && random(3) === 0,
+    yieldsToOldLeader: random(2) === 0,
+    neverReturning: pick([[], rack, names]),
+    actions: [...opening, ...Array.from({ length: 2 + random(8) }, () => pick(makers)())],
+  };
+}
+
+/** Leaves out every action without which the story still fails. */
+export async function shortenStory(story: Story, fails: (story: Story) => Promise<boolean>): Promise<Story> {
+  let shortest = story;
+  for (const action of story.actions.toReversed()) {
+    const shorter = { ...shortest, actions: shortest.actions.filter((one) => one !== action) };
+    if (await fails(shorter)) shortest = shorter;
+  }
+  return shortest;
+}

@@ -1,0 +1,251 @@
+/**
+ * The explorer's invariants, checked against the simulator's own state. A fault can split a cluster or run an instance
+ * twice without Lockstep, so those count against Lockstep if its step or advice is what started the daemon or instance.
+ */
+import type { StatusData } from '../../../../src/domain/json-output.ts';
+import type { MemberCall } from '../../../../src/domain/plan/member-call.ts';
+import type { ExecOutcome } from '../../../../src/ports/transport.ts';
+import { listGroups, replicateChanges } from '../../../../src/simulator/model/raft.ts';
+import { listNodeRows } from '../../../../src/simulator/model/tables.ts';
+import type { RaftLog, SimulatedMember } from '../../../../src/simulator/model/types.ts';
+import { COMMON_DIR, getGroup } from '../../../../src/simulator/model/world.ts';
+import { setConfig } from '../../../../src/simulator/tools/cluster-api.ts';
+import { createContext } from '../../../simulator/model-probe.ts';
+import { peekLog, servesDatabase } from '../../../simulator/model-readers.ts';
+import type { Simulation } from '../../../simulator/simulation.ts';
+import { hasSsh, isNoticeable } from './hosts.ts';
+
+export class Violation extends Error {
+  readonly invariant: string;
+
+  constructor(invariant: string, detail: string) {
+    super(`${invariant}: ${detail}`);
+    this.invariant = invariant;
+  }
+}
+
+export function demand(holds: boolean, invariant: string, detail: string): void {
+  if (!holds) throw new Violation(invariant, detail);
+}
+
+/** What a pause or an abort must say once a step of this kind has succeeded. */
+const DISCLOSURES: Readonly<Record<string, RegExp>> = {
+  'rewrite-raft': /rewritten/,
+  'reset-database': /discarded/,
+  'rescue-instances': /moved/,
+  'remove-member': /removed/,
+  'update-certificate': /replaced.*[\da-f]{12}/s,
+  'install-certificate': /replaced.*[\da-f]{12}/s,
+  'stop-not-ready': /stopped|started|rewritten/,
+  reload: /started/,
+  reboot: /reboot/,
+};
+
+/** The effects of a start show within this time. */
+const START_MS = 30_000;
+const NAMES = String.raw`(m\d(?:(?:, | and )m\d)*)`;
+
+const listWrites = ({ database }: Pick<RaftLog, 'database'>): readonly string[] =>
+  (database['config']?.rows ?? []).map(({ key }) => String(key)).filter((key) => key.startsWith('user.'));
+
+export class Truth {
+  readonly #simulation: Simulation;
+  readonly #log: (line: string) => void;
+  /** The newest history: its forced recovery, if any, and the writes that it has acknowledged. */
+  #newest = { recovery: 0, writes: [] as readonly string[] };
+  /** For each forced recovery, the writes that any of its survivors had. The approver gave up the others. */
+  readonly #surviving = new Map<number, readonly string[]>();
+  /** The members that have served the newest history. */
+  readonly #current = new Set<SimulatedMember>();
+  /** The last start by Lockstep or on its advice, unless a fault has come since. */
+  #start: { readonly at: number; readonly by: string; readonly down: readonly SimulatedMember[] } | null = null;
+  #leaders = 1;
+  #duplicates: readonly string[] = [];
+  #writes = 0;
+  #plan = { dead: [] as readonly string[], done: new Set<string>() };
+  /** The members that a run has rewritten a log without, or begun to remove. */
+  readonly #givenUp = new Set<string>();
+  #mayStopInstances = false;
+
+  constructor(simulation: Simulation, log: (line: string) => void) {
+    this.#simulation = simulation;
+    this.#log = log;
+  }
+
+  get #world() {
+    return this.#simulation.world;
+  }
+
+  #isNewest(log: RaftLog): boolean {
+    return (log.recovery ?? 0) === this.#newest.recovery && this.#hasAllWrites(log);
+  }
+
+  #hasAllWrites(log: RaftLog | string): boolean {
+    return typeof log !== 'string' && this.#newest.writes.every((write) => listWrites(log).includes(write));
+  }
+
+  #servesNewest(member: SimulatedMember): boolean {
+    return servesDatabase(this.#world, member) && this.#isNewest(getGroup(this.#world.state, member).log);
+  }
+
+  write(member: SimulatedMember): boolean {
+    if (!servesDatabase(this.#world, member)) return false;
+    const [key, isNewest] = [`user.write-${(this.#writes += 1)}`, this.#servesNewest(member)];
+    setConfig(createContext(this.#world, member), JSON.stringify({ config: { [key]: 'x' } }));
+    replicateChanges(this.#world);
+    if (isNewest) this.#newest.writes = [...this.#newest.writes, key];
+    return true;
+  }
+
+  /** `down` are the members that a working leader already misses, and will heal with or without this start. */
+  #noteStart(by: string): void {
+    const { members, now } = this.#world.state;
+    const down = members.filter((one) => !servesDatabase(this.#world, one));
+    this.#start = { at: now, by, down: down.length < members.length ? down : [] };
+  }
+
+  noteFault(): void {
+    this.#start = null;
+  }
+
+  noteApproval(dead: readonly string[], { stopsInstances }): void {
+    this.#plan = { dead, done: new Set() };
+    this.#mayStopInstances = stopsInstances;
+  }
+
+  async watchStep(
+    member: SimulatedMember,
+    { command }: MemberCall,
+    send: () => Promise<ExecOutcome>,
+  ): Promise<ExecOutcome> {
+    const { members } = this.#world.state;
+    const { dead, done } = this.#plan;
+    if (['start', 'reload', 'rescue-instances', 'restore', 'evacuate', 'reboot'].includes(command))
+      this.#noteStart(command);
+    if (['rewrite-raft', 'rescue-instances', 'remove-member'].includes(command))
+      for (const name of dead) this.#givenUp.add(name);
+    const hadCopy = ['reset-database', 'replace-raft-log'].includes(command) && this.#hasCopy();
+    const outcome = await send();
+    this.#log(`    ${command} on ${member.name}: ${outcome.stdout.toString().trim().split('status=')[1]}`);
+    if (outcome.code !== 0) return outcome;
+    done.add(command);
+    demand(!hadCopy || this.#hasCopy(), 'history discarded', `${command} on ${member.name} destroyed the last copy`);
+    if (command === 'rewrite-raft') {
+      const logs = members.filter(({ name }) => !dead.includes(name)).map((one) => peekLog(this.#world, one));
+      this.#surviving.set(
+        peekLog(this.#world, member).recovery,
+        logs.flatMap((log) => (typeof log === 'string' ? [] : listWrites(log))),
+      );
+    }
+    return outcome;
+  }
+
+  #hasCopy(): boolean {
+    return this.#world.state.members.some((one) => this.#hasAllWrites(peekLog(this.#world, one)));
+  }
+
+  /** `text` is what the operator read about the command. */
+  watchCommand(member: SimulatedMember, command: string, text: string, run: () => void): void {
+    const isFence = /snap stop|power off/.test(command);
+    demand(
+      !isFence || !this.#servesNewest(member),
+      'working cluster stopped',
+      `${member.name} serves the newest history`,
+    );
+    if (!isFence) this.#noteStart('advice');
+    const [hadCopy, before] = [this.#hasCopy(), this.#mayStopInstances];
+    this.#mayStopInstances = /shuts down|and its instances|^Restore m|Power off/.test(text);
+    run();
+    this.check();
+    this.#mayStopInstances = before;
+    demand(!hadCopy || this.#hasCopy(), 'history discarded', `${command} on ${member.name} destroyed the last copy`);
+  }
+
+  check(): void {
+    const { state } = this.#world;
+    const cause = this.#start !== null && state.now - this.#start.at <= START_MS ? this.#start.by : null;
+    const noticeable = state.members.filter((one) => isNoticeable(this.#simulation, one));
+
+    const groups = listGroups(state).filter(({ leader }) => noticeable.some(({ name }) => name === leader));
+    demand(cause === null || groups.length <= Math.max(1, this.#leaders), 'second leader', `after ${cause}`);
+    this.#leaders = groups.length;
+
+    const running = noticeable.flatMap(({ instances }) =>
+      instances.filter(({ pid }) => pid !== null).map(({ name }) => name),
+    );
+    const duplicates = running.filter((name, index) => running.indexOf(name) !== index);
+    const impacts = state.members.flatMap((member) => member.impact.splice(0).map(({ event }) => ({ member, event })));
+    const healed = impacts.filter(({ event }) => event === 'healed').map(({ member }) => member);
+    for (const { name } of healed) this.#log(`LXD heals ${name}`);
+    // Healing a member that is really down is what the administrator has asked LXD to do.
+    const isOwnHealing =
+      healed.length > 0 && healed.every((one) => !servesDatabase(this.#world, one) || this.#start?.down.includes(one));
+    const added = duplicates.filter((name) => !this.#duplicates.includes(name));
+    demand(
+      cause === null || isOwnHealing || added.length === 0,
+      healed.length > 0 ? 'instance runs twice by healing' : 'instance runs twice',
+      `${added.join()} after ${cause}`,
+    );
+    this.#duplicates = duplicates;
+
+    const stop = impacts.find(({ event }) => /^instances-stopped \w/.test(event));
+    demand(stop === undefined || this.#mayStopInstances, 'instance stopped unannounced', stop?.event);
+    for (const member of state.members) if (servesDatabase(this.#world, member)) this.#checkHistory(member);
+  }
+
+  #checkHistory(member: SimulatedMember): void {
+    const { log } = getGroup(this.#world.state, member);
+    if (log.recovery > this.#newest.recovery) {
+      const writes = this.#newest.writes.filter((write) => this.#surviving.get(log.recovery).includes(write));
+      this.#newest = { recovery: log.recovery, writes };
+      this.#current.clear();
+      this.#current.add(member);
+    }
+    if (this.#isNewest(log)) this.#current.add(member);
+    else
+      demand(!this.#current.has(member), 'history overwritten', `${member.name} serves an older database than before`);
+  }
+
+  checkStatus({ findings, members }: StatusData): void {
+    const { state } = this.#world;
+    for (const { name, reachable } of members)
+      demand(reachable || !hasSsh(this.#simulation.member(name)), 'false statement', `${name} is reachable`);
+    if (!findings.some(({ kind }) => kind === 'in-step')) return;
+    const rows = listNodeRows(getGroup(state, this.#simulation.member(members[0].name)).database);
+    const isWorking = [...members, ...rows].every(({ name }) => this.#servesNewest(this.#simulation.member(name)));
+    demand(isWorking, 'falsely healthy', 'a member does not serve the newest history');
+  }
+
+  /** Checks a card that was made from a probe just now. */
+  checkStatements(text: string): void {
+    const claims: readonly (readonly [string, (member: SimulatedMember) => boolean])[] = [
+      [`${NAMES} (?:is|are) unreachable`, (one) => !hasSsh(one)],
+      [`${NAMES} (?:has|have) a quorum and the complete database`, (one) => this.#servesNewest(one)],
+      [`gave up ${NAMES}, and the cluster has continued without`, ({ name }) => this.#givenUp.has(name)],
+      [`LXD on ${NAMES} is stopped and disabled`, ({ daemon, socket }) => daemon === null && !socket.enabled],
+    ];
+    for (const [pattern, isTrue] of claims) {
+      for (const [claim, names] of text.matchAll(new RegExp(pattern, 'g'))) {
+        demand(
+          names.match(/m\d/g).every((name) => isTrue(this.#simulation.member(name))),
+          'false statement',
+          claim,
+        );
+      }
+    }
+  }
+
+  /** Checks the card of the newest run once that has paused or ended early. */
+  checkDisclosure(run: string, text: string): void {
+    for (const [step, pattern] of Object.entries(DISCLOSURES)) {
+      demand(!this.#plan.done.has(step) || pattern.test(text), 'change not disclosed', step);
+    }
+    const hasKey = (one: SimulatedMember): boolean =>
+      this.#world.disk(one).read(`${COMMON_DIR}/lockstep/${run}/transfer-certificate`) !== null;
+    demand(
+      !this.#world.state.members.some(hasKey) || text.includes('transfer-'),
+      'change not disclosed',
+      'copies of the key',
+    );
+  }
+}
