@@ -17,7 +17,7 @@ import {
   withOwnInstructions,
 } from './step-drafts.ts';
 import { listLiving, isRewritten } from '../cluster/history.ts';
-import { listHealingRisks } from '../strategies/shared/healing.ts';
+import { findHealingThreshold, isHealingUnknown, listHealingRisks } from '../strategies/shared/healing.ts';
 
 export function draftQuorumRepair(
   { members, says }: FindingData<'quorum-lost'>,
@@ -62,7 +62,9 @@ export function withoutUnsafeStart(context: PlannerContext, plain: StepDraft): S
   return isHalfDone ? withOwnInstructions(context, draftManual('recover-quorum', draft.members)) : draft;
 }
 
+/** A run always defers healing. The manual commands spare the operator that if a dump shows it to be off. */
 function withHealingDeferred(context: PlannerContext, draft: StepDraft): StepDraft {
+  if (findHealingThreshold(context) === null && !isHealingUnknown(context)) return draft;
   const starts = draft.commands.filter(({ run }) => ['start', 'reload', 'kill'].includes(run.of));
   const risks = listHealingRisks(
     context,

@@ -50,7 +50,7 @@ function draftStartUnlessSkewed(context: PlannerContext, finding: Finding): read
 
 /** The probe measures the disk, so if no finding reports that it is full, this cause is gone. */
 function isFullDiskError({ pattern, said }: FailureLine): boolean {
-  return pattern === 'no_space' || said.includes('disk is full');
+  return pattern === 'no_space' || /disk is full/.test(said);
 }
 
 export function draftUnitRepair(

@@ -24,7 +24,7 @@ export function findHealingThreshold(context: PlannerContext): number | null {
 }
 
 /** Whether no member could report `cluster.healing_threshold`. */
-function isHealingUnknown(context: PlannerContext): boolean {
+export function isHealingUnknown(context: PlannerContext): boolean {
   return context.reached.every(({ facts }) => facts.settings === null);
 }
 
