@@ -31,7 +31,10 @@ describe.skipIf(process.platform !== 'linux')('operations on a simulated cluster
   test.for([
     ['member-stopped', ['start@m3', 'await-ready@m3']],
     ['daemon-hung', ['reload@m3', 'await-ready@m3']],
-    ['quorum-lost', ['start@m2', 'start@m3', 'await-ready@m2', 'await-ready@m3']],
+    [
+      'quorum-lost',
+      ['defer-healing@m2', 'defer-healing@m3', 'start@m2', 'start@m3', 'await-ready@m2', 'await-ready@m3'],
+    ],
   ] as const)('recover plans a restart in scenario %s', async ([scenario, steps]) => {
     const { type } = await openSimulatedConsole('restricted', scenario);
     const lines = await type('alice', 'recover rehearsal', ...APPROVE);

@@ -69,6 +69,7 @@ const FAKE_STEP_KINDS = [
   'start',
   'reload',
   'restart-snapd',
+  'defer-healing',
   'await-ready',
   'healing-off',
   'healing-back',
@@ -155,6 +156,7 @@ export function applyFakeStep(world: FakeLxd, member: FakeMember, step: StepPara
       member.pid += 100;
       return 0;
     case 'restart-snapd':
+    case 'defer-healing':
       return 0;
     case 'await-ready':
       runStartupRound(world, now);
@@ -181,6 +183,7 @@ export function isFakeStepDone(world: FakeLxd, member: FakeMember, step: StepPar
     case 'reload':
       return member.reloads !== undefined;
     case 'restart-snapd':
+    case 'defer-healing':
       return false;
     case 'stop-serving':
     case 'stop-not-ready':
