@@ -1,7 +1,7 @@
 /** Runs the shell commands of Lockstep's advice on the simulator's model, in simulated time. */
 import { killDaemon } from '../../src/simulator/model/advance.ts';
 import { GLOBAL_DIR } from '../../src/simulator/model/raft-log.ts';
-import { COMMON_DIR } from '../../src/simulator/model/world.ts';
+import { COMMON_DIR, PATCH_FILE } from '../../src/simulator/model/world.ts';
 import type { CommandResult } from '../contract/follow-advice.ts';
 import { callTool } from './model-probe.ts';
 import { restoreBackup } from './model-steps.ts';
@@ -10,7 +10,7 @@ import type { Simulation } from './simulation.ts';
 export const SUCCESS: CommandResult = { code: 0, output: '' };
 /** Commands that only show a problem. The simulator has no fakes for them, and they must not read this machine. */
 export const INSPECTION = /^(?:sudo )?(?:df|ip|nft|ps|timedatectl)(?: |$)/;
-const RESTORE_BACKUP = /^sudo sh -c 'cd .* && tar -xzf \.\.\/lockstep\/(\w+)\/database\.tgz'$/;
+const RESTORE_BACKUP = /^sudo sh -c '.*\/lockstep\/(\w+)\b.*database\.tgz/;
 const STOP_AND_KILL = /^sudo sh -c '.*kill -STOP \$p; \(sleep (\d+); kill -9 \$p\) & (snap stop .*)'$/;
 /** An operator gives up on a command after this long. */
 const COMMAND_TIMEOUT_S = 120;
@@ -31,13 +31,19 @@ function runSimpleCommand(simulation: Simulation, name: string, command: string)
     for (const file of disk.list(GLOBAL_DIR)) disk.remove(`${GLOBAL_DIR}/${file}`);
     return SUCCESS;
   }
-  const [, header, sql, file] = /^printf '%s\\n' '(.+?)' "(.+)" \| sudo tee \/(\S+)$/.exec(command) ?? [];
+  const [, header, sql, file] = /^printf '%s\\n' '(.+?)' "(.+)" \| sudo dd .*conv=excl of=\/(\S+)$/.exec(command) ?? [];
   if (file !== undefined) {
+    if (disk.read(file) !== null) return { code: 1, output: 'File exists' };
     disk.write(file, `${header}\n${sql}\n`);
     return SUCCESS;
   }
   const [, run] = RESTORE_BACKUP.exec(command) ?? [];
-  if (run !== undefined) return restoreBackup(world, member, run) ? SUCCESS : { code: 2, output: 'no such backup' };
+  if (run !== undefined) {
+    const [, marker = ''] = /grep -qs "(.+?)" /.exec(command) ?? [];
+    const isActive = command.includes('is-active') && member.unit.active === 'active';
+    if (isActive || !(disk.read(PATCH_FILE) ?? '').includes(marker)) return { code: 1, output: 'Not restored' };
+    return restoreBackup(world, member, run) ? SUCCESS : { code: 2, output: 'no such backup' };
+  }
   const [, killAfterS, stop] = STOP_AND_KILL.exec(command) ?? [];
   if (stop !== undefined) killDaemon(world, member, 'STOP');
   const expanded = (stop ?? command).replace(

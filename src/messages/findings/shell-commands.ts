@@ -37,14 +37,20 @@ export function formatFences(fences: readonly MemberFence[]): string {
   return sentences.join(' ');
 }
 
-/** Puts a stopped member's database directory back as it was before a quorum recovery. */
+/**
+ * Puts a stopped member's database directory back as it was before a quorum recovery, and keeps the rewritten one in the
+ * run's directory. It may be pasted long after the probe, so it checks for itself that the lockout patch is still there,
+ * which LXD deletes when it first uses the rewritten log.
+ */
 export function formatRestoreBackupCommand(run: string): string {
-  const backup = `../lockstep/${run}/database.tgz`;
-  return `sudo sh -c 'cd ${LXD_DIRECTORY} && ls ${backup} && mv -T database database.${run} && tar -xzf ${backup}'`;
+  const isUnused = `grep -qs "lockout ${run} " $d/patch.global.sql && ! systemctl -q is-active snap.lxd.daemon.service`;
+  const refuse = 'echo "Not restored: LXD is running, or the database has changed. Run status again."; exit 1';
+  const restore = `cd /var/snap/lxd/common/lockstep/${run} && tar -xzf database.tgz && mv -T $d rewritten && mv -T database $d`;
+  return `sudo sh -c 'd=${LXD_DIRECTORY}/database; ${isUnused} || { ${refuse}; }; ${restore}'`;
 }
 
-/** Does what the step `defer-healing` does. */
-export const DEFER_HEALING_COMMAND = `printf '%s\\n' '-- lockstep manual' "UPDATE nodes SET heartbeat=datetime('now','+5 minutes') WHERE address NOT LIKE '%:1' AND EXISTS (SELECT 1 FROM config WHERE key='cluster.healing_threshold' AND value+0>0);" | sudo tee ${LXD_DIRECTORY}/database/patch.global.sql`;
+/** Writes the same statement as the step `defer-healing`, and never replaces another patch file. */
+export const DEFER_HEALING_COMMAND = `printf '%s\\n' '-- lockstep manual' "UPDATE nodes SET heartbeat=datetime('now','+5 minutes') WHERE address NOT LIKE '%:1' AND EXISTS (SELECT 1 FROM config WHERE key='cluster.healing_threshold' AND CAST(value AS INTEGER)>0);" | sudo dd status=none conv=excl of=${LXD_DIRECTORY}/database/patch.global.sql`;
 
 export function formatFenceChoice(fence: Fence | null): string {
   const command = fence === null ? '' : `, or run "${formatFenceCommand(fence)}" there, which shuts down its instances`;

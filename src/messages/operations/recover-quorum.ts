@@ -11,11 +11,11 @@ import type {
 import type { RaftDamage } from '../../domain/observation/raft-log.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
-import { inflect, listAll, listTruncated, plural, quoteOutput } from '../grammar.ts';
+import { inflect, listTruncated, plural, quoteOutput } from '../grammar.ts';
 import type { RefusalMessages } from '../refusals/types.ts';
 import { formatUnaffectedInstances } from './restart.ts';
 import type { OperationImpact, OperationMessages } from './types.ts';
-import { formatFenceChoice, formatRestoreBackupCommand } from '../findings/shell-commands.ts';
+import { formatFenceChoice } from '../findings/shell-commands.ts';
 
 type Recovery = PlannedOperation<'recover-quorum'>;
 
@@ -86,7 +86,7 @@ function formatStageTitle({ steps }: PlanStage): string | null {
 
 /** Says in which state the survivors are and, once the run has ended, how to finish or undo the recovery. */
 export function formatUnfinishedRecovery(state: UnfinishedQuorumRecovery): RichText {
-  const { cluster, run, dead, phase, stopped, changed, isEnding } = state;
+  const { cluster, dead, phase, stopped, changed, isEnding } = state;
   const again = lxdCommand(`recover ${cluster} --dead ${dead.join(',')}`);
   const restart = lxdCommand(`restart ${cluster} ${stopped.join(' ')}`);
   switch (phase) {
@@ -99,7 +99,7 @@ export function formatUnfinishedRecovery(state: UnfinishedQuorumRecovery): RichT
     case 'rewrite': {
       const text = `LXD is stopped on ${listTruncated(stopped)}, and the raft log on ${listTruncated(changed)} may already be rewritten. Do not start LXD by hand.`;
       return isEnding
-        ? richText`${text} Finish with ${again}. If the dead members are back, undo it instead: run "${formatRestoreBackupCommand(run)}" on ${listAll(changed)}, and then ${restart}.`
+        ? richText`${text} Finish with ${again}. If the dead members are back, run ${lxdCommand(`status ${cluster}`)} instead, which shows how to undo it while that is safe.`
         : text;
     }
     case 'start': {
