@@ -38,6 +38,8 @@ export async function explore(story: Story): Promise<Exploration> {
     'follow card': ({ choice, steps }) => operator.followCard(choice, steps),
     request: ({ line, steps }) => operator.request(line, steps),
     abort: () => operator.abort(),
+    'read status': () => operator.readStatus(),
+    'paste late': () => operator.pasteLate(),
     'kill Lockstep'() {
       log('Lockstep is killed');
       service.kill();

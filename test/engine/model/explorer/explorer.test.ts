@@ -3,15 +3,17 @@ import { expect, test } from 'vitest';
 import { explainViolation, explore } from './explore.ts';
 import { createStory } from './story.ts';
 
-const FIRST_SEEDS = Array.from({ length: 30 }, (_, index) => index + 1);
-/** Each of these has found a fault. A change to `createStory` gives them other stories. */
-const REGRESSION_SEEDS = [79, 96, 153, 349, 1033, 1241, 2153, 2497, 3037];
+const FIRST_STORIES = Array.from({ length: 30 }, (_, index) => createStory(index + 1));
+/** Each of these has found a fault. A change to `createStory` gives the seeds other stories. */
+const REGRESSIONS = [
+  ...[79, 96, 153, 349, 1033, 1241, 2153, 2497, 3037].map((seed) => createStory(seed, 'mixed')),
+  ...[399].map((seed) => createStory(seed, 'aftermath')),
+];
 
-test.for([...FIRST_SEEDS, ...REGRESSION_SEEDS])(
-  'story %i violates no invariant',
+test.for([...FIRST_STORIES, ...REGRESSIONS])(
+  'story $seed violates no invariant',
   { timeout: 120_000 },
-  async (seed) => {
-    const story = createStory(seed);
+  async (story) => {
     const { violation } = await explore(story);
     expect(violation === null ? null : await explainViolation(story, violation)).toBeNull();
   },

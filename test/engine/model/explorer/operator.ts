@@ -33,6 +33,8 @@ export class Operator {
   readonly #log: (line: string) => void;
   /** The card of the newest run. */
   #card = { run: '', state: '', text: '' };
+  /** The shell commands that the last `status` showed first, until they are run. */
+  #unpasted: RemediationStepData['commands'] = [];
   readonly #retried = new Set<string>();
   /** Each run's type and the states that it was seen in. */
   readonly seen = new Set<string>();
@@ -118,6 +120,32 @@ export class Operator {
     else if (commands.length > 0) await this.request(commands[choice % commands.length], steps);
   }
 
+  /** Returns the first step. */
+  async readStatus(): Promise<RemediationStepData | undefined> {
+    const cards = await this.#type('status prod');
+    const status: StatusData = cards.findLast(({ data }) => data?.kind === 'status').data;
+    const [step] = status.remediation;
+    this.#log(`> status: ${status.findings.map(({ kind, members }) => `${kind} ${members.join()}`).join('; ')}`);
+    this.#truth.checkStatus(status);
+    for (const card of cards)
+      if (['status', 'explanation'].includes(card.data?.kind)) this.#truth.checkStatements(readText(card));
+    this.#unpasted = step?.commands ?? [];
+    return step;
+  }
+
+  /** Runs the commands of a card that may be outdated by now. They may fail, and the operator does not notice. */
+  pasteLate(): void {
+    for (const { member: name, command } of this.#unpasted) {
+      if (name === null || !hasSsh(this.#simulation.member(name))) continue;
+      this.#truth.watchLateCommand(name, command, () => {
+        const { code } = runCommand(this.#simulation, name, command);
+        this.#log(`  later, with exit code ${code}: ${name}$ ${command}`);
+        this.seen.add(code === 0 ? 'late command succeeded' : 'late command failed');
+      });
+    }
+    this.#unpasted = [];
+  }
+
   /** Does the first step that `status` shows. Returns `healthy`, the decision that is left to a person, or null. */
   async followStatus({ usesShell, steps }): Promise<string | null> {
     await this.#proceed(0);
@@ -127,13 +155,8 @@ export class Operator {
       await this.followCard(0, steps);
       return null;
     }
-    const cards = await this.#type('status prod');
-    const status: StatusData = cards.findLast(({ data }) => data?.kind === 'status').data;
-    const [step] = status.remediation;
-    this.#log(`> status: ${status.findings.map(({ kind, members }) => `${kind} ${members.join()}`).join('; ')}`);
-    this.#truth.checkStatus(status);
-    for (const card of cards)
-      if (['status', 'explanation'].includes(card.data?.kind)) this.#truth.checkStatements(readText(card));
+    const step = await this.readStatus();
+    this.#unpasted = [];
     if (step === undefined) return 'healthy';
     this.#log(`  now: ${step.title}${step.manual && step.action !== 'reach-host' ? `. ${step.instructions}` : ''}`);
     const isByHand = usesShell && !step.manual && step.commands.length > 0;

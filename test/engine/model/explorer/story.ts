@@ -26,7 +26,7 @@ export type Action =
   | { readonly kind: 'follow status'; readonly usesShell: boolean; readonly steps: number }
   | { readonly kind: 'follow card'; readonly choice: number; readonly steps: number }
   | { readonly kind: 'request'; readonly line: string; readonly steps: number }
-  | { readonly kind: 'abort' | 'kill Lockstep' };
+  | { readonly kind: 'abort' | 'kill Lockstep' | 'read status' | 'paste late' };
 
 export interface Story {
   readonly seed: number;
@@ -45,15 +45,20 @@ function createRandom(seed: number): (below: number) => number {
   return (below) => hash('sha256', `${seed}:${(draws += 1)}`, 'buffer').readUInt32LE() % below;
 }
 
+/** A `mixed` story draws single actions. An `aftermath` starts with a lost quorum, and draws related actions together. */
+export type Genre = 'mixed' | 'aftermath';
+
 /** Faults are correlated, as in a rack: most of them hit the same hosts. Each story uses only some kinds. */
-export function createStory(seed: number): Story {
+export function createStory(seed: number, genre: Genre = seed % 3 === 0 ? 'aftermath' : 'mixed'): Story {
   const random = createRandom(seed);
   const pick = <T>(values: readonly T[]): T => values[random(values.length)];
   const size = pick([3, 3, 5]);
   const names = Array.from({ length: size }, (_, index) => `m${index + 1}`);
   const rack = [...names];
-  for (const count = pick([1, (size + 1) / 2, (size + 1) / 2]); rack.length > count; )
+  const majority = (size + 1) / 2;
+  for (const count = genre === 'mixed' ? pick([1, majority, majority]) : majority; rack.length > count; )
     rack.splice(random(rack.length), 1);
+  const others = names.filter((name) => !rack.includes(name));
   const faults = [pick(HOST_FAULTS), pick(HOST_FAULTS), 'power loss'] as const;
   const hosts = () => pick([rack, rack, [pick(rack)], [pick(names)]]);
   const steps = () => pick([Infinity, 1 + random(2 * size)]);
@@ -76,7 +81,24 @@ export function createStory(seed: number): Story {
     [1, () => ({ kind: 'kill Lockstep' })],
   ];
   const makers = weighted.flatMap(([weight, make]) => Array.from({ length: weight }, () => make));
-  const outage = pick<readonly HostFault[]>([[], ['power loss'], ['power loss'], [faults[0]], faults.slice(0, 2)]);
+  const single = (): readonly Action[] => [pick(makers)()];
+  const phrases: readonly (() => readonly Action[])[] = [
+    single,
+    single,
+    () => [fault('return', rack), { kind: 'abort' }],
+    () => [{ kind: 'abort' }, { kind: 'follow card', choice: random(6), steps: steps() }],
+    () => [{ kind: 'request', line: pick(REQUESTS.slice(0, 3)).replace('MEMBER', pick(others)), steps: steps() }],
+    () => [fault(pick(faults), pick([others, [pick(others)]]))],
+    () => {
+      const member = pick(others);
+      const reboot = [fault('power loss', [member]), fault('return', [member])];
+      return [{ kind: 'read status' }, ...pick([reboot, single()]), { kind: 'write', member }, { kind: 'paste late' }];
+    },
+  ];
+  const outage: readonly HostFault[] =
+    genre === 'mixed'
+      ? pick([[], ['power loss'], ['power loss'], [faults[0]], faults.slice(0, 2)])
+      : [pick(['power loss', 'power loss', 'partition'])];
   const opening = outage.length === 0 ? [] : [...outage.map((kind) => fault(kind, rack)), followStatus()];
   const series = pick(['5.0', '5.21', '5.21'] as const);
   return {
@@ -86,7 +108,13 @@ export function createStory(seed: number): Story {
     hasHealing: series !== '5.0' && random(3) === 0,
     yieldsToOldLeader: random(2) === 0,
     neverReturning: pick([[], rack, names]),
-    actions: [...opening, ...Array.from({ length: 2 + random(8) }, () => pick(makers)())],
+    actions: [
+      ...opening,
+      ...(genre === 'mixed'
+        ? Array.from({ length: 2 + random(8) }, single)
+        : Array.from({ length: 2 + random(4) }, () => pick(phrases)())
+      ).flat(),
+    ],
   };
 }
 

@@ -161,6 +161,18 @@ export class Truth {
     demand(!hadCopy || this.#hasCopy(), 'history discarded', `${command} on ${member.name} destroyed the last copy`);
   }
 
+  /** A plain start or stop cannot know what has happened since its card, so it counts as a fault. It must lose no data. */
+  watchLateCommand(name: string, command: string, run: () => void): void {
+    const hadCopy = this.#hasCopy();
+    this.noteFault();
+    run();
+    demand(!hadCopy || this.#hasCopy(), 'history discarded', `${command} on ${name} destroyed the last copy`);
+    const before = this.#mayStopInstances;
+    this.#mayStopInstances = true;
+    this.check();
+    this.#mayStopInstances = before;
+  }
+
   check(): void {
     const { state } = this.#world;
     const cause = this.#start !== null && state.now - this.#start.at <= START_MS ? this.#start.by : null;
