@@ -45,7 +45,7 @@ describe.skipIf(process.platform !== 'linux')('on the simulator', () => {
     { access: 'shell', kills: 11, ...RECOVERY_OF_FIVE },
     { access: 'restricted', kills: 6, ...RESYNC },
     { access: 'shell', kills: 5, ...RENEWAL_IN_TIME },
-    { access: 'restricted', kills: 7, ...RENEWAL_AFTER_EXPIRY },
+    { access: 'restricted', kills: 8, ...RENEWAL_AFTER_EXPIRY },
   ] as const)('$scenario is resolved in $access mode despite $kills kills', async ({ access, kills, ...disaster }) => {
     const cluster = await openSimulatedConsole(access, disaster.scenario);
     const run = await requestRun(cluster, disaster);
