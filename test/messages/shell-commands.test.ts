@@ -41,15 +41,20 @@ describe('the command that undoes a quorum recovery', () => {
     writeFileSync(inCommon('lxd/database/log'), 'old');
     expect(spawnSync('tar', ['-C', inCommon('lxd'), '-czf', inCommon(backup), 'database']).status).toBe(0);
     writeFileSync(inCommon('lxd/database/log'), 'rewritten');
+    writeFileSync(inCommon('state'), 'crashed\n');
   });
 
-  test.each(['source', 'copy'])('restores an unused %s once, and keeps the rewritten files', (side) => {
-    writeLockout(RUN, side);
-    expect(paste(command).status).toBe(0);
-    expect(readdirSync(inCommon('lxd/database'))).toEqual(['log']);
-    expect([read('lxd/database/log'), read(`lockstep/${RUN}/rewritten/log`)]).toEqual(['old', 'rewritten']);
-    expect(paste(command).status).toBe(1);
-  });
+  test.each(['source', 'copy'])(
+    'restores an unused %s once, keeps the rewritten files and clears the failure',
+    (side) => {
+      writeLockout(RUN, side);
+      expect(paste(command).status).toBe(0);
+      expect(readdirSync(inCommon('lxd/database'))).toEqual(['log']);
+      expect([read('lxd/database/log'), read(`lockstep/${RUN}/rewritten/log`)]).toEqual(['old', 'rewritten']);
+      expect(read('state')).toBe('shutdown\n');
+      expect(paste(command).status).toBe(1);
+    },
+  );
 
   test.each([
     { state: 'LXD has used the rewritten log', run: null, isLxdActive: false },
@@ -58,7 +63,7 @@ describe('the command that undoes a quorum recovery', () => {
   ])('refuses if $state', ({ run, isLxdActive }) => {
     if (run !== null) writeLockout(run, 'source');
     expect(paste(command, { isLxdActive })).toMatchObject({ status: 1, stdout: expect.stringContaining('status') });
-    expect(read('lxd/database/log')).toBe('rewritten');
+    expect([read('lxd/database/log'), read('state')]).toEqual(['rewritten', 'crashed\n']);
   });
 
   test('leaves the database in place if the backup cannot be unpacked', () => {

@@ -42,7 +42,11 @@ function runSimpleCommand(simulation: Simulation, name: string, command: string)
     const [, marker = ''] = /grep -qs "(.+?)" /.exec(command) ?? [];
     const isActive = command.includes('is-active') && member.unit.active === 'active';
     if (isActive || !(disk.read(PATCH_FILE) ?? '').includes(marker)) return { code: 1, output: 'Not restored' };
-    return restoreBackup(world, member, run) ? SUCCESS : { code: 2, output: 'no such backup' };
+    if (!restoreBackup(world, member, run)) return { code: 2, output: 'no such backup' };
+    if (command.includes('reset-failed'))
+      callTool(world, member, ['systemctl', 'reset-failed', 'snap.lxd.daemon.service']);
+    if (command.includes('echo shutdown >')) disk.write(`${COMMON_DIR}/state`, 'shutdown\n');
+    return SUCCESS;
   }
   const [, killAfterS, stop] = STOP_AND_KILL.exec(command) ?? [];
   if (stop !== undefined) killDaemon(world, member, 'STOP');

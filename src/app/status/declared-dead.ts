@@ -17,7 +17,8 @@ import { lenientArray, STORED_MEMBER } from '../context/stored-schemas.ts';
 import { listAffectedMembers, listRunSteps } from '../../domain/run/steps.ts';
 
 type Deps = Pick<AppDeps, 'store' | 'releases' | 'log'>;
-type DeadRecord = Omit<DeadDeclaration, 'isRunOpen' | 'unstartedSource'>;
+type SourceState = Pick<DeadDeclaration, 'unstartedSource' | 'unreadySource'>;
+type DeadRecord = Omit<DeadDeclaration, 'isRunOpen' | keyof SourceState>;
 
 const RECORDS = lenientArray(
   z.object({
@@ -58,7 +59,7 @@ async function addDeclarations(deps: Deps, observation: ClusterObservation): Pro
       ...observation,
       declaredDead: inEffect.map(({ record, run }) => ({
         ...record,
-        ...findUnstartedSource(run),
+        ...findSourceState(run),
         // A probe that began during the run says nothing about its result.
         isRunOpen: run !== null && (!isEnded(run.state) || (run.endedAt ?? 0) > observation.startedAt),
       })),
@@ -83,10 +84,13 @@ function mayHaveGivenUp(run: Run): boolean {
   return listAffectedMembers(run, 'rewrite-raft', 'remove-member', 'remove-raft-entry', ...rescue).length > 0;
 }
 
-function findUnstartedSource(run: Run | null): Pick<DeadDeclaration, 'unstartedSource'> {
-  if (run === null || listAffectedMembers(run, 'start').length > 0) return {};
-  const source = listRunSteps(run).find(({ call }) => call.kind === 'rewrite-raft');
-  return source === undefined ? {} : { unstartedSource: source.member };
+function findSourceState(run: Run | null): SourceState {
+  const steps = run === null ? [] : listRunSteps(run);
+  const source = steps.find(({ call }) => call.kind === 'rewrite-raft');
+  if (run === null || source === undefined) return {};
+  if (listAffectedMembers(run, 'start').length === 0) return { unstartedSource: source.member };
+  const wasReady = steps.some(({ call, record }) => call.kind === 'await-ready' && record.state === 'done');
+  return 'lockout' in source.call && !wasReady ? { unreadySource: source.member } : {};
 }
 
 /** Replaces the `reviewed` records with those that still hold. If that fails, the next probe reviews them again. */

@@ -603,6 +603,8 @@ export interface DeadDeclaration {
   readonly isRunOpen: boolean;
   /** The survivor whose log the run may have rewritten, if it has not started LXD there. The run can then be undone. */
   readonly unstartedSource?: MemberName;
+  /** That survivor, if the run has started LXD there under a lockout, but has not seen it become ready. */
+  readonly unreadySource?: MemberName;
   /** The ID of the member's row in the nodes table, once the survivors have reported it. */
   readonly rowId: number | null;
   /** Whether the survivors have reported a nodes table without that row. */

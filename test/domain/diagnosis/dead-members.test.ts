@@ -181,6 +181,14 @@ describe('after a quorum recovery', () => {
     expect(listDeclared(withSource({ daemon: 'stopped' }, { unstartedSource: 'm1' }))).toEqual([]);
   });
 
+  test('an undo after a start that never became ready ends the declaration, and nothing else does', () => {
+    const unready = { unreadySource: 'm1' };
+    expect(listDeclared(withSource({ daemon: 'stopped' }, unready))).toEqual([]);
+    expect(listDeclared(withSource({ daemon: 'stopped', facts: { raft } }, unready))).toEqual(DEAD);
+    expect(listDeclared(withSource(SILENT, unready))).toEqual(DEAD);
+    expect(listDeclared(withSource({ daemon: 'stopped' }, {}))).toEqual(DEAD);
+  });
+
   test('an installation without the record recognizes the lockout', () => {
     const row = Object.fromEntries(raft.slice(1).map(({ name, address }) => [name, { ...LONG_SILENT, address }]));
     const members = [
