@@ -8,7 +8,7 @@ import type { ExecOutcome } from '../../../../src/ports/transport.ts';
 import { listGroups, replicateChanges } from '../../../../src/simulator/model/raft.ts';
 import { listNodeRows } from '../../../../src/simulator/model/tables.ts';
 import type { RaftLog, SimulatedMember } from '../../../../src/simulator/model/types.ts';
-import { COMMON_DIR, getGroup } from '../../../../src/simulator/model/world.ts';
+import { COMMON_DIR, getGroup, PATCH_FILE } from '../../../../src/simulator/model/world.ts';
 import { setConfig } from '../../../../src/simulator/tools/cluster-api.ts';
 import { createContext } from '../../../simulator/model-probe.ts';
 import { peekLog, servesDatabase } from '../../../simulator/model-readers.ts';
@@ -202,17 +202,24 @@ export class Truth {
 
     const stop = impacts.find(({ event }) => /^instances-stopped \w/.test(event));
     demand(stop === undefined || this.#mayStopInstances, 'instance stopped unannounced', stop?.event);
+    for (const member of state.members) this.#noteRecovery(member);
     for (const member of state.members) if (servesDatabase(this.#world, member)) this.#checkHistory(member);
+  }
+
+  /** A history begins with its first transaction, the lockout. LXD commits that a moment before it serves clients. */
+  #noteRecovery(member: SimulatedMember): void {
+    const { log, leader } = getGroup(this.#world.state, member);
+    const { recovery = 0 } = log;
+    if (recovery <= this.#newest.recovery) return;
+    const hasCommitted = leader === member.name && this.#world.disk(member).read(PATCH_FILE) === null;
+    if (!hasCommitted && !servesDatabase(this.#world, member)) return;
+    const writes = this.#newest.writes.filter((write) => this.#surviving.get(recovery).includes(write));
+    this.#newest = { recovery, writes };
+    this.#current.clear();
   }
 
   #checkHistory(member: SimulatedMember): void {
     const { log } = getGroup(this.#world.state, member);
-    if (log.recovery > this.#newest.recovery) {
-      const writes = this.#newest.writes.filter((write) => this.#surviving.get(log.recovery).includes(write));
-      this.#newest = { recovery: log.recovery, writes };
-      this.#current.clear();
-      this.#current.add(member);
-    }
     if (this.#isNewest(log)) this.#current.add(member);
     else
       demand(!this.#current.has(member), 'history overwritten', `${member.name} serves an older database than before`);
