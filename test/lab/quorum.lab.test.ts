@@ -6,7 +6,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } fr
 import type { HoldPoint } from '../matrix/child.ts';
 import { type Lab, startLab } from './lab.ts';
 import { DATABASE } from './machines.ts';
-import { allDaemonsReady, areListedAs, setHealing, withShortStops } from './state.ts';
+import { allDaemonsReady, areListedAs, setHealing, waitForHeartbeats, withShortStops } from './state.ts';
 import { setUpAccess } from './support/access.ts';
 import { cleanUpTest, newDirectory, readMemberPids, type WorkloadPids } from './support/cluster.ts';
 import {
@@ -138,7 +138,7 @@ async function returnOldMajority(): Promise<void> {
 }
 
 function listProfiles(member: string): Promise<string> {
-  return lab.must(member, 'lxd sql global "SELECT name FROM profiles"');
+  return lab.must(member, 'lxd sql global "SELECT name FROM profiles ORDER BY name"');
 }
 
 /** Waits for three heartbeat rounds of the old leader, each of which tries the survivors. */
@@ -167,10 +167,31 @@ async function expectWriteSurvivesReturn(): Promise<void> {
   await expectOwnHistory();
 }
 
-async function followStatus(action: string): Promise<void> {
-  const { findings, remediation } = requireLastData(await runConsole(asAlice('status lab')), 'status');
+async function readStatus() {
+  return requireLastData(await runConsole(asAlice('status lab')), 'status');
+}
+
+async function readFirstCommands(action: string) {
+  const { findings, remediation } = await readStatus();
   expect([findings[0].severity, remediation[0].action]).toEqual(['critical', action]);
-  for (const { member, command } of remediation[0].commands) await lab.must(member, command);
+  return remediation[0].commands;
+}
+
+async function followStatus(action: string): Promise<void> {
+  for (const { member, command } of await readFirstCommands(action)) await lab.must(member, command);
+}
+
+/** The lab's snap cannot be purged, so this erases LXD's data as a purge does. */
+async function wipeAndJoin(member: string, via: string): Promise<void> {
+  await lab.must(member, `cd ${COMMON}/lxd && umount -l devlxd shmounts && rm -rf ./*`);
+  await lab.must(member, 'snap start --enable lxd && lxd waitready --timeout 60');
+  const { findings } = await readStatus();
+  expect(findings.filter(({ members }) => members.includes(member)).map(({ kind }) => kind)).toEqual(['stale-entry']);
+  expect(JSON.stringify(findings)).toContain(`lxc cluster add ${member}`);
+  const token = (await lab.must(via, `lxc cluster add ${member}`)).split('\n').at(-1);
+  const address = `${lab.members.find(({ name }) => name === member).host}:8443`;
+  const cluster = { enabled: true, server_name: member, server_address: address, cluster_token: token };
+  expect(await lab.exec(member, ['lxd', 'init', '--preseed'], JSON.stringify({ cluster }))).toMatchObject({ code: 0 });
 }
 
 async function removeDead(): Promise<void> {
@@ -218,17 +239,49 @@ describe('three members', () => {
     expectState(await held.release(), 'paused', 'do not restore a backup');
   });
 
-  test('keeps a write when the survivor reboots after the rewrite, with the old majority already back', async () => {
+  test('keeps a write when the survivor reboots after the rewrite, with the old majority back and the undo pasted late', async () => {
     await killMembers('m1', 'm3');
-    await killAt(recover(), listPoints(['after-outcome'], 'rewrite-raft'));
+    const held = await holdConsole(recover(), { failpoint: 'after-outcome', step: 'rewrite-raft' });
     await returnOldMajority();
+    expectState(await held.release(), 'paused');
+    expectState(await runConsole(asAlice('abort')), 'aborted');
+    const [undo] = await readFirstCommands('restore-backup');
     await lab.powerCycle('m2');
     await lab.waitUntil('m2 is ready', () => allDaemonsReady(lab, survivors));
     await lab.must('m2', 'lxc profile create recovered');
+    expect(await lab.sh('m2', undo.command)).toMatchObject({ code: 1 });
     await expectOwnHistory();
   });
 
-  test('locks out a member that returns alone, and fences its waiting daemon quickly', async () => {
+  test('gets a write back after the old majority has taken over a survivor without a lockout', async () => {
+    await killMembers('m1', 'm2');
+    const held = await holdConsole(recover(), { failpoint: 'after-outcome', step: 'rewrite-raft' });
+    // This leaves what `lxd cluster recover-from-quorum-loss` alone does. LXD reloads the trust store when it starts.
+    await lab.must(
+      'm3',
+      `cd ${DATABASE} && rm patch.global.sql && sqlite3 local.db 'DELETE FROM raft_nodes WHERE role<>0'`,
+    );
+    await held.continueTo({ failpoint: 'before-verify' });
+    await lab.waitUntil('m3 trusts the dead members again', async () =>
+      (await lab.must('m3', 'lxd sql local "SELECT name FROM certificates"')).includes('m1'),
+    );
+    await lab.must('m3', 'lxc profile create recovered');
+    await returnOldMajority();
+    await lab.waitUntil('m3 serves the old database', async () =>
+      (await lab.sh('m3', 'timeout 3 lxd sql global "SELECT name FROM profiles"')).stdout.includes('old-majority'),
+    );
+    expectState(await held.release(), 'paused');
+    expectState(await runConsole(asAlice('abort')), 'aborted');
+
+    expect(JSON.stringify((await readStatus()).findings)).toContain('recover lab --dead m1,m2');
+    for (const command of ['restart lab m3', 'resync lab m3'])
+      expect(listRefusals(await runConsole(asAlice(command)))).not.toEqual([]);
+    await followStatus('fence-member');
+    expectState(await runConsole(recover()), 'succeeded');
+    expect(await listProfiles('m3')).toContain('recovered');
+  });
+
+  test('locks out a member that returns alone, fences its waiting daemon quickly, and lets it join again', async () => {
     await killMembers('m2', 'm3');
     await expectRecovered(await runConsole(recover()));
     await powerOn('m2');
@@ -236,16 +289,23 @@ describe('three members', () => {
     await followStatus('fence-member');
     expect(await lab.must('m2', 'journalctl -u snap.lxd.daemon.service -o cat')).not.toContain('Forcefully');
     await removeDead();
+    await wipeAndJoin('m2', 'm1');
+    await waitForHeartbeats(lab, ['m1', 'm2']);
+    expect(await listProfiles('m2')).toContain('written-on-m1');
+    const problems = (await readStatus()).findings.filter(({ severity }) => severity !== 'info');
+    expect(problems.map(({ kind, members }) => `${kind} ${members.join()}`)).toEqual(['stale-entry m3']);
   });
 
-  test('changes nothing if a dead member returns before the run starts', async () => {
+  test('changes nothing if the dead majority returns before the run starts', async () => {
     await killMembers('m2', 'm3');
     const pids = await readDaemonPids();
     const held = await holdConsole(recover(), { failpoint: 'after-marker' });
-    await powerOn('m2');
+    await returnOldMajority();
     expectState(await held.release(), 'stale');
     expect(await readDaemonPids()).toEqual(pids);
-    await lab.waitUntil('m1 and m2 are online', () => areListedAs(lab, 'm1', ['m1', 'm2'], 'ONLINE'));
+    await lab.waitUntil('all are online', () => areListedAs(lab, 'm1', ['m1', 'm2', 'm3'], 'ONLINE'));
+    await lab.must('m1', 'lxc profile create recovered');
+    for (const member of ['m1', 'm2']) expect(await listProfiles(member)).toMatch(/old-majority.*recovered/s);
   });
 
   test('recovers another raft ID, and pauses before the rewrite and the start if a dead member returns', async () => {
@@ -273,7 +333,7 @@ describe('three members', () => {
     const held = await holdConsole(asAlice(), { failpoint: 'after-outcome', step: 'rewrite-raft' });
     await returnOldMajority();
     const run = expectState(await held.release(), 'paused');
-    expectState(await runConsole(asAlice(`abort ${run}`)), 'aborted', 'undo it');
+    expectState(await runConsole(asAlice(`abort ${run}`)), 'aborted', 'status lab');
     expect(listRefusals(await runConsole(asAlice('restart lab m1')))).toContain('inventory-mismatch');
     await followStatus('restore-backup');
     expectState(await runConsole(asAlice('restart lab m1', '/as bob', 'approve')), 'succeeded');

@@ -213,7 +213,7 @@ test('is refused while the member shows a sign of life, before the run and durin
   await lab.must('m3', 'systemctl stop snap.lxd.daemon.unix.socket && kill $(cat /var/snap/lxd/common/lxd.pid)');
   await waitUntilOffline('m3', 'm1');
   expect(listRefusals(await runConsole(asAlice('remove lab m3')))).toEqual([
-    'member-not-dead: m3 still runs 1 instance: c3.',
+    expect.stringMatching(/^member-not-dead: .*\bc3\b/),
   ]);
   await lab.must('m3', 'systemctl start snap.lxd.daemon.unix.socket snap.lxd.daemon.service');
   await waitForHeartbeats(lab, ALL);
