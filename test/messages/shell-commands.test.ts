@@ -1,6 +1,16 @@
 /** Runs the advised commands that change database files under the real `sh`, in a temporary root. */
-import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { exec, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import {
+  copyFileSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -13,11 +23,16 @@ let root: string;
 const inCommon = (path: string): string => join(root, 'var/snap/lxd/common', path);
 const read = (path: string): string => readFileSync(inCommon(path), 'utf8');
 
+/** Asynchronous, so that this process reaps a daemon that the command kills. */
 function paste(command: string, { isLxdActive = false } = {}) {
   writeFileSync(join(root, 'sudo'), '#!/bin/sh\nexec "$@"\n', { mode: 0o755 });
   writeFileSync(join(root, 'systemctl'), `#!/bin/sh\nexit ${isLxdActive ? 0 : 3}\n`, { mode: 0o755 });
   const env = { PATH: `${root}:${process.env['PATH']}` };
-  return spawnSync('sh', ['-c', command.replaceAll('/var/snap', `${root}/var/snap`)], { env, encoding: 'utf8' });
+  return new Promise<{ status: number; stdout: string }>((resolve) => {
+    exec(command.replaceAll('/var/snap', `${root}/var/snap`), { env }, (error, stdout) =>
+      resolve({ status: error?.code ?? 0, stdout }),
+    );
+  });
 }
 
 function writeLockout(run: string, side: string): void {
@@ -46,13 +61,13 @@ describe('the command that undoes a quorum recovery', () => {
 
   test.each(['source', 'copy'])(
     'restores an unused %s once, keeps the rewritten files and clears the failure',
-    (side) => {
+    async (side) => {
       writeLockout(RUN, side);
-      expect(paste(command).status).toBe(0);
+      expect((await paste(command)).status).toBe(0);
       expect(readdirSync(inCommon('lxd/database'))).toEqual(['log']);
       expect([read('lxd/database/log'), read(`lockstep/${RUN}/rewritten/log`)]).toEqual(['old', 'rewritten']);
       expect(read('state')).toBe('shutdown\n');
-      expect(paste(command).status).toBe(1);
+      expect((await paste(command)).status).toBe(1);
     },
   );
 
@@ -60,30 +75,47 @@ describe('the command that undoes a quorum recovery', () => {
     { state: 'LXD has used the rewritten log', run: null, isLxdActive: false },
     { state: 'a later run has rewritten the log', run: `${RUN}b`, isLxdActive: false },
     { state: 'LXD is running', run: RUN, isLxdActive: true },
-  ])('refuses if $state', ({ run, isLxdActive }) => {
+  ])('refuses if $state', async ({ run, isLxdActive }) => {
     if (run !== null) writeLockout(run, 'source');
-    expect(paste(command, { isLxdActive })).toMatchObject({ status: 1, stdout: expect.stringContaining('status') });
+    expect(await paste(command, { isLxdActive })).toMatchObject({
+      status: 1,
+      stdout: expect.stringContaining('status'),
+    });
     expect([read('lxd/database/log'), read('state')]).toEqual(['rewritten', 'crashed\n']);
   });
 
-  test('leaves the database in place if the backup cannot be unpacked', () => {
+  test.skipIf(process.platform !== 'linux')(
+    'kills a daemon that has outlived its unit, unless it has used the log',
+    async ({ onTestFinished }) => {
+      copyFileSync('/bin/sh', join(root, 'lxd'));
+      const daemon = spawn(join(root, 'lxd'), ['-c', 'read line']);
+      onTestFinished(() => void daemon.kill());
+      await once(daemon, 'spawn');
+      writeFileSync(inCommon('lxd.pid'), `${daemon.pid}\n`);
+      expect([(await paste(command)).status, daemon.signalCode]).toEqual([1, null]);
+      writeLockout(RUN, 'source');
+      expect([(await paste(command)).status, daemon.signalCode]).toEqual([0, 'SIGKILL']);
+    },
+  );
+
+  test('leaves the database in place if the backup cannot be unpacked', async () => {
     writeLockout(RUN, 'source');
     truncateSync(inCommon(backup), 40);
-    expect(paste(command).status).not.toBe(0);
+    expect((await paste(command)).status).not.toBe(0);
     expect(read('lxd/database/log')).toBe('rewritten');
   });
 });
 
 describe('the command that defers healing', () => {
-  test('writes the statement of the step', () => {
-    expect(paste(DEFER_HEALING_COMMAND).status).toBe(0);
+  test('writes the statement of the step', async () => {
+    expect((await paste(DEFER_HEALING_COMMAND)).status).toBe(0);
     const statement = evaluateShell('defer-healing', "print_healing_deferral ''");
     expect(read('lxd/database/patch.global.sql')).toBe(`-- lockstep manual\n${statement}`);
   });
 
-  test('does not replace a lockout', () => {
+  test('does not replace a lockout', async () => {
     writeLockout(RUN, 'source');
-    expect(paste(DEFER_HEALING_COMMAND).status).not.toBe(0);
+    expect((await paste(DEFER_HEALING_COMMAND)).status).not.toBe(0);
     expect(read('lxd/database/patch.global.sql')).toContain(`lockout ${RUN}`);
   });
 });

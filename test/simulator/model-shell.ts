@@ -42,6 +42,7 @@ function runSimpleCommand(simulation: Simulation, name: string, command: string)
     const [, marker = ''] = /grep -qs "(.+?)" /.exec(command) ?? [];
     const isActive = command.includes('is-active') && member.unit.active === 'active';
     if (isActive || !(disk.read(PATCH_FILE) ?? '').includes(marker)) return { code: 1, output: 'Not restored' };
+    if (command.includes('kill -9 $p')) killDaemon(world, member, 'KILL');
     if (!restoreBackup(world, member, run)) return { code: 2, output: 'no such backup' };
     if (command.includes('reset-failed'))
       callTool(world, member, ['systemctl', 'reset-failed', 'snap.lxd.daemon.service']);

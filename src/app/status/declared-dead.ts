@@ -17,8 +17,7 @@ import { lenientArray, STORED_MEMBER } from '../context/stored-schemas.ts';
 import { listAffectedMembers, listRunSteps } from '../../domain/run/steps.ts';
 
 type Deps = Pick<AppDeps, 'store' | 'releases' | 'log'>;
-type SourceState = Pick<DeadDeclaration, 'unstartedSource' | 'unreadySource'>;
-type DeadRecord = Omit<DeadDeclaration, 'isRunOpen' | keyof SourceState>;
+type DeadRecord = Omit<DeadDeclaration, 'isRunOpen' | 'unconfirmedSource'>;
 
 const RECORDS = lenientArray(
   z.object({
@@ -59,7 +58,7 @@ async function addDeclarations(deps: Deps, observation: ClusterObservation): Pro
       ...observation,
       declaredDead: inEffect.map(({ record, run }) => ({
         ...record,
-        ...findSourceState(run),
+        ...findUnconfirmedSource(run),
         // A probe that began during the run says nothing about its result.
         isRunOpen: run !== null && (!isEnded(run.state) || (run.endedAt ?? 0) > observation.startedAt),
       })),
@@ -84,13 +83,16 @@ function mayHaveGivenUp(run: Run): boolean {
   return listAffectedMembers(run, 'rewrite-raft', 'remove-member', 'remove-raft-entry', ...rescue).length > 0;
 }
 
-function findSourceState(run: Run | null): SourceState {
+/** Without a lockout, a takeover after the start looks like an undo, so there the start itself counts as use. */
+function findUnconfirmedSource(run: Run | null): Pick<DeadDeclaration, 'unconfirmedSource'> {
   const steps = run === null ? [] : listRunSteps(run);
   const source = steps.find(({ call }) => call.kind === 'rewrite-raft');
   if (run === null || source === undefined) return {};
-  if (listAffectedMembers(run, 'start').length === 0) return { unstartedSource: source.member };
-  const wasReady = steps.some(({ call, record }) => call.kind === 'await-ready' && record.state === 'done');
-  return 'lockout' in source.call && !wasReady ? { unreadySource: source.member } : {};
+  const isUsed =
+    'lockout' in source.call
+      ? steps.some(({ call, record }) => call.kind === 'await-ready' && record.state === 'done')
+      : listAffectedMembers(run, 'start').length > 0;
+  return isUsed ? {} : { unconfirmedSource: source.member };
 }
 
 /** Replaces the `reviewed` records with those that still hold. If that fails, the next probe reviews them again. */

@@ -35,7 +35,7 @@ export function reviewDeclarations(
  */
 function isUndone(
   observation: ClusterObservation,
-  { run, isQuorumRecovery, isRunOpen, unstartedSource, unreadySource, rowId }: DeadDeclaration,
+  { run, isQuorumRecovery, isRunOpen, unconfirmedSource, rowId }: DeadDeclaration,
 ): boolean {
   if (!isQuorumRecovery || isRunOpen) return false;
   const histories = assignHistories({
@@ -43,10 +43,7 @@ function isUndone(
     declaredDead: observation.declaredDead?.filter((one) => one.run === run) ?? [],
   });
   if (![...histories.values()].some((history) => history !== 'given-up')) return true;
-  if (rowId !== null) return false;
-  if (unstartedSource !== undefined) return (histories.get(unstartedSource) ?? 'old') === 'old';
-  // The lockout rules out a takeover, so only a restored backup can have brought the old configuration back.
-  return unreadySource !== undefined && histories.get(unreadySource) === 'old';
+  return unconfirmedSource !== undefined && rowId === null && (histories.get(unconfirmedSource) ?? 'old') === 'old';
 }
 
 /** Whether a member whose removal did not happen is online under the survivors' leader. */

@@ -28,7 +28,7 @@ export function findUndoableRecovery(context: DiagnosisContext, returned: readon
       run,
       context.reached.filter(({ facts }) => findUnusedRewrite(facts)?.run === run),
     );
-  const unseen = context.members.filter(({ member, reachable }) => member === newest.unstartedSource && !reachable);
+  const unseen = context.members.filter(({ member, reachable }) => member === newest.unconfirmedSource && !reachable);
   return unseen.length === 0 ? null : report(context, newest.run, unseen);
 }
 

@@ -601,10 +601,8 @@ export interface DeadDeclaration {
   readonly isQuorumRecovery: boolean;
   /** Whether the run is still executing or paused. */
   readonly isRunOpen: boolean;
-  /** The survivor whose log the run may have rewritten, if it has not started LXD there. The run can then be undone. */
-  readonly unstartedSource?: MemberName;
-  /** That survivor, if the run has started LXD there under a lockout, but has not seen it become ready. */
-  readonly unreadySource?: MemberName;
+  /** The survivor whose log the run may have rewritten, unless the run has seen LXD use it. An undo may still be possible. */
+  readonly unconfirmedSource?: MemberName;
   /** The ID of the member's row in the nodes table, once the survivors have reported it. */
   readonly rowId: number | null;
   /** Whether the survivors have reported a nodes table without that row. */

@@ -158,19 +158,10 @@ const STEP_RULES: { readonly [K in FindingKind]: StepRule<K> } = {
   'dead-member-running': ({ members, says: { unreachable, fences = [] } }) => [
     { ...draftFix('fence-member', members, listFenceCommands(fences)), isManual: unreachable.length > 0 },
   ],
-  'recovery-unfinished': ({ members, says: { run, isReachable, running } }, context) => {
+  'recovery-unfinished': ({ members, says: { run, isReachable, running } }) => {
     if (!isReachable) return [{ ...draftManual('reach-host', members), isPreferred: true }];
-    const waiting = context.reached.filter(
-      ({ member, phase }) => running.includes(member) && phase !== 'crash-looping',
-    );
-    const stop = [
-      ...runOn(running, { of: 'stop' }),
-      ...runOn(
-        waiting.map(({ member }) => member),
-        { of: 'kill' },
-      ),
-    ];
-    return [draftFix('restore-backup', members, [...stop, ...runOn(members, { of: 'restore-backup', run })])];
+    const commands = [...runOn(running, { of: 'stop' }), ...runOn(members, { of: 'restore-backup', run })];
+    return [draftFix('restore-backup', members, commands)];
   },
   'declared-dead': ({ members, says }) => [
     ...(says.host === 'stopped' ? [draftFence(members)] : []),

@@ -61,11 +61,13 @@ export const DEAD_MEMBER_FINDING_MESSAGES: FindingMessages<
         isReachable
           ? `Run ${run} has rewritten the raft log on ${names}, but LXD has not used it yet, so undoing that loses nothing.`
           : `Run ${run} may have rewritten the raft log on ${names}, which Lockstep cannot probe.`,
-        `A start of LXD there can form a second cluster. The members that are back have the newest data.`,
+        isReachable
+          ? 'A start of LXD there can form a second cluster. The members that are back have the newest data.'
+          : 'If LXD has started there, it is a second cluster and may have newer data than the members that are back.',
       ),
       act: isReachable
         ? `Abort run ${run} if it is paused. ${running.length === 0 ? 'Restore' : `Stop LXD on ${listTruncated(running)}, and restore`} the backup on ${names}: ${formatRestoreBackupCommand(run)}. Then run`
-        : `Restore access to ${names} without starting LXD. If the host is gone for good, delete it from clusters.yaml, which ends the recovery. Then run`,
+        : `Restore access to ${names} without starting LXD. If the host is gone for good, delete it from clusters.yaml, which ends the recovery and gives up any changes made there. Then run`,
     };
   },
 

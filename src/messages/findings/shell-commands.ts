@@ -41,14 +41,17 @@ export function formatFences(fences: readonly MemberFence[]): string {
  * Puts a stopped member's database directory back as it was before a quorum recovery, and keeps the rewritten one in the
  * run's directory. It may be pasted long after the probe, so it checks for itself that the lockout patch is still there,
  * which LXD deletes when it first uses the rewritten log. It clears a failed start, which was about the replaced files.
+ * The daemon runs outside its unit's cgroup and can outlive the stop, so the command also kills it.
  */
 export function formatRestoreBackupCommand(run: string): string {
-  const names = 'c=/var/snap/lxd/common; d=$c/lxd/database; u=snap.lxd.daemon.service';
-  const isUnused = `grep -qs "lockout ${run} " $d/patch.global.sql && ! systemctl -q is-active $u`;
+  const names = 'c=/var/snap/lxd/common; d=$c/lxd/database; u=snap.lxd.daemon.service; p=$(cat $c/lxd.pid)';
+  const isUnused = `unused() { grep -qs "lockout ${run} " $d/patch.global.sql && ! systemctl -q is-active $u; }`;
+  const isAlive = 'alive() { grep -qsx lxd /proc/$p/comm; }';
+  const check = 'unused && alive && kill -9 $p && sleep 2; unused && ! alive';
   const refuse = 'echo "Not restored: LXD is running, or the database has changed. Run status again."; exit 1';
   const restore = `cd $c/lockstep/${run} && tar -xzf database.tgz && mv -T $d rewritten && mv -T database $d`;
   const clearFailure = 'systemctl reset-failed $u 2>/dev/null; echo shutdown >$c/state';
-  return `sudo sh -c '${names}; ${isUnused} || { ${refuse}; }; ${restore} && { ${clearFailure}; }'`;
+  return `sudo sh -c '${names}; ${isUnused}; ${isAlive}; ${check} || { ${refuse}; }; ${restore} && { ${clearFailure}; }'`;
 }
 
 /** Writes the same statement as the step `defer-healing`, and never replaces another patch file. */

@@ -103,7 +103,7 @@ export function formatUnfinishedRecovery(state: UnfinishedQuorumRecovery): RichT
         : text;
     }
     case 'start': {
-      const text = `The rewritten database may be in use, so do not restore a backup. ${listTruncated(dead)} must stay switched off or fenced.`;
+      const text = `The rewritten database may be in use, so do not restore a backup unless status says so. ${listTruncated(dead)} must stay switched off or fenced.`;
       return isEnding && stopped.length > 0 ? richText`${text} Start the remaining survivors with ${restart}.` : text;
     }
     default:

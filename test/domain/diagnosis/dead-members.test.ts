@@ -175,17 +175,18 @@ describe('after a quorum recovery', () => {
 
   test('a rewrite that LXD has not used is undone, which ends the declaration', () => {
     const leftovers = { ...NO_LEFTOVERS, patchGlobal: '-- lockstep lockout r4k2x9a source\n' };
-    const rewritten = withSource({ daemon: 'stopped', facts: { raft, leftovers } }, { unstartedSource: 'm1' });
+    const rewritten = withSource({ daemon: 'stopped', facts: { raft, leftovers } }, { unconfirmedSource: 'm1' });
     expect([listSteps(rewritten)[0], ...listDeclared(rewritten)]).toEqual(['restore-backup m1', ...DEAD]);
     expect(listRefusals(rewritten)).toEqual(['refusal', 'refusal']);
-    expect(listDeclared(withSource({ daemon: 'stopped' }, { unstartedSource: 'm1' }))).toEqual([]);
+    expect(listDeclared(withSource({ daemon: 'stopped' }, { unconfirmedSource: 'm1' }))).toEqual([]);
   });
 
   test('an undo after a start that never became ready ends the declaration, and nothing else does', () => {
-    const unready = { unreadySource: 'm1' };
+    const unready = { unconfirmedSource: 'm1' };
     expect(listDeclared(withSource({ daemon: 'stopped' }, unready))).toEqual([]);
     expect(listDeclared(withSource({ daemon: 'stopped', facts: { raft } }, unready))).toEqual(DEAD);
     expect(listDeclared(withSource(SILENT, unready))).toEqual(DEAD);
+    expect(listSteps(withSource(SILENT, unready))[0]).toBe('reach-host m1');
     expect(listDeclared(withSource({ daemon: 'stopped' }, {}))).toEqual(DEAD);
   });
 
