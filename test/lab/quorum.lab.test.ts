@@ -171,6 +171,10 @@ async function readStatus() {
   return requireLastData(await runConsole(asAlice('status lab')), 'status');
 }
 
+async function readExplanation(): Promise<string> {
+  return JSON.stringify((await runConsole(asAlice('explain lab'))).lines);
+}
+
 async function readFirstCommands(action: string) {
   const { findings, remediation } = await readStatus();
   expect([findings[0].severity, remediation[0].action]).toEqual(['critical', action]);
@@ -187,7 +191,7 @@ async function wipeAndJoin(member: string, via: string): Promise<void> {
   await lab.must(member, 'snap start --enable lxd && lxd waitready --timeout 60');
   const { findings } = await readStatus();
   expect(findings.filter(({ members }) => members.includes(member)).map(({ kind }) => kind)).toEqual(['stale-entry']);
-  expect(JSON.stringify(findings)).toContain(`lxc cluster add ${member}`);
+  expect(await readExplanation()).toContain(`lxc cluster add ${member}`);
   const token = (await lab.must(via, `lxc cluster add ${member}`)).split('\n').at(-1);
   const address = `${lab.members.find(({ name }) => name === member).host}:8443`;
   const cluster = { enabled: true, server_name: member, server_address: address, cluster_token: token };
@@ -273,7 +277,7 @@ describe('three members', () => {
     expectState(await held.release(), 'paused');
     expectState(await runConsole(asAlice('abort')), 'aborted');
 
-    expect(JSON.stringify((await readStatus()).findings)).toContain('recover lab --dead m1,m2');
+    expect(await readExplanation()).toContain('recover lab --dead m1,m2');
     for (const command of ['restart lab m3', 'resync lab m3'])
       expect(listRefusals(await runConsole(asAlice(command)))).not.toEqual([]);
     await followStatus('fence-member');

@@ -231,7 +231,7 @@ test('is refused while the member shows a sign of life, before the run and durin
   expect(getRunCardJson(returned)).toContain('has a recent heartbeat');
   const retried = await runConsole(asAlice('resume retry'));
   expectState(retried, 'paused');
-  expect(getRunCardJson(retried)).toContain('m3 is online');
+  expect(getRunCardJson(retried)).toContain('snap stop --disable lxd');
   await expectOnlyMembers(ALL);
   expect(await listInstances('m1')).toEqual(['lost@m3']);
 
