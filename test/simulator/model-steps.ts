@@ -164,7 +164,7 @@ const STEPS: Readonly<Record<string, Step>> = {
       const { world, member, disk, args } = call;
       if (isReady(member) && args.leaderless !== 'yes') return 'refused reason=serving';
       if (isOnline(call)) return 'refused reason=has-leader';
-      stopSockets(member, 'keep');
+      stopSockets(member);
       if (member.daemon?.frozen === true && args.leaderless !== 'yes') return 'waiting reason=still-active';
       disk.write(`${COMMON_DIR}/state`, 'crashed\n');
       stopUnit(world, member, null);

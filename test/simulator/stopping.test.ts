@@ -31,7 +31,7 @@ describe('stopping', () => {
     simulation.advanceSeconds(10);
 
     expect(listImpactEvents(simulation, 'm1')).toEqual(expect.arrayContaining(['instances-stopped', 'lxcfs-died']));
-    expect(simulation.member('m1').socket.file).toBe(false);
+    expect(simulation.member('m1').socket).toMatchObject({ active: false, file: true });
   });
 
   test('a plain snap stop during a start attempt takes the host shutdown path and stops LXCFS', () => {

@@ -55,3 +55,12 @@ test('snap stop --disable also disables the activation service', () => {
   expect(runTool(simulation, snap, 'services lxd').out).toMatch(/^lxd\.activate +disabled +inactive +-$/m);
   expect(runTool(simulation, systemctl, 'is-enabled snap.lxd.activate.service').out).toBe('disabled\n');
 });
+
+test('a socket cannot be started while its service is running', () => {
+  const simulation = booted();
+  const socket = 'snap.lxd.daemon.unix.socket';
+  runTool(simulation, systemctl, `stop ${socket}`);
+  expect(runTool(simulation, systemctl, `start ${socket}`).code).toBe(1);
+  expect(runTool(simulation, systemctl, `start --no-block ${socket}`).code).toBe(0);
+  expect(runTool(simulation, systemctl, `is-active ${socket}`).out).toBe('inactive\n');
+});

@@ -32,7 +32,7 @@ export function requestReboot(world: World, member: SimulatedMember): void {
 export function onPower(world: World, member: SimulatedMember): void {
   if (member.power === 'reboot-requested') {
     member.power = 'stopping';
-    stopSockets(member, 'remove');
+    stopSockets(member);
     stopUnit(world, member, null);
     schedule(world, SHUTDOWN_MS, { kind: 'power', member: member.name });
   } else if (member.power === 'stopping') {
@@ -54,7 +54,7 @@ export function cutPower(world: World, member: SimulatedMember): void {
 
 function powerOff(world: World, member: SimulatedMember): void {
   member.power = 'off';
-  stopSockets(member, 'remove');
+  stopSockets(member);
   Object.assign(member.unit, { active: 'inactive', sub: 'dead', mainPid: 0, restarts: 0, stop: null });
   if (member.daemon !== null) world.processes.endDaemon(member, member.daemon.pid, 137);
   clearDaemon(world, member);

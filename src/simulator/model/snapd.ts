@@ -159,7 +159,7 @@ export function abortChange(world: World, member: SimulatedMember, change: Chang
 function beginStep(world: World, member: SimulatedMember, change: Change, step: ChangeStep): void {
   switch (step.kind) {
     case 'stop':
-      stopSockets(member, 'remove');
+      stopSockets(member);
       member.userDaemonActive = false;
       stopUnit(world, member, change.kind);
       return;

@@ -207,10 +207,7 @@ export function startSockets(member: SimulatedMember): void {
   }
 }
 
-/** `snap stop` removes the socket files, and `systemctl stop` keeps them. */
-export function stopSockets(member: SimulatedMember, files: 'keep' | 'remove'): void {
-  for (const socket of [member.socket, member.userSocket]) {
-    socket.active = false;
-    if (files === 'remove') socket.file = false;
-  }
+/** The socket files remain, and refuse connections. */
+export function stopSockets(member: SimulatedMember): void {
+  for (const socket of [member.socket, member.userSocket]) socket.active = false;
 }

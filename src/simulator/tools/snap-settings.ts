@@ -10,7 +10,8 @@ import type { SnapArgs } from './snap-read.ts';
 /** Prints the value of an option or, for a key prefix, a table of the options under that prefix. */
 export function get({ member }: ToolContext, { names }: SnapArgs): ToolResult {
   const [snap = '', key = ''] = names;
-  if (snap !== 'system' && snap !== 'core') return toolError(`error: snap "${snap}" has no configuration`);
+  if (snap !== 'system' && snap !== 'core')
+    return snapError(`snap "${snap}" has no "${key.split('.')[0]}" configuration option`);
   const { settings } = member.host;
   if (settings[key] !== undefined) return toolOutput(`${settings[key]}\n`);
   const nested = Object.entries(settings).filter(([name]) => name.startsWith(`${key}.`));

@@ -19,6 +19,7 @@ const USER_DAEMON = 'snap.lxd.user-daemon.service';
 /** A one-shot service that runs on each start of the snap and waits for LXD. */
 const ACTIVATION = 'snap.lxd.activate.service';
 const SNAPD = 'snapd.service';
+const JOB_FAILED = 'Job failed. See "journalctl -xe" for details.';
 const FIRST_SNAPD_PID = 412;
 const UNITS: readonly string[] = [DAEMON_UNIT, SOCKET, USER_SOCKET, USER_DAEMON, ACTIVATION, SNAPD];
 const MUTATING_COMMANDS: readonly string[] = [
@@ -206,6 +207,10 @@ function changeUnits(world: World, member: SimulatedMember, args: SystemctlArgs)
   ) {
     warning = `Warning: Stopping ${DAEMON_UNIT}, but it can still be activated by:\n  ${SOCKET}\n`;
   }
+  // systemd does not start a socket whose service is already running.
+  const isRefused =
+    args.verb === 'start' && args.units.includes(SOCKET) && !member.socket.active && member.unit.active === 'active';
+  if (isRefused) return args.flags.has('--no-block') ? toolOutput() : toolError(JOB_FAILED);
   for (const unit of args.units) applyToUnit(world, member, args, unit);
   const waits = args.units.includes(DAEMON_UNIT) && (args.verb === 'stop' || args.verb === 'restart');
   if (!waits || args.flags.has('--no-block')) return toolOutput('', warning);
