@@ -78,7 +78,7 @@ function isReleaseError(line: LogFact): boolean {
   return (
     RELEASE_ERRORS.has(line.pattern) &&
     !isWrapperError(line) &&
-    !/no space left|disk is full|storage pools?\b/.test(line.text)
+    !/no space left|disk is full|storage pools?\b|TLS handshake error|\bx509: /.test(line.text)
   );
 }
 

@@ -422,6 +422,15 @@ testFaults('a start that fails', [
     ['critical release-fails m1,m2,m3', 'critical crash-loop-other-cause m1,m2,m3'],
     /^(?!.*--revision).*already migrated/s,
   ],
+  ...[
+    'http: TLS handshake error from 10.0.0.3:51568: remote error: tls: bad certificate',
+    'x509: certificate signed by unknown authority',
+  ].map((error) => [
+    `a refresh is not blamed for "${error}"`,
+    { members: threeMemberSpecs({ ...failing(error, { changes: REFRESHED }), kept: ['5.0.1'] }) },
+    ['critical crash-loop-other-cause m1,m2,m3'],
+    /^(?!.*--revision)/s,
+  ]),
   [
     'the same error on all members without a refresh',
     { members: threeMemberSpecs(failing('Failed to load certificates: bad type')) },
