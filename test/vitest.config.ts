@@ -1,30 +1,20 @@
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
-import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { TAGS } from './support/long.ts';
 import { formatMissingPrograms } from './support/programs.ts';
 import { SummaryReporter } from './support/reporter.ts';
+import { runFirst } from './support/sequencer.ts';
 
-/**
- * Test files that start simulated clusters. They run first, because a slow file at the end would leave all but one core
- * idle.
- */
+/** The test files that start simulated clusters. */
 const CLUSTERS = /\/test\/(?:e2e\/|journeys\/|simulator\/contract-probes\.|docs\/commands\.)/;
-
-class ClustersFirst extends BaseSequencer {
-  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const sorted = await super.sort(files);
-    return sorted.toSorted((one, other) => Number(CLUSTERS.test(other.moduleId)) - Number(CLUSTERS.test(one.moduleId)));
-  }
-}
 
 /** The default suite, which runs anywhere without root. It excludes slow tests and tests on real LXD daemons. */
 export default defineConfig({
   root: fileURLToPath(new URL('..', import.meta.url)),
   test: {
     include: ['test/**/*.test.ts'],
-    exclude: ['test/lab/**', 'test/**/*.{long,root}.test.ts'],
+    exclude: ['test/**/*.{lab,long,root}.test.ts'],
     tags: TAGS,
     tagsFilter: ['!long'],
     reporters: [
@@ -36,7 +26,7 @@ export default defineConfig({
         ],
       }),
     ],
-    sequence: { sequencer: ClustersFirst },
+    sequence: { sequencer: runFirst(CLUSTERS) },
     globalSetup: ['test/support/build.ts', 'test/support/ram-directory.ts'],
     setupFiles: ['test/support/seed.ts'],
     // Keeps the tests out of the user's cache directory.

@@ -17,6 +17,7 @@ const FILES_WITH_TAGS = readdirSync(new URL('.', import.meta.url), { recursive: 
 const EACH_PROJECT = {
   root: fileURLToPath(new URL('..', import.meta.url)),
   tags: TAGS,
+  runner: 'test/support/pool-runner.ts',
   setupFiles: ['test/support/seed.ts'],
   env: { SUITE: 'long' },
   // This timeout only catches hung tests. The slowest recovery takes about 30 s on an idle machine.

@@ -1,10 +1,14 @@
 /**
  * The reporter for all vitest suites. It prints progress, vitest's own report of each failure, a bounded failure
  * report, and a line of counts that `.ci/lib.sh` parses. Use `--reporter=default` to list every file instead.
+ *
+ * If LOCKSTEP_TEST_RECORD names a file, it gets one line per test: the result, the seconds and the name, separated by tabs.
  */
+import { appendFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { DefaultReporter, type TestCase, type TestModule, type TestSuite } from 'vitest/node';
 import { type Failure, formatFailures } from './failure-report.ts';
+import { listUndrawn, readDraw } from './pool.ts';
 
 export interface ReporterOptions {
   /** Prints a line for each test, and everything that the tests log. Intended for suites with a few slow tests. */
@@ -40,6 +44,7 @@ export class SummaryReporter extends DefaultReporter {
   override onTestCaseResult(test: TestCase): void {
     super.onTestCaseResult(test);
     const { state } = test.result();
+    if (state === 'passed' || state === 'failed') recordTest(state, test);
     if (state === 'failed') this.log(`FAIL ${formatTestName(test)}`);
     if (state === 'passed' && this.#options.listsTests === true) {
       this.log(`ok   ${formatTestName(test)} (${formatSeconds(test.diagnostic()?.duration ?? 0)})`);
@@ -59,7 +64,10 @@ export class SummaryReporter extends DefaultReporter {
   override onTestRunEnd(...[modules, unhandled, reason]: RunEnd): void {
     super.onTestRunEnd(modules, unhandled, reason);
     const { isExcluded = () => false, notes = [] } = this.#options;
-    const tests = modules.flatMap((module) => [...module.children.allTests()]).filter((test) => !isExcluded(test));
+    const listTests = (module: TestModule): readonly TestCase[] => [...module.children.allTests()];
+    const undrawn = new Set(modules.flatMap((one) => listUndrawn(one.relativeModuleId, listTests(one), readDraw())));
+    for (const test of undrawn) recordTest('pool', test);
+    const tests = modules.flatMap(listTests).filter((test) => !isExcluded(test) && !undrawn.has(test));
     const count = (state: string): number => tests.filter((test) => test.result().state === state).length;
     const failures = [
       ...modules.flatMap((module) => this.#failuresIn(module)),
@@ -67,6 +75,7 @@ export class SummaryReporter extends DefaultReporter {
     ];
     const skipped = tests.length - count('passed') - count('failed');
     this.log(failures.length > 0 ? formatFailures(failures) : ['', ...notes].join('\n'));
+    if (undrawn.size > 0) this.log(`Left in the pool: ${undrawn.size} tests.`);
     this.log(
       `Ran ${modules.length} test ${modules.length === 1 ? 'file' : 'files'} in ${formatSeconds(this.end - this.start)}.`,
     );
@@ -94,6 +103,13 @@ export class SummaryReporter extends DefaultReporter {
       timeline,
     };
   }
+}
+
+function recordTest(result: 'passed' | 'failed' | 'pool', test: TestCase): void {
+  const file = process.env['LOCKSTEP_TEST_RECORD'];
+  if (file === undefined) return;
+  const seconds = ((test.diagnostic()?.duration ?? 0) / 1000).toFixed(2);
+  appendFileSync(file, `${result}\t${seconds}\t${formatTestName(test).replaceAll(/\s/g, ' ')}\n`);
 }
 
 function formatTestName(entity: TestCase | TestSuite | TestModule): string {
