@@ -14,6 +14,8 @@ import { formatConsoleResult, holdConsole, requireLastData } from './support/con
 const [OLD, NEW] = ['502', '503'];
 /** LXD refreshes an outdated member within a minute, so the test has to wait to show that this does not happen. */
 const OBSERVED_MS = 120_000;
+/** One stage for each partly upgraded state. In the others, the state of the store block is enough. */
+const OBSERVED_STAGES = ['4-install-staged', '7-install-staged'];
 const AT_FIRST_INSTALL = Number(process.env['LOCKSTEP_ABORTS'] ?? 1);
 
 let lab;
@@ -65,7 +67,7 @@ test.each([
     .map(({ member }) => member);
   expect(upgraded).toHaveLength(installed);
 
-  await sleep(OBSERVED_MS);
+  if (OBSERVED_STAGES.includes(stage)) await sleep(OBSERVED_MS);
   expect(await onEach('readlink /snap/lxd/current')).toEqual(
     lab.members.map(({ name }) => (upgraded.includes(name) ? NEW : OLD)),
   );

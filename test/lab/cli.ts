@@ -4,11 +4,12 @@
  */
 import { attachLab, fetchPair, Lab } from './lab.ts';
 import { isScenarioName, SCENARIO_NAMES } from './scenarios.ts';
-import { getDefaultSlot } from './shell.ts';
+import { getDefaultKind, getDefaultSlot, type MemberKind } from './shell.ts';
 
-const HELP = `Run a real LXD cluster on this machine to try Lockstep. Requires root, Linux and Debian's lxd 5.0.2.
+const HELP = `Run a real LXD cluster on this machine to try Lockstep. Requires root on Debian 12, and says which packages are missing.
 
   npm run lab up [N]                 start a cluster of N members (default: 3) on revision 502
+  npm run lab real [N]               the same with the real systemd and snapd, and a running container on each member
   npm run lab pair                   download Debian 13's LXD, which the next lab offers as revision 503
   npm run lab scenario NAME          reset the cluster and apply a scenario (omit NAME to list them)
   npm run lab reset                  restore every member to its state after "up"
@@ -32,7 +33,8 @@ type Command = (args: readonly string[]) => Promise<string>;
 
 const COMMANDS: Readonly<Record<string, Command>> = {
   help: async () => HELP,
-  up,
+  up: (args) => up(args, getDefaultKind()),
+  real: (args) => up(args, 'real'),
   down: async () => {
     await new Lab(getDefaultSlot(), 1).down();
     return 'the lab was removed';
@@ -80,13 +82,13 @@ async function onMember(
   return `${member} ${done}`;
 }
 
-async function up([count = '3']: readonly string[]): Promise<string> {
+async function up([count = '3']: readonly string[], kind: MemberKind): Promise<string> {
   if (!/^[1-7]$/.test(count)) {
     throw new UsageError(`the number of members must be 1 to 7, not ${count}`);
   }
   const started = Date.now();
-  const lab = new Lab(getDefaultSlot(), Number(count));
-  await lab.up();
+  const lab = new Lab(getDefaultSlot(), Number(count), kind);
+  await lab.up({ showsProgress: true });
   const hosts = lab.members.map((member) => `${member.name} ${member.host}`).join(', ');
   return `up in ${((Date.now() - started) / 1000).toFixed(1)} s: ${hosts}
 

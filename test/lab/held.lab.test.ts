@@ -38,7 +38,7 @@ test('refuses a locked cluster and names the owner, then takes over once the loc
   const refused = await runAs('alice', 'recover lab');
   expect(requireLastData(refused, 'refusal').reasons[0]).toMatchObject({
     code: 'held-elsewhere',
-    text: expect.stringContaining('installation elsewhere-1 for run r999999'),
+    text: expect.stringMatching(/elsewhere-1.*r999999/),
   });
   await writeLockFiles(-1);
   await runConsole({ config: lab.configPath, data, as: 'alice', commands: ['recover lab'] });

@@ -1,33 +1,41 @@
 #!/bin/bash
-# A real LXD cluster on this machine: N members, each with its own network, mount, PID and UTS namespace, its own small root
-# directory, sshd, LXD daemon, and fakes for systemd and snapd. `npm run lab` is a more convenient front end.
+# A real LXD cluster on this machine: N members, each with its own namespaces, root directory, sshd and LXD daemon. Their systemd and
+# snapd are stand-ins, or with LOCKSTEP_LAB_KIND=real the real programs. `npm run lab` is a more convenient front end.
 #   lab.sh up [N]             members m1..mN, clustered, all on revision 502 (LXD 5.0.2, 318 API extensions)
-#   lab.sh on MEMBER CMD...   run a command on a member as root, with all host tools
+#   lab.sh on MEMBER CMD...   run a command on a member as root
 #   lab.sh disk MEMBER CMD... run a command in a member's file system only; also works when it is powered off
 #   lab.sh power-off MEMBER   cut a member's power            lab.sh power-on MEMBER   restore it
 #   lab.sh unplug MEMBER      pull a member's network cable  lab.sh plug MEMBER       reconnect it
 #   lab.sh reset              restore every member to its state at the end of `up`
 #   lab.sh down               tear down the lab
 #   lab.sh pair               fetch Debian 13's LXD, a second real build: later labs offer it as revision 503
+#   lab.sh prepare            build the root file system of real members, which `up` otherwise does the first time
 #   lab.sh rust [CMD...]      fetch uutils and sudo-rs, and run a command on the host with them instead of coreutils and sudo
 #   lab.sh sweep              remove data directories left by killed tests that no guard cleaned up
 # Environment: LOCKSTEP_LAB_DIR, LOCKSTEP_LAB_NET (first three octets of a /24), LOCKSTEP_LAB_TAG (part of network link names).
 # Two labs can run concurrently if all three differ. LOCKSTEP_LAB_OWNER: PID of a process that the lab must not outlive.
+# For stand-in members only:
 # LOCKSTEP_LAB_STOP_SECONDS: stop timeout before the daemon is killed. LOCKSTEP_LAB_BUILDS: a directory of real builds, each as
 # REVISION/lxd and REVISION/version with its libraries next to it. LOCKSTEP_LAB_TOOLS: a directory overlaid on each member's /usr.
 # LOCKSTEP_LAB_BASE: the directory of one such build, on which the cluster is created instead of the installed LXD.
 # LOCKSTEP_LAB_RUST: the Debian release that "rust" downloads its packages from (default: trixie).
 set -eu
 HERE=$(cd "$(dirname "$0")" && pwd)
-for part in common packages root builds rust up cluster reset down guard; do
+for part in common packages builds rust up cluster down guard; do
   # shellcheck source=/dev/null
   . "$HERE/host/$part.sh"
 done
+# Each kind of member has a directory whose members.sh defines require_member_support, make_store, install_member, has_booted,
+# finish_cluster, reset, release_member, on and in_hardware.
+[ -f "$HERE/$KIND/members.sh" ] || fail "LOCKSTEP_LAB_KIND must be stand-in or real, not $KIND"
+# shellcheck source=/dev/null
+. "$HERE/$KIND/members.sh"
 
 case "${1:-}" in
   up) up "${2:-3}" ;;
   down) require_host; down ;;
   guard) guard ;;
+  prepare) require_host; require_member_support ;;
   pair) fetch_pair ;;
   rust) shift; rust "$@" ;;
   sweep) sweep_data ;;
@@ -38,5 +46,5 @@ case "${1:-}" in
   disk) shift; in_hardware "$@" ;;
   power-off) power_off "$2" ;;
   power-on) power_on "$2" ;;
-  *) sed -n '2,15s/^# \{0,1\}//p' "$0"; exit 2 ;;
+  *) sed -n '2,16s/^# \{0,1\}//p' "$0"; exit 2 ;;
 esac

@@ -12,7 +12,14 @@ import { renderClustersYaml } from './clusters-yaml.ts';
 import { Machines } from './machines.ts';
 import { reachScenario, type ScenarioName } from './scenarios.ts';
 import { setUpCluster } from './setup.ts';
-import { getDefaultSlot, type LabSlot, SlotTakenError, requireLabScript } from './shell.ts';
+import {
+  getDefaultKind,
+  getDefaultSlot,
+  type LabSlot,
+  type MemberKind,
+  SlotTakenError,
+  requireLabScript,
+} from './shell.ts';
 
 /** One slot for each subnet from 10.77.10 to 10.77.209. */
 const SLOT_COUNT = 200;
@@ -21,10 +28,19 @@ let slotsOffered = 0;
 export interface LabOptions {
   /** Number of members, from 1 to 7. Defaults to 3. */
   readonly members?: number;
+  /** Defaults to LOCKSTEP_LAB_KIND, or else to stand-ins. */
+  readonly kind?: MemberKind;
   /** Candidate slots, of which the first free one is used. Defaults to `candidateSlots()`. */
   readonly places?: Iterable<LabSlot>;
   /** A directory to overlay on each member's `/usr`, such as the one from `fetchRustTools`. */
   readonly tools?: string;
+}
+
+interface UpOptions {
+  /** The lab is removed when the process with this PID exits, even if it does not call `down`. */
+  readonly owner?: number;
+  readonly tools?: string;
+  readonly showsProgress?: boolean;
 }
 
 /**
@@ -38,7 +54,7 @@ export function startLab(options: LabOptions = {}): Promise<Lab> {
 async function startInFreeSlot(options: LabOptions): Promise<Lab> {
   await sweepLeftovers();
   for (const slot of options.places ?? candidateSlots()) {
-    const lab = new Lab(slot, options.members ?? 3);
+    const lab = new Lab(slot, options.members ?? 3, options.kind);
     try {
       await lab.up({ owner: process.pid, ...(options.tools === undefined ? {} : { tools: options.tools }) });
       return lab;
@@ -59,13 +75,23 @@ export async function fetchRustTools(): Promise<string> {
   return (await requireLabScript(getDefaultSlot(), ['rust'])).trim();
 }
 
+/** A timeout for `prepareRealMembers`. */
+export const COLD_BUILD_MS = 1_800_000;
+
+/** Builds and caches the root file system of real members, or throws an error that says what this machine lacks. */
+export async function prepareRealMembers(): Promise<void> {
+  const slot = buildSlot('lockstep-lab-none', 0);
+  await requireLabScript(slot, ['prepare'], { env: { LOCKSTEP_LAB_KIND: 'real' } });
+}
+
 /** Attaches to a running lab, such as one started by `npm run lab up`. */
 export function attachLab(slot: LabSlot): Lab {
   const file = join(slot.dir, 'members');
   if (!existsSync(file)) {
     throw new Error(`no lab is running in ${slot.dir}; start one with: npm run lab up`);
   }
-  return new Lab(slot, readFileSync(file, 'utf8').trim().split('\n').length);
+  const kind = readFileSync(join(slot.dir, 'kind'), 'utf8').trim() as MemberKind;
+  return new Lab(slot, readFileSync(file, 'utf8').trim().split('\n').length, kind);
 }
 
 export class Lab extends Machines {
@@ -75,21 +101,21 @@ export class Lab extends Machines {
   readonly configPath: string;
   readonly clustersYaml: string;
 
-  constructor(slot: LabSlot, count: number) {
-    super(slot, count);
+  constructor(slot: LabSlot, count: number, kind: MemberKind = getDefaultKind()) {
+    super(slot, count, kind);
     this.key = join(slot.dir, 'key');
     this.knownHosts = join(slot.dir, 'known_hosts');
     this.configPath = join(slot.dir, 'clusters.yaml');
     this.clustersYaml = renderClustersYaml(this);
   }
 
-  /** If `owner` (a PID) is given, the lab is removed when that process exits, even if it does not call `down`. */
-  async up({ owner, tools }: { readonly owner?: number; readonly tools?: string } = {}): Promise<void> {
+  async up({ owner, tools, showsProgress = false }: UpOptions = {}): Promise<void> {
     const env = {
+      LOCKSTEP_LAB_KIND: this.kind,
       ...(owner === undefined ? {} : { LOCKSTEP_LAB_OWNER: String(owner) }),
       ...(tools === undefined ? {} : { LOCKSTEP_LAB_TOOLS: tools }),
     };
-    await requireLabScript(this.place, ['up', String(this.members.length)], { env });
+    await requireLabScript(this.place, ['up', String(this.members.length)], { env, showsProgress });
     await writeFile(this.configPath, this.clustersYaml);
     this.pristine = true;
   }

@@ -85,9 +85,12 @@ function send(shell: string, text: string): Promise<ExecOutcome> {
 
 /** Returns the messages that sudo sent to syslog, without the pam_limits warnings that a container causes. */
 async function readSudoLog(): Promise<string> {
+  const read = (): string => readFileSync(join(directory.path, 'syslog'), 'utf8');
   // The last message of a session is logged after its command has exited.
-  await realTimers.sleep(500);
-  const lines = readFileSync(join(directory.path, 'syslog'), 'utf8').split('\n');
+  const countOpen = (): number =>
+    read().split('(sudo:session): session opened').length - read().split('(sudo:session): session closed').length;
+  await expect.poll(countOpen, { timeout: 60_000 }).toBe(0);
+  const lines = read().split('\n');
   const texts = lines.map((line) => line.replace(/^<\d+>\w+ +\d+ [\d:]+ sudo: +/, ''));
   return texts.filter((text) => !text.startsWith('pam_limits')).join('\n');
 }

@@ -1,12 +1,14 @@
 /**
  * Operations on the members of a lab, such as running a command, changing the revision, disconnecting the network or
  * revoking sudo. The life cycle is in lab.ts, scenarios are in scenarios.ts, and the host-side commands are in lab.sh.
+ *
+ * A method that needs a stand-in's cooperation, such as `slow` or `offer`, throws on real members.
  */
 import { readdirSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { type LabSlot, runLabScript, requireLabScript, type ShellResult } from './shell.ts';
+import { type LabSlot, type MemberKind, runLabScript, requireLabScript, type ShellResult } from './shell.ts';
 
 /**
  * The revisions that the lab derives from this machine's LXD, plus the build that `fetchPair` adds. LOCKSTEP_LAB_BUILDS
@@ -21,7 +23,8 @@ export const REVISIONS = {
 
 export type Revision = keyof typeof REVISIONS;
 
-export const DATABASE = '/var/snap/lxd/common/lxd/database';
+const COMMON = '/var/snap/lxd/common';
+export const DATABASE = `${COMMON}/lxd/database`;
 
 export interface LabMember {
   readonly name: string;
@@ -37,12 +40,14 @@ export interface PendingChange {
 
 export class Machines {
   readonly place: LabSlot;
+  readonly kind: MemberKind;
   readonly members: readonly LabMember[];
   /** True if the members have not been touched since the last `up` or reset. */
   protected pristine = false;
 
-  constructor(slot: LabSlot, count: number) {
+  constructor(slot: LabSlot, count: number, kind: MemberKind) {
     this.place = slot;
+    this.kind = kind;
     this.members = Array.from({ length: count }, (_, i) => ({
       name: `m${i + 1}`,
       host: `${slot.net}.${i + 1}`,
@@ -50,7 +55,7 @@ export class Machines {
     }));
   }
 
-  /** Runs a shell command on a member as root. All tools of this machine are in its PATH. */
+  /** Runs a shell command on a member as root. A stand-in has all tools of this machine in its PATH. */
   sh(member: string, command: string): Promise<ShellResult> {
     return this.exec(member, ['sh', '-c', command]);
   }
@@ -76,14 +81,27 @@ export class Machines {
     return readdirSync(join(this.place.dir, 'store')).toSorted((a, b) => Number(a) - Number(b));
   }
 
-  /** Starts `snap refresh` to a revision on these members in parallel, without waiting for it to finish. */
+  /**
+   * Starts a refresh to a revision on these members in parallel, without waiting for it to finish. Real members have no
+   * store, so they install the revision's file, and snapd gives it a number such as x2.
+   */
   async refresh(members: string | readonly string[], revision: string): Promise<void> {
     const names = typeof members === 'string' ? [members] : members;
-    await Promise.all(names.map((name) => this.must(name, `snap refresh lxd --revision=${revision} --no-wait`)));
+    const command =
+      this.kind === 'real' ? `install --devmode /opt/lab/${revision}.snap` : `refresh lxd --revision=${revision}`;
+    await Promise.all(names.map((name) => this.must(name, `snap ${command} --no-wait`)));
+  }
+
+  /** Sets how long the snap's stop script waits before it kills LXD. Returns a function that restores the limit. */
+  async limitStop(member: string, seconds: number): Promise<() => Promise<unknown>> {
+    const file = this.kind === 'real' ? `${COMMON}/stop-seconds` : '/lab/state/stop-seconds';
+    const before = await this.must(member, `cat ${file} 2>/dev/null; echo ${seconds} > ${file}`);
+    return () => this.must(member, `echo ${before} > ${file}`);
   }
 
   /** Returns the events that affected the member's instances or LXCFS. */
   async impact(member: string): Promise<readonly string[]> {
+    if (this.kind === 'real') throw new Error('real members record no events: compare readWorkloadPids instead');
     const text = await readFile(this.#stateFile(member, 'impact'), 'utf8').catch(() => '');
     return text.split('\n').filter((line) => line !== '');
   }
@@ -92,16 +110,17 @@ export class Machines {
     await Promise.all(this.members.map((member) => rm(this.#stateFile(member.name, 'impact'), { force: true })));
   }
 
-  /** Returns the PID of the fake LXCFS process on the member, or null if it is not running. */
+  /** Returns the PID of the newest LXCFS process on the member, or null if it is not running. */
   async lxcfsAlive(member: string): Promise<number | null> {
-    const pid = Number(/^lxcfs=(\d+)$/m.exec(await this.must(member, 'labctl status'))?.[1] ?? 0);
+    const { stdout } = await this.sh(member, `pgrep -x -F ${COMMON}/lxcfs.pid lxcfs`);
+    const pid = Number(stdout);
     return pid === 0 ? null : pid;
   }
 
   /** Returns the names of the member's running instances. */
   async instances(member: string): Promise<readonly string[]> {
-    const names = /^instances=(.*)$/m.exec(await this.must(member, 'labctl status'))?.[1] ?? '';
-    return names.split(' ').filter((name) => name !== '');
+    const { stdout } = await this.sh(member, String.raw`pgrep -fa '^\[lxc monitor\]'`);
+    return (stdout.match(/\S+$/gm) ?? []).toSorted();
   }
 
   async partition(member: string): Promise<void> {
@@ -138,7 +157,7 @@ export class Machines {
 
   /** Delays every SSH command on the member by this many seconds. Pass 0 to remove the delay. */
   async slow(member: string, seconds: number): Promise<void> {
-    await this.must(member, seconds > 0 ? `echo ${seconds} > /lab/state/slow` : 'rm -f /lab/state/slow');
+    await this.must(member, `cd /lab/state && ${seconds > 0 ? `echo ${seconds} > slow` : 'rm -f slow'}`);
   }
 
   async withdrawSudo(member: string): Promise<void> {
@@ -155,6 +174,7 @@ export class Machines {
 
   /** Fills the file system of LXD's database until only `freeKib` KiB are free. */
   async fillDisk(member: string, freeKib = 512): Promise<void> {
+    if (this.kind === 'real') throw new Error("the disk of a real member is this machine's, so it is never filled");
     const fill = `free=$(df --output=avail -k /var/snap | tail -1); [ "$free" -le ${freeKib} ] || fallocate -l $(( (free - ${freeKib}) * 1024 )) /var/snap/filler`;
     // Retry, because a starting daemon can allocate raft segments between `df` and `fallocate`.
     await this.must(member, `for try in 1 2 3 4 5; do ${fill} && exit; rm -f /var/snap/filler; done; exit 1`);
@@ -167,7 +187,7 @@ export class Machines {
       summary = 'Auto-refresh snap "lxd"',
       task = 'Download snap "lxd" (503) from channel "5.0/stable"',
     } = change;
-    return this.exec(member, ['labctl', 'pending', kind, summary, task]).then((result) => result.stdout.trim());
+    return this.must(member, `labctl pending '${kind}' '${summary}' '${task}'`);
   }
 
   async endPendingChange(member: string): Promise<void> {

@@ -2,6 +2,8 @@
  * Recoveries between two unmodified builds of one LXD series, from Debian 12 and Debian 13. They report the same
  * version but have 318 and 334 API extensions. Each test covers one kind of version skew, from `status` to the verified
  * result, and starts from the state that the previous test left.
+ *
+ * @module-tag chained
  */
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import type { Strategy } from '../../src/domain/enums/strategy-names.ts';

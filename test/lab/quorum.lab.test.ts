@@ -8,6 +8,7 @@ import { type Lab, startLab } from './lab.ts';
 import { DATABASE } from './machines.ts';
 import { allDaemonsReady, areListedAs, setHealing, waitForHeartbeats, withShortStops } from './state.ts';
 import { setUpAccess } from './support/access.ts';
+import { expectExplained } from './support/assertions.ts';
 import { cleanUpTest, newDirectory, readMemberPids, type WorkloadPids } from './support/cluster.ts';
 import {
   type ConsoleOptions,
@@ -91,10 +92,10 @@ function listRefusals(end: ConsoleResult): readonly string[] {
 }
 
 /** Returns the run's ID. */
-function expectState(end: ConsoleResult, state: string, onCard = ''): string {
+function expectState(end: ConsoleResult, state: string, ...parts: readonly object[]): string {
   const run = requireLastData(end, 'run');
   expect(run.state, `${formatConsoleResult(end)}\n${getRunCardJson(end)}`).toBe(state);
-  expect(getRunCardJson(end)).toContain(onCard);
+  if (parts.length > 0) expectExplained(data, ...parts);
   return run.run;
 }
 
@@ -187,7 +188,8 @@ async function followStatus(action: string): Promise<void> {
 
 /** The lab's snap cannot be purged, so this erases LXD's data as a purge does. */
 async function wipeAndJoin(member: string, via: string): Promise<void> {
-  await lab.must(member, `cd ${COMMON}/lxd && umount -l devlxd shmounts && rm -rf ./*`);
+  // Whether LXD has mounted these before it finds a leader depends on its version.
+  await lab.must(member, `cd ${COMMON}/lxd && { umount -q -l devlxd shmounts; rm -rf ./*; }`);
   await lab.must(member, 'snap start --enable lxd && lxd waitready --timeout 60');
   const { findings } = await readStatus();
   expect(findings.filter(({ members }) => members.includes(member)).map(({ kind }) => kind)).toEqual(['stale-entry']);
@@ -240,7 +242,7 @@ describe('three members', () => {
     await killMembers('m1', 'm2');
     const held = await holdConsole(recover(), { failpoint: 'before-verify' });
     await expectWriteSurvivesReturn();
-    expectState(await held.release(), 'paused', 'do not restore a backup');
+    expectState(await held.release(), 'paused', { code: 'quorum-unfinished', phase: 'start' });
   });
 
   test('keeps a write when the survivor reboots after the rewrite, with the old majority back and the undo pasted late', async () => {
@@ -296,7 +298,9 @@ describe('three members', () => {
     await wipeAndJoin('m2', 'm1');
     await waitForHeartbeats(lab, ['m1', 'm2']);
     expect(await listProfiles('m2')).toContain('written-on-m1');
-    const problems = (await readStatus()).findings.filter(({ severity }) => severity !== 'info');
+    // The lab's snap tracks 5.0, whichever build it runs.
+    const { findings } = await readStatus();
+    const problems = findings.filter(({ kind, severity }) => severity !== 'info' && kind !== 'channel-mismatch');
     expect(problems.map(({ kind, members }) => `${kind} ${members.join()}`)).toEqual(['stale-entry m3']);
   });
 
@@ -317,14 +321,14 @@ describe('three members', () => {
     const beforeRewrite = await holdConsole(recover(), { failpoint: 'after-outcome', step: 'back-up' });
     const files = await hashDatabase('m3');
     await powerOn('m1');
-    const run = expectState(await beforeRewrite.release(), 'paused', 'm1 is not dead');
+    const run = expectState(await beforeRewrite.release(), 'paused', { code: 'member-not-dead' });
     expect(await hashDatabase('m3')).toBe(files);
     await lab.powerOff('m1');
 
     const retry = asAlice(`resume ${run} retry`);
     const beforeStart = await holdConsole(retry, { failpoint: 'after-outcome', step: 'rewrite-raft' });
     await powerOn('m1');
-    expectState(await beforeStart.release(), 'paused', 'm1 is not dead');
+    expectState(await beforeStart.release(), 'paused', { code: 'member-not-dead' });
     expect((await lab.sh('m3', 'systemctl is-active snap.lxd.daemon.service')).code).not.toBe(0);
     await withShortStops(lab, ['m1'], async () => void (await lab.must('m1', 'snap stop --disable lxd')));
     await lab.must('m1', 'labctl instances-stop');
@@ -337,7 +341,7 @@ describe('three members', () => {
     const held = await holdConsole(asAlice(), { failpoint: 'after-outcome', step: 'rewrite-raft' });
     await returnOldMajority();
     const run = expectState(await held.release(), 'paused');
-    expectState(await runConsole(asAlice(`abort ${run}`)), 'aborted', 'status lab');
+    expectState(await runConsole(asAlice(`abort ${run}`)), 'aborted', { code: 'quorum-unfinished', changed: ['m1'] });
     expect(listRefusals(await runConsole(asAlice('restart lab m1')))).toContain('inventory-mismatch');
     await followStatus('restore-backup');
     expectState(await runConsole(asAlice('restart lab m1', '/as bob', 'approve')), 'succeeded');
@@ -396,9 +400,11 @@ describe('five members', () => {
     const held = await holdConsole(recover(), { failpoint: 'mid-transfer' });
     const files = await hashDatabase('m4');
     await lab.must('m4', `truncate -s 1000 ${COMMON}/lockstep/*/transfer-database.draft`);
-    const run = expectState(await held.release(), 'paused', 'Do not start LXD by hand');
+    const run = expectState(await held.release(), 'paused', { code: 'quorum-unfinished', phase: 'rewrite' });
     expect(await hashDatabase('m4')).toBe(files);
-    expectState(await runConsole(asAlice(`abort ${run}`)), 'aborted', 'recover lab --dead m1,m2,m3');
+    const aborted = await runConsole(asAlice(`abort ${run}`));
+    expectState(aborted, 'aborted');
+    expect(getRunCardJson(aborted)).toContain('recover lab --dead m1,m2,m3');
     const points = [
       ...listPoints(AROUND_AN_UNSENT_STEP, 'publish-raft-log'),
       ...listPoints(['after-intent', 'mid-transfer', 'after-outcome'], 'receive-file'),

@@ -1,4 +1,8 @@
-/** Compares Lockstep's raft log reader with dqlite, on the files that real daemons wrote. */
+/**
+ * Compares Lockstep's raft log reader with dqlite, on the files that real daemons wrote.
+ *
+ * @module-tag always
+ */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createSshTransport } from '../../src/adapters/ssh/transport.ts';
 import { createIds } from '../../src/adapters/system/ids.ts';

@@ -10,6 +10,7 @@ import type { HoldPoint } from '../matrix/child.ts';
 import { type Lab, startLab } from './lab.ts';
 import { allDaemonsReady } from './state.ts';
 import { type AccessOptions, setUpAccess } from './support/access.ts';
+import { expectExplained } from './support/assertions.ts';
 import { cleanUpTest, newDirectory, writeConfig } from './support/cluster.ts';
 import {
   type ConsoleResult,
@@ -25,6 +26,7 @@ const POOL = '/var/snap/lxd/common/lxd/storage-pools/local/containers';
 const AT_HOME = 'a1,m1 a2,m2 a3,m3 b2,m2';
 
 let lab: Lab;
+let data: string;
 
 beforeAll(async () => {
   lab = await startLab();
@@ -49,7 +51,7 @@ async function prepare(mode: AccessMode, access: AccessOptions = {}) {
   }
   const yaml = await readFile(await setUpAccess(lab, mode, access), 'utf8');
   const config = await writeConfig(`${yaml}    reboot: {returnTimeout: 90s, settleTime: 2s}\n`);
-  const data = newDirectory();
+  data = newDirectory();
   return {
     type: (as: string, ...commands: readonly string[]) => runConsole({ config, data, as, commands }),
     hold: (point: HoldPoint, ...commands: readonly string[]) =>
@@ -123,11 +125,14 @@ describe.each(['shell', 'restricted'] as const)('in %s mode', (mode) => {
     await lab.must(first, 'touch /lab/state/fails-to-boot');
     const paused = await type('bob', 'approve');
     expectRun(paused, 'paused');
-    expect(getRunCardJson(paused)).toContain(`${first} has not come back from its reboot`);
+    expectExplained(data, { code: 'host-not-back', member: first });
     const aborted = await type('alice', 'abort');
     expectRun(aborted, 'aborted');
-    expect(getRunCardJson(aborted)).toContain(`${first} is still evacuated`);
-    expect(getRunCardJson(aborted)).toContain('still holds snap refreshes on m1');
+    expectExplained(
+      data,
+      { code: 'still-evacuated', member: first, isPartial: false },
+      { code: 'refreshes-held', members: ['m1'], isSure: true },
+    );
     expect(await countReboots()).toEqual(MEMBERS.map((member) => Number(member === first)));
     expect(await readEvacuated(later[0])).toEqual([first]);
   });
@@ -144,8 +149,9 @@ describe.each(['shell', 'restricted'] as const)('in %s mode', (mode) => {
     await type('alice', 'reboot lab m2');
     const paused = await type('bob', 'approve');
     expectRun(paused, 'paused');
-    expect(getRunCardJson(paused)).toContain('LXD could not complete the evacuation');
-    expect(getRunCardJson(await type('alice', 'abort'))).toContain('m2 may be partly evacuated');
+    expectExplained(data, { reason: 'evacuate-failed' });
+    expectRun(await type('alice', 'abort'), 'aborted');
+    expectExplained(data, { code: 'still-evacuated', member: 'm2', isPartial: true });
     expect(await readLocations()).toMatch(/^a1,m1 a2,m[13] a3,m3 b2,m2$/);
 
     for (const member of ['m1', 'm3']) await lab.must(member, `mount -o remount,size=64m ${POOL}`);

@@ -7,6 +7,7 @@ import type { StepGroup } from '../../src/domain/enums/step-groups.ts';
 import { type Lab, startLab } from './lab.ts';
 import { allDaemonsReady, areListedAs } from './state.ts';
 import { setUpAccess } from './support/access.ts';
+import { expectExplained } from './support/assertions.ts';
 import { cleanUpTest, newDirectory, readImpact, readWorkloadPids, type WorkloadPids } from './support/cluster.ts';
 import {
   type ConsoleOptions,
@@ -117,7 +118,7 @@ test('pauses instead of losing the quorum if another member stops during the run
   await stopDaemons('m3');
   const end = await held.release();
   expect(requireLastData(end, 'run').state, formatConsoleResult(end)).toBe('paused');
-  expect(getRunCardJson(end)).toContain('quorum');
+  expectExplained(data, { code: 'gate-closed' }, { code: 'not-ok-to-stop' });
   expect(await readDaemonPids()).toEqual(pids);
   expect(await allDaemonsReady(lab, ['m1', 'm2'])).toBe(true);
 });
@@ -130,9 +131,8 @@ test('recover starts the stopped daemons of a cluster without a quorum', async (
 });
 
 // Debian's LXD 5.0 has no automatic healing.
-test.skipIf(!process.env['LOCKSTEP_LAB_BASE'])(
-  'a start after an outage does not set off automatic healing',
-  async () => {
+if (process.env['LOCKSTEP_LAB_BASE'] !== undefined)
+  test('a start after an outage does not set off automatic healing', async () => {
     await lab.must('m1', 'lxc config set cluster.healing_threshold 20');
     await onEach(`systemctl stop snap.lxd.daemon.unix.socket && kill -STOP ${DAEMON_PID}`);
     await onEach(`echo crashed >${COMMON}/state && systemctl stop snap.lxd.daemon.service && kill -9 ${DAEMON_PID}`);
@@ -140,8 +140,7 @@ test.skipIf(!process.env['LOCKSTEP_LAB_BASE'])(
     await lab.waitUntil('the threshold has passed', async () => Date.now() - stoppedAt > 25_000);
     await expectRestarted(await runConsole(asAlice('restart lab', ...APPROVE)));
     expect(await lab.must('m1', 'lxd sql global "SELECT name FROM nodes WHERE state=2"')).not.toMatch(/m\d/);
-  },
-);
+  });
 
 test('recover replaces a frozen daemon, while a reload of another member is refused', async () => {
   await lab.must('m3', `kill -STOP ${DAEMON_PID}`);
@@ -189,7 +188,7 @@ test('replaces all daemons together if all are ready and the database responds o
   expect((await readDaemonPids()).filter((pid, index) => pid === pids[index])).toEqual([]);
 });
 
-test('unhold and hold need the group snap, and change the hold on every member', async () => {
+test('unhold and hold need the group snap, and change the hold on every member', { tags: 'always' }, async () => {
   expect(listRefusalCodes(await runConsole(asAlice('unhold lab')))).toEqual(['group-not-allowed']);
   await allow('snap');
   const listHeld = async (): Promise<readonly boolean[]> =>

@@ -195,12 +195,14 @@ describe('strategies in restricted mode', () => {
     await expectChangesLogged(end);
   });
 
-  test('unblock-dead-row brings the other members online, and logs the break-glass approver', async () => {
+  test('unblock-dead-row survives a SIGKILL, and logs the break-glass approver', { tags: 'always' }, async () => {
     const survivors = ['m1', 'm2'];
     await begin('dead-row', 'openssh', ['database']);
     const pids = await readMemberPids(lab, survivors);
     const request = 'recover lab --strategy unblock-dead-row';
-    const end = await runConsole(asUser('alice', request, '/as carol', 'approve --break-glass "m3 is dead"'));
+    const approval = asUser('alice', request, '/as carol', 'approve --break-glass "m3 is dead"');
+    const killed = await (await holdConsole(approval, { failpoint: 'after-exec', step: 'write-patch' })).kill();
+    const end = await runConsole(asUser('alice'));
     expect(requireLastData(end, 'run'), formatConsoleResult(end)).toMatchObject({
       strategy: 'unblock-dead-row',
       state: 'succeeded',
@@ -209,7 +211,7 @@ describe('strategies in restricted mode', () => {
     expect(await allDaemonsReady(lab, survivors)).toBe(true);
     expect(await readMemberPids(lab, survivors)).toEqual(pids);
     expect(await readImpact(lab)).toEqual([]);
-    await expectChangesLogged(end, survivors, 'break-glass:console:carol');
+    await expectChangesLogged(killed, survivors, 'break-glass:console:carol');
   });
 });
 
@@ -222,7 +224,8 @@ describe('a member that does not allow the run', () => {
     expect(requireLastData(refused, 'runs').runs).toEqual([]);
     expect(await listLockstepFiles(lab)).toEqual([]);
 
-    const advice = /Add "(.+?)" to (\S+) on (\w+)\./.exec(requireLastData(refused, 'refusal').next) ?? [];
+    const advice =
+      /"(allow .+?)".*?(\/etc\/\S+\.conf).*?\b(m\d)\b/.exec(requireLastData(refused, 'refusal').next) ?? [];
     const [, line, path, member = ''] = advice;
     expect([line, path, member]).toEqual(['allow database', POLICY_FILE, 'm2']);
     await lab.must(member, `echo '${line}' >> ${path}`);

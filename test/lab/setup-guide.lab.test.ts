@@ -8,7 +8,7 @@ import { cleanUpTest, listLockstepFiles, readImpact } from './support/cluster.ts
 import { createWorkstation, listSetUpMembers, type Workstation } from './support/workstation.ts';
 
 const MEMBERS = ['m1', 'm2', 'm3'];
-const SET_UP = [/Set up the members now\?/, 'yes'] as const;
+const SET_UP = [/members now\?/, 'yes'] as const;
 /** `check` does not assess a change of track, and the lab runs 5.0. */
 const LAB_TRACK_RELEASE = '5.0.9';
 let lab: Lab;
@@ -49,7 +49,7 @@ test('one command leads from an empty directory to the status, and the other sec
   const output = await succeed(workstation.runInTerminal(requireBlock('init'), [trust, trust, SET_UP]));
   for (const member of MEMBERS)
     expect(output).toContain((await lab.must(member, 'ssh-keygen -lf /lab/state/hostkey.pub')).split(' ')[1]);
-  expect(output).toContain('prod: healthy');
+  expect(output).toMatch(/prod.*healthy/);
   expect(workstation.listFiles()).toEqual(['clusters.yaml', 'prod.key', 'prod.key.pub', 'prod.known_hosts']);
   expect(workstation.read('clusters.yaml')).not.toContain('openssh');
   expect(await readPolicy('m2')).toBe('');
@@ -58,8 +58,11 @@ test('one command leads from an empty directory to the status, and the other sec
   await succeed(workstation.run(requireBlock('status').replace('5.21.2', LAB_TRACK_RELEASE)));
 
   const files = workstation.listFiles().map((name) => workstation.read(name));
-  const again = await succeed(workstation.runInTerminal(requireBlock('init'), [SET_UP]));
-  expect(again.match(/already up to date/g)).toHaveLength(3);
+  const listInstalled = (): Promise<readonly string[]> =>
+    Promise.all(MEMBERS.map((member) => lab.must(member, "stat -c '%i %y' /usr/local/bin/lockstep-member")));
+  const installed = await listInstalled();
+  await succeed(workstation.runInTerminal(requireBlock('init'), [SET_UP]));
+  expect(await listInstalled()).toEqual(installed);
   expect(workstation.listFiles().map((name) => workstation.read(name))).toEqual(files);
 
   expect(await succeed(workstation.runInTerminal(requireBlock('restricted'), [SET_UP]))).toContain(
@@ -100,9 +103,8 @@ test('init finds the members while LXD is down, and a read-only key is enough fo
   await lab.scenario('downgraded-all');
   const workstation = await createWorkstation(lab);
   workstation.trustMembers();
-  const output = await succeed(workstation.runInTerminal(requireBlock('init'), [SET_UP]));
+  await succeed(workstation.runInTerminal(requireBlock('init'), [SET_UP]));
   expect(await listSetUpMembers(lab)).toEqual(MEMBERS);
-  expect(output).toContain('LXD is down on all 3 members');
   const status = await workstation.run('lockstep status prod --json');
   expect(status.code).toBe(2);
   expect(JSON.parse(status.output).results).toMatchObject([

@@ -24,6 +24,9 @@ export interface LabSlot {
   readonly tag: string;
 }
 
+/** Whether the members' systemd, snapd and instances are stand-ins or the real programs. LXD and sshd are always real. */
+export type MemberKind = 'stand-in' | 'real';
+
 export interface ShellResult {
   readonly code: number;
   readonly stdout: string;
@@ -39,17 +42,25 @@ export function getDefaultSlot(): LabSlot {
   };
 }
 
+export function getDefaultKind(): MemberKind {
+  const kind = process.env['LOCKSTEP_LAB_KIND'] ?? 'stand-in';
+  if (kind === 'stand-in' || kind === 'real') return kind;
+  throw new Error(`LOCKSTEP_LAB_KIND must be stand-in or real, not ${kind}`);
+}
+
 export interface ScriptOptions {
   /** Standard input. */
   readonly input?: string;
   readonly env?: Readonly<Record<string, string>>;
+  /** Prints the script's standard output as it arrives. */
+  readonly showsProgress?: boolean;
 }
 
 /** Runs lab.sh with these arguments. Resolves for any exit code, and rejects only if the script could not be run. */
 export function runLabScript(
   slot: LabSlot,
   args: readonly string[],
-  { input = '', env: extraEnv = {} }: ScriptOptions = {},
+  { input = '', env: extraEnv = {}, showsProgress = false }: ScriptOptions = {},
 ): Promise<ShellResult> {
   const env = {
     ...process.env,
@@ -66,6 +77,7 @@ export function runLabScript(
       }
       resolve({ code: typeof error?.code === 'number' ? error.code : 0, stdout, stderr });
     });
+    if (showsProgress) child.stdout?.pipe(process.stdout);
     child.stdin?.on('error', () => undefined); // the script may exit before its input is written
     child.stdin?.end(input);
   });

@@ -48,7 +48,7 @@ export async function isDaemonWaiting(lab: Machines, name: string): Promise<bool
 }
 
 export function changesDone(lab: Machines, names: readonly string[]): Promise<boolean> {
-  return every(names, async (name) => !(await lab.sh(name, 'snap changes')).stdout.includes('Doing'));
+  return every(names, async (name) => !(await lab.sh(name, 'snap changes lxd')).stdout.includes('Doing'));
 }
 
 /**
@@ -163,11 +163,10 @@ export async function withShortStops(
   names: readonly string[],
   work: () => Promise<void>,
 ): Promise<void> {
-  const before = await lab.must(names[0] ?? 'm1', 'cat /lab/state/stop-seconds');
-  await Promise.all(names.map((name) => lab.must(name, 'echo 3 > /lab/state/stop-seconds')));
+  const restores = await Promise.all(names.map((name) => lab.limitStop(name, 3)));
   await work();
   await lab.waitUntil('snapd is idle', () => changesDone(lab, names));
-  await Promise.all(names.map((name) => lab.must(name, `echo ${before} > /lab/state/stop-seconds`)));
+  await Promise.all(restores.map((restore) => restore()));
 }
 
 /** Runs `snap stop` on these members in parallel, then resets their state to that of a clean shutdown. */

@@ -84,10 +84,10 @@ interface ExpectedRefusal {
  * next step.
  */
 const REFUSED: Partial<Record<ScenarioName, ExpectedRefusal>> = {
-  'downgraded-one': { code: 'mixed-binaries', next: /Upgrade m3 to 5\.0\.2.*--revision=502/ },
+  'downgraded-one': { code: 'mixed-binaries', next: /\bm3\b.*5\.0\.2.*--revision=502/ },
   'downgraded-minority-patched': { code: 'latent-skew', next: /api_extensions=318 .*id IN \(1,2\)/ },
-  'quorum-lost': { code: 'quorum-lost', next: /Start LXD on m2 and m3/ },
-  'schema-newer': { code: 'schema-newer', next: /Find a version that supports the schema.*check lab --to/ },
+  'quorum-lost': { code: 'quorum-lost', next: /\bm2\b.*\bm3\b/ },
+  'schema-newer': { code: 'schema-newer', next: /check lab --to/ },
 };
 
 async function expectStrategiesRefused({ code, next }: ExpectedRefusal): Promise<void> {

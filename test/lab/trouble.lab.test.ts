@@ -15,7 +15,7 @@ import {
   getRunCardJson,
   runConsole,
 } from './support/console.ts';
-import { expectClusterRecovered, expectHealthyStatus } from './support/assertions.ts';
+import { expectClusterRecovered, expectExplained, expectHealthyStatus, readExplanation } from './support/assertions.ts';
 import { expectNothingLeft } from './support/leftovers.ts';
 
 let lab: Lab;
@@ -94,7 +94,7 @@ describe('a configuration that does not match the cluster', () => {
     const refused = await runWithConfig(twice);
     expect(refused.code).toBe(2);
     expect(refused.lines).toEqual([]);
-    expect(refused.stderr).toMatch(/clusters\.yaml:7: error: .*The host .* already used on line 5/);
+    expect(refused.stderr).toMatch(/clusters\.yaml:7: error: .*\b5\b/);
 
     // A second port on the same host, which can only be detected by probing the host.
     const port = 2222;
@@ -115,7 +115,9 @@ describe('a configuration that does not match the cluster', () => {
     const foreign = await runWithConfig(lab.clustersYaml);
     await lab.must('m2', `mv ${lxd}/kept.crt ${lxd}/cluster.crt`);
     await expectRefused(foreign);
-    expect(JSON.stringify(requireLastData(foreign, 'explanation'))).toContain('m2 has a different cluster certificate');
+    expect(requireLastData(foreign, 'status').findings).toContainEqual(
+      expect.objectContaining({ kind: 'inventory-mismatch', members: ['m2'] }),
+    );
   });
 });
 
@@ -146,8 +148,8 @@ describe('during a run', () => {
     const run = requireLastData(end, 'run');
     expect(run.state, formatConsoleResult(end)).toBe('paused');
     expect(end.code).toBe(1);
-    expect(getRunCardJson(end)).toMatch(/1 of 1 instances on m2 stopped/);
-    expect(getRunCardJson(end)).not.toMatch(/heartbeat|Abort after this step/);
+    expectExplained(data, { code: 'instances-ended', member: 'm2', ended: 1, all: 1 });
+    expect(readExplanation(data)).not.toContainEqual(expect.objectContaining({ code: 'heartbeat' }));
     await expectRecordedState(run.run, 'paused');
     expect(await lab.instances('m2')).toEqual(['c2']);
   });

@@ -19,7 +19,7 @@ import {
   getRunCardJson,
   runConsole,
 } from './support/console.ts';
-import { expectClusterRecovered, expectHealthyStatus } from './support/assertions.ts';
+import { expectClusterRecovered, expectExplained, expectHealthyStatus } from './support/assertions.ts';
 
 const [OLDER, NEWER] = ['502', '503'] as const satisfies readonly Revision[];
 /** Seconds between stopping and starting LXD, during which snapd copies data and writes security profiles. */
@@ -146,7 +146,7 @@ describe('interruptions', () => {
     const end = await held.release();
     const { run, state } = requireLastData(end, 'run');
     expect(state, formatConsoleResult(end)).toBe('paused');
-    expect(getRunCardJson(end)).toMatch(/snapd changed LXD on m3 during the run/);
+    expectExplained(data, { code: 'snap-change', member: 'm3' });
     const accepted = await runConsole(consoleOptions('bob', `resume ${run} done`));
     expect(requireLastData(accepted, 'run').state, getRunCardJson(accepted)).toBe('accepted');
     await expectHealthyOnceSettled();
@@ -167,7 +167,7 @@ describe('interruptions', () => {
     expect(await lab.must('m3', store)).toBe('offline active');
     const again = await runConsole(consoleOptions('alice', `resume ${run} retry`));
     expect(requireLastData(again, 'run').state, formatConsoleResult(again)).toBe('paused');
-    expect(getRunCardJson(again)).toContain('1 of 1 instances on m3 stopped');
+    expectExplained(data, { code: 'instances-ended', member: 'm3', ended: 1, all: 1 });
     const accepted = await runConsole(consoleOptions('bob', `resume ${run} done`));
     expect(requireLastData(accepted, 'run').state, getRunCardJson(accepted)).toBe('accepted');
     await expectHealthyOnceSettled();

@@ -25,3 +25,9 @@ S
 }
 
 seed() { on "$1" lxd init --preseed; }
+
+all_online() {
+  local online
+  online=$(on m1 timeout 5 lxc cluster list -f csv 2> /dev/null | grep -c ',ONLINE,')
+  [ "$online" = "$(members | wc -l)" ]
+}

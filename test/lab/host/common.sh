@@ -7,7 +7,8 @@ BRIDGE=lk-$TAG
 # The bridge's MAC address is derived from $LAB, so creating the bridge claims the name and records its owner atomically.
 BRIDGE_ADDRESS=02$(realpath -m "$LAB" | sha256sum | cut -c1-10 | sed 's/../:&/g')
 SSH_PORT=22
-PACKAGES='lxd lxd-client openssh-server iproute2 python3 sqlite3 curl sudo procps util-linux rsync openssl'
+# A running lab keeps the kind of members that it was started with.
+KIND=$(cat "$LAB/kind" 2> /dev/null || echo "${LOCKSTEP_LAB_KIND:-stand-in}")
 
 fail() {
   echo "lab: $*" >&2
@@ -45,25 +46,24 @@ wait_for() { # SECONDS WHAT COMMAND...
 }
 
 require_host() {
-  local tool missing=
   [ "$(id -u)" = 0 ] || fail "requires root to create network, mount and process namespaces (sudo npm run lab ...)"
   [ "$(uname -s)" = Linux ] || fail "requires Linux"
-  for tool in /usr/bin/lxd /usr/bin/lxc /usr/sbin/sshd ip unshare nsenter pivot_root /usr/bin/python3 sqlite3 curl sudo pgrep ssh-keygen; do
-    command -v "$tool" > /dev/null || missing="$missing $tool"
-  done
-  [ -z "$missing" ] || fail "not found:$missing. On Debian 12: apt-get install -y --no-install-recommends $PACKAGES"
-  case "$(/usr/bin/lxd --version)" in
-    5.0.2) ;;
-    *) fail "requires LXD 5.0.2 as packaged for Debian, found $(/usr/bin/lxd --version)" ;;
-  esac
   [ ${#TAG} -le 8 ] || fail "LOCKSTEP_LAB_TAG must be at most 8 characters long"
 }
 
-# Run a command on a member as root, in all of its namespaces, with all host tools in PATH.
-on() {
-  local member=$1 pid
+require_tools() { # DEBIAN_PACKAGES TOOL...
+  local packages=$1 tool missing=
   shift
-  pid=$(init_of "$member") || fail "$member is switched off"
-  nsenter -t "$pid" -m -n -p -u -W/root -- /usr/bin/env -i HOME=/root LANG=C.UTF-8 TERM=dumb \
-    PATH=/snap/bin:/usr/local/bin:/usr/bin:/opt/host/usr/sbin:/opt/host/usr/bin "$@"
+  for tool; do command -v "$tool" > /dev/null || missing="$missing $tool"; done
+  [ -z "$missing" ] || fail "not found:$missing. On Debian 12: apt-get install -y --no-install-recommends $packages"
+}
+
+# Waits for this shell's background jobs, except the long-running hardware.sh processes.
+wait_jobs() {
+  local pid failed=0
+  for pid in $(jobs -p); do
+    [ -e "/proc/$pid" ] && grep -qs hardware.sh "/proc/$pid/cmdline" && continue
+    wait "$pid" || failed=1
+  done
+  return $failed
 }

@@ -2,19 +2,23 @@
 # shellcheck shell=bash
 
 down() {
-  local member pid
+  local member
   dismiss_guard
-  for member in $(members); do
-    for pid in $(live_pid "$LAB/$member/hardware.pid"); do
-      kill -STOP "$pid" # so that it does not boot the member again
-      end_member "$pid"
-    done
-    for pid in $(live_pid "$LAB/$member/init.pid"); do kill -KILL "$pid"; done # only still running if hardware.sh was killed manually
-    # Delete the link explicitly: the kernel can take up to a minute to free the links of a dead namespace.
-    ! owns_bridge || ip link del "$(port_of "$member")" 2> /dev/null || true
-  done
+  for member in $(members); do remove_member "$member"; done
   ! owns_bridge || ip link del "$BRIDGE" 2> /dev/null || true
   rm -rf --one-file-system "$LAB"
+}
+
+remove_member() {
+  local pid
+  for pid in $(live_pid "$LAB/$1/hardware.pid"); do
+    kill -STOP "$pid" # so that it does not boot the member again
+    end_member "$pid"
+  done
+  for pid in $(live_pid "$LAB/$1/init.pid"); do kill -KILL "$pid"; done # only still running if hardware.sh was killed manually
+  # Delete the link explicitly: the kernel can take up to a minute to free the links of a dead namespace.
+  ! owns_bridge || ip link del "$(port_of "$1")" 2> /dev/null || true
+  release_member "$1"
 }
 
 end_member() {

@@ -2,15 +2,21 @@
 # shellcheck shell=bash
 CACHE=${XDG_CACHE_HOME:-$HOME/.cache}/lockstep-lab
 
+# Prints the line for sources.list of a Debian release, on the mirror that this machine uses.
+source_of() { # SUITE
+  local archive
+  archive=$(apt-get indextargets --format '$(REPO_URI) $(CODENAME)' 'Component: main' 'Created-By: Packages' | sed -n 's/ bookworm$//p' | head -1)
+  [ -n "$archive" ] || fail "apt has no package list for Debian 12: run apt-get update"
+  echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $archive $1 main"
+}
+
 unpack() { # WORK SUITE PACKAGE...: downloads to WORK/packages and extracts to WORK/root
   local work=$1 suite=$2 archive apt
   shift 2
-  archive=$(apt-get indextargets --format '$(REPO_URI) $(CODENAME)' 'Component: main' 'Created-By: Packages' | sed -n 's/ bookworm$//p' | head -1)
-  [ -n "$archive" ] || fail "apt has no package list for Debian 12: run apt-get update"
   chmod 755 "$work"
   mkdir -p "$work"/{lists/partial,cache/archives/partial,packages,root}
   : > "$work/status"
-  echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $archive $suite main" > "$work/sources.list"
+  source_of "$suite" > "$work/sources.list"
   apt=(apt-get -qq -o "Dir::Etc::SourceList=$work/sources.list" -o Dir::Etc::SourceParts=/dev/null -o "Dir::State::Lists=$work/lists"
     -o "Dir::State::status=$work/status" -o "Dir::Cache=$work/cache" -o Acquire::Languages=none -o APT::Sandbox::User=root
     -o Acquire::IndexTargets::deb::DEP-11::DefaultEnabled=false)

@@ -2,26 +2,31 @@
 # shellcheck shell=bash
 
 up() {
-  local count=${1:-3} member
+  local count=${1:-3}
   [[ $count =~ ^[1-7]$ ]] || fail "the number of members must be 1 to 7, not $count"
   require_host
+  require_member_support
   refuse_leftovers
   mkdir -p "$LAB/store"
   chmod 755 "$LAB"
   : > "$LAB/members" # marks the directory as a lab for `down`
+  echo "$KIND" > "$LAB/kind"
   trap 'code=$?; explain_failure; down; exit $code' EXIT
   post_guard
   claim_network
   make_store
   ssh-keygen -q -t ed25519 -N '' -C lockstep-lab -f "$LAB/key"
-  for member in $(seq -f 'm%g' "$count"); do
-    echo "$member" >> "$LAB/members"
-    install_member "$member"
-  done
+  seq -f 'm%g' "$count" > "$LAB/members"
+  start_cluster
+  trap - EXIT
+}
+
+start_cluster() {
+  local member
+  for member in $(members); do install_member "$member"; done
   for member in $(members); do wait_for 60 "$member to boot" boot_seen "$member"; done
   form_cluster
-  save
-  trap - EXIT
+  finish_cluster
 }
 
 explain_failure() {
@@ -57,63 +62,6 @@ claim_network() {
   ip link set "$BRIDGE" up
 }
 
-# Revisions that a member can install: the installed LXD 5.0.2, and older point releases derived from it. Members start
-# on 502, which is the build in LOCKSTEP_LAB_BASE if that is set.
-make_store() {
-  mkdir -p "$LAB"/store/{500,501,502}
-  echo 5.0.0-b0287c1 > "$LAB/store/500/version"
-  echo 5.0.1-9dcf35b > "$LAB/store/501/version"
-  if [ -n "${LOCKSTEP_LAB_BASE:-}" ]; then
-    copy_build "$LOCKSTEP_LAB_BASE" "$LAB/store/502"
-  else
-    echo 5.0.2-838e1b2 > "$LAB/store/502/version"
-    cp /usr/bin/lxd "$LAB/store/502/lxd"
-  fi
-  /usr/bin/python3 -B "$HERE/older.py" /usr/bin/lxd "$LAB/store/501/lxd" 313 5.0.2 5.0.1
-  /usr/bin/python3 -B "$HERE/older.py" /usr/bin/lxd "$LAB/store/500/lxd" 306 5.0.2 5.0.0
-  add_builds "${LOCKSTEP_LAB_BUILDS:-$PAIR}"
-}
-
-install_member() {
-  local member=$1 dir=$LAB/$1 home
-  mkdir -p "$dir/state"
-  cp -rl "$LAB/store" "$dir/store"
-  make_root "$dir" "$member"
-  echo 502 > "$dir/state/revision"
-  echo 5.0/stable > "$dir/state/tracking"
-  echo yes > "$dir/state/held"
-  echo "${LOCKSTEP_LAB_STOP_SECONDS:-15}" > "$dir/state/stop-seconds"
-  echo "c${member#m}" > "$dir/state/instances"
-  mkfifo "$dir/power"
-  printf '#!/bin/sh\n[ ! -s /lab/state/slow ] || sleep "$(cat /lab/state/slow)"\n[ ! -x /lab/state/greeting ] || /lab/state/greeting\n[ ! -e /tmp/input.$$ ] || { exec </tmp/input.$$; rm /tmp/input.$$; }\nexec /bin/sh "$@"\n' > "$dir/login"
-  chmod +x "$dir/login"
-  ssh-keygen -q -t ed25519 -N '' -C "$member" -f "$dir/state/hostkey"
-  cp "$LAB/key.pub" "$dir/authorized_keys"
-  for home in root home/ops; do
-    mkdir "$dir/root/$home/.ssh"
-    ln -s /lab/authorized_keys "$dir/root/$home/.ssh/authorized_keys"
-  done
-  echo "$(ip_of "$member") $(cut -d' ' -f1,2 "$dir/state/hostkey.pub")" >> "$LAB/known_hosts"
-  cat > "$dir/sshd_config" <<S
-ListenAddress $(ip_of "$member"):$SSH_PORT
-HostKey /lab/state/hostkey
-AuthorizedKeysFile .ssh/authorized_keys
-PermitRootLogin prohibit-password
-PasswordAuthentication no
-KbdInteractiveAuthentication no
-StrictModes no
-PidFile none
-UsePAM no
-MaxStartups 100:30:200
-Subsystem sftp internal-sftp
-SetEnv PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
-S
-  setsid unshare --mount --net --uts --propagation private \
-    bash "$HERE/host/hardware.sh" "$dir" "$HERE/member" "${LOCKSTEP_LAB_VAR_SIZE:-512m}" < /dev/null > "$dir/hardware.log" 2>&1 &
-  note_process $! "$dir/hardware.pid"
-  plug_in "$member" $!
-}
-
 plug_in() {
   local member=$1 pid=$2 port
   port=$(port_of "$member")
@@ -130,7 +78,7 @@ own_network() { [ "$(readlink "/proc/$1/ns/net")" != "$(readlink /proc/self/ns/n
 boot_seen() {
   local hardware unshare init
   hardware=$(live_pid "$LAB/$1/hardware.pid") && unshare=$(child_of "$hardware") && [ -n "$unshare" ] && init=$(child_of "$unshare") &&
-    [ -n "$init" ] && [ -S "/proc/$init/root/run/lab-init.sock" ] && note_process "$init" "$LAB/$1/init.pid"
+    [ -n "$init" ] && has_booted "$init" && note_process "$init" "$LAB/$1/init.pid"
 }
 
 # Prints the host PID of the member's init, which changes when the member reboots itself.

@@ -4,7 +4,7 @@ It simulates systemd (units.py) and snapd (snapd.py). Killing it kills every pro
 Persistent state is under /lab (the member's disk) or /var/snap. /run is recreated on every boot.
 """
 import asyncio
-import json
+import marshal
 import os
 import signal
 import socket
@@ -82,11 +82,11 @@ class Init:
         credentials = writer.get_extra_info("socket").getsockopt(socket.SOL_SOCKET, socket.SO_PEERCRED, 12)
         _, uid, _ = struct.unpack("3i", credentials)
         try:
-            request = json.loads(await reader.readline())
-            answer = await self.tools[request["tool"]](request["argv"], uid == 0)
+            tool, *argv = marshal.loads(await reader.read())
+            answer = await self.tools[tool](argv, uid == 0)
         except Exception as error:  # report a bug in a fake instead of leaving the caller hanging
             answer = Answer(70, err=f"lab: {type(error).__name__}: {error}\n")
-        writer.write(json.dumps(answer._asdict()).encode())
+        writer.write(marshal.dumps(answer._asdict()))
         try:
             await writer.drain()
         except ConnectionError:

@@ -13,7 +13,7 @@ class Labctl:
 
     async def command(self, argv, root):
         commands = {"lxcfs": self.lxcfs, "impact": self.impact, "instances-stop": self.instances_stop, "install": self.install,
-                 "pending": self.pending, "pending-end": self.pending_end, "sshd-restart": self.sshd_restart, "status": self.status,
+                 "pending": self.pending, "pending-end": self.pending_end, "sshd-restart": self.sshd_restart,
                  "session": self.session, "session-end": self.session_end}
         if not root or not argv or argv[0] not in commands:
             return fail(f"usage: labctl {'|'.join(commands)} ... (as root)", 64)
@@ -69,7 +69,3 @@ class Labctl:
         await self.init.processes.ended(self.init.sshd)
         self.init.start_sshd()
         return Answer()
-
-    async def status(self):
-        fakes = self.init.fakes
-        return Answer(out=f"lxcfs={fakes.lxcfs or 0}\ninstances={' '.join(sorted(fakes.monitors))}\n")

@@ -19,6 +19,8 @@ class Settings:
 
     def get(self, names):
         key, settings = "".join(names[1:2]), self.all()
+        if names[:1] == ["lxd"]:
+            return snap_fail(f'snap "lxd" has no "{key.split(".")[0]}" configuration option')
         below = [(name, value) for name, value in settings.items() if name.startswith(f"{key}.")]
         if key in settings:
             return Answer(out=f"{settings[key]}\n")

@@ -195,9 +195,6 @@ class Snapd:
         units = self.init.units
         for unit in (*units.sockets, units.user_daemon, units.daemon):
             await unit.stop()
-        for unit in units.sockets:
-            if os.path.exists(unit.path):
-                os.remove(unit.path)
 
     async def open_sockets(self, _change):
         write("/lab/state/stopped", "")

@@ -1,4 +1,4 @@
-"""The socket units of a lab member, and the user-daemon and activate services."""
+"""The socket units of a lab member, and the snapd, user-daemon and activate services."""
 import asyncio
 import os
 import socket
@@ -67,6 +67,22 @@ class Activation(Unit):
         return background(settled(True))
 
 
+class SnapdService(Unit):
+    """snapd.service. The member's init answers for snapd, so a restart changes only the PID that is shown."""
+
+    def __init__(self, init, name):
+        super().__init__(init, name)
+        self.main = 1
+        self.set("active", "running")
+
+    def show(self):
+        return {**super().show(), "MainPID": self.main}
+
+    def restart(self):
+        self.main += 1
+        return background(settled(True))
+
+
 class Socket(Unit):
     """A listening socket that starts its service on the first connection and is handed over to it."""
 
@@ -79,6 +95,9 @@ class Socket(Unit):
         return "enabled" if self.enabled else "disabled"
 
     def start(self):
+        """systemd does not start a socket whose service is already running."""
+        if self.listener is None and self.service.active == "active":
+            return background(settled(False))
         if self.listener is None:
             os.makedirs(os.path.dirname(self.path), exist_ok=True)
             if os.path.exists(self.path):
@@ -89,7 +108,7 @@ class Socket(Unit):
             os.chmod(self.path, 0o660)
             self.listener.listen(64)
             self.listener.setblocking(False)
-            self.set("active", "running" if self.service.active == "active" else "listening")
+            self.set("active", "listening")
             self.arm()
         return background(settled(True))
 

@@ -1,6 +1,6 @@
 """Fake systemd: the units of the LXD snap, and `systemctl` for them.
 
-Formats and exit codes follow systemd 252. Services and sockets are implemented in service.py and sockets.py.
+Formats and exit codes follow systemd 257. Services and sockets are implemented in service.py and sockets.py.
 
 Every call that changes state is logged to /lab/state/calls: time, verb and unit, separated by tabs.
 """
@@ -11,11 +11,14 @@ import time
 
 from answer import Answer, append, background, fail, write
 from service import Daemon
-from sockets import Activation, Socket, UserDaemon
+from sockets import Activation, SnapdService, Socket, UserDaemon
 
 PREFIX = "snap.lxd."
 COMMON = "/var/snap/lxd/common"
 NO_WAIT = {"--no-block"}
+NOT_FOUND = {"LoadState": "not-found", "ActiveState": "inactive", "SubState": "dead", "Result": "success", "NRestarts": 0}
+# systemd ignores the requested order, and prints the properties of the unit's type before those that all units have.
+PRINTED_FIRST = ["Type", "Restart", "TimeoutStopUSec", "MainPID", "Result", "NRestarts", "ExecMainStartTimestamp", "ExecMainPID", "ExecMainStatus"]
 
 
 class Units:
@@ -27,6 +30,7 @@ class Units:
         self.user_socket = Socket(init, f"{PREFIX}user-daemon.unix.socket", f"{COMMON}/lxd-user/unix.socket", self.user_daemon)
         self.activation = Activation(init, f"{PREFIX}activate.service")
         self.all = {unit.name: unit for unit in (self.daemon, self.socket, self.user_daemon, self.user_socket, self.activation)}
+        self.snapd = SnapdService(init, "snapd.service")
         self.sockets = (self.socket, self.user_socket)
         self.services = (self.daemon, self.user_daemon)
         self.is_stopping = False
@@ -38,7 +42,8 @@ class Units:
                 unit.start()
 
     def find(self, name):
-        return self.all.get(name if name.endswith((".service", ".socket", ".timer")) else f"{name}.service")
+        full_name = name if name.endswith((".service", ".socket", ".timer")) else f"{name}.service"
+        return self.snapd if full_name == self.snapd.name else self.all.get(full_name)
 
     async def command(self, argv, root):
         words, options = [], []
@@ -51,7 +56,7 @@ class Units:
             else:
                 (options if argument.startswith("-") else words).append(argument)
         if options == ["--version"]:
-            return Answer(out="systemd 252 (252.39-1~deb12u1)\n")
+            return Answer(out="systemd 257 (257.8-1~deb13u1)\n")
         verb, names = (words or ["list-units"])[0], words[1:]
         if verb in ("is-active", "is-enabled", "is-failed"):
             return self.is_state(verb, names, options)
@@ -97,15 +102,17 @@ class Units:
             good = good or word in {"is-active": ("active",), "is-enabled": ("enabled", "static"), "is-failed": ("failed",)}[verb]
             words.append(word)
         out = "" if "-q" in options or "--quiet" in options else "".join(f"{word}\n" for word in words)
-        return Answer(0 if good else 3 if verb == "is-active" else 1, out)
+        if good or verb != "is-active":
+            return Answer(0 if good else 1, out)
+        return Answer(3 if any(self.find(name) or self.init.timers.knows(name) for name in names) else 4, out)
 
     def show(self, names, options):
         wanted = [name for option in options if option.startswith(("-p=", "--property=")) for name in option.split("=", 1)[1].split(",")]
         blocks = []
         for name in names:
             unit = self.find(name)
-            facts = {"Id": name, "LoadState": "not-found", "ActiveState": "inactive", "SubState": "dead"} if unit is None else unit.show()
-            order = [key for key in (wanted or facts) if key in facts]
+            facts = NOT_FOUND | {"Id": name} if unit is None else unit.show()
+            order = sorted((key for key in facts if not wanted or key in wanted), key=rank_property)
             values_only = "--value" in options
             blocks.append("".join(f"{facts[key]}\n" if values_only else f"{key}={facts[key]}\n" for key in order))
         return Answer(out="\n".join(blocks))
@@ -124,7 +131,7 @@ class Units:
             if refusal:
                 return fail(refusal)
             if verb == "stop" and unit is self.daemon and self.socket.active == "active" and self.socket not in [u for _, u in units]:
-                notes += f"Warning: Stopping {unit.name}, but it can still be activated by:\n  {self.socket.name}\n"
+                notes += f"Stopping '{unit.name}', but its triggering units are still active:\n{self.socket.name}\n"
             append("/lab/state/calls", f"{time.time():.6f}\t{verb}\t{unit.name}")
             job = self.apply(verb, unit, options)
             if job is not None:
@@ -132,7 +139,7 @@ class Units:
         if not NO_WAIT & set(options):
             for unit, job in jobs:
                 if not await job:
-                    return fail(f"{notes}Job for {unit.name} failed because the control process exited with error code.")
+                    return fail(f'{notes}Job failed. See "journalctl -xe" for details.')
         return Answer(err=notes)
 
     def refusal(self, verb, unit):
@@ -161,6 +168,10 @@ class Units:
             main_only = any(option in ("--kill-whom=main", "--kill-who=main") for option in options)
             unit.kill(parse_signal((named or ["TERM"])[0]), main_only)
         return None
+
+
+def rank_property(key):
+    return PRINTED_FIRST.index(key) if key in PRINTED_FIRST else len(PRINTED_FIRST)
 
 
 def unknown(verb, name):

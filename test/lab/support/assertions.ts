@@ -1,5 +1,7 @@
-/** Assertions for a lab after a recovery, based on the members themselves and on Lockstep's `status`. */
+/** Assertions for a lab after a run, based on the members themselves, on Lockstep's `status` and on the run's record. */
+import { join } from 'node:path';
 import { expect } from 'vitest';
+import { openDatabase } from '../../../src/adapters/sqlite/driver.ts';
 import type { Lab } from '../lab.ts';
 import { allDaemonsReady, readNodeRows } from '../state.ts';
 import { listLockstepFiles } from './cluster.ts';
@@ -29,4 +31,22 @@ export function expectHealthyStatus(end: ConsoleResult, extensions = 313): void 
   expect(members.map(({ daemon, row }) => [daemon, row?.apiExtensions])).toEqual(
     members.map(() => ['serving', extensions]),
   );
+}
+
+/** Lists the parts, at any depth, of the stored explanation from which the newest run's card is rendered. */
+export function readExplanation(data: string): readonly object[] {
+  const database = openDatabase(join(data, 'lockstep.db'), { timeout: 5000 });
+  const { says } = database.prepare('SELECT says FROM run ORDER BY ordinal DESC LIMIT 1').get() as { says: string };
+  database.close();
+  return listObjects(JSON.parse(says));
+}
+
+/** A part is given by its codes and values, so rewording the card changes nothing. */
+export function expectExplained(data: string, ...parts: readonly object[]): void {
+  const found = readExplanation(data);
+  for (const part of parts) expect(found, JSON.stringify(found[0])).toContainEqual(expect.objectContaining(part));
+}
+
+function listObjects(value: unknown): readonly object[] {
+  return typeof value === 'object' && value !== null ? [value, ...Object.values(value).flatMap(listObjects)] : [];
 }

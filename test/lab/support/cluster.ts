@@ -12,6 +12,9 @@ import type { Lab } from '../lab.ts';
 import { DATABASE } from '../machines.ts';
 import { killConsoles } from './console.ts';
 
+const LIST_INSTANCES = String.raw`pgrep -fa '^\[lxc monitor\]' |
+  while read -r pid _ _ _ name; do echo $name $pid $(pgrep -P $pid); done`;
+
 const directories: string[] = [];
 
 /**
@@ -46,7 +49,7 @@ export function removeDirectories(): void {
 export interface WorkloadPids {
   readonly member: string;
   readonly lxcfs: number | null;
-  /** Sorted entries of the form `NAME PID`. */
+  /** Sorted entries with an instance's name, the PID of its monitor and, on real members, the PID of its init. */
   readonly instances: readonly string[];
 }
 
@@ -63,12 +66,8 @@ export async function readWorkloadPids(lab: Lab): Promise<readonly WorkloadPids[
 export async function readMemberPids(lab: Lab, members: readonly string[]): Promise<readonly WorkloadPids[]> {
   return Promise.all(
     members.map(async (member) => {
-      const { stdout } = await lab.sh(member, String.raw`pgrep -fa '^\[lxc monitor\]'`);
-      const instances = stdout
-        .split('\n')
-        .filter((line) => line !== '')
-        .map((line) => `${line.split(' ').at(-1) ?? ''} ${line.split(' ')[0] ?? ''}`)
-        .sort();
+      const { stdout } = await lab.sh(member, LIST_INSTANCES);
+      const instances = (stdout.match(/^.+$/gm) ?? []).toSorted();
       return { member, lxcfs: await lab.lxcfsAlive(member), instances };
     }),
   );

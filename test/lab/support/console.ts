@@ -4,8 +4,11 @@
  */
 import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn, type StdioOptions } from 'node:child_process';
 import { once } from 'node:events';
+import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { z } from 'zod';
+import { openDatabase } from '../../../src/adapters/sqlite/driver.ts';
+import type { Plan } from '../../../src/domain/plan/plan.ts';
 import { type DATA_SCHEMA, LINE_SCHEMA } from '../../contract/data-schema.ts';
 import { PROGRAMS } from '../../matrix/build.ts';
 import type { HoldPoint } from '../../matrix/child.ts';
@@ -44,6 +47,7 @@ export interface HeldConsole extends RunningConsole {
 
 const RUNNING = new Set<ChildProcess>();
 const DESCRIBED_MESSAGES = 5;
+const LONGEST_STEP_MS = 3_600_000;
 
 /** Runs the console until it exits. */
 export function runConsole(options: ConsoleOptions): Promise<ConsoleResult> {
@@ -61,10 +65,12 @@ export async function holdConsole(options: ConsoleOptions, point: HoldPoint): Pr
     const end = await Promise.race([once(child, 'message').then(() => null), ended]);
     if (end !== null) throw new Error(`Lockstep exited before ${JSON.stringify(wanted)}: ${formatConsoleResult(end)}`);
   };
+  let heldAt = point;
   await reached(point);
   return {
     ...running,
     continueTo(next) {
+      heldAt = next;
       child.send({ next });
       return reached(next);
     },
@@ -72,11 +78,28 @@ export async function holdConsole(options: ConsoleOptions, point: HoldPoint): Pr
       child.send({ next: null });
       return ended;
     },
-    kill() {
+    async kill() {
       child.kill('SIGKILL');
-      return ended;
+      const end = await ended;
+      if (heldAt.failpoint === 'after-intent') expireUnsentSteps(options.data);
+      return end;
     },
   };
+}
+
+/**
+ * The next process cannot know that these steps were never sent, and would wait until they have timed out. Backdating
+ * them skips that wait. `npm run matrix` and the engine's tests cover the wait itself.
+ */
+function expireUnsentSteps(data: string): void {
+  const database = openDatabase(join(data, 'lockstep.db'), { timeout: 5000 });
+  const backdate = database.prepare(`UPDATE step SET started_at = started_at - ? WHERE id = ? AND state = 'started'`);
+  const { plan } = database.prepare('SELECT plan FROM run ORDER BY ordinal DESC LIMIT 1').get() as { plan: string };
+  const changes = (JSON.parse(plan) as Plan).stages
+    .flatMap(({ steps }) => steps)
+    .filter(({ effect }) => effect !== 'read');
+  for (const id of new Set(changes.map((step) => step.id))) backdate.run(LONGEST_STEP_MS, id);
+  database.close();
 }
 
 /** Kills the processes that a failed test left running. */

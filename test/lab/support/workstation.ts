@@ -46,7 +46,9 @@ export async function createWorkstation(lab: Lab): Promise<Workstation> {
   write('etc/nsswitch.conf', 'passwd: files\ngroup: files\nhosts: files\n');
   write('bin/lockstep', `#!/bin/sh\nexec '${process.execPath}' '${CLI}' "$@"\n`, 0o755);
   copyFileSync(lab.key, join(sshDirectory, 'id_ed25519'));
-  const addAdmin = `id admin || useradd --home-dir /home/ops --password '*' --shell /bin/bash admin
+  const addAdmin = `id admin || useradd --home-dir /home/admin --password '*' --shell /bin/bash admin
+    install -d -o admin /home/admin /home/admin/.ssh
+    install -o admin -m 600 /home/ops/.ssh/authorized_keys /home/admin/.ssh
     echo 'admin ALL=(ALL) NOPASSWD: ALL' > /etc/sudoers.d/admin`;
   await Promise.all(lab.members.map(({ name }) => lab.must(name, addAdmin)));
 

@@ -4,7 +4,7 @@
 # a cluster-wide power cut, from which it recovers automatically. A reset therefore undoes anything a test did.
 # shellcheck shell=bash
 
-save() {
+finish_cluster() {
   local member
   for member in $(members); do signal_daemon "$member" STOP; done
   for member in $(members); do save_member "$member" & done
@@ -43,27 +43,4 @@ restore_member() {
   cp -a "$dir"/saved/{sudoers.d,pam.d,passwd,shadow,group,hosts} "$dir/root/etc/"
   make_first_revision "$dir/root/snap/lxd" # snapd may have removed it
   ln -sf /opt/host/usr/bin/date "$dir/root/usr/bin/date"
-}
-
-in_hardware() {
-  local pid
-  pid=$(live_pid "$LAB/$1/hardware.pid") || fail "hardware.sh is not running for $1"
-  shift
-  nsenter -t "$pid" -m -u -- /usr/bin/env -i PATH=/opt/host/usr/sbin:/opt/host/usr/bin "$@"
-}
-
-all_online() {
-  local online
-  online=$(on m1 timeout 5 lxc cluster list -f csv 2> /dev/null | grep -c ',ONLINE,')
-  [ "$online" = "$(members | wc -l)" ]
-}
-
-# Waits for this shell's background jobs, except the long-running hardware.sh processes.
-wait_jobs() {
-  local pid failed=0
-  for pid in $(jobs -p); do
-    [ -e "/proc/$pid" ] && grep -qs hardware.sh "/proc/$pid/cmdline" && continue
-    wait "$pid" || failed=1
-  done
-  return $failed
 }

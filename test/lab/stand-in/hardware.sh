@@ -1,6 +1,6 @@
 #!/bin/bash
 # Simulates one member's hardware: holds its mount, network and UTS namespaces, boots it, and boots it again after a reboot or a power cut.
-# up.sh starts it inside these namespaces but outside the member's PID namespace, so it survives when the member's init is killed.
+# members.sh starts it inside these namespaces but outside the member's PID namespace, so it survives when the member's init is killed.
 # That preserves the disk (a bind-mounted directory), /var/snap (a tmpfs, so that tests can fill it) and the network interface.
 # usage: hardware.sh MEMBER-DIRECTORY CODE-DIRECTORY SIZE-OF-VAR-SNAP
 set -eu

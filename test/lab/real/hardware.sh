@@ -1,0 +1,28 @@
+#!/bin/bash
+# Simulates a real member's hardware: holds its disk and its network namespace, boots it, and boots it again after a reboot or a power cut.
+# usage: hardware.sh MEMBER-DIRECTORY LOWER-LAYERS CGROUP
+set -eu
+dir=$1 layers=$2
+# The parent delegates no controllers, so processes may stay in the member's root cgroup, as on a host.
+cgroup=$3/root
+# The exit status of a PID namespace whose init has called reboot(2).
+REBOOTED=$((128 + $(kill -l HUP)))
+
+# Without redirect_dir, snapd cannot rename its directories and undoes every refresh.
+mount -t overlay -o "lowerdir=$layers,upperdir=$dir/upper,workdir=$dir/work,redirect_dir=on" disk "$dir/root"
+ip link set lo up
+while :; do
+  ip link set eth0 up 2> /dev/null || true
+  mkdir -p "$cgroup"
+  status=0
+  (
+    # The cgroup namespace is rooted at the cgroup of the process that creates it. The time namespace resets the uptime.
+    echo "$BASHPID" > "$cgroup/cgroup.procs"
+    exec taskset -c "$(cat "$dir/cpu")" unshare --pid --fork --kill-child --mount --propagation private --ipc --cgroup \
+      --time --boottime "-$(cut -d. -f1 /proc/uptime)" sh "$(dirname "$0")/boot.sh" "$dir"
+  ) || status=$?
+  # With its link up, the namespace would refuse connections, which a host without power does not.
+  ip link set eth0 down 2> /dev/null || true
+  find "$cgroup" -mindepth 1 -depth -type d -exec rmdir {} + || true
+  if [ "$status" = "$REBOOTED" ]; then sleep 2; else read -r _ < "$dir/power"; fi
+done

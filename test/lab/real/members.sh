@@ -1,0 +1,113 @@
+# Members with the real systemd, sshd, sudo and snapd, and one running container each. lab.sh lists the functions that a kind of member
+# defines. Everything that is particular to the snap is in snap.sh: another packaging needs only its own `prepare_layers` and LAYERS.
+# shellcheck shell=bash
+for part in debian-root snap; do
+  # shellcheck source=/dev/null
+  . "$HERE/real/$part.sh"
+done
+
+CGROUPS=$(findmnt -n -t cgroup2 -o TARGET | head -1)
+MEMBER_PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/snap/bin
+
+require_member_support() {
+  local missing=
+  require_tools 'mmdebstrap squashfs-tools iproute2 util-linux python3 procps openssh-client' \
+    mmdebstrap mksquashfs ip unshare nsenter pivot_root setpriv taskset flock /usr/bin/python3 pgrep ssh-keygen
+  has_file_system overlay || missing="$missing, overlayfs"
+  has_file_system squashfs || missing="$missing, squashfs"
+  [ -c /dev/loop-control ] || missing="$missing, loop devices"
+  [ -c /dev/fuse ] || missing="$missing, FUSE"
+  [ -e /proc/self/ns/time ] || missing="$missing, time namespaces"
+  [ -w "$CGROUPS/cgroup.procs" ] || missing="$missing, a writable cgroup v2 hierarchy"
+  [ -z "$missing" ] || fail "real members need these kernel features: ${missing#, }. Stand-in members run without them."
+  prepare_layers
+}
+
+has_file_system() { grep -qw "$1" /proc/filesystems || modprobe -q "$1" 2> /dev/null; }
+
+make_store() { (cd "$LAB/store" && mkdir "${SNAP_REVISIONS[@]}"); }
+
+cgroup_of() { echo "$CGROUPS/lockstep-lab-${BRIDGE_ADDRESS//:/}-$1"; }
+
+# Some kernels number mount namespaces per CPU, and snap-confine then fails at random. A member therefore stays on one CPU.
+cpu_of() { /usr/bin/python3 -Ic 'import os, sys; cpus = sorted(os.sched_getaffinity(0)); print(cpus[int(sys.argv[1]) % len(cpus)])' "${1#m}"; }
+
+install_member() {
+  local member=$1 upper=$LAB/$1/upper key=$LAB/$1/upper/etc/ssh/ssh_host_ed25519_key
+  mkdir -p "$upper/etc/ssh"
+  echo "$member" > "$upper/etc/hostname"
+  printf '127.0.0.1 localhost\n127.0.1.1 %s\n' "$member" > "$upper/etc/hosts"
+  # The key outlives a reset, as known_hosts does.
+  if [ ! -e "$LAB/$member.key" ]; then
+    ssh-keygen -q -t ed25519 -N '' -C "$member" -f "$LAB/$member.key"
+    echo "$(ip_of "$member") $(cut -d' ' -f1,2 "$LAB/$member.key.pub")" >> "$LAB/known_hosts"
+  fi
+  cp -p "$LAB/$member.key" "$key"
+  cp -p "$LAB/$member.key.pub" "$key.pub"
+  install -d -o 1000 -g 1000 "$upper/home/ops" "$upper/home/ops/.ssh"
+  install -o 1000 -g 1000 -m 600 "$LAB/key.pub" "$upper/home/ops/.ssh/authorized_keys"
+  start_hardware "$member" "$LAYERS"
+  plug_in "$member" $!
+}
+
+start_hardware() { # MEMBER LAYERS
+  local dir=$LAB/$1
+  mkdir -p "$dir"/{upper,work,root}
+  mkfifo "$dir/power"
+  cpu_of "$1" > "$dir/cpu"
+  setsid unshare --mount --net --uts --propagation private \
+    bash "$HERE/real/hardware.sh" "$dir" "$2" "$(cgroup_of "$1")" < /dev/null > "$dir/hardware.log" 2>&1 &
+  disown
+  note_process $! "$dir/hardware.pid"
+}
+
+# systemd creates this link when it has started the unit.
+has_booted() { [ -L "/proc/$1/root/run/systemd/units/invocation:systemd-user-sessions.service" ]; }
+
+finish_cluster() {
+  local member
+  for member in $(members); do on m1 lxc storage create local dir --target "$member" > /dev/null; done
+  on m1 sh -ec 'lxc storage create local dir
+    printf "config: {security.privileged: true, boot.host_shutdown_timeout: 5}\ndevices: {root: {type: disk, path: /, pool: local}}" |
+      lxc profile edit default
+    lxc image import /opt/lab/busybox.tar.gz --alias busybox' > /dev/null
+  for member in $(members); do on "$member" lxc launch busybox "c${member#m}" --target "$member" < /dev/null > /dev/null & done
+  wait_jobs
+}
+
+# A new cluster costs little more than booting a saved one.
+reset() {
+  local member
+  for member in $(members); do
+    remove_member "$member"
+    rm -rf --one-file-system "${LAB:?}/$member"
+  done
+  start_cluster
+}
+
+release_member() { wait_for 60 "the cgroup of $1 to empty" remove_cgroup "$(cgroup_of "$1")"; }
+
+remove_cgroup() { [ ! -d "$1" ] || find "$1" -depth -type d -exec rmdir {} +; }
+
+# Runs a command on a member as root. snap-confine requires that the command is in one of the member's cgroups.
+on() {
+  local member=$1 pid
+  shift
+  pid=$(init_of "$member") || fail "$member is switched off"
+  (
+    echo "$BASHPID" > "$(cgroup_of "$member")/root/init.scope/cgroup.procs"
+    exec taskset -c "$(cat "$LAB/$member/cpu")" nsenter -t "$pid" -m -n -p -u -i -C -T -W/root -- \
+      /usr/bin/env -i HOME=/root LANG=C.UTF-8 TERM=dumb PATH="$MEMBER_PATH" "$@"
+  )
+}
+
+in_hardware() {
+  local member=$1 pid
+  if init_of "$member" > /dev/null; then
+    on "$@"
+    return
+  fi
+  pid=$(live_pid "$LAB/$member/hardware.pid") || fail "hardware.sh is not running for $member"
+  shift
+  nsenter -t "$pid" -m -u -- chroot "$LAB/$member/root" /usr/bin/env -i PATH="$MEMBER_PATH" "$@"
+}
