@@ -1,6 +1,7 @@
 # Shared by .ci/run and .ci/full: the unprivileged clone, stages with timeouts, and the final report.
 # shellcheck shell=bash
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+COMMIT=$(git -C "$ROOT" -c safe.directory='*' rev-parse HEAD)
 CI_USER=lockstep-ci
 # A fixed seed makes random kills and faults repeatable, so a commit always gets the same result.
 SEED=1
@@ -12,14 +13,20 @@ PACK='npm run --silent package >/dev/null && mv lockstep-*.tgz "$HOME"'
 FAILURE_LINES=55
 
 PASSED=0 FAILED=0 SUMMARY='' FIRST_FAILED='' RUNNING=''
+# A file that collects the result and time of every test, and a command that prints a report at the end.
+RECORD=/dev/null REPORT=true
 
-# Installs the packages, then clones the committed HEAD for an unprivileged user and runs the only `npm ci`.
-prepare() {
+# From here on, every exit prints the results.
+begin() {
   WORK=$(mktemp -d)
   chmod 755 "$WORK"
   USER_HOME=$WORK/home CLONE=$WORK/home/lockstep
   trap finish EXIT
   trap 'FAILED=$((FAILED + 1)); echo "Interrupted."; exit 1' INT TERM
+}
+
+# Installs the packages, then clones the committed HEAD for an unprivileged user and runs the only `npm ci`.
+prepare() {
   if [ "$(id -u)" != 0 ]; then
     echo "Real LXD daemons require root. Run this as root on a dedicated Debian 12 machine." >&2
     FAILED=1
@@ -28,7 +35,7 @@ prepare() {
   [ -z "$(git -C "$ROOT" -c safe.directory='*' status --porcelain 2>/dev/null)" ] || echo "Note: uncommitted changes are not tested."
   stage "Debian packages" 600 on_host "apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq \
     --no-install-recommends g++ make python3 git sudo lxd lxd-client openssh-server openssh-client iproute2 nftables procps sqlite3 curl \
-    faketime zsh fish tcsh prometheus systemd debhelper shellcheck groff-base openssl rsync" || exit
+    faketime zsh fish tcsh prometheus systemd debhelper shellcheck groff-base openssl rsync mmdebstrap squashfs-tools" || exit
   create_clone || { echo "The clone for $CI_USER could not be created."; FAILED=1; exit 1; }
   stage "npm ci" 900 as_user "npm ci" || exit
 }
@@ -40,14 +47,15 @@ create_clone() {
   else
     useradd --system --shell /bin/bash --no-create-home --home-dir / "$CI_USER" || return
   fi
-  mkdir -p "$USER_HOME" && git -c safe.directory='*' clone -q "$ROOT" "$CLONE" && chown -R "$CI_USER": "$USER_HOME"
+  mkdir -p "$USER_HOME" && git -c safe.directory='*' clone -q "$ROOT" "$CLONE" && git -C "$CLONE" reset -q --hard "$COMMIT" &&
+    chown -R "$CI_USER": "$USER_HOME"
 }
 
 # stage NAME SECONDS RUNNER COMMAND: counts as one test. RUNNER is on_host, as_user or as_root.
 stage() { run_stage single "$@"; }
 
-# test_stage NAME SECONDS RUNNER COMMAND: reads the test counts from the output line "WORD: N passed, N failed". The stage fails if that
-# line is missing. A skipped test also fails it, because the CI machine has every test dependency.
+# test_stage NAME SECONDS RUNNER COMMAND: adds up the output lines "WORD: N passed, N failed". The stage fails if there is no such
+# line. A skipped test also fails it, because the CI machine has every test dependency.
 test_stage() { run_stage counted "$@"; }
 
 run_stage() {
@@ -59,9 +67,10 @@ run_stage() {
   "$runner" "$command" >&3 2>&1 3>&- || status=$?
   exec 3>&-
   wait "$copier"
+  if [ -e "$USER_HOME/tests" ]; then cat "$USER_HOME/tests" >> "$RECORD" && rm "$USER_HOME/tests"; fi
   if [ "$kind" = counted ]; then
-    read -r passed failed skipped < <(sed -nE 's/^[a-z]+: ([0-9]+) passed, ([0-9]+) failed(, ([0-9]+) skipped)?$/\1 \2 \4/p' "$log" | tail -n 1)
-    passed=${passed:-0} failed=${failed:-0} skipped=${skipped:-0}
+    read -r passed failed skipped < <(sed -nE 's/^[a-z]+: ([0-9]+) passed, ([0-9]+) failed(, ([0-9]+) skipped)?$/\1 \2 \4/p' "$log" |
+      awk '{ passed += $1; failed += $2; skipped += $3 } END { print passed + 0, failed + 0, skipped + 0 }')
   elif [ "$status" != 0 ]; then
     passed=0
   fi
@@ -103,14 +112,14 @@ as_user() {
   local node_dir=
   [ -e /usr/include/node/node.h ] && node_dir=/usr
   contained runuser -u "$CI_USER" -- env -C "$CLONE" HOME="$USER_HOME" LOGNAME="$CI_USER" USER="$CI_USER" \
-    ${node_dir:+npm_config_nodedir=$node_dir} npm_config_yes=true NO_COLOR=1 bash -c "$1"
+    ${node_dir:+npm_config_nodedir=$node_dir} npm_config_yes=true NO_COLOR=1 LOCKSTEP_TEST_RECORD="$USER_HOME/tests" bash -c "$1"
 }
 
 # Runs a command in the clone as root. Root owns the clone meanwhile, because git and npm treat another user's checkout differently.
 as_root() {
   local status=0
   chown -R root: "$CLONE"
-  contained env -C "$CLONE" NO_COLOR=1 bash -c "$1" || status=$?
+  contained env -C "$CLONE" NO_COLOR=1 LOCKSTEP_TEST_RECORD="$USER_HOME/tests" bash -c "$1" || status=$?
   chown -R "$CI_USER": "$CLONE"
   return "$status"
 }
@@ -122,6 +131,7 @@ finish() {
     wait "$RUNNING"
   fi
   printf '\n== Stages%s\n%5s s  total\n' "$SUMMARY" "$SECONDS"
+  "$REPORT"
   if [ -n "$FIRST_FAILED" ]; then
     printf '\n== First failed stage: %s\n' "$FIRST_FAILED"
     tail -n "$FAILURE_LINES" "$WORK/failed.log" | awk '{ print }'

@@ -5,7 +5,7 @@ import { ROOT } from '../support/build.ts';
 import { formatFailures } from '../support/failure-report.ts';
 
 function runStages(stages: string, output = '') {
-  const script = `set -u; . .ci/lib.sh; WORK=$(mktemp -d); trap finish EXIT; ${stages}`;
+  const script = `set -u; . .ci/lib.sh; begin; ${stages}`;
   const env = { ...process.env, OUTPUT: output };
   const { status, stdout } = spawnSync('bash', ['-c', script], { cwd: ROOT, encoding: 'utf8', env });
   return { status, lines: stdout.trimEnd().split('\n') };
@@ -18,6 +18,7 @@ describe.skipIf(process.platform !== 'linux')('a CI stage', () => {
     ['test_stage a 60 on_host "echo tests: 3 passed, 2 failed, 4 skipped; exit 1"', 1, '3 passed, 2 failed'],
     ['test_stage a 60 on_host "echo tests: 3 passed, 0 failed, 1 skipped"', 1, '3 passed, 1 failed'],
     ['test_stage a 60 on_host "echo tests: 3 passed, 0 failed; exit 1"', 1, '3 passed, 1 failed'],
+    ['test_stage a 60 on_host "echo a: 3 passed, 1 failed; echo a: 2 passed, 0 failed"', 1, '5 passed, 1 failed'],
     ['test_stage a 60 on_host "echo no counts"', 1, '0 passed, 1 failed'],
     ['stage a 1 on_host "exec sleep 60"', 1, '0 passed, 1 failed'],
   ])('%s exits with %i and prints "%s"', (stages, status, last) => {

@@ -9,6 +9,8 @@ import { SITUATIONS, type MatrixSituation } from './situations.ts';
 export type Kill =
   /** Kill at a failpoint. `share` (0 to 999) selects which of its hits, as a fraction of 1000. */
   | { readonly kind: 'place'; readonly place: Failpoint; readonly share: number }
+  /** Kill when the first step of this type has been executed, before its outcome is recorded. */
+  | { readonly kind: 'step'; readonly step: string }
   /** Kill this many ms after the approval, or after a process reports that it is recovering the run. */
   | { readonly kind: 'delay'; readonly afterMs: number };
 

@@ -2,7 +2,7 @@
  * Runs Lockstep with test hooks that the product's CLI does not expose.
  *
  * `child.js die PLACE NTH ARGS…` runs the console and sends itself SIGKILL the NTH time that the failpoint PLACE is
- * reached, so no handler runs and nothing is flushed.
+ * reached, so no handler runs and nothing is flushed. A step type in place of NTH selects the first such step.
  *
  * `child.js press RUN LABEL ARGS…` recovers interrupted runs, as every start does, and submits the token of that button
  * on the run's card, as a chat platform would. It exits 3 if the card has no such button.
@@ -41,14 +41,14 @@ async function main([mode, ...rest]: readonly string[]): Promise<number> {
   throw new Error(`usage: child.js die PLACE NTH | hold POINT | press RUN LABEL; unknown mode ${String(mode)}`);
 }
 
-function die([first, nth, ...args]: readonly string[]): Promise<number> {
+function die([first, nth = '', ...args]: readonly string[]): Promise<number> {
   const failpoint = ALL_FAILPOINTS.find((name) => name === first);
   if (failpoint === undefined) throw new Error(`unknown failpoint ${String(first)}`);
   const failpoints = createFailpoints();
   let remaining = Number(nth);
-  failpoints.arm(failpoint, () => {
+  failpoints.arm(failpoint, (step) => {
     remaining -= 1;
-    if (remaining === 0) process.kill(process.pid, 'SIGKILL');
+    if (remaining === 0 || step?.id.replace(/^\d+-/, '') === nth) process.kill(process.pid, 'SIGKILL');
   });
   return consoleCommand(args, failpoints);
 }

@@ -4,6 +4,7 @@
  */
 import { parseArgs } from 'node:util';
 import { buildPrograms } from './build.ts';
+import { runBusy } from './busy.ts';
 import { findSituations, listCases, type MatrixCase, type Selection } from './cases.ts';
 import { runOnLab } from './lab-backend.ts';
 import { printReport, printSummary, type CaseResult } from './report.ts';
@@ -15,7 +16,8 @@ const USAGE = `npm run matrix -- [--failpoints | --once] [--random N] [--seed S]
   --strategy    run only this strategy or situation
   --only        run only these case numbers, such as 3,7-12 (does not change the generated cases)
   --lab         run on real daemons, one case at a time (requires root)
-  --lives       run the failover scenarios instead, each on its own simulated cluster (accepts --only and --jobs)`;
+  --lives       run the failover scenarios instead, each on its own simulated cluster (accepts --only and --jobs)
+  --busy        run this many recoveries on real daemons instead, with eight busy processes per core (requires root)`;
 
 interface Options {
   readonly selection: Selection;
@@ -23,6 +25,7 @@ interface Options {
   readonly jobs: number;
   readonly lab: boolean;
   readonly lives: boolean;
+  readonly busy: number;
   /** The command that repeats this run, without the `--only` selection. */
   readonly again: string;
 }
@@ -40,6 +43,7 @@ function readOptions(argv: readonly string[]): Options {
       jobs: { type: 'string' },
       lab: { type: 'boolean' },
       lives: { type: 'boolean' },
+      busy: { type: 'string' },
     },
   });
   const situations = findSituations(values.strategy);
@@ -57,6 +61,7 @@ function readOptions(argv: readonly string[]): Options {
     jobs: Math.max(1, parseWholeNumber(values.jobs, 4)),
     lab: values.lab === true,
     lives: values.lives === true,
+    busy: parseWholeNumber(values.busy, 0),
     again: buildRerunCommand(selection, values),
   };
 }
@@ -88,8 +93,9 @@ function parseWholeNumber(text: string | undefined, fallback: number): number {
   return Number(text);
 }
 
-async function main({ selection, only, jobs, lab, lives, again }: Options): Promise<boolean> {
+async function main({ selection, only, jobs, lab, lives, busy, again }: Options): Promise<boolean> {
   buildPrograms();
+  if (busy > 0) return runBusy(busy);
   if (lives) return runFailoverScenarios(only, jobs);
   const cases = listCases(selection).filter(({ number }) => only === null || only.includes(number));
   const where = lab ? 'on real daemons' : `on simulated clusters, ${String(jobs)} at a time`;

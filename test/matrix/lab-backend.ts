@@ -37,7 +37,7 @@ export async function runOnLab(cases: readonly MatrixCase[], onResult: ResultHan
   try {
     for (const item of cases) {
       const begun = Date.now();
-      const report = await runOne(item, lab);
+      const report = await runLabCase(item, lab);
       onResult(item, report, Date.now() - begun);
     }
   } finally {
@@ -45,7 +45,7 @@ export async function runOnLab(cases: readonly MatrixCase[], onResult: ResultHan
   }
 }
 
-async function runOne(item: MatrixCase, lab: Lab): Promise<CaseReport> {
+export async function runLabCase(item: MatrixCase, lab: Lab): Promise<CaseReport> {
   const home = makeTemporaryDirectory('lockstep-matrix-');
   try {
     return await runCase(item, await openLab(lab, item.situation.scenario, home.path));

@@ -42,6 +42,7 @@ export function clickRunButton(backend: MatrixBackend, run: RunId, label: string
 
 /** Runs Lockstep and kills it as specified. Returns false if it exited before the kill. */
 export async function runAndKill(backend: MatrixBackend, input: string, kill: Kill, steps: number): Promise<boolean> {
+  if (kill.kind === 'step') return killAtFailpoint(backend, input, 'after-exec', kill.step);
   return kill.kind === 'place'
     ? killAtFailpoint(backend, input, kill.place, computeHitNumber(kill, steps))
     : killAfterDelay(backend, input, kill.afterMs);
@@ -55,9 +56,9 @@ async function killAtFailpoint(
   backend: MatrixBackend,
   input: string,
   failpoint: string,
-  nth: number,
+  when: number | string,
 ): Promise<boolean> {
-  const running = launch(['die', failpoint, String(nth), ...args(backend, 'bob')], input, [PROGRAMS.child]);
+  const running = launch(['die', failpoint, String(when), ...args(backend, 'bob')], input, [PROGRAMS.child]);
   return (await waitForExit(running)).code === null;
 }
 

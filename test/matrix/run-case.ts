@@ -122,6 +122,7 @@ async function killAll(caseState: CaseState, { kills }: MatrixCase): Promise<rea
   for (const [index, kill] of kills.entries()) {
     const died = await runAndKill(ground, index === 0 ? `approve ${run}\n` : '', kill, steps);
     if (died) caseState.kills += 1;
+    else if (kill.kind === 'step') return [`the step ${kill.step} was not executed`];
     else if (kill.kind === 'place')
       return [`${kill.place} was not reached ${String(computeHitNumber(kill, steps))} times`];
     else return [];

@@ -7,6 +7,8 @@ import type { Strategy } from '../../src/domain/enums/strategy-names.ts';
 export interface MatrixSituation {
   readonly name: string;
   readonly strategy: Strategy;
+  /** The type of the step that makes the strategy's main change. */
+  readonly changingStep: string;
   /** The scenario name in both the simulator and the lab. The lab builds `upgrade-due` from its two real LXD builds. */
   readonly scenario: string;
   /** Defaults to `recover`. */
@@ -37,6 +39,7 @@ export const SITUATIONS: readonly MatrixSituation[] = [
   {
     name: 'patch-in-place',
     strategy: 'patch-in-place',
+    changingStep: 'write-patch',
     scenario: 'downgraded-all',
     line: '--strategy patch-in-place',
     end: 'lower',
@@ -45,6 +48,7 @@ export const SITUATIONS: readonly MatrixSituation[] = [
   {
     name: 'patch-in-place where healing is on',
     strategy: 'patch-in-place',
+    changingStep: 'write-patch',
     scenario: 'healing-on',
     line: '--strategy patch-in-place',
     healing: '300',
@@ -54,6 +58,7 @@ export const SITUATIONS: readonly MatrixSituation[] = [
   {
     name: 'stop-patch-start of stopped members',
     strategy: 'stop-patch-start',
+    changingStep: 'write-patch',
     scenario: 'stopped-all',
     line: '--strategy stop-patch-start',
     unheld: 'm2',
@@ -63,6 +68,7 @@ export const SITUATIONS: readonly MatrixSituation[] = [
   {
     name: 'stop-patch-start of crash-looping members',
     strategy: 'stop-patch-start',
+    changingStep: 'write-patch',
     scenario: 'downgraded-all',
     line: '--strategy stop-patch-start --instances keep',
     end: 'lower',
@@ -71,6 +77,7 @@ export const SITUATIONS: readonly MatrixSituation[] = [
   {
     name: 'sql-live',
     strategy: 'sql-live',
+    changingStep: 'run-sql',
     scenario: 'stale-while-serving',
     line: '--strategy sql-live',
     end: 'lower',
@@ -79,6 +86,7 @@ export const SITUATIONS: readonly MatrixSituation[] = [
   {
     name: 'align-revision of one downgraded member',
     strategy: 'align-revision',
+    changingStep: 'refresh',
     scenario: 'downgraded-one',
     line: '--strategy align-revision',
     end: 'higher',
@@ -87,6 +95,7 @@ export const SITUATIONS: readonly MatrixSituation[] = [
   {
     name: 'align-revision of an upgrade in progress',
     strategy: 'align-revision',
+    changingStep: 'refresh',
     scenario: 'upgrade-waiting',
     line: '--strategy align-revision',
     end: 'higher',
@@ -95,6 +104,7 @@ export const SITUATIONS: readonly MatrixSituation[] = [
   {
     name: 'planned-downgrade',
     strategy: 'planned-downgrade',
+    changingStep: 'refresh',
     scenario: 'upgraded',
     line: '--strategy planned-downgrade --to LOWER',
     unheld: 'm1',
@@ -105,6 +115,7 @@ export const SITUATIONS: readonly MatrixSituation[] = [
   {
     name: 'upgrade',
     strategy: 'upgrade',
+    changingStep: 'install-staged',
     scenario: 'upgrade-due',
     command: 'upgrade',
     line: '',
@@ -114,6 +125,7 @@ export const SITUATIONS: readonly MatrixSituation[] = [
   {
     name: 'rollback',
     strategy: 'rollback',
+    changingStep: 'refresh',
     scenario: 'downgraded-all',
     line: '--strategy rollback --of OF',
     undoes: '--strategy patch-in-place',

@@ -1,6 +1,6 @@
 /** The fault cases as data: the recovery, the failpoint, the injected fault and the acceptable outcomes. */
-import type { HoldPoint } from '../matrix/child.ts';
-import type { World } from './world.ts';
+import type { HoldPoint } from './child.ts';
+import type { ProxiedLab } from './proxied-lab.ts';
 
 export interface FaultCase {
   readonly name: string;
@@ -12,11 +12,11 @@ export interface FaultCase {
    * Inject the fault later instead: once the step has reached its member, but before the first line of its script runs.
    */
   readonly isInFlight?: true;
-  readonly strike: (world: World, run: PlanMembers) => Promise<void> | void;
+  readonly strike: (world: ProxiedLab, run: PlanMembers) => Promise<void> | void;
   /** Kill Lockstep after this many seconds. Used where it would otherwise wait until its lease expires. */
   readonly killAfterS?: number;
   /** Removes the fault. Anything that this does not undo is reset before the next case. */
-  readonly undo?: (world: World, run: PlanMembers) => Promise<void> | void;
+  readonly undo?: (world: ProxiedLab, run: PlanMembers) => Promise<void> | void;
   /** Acceptable states of the run after the Lockstep process that hit the fault has exited. */
   readonly ends: readonly ('succeeded' | 'paused' | 'running' | 'failed')[];
   /** A pattern that the card must match if the run paused or failed. */
@@ -224,7 +224,7 @@ function networkFault(name: string, strike: FaultCase['strike']): FaultCase {
 }
 
 /** Fills the disk completely: allocates most of the free space, then writes until a write fails. */
-async function fillDiskCompletely({ lab }: World, name: string): Promise<void> {
+async function fillDiskCompletely({ lab }: ProxiedLab, name: string): Promise<void> {
   await lab.fillDisk(name, 4096);
   await lab.sh(
     name,
@@ -233,7 +233,11 @@ async function fillDiskCompletely({ lab }: World, name: string): Promise<void> {
 }
 
 /** Installs a command that runs on every login to these members. Pass null to remove it. */
-export async function setLoginHook({ lab }: World, members: readonly string[], command: string | null): Promise<void> {
+export async function setLoginHook(
+  { lab }: ProxiedLab,
+  members: readonly string[],
+  command: string | null,
+): Promise<void> {
   await onAllMembers(members, (name) =>
     command === null
       ? lab.must(name, 'rm -f /lab/state/greeting')

@@ -1,41 +1,32 @@
 /**
- * Runs the matrix's failover scenarios on real daemons and verifies the result on the members. Every member must be
+ * Runs the failover scenarios on real daemons and verifies the result on the members. Every member must be
  * online with a recorded API extension count that matches its binary, no instance may be affected, and no file may
  * remain that takes effect later.
  */
 import type { Lab } from '../lab/lab.ts';
 import { DATABASE, REVISIONS } from '../lab/machines.ts';
 import { allDaemonsReady, readNodeRows } from '../lab/state.ts';
-import { readImpact, readWorkloadPids, newDirectory } from '../lab/support/cluster.ts';
-import type { FailoverScenario } from '../matrix/failover-scenarios.ts';
-import { readTimelineTail } from '../support/timeline-tail.ts';
-import type { FaultReport } from './run-case.ts';
-import type { World } from './world.ts';
+import { readImpact, readWorkloadPids } from '../lab/support/cluster.ts';
+import type { FailoverScenario } from './failover-scenarios.ts';
+import type { ProxiedLab } from './proxied-lab.ts';
 
 const LOCKSTEP_DIR = '/var/snap/lxd/common/lockstep';
 /** The scenario puts all members on this revision, and the recovery does not change it. */
 const { extensions: EXTENSIONS } = REVISIONS['501'];
 
-export async function runFailoverScenario(world: World, scenario: FailoverScenario): Promise<FaultReport> {
-  const begun = Date.now();
+/** Returns the problems that were found. */
+export async function runFailoverScenario(world: ProxiedLab, scenario: FailoverScenario): Promise<readonly string[]> {
   const { lab, config } = world;
   world.renew();
   await lab.scenario('downgraded-all');
   const before = await readWorkloadPids(lab);
-  const dir = newDirectory();
-  const wrong = [...(await scenario.play({ cluster: 'lab', config, dir })), ...(await findClusterProblems(lab))];
+  const wrong = [
+    ...(await scenario.play({ cluster: 'lab', config, dir: world.data })),
+    ...(await findClusterProblems(lab)),
+  ];
   if (JSON.stringify(await readWorkloadPids(lab)) !== JSON.stringify(before))
     wrong.push('an instance or LXCFS was stopped');
-  wrong.push(...(await readImpact(lab)));
-  const state = wrong.length === 0 ? 'healthy' : 'unhealthy';
-  return {
-    name: scenario.name,
-    states: [state],
-    card: '',
-    wrong,
-    timeline: readTimelineTail(dir),
-    tookMs: Date.now() - begun,
-  };
+  return [...wrong, ...(await readImpact(lab))];
 }
 
 async function findClusterProblems(lab: Lab): Promise<readonly string[]> {

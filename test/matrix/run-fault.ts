@@ -12,26 +12,13 @@ import {
   requireLastData,
   runConsole,
 } from '../lab/support/console.ts';
-import { readTimelineTail } from '../support/timeline-tail.ts';
-import { type FaultCase, setLoginHook, type PlanMembers } from './cases.ts';
-import type { World } from './world.ts';
-
-export interface FaultReport {
-  readonly name: string;
-  /** The run's state after the fault and after any retry, such as `paused` and then `succeeded`. */
-  readonly states: readonly string[];
-  /** The text of the run's card after the fault, before any retry. */
-  readonly card: string;
-  /** The problems that were found. Empty if the case passed. */
-  readonly wrong: readonly string[];
-  readonly timeline: readonly string[];
-  readonly tookMs: number;
-}
+import { type FaultCase, setLoginHook, type PlanMembers } from './fault-cases.ts';
+import type { ProxiedLab } from './proxied-lab.ts';
 
 const EXTENSIONS = 313;
 
-export async function runFault(world: World, fault: FaultCase): Promise<FaultReport> {
-  const begun = Date.now();
+/** Returns the problems that were found. */
+export async function runFault(world: ProxiedLab, fault: FaultCase): Promise<readonly string[]> {
   world.renew();
   await world.lab.scenario(fault.scenario);
   const request = `recover lab --strategy ${fault.strategy}`;
@@ -54,33 +41,27 @@ export async function runFault(world: World, fault: FaultCase): Promise<FaultRep
     problems.push(`the run ended in state ${state}: ${formatConsoleResult(first)}`);
   const card = getCardText(first);
   if ((state === 'paused' || state === 'failed') && !fault.says.test(card))
-    problems.push(`the card does not match ${String(fault.says)}`);
+    problems.push(`the card does not match ${String(fault.says)}: ${card}`);
   if (state === 'succeeded') problems.push(...(await verifySuccess(world)));
   await fault.undo?.(world, planMembers);
-  const states = [state];
   if (state !== 'succeeded') {
     for (const each of world.lab.members) world.cable(each.name).mend();
     const second = await continueRecovery(world, state, [request, '/as bob', 'approve']);
-    states.push(getRunState(second));
-    if (!fault.then.some((each) => each === states[1])) {
-      problems.push(
-        `after a retry the run is ${states[1] ?? ''}: ${getCardText(second)}\n${formatConsoleResult(second)}`,
-      );
-    }
-    if (states[1] === 'succeeded') problems.push(...(await verifySuccess(world)));
+    const retried = getRunState(second);
+    if (!fault.then.some((each) => each === retried))
+      problems.push(`after a retry the run is ${retried}: ${getCardText(second)}\n${formatConsoleResult(second)}`);
+    if (retried === 'succeeded') problems.push(...(await verifySuccess(world)));
   }
-  return {
-    name: fault.name,
-    states,
-    card,
-    wrong: problems,
-    timeline: readTimelineTail(world.data),
-    tookMs: Date.now() - begun,
-  };
+  return problems;
 }
 
 /** Injects the fault and releases the held run. */
-async function injectFault(world: World, fault: FaultCase, planMembers: PlanMembers, held: HeldConsole): Promise<void> {
+async function injectFault(
+  world: ProxiedLab,
+  fault: FaultCase,
+  planMembers: PlanMembers,
+  held: HeldConsole,
+): Promise<void> {
   if (fault.isInFlight !== true) {
     await fault.strike(world, planMembers);
     void held.release();
@@ -103,11 +84,11 @@ async function injectFault(world: World, fault: FaultCase, planMembers: PlanMemb
   await setLoginHook(world, planMembers.writers, null);
 }
 
-function getPaths({ config, data }: World): { readonly config: string; readonly data: string } {
+function getPaths({ config, data }: ProxiedLab): { readonly config: string; readonly data: string } {
   return { config, data };
 }
 
-function getPlanMembers(world: World, drafted: ConsoleResult): PlanMembers {
+function getPlanMembers(world: ProxiedLab, drafted: ConsoleResult): PlanMembers {
   const { steps } = requireLastData(drafted, 'plan');
   const writers = steps.filter(({ id }) => /write-patch|run-sql/.test(id)).map(({ member }) => member);
   return { writers: [...new Set(writers)], members: world.lab.members.map(({ name }) => name) };
@@ -122,7 +103,7 @@ function getRunState(end: ConsoleResult): string {
  * a failed run needs a new plan.
  */
 async function continueRecovery(
-  world: World,
+  world: ProxiedLab,
   state: string,
   replanCommands: readonly string[],
 ): Promise<ConsoleResult> {
@@ -141,7 +122,7 @@ async function continueRecovery(
  * Waits until every daemon fails on version skew again. Lockstep does not patch a daemon whose latest error came from
  * the injected fault.
  */
-async function waitUntilBehindAgain({ lab }: World): Promise<void> {
+async function waitUntilBehindAgain({ lab }: ProxiedLab): Promise<void> {
   const errors = 'journalctl --no-pager -o cat -u snap.lxd.daemon | grep Error:';
   await Promise.all(
     lab.members.map(async ({ name }) => {
@@ -156,7 +137,7 @@ async function waitUntilBehindAgain({ lab }: World): Promise<void> {
 }
 
 /** Checks a reported success against the members themselves and the timeline. Returns the problems found. */
-async function verifySuccess({ lab, config, data }: World): Promise<readonly string[]> {
+async function verifySuccess({ lab, config, data }: ProxiedLab): Promise<readonly string[]> {
   const names = lab.members.map(({ name }) => name);
   const table = await readNodeRows(lab, 'm1');
   const problems = table

@@ -8,7 +8,7 @@ import { type Lab, startLab } from '../lab/lab.ts';
 import { newDirectory } from '../lab/support/cluster.ts';
 import { type TcpProxy, startTcpProxy } from './tcp-proxy.ts';
 
-export interface World {
+export interface ProxiedLab {
   readonly lab: Lab;
   readonly config: string;
   /** Lockstep's data directory, on its own small file system. */
@@ -26,7 +26,7 @@ export interface World {
 
 const DATA_MIB = 16;
 
-export async function openWorld(): Promise<World> {
+export async function openProxiedLab(): Promise<ProxiedLab> {
   const lab = await startLab();
   const proxies = new Map<string, TcpProxy>();
   for (const { name, host, port } of lab.members) proxies.set(name, await startTcpProxy(host, port));
