@@ -3,12 +3,14 @@
  * the other reports who holds the lock and when it expires.
  */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stopSimulator } from '../../src/simulator/ensure.ts';
 import { only } from '../app/world.ts';
+import { formatConsoleResult, type HeldConsole, holdConsole, killConsoles } from '../lab/support/console.ts';
+import type { HoldPoint } from '../matrix/child.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temporary-directory.ts';
-import { launch, parseOutputLines, run, type ProcessResult } from './cli.ts';
+import { parseOutputLines, run, type ProcessResult } from './cli.ts';
 
 const MEMBERS = ['m1', 'm2', 'm3'];
 
@@ -19,6 +21,7 @@ beforeEach(() => {
 });
 
 afterEach(async () => {
+  await killConsoles();
   await stopSimulator(join(home.path, 'rehearsal'));
   home.remove();
 });
@@ -34,6 +37,12 @@ function secondInstallation(person: string, command = 'console'): readonly strin
   const config = join(home.path, 'rehearsal', 'clusters.yaml');
   const who = command === 'console' ? ['--json', '--as', person] : [];
   return [command, ...who, '--config', config, '--data', join(home.path, 'other')];
+}
+
+/** The run is held, because it would otherwise go on, or even end, while the second installation looks at it. */
+function approveAndHold(point: HoldPoint): Promise<HeldConsole> {
+  const config = join(home.path, 'rehearsal', 'clusters.yaml');
+  return holdConsole({ config, data: home.path, as: 'bob', commands: ['approve'] }, point);
 }
 
 function getLockPath(member: string): string {
@@ -58,11 +67,10 @@ describe.skipIf(process.platform !== 'linux')('two installations on one cluster'
   test('refuses the second installation while the first runs a recovery, and removes the lock files afterward', async () => {
     const drafted = await run(firstInstallation('alice'), 'recover rehearsal');
     const id = only(parseOutputLines(drafted), 'plan').run ?? '';
-    const first = launch(firstInstallation('bob'), 'approve\n');
-    await first.printed(/"state":"started"/);
+    const first = await approveAndHold({ failpoint: 'after-intent' });
     const second = await run(secondInstallation('alice'), 'status', 'recover rehearsal', 'doctor');
-    const done = await first.ended;
-    expect(done.code, done.stderr).toBe(0);
+    const done = await first.release();
+    expect(done.code, formatConsoleResult(done)).toBe(0);
     const lines = parseOutputLines(second);
     expect(only(lines, 'status').findings.map(({ kind }) => kind)).toContain('held-elsewhere');
     const { code, text } = getRefusalReason(second);
@@ -117,8 +125,7 @@ describe.skipIf(process.platform !== 'linux')('two installations on one cluster'
     async (signal) => {
       const drafted = await run(firstInstallation('alice'), 'recover rehearsal --strategy stop-patch-start');
       const old = only(parseOutputLines(drafted), 'plan').run ?? '';
-      const first = launch(firstInstallation('bob'), 'approve\n');
-      await first.printed(/stop-not-ready","member":"m1","state":"done"/);
+      const first = await approveAndHold({ failpoint: 'before-intent', step: 'back-up' });
       first.child.kill(signal);
       if (signal === 'SIGKILL') await first.ended;
       expect(getRefusalReason(await run(secondInstallation('alice'), 'recover rehearsal')).code).toBe('held-elsewhere');
@@ -131,7 +138,7 @@ describe.skipIf(process.platform !== 'linux')('two installations on one cluster'
         'critical',
       );
       if (signal === 'SIGSTOP') first.child.kill('SIGCONT');
-      const back = signal === 'SIGSTOP' ? await first.ended : await run(firstInstallation('bob'));
+      const back = signal === 'SIGSTOP' ? await first.release() : await run(firstInstallation('bob'));
       expect(back.code).toBe(1);
       const listed = await run(firstInstallation('alice'), `runs ${old}`);
       expect(only(parseOutputLines(listed), 'run').state).toBe('paused');
@@ -142,14 +149,10 @@ describe.skipIf(process.platform !== 'linux')('two installations on one cluster'
 
   test('an installation reclaims its own lock files after it was killed', async () => {
     await run(firstInstallation('alice'), 'recover rehearsal');
-    const killed = launch(firstInstallation('bob'), 'approve\n');
-    await killed.printed(/"state":"started"/);
-    killed.child.kill('SIGKILL');
-    await killed.ended;
+    await (await approveAndHold({ failpoint: 'after-intent' })).kill();
     for (const member of MEMBERS) expect(existsSync(getLockPath(member))).toBe(true);
     const next = await run(firstInstallation('bob'));
     expect(next.code, next.stderr).toBe(0);
     for (const member of MEMBERS) expect(existsSync(getLockPath(member))).toBe(false);
-    rmSync(join(home.path, 'other'), { recursive: true, force: true });
   });
 });

@@ -4,8 +4,9 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect } from 'vitest';
+import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
+import { META_KEYS } from '../../src/ports/meta-keys.ts';
 import { listData, only } from '../app/world.ts';
 import { launch, parseOutputLines, run } from './cli.ts';
 import { consoleTest } from './support/console-fixtures.ts';
@@ -16,6 +17,15 @@ function listStagedMembers(home: string): readonly string[] {
   return ['m1', 'm2', 'm3'].filter((member) =>
     existsSync(join(home, 'rehearsal/members', member, 'var/lib/lockstep/upgrade/staged')),
   );
+}
+
+function hasStagingCard(home: string): boolean {
+  const database = openDatabase(join(home, 'lockstep.db'), { timeout: 5000 });
+  const row = database
+    .prepare("SELECT 1 FROM meta WHERE key = ? AND value LIKE '{%'")
+    .get(META_KEYS.stagingCard('rehearsal'));
+  database.close();
+  return row !== undefined;
 }
 
 describe.skipIf(process.platform !== 'linux')('an upgrade of a simulated cluster', () => {
@@ -50,9 +60,8 @@ describe.skipIf(process.platform !== 'linux')('an upgrade of a simulated cluster
     async ({ as, home }) => {
       const killed = launch(as('alice', ...UPGRADE_DUE), 'upgrade rehearsal\n');
       await killed.printed(/staging LXD/);
-      // The card's ID is stored shortly after the card is printed. The download takes 2 s, so staging is still in
-      // progress after this wait.
-      await sleep(300);
+      // The card's ID is stored shortly after the card is printed.
+      await expect.poll(() => hasStagingCard(home.path), { timeout: 60_000 }).toBe(true);
       killed.child.kill('SIGKILL');
       await killed.ended;
       const after = await run(as('alice'), 'status');

@@ -138,8 +138,15 @@ describe('the Discord connection', () => {
   });
 
   test('can be stopped twice, and before it was started', async () => {
-    const { connection } = setUp([]);
+    const { connection, clients } = setUp([]);
     await connection.stop();
     await connection.stop();
+    expect(clients).toEqual([]);
+
+    const started = setUp([ready]);
+    await started.connection.start(() => {});
+    await started.connection.stop();
+    await started.connection.stop();
+    expect(started.clients.map(({ destroyed }) => destroyed)).toEqual([1]);
   });
 });
