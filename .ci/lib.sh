@@ -7,6 +7,7 @@ CI_USER=lockstep-ci
 SEED=1
 INSTALL_AND_DEMO='cd / && rm -rf "$HOME/installed" && npm install -g --prefix "$HOME/installed" "$HOME"/lockstep-*.tgz &&
   "$HOME/installed/bin/lockstep" demo'
+APT_INSTALL='DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends'
 PACK='npm run --silent package >/dev/null && mv lockstep-*.tgz "$HOME"'
 # Log lines shown for a failed stage. With the heading and the totals they fit in the last 60 lines of output.
 # A failure report (test/support/failure-report.ts) is shorter than this.
@@ -33,9 +34,9 @@ prepare() {
     exit 1
   fi
   [ -z "$(git -C "$ROOT" -c safe.directory='*' status --porcelain 2>/dev/null)" ] || echo "Note: uncommitted changes are not tested."
-  stage "Debian packages" 600 on_host "apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq \
-    --no-install-recommends g++ make python3 git sudo lxd lxd-client openssh-server openssh-client iproute2 nftables procps sqlite3 curl \
-    faketime zsh fish tcsh prometheus systemd debhelper shellcheck groff-base openssl rsync mmdebstrap squashfs-tools" || exit
+  stage "Debian packages" 600 on_host "apt-get update -qq && $APT_INSTALL \
+    g++ make python3 git sudo lxd lxd-client openssh-server openssh-client iproute2 nftables procps sqlite3 curl \
+    faketime zsh fish tcsh prometheus systemd debhelper shellcheck groff-base openssl rsync" || exit
   create_clone || { echo "The clone for $CI_USER could not be created."; FAILED=1; exit 1; }
   stage "npm ci" 900 as_user "npm ci" || exit
 }
