@@ -122,8 +122,11 @@ describe('the script', () => {
   // With -n, the shell only parses. A script that is one compound command runs nothing unless all of it parses.
   test.each(['sh', 'bash'])('is a syntax error for %s wherever it is truncated', async (shell) => {
     const script = (await run('prod')).stdout;
-    const parses = (length: number): boolean =>
-      spawnSync(shell, ['-n'], { input: script.slice(0, length) }).status === 0;
+    // bash reads a pipe one byte at a time, so the script is in a file.
+    const parses = (length: number): boolean => {
+      writeFileSync(at('truncated.sh'), script.slice(0, length));
+      return spawnSync(shell, ['-n', at('truncated.sh')]).status === 0;
+    };
     expect(script).toMatch(/^#!\/bin\/sh\n\{\n/);
     expect(parses(script.length)).toBe(true);
     const afterFunctions = [...script.matchAll(/^\}\n/gm)].map(({ index }) => index + 2).slice(0, -1);

@@ -304,7 +304,8 @@ describe.each([
   }
 
   test("refuses the previous owner's steps both during and after a takeover", () => {
-    const root = members.stopped();
+    // On a member whose unit never becomes active, each start would wait for its timeout.
+    const root = members.serving();
     acquire(root, THEIRS);
     expect(attempt(root, THEIRS)).toBe('ran');
     acquire(root, { ...OURS, preempts: [THEIRS] });
