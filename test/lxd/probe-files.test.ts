@@ -205,3 +205,23 @@ test('reads only the tail of a large log', () => {
   expect(findsSkewLine(`${noise.repeat(6_000)}${skew}${noise.repeat(3_000)}`)).toBe(true);
   expect(findsSkewLine(`${skew}${noise.repeat(6_000)}`)).toBe(false);
 });
+
+describe('the process table', () => {
+  test('does not grow with a huge argument', () => {
+    const root = createMember();
+    const size = root.call(PROBE_CALL).stdout.length;
+    root.put('proc/4700/cmdline', `[lxc monitor] ${'x'.repeat(100_000)}\0/${'y'.repeat(100_000)}/lxcfs\0`);
+    expect(root.call(PROBE_CALL).stdout.length - size).toBeLessThan(1000);
+    expect(probe(root).instances.running.map(({ name }) => name)).toEqual(['web1', 'vm1']);
+  });
+
+  test('is unknown, not empty, if its matches cannot be cut', () => {
+    const root = createMember();
+    root.standIn('cut', '#!/bin/sh\ncat >/dev/null\nexit 1\n');
+    expect(probe(root).instances).toBeNull();
+  });
+});
+
+test('no pattern in the probe has a large bound, which costs GNU grep up to a second', () => {
+  expect(buildCallScript(PROBE_CALL).match(/\{\d*,\d{3,}\}/g)).toBeNull();
+});

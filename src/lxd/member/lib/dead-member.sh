@@ -29,7 +29,8 @@ $DEFAULT_OFFLINE_THRESHOLD_S) || ':' || hex(name) || ':' || address AS entry FRO
 # print_port_state ADDRESS: prints `answers`, `refused`, `silent` or `unknown`. $parts_dir must be a private directory.
 print_port_state() (
   test_count=port
-  command -v curl >/dev/null && printf '%s\n' "$1" | grep -qxE "$CLUSTER_ADDRESS_PATTERN" || { echo unknown; exit; }
+  command -v curl >/dev/null && [ "${#1}" -le "$MAX_ADDRESS_BYTES" ] &&
+    printf '%s\n' "$1" | grep -qxE "$CLUSTER_ADDRESS_PATTERN" || { echo unknown; exit; }
   # shellcheck disable=SC2046 # The line is split on purpose, and `set -f` prevents wildcard expansion.
   set -f && set -- $(test_connection peer "$1")
   case $3:$4:$6 in

@@ -14,7 +14,7 @@ is_daemon_responding() {
 # Sets $instance_count to the number of instances running on this host, excluding those of a nested LXD.
 count_running_instances() {
   list_own_processes
-  instance_pattern='^\[lxc monitor\] |/common/lxd/(logs|run)/[^/]{1,200}/qemu\.pid$'
+  instance_pattern='^\[lxc monitor\] |/common/lxd/(logs|run)/[^/]+/qemu\.pid$'
   # shellcheck disable=SC2086 # The list is split on purpose.
   found=$(cd "$PROC" || exit 3; grep -lsazE "$instance_pattern" $own_cmdlines)
   [ $? -le 2 ] || failed reason=processes

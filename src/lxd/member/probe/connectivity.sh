@@ -6,8 +6,10 @@
 . lib/json.sh
 . probe/frame.sh
 
-CLUSTER_ADDRESS_PATTERN='(\[[0-9A-Fa-f:.]{2,45}\]|[A-Za-z0-9][A-Za-z0-9.-]{0,252}):[0-9]{1,5}'
+CLUSTER_ADDRESS_PATTERN='(\[[0-9A-Fa-f:.]+\]|[A-Za-z0-9][A-Za-z0-9.-]*):[0-9]{1,5}'
 MAX_TESTED_PEERS=16
+# A host name with its port and the setting's name. GNU grep is slow with such a bound in a pattern.
+MAX_ADDRESS_BYTES=300
 # Long enough for one lost SYN packet, which is sent again after one second.
 CONNECT_TIMEOUT_S=2
 
@@ -22,7 +24,7 @@ collect_connectivity() {
   if [ -s "$parts_dir/local" ]; then
     select_json 'metadata/Results/*/rows/*' <"$parts_dir/local" >"$parts_dir/local-rows"
   fi
-  grep -ahosE "cluster\\.https_address[\", |]+[[A-Za-z0-9:][]A-Za-z0-9.:-]{0,258}|$CLUSTER_ADDRESS_PATTERN" \
+  grep -ahosE "cluster\\.https_address[\", |]+[[A-Za-z0-9:][]A-Za-z0-9.:-]*|$CLUSTER_ADDRESS_PATTERN" \
     "$parts_dir/local-rows" "$parts_dir/local-text" "$parts_dir/disk-raft" "$parts_dir/disk-address" \
     >"$parts_dir/addresses"
   [ -s "$parts_dir/addresses" ] || return 0
@@ -32,6 +34,7 @@ collect_connectivity() {
   fi
   test_count=0
   while read -r address; do
+    [ "${#address}" -le "$MAX_ADDRESS_BYTES" ] || continue
     test_count=$((test_count + 1))
     case $address in
       cluster.https_address*)

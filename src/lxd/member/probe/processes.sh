@@ -1,14 +1,16 @@
 # The processes of running instances, LXCFS and the LXD daemon. The patterns are matched against each argument of each
-# process, and against the daemon's environment. Only the matching text is sent, so a huge argument does not inflate the
-# output, and other arguments and variables stay on the member.
+# process, and against the daemon's environment. Only the start of the matching text is sent, so a huge argument does
+# not inflate the output, and other arguments and variables stay on the member.
 . lib/processes.sh
 . probe/frame.sh
 
-INSTANCE_ARGUMENTS='^\[lxc monitor\] .{0,300}|/common/lxd/(logs|run)/[^/]{1,200}/qemu\.pid$'
-LXCFS_ARGUMENTS='^([^ ]{0,200}/)?lxcfs( |$)|/common/var/lib/lxcfs( |$)'
+INSTANCE_ARGUMENTS='^\[lxc monitor\] .*|/common/lxd/(logs|run)/[^/]+/qemu\.pid$'
+LXCFS_ARGUMENTS='^([^ ]*/)?lxcfs( |$)|/common/var/lib/lxcfs( |$)'
 DAEMON_ARGUMENTS='^--logfile(=|$)|/common/lxd/logs/lxd\.log$'
 DAEMON_VARIABLES='^LXD_ARTIFICIALLY_BUMP_API_EXTENSIONS=.{0,20}'
 PROCESS_FILTER="$INSTANCE_ARGUMENTS|$LXCFS_ARGUMENTS|$DAEMON_ARGUMENTS|$DAEMON_VARIABLES"
+# GNU grep is slow with large bounds in a pattern, so the matches are cut afterwards.
+MAX_MATCH_BYTES=360
 
 # Sets $pid to the number in LXD's PID file, or to 0. The process may have exited.
 read_recorded_pid() {
@@ -20,8 +22,12 @@ read_recorded_pid() {
 collect_processes() {
   read_recorded_pid
   list_own_processes
-  # shellcheck disable=SC2086 # The list is split on purpose.
-  (cd "$PROC" 2>/dev/null && capture_part processes 10 grep -aosHzE "$PROCESS_FILTER" $own_cmdlines "$pid/environ")
+  (
+    cd "$PROC" 2>/dev/null || exit 0
+    # shellcheck disable=SC2086 # The list is split on purpose.
+    timeout -k 1 10 grep -aosHzE "$PROCESS_FILTER" $own_cmdlines "$pid/environ" 2>"$parts_dir/processes.err" </dev/null
+    add_part processes $?
+  ) | cut -z -b "1-$MAX_MATCH_BYTES" >"$parts_dir/processes" || add_part processes 127
   collect_start_times
 }
 
