@@ -1,7 +1,4 @@
-/**
- * Compiles the helper programs of the matrix next to the CLI. A compiled program starts in a third of the time that it
- * takes from source.
- */
+/** Bundles the helper programs of the matrix next to the CLI, because the tests start them many times. */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -14,9 +11,9 @@ export const PROGRAMS = { child: join(BUILT, 'child.js'), host: join(BUILT, 'hos
 
 export function buildPrograms(): void {
   ensureBuilt();
-  const compiler = join(ROOT, 'node_modules/typescript/bin/tsc');
-  const built = spawnSync(process.execPath, [compiler, '-p', 'test/matrix/tsconfig.json'], { cwd: ROOT });
-  if (built.status !== 0) throw new Error(`the matrix could not be compiled: ${String(built.stdout)}`);
+  const argv = ['deploy/npm/bundle.js', BUILT, 'test/matrix/child.ts', 'test/matrix/host.ts'];
+  const built = spawnSync(process.execPath, argv, { cwd: ROOT });
+  if (built.status !== 0) throw new Error(`the matrix could not be bundled: ${String(built.stderr)}`);
 }
 
 /** Vitest global setup for the lab suites and the long suite. */
