@@ -11,20 +11,34 @@ export interface SynonymMatch {
 
 const MAX_PHRASE_WORDS = 8;
 
-function listSynonyms(command: Command): readonly (readonly [phrase: string, replacement: string])[] {
-  return (command.synonyms ?? []).map((synonym) => (typeof synonym === 'string' ? [synonym, command.name] : synonym));
+interface Synonym {
+  readonly words: readonly string[];
+  readonly isWholeLine: boolean;
+  readonly replacement: string;
+}
+
+/** One line is compared with every synonym many times, so each phrase is normalized only once. */
+const SYNONYMS = new WeakMap<Command, readonly Synonym[]>();
+
+function listSynonyms(command: Command): readonly Synonym[] {
+  const synonyms =
+    SYNONYMS.get(command) ??
+    (command.synonyms ?? []).map((synonym) => {
+      const [phrase, replacement] = typeof synonym === 'string' ? [synonym, command.name] : synonym;
+      return { words: phrase.split(' ').map(normalizeWord), isWholeLine: phrase.endsWith('$'), replacement };
+    });
+  SYNONYMS.set(command, synonyms);
+  return synonyms;
 }
 
 /** Returns the longest synonym at the start of `line`, or null. Case and punctuation are ignored. */
 export function findSynonym(line: readonly string[], commands: readonly Command[]): SynonymMatch | null {
   const typed = line.slice(0, MAX_PHRASE_WORDS).map(normalizeWord);
-  const matches = commands.flatMap((command) =>
-    listSynonyms(command).flatMap(([phrase, replacement]) => {
-      const words = phrase.split(' ').map(normalizeWord);
-      if (phrase.endsWith('$') && line.length > words.length) return [];
-      return words.every((word, at) => word === typed[at]) ? [{ replacement, length: words.length }] : [];
-    }),
-  );
+  const matches = commands
+    .flatMap(listSynonyms)
+    .filter(({ words, isWholeLine }) => !isWholeLine || line.length <= words.length)
+    .filter(({ words }) => words.every((word, at) => word === typed[at]))
+    .map(({ words, replacement }) => ({ replacement, length: words.length }));
   return matches.toSorted((a, b) => b.length - a.length)[0] ?? null;
 }
 
