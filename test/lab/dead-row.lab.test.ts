@@ -6,7 +6,6 @@
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { type Lab, startLab } from './lab.ts';
 import { allDaemonsReady, readNodeRows, isDaemonReady } from './state.ts';
-import { expectExplained } from './support/assertions.ts';
 import { cleanUpTest, readMemberPids, newDirectory } from './support/cluster.ts';
 import { type ConsoleResult, formatConsoleResult, requireLastData, runConsole } from './support/console.ts';
 
@@ -63,9 +62,9 @@ test.each([
       state: 'succeeded',
     });
     expect(ended.code).toBe(0);
-    const texts = requireLastData(ended, 'timeline').entries.map(({ text }) => text);
-    expect(texts).toContainEqual(expect.stringContaining('the board of m3 is burnt'));
-    expectExplained(data, { code: 'verified', without: 'm3' });
+    const { entries } = requireLastData(ended, 'timeline');
+    expect(entries.map(({ text }) => text)).toContainEqual(expect.stringContaining('the board of m3 is burnt'));
+    expect(entries.find(({ kind }) => kind === 'verified')?.text).toMatch(/\bm3\b.*\bremove\b/);
 
     expect(await readNodeRows(lab, 'm1')).toEqual(
       ['m1', 'm2', 'm3'].map((name) => ({ name, schema: 60, extensions: testCase.count })),

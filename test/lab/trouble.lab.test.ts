@@ -71,12 +71,12 @@ describe('a configuration that does not match the cluster', () => {
     return runConsole({ config: path, data: newDirectory(), as: 'alice', commands: ['status lab', 'recover lab'] });
   }
 
-  async function expectRefused(end: ConsoleResult): Promise<void> {
+  async function expectRefused(end: ConsoleResult, finding = 'inventory-mismatch'): Promise<void> {
     const { findings } = requireLastData(end, 'status');
     expect(
       findings.map(({ kind }) => kind),
       formatConsoleResult(end),
-    ).toContain('inventory-mismatch');
+    ).toContain(finding);
     expect(requireLastData(end, 'refusal').reasons.map(({ code }) => code)).toContain('inventory-mismatch');
     expect(end.lines.filter((each) => each.data?.kind === 'plan')).toEqual([]);
     expect(await listLockstepFiles(lab)).toEqual([]);
@@ -109,14 +109,14 @@ describe('a configuration that does not match the cluster', () => {
     const hidden = withMembers(line('m1', m1), line('m2', m2), line('m3', m1, port)).replace(lab.knownHosts, known);
     await expectRefused(await runWithConfig(hidden));
 
-    // Names and addresses match, but the host belongs to another cluster.
+    // Names and addresses match, but the host has another cluster certificate.
     const lxd = '/var/snap/lxd/common/lxd';
     await lab.must('m2', `cp -p ${lxd}/cluster.crt ${lxd}/kept.crt && cp ${lxd}/server.crt ${lxd}/cluster.crt`);
     const foreign = await runWithConfig(lab.clustersYaml);
     await lab.must('m2', `mv ${lxd}/kept.crt ${lxd}/cluster.crt`);
-    await expectRefused(foreign);
+    await expectRefused(foreign, 'certificate-mismatch');
     expect(requireLastData(foreign, 'status').findings).toContainEqual(
-      expect.objectContaining({ kind: 'inventory-mismatch', members: ['m2'] }),
+      expect.objectContaining({ kind: 'certificate-mismatch', members: ['m2'] }),
     );
   });
 });
