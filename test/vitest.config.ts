@@ -29,8 +29,8 @@ export default defineConfig({
     sequence: { sequencer: runFirst(CLUSTERS) },
     globalSetup: ['test/support/build.ts', 'test/support/ram-directory.ts'],
     setupFiles: ['test/support/seed.ts'],
-    // Keeps the tests out of the user's cache directory.
-    env: { XDG_CACHE_HOME: '/nonexistent' },
+    // Keeps the tests out of the user's cache directory, and keeps every child process from parsing a CA bundle.
+    env: { XDG_CACHE_HOME: '/nonexistent', NODE_EXTRA_CA_CERTS: '' },
     // Load modules once per worker, because loading them per file would take longer than the tests. Test files must
     // therefore not leak state.
     isolate: false,
@@ -39,8 +39,8 @@ export default defineConfig({
     // Use one more worker than there are cores, because many tests wait for a child process or a socket.
     maxWorkers: availableParallelism() + 1,
     // Sizes are in MB. Property tests create many short-lived objects, and with a small young generation most time goes
-    // to garbage collection.
-    execArgv: ['--max-semi-space-size=64', '--min-semi-space-size=32'],
+    // to garbage collection. Inlining makes the optimizing compiler cost more than it saves here.
+    execArgv: ['--max-semi-space-size=64', '--min-semi-space-size=32', '--no-turbo-inlining'],
     // This timeout only catches hung tests. It is ten times the duration of the slowest test on an idle machine.
     testTimeout: 300_000,
     hookTimeout: 300_000,

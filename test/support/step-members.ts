@@ -11,8 +11,20 @@ export const WRITE_PATCH_STEP: StepParams = { kind: 'write-patch', run: RUN, pat
 export const REMOVE_PATCH_STEP: StepParams = { kind: 'remove-patch', run: RUN };
 export const BACKUP_STEP: Extract<StepParams, { kind: 'back-up' }> = { kind: 'back-up', run: RUN, consistent: true };
 
-/** A fake `sleep` that shortens the polling interval of steps to 20 ms. A step measures its total wait with `date`. */
-const FAKE_SLEEP = '#!/bin/sh\nPATH=/usr/bin:/bin exec sleep 0.02\n';
+/** A fake `sleep` that advances the member's clock. A longer one takes 20 ms, for background processes. */
+const FAKE_SLEEP = `#!/bin/sh
+read -r skipped <"$LOCKSTEP_ROOT/skipped-ms"
+case $1 in 0.0?) exit 0 ;; 0.?) ms=$((\${1#0.} * 100)) ;; *) ms=$(($1 * 1000)) ;; esac
+echo $((skipped + ms)) 1<>"$LOCKSTEP_ROOT/skipped-ms"
+PATH=/usr/bin:/bin exec sleep 0.02
+`;
+
+/** A step measures its total wait with `date +%s`. */
+const FAKE_DATE = `#!/bin/sh
+read -r skipped <"$LOCKSTEP_ROOT/skipped-ms"
+[ "$*" != +%s ] || set -- -d "$((skipped / 1000)) seconds" +%s
+PATH=/usr/bin:/bin exec date "$@"
+`;
 
 export interface StepMembers {
   /** Creates a member that is online. */
@@ -26,7 +38,9 @@ export function createStepMembers(): StepMembers {
   const roots: FakeMemberRoot[] = [];
   const serving = (): FakeMemberRoot => {
     const root = createOnlineMember({ current: new TextEncoder().encode('lxd'), kept: new Uint8Array() });
+    root.put('skipped-ms', '0\n');
     root.standIn('sleep', FAKE_SLEEP);
+    root.standIn('date', FAKE_DATE);
     roots.push(root);
     return root;
   };

@@ -14,7 +14,7 @@ export interface TestKey {
 }
 
 export function generateTestKey(type: TestKeyType = 'ed25519', passphrase?: string): TestKey {
-  const encryption = passphrase === undefined ? {} : { passphrase, cipher: 'aes256-cbc', rounds: 4 };
+  const encryption = passphrase === undefined ? {} : { passphrase, cipher: 'aes256-cbc', rounds: 1 };
   const pair = generateUsablePair(type, encryption, passphrase);
   const [name, encoded] = pair.public.split(' ');
   if (name === undefined || encoded === undefined) throw new Error('key generation gave no public key');
