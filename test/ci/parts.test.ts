@@ -34,7 +34,7 @@ describe('the pool', () => {
 
   test.each([
     ['a.lab.test.ts', []],
-    ['a.long.test.ts', ['pool']],
+    ['a.long.test.ts', []],
   ])('consecutive seeds run every test of %s once, in shares of similar size', (file, tags) => {
     const tests = createTests(...tags);
     const shares = listShares(file, tests);
@@ -49,7 +49,7 @@ describe('the pool', () => {
 
   test.each([
     ['a.lab.test.ts', ['always'], '3/8'],
-    ['a.long.test.ts', ['sampled'], '3/8'],
+    ['a.test.ts', ['long'], '3/8'],
     ['a.lab.test.ts', [], '3/1'],
     ['a.lab.test.ts', [], ''],
   ])('nothing is left out of %s with the tags %j and the draw "%s"', (file, tags, draw) => {

@@ -1,3 +1,4 @@
+/** @module-tag chained */
 import { testParity } from './support/parity-tests.ts';
 
 testParity('an incident on all four front ends', {

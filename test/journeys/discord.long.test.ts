@@ -2,4 +2,4 @@ import { test } from 'vitest';
 import { JOURNEYS } from './journeys.ts';
 import { runJourney } from './team.ts';
 
-for (const journey of JOURNEYS) test(journey.name, { tags: 'pool' }, () => runJourney('Discord', journey));
+for (const journey of JOURNEYS) test(journey.name, () => runJourney('Discord', journey));

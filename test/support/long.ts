@@ -6,9 +6,11 @@
 export const TAGS = [
   { name: 'long', description: 'Runs in the long suite only.' },
   { name: 'sampled', description: 'Runs on a sample in the short suite and at full size in the long suite.' },
-  { name: 'pool', description: 'Runs in one share of the pool. See pool.ts.' },
-  { name: 'always', description: 'Is exempt from the pool.' },
-  { name: 'chained', description: 'Depends on the tests before it, so the file is drawn from the pool as a whole.' },
+  { name: 'always', description: 'Is exempt from the pool. See pool.ts.' },
+  {
+    name: 'chained',
+    description: 'Shares its setup or state with the other tests, so the file is drawn from the pool as a whole.',
+  },
 ];
 
 export const IS_LONG_SUITE = process.env['SUITE'] === 'long';

@@ -1,6 +1,6 @@
 /**
- * The pool holds the slow tests of which `.ci/full` runs one share: all tests on real daemons, and the tests tagged
- * `pool`. Tests tagged `always` are not in it. Without LOCKSTEP_POOL, a suite runs its whole pool.
+ * The pool holds the slow tests of which `.ci/full` runs one share: those in `*.lab.test.ts` and `*.long.test.ts`
+ * files, unless they are tagged `always`. Without LOCKSTEP_POOL, a suite runs its whole pool.
  */
 import { createHash } from 'node:crypto';
 
@@ -26,10 +26,9 @@ export function readDraw(text = process.env['LOCKSTEP_POOL'] ?? ''): Draw | null
  * similar size, and as many consecutive seeds as there are shares run every test once.
  */
 export function listUndrawn<T extends TaggedTest>(file: string, tests: readonly T[], draw: Draw | null): readonly T[] {
-  if (draw === null) return [];
-  const isLab = file.endsWith('.lab.test.ts');
+  if (draw === null || !/\.(?:lab|long)\.test\.ts$/.test(file)) return [];
   const first = draw.seed + createHash('sha256').update(file).digest().readUInt16BE();
   return tests
-    .filter(({ tags = [] }) => (isLab || tags.includes('pool')) && !tags.includes('always'))
+    .filter(({ tags = [] }) => !tags.includes('always'))
     .filter(({ tags = [] }, index) => (first + (tags.includes('chained') ? 0 : index)) % draw.shares !== 0);
 }
