@@ -5,7 +5,7 @@
 import type { Run, StepRecord } from '../domain/run/run.ts';
 import type { RunEvent } from '../domain/message-params/event-payloads.ts';
 import { findStepType } from '../domain/plan/step-type.ts';
-import { STEP_TYPES } from '../lxd/steps/index.ts';
+import { STEP_TYPES } from '../lxd/steps.ts';
 import { formatStepTitle } from '../messages/plans/stages.ts';
 import { listRunSteps, type RunStep } from '../domain/run/steps.ts';
 import type { UnmetCondition } from '../domain/verification/index.ts';

@@ -17,7 +17,7 @@ import { guardLegacyScript } from '../lxd/legacy-script.ts';
 import { formatLockOwner, type LockOwner } from '../lxd/lock.ts';
 import { isSudoRefusal } from '../lxd/parse/sudo.ts';
 import { parseStepProgress, parseStepResult } from '../lxd/step-result.ts';
-import { STEP_TYPES } from '../lxd/steps/index.ts';
+import { STEP_TYPES } from '../lxd/steps.ts';
 import { buildRemoveTransfersCall, listTransferMembers } from '../lxd/transfer.ts';
 import { formatTransferProgress, formatTransferStopped } from '../messages/runs/transfer.ts';
 import type { ExecOutcome, ExecOutput, ExecRequest } from '../ports/transport.ts';

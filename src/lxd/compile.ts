@@ -5,8 +5,7 @@ import type { Plan } from '../domain/plan/plan.ts';
 import type { CompiledStep, PlanStep } from '../domain/plan/step.ts';
 import { buildCall, type CallArguments, extendCall, formatCall } from './call.ts';
 import { getCodeHash } from './program.ts';
-import { STEP_TYPES } from './steps/index.ts';
-import type { StepType } from './steps/step-definition.ts';
+import { STEP_TYPES, type StepType } from './steps.ts';
 
 const CHECK_TIMEOUT_S = 150;
 

@@ -8,7 +8,7 @@ import { changesMember } from '../../src/domain/plan/step-type.ts';
 import { confirmsDeadMembers } from '../../src/domain/policy/policy.ts';
 import type { Run } from '../../src/domain/run/run.ts';
 import { listRunSteps } from '../../src/domain/run/steps.ts';
-import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
+import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import type { Store } from '../../src/ports/store.ts';
 import { aCluster } from '../support/cluster.ts';
 import { LONG_SILENT, SILENT } from '../support/dead-members.ts';

@@ -6,7 +6,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
 import { createInbound } from '../../src/app/inbound/inbound.ts';
-import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
+import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { listManualOverrides } from '../../src/domain/run/manual-override.ts';
 import { getCanonicalPrincipal } from '../../src/domain/policy/policy.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';

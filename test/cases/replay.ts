@@ -16,7 +16,7 @@ import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
 import { parseFrame } from '../../src/lxd/parse/frame.ts';
 import { mergeLogs, parseLog } from '../../src/lxd/parse/log.ts';
 import { parseMember } from '../../src/lxd/parse/member.ts';
-import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
+import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { formatEvidence } from '../../src/messages/evidence.ts';
 import { formatFindingCause, formatRemediationText, formatFindingTitle } from '../../src/messages/findings/index.ts';
 import { formatPlannerResult } from '../../src/messages/planner-result.ts';

@@ -19,7 +19,7 @@ import { planRecovery } from '../../src/domain/planner/index.ts';
 import { listRefusalCodes } from '../../src/domain/planner/planner-result.ts';
 import { diagnose } from '../../src/domain/planner/triage.ts';
 import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
-import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
+import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import type { ChatPort } from '../../src/ports/chat.ts';
 import { createProber, type Prober } from '../../src/probe/prober.ts';
 import { SILENT_LOG } from '../support/silent-log.ts';

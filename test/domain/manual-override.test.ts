@@ -1,6 +1,6 @@
 /** Tests which manual overrides require an approver and how they are reported. */
 import { expect, test } from 'vitest';
-import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
+import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { listManualOverrides, requiresApprover } from '../../src/domain/run/manual-override.ts';
 import { createRun } from '../../src/domain/run/new-run.ts';
 import type { Run, StepState } from '../../src/domain/run/run.ts';

@@ -1,6 +1,6 @@
 /** Tests the member states that are derived from completed steps, using real plans. */
 import { describe, expect, test } from 'vitest';
-import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
+import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { listStateObservations } from '../../src/domain/run/state-observation.ts';
 import type { Plan } from '../../src/domain/plan/plan.ts';
 import type { StepRecord } from '../../src/domain/run/run.ts';

@@ -6,7 +6,7 @@ import type { ClusterObservation, MemberFacts } from '../../src/domain/observati
 import { diagnose } from '../../src/domain/planner/triage.ts';
 import { createVerifyHistory, updateVerifyHistory, verifyFinalState } from '../../src/domain/verification/index.ts';
 import type { UnmetCondition } from '../../src/domain/verification/types.ts';
-import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
+import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { formatVerificationFailure } from '../../src/messages/runs/verification.ts';
 import { formatWording, type Golden, joinGoldens, withHeading } from '../support/golden.ts';
 import { NO_LEFTOVERS } from '../support/member-facts.ts';

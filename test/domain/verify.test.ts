@@ -10,7 +10,7 @@ import {
   computeVerifyTimeoutMs,
   type StartRecord,
 } from '../../src/domain/verification/index.ts';
-import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
+import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import type { ObservationSpec } from '../support/observation-spec.ts';
 import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../support/observation.ts';
 import {

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { LXD_STEP_CATALOG } from '../../src/engine/step-catalog.ts';
 import { buildCheckCall, buildStepCall } from '../../src/lxd/compile.ts';
 import { buildCallScript } from '../../src/lxd/program.ts';
-import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
+import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { explainStepReason } from '../../src/messages/runs/reasons.ts';
 import { formatStepNote } from '../../src/messages/runs/step.ts';
 import { buildObservation, threeMemberSpecs } from '../support/observation.ts';

@@ -8,7 +8,7 @@ import { splitCodeHash } from '../../src/domain/plan/step.ts';
 import { extendCall, formatCall, parseCall } from '../../src/lxd/call.ts';
 import { buildCheckCall, buildStepCall, compilePlan } from '../../src/lxd/compile.ts';
 import { buildCallScript, getCodeHash } from '../../src/lxd/program.ts';
-import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
+import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { findUnprefixedPath } from '../../src/simulator/host/run-script.ts';
 import { BACKUP_STEP, createStepMembers, PATCH, RUN, WRITE_PATCH_STEP } from '../support/step-members.ts';
 

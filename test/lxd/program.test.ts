@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { GROUP_BY_STEP } from '../../src/domain/enums/step-groups.ts';
 import { buildCall, formatCall, parseCall } from '../../src/lxd/call.ts';
 import { buildCallScript, buildInstalledProgram, listProgramCommands } from '../../src/lxd/program.ts';
-import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
+import { STEP_TYPES } from '../../src/lxd/steps.ts';
 
 const PROGRAM = buildInstalledProgram({ version: '1.2.3' });
 const listDefinitions = (script: string) =>

@@ -8,7 +8,7 @@ import type { ClusterObservation } from '../../src/domain/observation/observatio
 import { planRecovery } from '../../src/domain/planner/index.ts';
 import { diagnose } from '../../src/domain/planner/triage.ts';
 import { releaseTable } from '../../src/lxd/data/index.ts';
-import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
+import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { bootCluster } from '../../src/simulator/scenario-actions.ts';
 import { type AdvisedCluster, type CommandResult, followAdvice } from '../contract/follow-advice.ts';
 import { aCluster } from '../support/cluster.ts';

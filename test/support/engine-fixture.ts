@@ -18,7 +18,7 @@ import type { RunnerDeps } from '../../src/engine/deps.ts';
 import { createFailpoints, type Failpoint, type Failpoints } from '../../src/engine/failpoints.ts';
 import { createRunner, type Runner } from '../../src/engine/runner.ts';
 import { compilePlan } from '../../src/lxd/compile.ts';
-import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
+import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import type { Store } from '../../src/ports/store.ts';
 import { aCluster } from './cluster.ts';
 import { createFakeTime, type FakeTime } from './fake-clock.ts';

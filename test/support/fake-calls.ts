@@ -5,7 +5,7 @@
 import type { PatchParams, StepParams } from '../../src/domain/enums/step-kinds.ts';
 import type { ExecPayload, MemberCall } from '../../src/domain/plan/member-call.ts';
 import { getCodeHash } from '../../src/lxd/program.ts';
-import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
+import { STEP_TYPES } from '../../src/lxd/steps.ts';
 
 export interface FakeCall {
   readonly mode: 'run' | 'check' | 'cleanup';

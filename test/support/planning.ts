@@ -10,7 +10,7 @@ import type { Plan, PlanResult } from '../../src/domain/plan/plan.ts';
 import { planRecovery, type PlanInput } from '../../src/domain/planner/index.ts';
 import type { PlannerResult } from '../../src/domain/planner/planner-result.ts';
 import { diagnose } from '../../src/domain/planner/triage.ts';
-import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
+import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { formatPlannerResult } from '../../src/messages/planner-result.ts';
 import { formatExcludedFollowUp, formatPlan, type PlanText } from '../../src/messages/plans/index.ts';
 import { formatStageTitle } from '../../src/messages/plans/stages.ts';

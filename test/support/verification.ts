@@ -7,7 +7,7 @@ import type { ClusterListEntry, ClusterObservation } from '../../src/domain/obse
 import type { Plan } from '../../src/domain/plan/plan.ts';
 import { diagnose } from '../../src/domain/planner/triage.ts';
 import { verifyFinalState, type UnmetCondition, type VerifyHistory } from '../../src/domain/verification/index.ts';
-import { STEP_TYPES } from '../../src/lxd/steps/index.ts';
+import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { formatVerificationFailure } from '../../src/messages/runs/verification.ts';
 import type { MemberSpec, ObservationSpec } from './observation-spec.ts';
 import { NOW, buildObservation } from './observation.ts';

@@ -13,7 +13,7 @@ import { authorizeManualOverride } from '../../domain/policy/policy.ts';
 import { requiresApprover } from '../../domain/run/manual-override.ts';
 import { isEnded, listOpenSteps, acceptsDecision, type Run } from '../../domain/run/run.ts';
 import { listUnrevertedChanges } from '../../domain/run/unreverted-changes.ts';
-import { STEP_TYPES } from '../../lxd/steps/index.ts';
+import { STEP_TYPES } from '../../lxd/steps.ts';
 import { toAccessRefusalReason } from '../../messages/access.ts';
 import {
   formatStoppedWaiting,

@@ -3,7 +3,7 @@ import type { Operation } from '../../domain/enums/operation-names.ts';
 import type { OperationRequest } from '../../domain/message-params/operations.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { planOperation } from '../../domain/planner/plan-operation.ts';
-import { STEP_TYPES } from '../../lxd/steps/index.ts';
+import { STEP_TYPES } from '../../lxd/steps.ts';
 import { formatRefusedCommandTitle } from '../../messages/answers/refusal-titles.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { refuse } from '../context/error-replies.ts';

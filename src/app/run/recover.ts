@@ -15,7 +15,7 @@ import { planRecovery, type PlanInput } from '../../domain/planner/index.ts';
 import type { PlannerResult } from '../../domain/planner/planner-result.ts';
 import { diagnose } from '../../domain/planner/triage.ts';
 import type { Run } from '../../domain/run/run.ts';
-import { STEP_TYPES } from '../../lxd/steps/index.ts';
+import { STEP_TYPES } from '../../lxd/steps.ts';
 import { formatOfRequiresRollback } from '../../messages/answers/control.ts';
 import { formatUnknownMember } from '../../messages/answers/parse-errors.ts';
 import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';

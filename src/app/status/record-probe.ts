@@ -10,7 +10,7 @@ import type { Finding } from '../../domain/finding/finding.ts';
 import type { ClusterName, MemberName } from '../../domain/common/ids.ts';
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
 import { parseLegacyFindingKey } from '../../domain/run/legacy-timeline-text.ts';
-import { STEP_TYPES } from '../../lxd/steps/index.ts';
+import { STEP_TYPES } from '../../lxd/steps.ts';
 import { listStateObservations, type StateObservation } from '../../domain/run/state-observation.ts';
 import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
 import { formatFindingTitle } from '../../messages/findings/index.ts';

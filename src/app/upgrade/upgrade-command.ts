@@ -17,7 +17,7 @@ import { planRecovery } from '../../domain/planner/index.ts';
 import { predictDowntime } from '../../domain/run/downtime.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { withoutMembers, withoutStaleEntries } from '../../domain/strategies/shared/stale-entries.ts';
-import { STEP_TYPES } from '../../lxd/steps/index.ts';
+import { STEP_TYPES } from '../../lxd/steps.ts';
 import { compilePlan } from '../../lxd/compile.ts';
 import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
 import {

@@ -19,7 +19,7 @@ import { listRunSteps } from '../../domain/run/steps.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
 import { buildStartRecord } from '../../domain/verification/index.ts';
-import { STEP_TYPES } from '../../lxd/steps/index.ts';
+import { STEP_TYPES } from '../../lxd/steps.ts';
 import type { RunContext } from '../run-context.ts';
 import type { AdmissionDenial } from '../outcome.ts';
 import { acquireLease, confirmLease, grantLease, releaseUnlessRunning, revokeLease } from '../lease/run-lease.ts';

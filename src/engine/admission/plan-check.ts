@@ -10,7 +10,7 @@ import { findOperationMismatch, findPlanMismatch } from '../../domain/planner/re
 import { mayRowsBeStale, revalidatePlan } from '../../domain/planner/revalidate.ts';
 import { hasSentChange } from '../../domain/run/admission.ts';
 import type { Run } from '../../domain/run/run.ts';
-import { STEP_TYPES } from '../../lxd/steps/index.ts';
+import { STEP_TYPES } from '../../lxd/steps.ts';
 import { formatPlanChange, formatStillChecking } from '../../messages/plan-changes.ts';
 import { reprobeForPlan, buildPlanInput, type RunSnapshot } from '../reprobe.ts';
 import type { RunContext } from '../run-context.ts';

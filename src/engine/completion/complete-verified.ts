@@ -7,7 +7,7 @@ import { listManualOverrides } from '../../domain/run/manual-override.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { listStartedInstances } from '../../domain/verification/started-instances.ts';
 import { isAdvisory } from '../../domain/watch/assessment.ts';
-import { STEP_TYPES } from '../../lxd/steps/index.ts';
+import { STEP_TYPES } from '../../lxd/steps.ts';
 import { formatFindingAction, formatFindingTitle } from '../../messages/findings/index.ts';
 import { formatExcludedFollowUp } from '../../messages/plans/index.ts';
 import { formatMitigationReason } from '../../messages/runs/verification.ts';

@@ -8,7 +8,7 @@ import { hasSentChange } from '../../domain/run/admission.ts';
 import { listUnrevertedChanges } from '../../domain/run/unreverted-changes.ts';
 import { buildReplanAdvice, buildDecisionPrompt, type Run } from '../../domain/run/run.ts';
 import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
-import { STEP_TYPES } from '../../lxd/steps/index.ts';
+import { STEP_TYPES } from '../../lxd/steps.ts';
 import { readLeaseNotice } from '../lease/run-lease.ts';
 import type { AdmissionDenial, RunOutcome } from '../outcome.ts';
 import type { RunContext } from '../run-context.ts';

@@ -10,7 +10,7 @@ import { listRunSteps, type RunStep, type Step, requireStepRecord } from '../../
 import { recordIntent, recordSent, recordOutcome } from './step-record.ts';
 import { reconcileStep } from './reconcile-step.ts';
 import { isStillOpen, pollStep } from './poll-step.ts';
-import { findPollLimitMs } from '../../lxd/steps/index.ts';
+import { findPollLimitMs } from '../../lxd/steps.ts';
 import { awaitGate, type ClosedGate } from './gate.ts';
 
 /**

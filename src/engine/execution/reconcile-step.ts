@@ -4,7 +4,7 @@
  */
 import type { Run, StepRecord } from '../../domain/run/run.ts';
 import { findStepType } from '../../domain/plan/step-type.ts';
-import { STEP_TYPES } from '../../lxd/steps/index.ts';
+import { STEP_TYPES } from '../../lxd/steps.ts';
 import { computeExecTimeoutMs, checkPostcondition } from '../send.ts';
 import type { RunContext } from '../run-context.ts';
 import type { PostconditionResult } from '../deps.ts';

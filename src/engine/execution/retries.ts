@@ -12,7 +12,7 @@ import { findStepType } from '../../domain/plan/step-type.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { listRunSteps, type RunStep } from '../../domain/run/steps.ts';
-import { STEP_TYPES } from '../../lxd/steps/index.ts';
+import { STEP_TYPES } from '../../lxd/steps.ts';
 import { formatPatchRetry } from '../../messages/plan-changes.ts';
 import { reprobeCluster } from '../reprobe.ts';
 import type { RunContext } from '../run-context.ts';

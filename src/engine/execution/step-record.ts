@@ -3,7 +3,7 @@ import type { StepNote } from '../../domain/message-params/run-details.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { getStateObservation } from '../../domain/run/state-observation.ts';
 import type { Step } from '../../domain/run/steps.ts';
-import { STEP_TYPES } from '../../lxd/steps/index.ts';
+import { STEP_TYPES } from '../../lxd/steps.ts';
 import { hasLease } from '../lease/run-lease.ts';
 import type { RunContext } from '../run-context.ts';
 import type { SendResult } from '../send.ts';

@@ -5,7 +5,7 @@
 import { listUnmetConditions } from '../../domain/operations/index.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { createVerifyHistory, updateVerifyHistory, computeVerifyTimeoutMs } from '../../domain/verification/index.ts';
-import { STEP_TYPES } from '../../lxd/steps/index.ts';
+import { STEP_TYPES } from '../../lxd/steps.ts';
 import type { RunContext } from '../run-context.ts';
 import { extendLease, hasLease, renewLease, VERIFY_LEASE_MS } from '../lease/run-lease.ts';
 import { reprobeCluster, type RunSnapshot } from '../reprobe.ts';

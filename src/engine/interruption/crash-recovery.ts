@@ -7,7 +7,7 @@ import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { hasSentChange } from '../../domain/run/admission.ts';
 import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
 import { buildReplanAdvice, type Run } from '../../domain/run/run.ts';
-import { STEP_TYPES } from '../../lxd/steps/index.ts';
+import { STEP_TYPES } from '../../lxd/steps.ts';
 import { formatStageTitle } from '../../messages/plans/stages.ts';
 import { admit } from '../admission/admit.ts';
 import { checkPermission, checkStart } from '../admission/permission.ts';

@@ -17,7 +17,7 @@ import { acceptsDecision, type Run } from '../../domain/run/run.ts';
 import { listRunSteps, type RunStep } from '../../domain/run/steps.ts';
 import { listUnrevertedChanges } from '../../domain/run/unreverted-changes.ts';
 import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
-import { STEP_TYPES } from '../../lxd/steps/index.ts';
+import { STEP_TYPES } from '../../lxd/steps.ts';
 import { admit } from '../admission/admit.ts';
 import { releaseMembers } from '../completion/clean-up.ts';
 import { endAsStale, explainDenial, shouldEndAsStale, getNextStepAfterDenial } from '../completion/finish-run.ts';

@@ -12,7 +12,7 @@ import type { PlanStage } from '../../domain/plan/step.ts';
 import { isEnded, type Run } from '../../domain/run/run.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { findStepType } from '../../domain/plan/step-type.ts';
-import { findPollLimitMs, STEP_TYPES } from '../../lxd/steps/index.ts';
+import { findPollLimitMs, STEP_TYPES } from '../../lxd/steps.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { Store } from '../../ports/store.ts';
 import type { RunContext } from '../run-context.ts';

@@ -9,7 +9,7 @@ import type { PlannerResult } from '../../../src/domain/planner/planner-result.t
 import { revalidatePlan } from '../../../src/domain/planner/revalidate.ts';
 import { DAY_MS } from '../../../src/domain/time/units.ts';
 import { createVerifyHistory } from '../../../src/domain/verification/index.ts';
-import { STEP_TYPES } from '../../../src/lxd/steps/index.ts';
+import { STEP_TYPES } from '../../../src/lxd/steps.ts';
 import { summarizePlan } from '../../../src/messages/cards/plan-summary.ts';
 import { CERTIFICATE_MESSAGES } from '../../../src/messages/operations/certificate.ts';
 import { formatRefusalReason } from '../../../src/messages/refusals/index.ts';

@@ -7,7 +7,7 @@ import type { MemberFacts } from '../../../src/domain/observation/observation.ts
 import { planOperation } from '../../../src/domain/planner/plan-operation.ts';
 import { listRefusalCodes, type PlannerResult } from '../../../src/domain/planner/planner-result.ts';
 import { revalidatePlan } from '../../../src/domain/planner/revalidate.ts';
-import { STEP_TYPES } from '../../../src/lxd/steps/index.ts';
+import { STEP_TYPES } from '../../../src/lxd/steps.ts';
 import { getOperationMessages } from '../../../src/messages/operations/index.ts';
 import { buildDevice, buildInstance, buildMaintenance, buildRaft, buildWorkload } from '../../support/maintenance.ts';
 import { aSnap, NO_LEFTOVERS } from '../../support/member-facts.ts';

@@ -14,7 +14,7 @@ import { diagnose } from '../../../src/domain/planner/triage.ts';
 import type { Run } from '../../../src/domain/run/run.ts';
 import { listUnrevertedChanges } from '../../../src/domain/run/unreverted-changes.ts';
 import { createVerifyHistory, updateVerifyHistory } from '../../../src/domain/verification/index.ts';
-import { STEP_TYPES } from '../../../src/lxd/steps/index.ts';
+import { STEP_TYPES } from '../../../src/lxd/steps.ts';
 import { lockOutSpares, buildCertificates, buildRaft, LONG_SILENT } from '../../support/dead-members.ts';
 import { NO_LEFTOVERS } from '../../support/member-facts.ts';
 import type { MemberSpec } from '../../support/observation-spec.ts';

@@ -9,7 +9,7 @@ import { listUnmetConditions } from '../../../src/domain/operations/index.ts';
 import { checkStageGate, planOperation } from '../../../src/domain/planner/plan-operation.ts';
 import type { PlannerResult } from '../../../src/domain/planner/planner-result.ts';
 import { revalidatePlan } from '../../../src/domain/planner/revalidate.ts';
-import { STEP_TYPES } from '../../../src/lxd/steps/index.ts';
+import { STEP_TYPES } from '../../../src/lxd/steps.ts';
 import { getOperationMessages } from '../../../src/messages/operations/index.ts';
 import { formatRefusalReason } from '../../../src/messages/refusals/index.ts';
 import {

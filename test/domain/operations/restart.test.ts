@@ -12,7 +12,7 @@ import { checkStageGate, planOperation } from '../../../src/domain/planner/plan-
 import { listRefusalCodes, type PlannerResult } from '../../../src/domain/planner/planner-result.ts';
 import { revalidatePlan } from '../../../src/domain/planner/revalidate.ts';
 import { diagnose } from '../../../src/domain/planner/triage.ts';
-import { STEP_TYPES } from '../../../src/lxd/steps/index.ts';
+import { STEP_TYPES } from '../../../src/lxd/steps.ts';
 import { summarizePlan } from '../../../src/messages/cards/plan-summary.ts';
 import { buildRecovered, withDeclared } from '../../support/dead-members.ts';
 import { buildMaintenance, buildRaft } from '../../support/maintenance.ts';

@@ -4,7 +4,7 @@ import { requireMemberName } from '../../../src/domain/common/ids.ts';
 import type { RaftNode } from '../../../src/domain/observation/observation.ts';
 import { checkStageGate, planOperation } from '../../../src/domain/planner/plan-operation.ts';
 import type { PlannerResult } from '../../../src/domain/planner/planner-result.ts';
-import { STEP_TYPES } from '../../../src/lxd/steps/index.ts';
+import { STEP_TYPES } from '../../../src/lxd/steps.ts';
 import { summarizePlan } from '../../../src/messages/cards/plan-summary.ts';
 import { failedStart, journal } from '../../support/member-logs.ts';
 import { buildRaft } from '../../support/maintenance.ts';

@@ -9,7 +9,7 @@ import { revalidatePlan } from '../../../src/domain/planner/revalidate.ts';
 import { diagnose } from '../../../src/domain/planner/triage.ts';
 import { logPatterns } from '../../../src/lxd/data/index.ts';
 import { parseLog } from '../../../src/lxd/parse/log.ts';
-import { STEP_TYPES } from '../../../src/lxd/steps/index.ts';
+import { STEP_TYPES } from '../../../src/lxd/steps.ts';
 import { NOW, buildObservation, threeMemberSpecs } from '../../support/observation.ts';
 import { getPlannedRefusalCodes, aPlanInput, planAndFormat, requirePlan, RUN } from '../../support/planning.ts';
 import { RELEASES } from '../../support/releases.ts';

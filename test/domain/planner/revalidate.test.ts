@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
 import { revalidatePlan } from '../../../src/domain/planner/revalidate.ts';
 import { diagnose } from '../../../src/domain/planner/triage.ts';
-import { STEP_TYPES } from '../../../src/lxd/steps/index.ts';
+import { STEP_TYPES } from '../../../src/lxd/steps.ts';
 import { formatPlanChange } from '../../../src/messages/plan-changes.ts';
 import { aCluster } from '../../support/cluster.ts';
 import {

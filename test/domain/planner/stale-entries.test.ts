@@ -6,7 +6,7 @@ import type { ClusterObservation, MemberObservation } from '../../../src/domain/
 import { type PlanInput, planRecovery } from '../../../src/domain/planner/index.ts';
 import { planOperation } from '../../../src/domain/planner/plan-operation.ts';
 import { revalidatePlan } from '../../../src/domain/planner/revalidate.ts';
-import { STEP_TYPES } from '../../../src/lxd/steps/index.ts';
+import { STEP_TYPES } from '../../../src/lxd/steps.ts';
 import { LONG_SILENT, SILENT, withDeclared } from '../../support/dead-members.ts';
 import { buildMaintenance, THREE_VOTERS } from '../../support/maintenance.ts';
 import { aSnap, NO_LXD } from '../../support/member-facts.ts';

@@ -14,7 +14,7 @@ import {
 } from '../../support/planning.ts';
 import { stagedMemberSpec } from '../../support/staged.ts';
 import { expectedDowntime, measuredDowntime, predictDowntime } from '../../../src/domain/run/downtime.ts';
-import { STEP_TYPES } from '../../../src/lxd/steps/index.ts';
+import { STEP_TYPES } from '../../../src/lxd/steps.ts';
 import { failedStart, journal } from '../../support/member-logs.ts';
 
 type Member = Omit<MemberSpec, 'name'>;

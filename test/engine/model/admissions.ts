@@ -4,7 +4,7 @@
  * open maintenance window and a new approval.
  */
 import type { Run } from '../../../src/domain/run/run.ts';
-import { STEP_TYPES } from '../../../src/lxd/steps/index.ts';
+import { STEP_TYPES } from '../../../src/lxd/steps.ts';
 import type { Event } from './events.ts';
 
 interface Approval {
