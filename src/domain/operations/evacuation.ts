@@ -49,12 +49,7 @@ export function guardOneMember(context: PlannerContext, name: MemberName): reado
 }
 
 export function guardOnline(members: readonly ReachedMember[]): readonly Reason[] {
-  return refuseMembersIf(
-    members,
-    (member) => !readsDatabase(member),
-    'recover-first',
-    (offline) => ({ of: 'members-offline', members: offline }),
-  );
+  return refuseMembersIf(members, (member) => !readsDatabase(member), 'recover-first', 'members-offline');
 }
 
 /** Refuses if instances would still run on the member after its evacuation, or if Lockstep would stop itself. */

@@ -54,7 +54,7 @@ function findHoldBlockers(context: PlannerContext, name: HoldOperation): readonl
     context.reached,
     ({ facts }) => facts.snap === null,
     'probe-incomplete',
-    (members) => ({ of: 'hold-unread', members }),
+    'hold-unread',
   );
   if (unread.length > 0) return unread;
   if (listMembersToChange(context, name).length > 0) return [];

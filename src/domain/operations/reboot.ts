@@ -69,12 +69,7 @@ function findBlockers(context: PlannerContext, request: RebootRequest): readonly
   const allowsOutage = context.members.length <= MAX_MEMBERS_WITH_ONE_VOTER;
   return [
     ...refuseIf(hosts.length === 0, 'nothing-to-do', { of: 'no-reboot-needed', members: memberNames(candidates) }),
-    ...refuseMembersIf(
-      hosts,
-      (one) => findFacts(context, one)?.bootId === null,
-      'probe-incomplete',
-      (members) => ({ of: 'boot-unread', members }),
-    ),
+    ...refuseMembersIf(hosts, (one) => findFacts(context, one)?.bootId === null, 'probe-incomplete', 'boot-unread'),
     ...hosts.flatMap(({ member }) => guardHost(context, member, { allowsOutage })),
     ...guardConfirmedCount(context, countInstances(context, request)),
   ];

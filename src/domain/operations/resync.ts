@@ -54,14 +54,9 @@ function findBlockers(context: PlannerContext, request: OperationRequest): reado
       requested,
       ({ phase, facts }) => phase !== 'stopped' && facts.stopKnowsCrashed !== true,
       'stop-unsafe',
-      (members) => ({ of: 'stop-ends-lxcfs', members }),
+      'stop-ends-lxcfs',
     ),
-    ...refuseMembersIf(
-      requested,
-      ({ facts }) => facts.instances === null,
-      'probe-incomplete',
-      (members) => ({ of: 'processes-unread', members }),
-    ),
+    ...refuseMembersIf(requested, ({ facts }) => facts.instances === null, 'probe-incomplete', 'processes-unread'),
     ...refuseIf(findNewestIndex(context) === null, 'probe-incomplete', {
       of: 'resync-no-source',
       members: memberNames(listOnline(context)),

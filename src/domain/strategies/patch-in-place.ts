@@ -61,18 +61,13 @@ function guardPhases(context: PlannerContext): readonly Reason[] {
       inPhase(context, 'crash-looping').length === 0 ? [] : inPhase(context, 'stopped'),
       () => true,
       'stop-unsafe',
-      (members) => ({ of: 'one-file-not-enough', members }),
+      'one-file-not-enough',
     ),
   ];
 }
 
 function guardNoneOnline(context: PlannerContext): readonly Reason[] {
-  return refuseMembersIf(
-    inPhase(context, 'serving'),
-    () => true,
-    'somebody-serves',
-    (members) => ({ of: 'live-instead', members }),
-  );
+  return refuseMembersIf(inPhase(context, 'serving'), () => true, 'somebody-serves', 'live-instead');
 }
 
 function buildPatchInPlaceStages(context: PlannerContext): readonly StageDraft[] {

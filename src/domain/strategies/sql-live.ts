@@ -102,7 +102,7 @@ function guardRowSchema(context: PlannerContext): readonly Reason[] {
       return own !== database || row.schema !== database;
     },
     'schema-inconsistent',
-    (members) => ({ of: 'row-schemas-differ', members }),
+    'row-schemas-differ',
   );
 }
 

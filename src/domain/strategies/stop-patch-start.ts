@@ -102,12 +102,7 @@ function guardStop(context: PlannerContext): readonly Reason[] {
   const notReady = inPhase(context, 'crash-looping', 'waiting');
   return [
     ...guardSelfHealing(context),
-    ...refuseMembersIf(
-      notReady,
-      ({ facts }) => facts.stopKnowsCrashed !== true,
-      'stop-unsafe',
-      (members) => ({ of: 'stop-ends-lxcfs', members }),
-    ),
+    ...refuseMembersIf(notReady, ({ facts }) => facts.stopKnowsCrashed !== true, 'stop-unsafe', 'stop-ends-lxcfs'),
     ...guardInstances(context),
   ];
 }

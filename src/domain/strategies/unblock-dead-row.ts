@@ -63,24 +63,9 @@ function guardDead(context: PlannerContext): readonly Reason[] {
     return [{ code: 'member-unreachable', says: { of: 'several-silent', members: memberNames(unreached) } }];
   }
   return [
-    ...refuseMembersIf(
-      unreached,
-      ({ member }) => !isHostDown(context, member),
-      'member-not-dead',
-      (members) => ({ of: 'host-answers', members }),
-    ),
-    ...refuseMembersIf(
-      unreached,
-      ({ row }) => hasRecentHeartbeat(context, row),
-      'member-not-dead',
-      (members) => ({ of: 'heard-of', members }),
-    ),
-    ...refuseMembersIf(
-      unreached,
-      ({ row }) => row?.heartbeatMs === null,
-      'member-not-dead',
-      (members) => ({ of: 'heartbeat-unread', members }),
-    ),
+    ...refuseMembersIf(unreached, ({ member }) => !isHostDown(context, member), 'member-not-dead', 'host-answers'),
+    ...refuseMembersIf(unreached, ({ row }) => hasRecentHeartbeat(context, row), 'member-not-dead', 'heard-of'),
+    ...refuseMembersIf(unreached, ({ row }) => row?.heartbeatMs === null, 'member-not-dead', 'heartbeat-unread'),
   ];
 }
 
@@ -100,18 +85,8 @@ function hasRecentHeartbeat(context: PlannerContext, row: NodeRow | null): boole
  */
 function guardNoneOnlineOrStopped(context: PlannerContext): readonly Reason[] {
   return [
-    ...refuseMembersIf(
-      inPhase(context, 'serving'),
-      () => true,
-      'somebody-serves',
-      (members) => ({ of: 'remove-instead', members }),
-    ),
-    ...refuseMembersIf(
-      inPhase(context, 'stopped'),
-      () => true,
-      'nobody-crash-loops',
-      (members) => ({ of: 'stopped-beside', members }),
-    ),
+    ...refuseMembersIf(inPhase(context, 'serving'), () => true, 'somebody-serves', 'remove-instead'),
+    ...refuseMembersIf(inPhase(context, 'stopped'), () => true, 'nobody-crash-loops', 'stopped-beside'),
   ];
 }
 
@@ -140,7 +115,7 @@ function guardOtherRows(context: PlannerContext): readonly Reason[] {
     extensions === null ? [] : context.reached,
     ({ row }) => row !== null && row.apiExtensions !== extensions,
     'several-odd-rows',
-    (members) => ({ of: 'other-rows-odd', members }),
+    'other-rows-odd',
   );
 }
 
@@ -154,7 +129,7 @@ function guardCause(context: PlannerContext): readonly Reason[] {
     inPhase(context, 'crash-looping', 'waiting'),
     (member) => !isBlockedByDeadRow(member, isRaising),
     'crash-loop-other-cause',
-    (members) => ({ of: 'not-held-back', members }),
+    'not-held-back',
   );
 }
 

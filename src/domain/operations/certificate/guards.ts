@@ -28,7 +28,7 @@ export function findCertificateBlockers(context: PlannerContext, request: Operat
       context.reached.filter((one) => one === renewal.source || renewal.members.includes(one)),
       ({ facts }) => facts.lacks?.includes('openssl') === true,
       'strategy-not-available',
-      (members) => ({ of: 'certificate-no-openssl', members }),
+      'certificate-no-openssl',
     ),
   ];
 }
@@ -47,13 +47,13 @@ function guardOtherFaults(context: PlannerContext): readonly Reason[] {
       context.reached,
       ({ facts }) => facts.certificates === undefined || facts.lacks === null,
       'probe-incomplete',
-      (members) => ({ of: 'certificate-unread', members }),
+      'certificate-unread',
     ),
     ...refuseMembersIf(
       context.reached,
       ({ facts }) => (facts.certificates?.server?.notAfter ?? Infinity) < context.input.observation.endedAt,
       'certificate-expired',
-      (members) => ({ of: 'certificate-server-expired', members }),
+      'certificate-server-expired',
     ),
   ];
 }
@@ -79,7 +79,7 @@ function guardUpdate(context: PlannerContext): readonly Reason[] {
       context.reached,
       ({ member }) => listedOffline.includes(member),
       'recover-first',
-      (members) => ({ of: 'members-offline', members }),
+      'members-offline',
     ),
   ];
   return checks.find((reasons) => reasons.length > 0) ?? [];
@@ -99,20 +99,10 @@ function guardRestart(context: PlannerContext, { source, members }: Renewal): re
       members,
       ({ facts }) => (facts.unitLoad?.service ?? 'loaded') !== 'loaded' || facts.unitLoad?.socket === 'masked',
       'strategy-not-available',
-      (names) => ({ of: 'restart-unit-unusable', members: names }),
+      'restart-unit-unusable',
     ),
-    ...refuseMembersIf(
-      members,
-      (one) => !hasKnownDaemon(one),
-      'probe-incomplete',
-      (names) => ({ of: 'daemon-unclear', members: names }),
-    ),
-    ...refuseMembersIf(
-      members,
-      ({ facts }) => facts.instances === null,
-      'probe-incomplete',
-      (names) => ({ of: 'processes-unread', members: names }),
-    ),
+    ...refuseMembersIf(members, (one) => !hasKnownDaemon(one), 'probe-incomplete', 'daemon-unclear'),
+    ...refuseMembersIf(members, ({ facts }) => facts.instances === null, 'probe-incomplete', 'processes-unread'),
   ];
 }
 
@@ -151,7 +141,7 @@ function guardNewPair(context: PlannerContext, { method }: Renewal): readonly Re
       context.reached,
       ({ facts }) => facts.certificates?.hasAuthority === true,
       'strategy-not-available',
-      (members) => ({ of: 'certificate-authority', members }),
+      'certificate-authority',
     ),
     ...(method === 'api' ? guardAcme(context) : []),
     ...unusable,

@@ -69,10 +69,7 @@ function findFirstReasons(...guards: readonly (() => readonly Reason[])[]): read
 }
 
 function guardLeaderless({ reached }: PlannerContext): readonly Reason[] {
-  return refuseMembersIf(reached, readsAnyDatabase, 'quorum-not-lost', (members) => ({
-    of: 'quorum-has-leader',
-    members,
-  }));
+  return refuseMembersIf(reached, readsAnyDatabase, 'quorum-not-lost', 'quorum-has-leader');
 }
 
 function guardSurvivingHosts(survivors: PlannerContext): readonly Reason[] {
@@ -97,7 +94,7 @@ function guardRaftNodes({ members: configured }: PlannerContext, { reached }: Pl
         reached,
         (member) => findRaftEntry(member) === null,
         'probe-incomplete',
-        (members) => ({ of: 'quorum-raft-nodes-unread', members }),
+        'quorum-raft-nodes-unread',
       ),
     () =>
       refuseIf(tables.size > 1 || reached.length - original.length > 1, 'inventory-mismatch', {
@@ -186,7 +183,7 @@ function guardConnectionTests({ reached }: PlannerContext): readonly Reason[] {
     reached.filter((member) => !isRewritten(member)),
     ({ facts }) => facts.connectivity?.peers?.some(({ result }) => result === 'unknown') ?? true,
     'probe-incomplete',
-    (members) => ({ of: 'quorum-untested', members }),
+    'quorum-untested',
   );
 }
 
@@ -197,36 +194,28 @@ function guardSurvivors(survivors: PlannerContext): readonly Reason[] {
   return [
     ...refuseIf(listLogHolders(survivors).length === 0, 'no-survivor', { of: 'quorum-only-spares', members }),
     ...refuseIf(!isSameBuild, 'mixed-binaries', { of: 'quorum-builds-differ', members }),
-    ...refuseMembersIf(reached, hasOtherRowId, 'inventory-mismatch', (names) => ({
-      of: 'quorum-raft-ids-differ',
-      members: names,
-    })),
+    ...refuseMembersIf(reached, hasOtherRowId, 'inventory-mismatch', 'quorum-raft-ids-differ'),
     ...refuseMembersIf(
       reached,
       ({ facts }) => (facts.unitLoad?.service ?? 'loaded') !== 'loaded' || facts.unitLoad?.socket === 'masked',
       'strategy-not-available',
-      (names) => ({ of: 'restart-unit-unusable', members: names }),
+      'restart-unit-unusable',
     ),
     ...refuseMembersIf(
       reached,
       ({ phase, facts }) => phase !== 'stopped' && facts.stopKnowsCrashed !== true,
       'stop-unsafe',
-      (names) => ({ of: 'stop-ends-lxcfs', members: names }),
+      'stop-ends-lxcfs',
     ),
     ...refuseMembersIf(
       reached,
       ({ facts, installed }) =>
         facts.certificates?.serverFingerprint === undefined || (installed?.schema ?? null) === null,
       'probe-incomplete',
-      (names) => ({ of: 'quorum-identity-unread', members: names }),
+      'quorum-identity-unread',
     ),
     ...guardDisk(survivors),
-    ...refuseMembersIf(
-      reached,
-      ({ facts }) => facts.instances === null,
-      'probe-incomplete',
-      (names) => ({ of: 'processes-unread', members: names }),
-    ),
+    ...refuseMembersIf(reached, ({ facts }) => facts.instances === null, 'probe-incomplete', 'processes-unread'),
   ];
 }
 

@@ -79,7 +79,7 @@ export function guardStart(context: PlannerContext, members: readonly MemberName
       ({ facts: { certificates } }) =>
         [certificates?.cluster, certificates?.server].some((one) => (one?.notAfter ?? Infinity) < now),
       'certificate-expired',
-      (expired) => ({ of: 'restart-certificate-expired', members: expired }),
+      'restart-certificate-expired',
     ),
   ]);
 }
@@ -103,30 +103,21 @@ function guardUnfinishedRecovery(context: PlannerContext): readonly Reason[] {
 function guardDaemons(context: PlannerContext, selection: RestartSelection): readonly Reason[] {
   const always = (): boolean => true;
   return [
-    ...refuseMembersIf(selection['crash-looping'], always, 'crash-loop-other-cause', (members) => ({
-      of: 'restart-crash-looping',
-      members,
-    })),
+    ...refuseMembersIf(selection['crash-looping'], always, 'crash-loop-other-cause', 'restart-crash-looping'),
     ...refuseMembersIf(
       Object.values(selection).flat(),
       ({ facts }) => (facts.unitLoad?.service ?? 'loaded') !== 'loaded' || facts.unitLoad?.socket === 'masked',
       'strategy-not-available',
-      (members) => ({ of: 'restart-unit-unusable', members }),
+      'restart-unit-unusable',
     ),
-    ...refuseMembersIf(selection.starting, always, 'probe-incomplete', (members) => ({
-      of: 'restart-starting',
-      members,
-    })),
-    ...refuseMembersIf(selection.stopping, always, 'probe-incomplete', (members) => ({
-      of: 'restart-stopping',
-      members,
-    })),
-    ...refuseMembersIf(selection.unclear, always, 'probe-incomplete', (members) => ({ of: 'daemon-unclear', members })),
+    ...refuseMembersIf(selection.starting, always, 'probe-incomplete', 'restart-starting'),
+    ...refuseMembersIf(selection.stopping, always, 'probe-incomplete', 'restart-stopping'),
+    ...refuseMembersIf(selection.unclear, always, 'probe-incomplete', 'daemon-unclear'),
     ...refuseMembersIf(
       context.reached,
       ({ facts }) => facts.instances === null,
       'probe-incomplete',
-      (members) => ({ of: 'processes-unread', members }),
+      'processes-unread',
     ),
   ];
 }
@@ -233,6 +224,6 @@ function guardHeartbeats(context: PlannerContext, except: MemberName): readonly 
       return (heartbeatAgeMs ?? 0) > (facts.process?.ageMs ?? Infinity);
     },
     'not-ok-to-stop',
-    (members) => ({ of: 'restart-no-heartbeat', members }),
+    'restart-no-heartbeat',
   );
 }

@@ -32,12 +32,7 @@ export function guardHealth(context: PlannerContext): readonly Reason[] {
     ...guardClocks(context),
     ...guardDisk(context),
     ...guardUnread(context),
-    ...refuseMembersIf(
-      context.reached,
-      ({ phase }) => phase === 'unknown',
-      'probe-incomplete',
-      (members) => ({ of: 'daemon-unclear', members }),
-    ),
+    ...refuseMembersIf(context.reached, ({ phase }) => phase === 'unknown', 'probe-incomplete', 'daemon-unclear'),
   ];
 }
 
@@ -48,18 +43,8 @@ export function guardHealth(context: PlannerContext): readonly Reason[] {
 function guardUnread(context: PlannerContext): readonly Reason[] {
   const snaps = context.reached.filter(({ facts }) => facts.install === 'snap');
   return [
-    ...refuseMembersIf(
-      snaps,
-      ({ facts }) => facts.changes === null,
-      'probe-incomplete',
-      (members) => ({ of: 'changes-unread', members }),
-    ),
-    ...refuseMembersIf(
-      snaps,
-      ({ facts }) => facts.instances === null,
-      'probe-incomplete',
-      (members) => ({ of: 'processes-unread', members }),
-    ),
+    ...refuseMembersIf(snaps, ({ facts }) => facts.changes === null, 'probe-incomplete', 'changes-unread'),
+    ...refuseMembersIf(snaps, ({ facts }) => facts.instances === null, 'probe-incomplete', 'processes-unread'),
   ];
 }
 
@@ -68,23 +53,13 @@ export function guardLeftovers(
   hasPatch: (facts: MemberFacts) => boolean = hasAnyPatch,
 ): readonly Reason[] {
   return [
-    ...refuseMembersIf(
-      context.reached,
-      ({ facts }) => facts.leftovers === null,
-      'probe-incomplete',
-      (members) => ({ of: 'patch-unread', members }),
-    ),
-    ...refuseMembersIf(
-      context.reached,
-      ({ facts }) => hasPatch(facts),
-      'patch-left-over',
-      (members) => ({ of: 'patch-there', members }),
-    ),
+    ...refuseMembersIf(context.reached, ({ facts }) => facts.leftovers === null, 'probe-incomplete', 'patch-unread'),
+    ...refuseMembersIf(context.reached, ({ facts }) => hasPatch(facts), 'patch-left-over', 'patch-there'),
     ...refuseMembersIf(
       context.reached,
       ({ facts }) => facts.leftovers?.recoveryTarball ?? false,
       'recovery-tarball',
-      (members) => ({ of: 'tarball-there', members }),
+      'tarball-there',
     ),
   ];
 }
@@ -98,7 +73,7 @@ function guardCrashCause(context: PlannerContext): readonly Reason[] {
     inPhase(context, 'crash-looping'),
     ({ facts }) => !isSkewFailure(findNewestFatal(facts)),
     'crash-loop-other-cause',
-    (members) => ({ of: 'not-behind', members }),
+    'not-behind',
   );
 }
 
@@ -112,7 +87,7 @@ function guardChanges(context: PlannerContext): readonly Reason[] {
     context.reached,
     ({ member, facts }) => !blocked.includes(member) && (facts.changes ?? []).some(isUnsettled),
     'refresh-in-progress',
-    (members) => ({ of: 'snapd-at-work', members }),
+    'snapd-at-work',
   );
 }
 
@@ -166,12 +141,7 @@ export function guardDisk(context: PlannerContext): readonly Reason[] {
       'disk-low',
       (members) => ({ of: 'disk-low', members, factor: DISK_FACTOR }),
     ),
-    ...refuseMembersIf(
-      context.reached,
-      ({ facts }) => facts.disk === null,
-      'probe-incomplete',
-      (members) => ({ of: 'disk-unread', members }),
-    ),
+    ...refuseMembersIf(context.reached, ({ facts }) => facts.disk === null, 'probe-incomplete', 'disk-unread'),
   ];
 }
 

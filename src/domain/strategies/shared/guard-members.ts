@@ -25,25 +25,10 @@ export function guardHosts(context: PlannerContext): readonly Reason[] {
   return [
     ...guardForeignLocks(context),
     ...guardReach(context),
-    ...refuseMembersIf(context.reached, isUnprivileged, 'not-root', (members) => ({ of: 'not-root', members })),
-    ...refuseMembersIf(
-      context.reached,
-      ({ facts }) => facts.install === 'absent',
-      'lxd-missing',
-      (members) => ({ of: 'no-lxd', members }),
-    ),
-    ...refuseMembersIf(
-      context.reached,
-      ({ facts }) => facts.install === 'not-a-snap',
-      'not-a-snap',
-      (members) => ({ of: 'not-the-snap', members }),
-    ),
-    ...refuseMembersIf(
-      context.reached,
-      ({ facts }) => facts.clustered === false,
-      'not-clustered',
-      (members) => ({ of: 'no-cluster', members }),
-    ),
+    ...refuseMembersIf(context.reached, isUnprivileged, 'not-root', 'not-root'),
+    ...refuseMembersIf(context.reached, ({ facts }) => facts.install === 'absent', 'lxd-missing', 'no-lxd'),
+    ...refuseMembersIf(context.reached, ({ facts }) => facts.install === 'not-a-snap', 'not-a-snap', 'not-the-snap'),
+    ...refuseMembersIf(context.reached, ({ facts }) => facts.clustered === false, 'not-clustered', 'no-cluster'),
   ];
 }
 
@@ -89,18 +74,8 @@ function guardRows(context: PlannerContext): readonly Reason[] {
   // live table has been read.
   const outdated = context.rows?.source !== 'live' && context.reached.some(({ phase }) => phase === 'serving');
   return [
-    ...refuseMembersIf(
-      missing,
-      () => outdated,
-      'probe-incomplete',
-      (members) => ({ of: 'no-row-in-copy', members }),
-    ),
-    ...refuseMembersIf(
-      missing,
-      () => !outdated,
-      'own-row-missing',
-      (members) => ({ of: 'no-row', members }),
-    ),
+    ...refuseMembersIf(missing, () => outdated, 'probe-incomplete', 'no-row-in-copy'),
+    ...refuseMembersIf(missing, () => !outdated, 'own-row-missing', 'no-row'),
     ...refuseIf(unconfiguredRows.length > 0, 'inventory-mismatch', { of: 'strangers', rows: unconfiguredRows.length }),
     ...refuseMembersIf(
       rows
@@ -108,7 +83,7 @@ function guardRows(context: PlannerContext): readonly Reason[] {
         .flatMap(({ member, state }) => (member === undefined ? [] : [{ member, state }])),
       ({ state }) => state === 'pending' || state === 'unknown',
       'member-pending',
-      (members) => ({ of: 'rows-pending', members }),
+      'rows-pending',
     ),
   ];
 }
@@ -134,7 +109,7 @@ export function guardAddresses(context: PlannerContext): readonly Reason[] {
       context.reached,
       (member) => isDifferentMember(member, rows),
       'inventory-mismatch',
-      (members) => ({ of: 'somebody-else', members }),
+      'somebody-else',
     ),
     ...refuseIf(new Set(addresses).size !== addresses.length, 'inventory-mismatch', { of: 'same-host' }),
   ];
@@ -173,7 +148,7 @@ function guardForeignLocks(context: PlannerContext): readonly Reason[] {
       context.reached,
       ({ facts }) => facts.marker?.kind === 'unreadable',
       'marker-unreadable',
-      (members) => ({ of: 'no-marker', members }),
+      'no-marker',
     ),
   ];
 }

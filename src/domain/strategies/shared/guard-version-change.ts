@@ -18,12 +18,7 @@ export function guardVersionChange(context: PlannerContext, change: VersionChang
       'unknown-version',
       (members) => ({ of: 'revision-unknown', members, version: change.target.version }),
     ),
-    ...refuseMembersIf(
-      inPhase(context, 'stopped'),
-      () => true,
-      'strategy-not-available',
-      (members) => ({ of: 'start-first', members }),
-    ),
+    ...refuseMembersIf(inPhase(context, 'stopped'), () => true, 'strategy-not-available', 'start-first'),
     ...guardRunning(context),
     ...guardTargetSchema(context, change),
     ...guardSeries(context, change),
@@ -48,7 +43,7 @@ export function guardSnapd({ input }: PlannerContext, { changing }: VersionChang
       members,
       (one) => blocked.includes(one.member) && !ended.includes(one),
       'refresh-in-progress',
-      (names) => ({ of: 'snapd-at-work', members: names }),
+      'snapd-at-work',
     ),
     ...findings
       .filter(({ kind }) => kind === 'unit-failed-or-disabled')
@@ -99,12 +94,7 @@ function guardSeries(context: PlannerContext, { target, changing, rowsAhead }: V
   const isDowngrade =
     rowsAhead.length > 0 || changing.some(({ member }) => (member.installed?.extensions ?? 0) > target.extensions);
   return [
-    ...refuseMembersIf(
-      withoutTrack,
-      () => true,
-      'unknown-version',
-      (members) => ({ of: 'tracks-unknown', members }),
-    ),
+    ...refuseMembersIf(withoutTrack, () => true, 'unknown-version', 'tracks-unknown'),
     ...refuseIf(
       present.length > 1 && !(returnsToTrack && findClusterTrack(context) === target.series),
       'crossing-tracks',

@@ -40,26 +40,21 @@ export function guardCounts(context: PlannerContext): readonly Reason[] {
       context.reached.filter(({ facts }) => facts.install === 'snap'),
       ({ installed }) => installed === null || installed.source === 'table' || installed.schema === null,
       'unknown-version',
-      (members) => ({ of: 'count-unmeasured', members }),
+      'count-unmeasured',
     ),
     ...refuseMembersIf(
       context.reached,
       ({ installed }) => installed?.disagreeing.some(({ source }) => source !== 'table') ?? false,
       'unknown-version',
-      (members) => ({ of: 'counts-disagree', members }),
+      'counts-disagree',
     ),
     ...refuseMembersIf(
       context.reached,
       ({ facts }) => facts.extensionBump !== null && facts.extensionBump !== 0,
       'extension-bump-env',
-      (members) => ({ of: 'count-bumped', members }),
+      'count-bumped',
     ),
-    ...refuseMembersIf(
-      context.reached,
-      ({ facts }) => facts.leftovers?.lxdDebug ?? false,
-      'lxd-debug',
-      (members) => ({ of: 'lxd-debug', members }),
-    ),
+    ...refuseMembersIf(context.reached, ({ facts }) => facts.leftovers?.lxdDebug ?? false, 'lxd-debug', 'lxd-debug'),
   ];
 }
 
@@ -82,7 +77,7 @@ export function guardLatentSkew(context: PlannerContext): readonly Reason[] {
     listLatentSkewRows(context).map(({ member }) => member),
     () => true,
     'latent-skew',
-    (members) => ({ of: 'rows-latent', members }),
+    'rows-latent',
   );
 }
 
@@ -119,7 +114,7 @@ export function guardRunning(context: PlannerContext): readonly Reason[] {
       return counted !== null && installed !== null && counted !== installed.extensions;
     },
     'running-differs-from-installed',
-    (members) => ({ of: 'another-runs', members }),
+    'another-runs',
   );
 }
 

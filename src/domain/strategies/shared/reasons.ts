@@ -12,15 +12,23 @@ interface HasMemberName {
   readonly member: MemberName;
 }
 
+/** The refusals that need no other parameter than a list of members. */
+type MemberListRefusal = {
+  [K in RefusalParams['of']]: { of: K; members: readonly MemberName[] } extends RefusalParams<K> ? K : never;
+}[RefusalParams['of']];
+
 /** Returns one reason that lists all members that match the condition, or no reason if none match. */
 export function refuseMembersIf<M extends HasMemberName>(
   members: readonly M[],
   isTrue: (member: M) => boolean,
   code: RefusalCode,
-  params: (members: readonly MemberName[]) => RefusalParams,
+  says: MemberListRefusal | ((members: readonly MemberName[]) => RefusalParams),
 ): readonly Reason[] {
-  const found = members.filter(isTrue);
-  return found.length === 0 ? [] : [{ code, says: params(found.map(({ member }) => member)) }];
+  const found = members.filter(isTrue).map(({ member }) => member);
+  if (found.length === 0) return [];
+  if (typeof says === 'function') return [{ code, says: says(found) }];
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the compiler matches only 25 variants of a union
+  return [{ code, says: { of: says, members: found } as RefusalParams }];
 }
 
 export function refuseIf(isTrue: boolean, code: RefusalCode, params: RefusalParams): readonly Reason[] {

@@ -77,12 +77,7 @@ function findGeneralBlockers(context: PlannerContext): readonly Reason[] {
   const isExpected = isFailedUpgradeRollback(context);
   const reasons = [
     ...guardMembers(context),
-    ...refuseMembersIf(
-      down,
-      () => true,
-      'recover-first',
-      (members) => ({ of: 'not-up', members }),
-    ),
+    ...refuseMembersIf(down, () => true, 'recover-first', 'not-up'),
     ...guardLatentSkew(context),
     ...guardCounts(context),
     ...guardRunning(context),
@@ -123,7 +118,7 @@ function guardStaged(context: PlannerContext): readonly Reason[] {
       context.reached,
       ({ facts }) => (facts.staged?.certificateUntil ?? Infinity) <= now,
       'certificate-expired',
-      (members) => ({ of: 'certificate-expired', members }),
+      'certificate-expired',
     ),
   ];
 }
